@@ -5,10 +5,13 @@
 
 import type { Labels } from "../../api/objects.js";
 import { assert } from "../../assert.js";
+import { withLength } from "../../units/columns.js";
 import { ImageStates } from "./images.js";
+import { ListedNodes } from "./listed-nodes.js";
 import type { CompiledNode } from "./node.js";
 import { NodeTree, zoneKeyOf } from "./node-order.js";
-import { hasAffinity, hasRequiredAntiAffinity, NodePods } from "./node-pods.js";
+import type { NodePods } from "./node-pods.js";
+import { PlacedPods } from "./placed-pods.js";
 import type { ResourceTable } from "./resources.js";
 import { type HostPort, MEMORY, type NodeInfo, type PodInfo, type SchedulerView } from "./types.js";
 import type { VolumesView, VolumeTable } from "./volumes.js";
@@ -55,7 +58,7 @@ export class SchedulerCache implements BaseView {
   #capacity = 0;
   #nodeIdsEnd = 0;
   #infos: (NodeInfo | undefined)[] = [];
-  #pods: NodePods[] = [];
+  readonly #pods = new PlacedPods();
   #podsMax = new Int32Array(0);
   #podCount = new Int32Array(0);
   #nonZeroCpuMilli: Float64Array = new Float64Array(0);
@@ -70,9 +73,14 @@ export class SchedulerCache implements BaseView {
   readonly #byName = new Map<string, number>();
   readonly #images = new ImageStates();
   readonly #namespaces = new Map<string, Labels>();
-  /** Nodes in order with pods that have affinity terms; undefined: to be listed again. */
-  #affinityNodes: number[] | undefined;
-  #antiAffinityNodes: number[] | undefined;
+  readonly #affinityNodes: ListedNodes = new ListedNodes(
+    this,
+    (node) => this.podsWithAffinityOn(node).length > 0,
+  );
+  readonly #antiAffinityNodes: ListedNodes = new ListedNodes(
+    this,
+    (node) => this.podsWithRequiredAntiAffinityOn(node).length > 0,
+  );
   #volumes: VolumeTable | undefined;
   readonly #followers: CacheFollower[] = [];
 
@@ -160,13 +168,13 @@ export class SchedulerCache implements BaseView {
 
   addPod(pod: PodInfo, node: number): void {
     this.#ensureNode(node);
-    this.#podsAt(node).add(pod);
+    this.#pods.add(pod, node);
     this.#account(pod, node, 1);
     for (const follower of this.#followers) follower.podJoined(pod, node);
   }
 
   removePod(pod: PodInfo, node: number): void {
-    this.#podsAt(node).remove(pod);
+    this.#pods.remove(pod, node);
     this.#account(pod, node, -1);
     for (const follower of this.#followers) follower.podLeft(pod, node);
   }
@@ -255,13 +263,11 @@ export class SchedulerCache implements BaseView {
   }
 
   nodesWithRequiredAntiAffinityPods(): readonly number[] {
-    this.#antiAffinityNodes ??= this.#nodesWhere((pods) => pods.withRequiredAntiAffinity.length > 0);
-    return this.#antiAffinityNodes;
+    return this.#antiAffinityNodes.list();
   }
 
   nodesWithAffinityPods(): readonly number[] {
-    this.#affinityNodes ??= this.#nodesWhere((pods) => pods.withAffinity.length > 0);
-    return this.#affinityNodes;
+    return this.#affinityNodes.list();
   }
 
   portsConflict(node: number, ports: readonly HostPort[]): boolean {
@@ -281,9 +287,8 @@ export class SchedulerCache implements BaseView {
   }
 
   #podsAt(node: number): NodePods {
-    const pods = this.#pods[node];
-    assert(pods !== undefined, "the node asked for is known");
-    return pods;
+    assert(node >= 0 && node < this.#nodeIdsEnd, "the node asked for is known");
+    return this.#pods.on(node);
   }
 
   #account(pod: PodInfo, node: number, sign: 1 | -1): void {
@@ -296,23 +301,11 @@ export class SchedulerCache implements BaseView {
     this.#nonZeroCpuMilli[node] = (this.#nonZeroCpuMilli[node] as number) + sign * shape.nonZeroCpuMilli;
     this.#nonZeroMemoryBytes[node] =
       (this.#nonZeroMemoryBytes[node] as number) + sign * shape.nonZeroMemoryBytes;
-    if (hasAffinity(shape)) {
-      keepListed(
-        this.#affinityNodes,
-        node,
-        this.#position,
-        this.#isLive(node) && this.podsWithAffinityOn(node).length > 0,
-      );
-    }
-    if (hasRequiredAntiAffinity(shape)) {
-      const listed = this.#isLive(node) && this.podsWithRequiredAntiAffinityOn(node).length > 0;
-      keepListed(this.#antiAffinityNodes, node, this.#position, listed);
+    if (shape.affinityKey !== "") {
+      this.#affinityNodes.touch(node);
+      this.#antiAffinityNodes.touch(node);
     }
     this.#version++;
-  }
-
-  #isLive(node: number): boolean {
-    return this.#infos[node] !== undefined;
   }
 
   #setFacts(node: CompiledNode): void {
@@ -326,8 +319,8 @@ export class SchedulerCache implements BaseView {
 
   #nodesChanged(): void {
     this.#order = undefined;
-    this.#affinityNodes = undefined;
-    this.#antiAffinityNodes = undefined;
+    this.#affinityNodes.forget();
+    this.#antiAffinityNodes.forget();
     this.#version++;
   }
 
@@ -337,12 +330,6 @@ export class SchedulerCache implements BaseView {
     for (let i = 0; i < order.length; i++) this.#position[order[i] as number] = i;
     this.#order = order;
     return order;
-  }
-
-  #nodesWhere(condition: (pods: NodePods) => boolean): number[] {
-    const nodes: number[] = [];
-    for (const node of this.nodeOrder) if (condition(this.#podsAt(node))) nodes.push(node);
-    return nodes;
   }
 
   /** The resource's column, made when a resource is met for the first time. */
@@ -355,44 +342,18 @@ export class SchedulerCache implements BaseView {
   #ensureNode(node: number): void {
     if (node < this.#nodeIdsEnd) return;
     this.#nodeIdsEnd = node + 1;
-    for (let id = this.#pods.length; id <= node; id++) this.#pods.push(new NodePods());
     if (node < this.#capacity) return;
     const capacity = Math.max(64, 2 * this.#capacity, node + 1);
     this.#capacity = capacity;
-    this.#allocatable = this.#allocatable.map((column) => grown(column, capacity));
-    this.#requested = this.#requested.map((column) => grown(column, capacity));
-    this.#nonZeroCpuMilli = grown(this.#nonZeroCpuMilli, capacity);
-    this.#nonZeroMemoryBytes = grown(this.#nonZeroMemoryBytes, capacity);
-    const podsMax = new Int32Array(capacity);
-    podsMax.set(this.#podsMax);
-    this.#podsMax = podsMax;
-    const podCount = new Int32Array(capacity);
-    podCount.set(this.#podCount);
-    this.#podCount = podCount;
+    this.#allocatable = this.#allocatable.map((column) => withLength(column, capacity));
+    this.#requested = this.#requested.map((column) => withLength(column, capacity));
+    this.#nonZeroCpuMilli = withLength(this.#nonZeroCpuMilli, capacity);
+    this.#nonZeroMemoryBytes = withLength(this.#nonZeroMemoryBytes, capacity);
+    this.#podsMax = withLength(this.#podsMax, capacity);
+    this.#podCount = withLength(this.#podCount, capacity);
+    this.#pods.reserve(capacity);
     const position = new Int32Array(capacity).fill(-1);
     position.set(this.#position);
     this.#position = position;
   }
-}
-
-function grown(column: Float64Array, capacity: number): Float64Array {
-  const copy = new Float64Array(capacity);
-  copy.set(column);
-  return copy;
-}
-
-/** Keeps a list of nodes sorted by position while one node's membership changes. An undefined list is made later. */
-function keepListed(list: number[] | undefined, node: number, position: Int32Array, listed: boolean): void {
-  if (list === undefined) return;
-  let low = 0;
-  let high = list.length;
-  const at = position[node] as number;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((position[list[middle] as number] as number) < at) low = middle + 1;
-    else high = middle;
-  }
-  const present = list[low] === node;
-  if (listed && !present) list.splice(low, 0, node);
-  else if (!listed && present) list.splice(low, 1);
 }

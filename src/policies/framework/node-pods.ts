@@ -14,6 +14,15 @@ export class NodePods {
   /** So many pods have it. */
   #ofLowest = 0;
 
+  /** `ports`: those in use, which can't be told from the pods, see {@link UsedPorts}. They are shared, not copied. */
+  static of(all: PodInfo[], ports: UsedPorts | undefined): NodePods {
+    const pods = new NodePods();
+    pods.#all = all;
+    pods.#ports = ports;
+    for (const pod of all) pods.#list(pod);
+    return pods;
+  }
+
   /** Infinity where there is no pod. */
   get lowestPriority(): number {
     return this.#lowestPriority;
@@ -38,20 +47,7 @@ export class NodePods {
   add(pod: PodInfo): void {
     this.#all ??= [];
     this.#all.push(pod);
-    const { priority } = pod.shape;
-    if (priority < this.#lowestPriority) {
-      this.#lowestPriority = priority;
-      this.#ofLowest = 0;
-    }
-    if (priority === this.#lowestPriority) this.#ofLowest++;
-    if (hasAffinity(pod.shape)) {
-      this.#withAffinity ??= [];
-      this.#withAffinity.push(pod);
-    }
-    if (hasRequiredAntiAffinity(pod.shape)) {
-      this.#withRequiredAntiAffinity ??= [];
-      this.#withRequiredAntiAffinity.push(pod);
-    }
+    this.#list(pod);
     if (pod.shape.hostPorts.length > 0) {
       this.#ports ??= new UsedPorts();
       this.#ports.add(pod.shape.hostPorts);
@@ -79,6 +75,23 @@ export class NodePods {
     copy.#lowestPriority = this.#lowestPriority;
     copy.#ofLowest = this.#ofLowest;
     return copy;
+  }
+
+  #list(pod: PodInfo): void {
+    const { priority } = pod.shape;
+    if (priority < this.#lowestPriority) {
+      this.#lowestPriority = priority;
+      this.#ofLowest = 0;
+    }
+    if (priority === this.#lowestPriority) this.#ofLowest++;
+    if (hasAffinity(pod.shape)) {
+      this.#withAffinity ??= [];
+      this.#withAffinity.push(pod);
+    }
+    if (hasRequiredAntiAffinity(pod.shape)) {
+      this.#withRequiredAntiAffinity ??= [];
+      this.#withRequiredAntiAffinity.push(pod);
+    }
   }
 
   #findLowest(): void {

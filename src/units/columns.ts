@@ -1,0 +1,8 @@
+/** Columns of numbers that grow. */
+
+/** A longer copy; what is new is 0. */
+export function withLength<T extends Float64Array | Int32Array | Uint8Array>(column: T, length: number): T {
+  const longer = new (column.constructor as new (length: number) => T)(length);
+  longer.set(column);
+  return longer;
+}
