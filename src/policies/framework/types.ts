@@ -14,6 +14,7 @@ import type {
 import type { RandomStreams } from "../../engine/random.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
+import type { NodeCounts } from "../grouped/node-counts.js";
 import type { WorthTerms } from "../grouped/resource-worth.js";
 import type { Deduction } from "../grouped/winners.js";
 import type { SchedulerCache } from "./cache.js";
@@ -306,7 +307,7 @@ export interface GroupedRule {
    * Shows lists of nodes that, by the pods on them, the rule may refuse where it takes others of their group, or may like
    * better. `areRefused`: it does refuse them, where they are live. Absent: there are none.
    */
-  apart?(visit: (nodes: readonly number[], areRefused: boolean) => void): void;
+  apart?(visit: (nodes: NodeCounts, areRefused: boolean) => void): void;
   /**
    * After `score` of samples: by how much the totals of nodes for which a sample stands are below the sample's, weighted, as the
    * rule sees it. Absent or undefined: such nodes are alike.
@@ -314,7 +315,8 @@ export interface GroupedRule {
   less?(): Deduction | undefined;
   /**
    * For a rule by which nodes of one group differ: says how, in terms of cpu and memory, which can be searched. False: this
-   * pod's needs more, and each node has to be looked at. Where it is true, the rule is not asked to filter or score.
+   * pod's needs more, and each node has to be looked at. Where it is true, the rule is not asked to filter or score. Asked once for
+   * all pods of a shape.
    */
   weighResources?(worth: WorthTerms, weight: number): boolean;
 }

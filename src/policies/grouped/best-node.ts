@@ -5,14 +5,17 @@
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { Rejection } from "../framework/types.js";
+import { ApartNodes } from "./apart-nodes.js";
 import type { ClusterGroups } from "./cluster-groups.js";
 import { EqualNodes } from "./equal-nodes.js";
 import type { FeasibleNodes } from "./feasible-nodes.js";
+import type { NodeCounts } from "./node-counts.js";
 import { PoolPlaces } from "./pool-places.js";
 import { type Pool, ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
 import { SampleSearch } from "./sample-search.js";
 import { type Sample, SampleWindow } from "./sample-window.js";
+import { mostOf, searchTree } from "./tree-search.js";
 import { type Deduction, type EquallyGood, ListedEquals, Winners } from "./winners.js";
 
 /** What a search asks of the profile's plugins, which see a few nodes that stand for all. */
@@ -22,7 +25,7 @@ export interface PluginsOnSamples {
   /** Weighted totals, resources left out. */
   score(feasible: FeasibleNodes): Float64Array;
   /** Lists of nodes that may be refused where others of their group are not, or the other way round; or are refused. */
-  apart(visit: (nodes: readonly number[], areRefused: boolean) => void): void;
+  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void;
   /** After {@link score}: what nodes are worth less than the sample of their group, resources left out. */
   less(): Deduction | undefined;
 }
@@ -48,19 +51,11 @@ const LESS_RARELY = 8;
 const TRIES = 128;
 const REST = 1024;
 
-/** Looked at by itself in this attempt, or known to be refused. */
-const ALONE = 1;
-const REFUSED = 2;
-
 export class BestNodeSearch {
   readonly #cache: SchedulerCache;
   readonly #groups: ClusterGroups;
   readonly #pools: ResourcePools;
-  /** By node id: {@link ALONE}, {@link REFUSED}, or 0 where a sample of its group stands for the node. */
-  #isApart = new Uint8Array(0);
-  /** The nodes apart; reused. */
-  #apart = new Int32Array(64);
-  #apartCount = 0;
+  readonly #apart: ApartNodes;
   /** By group, of this attempt: nodes with room, without those apart; the total of such nodes, NaN where they are refused. */
   #counts = new Int32Array(0);
   #own = new Float64Array(0);
@@ -88,33 +83,19 @@ export class BestNodeSearch {
   readonly #includes = (node: number): boolean => {
     const group = this.#groups.nodes.of[node] as number;
     return (
-      this.#isApart[node] === 0 &&
       (this.#counts[group] as number) > 0 &&
       this.#worth !== undefined &&
-      this.#pools.roomFor(this.#worth, node) === 1 &&
+      this.#pools.rows.fits(this.#worth, node) &&
+      !this.#apart.has(node) &&
       (this.#sample === undefined || this.#window.includes(node))
     );
-  };
-
-  /** With more nodes apart this attempt ends. */
-  #mostApart = 0;
-  readonly #addApart = (nodes: readonly number[], areRefused: boolean): void => {
-    if (this.#apartCount + nodes.length > this.#apart.length)
-      this.#apart = longer(this.#apart, 2 * (this.#apartCount + nodes.length));
-    // What is past the limit need not be complete.
-    if (this.#apartCount > this.#mostApart) return;
-    const isApart = this.#isApart;
-    for (let i = 0; i < nodes.length; i++) {
-      const node = nodes[i] as number;
-      if (isApart[node] === 0) this.#apart[this.#apartCount++] = node;
-      if (isApart[node] !== REFUSED) isApart[node] = areRefused ? REFUSED : ALONE;
-    }
   };
 
   constructor(groups: ClusterGroups) {
     this.#groups = groups;
     this.#cache = groups.cache;
     this.#pools = ResourcePools.of(groups);
+    this.#apart = new ApartNodes(this.#pools);
     this.#listed = new ListedEquals(groups.cache, this.#winners);
     this.#places = new PoolPlaces(groups.cache, this.#pools);
     this.#equalNodes = new EqualNodes(groups.cache, this.#pools, this.#places);
@@ -147,44 +128,26 @@ export class BestNodeSearch {
     const { nodeIdsEnd, nodeOrder } = this.#cache;
     const groups = this.#groups.nodes.count;
     if (groups * NODES_A_GROUP > nodeOrder.length && groups > MOST_GROUPS_ANYWAY) return undefined;
-    if (this.#isApart.length < nodeIdsEnd) this.#isApart = new Uint8Array(2 * nodeIdsEnd);
-    try {
-      if (!this.#setApart(plugins, nodeOrder.length / APART_MOST)) return undefined;
-      this.#pools.refresh();
-      if (this.#pools.isLacking) return undefined;
-      return this.#find(worth, plugins);
-    } finally {
-      for (let i = 0; i < this.#apartCount; i++) this.#isApart[this.#apart[i] as number] = 0;
-      this.#apartCount = 0;
-    }
-  }
-
-  /** False where there are too many. */
-  #setApart(plugins: PluginsOnSamples, most: number): boolean {
-    this.#mostApart = most;
-    plugins.apart(this.#addApart);
-    return this.#apartCount <= most;
+    const apart = this.#apart;
+    apart.clear(nodeIdsEnd);
+    plugins.apart(apart.add);
+    if (this.#sample !== undefined && apart.ifAny !== undefined) return undefined;
+    this.#pools.refresh();
+    if (this.#pools.isLacking) return undefined;
+    this.#countRoom(worth, groups);
+    if (!apart.takeFrom(this.#counts, worth, nodeOrder.length / APART_MOST)) return undefined;
+    return this.#find(worth, plugins);
   }
 
   #find(worth: ResourceWorth, plugins: PluginsOnSamples): BestNodes | undefined {
     const { of: groupOf, count: groupCount } = this.#groups.nodes;
-    const pools = this.#pools;
-    this.#countRoom(worth, groupCount);
     const counts = this.#counts;
     const feasible = this.#feasible.fill(0, 0, groupCount);
     // First a sample of each group, then the nodes apart that have room.
     const samples = this.#listSamples(groupCount);
     let end = samples;
-    for (let i = 0; i < this.#apartCount; i++) {
-      const node = this.#apart[i] as number;
-      // A guess would be wrong as often as right, and cost more than the node itself, which is far apart in memory from the last one.
-      const room = pools.roomFor(worth, node);
-      const group = groupOf[node] as number;
-      if (group < 0) continue;
-      counts[group] = (counts[group] as number) - room;
-      if (this.#isApart[node] === ALONE && room === 1) this.#asked[end++] = node;
-    }
     const asked = this.#asked;
+    for (const node of this.#apart.alone) asked[end++] = node;
     const verdicts = this.#verdicts;
     for (let i = 0; i < end; i++) verdicts[i] = undefined;
     plugins.judge(asked, end, verdicts, end === samples);
@@ -226,7 +189,6 @@ export class BestNodeSearch {
   #takeSample(sample: Sample, groupCount: number): boolean {
     const counts = this.#counts;
     const { sizes } = this.#groups.nodes;
-    if (this.#apartCount > 0) return false;
     for (let group = 0; group < groupCount; group++)
       if (counts[group] !== 0 && counts[group] !== sizes[group]) return false;
     this.#places.refresh();
@@ -240,18 +202,12 @@ export class BestNodeSearch {
       this.#feasible = new Int32Array(2 * groupCount);
       this.#own = new Float64Array(2 * groupCount);
     }
-    const counts = this.#counts.fill(0, 0, groupCount);
-    const pools = this.#pools;
-    const request = pools.requestOf(worth);
-    for (const pool of pools.all) {
-      const fitting = request < 0 ? pools.countFitting(pool, worth) : (pool.fitting[request] as number);
-      counts[pool.group] = (counts[pool.group] as number) + fitting;
-    }
+    this.#pools.countRoom(worth, this.#counts.fill(0, 0, groupCount));
   }
 
   /** Puts a node of each group that stands for the group into `asked`; none where all its nodes are apart. */
   #listSamples(groupCount: number): number {
-    const most = groupCount + this.#apartCount;
+    const most = groupCount + this.#apart.alone.length;
     if (this.#asked.length < most) {
       this.#asked = new Int32Array(2 * most);
       this.#groupOf = new Int32Array(2 * most);
@@ -261,7 +217,7 @@ export class BestNodeSearch {
     for (const pool of this.#pools.all) {
       const { group } = pool;
       if (hasSample[group] === 1 || this.#counts[group] === 0) continue;
-      const sample = this.#pools.sampleOf(pool, this.#isApart);
+      const sample = this.#pools.sampleOf(pool, this.#apart.ifAny);
       if (sample < 0) continue;
       hasSample[group] = 1;
       this.#asked[samples++] = sample;
@@ -285,7 +241,13 @@ export class BestNodeSearch {
       firsts.push(node);
     }
     const start = this.#sample === undefined ? undefined : this.#window.start;
-    const unnamed = { samples, counts: this.#counts, start, includes: this.#includes };
+    const unnamed = {
+      samples,
+      counts: this.#counts,
+      start,
+      includes: this.#includes,
+      refuse: this.#apart.refuse,
+    };
     return { nodes, groupOf, counts: this.#feasible, groups, samples: firsts, unnamed };
   }
 
@@ -305,19 +267,11 @@ export class BestNodeSearch {
     let most = Number.NEGATIVE_INFINITY;
     for (let i = ordinary; i < nodes.length; i++) {
       const node = nodes[i] as number;
-      pools.turnTo(worth, node);
-      totals[i] = (totals[i] as number) + pools.forest.scoreOf(worth, node);
+      totals[i] = (totals[i] as number) + pools.scoreOf(worth, node);
       most = Math.max(most, totals[i] as number);
     }
     const sample = this.#sample === undefined ? undefined : this.#window;
-    const exceptions = {
-      apart: this.#apart,
-      count: this.#apartCount,
-      marks: this.#isApart,
-      most,
-      less,
-      sample,
-    };
+    const exceptions = { apart: this.#apart, most, less, sample };
     const known = this.#equalNodes.find(worth, own, exceptions);
     if (known !== undefined) return known;
     if (sample !== undefined) {
@@ -338,29 +292,26 @@ export class BestNodeSearch {
   #searchPools(worth: ResourceWorth, own: Float64Array, less: Deduction | undefined): void {
     const pools = this.#pools;
     const winners = this.#winners;
-    winners.begin(this.#isApart, less);
+    winners.begin(this.#apart.ifAny, less);
     if (this.#bounds.length < pools.all.length) this.#bounds = new Float64Array(2 * pools.all.length);
     const bounds = this.#bounds;
+    const judge = pools.judgeOf(worth);
     // The most promising pool first: then most others have nothing to offer.
     let first: Pool | undefined;
     let most = Number.NEGATIVE_INFINITY;
     for (const pool of pools.all) {
       const ofGroup = own[pool.group] as number;
-      let bound = Number.NEGATIVE_INFINITY;
-      if (ofGroup !== Number.NEGATIVE_INFINITY) {
-        worth.on(pool.cpuMax, pool.memoryMax, pool.podsMax);
-        bound = ofGroup + pools.forest.most(worth, pool.root);
-      }
+      const bound = ofGroup === Number.NEGATIVE_INFINITY ? ofGroup : ofGroup + mostOf(pool.tree, judge);
       bounds[pool.index] = bound;
       if (bound <= most) continue;
       first = pool;
       most = bound;
     }
-    if (first !== undefined) this.#searchPool(first, worth, own);
+    if (first !== undefined) searchTree(first.tree, judge, own[first.group] as number, winners);
     for (const pool of pools.all) {
       const bound = bounds[pool.index] as number;
       if (pool !== first && bound >= winners.best && bound > Number.NEGATIVE_INFINITY)
-        this.#searchPool(pool, worth, own);
+        searchTree(pool.tree, judge, own[pool.group] as number, winners);
     }
   }
 
@@ -382,15 +333,4 @@ export class BestNodeSearch {
     this.#sampleSearch.find(worth, this.#cache.columns, nodes.subarray(0, count), totals, less);
     return this.#listedOfSample;
   }
-
-  #searchPool(pool: Pool, worth: ResourceWorth, own: Float64Array): void {
-    worth.on(pool.cpuMax, pool.memoryMax, pool.podsMax);
-    this.#pools.forest.search(pool.root, worth, own[pool.group] as number, this.#winners);
-  }
-}
-
-function longer(from: Int32Array, size: number): Int32Array<ArrayBuffer> {
-  const to = new Int32Array(size);
-  to.set(from);
-  return to;
 }

@@ -10,7 +10,7 @@ import { type PodClass, PodClasses } from "./pod-classes.js";
 export class ClusterGroups implements CacheFollower {
   readonly cache: SchedulerCache;
   readonly nodes = new NodeGroups();
-  readonly pods = new PodClasses();
+  #pods: PodClasses | undefined;
   /** Grows when namespaces' labels change: what selectors said of pods ends. */
   namespacesVersion = 0;
   static readonly #byCache = new WeakMap<SchedulerCache, ClusterGroups>();
@@ -30,6 +30,15 @@ export class ClusterGroups implements CacheFollower {
     this.cache = cache;
   }
 
+  /** Counted from when a rule first asks: a profile without rules about other pods pays nothing for them. */
+  get pods(): PodClasses {
+    if (this.#pods === undefined) {
+      this.#pods = new PodClasses();
+      for (const node of this.cache.nodeOrder) this.#countAll(node, 1);
+    }
+    return this.#pods;
+  }
+
   /** Are nodes told apart by all these labels? They are from now on, unless a key would leave each node alone. */
   ask(keys: Iterable<string>): boolean {
     const { generation } = this.nodes;
@@ -40,37 +49,42 @@ export class ClusterGroups implements CacheFollower {
   }
 
   nodeJoined(node: NodeInfo): void {
-    const group = this.nodes.add(node);
-    for (const pod of this.cache.podsOn(node.id)) this.#count(pod, node.id, group, 1);
+    this.nodes.add(node);
+    this.#countAll(node.id, 1);
   }
 
   nodeLeaves(node: NodeInfo): void {
-    const group = this.nodes.of[node.id] as number;
-    for (const pod of this.cache.podsOn(node.id)) this.#count(pod, node.id, group, -1);
+    this.#countAll(node.id, -1);
     this.nodes.remove(node);
   }
 
   podJoined(pod: PodInfo, node: number): void {
-    const group = this.nodes.of[node] ?? -1;
-    if (group >= 0) this.#count(pod, node, group, 1);
+    this.#count(pod, node, 1);
   }
 
   podLeft(pod: PodInfo, node: number): void {
-    const group = this.nodes.of[node] ?? -1;
-    if (group >= 0) this.#count(pod, node, group, -1);
+    this.#count(pod, node, -1);
   }
 
   namespacesChanged(): void {
     this.namespacesVersion++;
   }
 
-  #count(pod: PodInfo, node: number, group: number, delta: 1 | -1): void {
-    const { labels, terms } = this.pods.of(pod.shape, pod.terminating);
+  #countAll(node: number, delta: 1 | -1): void {
+    if (this.#pods !== undefined) for (const pod of this.cache.podsOn(node)) this.#count(pod, node, delta);
+  }
+
+  #count(pod: PodInfo, node: number, delta: 1 | -1): void {
+    if (this.#pods === undefined) return;
+    const group = this.nodes.of[node] ?? -1;
+    if (group < 0) return;
+    const { labels, terms } = this.#pods.of(pod.shape, pod.terminating);
     countIn(labels, node, group, delta);
     if (terms !== undefined) countIn(terms, node, group, delta);
   }
 
   #recount(): void {
+    if (this.#pods === undefined) return;
     for (const pods of this.pods.all) pods.byGroup = this.#byGroup(pods);
     for (const pods of this.pods.withTerms) pods.byGroup = this.#byGroup(pods);
   }

@@ -4,10 +4,12 @@
  */
 import { between, clearBit, countBits, kthBit, setBit } from "../../units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
+import type { ApartNodes } from "./apart-nodes.js";
 import { KnownNodes } from "./known-nodes.js";
 import type { PoolPlaces } from "./pool-places.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
+import { mostOf } from "./tree-search.js";
 import { type Deduction, type EquallyGood, ListedEquals, Winners } from "./winners.js";
 
 /** With fewer a search costs no more than to keep them. */
@@ -38,10 +40,8 @@ interface Request {
 
 /** Which nodes a pod leaves out or judges by themselves. */
 export interface Exceptions {
-  /** The first `count` nodes of this list are not to be found: `marks` is not 0 for them. */
-  readonly apart: Int32Array;
-  readonly count: number;
-  readonly marks: Uint8Array;
+  /** These are not to be found. */
+  readonly apart: ApartNodes;
   /** The best total among them. */
   readonly most: number;
   readonly less: Deduction | undefined;
@@ -62,7 +62,7 @@ export class EqualNodes implements EquallyGood {
   count = 0;
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
-  readonly #requests = new Map<string, Request>();
+  readonly #requests = new Map<ResourceWorth, Request>();
   /** Of how many of them something is known. */
   #kept = 0;
   readonly #places: PoolPlaces;
@@ -85,11 +85,11 @@ export class EqualNodes implements EquallyGood {
   }
 
   /** So many nodes were equally good for this pod, or might be. Where they are many, the next {@link find} may know them. */
-  remember({ key }: ResourceWorth, equals: number): void {
+  remember(worth: ResourceWorth, equals: number): void {
     const seen = this.#pools.changes;
-    const request = this.#requests.get(key);
+    const request = this.#requests.get(worth);
     if (request === undefined) {
-      this.#requests.set(key, { seen, equals, row: 0, rowBefore: 0, known: undefined });
+      this.#requests.set(worth, { seen, equals, row: 0, rowBefore: 0, known: undefined });
       return;
     }
     request.equals = equals;
@@ -103,7 +103,7 @@ export class EqualNodes implements EquallyGood {
   find(worth: ResourceWorth, own: Float64Array, exceptions: Exceptions): EquallyGood | undefined {
     this.#restore();
     this.#follow();
-    const request = this.#requests.get(worth.key);
+    const request = this.#requests.get(worth);
     if (request === undefined) return undefined;
     // Each node that is worth less is looked at: that may be the dearer way.
     const otherwise = Math.max(request.equals, exceptions.sample?.looked ?? 0);
@@ -209,17 +209,16 @@ export class EqualNodes implements EquallyGood {
     for (const pool of pools.all) {
       const ofGroup = own[pool.group] as number;
       if (ofGroup === Number.NEGATIVE_INFINITY || !Number.isNaN(known.best[pool.index])) continue;
-      worth.on(pool.cpuMax, pool.memoryMax, pool.podsMax);
-      if (ofGroup + pools.forest.most(worth, pool.root) < Math.max(best, this.#winners.best)) continue;
+      if (ofGroup + mostOf(pool.tree, pools.judgeOf(worth)) < Math.max(best, this.#winners.best)) continue;
       best = Math.max(best, ofGroup + known.search(worth, pool, this.#winners));
       this.#compareListed(known, own, exceptions);
     }
     return best;
   }
 
-  #compareListed({ listed }: KnownNodes, own: Float64Array, { marks, less, sample }: Exceptions): void {
+  #compareListed({ listed }: KnownNodes, own: Float64Array, { apart, less, sample }: Exceptions): void {
     const winners = this.#winners;
-    winners.begin(marks, less);
+    winners.begin(apart.ifAny, less);
     // Not by its iterator, which makes an object for each.
     listed.forEach((score, node) => {
       const total = (own[this.#pools.poolOf(node)?.group as number] as number) + score;
@@ -247,11 +246,13 @@ export class EqualNodes implements EquallyGood {
     return members & (this.#bits[at] as number);
   }
 
-  #leaveOut({ apart, count, less, sample }: Exceptions): void {
+  #leaveOut({ apart, less, sample }: Exceptions): void {
     const cache = this.#cache;
-    for (let i = 0; i < count; i++) {
-      const place = cache.nodePosition(apart[i] as number);
-      if (this.#isAt(place)) this.#leaveOutAt(place);
+    for (const { nodes } of apart.lists) {
+      for (const node of nodes) {
+        const place = cache.nodePosition(node);
+        if (this.#isAt(place)) this.#leaveOutAt(place);
+      }
     }
     if (less === undefined) return;
     const { nodes } = less;

@@ -1,3 +1,4 @@
+import type { NodeCounts } from "./node-counts.js";
 import type { NodeGroups } from "./node-groups.js";
 
 /** The nodes that an attempt scores, and the groups they are of. */
@@ -25,6 +26,8 @@ export interface UnnamedNodes {
   readonly start: number | undefined;
   /** Is this node one of them? It is live, and of a group that has a sample. */
   includes(node: number): boolean;
+  /** Is it known that none of these nodes is feasible, named or not? */
+  refuse(nodes: NodeCounts): boolean;
 }
 
 /** Sorts nodes by group into buffers that are reused: what it returns ends with the next call. */

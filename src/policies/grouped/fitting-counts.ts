@@ -1,3 +1,5 @@
+import { withLength } from "../../units/columns.js";
+
 /** More different requests than this are counted in the tree each time. */
 const MOST_REQUESTS = 2048;
 
@@ -34,8 +36,8 @@ export class FittingCounts {
     const id = this.#count++;
     byMemory.set(memoryBytes, id);
     if (id === this.#cpu.length) {
-      this.#cpu = longer(this.#cpu, 2 * id);
-      this.#memory = longer(this.#memory, 2 * id);
+      this.#cpu = withLength(this.#cpu, 2 * id);
+      this.#memory = withLength(this.#memory, 2 * id);
     }
     this.#cpu[id] = this.#cpuSteps.add(cpuMilli, this.#cpu.subarray(0, id));
     this.#memory[id] = this.#memorySteps.add(memoryBytes, this.#memory.subarray(0, id));
@@ -53,7 +55,7 @@ export class FittingCounts {
 
   /** A pool's counts with room for all requests. */
   roomIn(pool: Counted): Int32Array {
-    if (pool.fitting.length < this.#cpu.length) pool.fitting = longer(pool.fitting, this.#cpu.length);
+    if (pool.fitting.length < this.#cpu.length) pool.fitting = withLength(pool.fitting, this.#cpu.length);
     return pool.fitting;
   }
 
@@ -109,10 +111,4 @@ class Steps {
       if ((others[i] as number) > before) others[i] = (others[i] as number) + 1;
     return before + 1;
   }
-}
-
-function longer(from: Int32Array, size: number): Int32Array<ArrayBuffer> {
-  const to = new Int32Array(size);
-  to.set(from);
-  return to;
 }

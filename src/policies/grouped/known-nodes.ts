@@ -1,9 +1,10 @@
 import { clearBit, hasBit, setBit } from "../../units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import { NODE } from "./forest-layout.js";
+import { Score } from "./layout.js";
 import type { PoolPlaces } from "./pool-places.js";
-import { PLACE, POOL, type Pool, type ResourcePools } from "./resource-pools.js";
+import { Change, type Pool, type ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
+import { searchTree } from "./tree-search.js";
 import type { Winners } from "./winners.js";
 
 /** So few best nodes are listed, and those after them are known, too: a sample may have none of the few. */
@@ -44,21 +45,20 @@ export class KnownNodes {
   look(worth: ResourceWorth, at: number): void {
     const pools = this.#pools;
     const { changed } = pools;
-    const node = (changed[at + NODE] as number) | 0;
-    const index = (changed[at + POOL] as number) | 0;
+    const node = (changed[at + Change.Node] as number) | 0;
+    const index = (changed[at + Change.Pool] as number) | 0;
     const best = this.best[index] as number;
     if (Number.isNaN(best)) return;
     const pool = pools.all[index] as Pool;
-    const place = (changed[at + PLACE] as number) | 0;
+    const place = (changed[at + Change.Place] as number) | 0;
     const isOne = hasBit(this.bits, place);
-    worth.on(pool.cpuMax, pool.memoryMax, pool.podsMax);
-    const fits = worth.fits(changed, at);
-    if (!isOne && (!fits || worth.atMost(changed, at) < best)) {
+    const score = worth.score(pool.tree.capacity, changed, at);
+    const now = score === Score.NoRoom ? Number.NEGATIVE_INFINITY : score;
+    if (!isOne && now < best) {
       // As nearly all.
       if (this.listed.size > 0) this.listed.delete(node);
       return;
     }
-    const now = fits ? worth.score(changed, at) : Number.NEGATIVE_INFINITY;
     if (now > best) this.listed.set(node, now);
     else this.listed.delete(node);
     const count = this.counts[index] as number;
@@ -89,17 +89,13 @@ export class KnownNodes {
 
   /** Lists the best nodes of the pool while they are few; returns what the many after them are worth. */
   search(worth: ResourceWorth, pool: Pool, winners: Winners): number {
-    const marks = new Uint8Array(this.#cache.nodeIdsEnd);
     let listed = 0;
     for (;;) {
-      winners.begin(marks, undefined);
-      this.#pools.forest.search(pool.root, worth, 0, winners);
+      winners.begin(listed === 0 ? undefined : this.listed, undefined);
+      searchTree(pool.tree, this.#pools.judgeOf(worth), 0, winners);
       listed += winners.count;
       if (winners.count === 0 || listed > MOST_LISTED) break;
-      for (const node of winners.all()) {
-        marks[node] = 1;
-        this.listed.set(node, winners.best);
-      }
+      for (const node of winners.all()) this.listed.set(node, winners.best);
     }
     for (const node of winners.all()) setBit(this.bits, this.#cache.nodePosition(node));
     this.counts[pool.index] = winners.count;

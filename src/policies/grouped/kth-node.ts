@@ -1,6 +1,8 @@
 /** So many values are first counted by their leading bits. */
-const MANY = 128;
-const BUCKET_BITS = 8;
+const MANY = 16;
+const BUCKET_BITS = 6;
+/** By bucket, of the last call. */
+const SIZES = new Int32Array(1 << BUCKET_BITS);
 
 /** The k-th smallest of some whole numbers from 0 to `below`, which come in any order, each once, and change places. */
 export function kthSmallest(values: Int32Array, k: number, below: number): number {
@@ -9,7 +11,7 @@ export function kthSmallest(values: Int32Array, k: number, below: number): numbe
 
 function selectInBucket(values: Int32Array, k: number, below: number): number {
   const shift = Math.max(0, 32 - Math.clz32(below) - BUCKET_BITS);
-  const sizes = new Int32Array(1 << BUCKET_BITS);
+  const sizes = SIZES.fill(0);
   for (let i = 0; i < values.length; i++) {
     const bucket = (values[i] as number) >>> shift;
     sizes[bucket] = (sizes[bucket] as number) + 1;

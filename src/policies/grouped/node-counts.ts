@@ -2,6 +2,14 @@ const EMPTY = -1;
 /** Fibonacci hashing: 2^32 divided by the golden ratio. */
 const SPREAD = 0x9e3779b1;
 
+/** Hears of a node after it got its first one, and after it lost its last. */
+export interface NodeWatcher {
+  listed(node: number): void;
+  unlisted(node: number): void;
+}
+
+const NOBODY: readonly NodeWatcher[] = [];
+
 /** How many of something are on which nodes, for as few nodes as there are. Nothing is allocated as they come and go. */
 export class NodeCounts {
   /** *Invariant:* `counts[i]`, above 0, belongs to `nodes[i]`; nodes with more come first. */
@@ -12,6 +20,15 @@ export class NodeCounts {
   #shift = 32 - 3;
   /** By number: how many nodes have as many or more; missing at the end: none. */
   readonly #withMost: number[] = [0, 0];
+  #watchers = NOBODY;
+
+  watch(watcher: NodeWatcher): void {
+    this.#watchers = [...this.#watchers, watcher];
+  }
+
+  unwatch(watcher: NodeWatcher): void {
+    this.#watchers = this.#watchers.filter((other) => other !== watcher);
+  }
 
   of(node: number): number {
     const at = this.#find(node);
@@ -27,6 +44,7 @@ export class NodeCounts {
       this.counts.push(delta);
       this.#withMost[1] = this.nodes.length;
       if (4 * this.nodes.length > this.#table.length) this.#grow();
+      for (const watcher of this.#watchers) watcher.listed(node);
       return;
     }
     const before = this.counts[this.#table[at + 1] as number] as number;
@@ -50,6 +68,7 @@ export class NodeCounts {
     this.nodes.pop();
     this.counts.pop();
     this.#free(at);
+    for (const watcher of this.#watchers) watcher.unlisted(node);
   }
 
   /** The node at `at` in the table changes places with another one that has as many. */

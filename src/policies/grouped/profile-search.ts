@@ -9,6 +9,7 @@ import type { FeasibleNodes, FeasibleSorter } from "./feasible-nodes.js";
 import type { GroupAnswers } from "./group-answers.js";
 import { GroupScorer } from "./group-scorer.js";
 import type { ScanPlugins } from "./grouped-scan.js";
+import type { NodeCounts } from "./node-counts.js";
 import { ResourceWorth, type WorthTerms } from "./resource-worth.js";
 import { SampleSearch } from "./sample-search.js";
 import type { Sample } from "./sample-window.js";
@@ -26,9 +27,9 @@ export class ProfileSearch implements PluginsOnSamples {
   /** Is there a filter that says which nodes have room? */
   readonly #knowsRoom: boolean;
   readonly #canSearch: boolean;
-  readonly #worths = new ShapeMemory<ResourceWorth>();
-  /** Of the last pod. */
-  readonly #terms: WorthTerms = { fit: undefined, fitWeight: 0, balance: undefined, balanceWeight: 0 };
+  /** False: more than a matter of cpu and memory. Shapes that ask for the same share theirs. */
+  readonly #worths = new ShapeMemory<ResourceWorth | false>();
+  readonly #worthsByKey = new Map<string, ResourceWorth>();
   #search: BestNodeSearch | undefined;
   readonly #sampleSearch = new SampleSearch();
   #pod: PodInfo | undefined;
@@ -92,7 +93,7 @@ export class ProfileSearch implements PluginsOnSamples {
     return this.#scorer.score(pod, ClusterGroups.of(this.#cache), feasible);
   }
 
-  apart(visit: (nodes: readonly number[], areRefused: boolean) => void): void {
+  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     for (const rule of this.#judging) rule.apart?.(visit);
     for (const rule of this.#scoring) if (!this.#judging.includes(rule)) rule.apart?.(visit);
   }
@@ -113,17 +114,22 @@ export class ProfileSearch implements PluginsOnSamples {
 
   /** undefined where resources are more than a matter of cpu and memory. */
   #worthFor(shape: PodShape): ResourceWorth | undefined {
-    const terms = this.#terms;
-    terms.fit = undefined;
-    terms.fitWeight = 0;
-    terms.balance = undefined;
-    terms.balanceWeight = 0;
+    let worth = this.#worths.get(shape);
+    if (worth === undefined) {
+      worth = this.#weigh(shape);
+      this.#worths.set(shape, worth);
+    }
+    return worth === false ? undefined : worth;
+  }
+
+  #weigh(shape: PodShape): ResourceWorth | false {
+    const terms: WorthTerms = {};
     for (const { rule, weight } of this.#weighing)
-      if (rule.weighResources?.(terms, weight) === false) return undefined;
-    const known = this.#worths.get(shape);
-    if (known?.isOf(terms) === true) return known;
-    const worth = new ResourceWorth(shape, terms);
-    this.#worths.set(shape, worth);
+      if (rule.weighResources?.(terms, weight) === false) return false;
+    const made = new ResourceWorth(shape, terms);
+    if (!made.isSearchable) return false;
+    const worth = this.#worthsByKey.get(made.key) ?? made;
+    this.#worthsByKey.set(worth.key, worth);
     return worth;
   }
 }

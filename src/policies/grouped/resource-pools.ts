@@ -1,47 +1,48 @@
 import { assert } from "../../assert.js";
 import type { CacheColumns, CacheFollower, SchedulerCache } from "../framework/cache.js";
 import { CPU, MEMORY, type NodeInfo, type PodInfo } from "../framework/types.js";
+import { BarredNodes } from "./barred-nodes.js";
 import type { ClusterGroups } from "./cluster-groups.js";
 import { FittingCounts } from "./fitting-counts.js";
-import { ENTRY, NODE } from "./forest-layout.js";
-import { NodeForest } from "./node-forest.js";
+import { At, Axis, Leaf } from "./layout.js";
 import type { NodeGroups } from "./node-groups.js";
-import {
-  AXES,
-  CPU_NON_ZERO,
-  CPU_USED,
-  isMeasurable,
-  MEMORY_NON_ZERO,
-  MEMORY_USED,
-  POD_COUNT,
-  type ResourceWorth,
-} from "./resource-worth.js";
+import { NodeRows } from "./node-rows.js";
+import { type Capacity, isMeasurable, type ResourceWorth } from "./resource-worth.js";
+import { ShareJudge } from "./share-judge.js";
+import { anyNode, countFitting } from "./tree-search.js";
+import { UsageTree } from "./usage-tree.js";
+import type { NodeSet } from "./winners.js";
 
 /** With more changes than this at once it costs less to count anew who fits. */
 const MOST_CHANGES = 4096;
 /** Changes that are remembered by node; a power of two. */
 const CHANGES_KEPT = 2 ** 14;
+/** A request that is counted only once has leaves halved down to this part of a tree: finer ones would slow each change. */
+const COARSE_LEAVES = 16;
 
 /** Live nodes of one group with equal amounts to give. */
 export interface Pool {
   /** Its place among all pools. */
   readonly index: number;
   readonly group: number;
-  readonly cpuMax: number;
-  readonly memoryMax: number;
   readonly podsMax: number;
-  /** Of its tree in the forest. */
-  readonly root: number;
+  /** Those of them that may have another pod. */
+  readonly tree: UsageTree;
   /** See {@link FittingCounts}. */
   fitting: Int32Array;
-  /** A node that is, or was, in it. */
+  /** One of them, or -1. */
   sample: number;
 }
 
-/** A change is a row of numbers: an entry of a leaf, then the place of the node's pool among all, and its own in the order of nodes. */
-export const POOL = ENTRY;
-export const PLACE = ENTRY + 1;
-const CHANGE = ENTRY + 2;
+/** A change is a row of numbers: what is in use by axis, NaN where the node takes no pod, then these. */
+export const enum Change {
+  Node = 4,
+  /** Its place among all pools. */
+  Pool,
+  /** Of the node in their order. */
+  Place,
+  Size,
+}
 
 /** What has happened to a node: pods came or went, or it joined, left or changed itself. */
 const FILLED = 1;
@@ -51,23 +52,23 @@ const ANOTHER = 2;
 export class ResourcePools implements CacheFollower {
   readonly #cache: SchedulerCache;
   readonly #groups: NodeGroups;
-  #forest = new NodeForest();
+  /** Equal ones are one object: a judge sees at once that it has turned to it. */
+  readonly #capacities = new Map<string, Capacity>();
+  readonly #judges = new WeakMap<ResourceWorth, ShareJudge>();
+  /** The order of nodes that trees know. */
+  #order: Int32Array | undefined;
   #pools: Pool[] = [];
   #isLacking = false;
   readonly #byKey = new Map<string, Pool>();
-  /** By node id. */
-  #poolOf: (Pool | undefined)[] = [];
+  readonly rows = new NodeRows();
+  readonly barred = new BarredNodes(this.rows);
   readonly #fitting = new FittingCounts();
-  /** By node id cpu, then memory, as last counted; NaN where the node takes no pod: nothing fits into that. */
-  #free = new Float64Array(0);
   #generation = -1;
-  /** Nodes to be looked at again, each once. */
-  #changed: number[] = [];
-  /** By node id: what has happened since. */
-  #what = new Uint8Array(0);
-  readonly #point = new Float64Array(AXES);
+  /** The first so many are to be looked at again, each once. */
+  readonly #touched: number[] = [];
+  #touchedCount = 0;
   /** What is in use on nodes where that has changed; the last changes, around. */
-  readonly changed = new Float64Array(CHANGES_KEPT * CHANGE);
+  readonly changed = new Float64Array(CHANGES_KEPT * Change.Size);
   #changes = 0;
   #membership = 0;
 
@@ -94,13 +95,9 @@ export class ResourcePools implements CacheFollower {
     return this.#pools;
   }
 
-  /** Has a node hardly any cpu or memory? See {@link isMeasurable}. */
+  /** Is there a node that can't be searched for? See {@link isMeasurable}. */
   get isLacking(): boolean {
     return this.#isLacking;
-  }
-
-  get forest(): NodeForest {
-    return this.#forest;
   }
 
   /** Grows when a node is in another pool than before. */
@@ -122,64 +119,76 @@ export class ResourcePools implements CacheFollower {
    * {@link membership} or the order of nodes changes.
    */
   changedAt(nth: number): number {
-    return (nth % CHANGES_KEPT) * CHANGE;
+    return (nth % CHANGES_KEPT) * Change.Size;
   }
 
   /** undefined where the node is not live. */
   poolOf(node: number): Pool | undefined {
-    return this.#poolOf[node];
+    const index = this.rows.poolOf(node);
+    return index < 0 ? undefined : this.#pools[index];
   }
 
-  /** Turns the pod's judge to what this live node has to give. */
-  turnTo(worth: ResourceWorth, node: number): void {
-    const pool = this.#poolOf[node];
+  /** What the resources of a node are worth that has room for the pod. */
+  scoreOf(worth: ResourceWorth, node: number): number {
+    const pool = this.poolOf(node);
     assert(pool !== undefined, "a live node is in a pool");
-    worth.on(pool.cpuMax, pool.memoryMax, pool.podsMax);
+    return this.rows.score(worth, pool.tree.capacity, node);
   }
 
-  /** 1 where this live node has room for the pod, 0 where not. */
-  roomFor({ cpuMilli, memoryBytes }: ResourceWorth, node: number): number {
-    const at = 2 * node;
-    return +(cpuMilli <= (this.#free[at] as number)) & +(memoryBytes <= (this.#free[at + 1] as number));
+  /** For the trees of these pools. */
+  judgeOf(worth: ResourceWorth): ShareJudge {
+    let judge = this.#judges.get(worth);
+    if (judge === undefined) {
+      judge = new ShareJudge(worth, this.rows);
+      this.#judges.set(worth, judge);
+    }
+    return judge;
   }
 
-  /** The pod's request has this place in each pool's `fitting`; -1: there are too many, {@link countFitting} has to look. */
-  requestOf(worth: ResourceWorth): number {
-    return this.#fitting.idOf(worth.cpuMilli, worth.memoryBytes, (id) => {
-      for (const pool of this.#pools) this.#fitting.roomIn(pool)[id] = this.countFitting(pool, worth);
+  /** Adds to `counts`, by group, how many nodes have room for the pod. */
+  countRoom(worth: ResourceWorth, counts: Int32Array): void {
+    const request = this.#fitting.idOf(worth.cpuMilli, worth.memoryBytes, (id) => {
+      for (const pool of this.#pools)
+        this.#fitting.roomIn(pool)[id] = countFitting(
+          pool.tree,
+          this.judgeOf(worth),
+          Leaf.Nodes + Math.floor(pool.tree.count(At.Root) / COARSE_LEAVES),
+        );
     });
+    for (const pool of this.#pools) {
+      const fitting =
+        request < 0
+          ? countFitting(pool.tree, this.judgeOf(worth), Leaf.Nodes)
+          : (pool.fitting[request] as number);
+      counts[pool.group] = (counts[pool.group] as number) + fitting;
+    }
   }
 
-  /** A node of the pool for which `leftOut` has 0, or -1. */
-  sampleOf(pool: Pool, leftOut: Uint8Array): number {
-    const { sample } = pool;
-    if (this.#poolOf[sample] !== pool || leftOut[sample] !== 0)
-      pool.sample = this.#forest.any(pool.root, leftOut);
+  /** A node of the pool that is not left out; -1: none of those may have another pod. */
+  sampleOf(pool: Pool, leftOut: NodeSet | undefined): number {
+    if (pool.sample < 0 || leftOut?.has(pool.sample) === true) pool.sample = anyNode(pool.tree, leftOut);
     return pool.sample;
   }
 
-  /** How many nodes of the pool have room for the pod. */
-  countFitting({ cpuMax, memoryMax, podsMax, root }: Pool, worth: ResourceWorth): number {
-    worth.on(cpuMax, memoryMax, podsMax);
-    return this.#forest.countFitting(worth, root);
-  }
-
   refresh(): void {
-    if (this.#changed.length > MOST_CHANGES) this.#fitting.forget();
+    if (this.#touchedCount > MOST_CHANGES) this.#fitting.forget();
     if (this.#generation !== this.#groups.generation) {
       this.#generation = this.#groups.generation;
       this.#startAnew();
     }
-    if (this.#changed.length === 0) return;
-    const { columns } = this.#cache;
-    for (const node of this.#changed) {
-      if (this.#what[node] === ANOTHER) this.#changePool(node, columns);
-      const pool = this.#poolOf[node];
-      this.#what[node] = 0;
+    const { columns, nodeOrder } = this.#cache;
+    if (nodeOrder !== this.#order)
+      for (const { tree } of this.#pools) tree.reorder((node) => this.#cache.nodePosition(node));
+    this.#order = nodeOrder;
+    for (let i = 0; i < this.#touchedCount; i++) {
+      const node = this.#touched[i] as number;
+      let pool = this.poolOf(node);
+      if (!Number.isNaN(this.rows.cpuFree(node))) pool?.tree.remove(node);
+      if (this.rows.takeNews(node) === ANOTHER) pool = this.#changePool(node, columns);
       // Pods may come and go on nodes that are not live.
       if (pool !== undefined) this.#refill(pool, node, columns);
     }
-    this.#changed = [];
+    this.#touchedCount = 0;
   }
 
   nodeJoined(node: NodeInfo): void {
@@ -203,68 +212,57 @@ export class ResourcePools implements CacheFollower {
   }
 
   #touch(node: number, what: number): void {
-    if (node >= this.#what.length) {
-      const size = 2 * node + 64;
-      const longer = new Uint8Array(size);
-      longer.set(this.#what);
-      this.#what = longer;
-      const free = new Float64Array(2 * size).fill(Number.NaN);
-      free.set(this.#free);
-      this.#free = free;
-    }
-    const known = this.#what[node] as number;
-    if (known === 0) this.#changed.push(node);
-    if (what > known) this.#what[node] = what;
+    if (this.rows.tell(node, what)) this.#touched[this.#touchedCount++] = node;
   }
 
   #startAnew(): void {
-    this.#forest = new NodeForest();
     this.#pools = [];
     this.#isLacking = false;
     this.#byKey.clear();
-    this.#poolOf = [];
     this.#membership++;
     this.#fitting.forget();
-    this.#free.fill(Number.NaN);
+    this.barred.forget();
+    this.rows.clear();
     for (const node of this.#cache.nodeOrder) this.#touch(node, ANOTHER);
   }
 
-  /** To the pool that the node belongs to now, where it is still to be put into the tree. */
-  #changePool(node: number, columns: CacheColumns): void {
-    const before = this.#poolOf[node];
+  /** Takes the node out of its pool, and returns the one that it belongs to now. */
+  #changePool(node: number, columns: CacheColumns): Pool | undefined {
+    const before = this.poolOf(node);
     if (before !== undefined) {
-      this.#forest.remove(node);
-      this.#recount(before, node, Number.NaN, Number.NaN);
+      const { rows } = this;
+      this.#fitting.changed(before, rows.cpuFree(node), rows.memoryFree(node), Number.NaN, Number.NaN);
+      this.barred.count(node, -1);
+      rows.clear(node, node + 1);
+      if (before.sample === node) before.sample = -1;
     }
     const group = this.#groups.of[node] ?? -1;
     const pool = group < 0 ? undefined : this.#poolFor(group, node, columns);
     if (pool !== before) this.#membership++;
-    this.#poolOf[node] = pool;
+    return pool;
   }
 
   #refill(pool: Pool, node: number, columns: CacheColumns): void {
-    const point = this.#point;
-    readPoint(columns, node, point);
-    this.#forest.put(pool.root, node, point);
+    const { changed, rows, barred } = this;
+    const place = this.#cache.nodePosition(node);
     const at = this.changedAt(this.#changes++);
-    this.changed.set(point, at);
-    this.changed[at + NODE] = node;
-    this.changed[at + POOL] = pool.index;
-    this.changed[at + PLACE] = this.#cache.nodePosition(node);
-    if ((point[POD_COUNT] as number) < pool.podsMax) {
-      const cpuFree = pool.cpuMax - (point[CPU_USED] as number);
-      this.#recount(pool, node, cpuFree, pool.memoryMax - (point[MEMORY_USED] as number));
-    } else this.#recount(pool, node, Number.NaN, Number.NaN);
-  }
-
-  #recount(pool: Pool, node: number, cpuFree: number, memoryFree: number): void {
-    const at = 2 * node;
-    const cpuBefore = this.#free[at] as number;
-    const memoryBefore = this.#free[at + 1] as number;
-    if (cpuFree === cpuBefore && memoryFree === memoryBefore) return;
-    this.#free[at] = cpuFree;
-    this.#free[at + 1] = memoryFree;
-    this.#fitting.changed(pool, cpuBefore, memoryBefore, cpuFree, memoryFree);
+    const isFull = (columns.podCount[node] as number) >= pool.podsMax;
+    const cpuUsed = isFull ? Number.NaN : ((columns.requested[CPU] as Float64Array)[node] as number);
+    const memoryUsed = isFull ? Number.NaN : ((columns.requested[MEMORY] as Float64Array)[node] as number);
+    changed[at + Axis.CpuUsed] = cpuUsed;
+    changed[at + Axis.MemoryUsed] = memoryUsed;
+    changed[at + Axis.CpuNonZero] = columns.nonZeroCpuMilli[node] as number;
+    changed[at + Axis.MemoryNonZero] = columns.nonZeroMemoryBytes[node] as number;
+    changed[at + Change.Node] = node;
+    changed[at + Change.Pool] = pool.index;
+    changed[at + Change.Place] = place;
+    const cpuBefore = rows.cpuFree(node);
+    const memoryBefore = rows.memoryFree(node);
+    barred.count(node, -1);
+    rows.set(node, pool.index, pool.tree.capacity, changed, at);
+    barred.count(node, 1);
+    this.#fitting.changed(pool, cpuBefore, memoryBefore, rows.cpuFree(node), rows.memoryFree(node));
+    if (!isFull) pool.tree.add(node, place);
   }
 
   #poolFor(group: number, node: number, { allocatable, podsMax }: CacheColumns): Pool {
@@ -274,29 +272,20 @@ export class ResourcePools implements CacheFollower {
     const key = `${group}/${cpuMax}/${memoryMax}/${pods}`;
     let pool = this.#byKey.get(key);
     if (pool === undefined) {
-      const root = this.#forest.plant(cpuMax, memoryMax);
+      const capacity = this.#capacities.get(`${cpuMax}/${memoryMax}`) ?? { cpuMax, memoryMax };
+      this.#capacities.set(`${cpuMax}/${memoryMax}`, capacity);
       pool = {
         index: this.#pools.length,
         group,
-        cpuMax,
-        memoryMax,
         podsMax: pods,
-        root,
+        tree: new UsageTree(capacity, this.rows),
         fitting: new Int32Array(0),
         sample: node,
       };
       this.#byKey.set(key, pool);
       this.#pools.push(pool);
-      this.#isLacking ||= !isMeasurable(cpuMax, memoryMax);
+      this.#isLacking ||= !isMeasurable(capacity);
     }
     return pool;
   }
-}
-
-function readPoint(columns: CacheColumns, node: number, point: Float64Array): void {
-  point[CPU_USED] = columns.requested[CPU]?.[node] ?? 0;
-  point[MEMORY_USED] = columns.requested[MEMORY]?.[node] ?? 0;
-  point[CPU_NON_ZERO] = columns.nonZeroCpuMilli[node] as number;
-  point[MEMORY_NON_ZERO] = columns.nonZeroMemoryBytes[node] as number;
-  point[POD_COUNT] = columns.podCount[node] as number;
 }

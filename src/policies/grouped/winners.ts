@@ -1,5 +1,12 @@
+import { withLength } from "../../units/columns.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import { kthSmallest } from "./kth-node.js";
+import { Entry } from "./layout.js";
+
+/** Some nodes. */
+export interface NodeSet {
+  has(node: number): boolean;
+}
 
 /** What nodes are worth less than the best of their group with the same resources. */
 export interface Deduction {
@@ -18,20 +25,26 @@ export interface EquallyGood {
   all(): Int32Array;
 }
 
+const UNKNOWN = -1;
+/** No score of resources is as high. */
+const OUT_OF_REACH = 2 ** 29;
+
 /** The nodes of the best total so far in one search. */
 export class Winners {
   best = Number.NEGATIVE_INFINITY;
   count = 0;
   /** The first `count`, in no order. */
   nodes = new Int32Array(64);
-  /** By node id: not 0 where the search leaves the node to others. */
-  #marks: Uint8Array = new Uint8Array(0);
+  /** Their places in the order of nodes, or {@link UNKNOWN}. */
+  places = new Int32Array(64);
+  /** The search leaves these to others. */
+  #leftOut: NodeSet | undefined;
   #less: Deduction | undefined;
 
-  begin(marks: Uint8Array, less: Deduction | undefined): void {
+  begin(leftOut: NodeSet | undefined, less: Deduction | undefined): void {
     this.best = Number.NEGATIVE_INFINITY;
     this.count = 0;
-    this.#marks = marks;
+    this.#leftOut = leftOut;
     this.#less = less;
   }
 
@@ -42,17 +55,78 @@ export class Winners {
 
   /** `total`: as others of its group have it with the same resources. */
   offer(node: number, total: number): void {
-    if (total < this.best || this.#marks[node] !== 0) return;
+    if (total < this.best || this.#leftOut?.has(node) === true) return;
     this.take(node, this.#less === undefined ? total : total - this.#less.of(node));
+  }
+
+  /** The score that nodes need which are worth so much without their resources. */
+  leastScore(own: number): number {
+    const lead = this.best - own;
+    if (lead > OUT_OF_REACH) return OUT_OF_REACH;
+    return lead > 0 ? lead | 0 : 0;
+  }
+
+  /** Offers `count` entries of a leaf in a row, whose totals are `own` and their scores. */
+  offerEach(entries: Int32Array, from: number, count: number, scores: Int32Array, own: number): void {
+    let least = this.leastScore(own);
+    if (this.#leftOut !== undefined || this.#less !== undefined) {
+      for (let i = 0; i < count; i++) {
+        const score = scores[i] as number;
+        if (score >= least) this.offer(entries[from + i * Entry.Size + Entry.Node] as number, own + score);
+      }
+      return;
+    }
+    this.#reserve(count);
+    const { nodes, places } = this;
+    // To write each behind those found costs less than to guess which are as good.
+    let first = own + least === this.best ? 0 : this.count;
+    let found = this.count;
+    for (let i = 0, at = from | 0; i < count; i++, at += Entry.Size) {
+      const score = scores[i] as number;
+      if (score > least) {
+        least = score;
+        first = found;
+      }
+      nodes[found] = entries[at + Entry.Node] as number;
+      places[found] = entries[at + Entry.Place] as number;
+      found += 1 + ((score - least) >> 31);
+    }
+    if (found === first) return;
+    for (let i = first; first > 0 && i < found; i++) {
+      nodes[i - first] = nodes[i] as number;
+      places[i - first] = places[i] as number;
+    }
+    this.count = found - first;
+    this.best = own + least;
+  }
+
+  /** The same where all have one total, which is not below the best. */
+  offerAll(entries: Int32Array, from: number, count: number, total: number): void {
+    const end = from + count * Entry.Size;
+    if (this.#leftOut !== undefined || this.#less !== undefined) {
+      for (let at = from; at < end; at += Entry.Size) this.offer(entries[at + Entry.Node] as number, total);
+      return;
+    }
+    this.#reserve(count);
+    const { nodes, places } = this;
+    let found = total > this.best ? 0 : this.count;
+    for (let at = from | 0; at < end; at += Entry.Size) {
+      nodes[found] = entries[at + Entry.Node] as number;
+      places[found++] = entries[at + Entry.Place] as number;
+    }
+    this.count = found;
+    this.best = total;
   }
 
   /** Leaves out those that are worth less after all. False where nobody is left. */
   drop(less: Deduction): boolean {
-    const { nodes } = this;
+    const { nodes, places } = this;
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const node = nodes[i] as number;
-      if (less.of(node) === 0) nodes[kept++] = node;
+      if (less.of(node) !== 0) continue;
+      places[kept] = places[i] as number;
+      nodes[kept++] = node;
     }
     this.count = kept;
     return kept > 0;
@@ -64,12 +138,15 @@ export class Winners {
       this.best = total;
       this.count = 0;
     }
-    if (this.count === this.nodes.length) {
-      const longer = new Int32Array(2 * this.count);
-      longer.set(this.nodes);
-      this.nodes = longer;
-    }
+    this.#reserve(1);
+    this.places[this.count] = UNKNOWN;
     this.nodes[this.count++] = node;
+  }
+
+  #reserve(more: number): void {
+    if (this.count + more <= this.nodes.length) return;
+    this.nodes = withLength(this.nodes, 2 * (this.count + more));
+    this.places = withLength(this.places, this.nodes.length);
   }
 }
 
@@ -88,13 +165,16 @@ export class ListedEquals implements EquallyGood {
   }
 
   nth(k: number, start: number): number {
-    const nodes = this.all();
+    const { nodes, places, count } = this.#winners;
+    if (count === 1) return nodes[0] as number;
     const { nodeOrder } = this.#cache;
-    for (let i = 0; i < nodes.length; i++) {
-      const place = this.#cache.nodePosition(nodes[i] as number) - start;
-      nodes[i] = place < 0 ? place + nodeOrder.length : place;
+    const total = nodeOrder.length;
+    for (let i = 0; i < count; i++) {
+      const known = places[i] as number;
+      const distance = (known === UNKNOWN ? this.#cache.nodePosition(nodes[i] as number) : known) - start;
+      places[i] = distance + (total & (distance >> 31));
     }
-    return nodeOrder[(kthSmallest(nodes, k, nodeOrder.length) + start) % nodeOrder.length] as number;
+    return nodeOrder[(kthSmallest(places.subarray(0, count), k, total) + start) % total] as number;
   }
 
   all(): Int32Array {

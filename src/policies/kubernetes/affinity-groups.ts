@@ -5,6 +5,7 @@ import type { AffinityTerm, GroupedRule, PodInfo, PodShape, Rejection } from "..
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
+import type { NodeCounts } from "../grouped/node-counts.js";
 import { NodeMarks } from "../grouped/node-marks.js";
 import { ClassSelection, type PodClass } from "../grouped/pod-classes.js";
 import {
@@ -104,13 +105,13 @@ export class AffinityGroups implements GroupedRule {
     return this.#hasRules ? keepUnrefused(this, nodes, from, end) : end;
   }
 
-  apart(visit: (nodes: readonly number[], areRefused: boolean) => void): void {
+  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     const groups = this.#groups;
     if (this.#plan === undefined || groups === undefined) return;
     const { affinity, antiAffinity, objections, preferences, opinions } = this.#plan;
     const show = (concerns: readonly Concern[], areRefused: boolean): void => {
       for (const { topologyKey, classes } of concerns)
-        if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on.nodes, areRefused);
+        if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on, areRefused);
     };
     const { isEachHostNamed } = groups.nodes;
     show(antiAffinity, isEachHostNamed);

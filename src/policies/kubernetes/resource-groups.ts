@@ -7,7 +7,7 @@ import type { GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types
 import { CPU, MAX_NODE_SCORE, MEMORY } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
-import type { BalanceTerm, FitTerm, WorthTerms } from "../grouped/resource-worth.js";
+import type { WorthTerms } from "../grouped/resource-worth.js";
 import type { ScoredResource } from "./allocation.js";
 import { leastAllocatedScore, mostAllocatedScore } from "./fit-scorers.js";
 import { type FitState, MOST_MEMORABLE } from "./fit-state.js";
@@ -45,7 +45,6 @@ const NOTHING = { resource: -1, amount: 0 };
 
 export class FitGroups extends ResourceRule implements GroupedRule {
   readonly #strategy: ScoringStrategy;
-  readonly #terms = new TermMemory<FitTerm>((cache, pod) => this.#termOf(cache, pod));
   /** The plugin's own states: they say nothing of a pod but what its shape asks for. */
   readonly #states = new ShapeMemory<FitState>();
   /** Reused. */
@@ -146,31 +145,23 @@ export class FitGroups extends ResourceRule implements GroupedRule {
   weighResources(worth: WorthTerms, weight: number): boolean {
     const { groups, pod } = this;
     if (groups === undefined || pod === undefined) return false;
-    const term = this.#terms.of(pod, groups.cache);
-    if (term === TOO_MUCH) return false;
-    if (weight > 0 && term !== undefined) {
-      worth.fit = term;
-      worth.fitWeight = weight;
-    }
-    return true;
-  }
-
-  #termOf(cache: BaseView, pod: PodInfo): Term<FitTerm> {
-    if (pod.shape.requests.some(({ resource }) => resource > MEMORY)) return TOO_MUCH;
+    if (pod.shape.requests.some(({ resource }) => resource > MEMORY)) return false;
     const { type } = this.#strategy;
-    const asked = this.plugin.preScore?.(cache, pod, NO_NODES);
-    if (asked?.kind === "skip") return undefined;
+    const asked = this.plugin.preScore?.(groups.cache, pod, NO_NODES);
+    if (asked?.kind === "skip") return true;
     const scored = asked?.state as readonly ScoredResource[];
-    if (type === "RequestedToCapacityRatio" || !isCpuAndMemory(scored)) return TOO_MUCH;
+    if (type === "RequestedToCapacityRatio" || !isCpuAndMemory(scored)) return false;
+    if (weight === 0) return true;
     const [cpu, memory] = scored;
-    return {
+    worth.fitWeight = weight;
+    worth.fit = {
       cpuWeight: cpu.weight,
       memoryWeight: memory.weight,
       cpuMilli: cpu.request,
       memoryBytes: memory.request,
       prefersFree: type === "LeastAllocated",
-      share: type === "LeastAllocated" ? leastAllocatedScore : mostAllocatedScore,
     };
+    return true;
   }
 
   #stateFor(cache: BaseView, pod: PodInfo): FitState {
@@ -227,27 +218,17 @@ export class FitGroups extends ResourceRule implements GroupedRule {
 }
 
 export class BalanceGroups extends ResourceRule implements GroupedRule {
-  readonly #terms = new TermMemory<BalanceTerm>((cache, pod) => this.#termOf(cache, pod));
-
   weighResources(worth: WorthTerms, weight: number): boolean {
     const { groups, pod } = this;
     if (groups === undefined || pod === undefined) return false;
-    const term = this.#terms.of(pod, groups.cache);
-    if (term === TOO_MUCH) return false;
-    if (weight > 0 && term !== undefined) {
-      worth.balance = term;
-      worth.balanceWeight = weight;
-    }
-    return true;
-  }
-
-  #termOf(cache: BaseView, pod: PodInfo): Term<BalanceTerm> {
-    const asked = this.plugin.preScore?.(cache, pod, NO_NODES);
-    if (asked?.kind === "skip") return undefined;
+    const asked = this.plugin.preScore?.(groups.cache, pod, NO_NODES);
+    if (asked?.kind === "skip") return true;
     const scored = asked?.state as readonly ScoredResource[];
-    if (!isCpuAndMemory(scored)) return TOO_MUCH;
+    if (!isCpuAndMemory(scored)) return false;
     const [cpu, memory] = scored;
-    return { cpuMilli: cpu.request, memoryBytes: memory.request };
+    worth.balanceWeight = weight;
+    worth.balance = { cpuMilli: cpu.request, memoryBytes: memory.request };
+    return true;
   }
 
   score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
@@ -286,30 +267,4 @@ function isCpuAndMemory(
   scored: readonly ScoredResource[],
 ): scored is readonly [ScoredResource, ScoredResource] {
   return scored.length === 2 && scored[0]?.resource === CPU && scored[1]?.resource === MEMORY;
-}
-
-/** A rule about more than cpu and memory. */
-const TOO_MUCH: unique symbol = Symbol("more than cpu and memory");
-
-/** What a rule makes of pods of one shape; undefined: nothing. */
-type Term<T> = T | typeof TOO_MUCH | undefined;
-
-/** Terms by shape: they hold as long as no resource is named for the first time. */
-class TermMemory<T> {
-  readonly #known = new ShapeMemory<{ readonly term: Term<T>; readonly resources: number }>();
-  readonly #make: (cache: BaseView, pod: PodInfo) => Term<T>;
-
-  constructor(make: (cache: BaseView, pod: PodInfo) => Term<T>) {
-    this.#make = make;
-  }
-
-  of(pod: PodInfo, cache: BaseView): Term<T> {
-    const { count } = cache.resources;
-    let known = this.#known.get(pod.shape);
-    if (known?.resources !== count) {
-      known = { term: this.#make(cache, pod), resources: count };
-      this.#known.set(pod.shape, known);
-    }
-    return known.term;
-  }
 }

@@ -92,6 +92,7 @@ export class SpreadScoring {
       nodes: pods.nodes,
       of: (node) => {
         const onHost = pods.on(node);
+        if (onHost === 0) return 0;
         const group = of[node] as number;
         if (onHost === fewest[group]) return 0;
         return weight * (this.#normalized(group, fewest[group] as number) - this.#normalized(group, onHost));
@@ -152,7 +153,9 @@ export class SpreadScoring {
         this.#ofHostPod = Math.log(hosts + 2);
         this.#ofHost = ofRule;
         isAfter = true;
-        this.#pods.set(classes, groups.cache.nodeIdsEnd);
+        // Pods that keep this one off their nodes make no difference to the others.
+        const near = classes.filter(({ on }) => feasible.unnamed?.refuse(on) !== true);
+        this.#pods.set(near, groups.cache.nodeIdsEnd);
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);

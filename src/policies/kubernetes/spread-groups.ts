@@ -4,6 +4,7 @@ import type { GroupedRule, PodInfo, PodShape, Rejection } from "../framework/typ
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
+import type { NodeCounts } from "../grouped/node-counts.js";
 import type { GroupDomains } from "../grouped/node-groups.js";
 import { NodeMarks } from "../grouped/node-marks.js";
 import type { PodClass } from "../grouped/pod-classes.js";
@@ -65,11 +66,11 @@ export class SpreadGroups implements GroupedRule {
     return this.#plan?.hard.length === 0 ? end : keepUnrefused(this, nodes, from, end);
   }
 
-  apart(visit: (nodes: readonly number[], areRefused: boolean) => void): void {
+  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     const pods = this.#groups?.pods;
     if (pods === undefined || this.#plan === undefined) return;
     for (const { rule, counted } of this.#plan.hard) {
-      if (rule.isHostname) for (const { on } of counted.among(pods)) visit(on.nodes, false);
+      if (rule.isHostname) for (const { on } of counted.among(pods)) visit(on, false);
     }
   }
 

@@ -1,0 +1,241 @@
+/** The structures of the search against a look at everything. */
+import { describe, expect, it } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
+import type { PodShape } from "../../src/policies/framework/types.js";
+import { kthSmallest } from "../../src/policies/grouped/kth-node.js";
+import { NodeCounts } from "../../src/policies/grouped/node-counts.js";
+import { NodeRows } from "../../src/policies/grouped/node-rows.js";
+import { type Capacity, ResourceWorth } from "../../src/policies/grouped/resource-worth.js";
+import { SampleSearch } from "../../src/policies/grouped/sample-search.js";
+import { ShareJudge } from "../../src/policies/grouped/share-judge.js";
+import { countFitting, mostOf, searchTree } from "../../src/policies/grouped/tree-search.js";
+import { UsageTree } from "../../src/policies/grouped/usage-tree.js";
+import { Winners } from "../../src/policies/grouped/winners.js";
+import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.js";
+
+const CPU_MAX = 64_000;
+const MEMORY_MAX = 256 * 2 ** 30;
+const PODS_MAX = 30;
+const NODES = 700;
+
+const USUAL: Capacity = { cpuMax: CPU_MAX, memoryMax: MEMORY_MAX };
+
+/** Cpu and memory as requested, then as they count for the fit term. */
+type Used = readonly [number, number, number, number];
+
+/** Nodes in two trees by turns; those of the second are worth 7 more. */
+class TwoTrees {
+  readonly trees: readonly UsageTree[];
+  readonly #capacity: Capacity;
+  readonly #rows = new NodeRows();
+  readonly #used: Used[] = [];
+
+  constructor(capacity: Capacity) {
+    this.#capacity = capacity;
+    this.trees = [new UsageTree(capacity, this.#rows), new UsageTree(capacity, this.#rows)];
+  }
+
+  put(node: number, used: Used): void {
+    const tree = this.trees[node % 2] as UsageTree;
+    if (this.#used[node] !== undefined) tree.remove(node);
+    this.#used[node] = used;
+    this.#rows.tell(node, 1);
+    this.#rows.set(node, node % 2, this.#capacity, Float64Array.from(used), 0);
+    tree.add(node, 3 * node);
+  }
+
+  /** Counts, bounds, the best nodes and their places are those of a look at each node. */
+  check(worth: ResourceWorth): void {
+    const judge = new ShareJudge(worth, this.#rows);
+    const totals = this.#used.map((used, node) => 7 * (node % 2) + plainScore(worth, this.#capacity, used));
+    const winners = new Winners();
+    this.trees.forEach((tree, i) => {
+      const fitting = totals.filter((total, node) => node % 2 === i && total >= 0);
+      expect(7 * i + mostOf(tree, judge)).toBeGreaterThanOrEqual(Math.max(...fitting));
+      expect(countFitting(tree, judge, 100)).toBe(fitting.length);
+      searchTree(tree, judge, 7 * i, winners);
+    });
+    const best = Math.max(...totals);
+    expect(winners.best).toBe(best);
+    expect([...winners.all().toSorted()]).toEqual(
+      [...totals.keys()].filter((node) => best >= 0 && totals[node] === best),
+    );
+    expect(winners.places.subarray(0, winners.count)).toEqual(winners.all().map((node) => 3 * node));
+  }
+}
+
+/** As the two plugins have it; -Infinity where the pod does not fit. */
+function plainScore(
+  worth: ResourceWorth,
+  { cpuMax, memoryMax }: Capacity,
+  [cpu, memory, cpuNonZero, memoryNonZero]: Used,
+): number {
+  const { fit, balance } = worth;
+  if (worth.cpuMilli > cpuMax - cpu || worth.memoryBytes > memoryMax - memory)
+    return Number.NEGATIVE_INFINITY;
+  const share = fit.prefersFree ? leastAllocatedScore : mostAllocatedScore;
+  const sum =
+    fit.cpuWeight * share(cpuNonZero + fit.cpuMilli, cpuMax) +
+    fit.memoryWeight * share(memoryNonZero + fit.memoryBytes, memoryMax);
+  const apart =
+    Math.min(1, (cpu + balance.cpuMilli) / cpuMax) - Math.min(1, (memory + balance.memoryBytes) / memoryMax);
+  return (
+    worth.fitWeight * Math.trunc(sum / (fit.cpuWeight + fit.memoryWeight)) +
+    worth.balanceWeight * Math.trunc((1 - Math.abs(apart / 2)) * 100)
+  );
+}
+
+describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefersFree) => {
+  it.each([
+    ["any amounts", USUAL, 64_000, 0],
+    ["few amounts, so that many are alike", USUAL, 8, 0],
+    ["whole per cents", { cpuMax: 10_000, memoryMax: 1e11 }, 20, 0],
+    ["thirds that add up to whole per cents", { cpuMax: 96_000, memoryMax: 384 * 2 ** 30 }, 12, 0],
+    ["a byte beside whole per cents, which shares can't tell apart", { cpuMax: 1e12, memoryMax: 8e13 }, 4, 1],
+    ["as much beside them as shares are rounded", { cpuMax: 1e9, memoryMax: 3e9 }, 5, 20],
+    ["hardly anything to give", { cpuMax: 7, memoryMax: 5 }, 7, 0],
+  ])("find the best nodes and count those with room while they fill and empty: %s", (title, capacity, steps, beside) => {
+    const chance = new RandomStreams(title).stream("nodes");
+    const amount = (all: number, most: number): number =>
+      Math.max(
+        0,
+        Math.round((all * chance.below(Math.floor(most * steps) + 1)) / steps) +
+          chance.below(2 * beside + 1) -
+          beside,
+      );
+    const amounts = (most: number) =>
+      [amount(capacity.cpuMax, most), amount(capacity.memoryMax, most)] as const;
+    const sometimes = (most: number) => (chance.below(5) === 0 ? amounts(most) : ([0, 0] as const));
+    const trees = new TwoTrees(capacity);
+    const put = (node: number): void => {
+      // A node that has shrunk may have more in use than it has to give.
+      const [cpu, memory] = amounts(chance.below(5) === 0 ? 1.5 : 1);
+      const more = sometimes(0.3);
+      trees.put(node, [cpu, memory, cpu + more[0], memory + more[1]]);
+    };
+    for (let node = 0; node < NODES; node++) put(node);
+    for (let round = 0; round < 400; round++) {
+      for (let i = 0; i < 40; i++) put(chance.below(NODES));
+      const [cpuMilli = 0, memoryBytes = 0] = amounts(round % 10 === 0 ? 1.3 : 0.5).map((some) =>
+        chance.below(4) === 0 ? 0 : some,
+      );
+      // With pod-level requests the fit term counts other amounts than must fit.
+      const counted = round % 4 === 0 ? amounts(0.5) : ([cpuMilli, memoryBytes] as const);
+      const weight = () => 1 + chance.below([1, 5, 100][round % 3] as number);
+      const fit = {
+        cpuWeight: weight(),
+        memoryWeight: weight(),
+        cpuMilli: counted[0],
+        memoryBytes: counted[1],
+        prefersFree,
+      };
+      trees.check(
+        new ResourceWorth(shapeOf(cpuMilli, memoryBytes), {
+          ...(round % 11 > 0 && { fit, fitWeight: weight() }),
+          ...(round % 7 > 0 && { balance: { cpuMilli, memoryBytes }, balanceWeight: weight() }),
+        }),
+      );
+    }
+  });
+
+  it("find the best where they grow on one side alone, searched all the while", () => {
+    const trees = new TwoTrees(USUAL);
+    const worth = worthOf(500, 2 ** 28, prefersFree);
+    for (let node = 0; node < 6_000; node++) {
+      const step = prefersFree ? 6_000 - node : node;
+      trees.put(node, [10 * step, 2 ** 25 * step, 10 * step, 2 ** 25 * step]);
+      if (node % 30 === 0) trees.check(worth);
+    }
+  });
+});
+
+it("keeps trees coarse where nobody looks", () => {
+  const chance = new RandomStreams("coarse").stream("nodes");
+  const trees = new TwoTrees(USUAL);
+  for (let node = 0; node < 40_000; node++) {
+    const used = [chance.below(CPU_MAX), 2 ** 20 * chance.below(2 ** 18)] as const;
+    trees.put(node, [...used, ...used]);
+  }
+  trees.check(worthOf(0, 0, true));
+  // Leaves of 32 nodes all over would be more than 1,200 branches of 64 bytes in each.
+  for (const { branches } of trees.trees) expect(branches.byteLength).toBeLessThan(120 * 64);
+});
+
+it("finds the best of a sample in which nodes have more in use than they have to give", () => {
+  const chance = new RandomStreams("sample").stream("nodes");
+  const search = new SampleSearch();
+  const amounts = (most: number) =>
+    Float64Array.from({ length: 200 }, () => Math.round((most * chance.below(31)) / 20));
+  const nodes = Int32Array.from({ length: 200 }, (_, node) => node);
+  for (const prefersFree of [true, false]) {
+    for (let round = 0; round < 60; round++) {
+      const requested = [amounts(CPU_MAX), amounts(MEMORY_MAX)] as const;
+      const columns = {
+        allocatable: [new Float64Array(200).fill(CPU_MAX), new Float64Array(200).fill(MEMORY_MAX)],
+        requested,
+        nonZeroCpuMilli: requested[0],
+        nonZeroMemoryBytes: requested[1],
+        podsMax: new Int32Array(200).fill(PODS_MAX),
+        podCount: new Int32Array(200),
+      };
+      const worth = worthOf(chance.below(2) * 4_000, chance.below(2) * 2 ** 34, prefersFree);
+      expect(search.find(worth, columns, nodes, new Float64Array(200))).toBe(true);
+      const scores = [...nodes].map((node) => {
+        const [cpu, memory] = [requested[0][node] as number, requested[1][node] as number];
+        return plainScore(worth, USUAL, [cpu, memory, cpu, memory]);
+      });
+      const best = Math.max(...scores);
+      expect([...search.winners.all()]).toEqual([...nodes].filter((node) => scores[node] === best));
+    }
+  }
+});
+
+function shapeOf(...requests: number[]): PodShape {
+  return { requestOf: (resource: number) => requests[resource] ?? 0 } as PodShape;
+}
+
+function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): ResourceWorth {
+  const fit = { cpuWeight: 3, memoryWeight: 2, cpuMilli, memoryBytes, prefersFree };
+  return new ResourceWorth(shapeOf(cpuMilli, memoryBytes), {
+    fit,
+    fitWeight: 2,
+    balance: { cpuMilli, memoryBytes },
+    balanceWeight: prefersFree ? 1 : 5,
+  });
+}
+
+it("counts on nodes as a map does", () => {
+  const chance = new RandomStreams("counts").stream("steps");
+  const counts = new NodeCounts();
+  const expected = new Map<number, number>();
+  for (let step = 0; step < 20_000; step++) {
+    const node = chance.below(300) * 64;
+    const before = expected.get(node) ?? 0;
+    const delta = before > 0 && chance.below(2) === 0 ? -1 : 1;
+    counts.add(node, delta);
+    if (before + delta === 0) expected.delete(node);
+    else expected.set(node, before + delta);
+    expect(counts.of(node)).toBe(before + delta);
+  }
+  expect(new Map(counts.nodes.map((node, i) => [node, counts.counts[i]]))).toEqual(expected);
+});
+
+it("finds the k-th of few and of many numbers", () => {
+  const chance = new RandomStreams("kth").stream("numbers");
+  for (const [count, below] of [
+    [1, 1],
+    [5, 9],
+    [127, 5_000],
+    [128, 128],
+    [900, 130_000],
+  ] as const) {
+    const all = Array.from({ length: below }, (_, i) => i);
+    for (let i = 0; i < count; i++) {
+      const other = i + chance.below(below - i);
+      [all[i], all[other]] = [all[other] as number, all[i] as number];
+    }
+    const values = Int32Array.from(all.slice(0, count));
+    const k = chance.below(count);
+    expect(kthSmallest(values.slice(), k, below)).toBe(values.toSorted()[k]);
+  }
+});
