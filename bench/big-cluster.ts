@@ -70,6 +70,7 @@ export class BigCluster {
       streams: new RandomStreams("bench"),
       podDisruptionBudgets: () => [],
       literalScan,
+      rejectionsOnDemand: true,
     });
   }
 

@@ -20,17 +20,19 @@ const TEXTS = ["a", "b", "c", "d"].map((app, i) => ({
   cpu: ["1", "1", "2", "1"][i] as string,
   defaultSpreadSelector: (labels: Readonly<Record<string, string>>) => labels.app === app,
   ...(app === "d" && {
-    podAntiAffinity: {
-      required: [
-        {
-          topologyKey: LABEL_HOSTNAME,
-          labelSelector: selector({ app }),
-          namespaces: [],
-          matchLabelKeys: [],
-          mismatchLabelKeys: [],
-        },
-      ],
-      preferred: [],
+    affinity: {
+      podAntiAffinity: {
+        required: [
+          {
+            topologyKey: LABEL_HOSTNAME,
+            labelSelector: selector({ app }),
+            namespaces: [],
+            matchLabelKeys: [],
+            mismatchLabelKeys: [],
+          },
+        ],
+        preferred: [],
+      },
     },
   }),
 }));

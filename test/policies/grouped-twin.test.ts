@@ -110,6 +110,7 @@ class TwinRun {
             },
           ],
           literalScan,
+          rejectionsOnDemand: true,
           searchFromNodes: 1,
         }),
     );

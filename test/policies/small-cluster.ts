@@ -38,6 +38,7 @@ export interface PodText {
   readonly priority?: number;
   readonly preemptionPolicy?: "PreemptLowerPriority" | "Never";
   readonly cpu?: string;
+  readonly memory?: string;
   readonly hostPort?: number;
   readonly startTimeUs?: number;
   readonly terminating?: boolean;
@@ -184,7 +185,7 @@ export function affinity(terms: {
 }
 
 function podSpec(text: PodText): PodSpec {
-  const requests = { cpu: quantity(text.cpu ?? "0") };
+  const requests = { cpu: quantity(text.cpu ?? "0"), ...(text.memory && { memory: quantity(text.memory) }) };
   const port = { containerPort: 80, hostPort: text.hostPort ?? 0, hostIP: "", protocol: "TCP", name: "" };
   const container = { name: "main", image: "main:1", resources: { requests, limits: {} }, ports: [port] };
   return {

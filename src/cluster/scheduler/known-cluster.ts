@@ -76,7 +76,7 @@ export class KnownCluster {
     this.#frameworks = new Map(
       policy.profiles.map((profile) => [
         profile.schedulerName,
-        new SchedulingFramework(profile, shelf, parts),
+        new SchedulingFramework(profile, shelf, { ...parts, rejectionsOnDemand: true }),
       ]),
     );
     const anyFramework = present(this.#frameworks.values().next().value, "a policy has at least one profile");

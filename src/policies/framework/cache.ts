@@ -250,6 +250,11 @@ export class SchedulerCache implements BaseView {
     return this.#podsAt(node).lowestPriority;
   }
 
+  /** Has any pod a lower priority, those of nodes that are not live included? */
+  hasPodBelow(priority: number): boolean {
+    return this.#pods.hasBelow(priority);
+  }
+
   podsOn(node: number): readonly PodInfo[] {
     return this.#podsAt(node).all;
   }

@@ -1,23 +1,39 @@
 /** Why no node was found: the rejections by node, and kube-scheduler's text (framework.FitError). */
+import { RejectionTally } from "./tally.js";
 import type { Rejection, RejectionCode } from "./types.js";
 
 /** The text when there is no node at all (scheduler.ErrNoNodesAvailable). */
 export const NO_NODES_MESSAGE = "no nodes available to schedule pods";
 
+/** `rejections[i]` belongs to `nodes[i]`. No node comes twice. */
+export type ListedRejections = readonly [nodes: Int32Array, rejections: readonly Rejection[]];
+
 /** Rejections by node id in the order they were given, without the cost of a hash map unless somebody looks one up. */
 export class RejectionMap implements ReadonlyMap<number, Rejection> {
-  readonly #nodes: Int32Array;
-  readonly #rejections: readonly Rejection[];
+  #listed: ListedRejections | (() => ListedRejections);
+  #tally: RejectionTally | undefined;
   #index: Map<number, Rejection> | undefined;
 
-  /** `rejections[i]` belongs to `nodes[i]`; both become this map's own. No node comes twice. */
-  constructor(nodes: Int32Array, rejections: readonly Rejection[]) {
-    this.#nodes = nodes;
-    this.#rejections = rejections;
+  /** The lists become this map's own; a function makes them when somebody asks for more than the `tally`. */
+  constructor(listed: ListedRejections | (() => ListedRejections), tally?: RejectionTally) {
+    this.#listed = listed;
+    this.#tally = tally;
+  }
+
+  /** Of any map of rejections; not to be changed. */
+  static tallyOf(map: ReadonlyMap<number, Rejection>): RejectionTally {
+    if (!(map instanceof RejectionMap)) return RejectionTally.of(map.values());
+    map.#tally ??= RejectionTally.of(map.values());
+    return map.#tally;
+  }
+
+  #lists(): ListedRejections {
+    if (typeof this.#listed === "function") this.#listed = this.#listed();
+    return this.#listed;
   }
 
   get size(): number {
-    return this.#nodes.length;
+    return this.#lists()[0].length;
   }
 
   get(node: number): Rejection | undefined {
@@ -30,11 +46,9 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   }
 
   /** Nodes with a rejection of this code, in the order given. */
-  nodesWith(code: RejectionCode): number[] {
-    const nodes: number[] = [];
-    for (let i = 0; i < this.#nodes.length; i++)
-      if (this.#rejections[i]?.code === code) nodes.push(this.#nodes[i] as number);
-    return nodes;
+  nodesWith(code: RejectionCode): Int32Array {
+    const [nodes, rejections] = this.#lists();
+    return nodes.filter((_, i) => rejections[i]?.code === code);
   }
 
   forEach(visit: (rejection: Rejection, node: number, map: ReadonlyMap<number, Rejection>) => void): void {
@@ -42,17 +56,16 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   }
 
   *entries(): MapIterator<[number, Rejection]> {
-    for (let i = 0; i < this.#nodes.length; i++) {
-      yield [this.#nodes[i] as number, this.#rejections[i] as Rejection];
-    }
+    const [nodes, rejections] = this.#lists();
+    for (let i = 0; i < nodes.length; i++) yield [nodes[i] as number, rejections[i] as Rejection];
   }
 
   *keys(): MapIterator<number> {
-    yield* this.#nodes;
+    yield* this.#lists()[0];
   }
 
   values(): MapIterator<Rejection> {
-    return this.#rejections.values();
+    return this.#lists()[1].values();
   }
 
   [Symbol.iterator](): MapIterator<[number, Rejection]> {
@@ -61,25 +74,7 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
 }
 
 /** `0/3 nodes are available: 1 Insufficient memory, 2 Insufficient cpu.`: a node counts once for each of its reasons. */
-export function failureText(nodes: number, rejections: Iterable<Rejection>): string {
-  const byRejection = new Map<Rejection, number>();
-  // Equal ones come in runs.
-  let last: Rejection | undefined;
-  let run = 0;
-  const count = () => last !== undefined && byRejection.set(last, (byRejection.get(last) ?? 0) + run);
-  for (const rejection of rejections) {
-    if (rejection !== last) {
-      count();
-      last = rejection;
-      run = 0;
-    }
-    run++;
-  }
-  count();
-  const byReason = new Map<string, number>();
-  for (const [rejection, count] of byRejection) {
-    for (const reason of rejection.reasons) byReason.set(reason, (byReason.get(reason) ?? 0) + count);
-  }
+export function failureText(nodes: number, { byReason }: RejectionTally): string {
   const parts = [...byReason].map(([reason, count]) => `${count} ${reason}`).sort();
   return preFilterText(nodes, parts.join(", "));
 }

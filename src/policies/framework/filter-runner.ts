@@ -1,4 +1,5 @@
 /** PreFilter and Filter of one profile, with nominated pods counted as kube-scheduler counts them. */
+import { assert } from "../../assert.js";
 import type { BaseView } from "./cache.js";
 import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
@@ -39,6 +40,15 @@ export class FilterRunner {
   constructor(plugins: readonly Plugin[], nominator: Nominator) {
     this.#plugins = plugins;
     this.#nominator = nominator;
+  }
+
+  /** As {@link preFilter} of a pod that no plugin refuses as a whole or limits to some nodes. */
+  readyWhenAsked(view: BaseView, pod: PodInfo): Extract<PreFilterOutcome, { kind: "ready" }> {
+    return new ReadyWhenAsked(() => {
+      const literal = this.preFilter(view, pod);
+      assert(literal.kind === "ready", "a pod of the grouped scan passes PreFilter");
+      return literal.cycle;
+    });
   }
 
   /** Runs the plugins' PreFilter in order; the first rejection ends it, sets of node names are intersected. */
@@ -140,4 +150,22 @@ function noNodeLeft(limitedBy: readonly string[]): Rejection {
       ? `node(s) didn't satisfy plugin ${plugins[0] ?? ""}`
       : `node(s) didn't satisfy plugin(s) [${plugins.join(" ")}] simultaneously`;
   return { plugin: plugins.join(" "), code: "UnschedulableAndUnresolvable", reasons: [reason] };
+}
+
+/** A PreFilter outcome whose states are made when somebody needs them: preemption, or a nominated pod in the way. */
+class ReadyWhenAsked {
+  readonly kind = "ready";
+  readonly nodeNames = undefined;
+  readonly limitedBy: readonly string[] = [];
+  readonly #make: () => CycleState;
+  #cycle: CycleState | undefined;
+
+  constructor(make: () => CycleState) {
+    this.#make = make;
+  }
+
+  get cycle(): CycleState {
+    this.#cycle ??= this.#make();
+    return this.#cycle;
+  }
 }

@@ -42,6 +42,11 @@ export interface FrameworkContext {
   readonly cpuMilliOf?: (podId: number) => number | undefined;
   /** Ask each plugin about each node in every attempt, instead of asking about many at once. Slower, the same decisions. */
   readonly literalScan?: boolean;
+  /**
+   * Who reads the `rejections` of a decision does so before anything changes, or not at all: then refusals are counted, and nodes are
+   * asked one by one only for such a reader.
+   */
+  readonly rejectionsOnDemand?: boolean;
   /** From so many nodes on the best of all is searched for where it can be; the default is where that begins to pay. */
   readonly searchFromNodes?: number;
   /** Asked when preemption looks for victims. */
@@ -121,6 +126,7 @@ export class SchedulingFramework {
     if (cache.nodeOrder.length === 0) return noNodes();
     const grouped = pod.nominatedNode < 0 && this.#grouped?.begin(pod) === true ? this.#grouped : undefined;
     const known = this.#scores.hasScoring ? grouped?.best(pod, this.#sample()) : undefined;
+    if (known === "none") return this.#refused(pod);
     if (known !== undefined) {
       const { equals, feasible, evaluated } = known;
       const node = this.#ties.of(pod, equals, this.#nextStartIndex % cache.nodeOrder.length);
@@ -267,22 +273,33 @@ export class SchedulingFramework {
     return { kind: "scheduled", node, feasible: found, evaluated };
   }
 
+  /** Of a pod that the search found no node for. A walk over all nodes ends where it began. */
+  #refused(pod: PodInfo): Decision {
+    const { cache, rejectionsOnDemand } = this.#context;
+    const grouped = this.#grouped;
+    assert(grouped !== undefined, "the search is the grouped scan's");
+    const start = this.#nextStartIndex % cache.nodeOrder.length;
+    this.#nextStartIndex = start;
+    const tally = rejectionsOnDemand === true ? grouped.refusals() : undefined;
+    if (tally === undefined) return this.#postFilters.unschedulable(pod, this.#searchGrouped(pod, grouped));
+    const { version } = cache;
+    return this.#postFilters.counted(pod, this.#filters.readyWhenAsked(cache, pod), tally, () => {
+      assert(cache.version === version && grouped.begin(pod), "rejections are read before anything changes");
+      return this.#searchGrouped(pod, grouped, start);
+    });
+  }
+
   /** After how many feasible nodes an attempt ends. */
   #wanted(nodes: number): number {
     return this.#scores.hasScoring ? feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore) : 1;
   }
 
   /** As {@link #search} finds it for a pod that no plugin refuses as a whole or limits to some nodes. */
-  #searchGrouped(pod: PodInfo, grouped: GroupedScan): Search {
+  #searchGrouped(pod: PodInfo, grouped: GroupedScan, startIndex = this.#nextStartIndex): Search {
     const { cache } = this.#context;
     const nodes = cache.nodeOrder;
     this.#reserveBuffers(nodes.length);
-    const preFilter = new ReadyWhenAsked(() => {
-      const literal = this.#filters.preFilter(cache, pod);
-      assert(literal.kind === "ready", "a pod of the grouped scan passes PreFilter");
-      return literal.cycle;
-    });
-    const startIndex = this.#nextStartIndex;
+    const preFilter = this.#filters.readyWhenAsked(cache, pod);
     const wanted = this.#wanted(nodes.length);
     const rejections = this.#rejections;
     const found = { feasible: this.#feasible, rejected: this.#rejected, rejections };
@@ -357,23 +374,5 @@ export class SchedulingFramework {
     if (this.#feasible.length > nodes) return;
     this.#feasible = new Int32Array(2 * nodes + 1);
     this.#rejected = new Int32Array(2 * nodes + 1);
-  }
-}
-
-/** A PreFilter outcome whose states are made when somebody needs them: preemption, or a nominated pod in the way. */
-class ReadyWhenAsked {
-  readonly kind = "ready";
-  readonly nodeNames = undefined;
-  readonly limitedBy: readonly string[] = [];
-  readonly #make: () => CycleState;
-  #cycle: CycleState | undefined;
-
-  constructor(make: () => CycleState) {
-    this.#make = make;
-  }
-
-  get cycle(): CycleState {
-    this.#cycle ??= this.#make();
-    return this.#cycle;
   }
 }

@@ -34,6 +34,8 @@ export class PlacedPods {
   /** By node id. */
   readonly #lists: (NodePods | undefined)[] = [];
   readonly #ports = new Map<number, UsedPorts>();
+  /** How many pods have each. */
+  readonly #priorities = new Map<number, { pods: number }>();
 
   /** Node ids are below this from now on. */
   reserve(nodeIdsEnd: number): void {
@@ -44,6 +46,11 @@ export class PlacedPods {
   /** To be read or cloned, not changed. */
   on(node: number): NodePods {
     return this.#nodes[node * NODE + IS_LISTED] === 1 ? (this.#lists[node] as NodePods) : this.#list(node);
+  }
+
+  hasBelow(priority: number): boolean {
+    for (const [other, { pods }] of this.#priorities) if (pods > 0 && other < priority) return true;
+    return false;
   }
 
   add(pod: PodInfo, node: number): void {
@@ -57,6 +64,7 @@ export class PlacedPods {
     this.#pods[at + SLOT] = slot;
     nodes[row + END] = at + POD;
     nodes[row + IS_LISTED] = 0;
+    this.#count(pod, 1);
     if (pod.shape.hostPorts.length === 0) return;
     const ports = this.#ports.get(node) ?? new UsedPorts();
     ports.add(pod.shape.hostPorts);
@@ -82,7 +90,14 @@ export class PlacedPods {
     for (; at < last; at++) pods[at] = pods[at + POD] as number;
     nodes[row + END] = last;
     nodes[row + IS_LISTED] = 0;
+    this.#count(pod, -1);
     if (pod.shape.hostPorts.length > 0) this.#ports.get(node)?.remove(pod.shape.hostPorts);
+  }
+
+  #count({ shape: { priority } }: PodInfo, by: 1 | -1): void {
+    const counted = this.#priorities.get(priority);
+    if (counted === undefined) this.#priorities.set(priority, { pods: by });
+    else counted.pods += by;
   }
 
   #list(node: number): NodePods {

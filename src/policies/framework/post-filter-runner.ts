@@ -1,10 +1,18 @@
 import { assert } from "../../assert.js";
 import type { CountedDraws } from "../../engine/random.js";
 import type { SchedulerCache } from "./cache.js";
-import { failureText, leftOutBy, NO_NODES_MESSAGE, preFilterText, RejectionMap } from "./failure.js";
-import type { FilterRunner, Search } from "./filter-runner.js";
+import {
+  failureText,
+  type ListedRejections,
+  leftOutBy,
+  NO_NODES_MESSAGE,
+  preFilterText,
+  RejectionMap,
+} from "./failure.js";
+import type { FilterRunner, PreFilterOutcome, Search } from "./filter-runner.js";
 import { Overlay } from "./overlay.js";
 import { podNumber } from "./pod-number.js";
+import type { RejectionTally } from "./tally.js";
 import type {
   Decision,
   DisruptionBudget,
@@ -37,66 +45,76 @@ export class PostFilterRunner {
 
   /** The attempt's outcome. */
   unschedulable(pod: PodInfo, search: Search): Decision {
-    const { cache } = this.#context;
     const { preFilter } = search;
-    const nodes = cache.nodeOrder.length;
-    const rejections = this.#rejectionsOf(search);
     const plugins = new Set(preFilter.kind === "ready" ? preFilter.limitedBy : preFilter.plugins);
     for (const rejection of search.rejections) plugins.add(rejection.plugin);
+    const rejections = new RejectionMap(this.#rejectionsOf(search));
+    return this.#outcome(pod, preFilter, rejections, plugins, search.rejected.length);
+  }
+
+  /** The same where the refusals of all nodes were counted. `walk` is called if somebody asks about single ones. */
+  counted(pod: PodInfo, preFilter: PreFilterOutcome, tally: RejectionTally, walk: () => Search): Decision {
+    const rejections = new RejectionMap(() => this.#rejectionsOf(walk()), tally);
+    return this.#outcome(pod, preFilter, rejections, tally.plugins, this.#context.cache.nodeOrder.length);
+  }
+
+  #outcome(
+    pod: PodInfo,
+    preFilter: PreFilterOutcome,
+    rejections: RejectionMap,
+    plugins: ReadonlySet<string>,
+    evaluated: number,
+  ): Decision {
+    const nodes = this.#context.cache.nodeOrder.length;
     let message =
       preFilter.kind === "rejected"
         ? preFilterText(nodes, preFilter.rejection.reasons.join(", "))
-        : failureText(nodes, rejections.values());
-    const { preemption, words } = this.#postFilter(pod, search, rejections);
+        : failureText(nodes, RejectionMap.tallyOf(rejections));
+    const { preemption, words } = this.#postFilter(pod, preFilter, rejections);
     if (words.length > 0) message += ` ${words.join(", ")}`;
     return {
       kind: "unschedulable",
       message,
       plugins,
       rejections,
-      evaluated: search.feasible.length + search.rejected.length,
+      evaluated,
       preemption,
     };
   }
 
   /** Every live node's rejection: PreFilter's own for all, or the walk's, and for nodes that PreFilter left out. */
-  #rejectionsOf(search: Search): RejectionMap {
+  #rejectionsOf(search: Search): ListedRejections {
     const order = this.#context.cache.nodeOrder;
     const { preFilter } = search;
     if (preFilter.kind === "rejected") return this.#everywhere(preFilter.rejection);
-    if (preFilter.nodeNames === undefined)
-      return new RejectionMap(search.rejected.slice(), [...search.rejections]);
+    if (preFilter.nodeNames === undefined) return [search.rejected.slice(), [...search.rejections]];
     const looked = new Set(search.rejected);
     const nodes = [...looked, ...order.filter((node) => !looked.has(node))];
     const leftOut = leftOutBy(preFilter.limitedBy);
-    return new RejectionMap(
-      Int32Array.from(nodes),
-      nodes.map((_, i) => search.rejections[i] ?? leftOut),
-    );
+    return [Int32Array.from(nodes), nodes.map((_, i) => search.rejections[i] ?? leftOut)];
   }
 
-  #everywhere(rejection: Rejection): RejectionMap {
+  #everywhere(rejection: Rejection): ListedRejections {
     const nodes = this.#context.cache.nodeOrder.slice();
-    return new RejectionMap(nodes, new Array<Rejection>(nodes.length).fill(rejection));
+    return [nodes, new Array<Rejection>(nodes.length).fill(rejection)];
   }
 
   /** The first PostFilter plugin that nominates a node or fails ends the chain; the words of all are kept otherwise. */
   #postFilter(
     pod: PodInfo,
-    search: Search,
+    preFilter: PreFilterOutcome,
     rejections: RejectionMap,
   ): { readonly preemption: PreemptionResult | undefined; readonly words: readonly string[] } {
-    const { preFilter } = search;
     // Refused as a whole, the pod has no filter states that a dry run could use: removing pods does not help.
     const unresolvable =
       preFilter.kind === "rejected"
-        ? this.#everywhere({ ...preFilter.rejection, code: "UnschedulableAndUnresolvable" })
+        ? new RejectionMap(this.#everywhere({ ...preFilter.rejection, code: "UnschedulableAndUnresolvable" }))
         : undefined;
     let preemption: PreemptionResult | undefined;
     const words: string[] = [];
     for (const plugin of this.#plugins) {
       const answer = plugin.postFilter?.(
-        this.#postFilterContext(pod, search),
+        this.#postFilterContext(pod, preFilter),
         pod,
         unresolvable ?? rejections,
       );
@@ -109,14 +127,14 @@ export class PostFilterRunner {
     return { preemption, words };
   }
 
-  #postFilterContext(pod: PodInfo, search: Search): PostFilterContext {
+  #postFilterContext(pod: PodInfo, preFilter: PreFilterOutcome): PostFilterContext {
     let nth = 0;
     const { cache, podDisruptionBudgets } = this.#context;
     const filters = this.#filters;
-    const { preFilter } = search;
     return {
       view: cache,
       refusedAsWhole: preFilter.kind === "rejected",
+      mayHaveVictims: () => cache.hasPodBelow(pod.shape.priority),
       overlay: () => new Overlay(cache),
       cloneCycle: () => {
         assert(preFilter.kind === "ready", "a pod refused by PreFilter has no cycle");

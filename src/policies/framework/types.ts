@@ -16,8 +16,10 @@ import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
 import type { WorthTerms } from "../grouped/resource-worth.js";
+import type { Lacking } from "../grouped/room-counts.js";
 import type { Deduction } from "../grouped/winners.js";
 import type { SchedulerCache } from "./cache.js";
+import type { RejectionTally } from "./tally.js";
 import type { VolumesView } from "./volumes.js";
 
 /** Highest normalised score (framework.MaxNodeScore). */
@@ -319,6 +321,8 @@ export interface GroupedRule {
    * all pods of a shape.
    */
   weighResources?(worth: WorthTerms, weight: number): boolean;
+  /** For such a rule that filters: adds what it would say of these nodes. */
+  tallyLacking?(tally: RejectionTally, lacking: Lacking): void;
 }
 
 /** A scheduling plugin. Only the extension points it has are present. S: PreFilter state, T: PreScore state. */
@@ -426,6 +430,8 @@ export interface PostFilterContext {
   readonly view: SchedulerView;
   /** PreFilter refused the pod for all nodes, so that plugins have no states of this cycle. */
   readonly refusedAsWhole: boolean;
+  /** False where it is known that no pod on any node has a lower priority. */
+  mayHaveVictims(): boolean;
   /** A fresh overlay of the current state. */
   overlay(): OverlayView;
   /** The PreFilter states of the current cycle; pass a clone through add/removePod. */

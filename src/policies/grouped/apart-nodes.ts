@@ -1,6 +1,7 @@
 import type { BarredSet } from "./barred-nodes.js";
 import type { NodeCounts } from "./node-counts.js";
-import type { Pool, ResourcePools } from "./resource-pools.js";
+import type { Pool } from "./pool.js";
+import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
 import type { NodeSet } from "./winners.js";
 
@@ -14,6 +15,8 @@ export class ApartNodes implements NodeSet {
   readonly alone: number[] = [];
   /** All of them are in these lists, some in several. */
   readonly lists: NodeCounts[] = [];
+  /** Their lengths together. */
+  listed = 0;
   readonly #refusing = new Set<NodeCounts>();
   readonly #pools: ResourcePools;
   /** Where count is kept of those that refuse. The others are marked, by node id. */
@@ -38,6 +41,7 @@ export class ApartNodes implements NodeSet {
     this.#marked.length = 0;
     this.alone.length = 0;
     this.lists.length = 0;
+    this.listed = 0;
     this.#refusing.clear();
     this.#barred = undefined;
   }
@@ -45,6 +49,7 @@ export class ApartNodes implements NodeSet {
   readonly add = (list: NodeCounts, areRefused: boolean): void => {
     if (list.nodes.length === 0) return;
     this.lists.push(list);
+    this.listed += list.nodes.length;
     if (areRefused) this.#refusing.add(list);
   };
 
@@ -65,7 +70,7 @@ export class ApartNodes implements NodeSet {
       refusing.length <= KEPT_UP_TO_CLASSES &&
       refusing.some(({ nodes }) => nodes.length >= KEPT_FROM_NODES)
     ) {
-      this.#barred = pools.barred.of(refusing, worth);
+      this.#barred = pools.room.barred.of(refusing, worth);
       this.#barred.withRoom.forEach((count, pool) => {
         const { group } = pools.all[pool] as Pool;
         counts[group] = (counts[group] as number) - count;
@@ -82,6 +87,15 @@ export class ApartNodes implements NodeSet {
       if (i >= refused) this.alone.push(node);
     }
     return true;
+  }
+
+  /** Those that are known to refuse the pod though they have room, after {@link takeFrom}. */
+  refusedWithRoom(worth: ResourceWorth): number[] {
+    if (this.#refusing.size === 0 || this.#barred?.withRoom.every((count) => count === 0) === true) return [];
+    const found = new Set<number>();
+    for (const { nodes } of this.#refusing)
+      for (const node of nodes) if (this.#pools.rows.fits(worth, node)) found.add(node);
+    return [...found];
   }
 
   #mark({ nodes }: NodeCounts, most: number): boolean {

@@ -9,6 +9,7 @@ import { KnownNodes } from "./known-nodes.js";
 import type { PoolPlaces } from "./pool-places.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
+import type { SampleWindow } from "./sample-window.js";
 import { mostOf } from "./tree-search.js";
 import { type Deduction, type EquallyGood, ListedEquals, Winners } from "./winners.js";
 
@@ -46,15 +47,7 @@ export interface Exceptions {
   readonly most: number;
   readonly less: Deduction | undefined;
   /** Where only a sample is looked at. */
-  readonly sample: Stretch | undefined;
-}
-
-/** So many places of the order of nodes from one on, around. */
-export interface Stretch {
-  readonly start: number;
-  readonly looked: number;
-  /** Is this live node at one of them? */
-  includes(node: number): boolean;
+  readonly sample: SampleWindow | undefined;
 }
 
 export class EqualNodes implements EquallyGood {
@@ -106,7 +99,10 @@ export class EqualNodes implements EquallyGood {
     const request = this.#requests.get(worth);
     if (request === undefined) return undefined;
     // Each node that is worth less is looked at: that may be the dearer way.
-    const otherwise = Math.max(request.equals, exceptions.sample?.looked ?? 0);
+    const otherwise = Math.max(
+      request.equals,
+      exceptions.sample?.isOfWholeGroups === true ? exceptions.sample.looked : 0,
+    );
     if ((exceptions.less?.nodes.length ?? 0) > MANY + otherwise) return undefined;
     const known = this.#upToDate(request, worth, otherwise);
     if (known === undefined) return undefined;
@@ -127,7 +123,7 @@ export class EqualNodes implements EquallyGood {
     }
   }
 
-  #keepWithin({ start, looked }: Stretch): void {
+  #keepWithin({ start, looked }: SampleWindow): void {
     const total = this.#places.order.length;
     const end = start + looked;
     this.count = this.#countIn(start, Math.min(end, total)) + this.#countIn(0, end - total);
@@ -251,19 +247,17 @@ export class EqualNodes implements EquallyGood {
     for (const { nodes } of apart.lists) {
       for (const node of nodes) {
         const place = cache.nodePosition(node);
-        if (this.#isAt(place)) this.#leaveOutAt(place);
+        if (sample?.hasPlace(place) !== false && this.#isAt(place)) this.#leaveOutAt(place);
       }
     }
     if (less === undefined) return;
     const { nodes } = less;
-    const total = this.#places.order.length;
-    const { start, looked } = sample ?? { start: 0, looked: total };
     for (let i = 0; i < nodes.length; i++) {
       const node = nodes[i] as number;
       // These may be many, and most of them not in the sample.
       const place = cache.nodePosition(node);
-      const distance = place < start ? place - start + total : place - start;
-      if (distance < looked && this.#isAt(place) && less.of(node) > 0) this.#leaveOutAt(place);
+      if (sample?.hasPlace(place) !== false && this.#isAt(place) && less.of(node) > 0)
+        this.#leaveOutAt(place);
     }
   }
 

@@ -1,4 +1,5 @@
 import { withLength } from "../../units/columns.js";
+import { Steps } from "./steps.js";
 
 /** More different requests than this are counted in the tree each time. */
 const MOST_REQUESTS = 2048;
@@ -59,7 +60,7 @@ export class FittingCounts {
     return pool.fitting;
   }
 
-  /** A node of the pool had so much to give, and has now so much. NaN: takes no pod. */
+  /** A node of the pool had so much to give, and has now so much. NaN for cpu: takes no pod. */
   changed(pool: Counted, cpuBefore: number, memoryBefore: number, cpuNow: number, memoryNow: number): void {
     const fitting = this.roomIn(pool);
     const cpuSteps = this.#cpuSteps;
@@ -79,36 +80,5 @@ export class FittingCounts {
       const lacks = ((hasCpu - needsCpu) | (hasMemory - needsMemory)) >> 31;
       fitting[id] = (fitting[id] as number) + lacks - lacked;
     }
-  }
-}
-
-/** Amounts in their order. */
-class Steps {
-  readonly #amounts: number[] = [];
-
-  clear(): void {
-    this.#amounts.length = 0;
-  }
-
-  /** How many of them are no more than this; none where it is NaN. */
-  upTo(amount: number): number {
-    const amounts = this.#amounts;
-    let low = 0;
-    for (let high = amounts.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if ((amounts[middle] as number) <= amount) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  /** As {@link upTo} after it is one of them. `others`: what was returned for those before; it rises where the new one is less. */
-  add(amount: number, others: Int32Array): number {
-    const before = this.upTo(amount);
-    if (this.#amounts[before - 1] === amount) return before;
-    this.#amounts.splice(before, 0, amount);
-    for (let i = 0; i < others.length; i++)
-      if ((others[i] as number) > before) others[i] = (others[i] as number) + 1;
-    return before + 1;
   }
 }

@@ -6,6 +6,7 @@ import type { SchedulerCache } from "../framework/cache.js";
 import type { FilterRunner } from "../framework/filter-runner.js";
 import type { Nominator } from "../framework/nominator.js";
 import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
+import type { RejectionTally } from "../framework/tally.js";
 import type { CycleState, GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types.js";
 import type { BestNodes } from "./best-node.js";
 import { ClusterGroups } from "./cluster-groups.js";
@@ -186,15 +187,20 @@ export class GroupedScan {
   }
 
   /**
-   * The nodes of the best total, of all or of a sample, found without looking at each. undefined: few would take the pod, or each has
+   * The nodes of the best total, of all or of a sample, found without looking at each. "none" takes the pod. undefined: each has
    * to be looked at; then {@link find} or {@link walk}.
    */
-  best(pod: PodInfo, sample?: Sample): BestNodes | undefined {
+  best(pod: PodInfo, sample?: Sample): BestNodes | "none" | undefined {
     const looked = sample?.wanted ?? this.#cache.nodeOrder.length;
     if (looked < this.#searchFromNodes || !this.#nominator.isEmpty) return undefined;
     return this.#steps.some(({ plugin }) => plugin.grouped === undefined)
       ? undefined
       : this.#search.best(pod, sample);
+  }
+
+  /** After {@link best} found none: why, by counts. undefined: {@link walk} knows. */
+  refusals(): RejectionTally | undefined {
+    return this.#search.refusals();
   }
 
   /** Those of the nodes that have the best total, in their order; valid until the next call. undefined: {@link score} knows. */

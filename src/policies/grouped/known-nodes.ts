@@ -1,8 +1,9 @@
 import { clearBit, hasBit, setBit } from "../../units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import { Score } from "./layout.js";
+import type { Pool } from "./pool.js";
 import type { PoolPlaces } from "./pool-places.js";
-import { Change, type Pool, type ResourcePools } from "./resource-pools.js";
+import { Change, type ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
 import { searchTree } from "./tree-search.js";
 import type { Winners } from "./winners.js";

@@ -13,6 +13,7 @@ const enum Amount {
 const enum Whole {
   Pool = 12,
   News,
+  /** -1: the node takes no pod, and so is in no tree. */
   Leaf,
   Seat,
   Row,
@@ -23,14 +24,20 @@ export class NodeRows {
   #amounts = new Float64Array(0);
   #wholes = new Int32Array(0);
 
+  /** There has been no news of higher ones. */
+  nodeIdsEnd = 0;
+
   /** The pool's place among all; -1: the node is in none. */
   poolOf(node: number): number {
-    return node * Whole.Row < this.#wholes.length
-      ? (this.#wholes[node * Whole.Row + Whole.Pool] as number)
-      : -1;
+    return node < this.nodeIdsEnd ? (this.#wholes[node * Whole.Row + Whole.Pool] as number) : -1;
   }
 
-  /** NaN, like {@link memoryFree}, where the node takes no pod: nothing fits into that. */
+  /** Is it in a pool, and may have another pod? */
+  isOpen(node: number): boolean {
+    return node < this.nodeIdsEnd && this.leafOf(node) >= 0;
+  }
+
+  /** Infinity, like {@link memoryFree}, where the node is in no pool. */
   cpuFree(node: number): number {
     return this.#amounts[node * Amount.Row + Amount.CpuFree] as number;
   }
@@ -44,7 +51,7 @@ export class NodeRows {
   }
 
   fits({ cpuMilli, memoryBytes }: ResourceWorth, node: number): boolean {
-    return this.poolOf(node) >= 0 && cpuMilli <= this.cpuFree(node) && memoryBytes <= this.memoryFree(node);
+    return this.isOpen(node) && cpuMilli <= this.cpuFree(node) && memoryBytes <= this.memoryFree(node);
   }
 
   /** See {@link ResourceWorth.score}. */
@@ -52,22 +59,31 @@ export class NodeRows {
     return worth.score(capacity, this.#amounts, node * Amount.Row);
   }
 
-  /** Of a node that there has been news of. `used` has the amounts by axis from `at` on. */
-  set(node: number, pool: number, { cpuMax, memoryMax }: Capacity, used: Float64Array, at: number): void {
+  /** Of a node that there has been news of, and that is in no tree. `used` has the amounts by axis from `at` on. */
+  set(
+    node: number,
+    pool: number,
+    { cpuMax, memoryMax }: Capacity,
+    used: Float64Array,
+    at: number,
+    isFull = false,
+  ): void {
     const amounts = this.#amounts;
     const row = node * Amount.Row;
     for (let axis = 0; axis < Axis.Count; axis++) amounts[row + axis] = used[at + axis] as number;
     amounts[row + Amount.CpuFree] = cpuMax - (used[at + Axis.CpuUsed] as number);
     amounts[row + Amount.MemoryFree] = memoryMax - (used[at + Axis.MemoryUsed] as number);
     this.#wholes[node * Whole.Row + Whole.Pool] = pool;
+    this.seat(node, isFull ? -1 : 0, 0);
   }
 
   /** The nodes with ids from `from` to before `end` are in no pool; news stay. */
   clear(from = 0, end = this.#wholes.length / Whole.Row): void {
     for (let node = from; node < end; node++) {
-      this.#amounts[node * Amount.Row + Amount.CpuFree] = Number.NaN;
-      this.#amounts[node * Amount.Row + Amount.MemoryFree] = Number.NaN;
+      this.#amounts[node * Amount.Row + Amount.CpuFree] = Number.POSITIVE_INFINITY;
+      this.#amounts[node * Amount.Row + Amount.MemoryFree] = Number.POSITIVE_INFINITY;
       this.#wholes[node * Whole.Row + Whole.Pool] = -1;
+      this.seat(node, -1, 0);
     }
   }
 
@@ -88,6 +104,7 @@ export class NodeRows {
   /** What has happened to the node since it was counted. Of several news the greatest counts; all are above 0. True of the first. */
   tell(node: number, news: number): boolean {
     if (node * Whole.Row >= this.#wholes.length) this.#grow(2 * node + 64);
+    if (node >= this.nodeIdsEnd) this.nodeIdsEnd = node + 1;
     const before = this.#wholes[node * Whole.Row + Whole.News] as number;
     if (news > before) this.#wholes[node * Whole.Row + Whole.News] = news;
     return before === 0;

@@ -2,6 +2,7 @@ import { assert } from "../../assert.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ScorePlugin } from "../framework/score-runner.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
+import type { RejectionTally } from "../framework/tally.js";
 import type { GroupedRule, Plugin, PodInfo, PodShape, Rejection } from "../framework/types.js";
 import { BestNodeSearch, type BestNodes, type PluginsOnSamples } from "./best-node.js";
 import { ClusterGroups } from "./cluster-groups.js";
@@ -11,6 +12,7 @@ import { GroupScorer } from "./group-scorer.js";
 import type { ScanPlugins } from "./grouped-scan.js";
 import type { NodeCounts } from "./node-counts.js";
 import { ResourceWorth, type WorthTerms } from "./resource-worth.js";
+import type { Lacking } from "./room-counts.js";
 import { SampleSearch } from "./sample-search.js";
 import type { Sample } from "./sample-window.js";
 import type { Deduction } from "./winners.js";
@@ -26,6 +28,8 @@ export class ProfileSearch implements PluginsOnSamples {
   readonly #scorer: GroupScorer;
   /** Is there a filter that says which nodes have room? */
   readonly #knowsRoom: boolean;
+  /** That filter, where no other one comes between it and those of facts. */
+  readonly #firstOfRoom: GroupedRule | undefined;
   readonly #canSearch: boolean;
   /** False: more than a matter of cpu and memory. Shapes that ask for the same share theirs. */
   readonly #worths = new ShapeMemory<ResourceWorth | false>();
@@ -52,18 +56,25 @@ export class ProfileSearch implements PluginsOnSamples {
     const onGroups = scorers.filter(({ plugin }) => plugin.grouped?.weighResources === undefined);
     this.#scorer = new GroupScorer(cache, onGroups, scoreRunner, answers);
     this.#knowsRoom = filters.some(weighs);
+    const first = filters[0]?.rule;
+    this.#firstOfRoom = first?.tallyLacking === undefined ? undefined : first;
     this.#canSearch =
       this.#knowsRoom &&
       scorers.every(({ plugin }) => (plugin.grouped ?? plugin.nodeLabelsAsked) !== undefined);
   }
 
   /** The rules have turned to the pod. undefined: see {@link BestNodeSearch.find}, or a rule needs to look at each node. */
-  best(pod: PodInfo, sample: Sample | undefined): BestNodes | undefined {
+  best(pod: PodInfo, sample: Sample | undefined): BestNodes | "none" | undefined {
     const worth = this.#canSearch ? this.#worthFor(pod.shape) : undefined;
     if (worth === undefined) return undefined;
     this.#search ??= new BestNodeSearch(ClusterGroups.of(this.#cache));
     this.#pod = pod;
     return this.#search.find(worth, this, sample);
+  }
+
+  /** After {@link best} found none: why. undefined: each node has to be asked. */
+  refusals(): RejectionTally | undefined {
+    return this.#firstOfRoom === undefined ? undefined : this.#search?.taking.refusals(this);
   }
 
   /**
@@ -80,11 +91,19 @@ export class ProfileSearch implements PluginsOnSamples {
   }
 
   judge(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void {
+    this.judgeFacts(nodes, count, verdicts);
+    for (const rule of this.#judging) rule.filter?.(nodes, count, verdicts, areOrdinary);
+  }
+
+  judgeFacts(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     const pod = this.#pod;
     assert(pod !== undefined, "a search is about a pod");
     const groups = ClusterGroups.of(this.#cache).nodes;
     this.#answers.filter(groups, this.#cache, pod, nodes, count, verdicts);
-    for (const rule of this.#judging) rule.filter?.(nodes, count, verdicts, areOrdinary);
+  }
+
+  tallyLacking(tally: RejectionTally, lacking: Lacking): void {
+    this.#firstOfRoom?.tallyLacking?.(tally, lacking);
   }
 
   score(feasible: FeasibleNodes): Float64Array {

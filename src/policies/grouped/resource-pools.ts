@@ -1,15 +1,15 @@
 import { assert } from "../../assert.js";
 import type { CacheColumns, CacheFollower, SchedulerCache } from "../framework/cache.js";
 import { CPU, MEMORY, type NodeInfo, type PodInfo } from "../framework/types.js";
-import { BarredNodes } from "./barred-nodes.js";
 import type { ClusterGroups } from "./cluster-groups.js";
-import { FittingCounts } from "./fitting-counts.js";
-import { At, Axis, Leaf } from "./layout.js";
+import { Axis } from "./layout.js";
 import type { NodeGroups } from "./node-groups.js";
 import { NodeRows } from "./node-rows.js";
+import type { Pool } from "./pool.js";
 import { type Capacity, isMeasurable, type ResourceWorth } from "./resource-worth.js";
+import { RoomCounts } from "./room-counts.js";
 import { ShareJudge } from "./share-judge.js";
-import { anyNode, countFitting } from "./tree-search.js";
+import { anyNode } from "./tree-search.js";
 import { UsageTree } from "./usage-tree.js";
 import type { NodeSet } from "./winners.js";
 
@@ -17,22 +17,6 @@ import type { NodeSet } from "./winners.js";
 const MOST_CHANGES = 4096;
 /** Changes that are remembered by node; a power of two. */
 const CHANGES_KEPT = 2 ** 14;
-/** A request that is counted only once has leaves halved down to this part of a tree: finer ones would slow each change. */
-const COARSE_LEAVES = 16;
-
-/** Live nodes of one group with equal amounts to give. */
-export interface Pool {
-  /** Its place among all pools. */
-  readonly index: number;
-  readonly group: number;
-  readonly podsMax: number;
-  /** Those of them that may have another pod. */
-  readonly tree: UsageTree;
-  /** See {@link FittingCounts}. */
-  fitting: Int32Array;
-  /** One of them, or -1. */
-  sample: number;
-}
 
 /** A change is a row of numbers: what is in use by axis, NaN where the node takes no pod, then these. */
 export const enum Change {
@@ -61,8 +45,7 @@ export class ResourcePools implements CacheFollower {
   #isLacking = false;
   readonly #byKey = new Map<string, Pool>();
   readonly rows = new NodeRows();
-  readonly barred = new BarredNodes(this.rows);
-  readonly #fitting = new FittingCounts();
+  readonly room = new RoomCounts(this.rows);
   #generation = -1;
   /** The first so many are to be looked at again, each once. */
   readonly #touched: number[] = [];
@@ -145,33 +128,23 @@ export class ResourcePools implements CacheFollower {
     return judge;
   }
 
-  /** Adds to `counts`, by group, how many nodes have room for the pod. */
-  countRoom(worth: ResourceWorth, counts: Int32Array): void {
-    const request = this.#fitting.idOf(worth.cpuMilli, worth.memoryBytes, (id) => {
-      for (const pool of this.#pools)
-        this.#fitting.roomIn(pool)[id] = countFitting(
-          pool.tree,
-          this.judgeOf(worth),
-          Leaf.Nodes + Math.floor(pool.tree.count(At.Root) / COARSE_LEAVES),
-        );
-    });
-    for (const pool of this.#pools) {
-      const fitting =
-        request < 0
-          ? countFitting(pool.tree, this.judgeOf(worth), Leaf.Nodes)
-          : (pool.fitting[request] as number);
-      counts[pool.group] = (counts[pool.group] as number) + fitting;
-    }
+  /** A node of a pool that has some. */
+  anyOf(pool: Pool): number {
+    if (this.sampleOf(pool, undefined) < 0)
+      pool.sample = this.#cache.nodeOrder.find((node) => this.poolOf(node) === pool) ?? -1;
+    return pool.sample;
   }
 
   /** A node of the pool that is not left out; -1: none of those may have another pod. */
   sampleOf(pool: Pool, leftOut: NodeSet | undefined): number {
-    if (pool.sample < 0 || leftOut?.has(pool.sample) === true) pool.sample = anyNode(pool.tree, leftOut);
-    return pool.sample;
+    if (pool.sample >= 0 && leftOut?.has(pool.sample) !== true) return pool.sample;
+    const node = anyNode(pool.tree, leftOut);
+    if (node >= 0) pool.sample = node;
+    return node;
   }
 
   refresh(): void {
-    if (this.#touchedCount > MOST_CHANGES) this.#fitting.forget();
+    if (this.#touchedCount > MOST_CHANGES) this.room.forget();
     if (this.#generation !== this.#groups.generation) {
       this.#generation = this.#groups.generation;
       this.#startAnew();
@@ -183,7 +156,7 @@ export class ResourcePools implements CacheFollower {
     for (let i = 0; i < this.#touchedCount; i++) {
       const node = this.#touched[i] as number;
       let pool = this.poolOf(node);
-      if (!Number.isNaN(this.rows.cpuFree(node))) pool?.tree.remove(node);
+      if (this.rows.isOpen(node)) pool?.tree.remove(node);
       if (this.rows.takeNews(node) === ANOTHER) pool = this.#changePool(node, columns);
       // Pods may come and go on nodes that are not live.
       if (pool !== undefined) this.#refill(pool, node, columns);
@@ -220,8 +193,7 @@ export class ResourcePools implements CacheFollower {
     this.#isLacking = false;
     this.#byKey.clear();
     this.#membership++;
-    this.#fitting.forget();
-    this.barred.forget();
+    this.room.forget();
     this.rows.clear();
     for (const node of this.#cache.nodeOrder) this.#touch(node, ANOTHER);
   }
@@ -230,39 +202,32 @@ export class ResourcePools implements CacheFollower {
   #changePool(node: number, columns: CacheColumns): Pool | undefined {
     const before = this.poolOf(node);
     if (before !== undefined) {
-      const { rows } = this;
-      this.#fitting.changed(before, rows.cpuFree(node), rows.memoryFree(node), Number.NaN, Number.NaN);
-      this.barred.count(node, -1);
-      rows.clear(node, node + 1);
+      this.room.change(before, node);
+      before.size--;
       if (before.sample === node) before.sample = -1;
     }
     const group = this.#groups.of[node] ?? -1;
     const pool = group < 0 ? undefined : this.#poolFor(group, node, columns);
+    if (pool !== undefined) pool.size++;
     if (pool !== before) this.#membership++;
     return pool;
   }
 
   #refill(pool: Pool, node: number, columns: CacheColumns): void {
-    const { changed, rows, barred } = this;
+    const { changed } = this;
     const place = this.#cache.nodePosition(node);
     const at = this.changedAt(this.#changes++);
     const isFull = (columns.podCount[node] as number) >= pool.podsMax;
-    const cpuUsed = isFull ? Number.NaN : ((columns.requested[CPU] as Float64Array)[node] as number);
-    const memoryUsed = isFull ? Number.NaN : ((columns.requested[MEMORY] as Float64Array)[node] as number);
-    changed[at + Axis.CpuUsed] = cpuUsed;
-    changed[at + Axis.MemoryUsed] = memoryUsed;
+    changed[at + Axis.CpuUsed] = (columns.requested[CPU] as Float64Array)[node] as number;
+    changed[at + Axis.MemoryUsed] = (columns.requested[MEMORY] as Float64Array)[node] as number;
     changed[at + Axis.CpuNonZero] = columns.nonZeroCpuMilli[node] as number;
     changed[at + Axis.MemoryNonZero] = columns.nonZeroMemoryBytes[node] as number;
     changed[at + Change.Node] = node;
     changed[at + Change.Pool] = pool.index;
     changed[at + Change.Place] = place;
-    const cpuBefore = rows.cpuFree(node);
-    const memoryBefore = rows.memoryFree(node);
-    barred.count(node, -1);
-    rows.set(node, pool.index, pool.tree.capacity, changed, at);
-    barred.count(node, 1);
-    this.#fitting.changed(pool, cpuBefore, memoryBefore, rows.cpuFree(node), rows.memoryFree(node));
-    if (!isFull) pool.tree.add(node, place);
+    this.room.change(pool, node, changed, at, isFull);
+    if (isFull) changed[at + Axis.CpuUsed] = Number.NaN;
+    else pool.tree.add(node, place);
   }
 
   #poolFor(group: number, node: number, { allocatable, podsMax }: CacheColumns): Pool {
@@ -280,6 +245,7 @@ export class ResourcePools implements CacheFollower {
         podsMax: pods,
         tree: new UsageTree(capacity, this.rows),
         fitting: new Int32Array(0),
+        size: 0,
         sample: node,
       };
       this.#byKey.set(key, pool);

@@ -1,7 +1,10 @@
 import { kthBit } from "../../units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
+import type { Pool } from "./pool.js";
 import type { PoolPlaces } from "./pool-places.js";
-import type { Pool, ResourcePools } from "./resource-pools.js";
+import type { ResourcePools } from "./resource-pools.js";
+import type { ResourceWorth } from "./resource-worth.js";
+import { RoomInOrder, type Singled } from "./room-in-order.js";
 
 /** An attempt that looks at some nodes: from which place on, and how many that take the pod it needs. */
 export interface Sample {
@@ -12,33 +15,41 @@ export interface Sample {
 /** With more pools it costs less to look at the nodes of a sample. */
 const MOST_POOLS = 32;
 
-/**
- * The nodes of a sample without looking at each, where a pod can go to all nodes of some groups and to none of the others: so many of
- * each group stand from one place of the order to another.
- */
+/** The nodes of a sample without asking a plugin about each: so many of each group stand from one place of the order to another. */
 export class SampleWindow {
   /** How many places the last sample has, those of nodes that refuse the pod included. */
   looked = 0;
   /** The first of them. */
   start = 0;
+  /** Has it all nodes there of some groups, and none of the others? */
+  isOfWholeGroups = false;
+  readonly #room: RoomInOrder;
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   readonly #places: PoolPlaces;
   /** The first {@link #takingCount} are the pools whose nodes take the pod, by their places among all. */
   readonly #taking = new Int32Array(MOST_POOLS);
   #takingCount = 0;
+  /** Places of the whole order. */
+  #total = 0;
 
   constructor(cache: SchedulerCache, pools: ResourcePools, places: PoolPlaces) {
     this.#cache = cache;
     this.#pools = pools;
     this.#places = places;
+    this.#room = new RoomInOrder(cache, pools);
   }
 
   /**
    * Writes into `counts`, by group, how many nodes of the sample it has. `counts` says before which groups take the pod: 0 for none of
-   * theirs. False: there are not as many nodes, or they have to be looked at.
+   * theirs. More nodes take it than the sample has.
    */
-  take({ start, wanted }: Sample, counts: Int32Array): boolean {
+  take(worth: ResourceWorth, { start, wanted }: Sample, counts: Int32Array, singled: Singled): void {
+    this.#lay(start, this.#room.endOf(worth, start, wanted, counts, singled), false);
+  }
+
+  /** The same without a pass over the nodes, where all of each group take the pod or none. False: that would cost more. */
+  takeWhole({ start, wanted }: Sample, counts: Int32Array): boolean {
     const pools = this.#pools.all;
     if (pools.length > MOST_POOLS) return false;
     const taking = this.#taking;
@@ -46,9 +57,9 @@ export class SampleWindow {
     for (let i = 0; i < pools.length; i++)
       if ((counts[(pools[i] as Pool).group] as number) > 0) taking[this.#takingCount++] = i;
     const places = this.#places;
+    places.refresh();
     const total = places.order.length;
     const all = this.#countBefore(total);
-    if (all <= wanted) return false;
     // The one after the last ends the walk, perhaps after another beginning.
     const last = this.#placeOf((this.#countBefore(start) + wanted) % all);
     for (let i = 0; i < this.#takingCount; i++) counts[(pools[taking[i] as number] as Pool).group] = 0;
@@ -58,9 +69,15 @@ export class SampleWindow {
       const here = places.countBefore(index, last) - places.countBefore(index, start) + around;
       counts[group] = (counts[group] as number) + here;
     }
-    this.start = start;
-    this.looked = last < start ? last + total - start : last - start;
+    this.#lay(start, last, true);
     return true;
+  }
+
+  #lay(start: number, end: number, isOfWholeGroups: boolean): void {
+    this.#total = this.#cache.nodeOrder.length;
+    this.start = start;
+    this.looked = end < start ? end + this.#total - start : end - start;
+    this.isOfWholeGroups = isOfWholeGroups;
   }
 
   /** How many nodes that take the pod stand before this place. */
@@ -87,7 +104,11 @@ export class SampleWindow {
 
   /** Is this live node at one of the places? */
   includes(node: number): boolean {
-    const distance = this.#cache.nodePosition(node) - this.start;
-    return (distance < 0 ? distance + this.#places.order.length : distance) < this.looked;
+    return this.hasPlace(this.#cache.nodePosition(node));
+  }
+
+  hasPlace(place: number): boolean {
+    const distance = place - this.start;
+    return distance + (this.#total & (distance >> 31)) < this.looked;
   }
 }

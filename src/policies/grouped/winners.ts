@@ -8,6 +8,15 @@ export interface NodeSet {
   has(node: number): boolean;
 }
 
+/** So many places of the order of nodes from one on, around. */
+export interface Stretch {
+  readonly start: number;
+  readonly looked: number;
+  /** Is this live node at one of them? */
+  includes(node: number): boolean;
+  hasPlace(place: number): boolean;
+}
+
 /** What nodes are worth less than the best of their group with the same resources. */
 export interface Deduction {
   /** Of all others it is 0. */
@@ -40,12 +49,18 @@ export class Winners {
   /** The search leaves these to others. */
   #leftOut: NodeSet | undefined;
   #less: Deduction | undefined;
+  /** Entries of leaves that stand elsewhere do not count. */
+  #within: Stretch | undefined;
+  /** None of these three has to be asked. */
+  #isPlain = true;
 
-  begin(leftOut: NodeSet | undefined, less: Deduction | undefined): void {
+  begin(leftOut: NodeSet | undefined, less: Deduction | undefined, within?: Stretch): void {
     this.best = Number.NEGATIVE_INFINITY;
     this.count = 0;
     this.#leftOut = leftOut;
     this.#less = less;
+    this.#within = within;
+    this.#isPlain = (leftOut ?? less ?? within) === undefined;
   }
 
   /** Valid until the next search. */
@@ -54,9 +69,9 @@ export class Winners {
   }
 
   /** `total`: as others of its group have it with the same resources. */
-  offer(node: number, total: number): void {
+  offer(node: number, total: number, place = UNKNOWN): void {
     if (total < this.best || this.#leftOut?.has(node) === true) return;
-    this.take(node, this.#less === undefined ? total : total - this.#less.of(node));
+    this.take(node, this.#less === undefined ? total : total - this.#less.of(node), place);
   }
 
   /** The score that nodes need which are worth so much without their resources. */
@@ -69,10 +84,10 @@ export class Winners {
   /** Offers `count` entries of a leaf in a row, whose totals are `own` and their scores. */
   offerEach(entries: Int32Array, from: number, count: number, scores: Int32Array, own: number): void {
     let least = this.leastScore(own);
-    if (this.#leftOut !== undefined || this.#less !== undefined) {
+    if (!this.#isPlain) {
       for (let i = 0; i < count; i++) {
         const score = scores[i] as number;
-        if (score >= least) this.offer(entries[from + i * Entry.Size + Entry.Node] as number, own + score);
+        if (score >= least) this.#offerEntry(entries, from + i * Entry.Size, own + score);
       }
       return;
     }
@@ -103,8 +118,8 @@ export class Winners {
   /** The same where all have one total, which is not below the best. */
   offerAll(entries: Int32Array, from: number, count: number, total: number): void {
     const end = from + count * Entry.Size;
-    if (this.#leftOut !== undefined || this.#less !== undefined) {
-      for (let at = from; at < end; at += Entry.Size) this.offer(entries[at + Entry.Node] as number, total);
+    if (!this.#isPlain) {
+      for (let at = from; at < end; at += Entry.Size) this.#offerEntry(entries, at, total);
       return;
     }
     this.#reserve(count);
@@ -132,15 +147,20 @@ export class Winners {
     return kept > 0;
   }
 
-  take(node: number, total: number): void {
+  take(node: number, total: number, place = UNKNOWN): void {
     if (total < this.best) return;
     if (total > this.best) {
       this.best = total;
       this.count = 0;
     }
     this.#reserve(1);
-    this.places[this.count] = UNKNOWN;
+    this.places[this.count] = place;
     this.nodes[this.count++] = node;
+  }
+
+  #offerEntry(entries: Int32Array, at: number, total: number): void {
+    const place = entries[at + Entry.Place] as number;
+    if (this.#within?.hasPlace(place) !== false) this.offer(entries[at + Entry.Node] as number, total, place);
   }
 
   #reserve(more: number): void {

@@ -1,5 +1,6 @@
 import { argsOr, DEFAULT_PREEMPTION_ARGS, type DefaultPreemptionArgs } from "../args.js";
 import { failureText, RejectionMap } from "../framework/failure.js";
+import { RejectionTally } from "../framework/tally.js";
 import type {
   CycleState,
   DisruptionBudget,
@@ -7,6 +8,7 @@ import type {
   PluginFactory,
   PodInfo,
   PostFilterContext,
+  PostFilterResult,
   Rejection,
   SchedulerView,
 } from "../framework/types.js";
@@ -28,20 +30,14 @@ export const defaultPreemption: PluginFactory = {
       postFilter(context, pod, rejections) {
         const obstacle = whyNotEligible(context, pod, rejections);
         if (obstacle !== undefined) return { kind: "notEligible", message: `preemption: ${obstacle}` };
-        if (!isAnyoneWeaker(context.view, pod.shape.priority)) {
-          let tried = 0;
-          for (const { code } of rejections.values()) if (code === "Unschedulable") tried++;
-          const refusals = new Array<Rejection>(tried).fill(NO_VICTIMS);
-          return { kind: "unschedulable", message: failureMessage(context.view.nodeOrder.length, refusals) };
-        }
+        const nodes = context.view.nodeOrder.length;
+        const { resolvable } = RejectionMap.tallyOf(rejections);
+        // Where all pods are as important, no node needs to be tried.
+        if (resolvable === 0 || !context.mayHaveVictims())
+          return noHelp(nodes, new RejectionTally().add(NO_VICTIMS, resolvable), resolvable);
         const { candidates, refusals } = dryRun(context, pod, rejections, limits);
         const best = pickOne(candidates, (node) => context.view.node(node).name);
-        if (best === undefined) {
-          return {
-            kind: "unschedulable",
-            message: failureMessage(context.view.nodeOrder.length, [...refusals.values()]),
-          };
-        }
+        if (best === undefined) return noHelp(nodes, RejectionTally.of(refusals.values()), refusals.size);
         return { kind: "nominated", ...best };
       },
       requeueOn: ["AssignedPodDelete"],
@@ -66,14 +62,6 @@ export interface DryRun {
 
 const NOT_HELPFUL = rejection("Preemption is not helpful for scheduling");
 const NO_VICTIMS = rejection("No preemption victims found for incoming pod");
-
-/** Where all pods are as important, no node needs to be tried. */
-function isAnyoneWeaker(view: SchedulerView, priority: number): boolean {
-  const nodes = view.nodeOrder;
-  for (let i = 0; i < nodes.length; i++)
-    if (view.lowestPriorityOn(nodes[i] as number) < priority) return true;
-  return false;
-}
 
 /** The reason why the pod must not preempt (again), undefined where it may. */
 function whyNotEligible(
@@ -127,7 +115,7 @@ export function dryRun(
       refused.push(outcome);
     }
   }
-  return { candidates, refusals: new RejectionMap(Int32Array.from(refusing), refused) };
+  return { candidates, refusals: new RejectionMap([Int32Array.from(refusing), refused]) };
 }
 
 /** Nodes whose refusal is exactly Unschedulable, in node order. */
@@ -301,9 +289,11 @@ function earliestStartUs(candidate: Candidate): number {
 }
 
 /** Nodes outside the dry run count as not helped by preemption. */
-function failureMessage(nodes: number, refusals: readonly Rejection[]): string {
-  const others = new Array<Rejection>(nodes - refusals.length).fill(NOT_HELPFUL);
-  return `preemption: ${failureText(nodes, [...refusals, ...others])}`;
+function noHelp(nodes: number, refusals: RejectionTally, tried: number): PostFilterResult {
+  return {
+    kind: "unschedulable",
+    message: `preemption: ${failureText(nodes, refusals.add(NOT_HELPFUL, nodes - tried))}`,
+  };
 }
 
 function rejection(reason: string): Rejection {

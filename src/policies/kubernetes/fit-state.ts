@@ -11,3 +11,11 @@ export interface FitState {
   /** Rejections by the set of insufficient resources, so that refusing allocates nothing. */
   readonly rejections: Map<number, Rejection>;
 }
+
+/** The reason of a node that has as many pods as it may. */
+export const TOO_MANY_PODS = "Too many pods";
+
+/** The reason of a node that lacks a resource. */
+export function insufficient(resource: string): string {
+  return `Insufficient ${resource}`;
+}

@@ -12,7 +12,7 @@ import type {
 import { CPU, MEMORY } from "../framework/types.js";
 import { type ScoredResource, scoredResources } from "./allocation.js";
 import { scorerOf } from "./fit-scorers.js";
-import { type FitState, MOST_MEMORABLE } from "./fit-state.js";
+import { type FitState, insufficient, MOST_MEMORABLE, TOO_MANY_PODS } from "./fit-state.js";
 import { FitGroups } from "./resource-groups.js";
 
 const NAME = "NodeResourcesFit";
@@ -134,12 +134,12 @@ function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
 
 /** All that lacks is named; asking for more than the node has at all cannot be resolved by removing pods. */
 function rejectionOf(view: SchedulerView, node: number, state: FitState, tooManyPods: boolean): Rejection {
-  const reasons = tooManyPods ? ["Too many pods"] : [];
+  const reasons = tooManyPods ? [TOO_MANY_PODS] : [];
   let code: Rejection["code"] = "Unschedulable";
   for (const { resource, amount } of state.bestEffort ? [] : state.requests) {
     const allocatable = view.allocatable(node, resource);
     if (amount <= allocatable - view.requested(node, resource)) continue;
-    reasons.push(`Insufficient ${view.resources.nameOf(resource)}`);
+    reasons.push(insufficient(view.resources.nameOf(resource)));
     if (amount > allocatable) code = "UnschedulableAndUnresolvable";
   }
   return { plugin: NAME, code, reasons };

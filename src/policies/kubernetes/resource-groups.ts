@@ -3,14 +3,16 @@ import { assert } from "../../assert.js";
 import type { ScoringStrategy } from "../args.js";
 import type { BaseView, CacheColumns } from "../framework/cache.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
+import type { RejectionTally } from "../framework/tally.js";
 import type { GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types.js";
 import { CPU, MAX_NODE_SCORE, MEMORY } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import type { WorthTerms } from "../grouped/resource-worth.js";
+import type { Lacking } from "../grouped/room-counts.js";
 import type { ScoredResource } from "./allocation.js";
 import { leastAllocatedScore, mostAllocatedScore } from "./fit-scorers.js";
-import { type FitState, MOST_MEMORABLE } from "./fit-state.js";
+import { type FitState, insufficient, MOST_MEMORABLE, TOO_MANY_PODS } from "./fit-state.js";
 
 const NO_NODES = new Int32Array(0);
 
@@ -162,6 +164,15 @@ export class FitGroups extends ResourceRule implements GroupedRule {
       prefersFree: type === "LeastAllocated",
     };
     return true;
+  }
+
+  tallyLacking(tally: RejectionTally, { nodes, tooSmall, pods, cpu, memory }: Lacking): void {
+    const plugin = this.plugin.name;
+    tally.add({ plugin, code: "Unschedulable", reasons: [] }, nodes - tooSmall);
+    tally.add({ plugin, code: "UnschedulableAndUnresolvable", reasons: [] }, tooSmall);
+    tally.addReason(TOO_MANY_PODS, pods);
+    tally.addReason(insufficient("cpu"), cpu);
+    tally.addReason(insufficient("memory"), memory);
   }
 
   #stateFor(cache: BaseView, pod: PodInfo): FitState {

@@ -47,6 +47,7 @@ export class RecordedScheduler {
       streams: new RandomStreams("conformance"),
       podDisruptionBudgets: () => this.cluster.budgets,
       literalScan,
+      rejectionsOnDemand: true,
       searchFromNodes: 1,
     });
   }
