@@ -114,7 +114,10 @@ export class ProfileSearch implements PluginsOnSamples {
 
   apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     for (const rule of this.#judging) rule.apart?.(visit);
-    for (const rule of this.#scoring) if (!this.#judging.includes(rule)) rule.apart?.(visit);
+    // A rule that the profile has for its scores alone refuses nobody.
+    for (const rule of this.#scoring)
+      if (!this.#judging.includes(rule))
+        rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false));
   }
 
   less(): Deduction | undefined {

@@ -1,0 +1,235 @@
+/**
+ * Hundreds of nodes that few Deployments fill until pods find no room, and then leave again. What the search keeps from one pod to the
+ * next (counts of room and of what lacks, barred nodes, trees) is used thousands of times here, and decides as the literal scan does.
+ */
+import { describe, expect, it, vi } from "vitest";
+import type { Labels, Taint } from "../../src/api/objects.js";
+import { RandomStreams } from "../../src/engine/random.js";
+import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../src/policies/args.js";
+import { SchedulingFramework } from "../../src/policies/framework/framework.js";
+import { compileNode } from "../../src/policies/framework/node.js";
+import { Nominator } from "../../src/policies/framework/nominator.js";
+import type { Decision, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
+import { BarredNodes } from "../../src/policies/grouped/barred-nodes.js";
+import { GroupedScan } from "../../src/policies/grouped/grouped-scan.js";
+import { RoomInOrder } from "../../src/policies/grouped/room-in-order.js";
+import { TakingNodes } from "../../src/policies/grouped/taking-nodes.js";
+import { defaultProfile } from "../../src/policies/profiles.js";
+import { shelfWith } from "../../src/policies/shelf.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
+import { fromWhole } from "../../src/units/quantity.js";
+import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
+
+const NODES = 240;
+const STEPS = 2_000;
+/** `npm run nightly` asks for more. */
+const LIVES = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
+const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
+
+const must = (key: string, app: string) => ({ required: [term(key, selector({ app }))], preferred: [] });
+const rather = (key: string, app: string) => ({
+  required: [],
+  preferred: [{ weight: 5, podAffinityTerm: term(key, selector({ app })) }],
+});
+const evenly = (key: string, app: string) => [spreadOver(key, { labelSelector: selector({ app }) })];
+
+const DEPLOYMENTS: readonly (readonly [string, PodText])[] = [
+  ["web", { cpu: "1", memory: "1Gi" }],
+  ["web", { cpu: "1300m", memory: "3Gi", tolerations: [{ ...TAINT, operator: "Equal" }] }],
+  ["idle", { cpu: "0" }],
+  ["large", { cpu: "9", memory: "2Gi" }],
+  ["cache", { cpu: "500m", memory: "17Gi" }],
+  ["lonely", { cpu: "2", memory: "4Gi", affinity: { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") } }],
+  ["lonely", { cpu: "100m" }],
+  [
+    "shy",
+    {
+      cpu: "1",
+      affinity: {
+        podAntiAffinity: must(LABEL_HOSTNAME, "web"),
+        podAffinity: rather(LABEL_HOSTNAME, "cache"),
+      },
+    },
+  ],
+  ["friend", { cpu: "700m", affinity: { podAffinity: must(LABEL_HOSTNAME, "large") } }],
+  ["zones", { cpu: "3", memory: "5Gi", spread: evenly(LABEL_ZONE, "zones") }],
+  ["hosts", { cpu: "2", spread: evenly(LABEL_HOSTNAME, "hosts") }],
+  ["urgent", { cpu: "6", priority: 5, affinity: { podAffinity: rather(LABEL_ZONE, "web") } }],
+  // Comes late: its label has all nodes grouped anew.
+  ["fast", { cpu: "1", memory: "6Gi", nodeSelector: { disk: "ssd" } }],
+];
+
+class Life {
+  readonly cluster = new SmallCluster([]);
+  readonly schedulers: readonly [SchedulingFramework, SchedulingFramework];
+  readonly #chance;
+  readonly #templates: PodInfo[];
+  readonly #placed: { readonly pod: PodInfo; readonly node: number }[] = [];
+
+  constructor(seed: string, profile: ProfileSpec, rejectionsOnDemand = true) {
+    const { cache } = this.cluster;
+    this.#chance = new RandomStreams(seed).stream("steps");
+    for (let id = 0; id < NODES; id++) cache.addNode(this.#node(id));
+    this.#templates = DEPLOYMENTS.map(([app, text]) =>
+      this.cluster.pod({
+        ...text,
+        labels: { app },
+        defaultSpreadSelector: (labels: Labels) => labels.app === app,
+      }),
+    );
+    const shared = {
+      cache,
+      nominator: new Nominator(),
+      podDisruptionBudgets: () => [],
+      searchFromNodes: 1,
+      rejectionsOnDemand,
+    };
+    const scheduler = (literalScan: boolean) =>
+      new SchedulingFramework(profile, shelfWith(), {
+        ...shared,
+        streams: new RandomStreams(seed),
+        literalScan,
+      });
+    this.schedulers = [scheduler(false), scheduler(true)];
+  }
+
+  step(id: number): void {
+    const { cache } = this.cluster;
+    const chance = this.#chance;
+    const template = this.#templates[chance.below(DEPLOYMENTS.length - +(id < STEPS / 2))] as PodInfo;
+    this.place({ ...template, id, name: `pod-${id}` });
+    for (let leaving = id < 0.8 * STEPS ? +(chance.below(5) === 0) : 2; leaving > 0; leaving--)
+      for (const { pod, node } of this.#placed.splice(chance.below(this.#placed.length + 1), 1))
+        cache.removePod(pod, node);
+    const node = chance.below(cache.nodeIdsEnd + 1);
+    const some = this.#placed[chance.below(this.#placed.length + 1)];
+    const what = chance.below(100);
+    if (cache.nodePosition(node) < 0) cache.addNode(this.#node(node));
+    else if (what < 3) cache.updateNode(this.#node(node));
+    else if (what === 3) cache.removeNode(node);
+    else if (what === 4 && some !== undefined) cache.terminatePod(some.pod, some.node, false);
+  }
+
+  /** Both decide, and have to agree. */
+  place(pod: PodInfo): void {
+    const [grouped, literal] = this.schedulers;
+    const decision = grouped.schedule(pod);
+    expect(inWords(decision), pod.name).toBe(inWords(literal.schedule(pod)));
+    if (decision.kind !== "scheduled") return;
+    this.cluster.cache.addPod(pod, decision.node);
+    this.#placed.push({ pod, node: decision.node });
+  }
+
+  #node(id: number) {
+    const chance = this.#chance;
+    const name = `n${id}`;
+    const labels = {
+      [LABEL_HOSTNAME]: name,
+      [LABEL_ZONE]: `z${chance.below(3)}`,
+      disk: chance.below(4) === 0 ? "ssd" : "none",
+    };
+    const isLarge = chance.below(3) === 0;
+    const allocatable = {
+      cpu: fromWhole(isLarge ? 12 : 8),
+      memory: fromWhole((isLarge ? 24 : 16) * 2 ** 30),
+      pods: fromWhole(isLarge ? 4 : 6),
+    };
+    const taints = chance.below(15) === 0 ? [TAINT] : [];
+    return compileNode(
+      { name, labels, taints, unschedulable: false, allocatable, images: [] },
+      id,
+      this.cluster.resources,
+    );
+  }
+}
+
+function inWords(decision: Decision): string {
+  if (decision.kind === "scheduled") return JSON.stringify(decision);
+  const whole = { ...decision, plugins: [...decision.plugins].sort(), rejections: [...decision.rejections] };
+  return JSON.stringify(whole, (key, value) => (key === "shape" ? undefined : value));
+}
+
+const ALL: ProfileSpec = { ...defaultProfile(), percentageOfNodesToScore: 100 };
+const PACKING = {
+  NodeResourcesFit: { ...FIT, scoringStrategy: { ...FIT.scoringStrategy, type: "MostAllocated" } },
+};
+const isFit = ({ name }: { readonly name: string }) => +(name === "NodeResourcesFit");
+
+/** What a run has to have used: without that it would prove nothing about it. */
+const PATHS = {
+  refusals: () => vi.spyOn(TakingNodes.prototype, "refusals"),
+  barred: () => vi.spyOn(BarredNodes.prototype, "of"),
+  samples: () => vi.spyOn(RoomInOrder.prototype, "endOf"),
+};
+
+const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[]])[] = [
+  ["all nodes scored", ALL, ["refusals", "barred"]],
+  ["samples", defaultProfile(), ["refusals", "samples"]],
+  [
+    "large samples of the most allocated, ties by name",
+    { ...ALL, percentageOfNodesToScore: 60, args: PACKING, tieBreak: "name" },
+    ["refusals", "samples"],
+  ],
+  [
+    "resources as the last filter",
+    { ...ALL, plugins: ALL.plugins.toSorted((a, b) => isFit(a) - isFit(b)) },
+    ["barred"],
+  ],
+  [
+    "InterPodAffinity for scores alone",
+    {
+      ...ALL,
+      plugins: ALL.plugins.map((entry) => ({
+        ...entry,
+        filter: entry.filter && entry.name !== "InterPodAffinity",
+      })),
+    },
+    ["refusals"],
+  ],
+];
+
+describe.each(PROFILES)("with %s", (title, profile, paths) => {
+  it.each(Array.from({ length: LIVES }, (_, nth) => nth))("both scans decide alike in life %i", (nth) => {
+    const spies = paths.map((path) => PATHS[path]());
+    try {
+      const life = new Life(`${title}/${nth}`, profile);
+      for (let id = 0; id < STEPS; id++) life.step(id);
+      for (const spy of spies) expect(spy.mock.calls.length).toBeGreaterThan(50);
+    } finally {
+      vi.restoreAllMocks();
+    }
+  });
+});
+
+it("counts barred nodes right where pods ask for more different amounts than counts are kept for", () => {
+  const life = new Life("many sets", ALL);
+  const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") };
+  for (let i = 0; i < 700; i++) {
+    const labels = { app: i < 60 || i % 10 === 0 ? "lonely" : "other" };
+    life.place(life.cluster.pod({ labels, cpu: `${1_000 + 5 * (i % 300)}m`, affinity }));
+  }
+});
+
+describe("a pod that no node takes", () => {
+  const refused = (isOnDemand: boolean) => {
+    const { cluster, schedulers } = new Life("refused", ALL, isOnDemand);
+    const walk = vi.spyOn(GroupedScan.prototype, "walk");
+    const decision = schedulers[0].schedule(cluster.pod({ cpu: "13" }));
+    const walks = walk.mock.calls.length;
+    walk.mockRestore();
+    cluster.cache.removeNode(0);
+    if (decision.kind === "scheduled") throw new Error("no node is that large");
+    return { decision, walks };
+  };
+
+  it("is told why without a walk, and a late reader of single nodes gets no stale answer", () => {
+    const { decision, walks } = refused(true);
+    expect(walks).toBe(0);
+    expect(decision.message).toMatch(/^0\/240 nodes are available: .*Insufficient cpu/);
+    expect(() => decision.rejections.get(1)).toThrow("before anything changes");
+  });
+
+  it("keeps each node's answer for hosts that have promised nothing", () => {
+    expect(refused(false).decision.rejections.size).toBe(NODES);
+  });
+});
