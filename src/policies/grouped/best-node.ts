@@ -32,8 +32,8 @@ export interface BestNodes {
   readonly evaluated: number;
 }
 
-/** Where at most one node in so many is worth less than its group, hardly ever all of the best are. */
-const LESS_RARELY = 8;
+/** Where at most one node in so many is worth less than its group, seldom all of the best are. */
+const LESS_RARELY = 3;
 
 export class BestNodeSearch {
   readonly #cache: SchedulerCache;

@@ -26,6 +26,8 @@ export interface UnnamedNodes {
   readonly start: number | undefined;
   /** Is this node one of them? It is live, and of a group that has a sample. */
   includes(node: number): boolean;
+  /** Shows those of a group that has some, in no order, until `visit` says true. Not of a sample. */
+  some(group: number, visit: (node: number) => boolean): void;
   /** Is it known that none of these nodes is feasible, named or not? */
   refuse(nodes: NodeCounts): boolean;
 }

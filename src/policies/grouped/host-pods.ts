@@ -7,6 +7,7 @@ const NO_NODES: readonly number[] = [];
 export class HostPods {
   /** Of a single class, whose counts are read where they are. */
   #single: NodeCounts | undefined;
+  #singleByGroup: readonly number[] = NO_NODES;
   /** Otherwise by node id, 0 on all that are not listed. */
   #sums = new Int32Array(0);
   #nodes: number[] = [];
@@ -32,6 +33,13 @@ export class HostPods {
     return this.nodes.length === 0;
   }
 
+  /** No more nodes of the group have some. */
+  mostNodesIn(group: number): number {
+    const { length } = this.nodes;
+    if (this.#single === undefined) return length;
+    return group < this.#singleByGroup.length ? Math.min(length, this.#singleByGroup[group] as number) : 0;
+  }
+
   clear(): void {
     this.#single = undefined;
     for (const node of this.#nodes) this.#sums[node] = 0;
@@ -46,6 +54,7 @@ export class HostPods {
     if (first === undefined) return;
     if (classes.length === 1) {
       this.#single = first.on;
+      this.#singleByGroup = first.byGroup;
       return;
     }
     if (this.#sums.length < nodeIdsEnd) this.#sums = new Int32Array(2 * nodeIdsEnd);

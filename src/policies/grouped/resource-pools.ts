@@ -42,6 +42,7 @@ export class ResourcePools implements CacheFollower {
   /** The order of nodes that trees know. */
   #order: Int32Array | undefined;
   #pools: Pool[] = [];
+  #byGroup: (Pool[] | undefined)[] = [];
   #isLacking = false;
   readonly #byKey = new Map<string, Pool>();
   readonly rows = new NodeRows();
@@ -76,6 +77,10 @@ export class ResourcePools implements CacheFollower {
   /** Valid after {@link refresh}, like all that follows. */
   get all(): readonly Pool[] {
     return this.#pools;
+  }
+
+  inGroup(group: number): readonly Pool[] {
+    return this.#byGroup[group] ?? [];
   }
 
   /** Is there a node that can't be searched for? See {@link isMeasurable}. */
@@ -190,6 +195,7 @@ export class ResourcePools implements CacheFollower {
 
   #startAnew(): void {
     this.#pools = [];
+    this.#byGroup = [];
     this.#isLacking = false;
     this.#byKey.clear();
     this.#membership++;
@@ -250,6 +256,8 @@ export class ResourcePools implements CacheFollower {
       };
       this.#byKey.set(key, pool);
       this.#pools.push(pool);
+      this.#byGroup[group] ??= [];
+      this.#byGroup[group].push(pool);
       this.#isLacking ||= !isMeasurable(capacity);
     }
     return pool;

@@ -14,6 +14,7 @@ import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
 import type { Lacking } from "./room-counts.js";
 import { type Sample, SampleWindow } from "./sample-window.js";
+import { someFitting } from "./tree-search.js";
 
 /** What is asked of the profile's filters, which see a few nodes that stand for all. */
 export interface FiltersOnSamples {
@@ -61,6 +62,13 @@ export class TakingNodes {
     this.#pools.rows.fits(this.#worth, node) &&
     (this.#unnamed[this.#pools.poolOf(node)?.group as number] as number) > 0 &&
     !this.apart.has(node);
+  readonly #some = (group: number, visit: (node: number) => boolean): void => {
+    assert(this.#worth !== undefined && this.window === undefined, "all nodes were counted for a pod");
+    const judge = this.#pools.judgeOf(this.#worth);
+    const { ifAny } = this.apart;
+    const unnamed = ifAny === undefined ? visit : (node: number) => !ifAny.has(node) && visit(node);
+    this.#pools.inGroup(group).some(({ tree }) => someFitting(tree, judge, unnamed));
+  };
 
   constructor(groups: ClusterGroups, pools: ResourcePools, places: PoolPlaces) {
     this.#groups = groups;
@@ -123,6 +131,7 @@ export class TakingNodes {
       counts: this.#unnamed,
       start: this.window?.start,
       includes: this.#includes,
+      some: this.#some,
       refuse: this.apart.refuse,
     };
     return { nodes: asked.subarray(0, kept), groupOf, counts, groups, samples: firsts, unnamed };

@@ -96,6 +96,27 @@ export function countFitting(tree: UsageTree, judge: ShareJudge, most: number, a
   return fitting;
 }
 
+/** Shows the nodes of a branch that have room for the pod until `visit` says true, and says whether it did. */
+export function someFitting(
+  tree: UsageTree,
+  judge: ShareJudge,
+  visit: (node: number) => boolean,
+  at: number = At.Root,
+): boolean {
+  judge.on(tree.capacity);
+  if (judge.room(tree.branches, at) < 0) return false;
+  const below = judge.room(tree.branches, at + Branch.High) > 0 ? tree.below(at) : tree.open(at, Leaf.Nodes);
+  if (below !== At.None)
+    return someFitting(tree, judge, visit, below) || someFitting(tree, judge, visit, below + Branch.Size);
+  const { entries } = tree;
+  for (let left = tree.count(at), entry = tree.block(at); left > 0; left--, entry += Entry.Size) {
+    const room = judge.room(entries, entry);
+    const node = entries[entry + Entry.Node] as number;
+    if (room >= 0 && (room > 0 || judge.fits(node)) && visit(node)) return true;
+  }
+  return false;
+}
+
 /** A node of a branch that is not left out, or -1. */
 export function anyNode(tree: UsageTree, leftOut: NodeSet | undefined, at: number = At.Root): number {
   const count = tree.count(at);
