@@ -1,144 +1,126 @@
 /**
- * What a scheduling decision costs as the cluster grows, all nodes scored, while pods come and go at four fifths of the cpu:
- * the scan by groups and the search against the literal scan of the same profile, and against one pass over all nodes in
- * C++, which knows nothing but resources. CPU time; the contenders take turns.
+ * What a scheduling decision costs as the cluster grows, while pods come and go: the search against one pass over all nodes in C++,
+ * which knows nothing but resources, and against the literal scan of the same profile. CPU time; whatever a ratio is taken of takes turns.
  *
  *   npm run bench -- decisions             all sizes
  *   npm run bench -- decisions small       up to 10,000 nodes
  */
-import { BigCluster, NODE, outcomeOf } from "./big-cluster.js";
-import { collectGarbage, cpuSeconds, figure, median } from "./built.js";
-import { type Compiled, compiled } from "./compiled.js";
+import { BigCluster } from "./big-cluster.js";
+import { collectGarbage, figure } from "./built.js";
+import { compiled } from "./compiled.js";
 import { interleaved, measurements } from "./report.js";
+import { Turnover } from "./turnover.js";
 
-const ROUNDS = 7;
-/** A round measures so many times so many decisions, and takes the median: other users of the machine come and go. */
-const TIMES = 5;
-const DECISIONS = 200;
-/** So many before warm up each contender. */
-const WARM_UP = 3_000;
-/** Decisions of which both schedulers' results are compared. */
-const COMPARED = 12;
 const isSmall = process.argv.includes("small");
-const SIZES = isSmall ? [100, 1_000, 10_000] : [100, 1_000, 10_000, 130_000];
+const LARGEST = isSmall ? 10_000 : 130_000;
+const SIZES = [...new Set([100, 1_000, 10_000, LARGEST])];
 /** Most first: later ones run code that was compiled for other clusters, too, as no run of a scenario does. */
-const CLASSES = [1_000, 30, 1];
+const CLASSES = [1_000, 30, 1] as const;
+/** Of the cpu, when the decisions begin. */
+const PER_CENT_IN_USE = [70, 82, 95];
+/** So many decisions warm up each contender. */
+const WARM_UP = 4_000;
+/** Decisions of which both scans' results are compared. */
+const COMPARED = 6;
 
-type Framework = ReturnType<BigCluster["framework"]>;
+type Growth = Record<"small" | "whole" | "resources" | "scan", number>;
 
-/** One pod comes, finds its node, and another one leaves. */
-function turnOver(cluster: BigCluster, scheduler: Framework): void {
-  const pod = cluster.arrival();
-  const decision = scheduler.schedule(pod);
-  if (decision.kind === "scheduled") {
-    cluster.place(pod, decision.node);
-    cluster.departure();
-  }
-}
-
-/** µs of CPU time a decision. */
-function timed(cluster: BigCluster, scheduler: Framework, decisions: number): number {
-  const seconds = cpuSeconds(() => {
-    for (let i = 0; i < decisions; i++) turnOver(cluster, scheduler);
-  });
-  return (seconds * 1e6) / decisions;
-}
-
-function agree(
-  cluster: BigCluster,
-  [one, other]: readonly [Framework, Framework],
-  decisions: number,
-): boolean {
-  for (let i = 0; i < decisions; i++) {
-    const pod = cluster.arrival();
-    const [a, b] = [one.schedule(pod), other.schedule(pod)];
-    if (outcomeOf(a) !== outcomeOf(b)) return false;
-    if (a.kind === "scheduled") cluster.place(pod, a.node);
-    if (a.kind === "scheduled") cluster.departure();
-  }
-  return true;
-}
-
-/**
- * The scheduler decides by resources alone, and C++ follows: the same pods on the same nodes. Returns what it needed for a
- * decision in µs, and how many it would take otherwise.
- */
-function followed(cluster: BigCluster, scheduler: Framework, program: Compiled, decisions: number) {
-  const { cache } = cluster;
-  const words: number[] = [cache.nodeOrder.length, NODE.cpuMilli, NODE.memoryBytes, NODE.pods];
-  for (let node = 0; node < cache.nodeOrder.length; node++)
-    words.push(cache.requested(node, 0), cache.requested(node, 1), cache.podCount(node));
-  words.push(decisions);
-  for (let i = 0; i < decisions; i++) {
-    const pod = cluster.arrival();
-    const decision = scheduler.schedule(pod);
-    if (decision.kind !== "scheduled") throw new Error(decision.message);
-    cluster.place(pod, decision.node);
-    const left = cluster.departure();
-    const amounts = (shape: typeof pod.shape) => [shape.requestOf(0), shape.requestOf(1)];
-    words.push(
-      ...amounts(pod.shape),
-      decision.node,
-      decision.feasible,
-      left.node,
-      ...amounts(left.pod.shape),
-    );
-  }
-  const [nanoseconds = "", otherwise = ""] = program.run(words).split(" ");
-  return { us: Number(nanoseconds) / 1_000, otherwise: Number(otherwise) };
-}
-
-/** By classes: what the default profile takes at 1,000 nodes. */
-const atThousand = new Map<number, number>();
 const program = compiled("scan.cpp");
 if (program === undefined) console.log("(no g++ here: without the scan in C++)");
-for (const classes of CLASSES) for (const nodes of SIZES) measure(nodes, classes, program);
+console.log(
+  `All nodes scored, 1,000 classes, µs: the default profile on 1,000 and ${figure(LARGEST)} nodes; there resources alone, and C++`,
+);
+const growths = PER_CENT_IN_USE.map(againstSize);
+const mean = (of: keyof Growth): number =>
+  growths.reduce((sum, growth) => sum + growth[of], 0) / growths.length;
+console.log(
+  `  their mean:  ${inWords({ small: mean("small"), whole: mean("whole"), resources: mean("resources"), scan: mean("scan") })}`,
+);
 program?.remove();
+console.log(
+  "The default profile at 82 %, µs: all nodes scored, and kube-scheduler's sample of them, each with its literal scan",
+);
+for (const classes of CLASSES) for (const nodes of SIZES) againstLiteral(nodes, classes);
 
-function measure(nodes: number, classes: number, program: Compiled | undefined): void {
-  const cluster = new BigCluster(nodes, classes);
-  const whole = cluster.framework("default profile", false);
-  const literal = cluster.framework("default profile", true);
+function againstSize(perCentInUse: number): Growth {
+  const [classes] = CLASSES;
+  const rounds = 15;
+  const clusterOf = (nodes: number) => new BigCluster(nodes, classes, perCentInUse / 100);
+  const large = clusterOf(LARGEST);
+  const small = new Turnover(clusterOf(1_000), "default profile");
+  const whole = new Turnover(large, "default profile");
   // By itself: nodes are told apart by what the profiles of a cluster ask for.
-  const plain = new BigCluster(nodes, classes);
-  const resources = plain.framework("resources", false);
-  const few = Math.max(2, Math.min(100, Math.round(60_000 / nodes)));
-  let agrees = agree(cluster, [whole, literal], Math.min(few, COMPARED));
-  // With one class alone and many nodes all of them have pods of it: a decision looks at each.
-  const warmUp = classes === 1 ? Math.min(WARM_UP, Math.round(3e6 / nodes)) : WARM_UP;
-  const many = Math.min(DECISIONS, warmUp);
-  timed(cluster, whole, warmUp);
-  timed(plain, resources, warmUp);
-  timed(cluster, literal, few);
-  let otherwise = 0;
-  const scan = (): number => {
-    if (program === undefined) return Number.NaN;
-    const result = followed(plain, resources, program, Math.max(few, 30));
-    otherwise += result.otherwise;
-    return result.us;
-  };
-  const settled = (of: BigCluster, scheduler: Framework): number => {
-    // The first thousands after a collection, and after another contender, are dearer.
-    collectGarbage();
-    timed(of, scheduler, warmUp);
-    return median(Array.from({ length: TIMES }, () => timed(of, scheduler, many)));
-  };
-  const medianUs = interleaved(ROUNDS, {
-    "default profile": () => settled(cluster, whole),
-    "its literal scan": () => timed(cluster, literal, few),
-    "resources alone": () => settled(plain, resources),
-    "C++ scan of resources": scan,
+  const resources = new Turnover(clusterOf(LARGEST), "resources");
+  for (const contender of [small, whole, resources]) contender.timed(WARM_UP);
+  collectGarbage();
+  const medianUs = interleaved(rounds, {
+    "default profile, 1,000 nodes": () => settled(small, 2_000),
+    "default profile": () => settled(whole, 2_000),
+    "resources alone": () => settled(resources, 2_000),
+    "C++ scan of resources": () => (program === undefined ? Number.NaN : resources.followedBy(program, 100)),
   });
-  agrees &&= otherwise === 0;
-  const of = { nodes, classes };
-  measurements.push({ bench: "decisions", of, medianUs, rounds: ROUNDS, counters: { otherwise }, agrees });
+  whole.compare(new Turnover(large, "default profile", true), COMPARED);
   const [a = 0, b = 0, c = 0, d = 0] = Object.values(medianUs);
-  if (nodes === 1_000) atThousand.set(classes, a);
-  const growth = a / (atThousand.get(classes) ?? Number.NaN);
-  console.log(
-    `${figure(nodes).padStart(7)} nodes, ${figure(classes).padStart(5)} classes: ${figure(a)} µs${nodes > 1_000 ? ` (1,000 nodes = 1: ${figure(growth)})` : ""}, ` +
-      `literal ${figure(b)} (${figure(b / a)}x); resources alone ${figure(c)}, C++ ${figure(d)} (${figure(d / c)}x, whole profile ${figure(d / a)}x)` +
-      `${agrees ? "" : "; RESULTS DIFFER"}`,
+  const growth = { small: a, whole: b, resources: c, scan: d };
+  const { refused, decisions } = whole.counters;
+  const line = `  ${perCentInUse} % in use: ${inWords(growth)}; ${Math.round((100 * refused) / decisions)} % of the pods refused`;
+  report({ nodes: LARGEST, classes, perCentInUse }, medianUs, rounds, [whole, resources], line);
+  return growth;
+}
+
+function inWords({ small, whole, resources, scan }: Growth): string {
+  const times = (ratio: number): string => `${ratio.toFixed(1)}x`;
+  return (
+    `${figure(small)} and ${figure(whole)} (${figure(whole / small)}x); resources alone ${figure(resources)}, ` +
+    `C++ ${figure(scan)} (${times(scan / resources)}, whole profile ${times(scan / whole)})`
   );
+}
+
+function againstLiteral(nodes: number, classes: number): void {
+  const rounds = 5;
+  const cluster = new BigCluster(nodes, classes);
+  const few = Math.max(2, Math.min(100, Math.round(60_000 / nodes)));
+  const many = classes === 1 ? 100 : 500;
+  for (const percentage of [100, 0]) {
+    const search = new Turnover(cluster, "default profile", false, percentage);
+    const literal = new Turnover(cluster, "default profile", true, percentage);
+    search.compare(literal, COMPARED);
+    collectGarbage();
+    search.timed(6 * many);
+    const medianUs = interleaved(rounds, {
+      "default profile": () => settled(search, many),
+      "its literal scan": () => literal.timed(few),
+    });
+    const [a = 0, b = 0] = Object.values(medianUs);
+    const what = `${figure(nodes).padStart(9)} nodes, ${String(classes).padStart(4)} classes, ${percentage === 0 ? "a sample" : "all     "}`;
+    report(
+      { nodes, classes, percentageOfNodesToScore: percentage },
+      medianUs,
+      rounds,
+      [search],
+      `${what}: ${figure(a)}, literal ${figure(b)} (${figure(b / a)}x)`,
+    );
+  }
+}
+
+/** The first decisions after another contender's find nothing of their own in the processor's caches. */
+function settled(contender: Turnover, decisions: number): number {
+  contender.timed(decisions / 4);
+  return contender.timed(decisions);
+}
+
+function report(
+  of: Record<string, number>,
+  medianUs: Record<string, number>,
+  rounds: number,
+  compared: readonly Turnover[],
+  line: string,
+): void {
+  const sum = (name: keyof Turnover["counters"]) =>
+    compared.reduce((all, { counters }) => all + counters[name], 0);
+  const counters = { decisions: sum("decisions"), refused: sum("refused"), otherwise: sum("otherwise") };
+  const agrees = counters.otherwise === 0;
+  measurements.push({ bench: "decisions", of, medianUs, rounds, counters, agrees });
+  console.log(agrees ? line : `${line}; RESULTS DIFFER`);
   if (!agrees) process.exitCode = 1;
 }

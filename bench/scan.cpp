@@ -2,7 +2,7 @@
 // share and the balance of the two, as kube-scheduler's default profile weighs them. No vector instructions.
 //   g++ -O2 -fno-tree-vectorize -o scan scan.cpp && ./scan FILE
 // FILE: 64-bit integers: nodes; cpu, memory and pods of each node; then of each node cpu, memory and pods in use; decisions;
-// then of each decision the pod's cpu and memory, the node chosen, the number of feasible nodes, the node that a pod leaves
+// then of each decision the pod's cpu and memory, the node chosen or -1, the number of feasible nodes, the node that a pod leaves
 // after it, and that pod's cpu and memory. Prints ns of CPU time a decision, and how many decisions it would take otherwise.
 #include <cmath>
 #include <cstdint>
@@ -53,6 +53,7 @@ int main(int argc, char** argv) {
       if (n == chosen) ofChosen = score;
     }
     if (ofChosen != best || fitting != feasible) otherwise++;
+    if (chosen < 0) continue;
     Node& taken = nodes[chosen];
     taken = {taken.cpu + cpu, taken.memory + memory, taken.pods + 1};
     Node& left = nodes[words[at + 4]];
