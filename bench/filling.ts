@@ -17,7 +17,8 @@ import {
 
 const NANO = 10n ** 9n;
 const MEBIBYTE = 2n ** 20n;
-const REPLICAS = 100;
+/** Of each Deployment. */
+export const REPLICAS = 100;
 const ZONES = 3;
 
 /** CPU seconds, the cluster's making included. `percentageOfNodesToScore`: 0 is kube-scheduler's default. */
@@ -66,12 +67,16 @@ export function fill(nodes: number, pods: number, percentageOfNodesToScore: numb
 }
 
 /** Requests of twenty kinds, none of them large. */
+export function requestsOf(deployment: number): { readonly cpuMilli: number; readonly mebibytes: number } {
+  return { cpuMilli: 100 + 50 * (deployment % 10), mebibytes: 256 + 128 * (deployment % 20) };
+}
+
 function shapeOf(deployment: number, resources: InstanceType<typeof ResourceTable>) {
   const app = `app-${deployment}`;
-  const kind = BigInt(deployment % 20);
+  const { cpuMilli, mebibytes } = requestsOf(deployment);
   const requests = {
-    cpu: ((100n + 50n * (kind % 10n)) * NANO) / 1000n,
-    memory: (256n + 128n * kind) * MEBIBYTE * NANO,
+    cpu: (BigInt(cpuMilli) * NANO) / 1000n,
+    memory: BigInt(mebibytes) * MEBIBYTE * NANO,
   };
   const spec = emptyPodSpec([{ name: "main", image: "app", resources: { requests, limits: {} }, ports: [] }]);
   const defaultSpreadSelector = compileMatchLabels({ app });

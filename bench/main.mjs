@@ -1,5 +1,5 @@
 /**
- * All benches, one after the other: npm run bench [-- engine decisions scheduler where raft idle flagship audit way page] [--json FILE]
+ * All benches, one after the other: npm run bench [-- engine decisions scheduler large where raft idle flagship audit way page] [--json FILE]
  *
  * Each prints figures of this machine and ratios to a baseline measured in the same run, so that a ratio means
  * something where the machine does not. The built files are measured; the benches themselves are loaded by jiti.
@@ -9,7 +9,19 @@ import { cpus, loadavg } from "node:os";
 import { parseArgs } from "node:util";
 import { createJiti } from "jiti";
 
-const ALL = ["engine", "decisions", "scheduler", "where", "raft", "idle", "flagship", "audit", "way", "page"];
+const ALL = [
+  "engine",
+  "decisions",
+  "scheduler",
+  "large",
+  "where",
+  "raft",
+  "idle",
+  "flagship",
+  "audit",
+  "way",
+  "page",
+];
 /** Words that a bench looks for itself. */
 const OWN_WORDS = ["small"];
 const { values, positionals } = parseArgs({ options: { json: { type: "string" } }, allowPositionals: true });

@@ -12,9 +12,9 @@
  */
 import type { Affinity, PodSpec, TopologySpreadConstraint } from "../src/api/objects.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
-import { built, cpuSeconds, figure } from "./built.js";
+import { built, collectGarbage, cpuSeconds, figure } from "./built.js";
 import { fill } from "./filling.js";
-import { measurements } from "./report.js";
+import { interleaved, measurements } from "./report.js";
 import {
   compileNode,
   compileShape,
@@ -227,14 +227,28 @@ for (const kind of KINDS) {
 console.log(
   "from empty, the cluster's making included (growth: ten times the nodes and pods, 10 = no dearer a pod)",
 );
-let before = Number.NaN;
-for (const [nodes, pods, percentage] of [
+const FILLS = 5;
+const FILLED = [
   [500, 5_000, 0],
   [5_000, 50_000, 0],
   [50_000, 500_000, 0],
   [5_000, 150_000, 100],
-] as const) {
-  const seconds = fill(nodes, pods, percentage);
+] as const;
+const secondsByPods = interleaved(
+  FILLS,
+  Object.fromEntries(
+    FILLED.map(([nodes, pods, percentage]) => [
+      pods,
+      () => {
+        collectGarbage();
+        return fill(nodes, pods, percentage);
+      },
+    ]),
+  ),
+);
+let before = Number.NaN;
+for (const [nodes, pods, percentage] of FILLED) {
+  const seconds = secondsByPods[pods] ?? Number.NaN;
   const growth = percentage === 0 && before > 0 ? `, growth ${figure(seconds / before)}` : "";
   const looked = percentage === 0 ? "sampled" : "all nodes";
   console.log(
@@ -244,7 +258,7 @@ for (const [nodes, pods, percentage] of [
     bench: "filling",
     of: { nodes, pods, percentage },
     medianUs: { pod: (seconds * 1e6) / pods },
-    rounds: 1,
+    rounds: FILLS,
     counters: {},
     agrees: true,
   });

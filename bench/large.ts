@@ -1,0 +1,114 @@
+/**
+ * Two very large scenarios from the command line, files read and results written: 150,000 pods on 5,000 nodes with their control plane
+ * and a centre dark for an hour of the day, and a million pods on 65,000 nodes without one. Once each, for they take minutes.
+ */
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { figure } from "./built.js";
+import { REPLICAS, requestsOf } from "./filling.js";
+import { measurements } from "./report.js";
+
+const COMMAND = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));
+/** Has the command say what it took, as the only thing that it prints. */
+const SAYS_USAGE =
+  'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
+const CENTRES = ["a", "b", "c"];
+
+run("with a control plane, all nodes scored", 5_000, 150_000, 100, {
+  horizon: "24h",
+  controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } }, scheduler: { instances: ["a", "b"] } },
+  failures: [{ name: "dark", kind: "power", scope: { centre: "c" }, at: "12h", for: "1h" }],
+});
+run("ideal, sampled", 65_000, 1_000_000, 0, { horizon: "1h", controlPlane: { mode: "ideal" } });
+
+function run(
+  title: string,
+  nodes: number,
+  pods: number,
+  percentageOfNodesToScore: number,
+  rest: object,
+): void {
+  const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
+  const write = (name: string, ...documents: readonly object[]) =>
+    writeFileSync(join(folder, name), documents.map((document) => JSON.stringify(document)).join("\n---\n"));
+  try {
+    const spec = {
+      seed: "bench",
+      replications: 1,
+      topology: topologyOf(nodes),
+      workload: { manifests: ["apps.yaml"] },
+      ...rest,
+    };
+    write("scenario.yaml", {
+      apiVersion: "seatrial.dev/v1alpha1",
+      kind: "Scenario",
+      metadata: { name: "large" },
+      spec,
+    });
+    write("apps.yaml", ...Array.from({ length: pods / REPLICAS }, (_, nth) => deployment(nth)));
+    write("scheduler.yaml", {
+      apiVersion: "kubescheduler.config.k8s.io/v1",
+      kind: "KubeSchedulerConfiguration",
+      percentageOfNodesToScore,
+    });
+    const words = [
+      "run",
+      "scenario.yaml",
+      "--policy",
+      "scheduler.yaml",
+      "--workers",
+      "0",
+      "--quiet",
+      "--out",
+      "out",
+    ];
+    const said = execFileSync(process.execPath, ["--import", SAYS_USAGE, COMMAND, ...words], {
+      cwd: folder,
+      encoding: "utf8",
+    });
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(said) as NodeJS.ResourceUsage;
+    const us = userCPUTime + systemCPUTime;
+    const podRows = readFileSync(join(folder, "out", "pods.csv"), "latin1").split("\n").length - 2;
+    console.log(
+      `${figure(pods)} pods on ${figure(nodes)} nodes, ${title}: ${figure(us / 1e6)} CPU s, ${figure((maxRSS * 1024) / 1e9)} GB; ${figure(podRows)} rows of pods`,
+    );
+    measurements.push({
+      bench: "large",
+      of: { nodes, pods },
+      medianUs: { pod: us / pods },
+      rounds: 1,
+      counters: { podRows },
+      agrees: podRows >= pods,
+    });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function topologyOf(nodes: number): object {
+  const allocatable = { cpu: "64", memory: "256Gi" };
+  const centres = CENTRES.map((name, i) => ({
+    name,
+    nodePools: [{ name: "web", count: Math.floor((nodes + i) / CENTRES.length), allocatable }],
+  }));
+  return { sites: [{ name: "metro", centres }] };
+}
+
+function deployment(nth: number): object {
+  const labels = { app: `app-${nth}` };
+  const { cpuMilli, mebibytes } = requestsOf(nth);
+  const resources = { requests: { cpu: `${cpuMilli}m`, memory: `${mebibytes}Mi` } };
+  const template = {
+    metadata: { labels },
+    spec: { containers: [{ name: "main", image: "app", resources }] },
+  };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: labels.app },
+    spec: { replicas: REPLICAS, selector: { matchLabels: labels }, template },
+  };
+}
