@@ -111,7 +111,7 @@ export function hasAffinity(shape: PodShape): boolean {
   );
 }
 
-export function hasRequiredAntiAffinity(shape: PodShape): boolean {
+function hasRequiredAntiAffinity(shape: PodShape): boolean {
   return shape.requiredAntiAffinity.length > 0;
 }
 

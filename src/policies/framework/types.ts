@@ -536,6 +536,7 @@ export type Decision =
       readonly message: string;
       /** Plugins that refused a node or the pod, for queueing hints. */
       readonly plugins: ReadonlySet<string>;
+      /** By node. Where the host asked for `rejectionsOnDemand`, a first look after the cluster has changed throws. */
       readonly rejections: ReadonlyMap<number, Rejection>;
       readonly evaluated: number;
       readonly preemption: PreemptionResult | undefined;

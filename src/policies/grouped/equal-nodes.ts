@@ -24,6 +24,9 @@ const OFTEN = 16;
 const IN_A_ROW = 3;
 /** To follow so many changes costs less than to search for one more pod. */
 const CHANGES_A_POD = 64;
+/** Equals are known by pool: of smaller ones, on average, they are used up before that has paid. */
+const NODES_A_POOL = 128;
+const POOLS_ANYWAY = 8;
 /** For all that is remembered. */
 const MOST_BYTES = 64 * 2 ** 20;
 
@@ -95,6 +98,8 @@ export class EqualNodes implements EquallyGood {
    */
   find(worth: ResourceWorth, own: Float64Array, exceptions: Exceptions): EquallyGood | undefined {
     this.#restore();
+    if (this.#pools.all.length > Math.max(POOLS_ANYWAY, this.#cache.nodeOrder.length / NODES_A_POOL))
+      return undefined;
     this.#follow();
     const request = this.#requests.get(worth);
     if (request === undefined) return undefined;

@@ -10,6 +10,8 @@ import type { Winners } from "./winners.js";
 
 /** So few best nodes are listed, and those after them are known, too: a sample may have none of the few. */
 const MOST_LISTED = 64;
+/** Pools share so many places of the list, for each decision looks at all of it. Changes may make it twice as long. */
+const LISTED_IN_ALL = 128;
 
 /**
  * The best nodes of each pool for pods that ask for the same, by their resources alone: a few that are listed, and many that are worth
@@ -24,6 +26,8 @@ export class KnownNodes {
   readonly bits: Int32Array;
   /** *Invariant:* where the many of a pool are known, exactly those of its nodes that are worth more, and what they are worth. */
   readonly listed = new Map<number, number>();
+  /** Of each pool. */
+  readonly #mostListed: number;
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   readonly #places: PoolPlaces;
@@ -33,6 +37,7 @@ export class KnownNodes {
     this.#cache = cache;
     this.#pools = pools;
     this.#places = places;
+    this.#mostListed = Math.min(MOST_LISTED, Math.floor(LISTED_IN_ALL / pools.all.length));
     this.best = new Float64Array(pools.all.length).fill(Number.NaN);
     this.counts = new Int32Array(pools.all.length);
     this.bits = new Int32Array(places.words);
@@ -72,7 +77,7 @@ export class KnownNodes {
       this.counts[index] = count - 1;
       if (count === 1) this.#forget(index);
     }
-    if (this.listed.size > 2 * MOST_LISTED) this.#forget(index);
+    if (this.listed.size > 2 * LISTED_IN_ALL) this.#forget(index);
   }
 
   /** Forgets what is known of pools that have this best total, and few such nodes. False: there is none. `own`: by group. */
@@ -81,7 +86,7 @@ export class KnownNodes {
     for (const { group, index } of this.#pools.all) {
       const count = this.counts[index] as number;
       const total = (own[group] as number) + (this.best[index] as number);
-      if (count === 0 || count > MOST_LISTED || total !== best) continue;
+      if (count === 0 || count > this.#mostListed || total !== best) continue;
       this.#forget(index);
       isAny = true;
     }
@@ -95,7 +100,7 @@ export class KnownNodes {
       winners.begin(listed === 0 ? undefined : this.listed, undefined);
       searchTree(pool.tree, this.#pools.judgeOf(worth), 0, winners);
       listed += winners.count;
-      if (winners.count === 0 || listed > MOST_LISTED) break;
+      if (winners.count === 0 || listed > this.#mostListed) break;
       for (const node of winners.all()) this.listed.set(node, winners.best);
     }
     for (const node of winners.all()) setBit(this.bits, this.#cache.nodePosition(node));

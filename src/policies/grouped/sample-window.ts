@@ -12,7 +12,7 @@ export interface Sample {
   readonly wanted: number;
 }
 
-/** With more pools it costs less to look at the nodes of a sample. */
+/** With more pools it costs less to find the end of a sample by a pass over its nodes. */
 const MOST_POOLS = 32;
 
 /** The nodes of a sample without asking a plugin about each: so many of each group stand from one place of the order to another. */

@@ -30,9 +30,9 @@ export interface FiltersOnSamples {
 
 /** With more nodes apart than one in so many it is better to look at all. */
 const APART_MOST = 2;
-/** Nor does it pay to count where groups are that small, unless they are few. */
-const NODES_A_GROUP = 8;
-const MOST_GROUPS_ANYWAY = 256;
+/** A pool costs as much as a look at so many nodes: it does not pay to count where they are smaller, unless they are few. */
+const NODES_A_POOL = 4;
+const MOST_POOLS_ANYWAY = 256;
 
 /** All that it says is about the last pod of {@link find}. */
 export class TakingNodes {
@@ -81,9 +81,10 @@ export class TakingNodes {
   find(worth: ResourceWorth, filters: FiltersOnSamples, sample: Sample | undefined): boolean {
     const { nodeIdsEnd, nodeOrder } = this.#groups.cache;
     const groups = this.#groups.nodes.count;
-    if (groups * NODES_A_GROUP > nodeOrder.length && groups > MOST_GROUPS_ANYWAY) return false;
     const { apart } = this;
     const pools = this.#pools;
+    const most = Math.max(MOST_POOLS_ANYWAY, (sample?.wanted ?? nodeOrder.length) / NODES_A_POOL);
+    if (Math.max(groups, pools.all.length) > most) return false;
     apart.clear(nodeIdsEnd);
     filters.apart(apart.add);
     if (sample !== undefined && apart.listed > sample.wanted) return false;
