@@ -12,6 +12,11 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
+/** Stops with an {@link AssertionError}. Behind an `if` where a message with values in it would be built a million times in vain. */
+export function fail(message: string): never {
+  throw new AssertionError(message);
+}
+
 /** The value, once it is known to be present; stops with `message` otherwise. */
 export function present<T>(value: T | undefined | null, message: string): T {
   if (value === undefined || value === null) throw new AssertionError(message);

@@ -9,7 +9,7 @@
  * Nobody makes events for requests that are answered: a try reads and writes the lease at once. One that hangs waits
  * for its time limit, or for the API.
  */
-import { assert } from "../assert.js";
+import { fail } from "../assert.js";
 import { type Micros, SECOND } from "../units/time.js";
 import type { ClusterCore } from "./core.js";
 import type { LeaderElectionModel } from "./model.js";
@@ -376,7 +376,7 @@ export class LeaderElection {
 
   #candidate(index: number): Candidate {
     const candidate = this.#candidates[index];
-    assert(candidate !== undefined, `candidate ${index} exists`);
+    if (candidate === undefined) fail(`candidate ${index} exists`);
     return candidate;
   }
 }

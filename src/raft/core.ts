@@ -282,7 +282,7 @@ export class RaftCore {
       effects.sendAfter.pop();
     }
     if (effects.snapshot !== undefined) effects.snapshot = undefined;
-    if (effects.committed.length > 0) effects.committed.length = 0;
+    while (effects.committed.length > 0) effects.committed.pop();
     if (effects.dropped.length > 0) effects.dropped.length = 0;
     if (effects.readStates.length > 0) effects.readStates.length = 0;
   }

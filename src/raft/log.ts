@@ -1,4 +1,5 @@
-import { assert } from "../assert.js";
+import { assert, fail } from "../assert.js";
+import { dropFirst } from "../units/lists.js";
 import type { Entry, Snapshot } from "./types.js";
 
 /** The part of a log that others may look at. */
@@ -76,7 +77,7 @@ export class RaftLog implements LogView {
 
   entry(index: number): Entry {
     const entry = this.#entries[index - this.#offset - 1];
-    assert(entry !== undefined, `no entry ${index} in a log of ${this.firstIndex}..${this.lastIndex}`);
+    if (entry === undefined) fail(`no entry ${index} in a log of ${this.firstIndex}..${this.lastIndex}`);
     return entry;
   }
 
@@ -136,8 +137,8 @@ export class RaftLog implements LogView {
 
   /** Appends one entry. Its write must be announced with {@link RaftLog.writing}. */
   append(entry: Entry): void {
-    assert(entry.index === this.lastIndex + 1, `entry ${entry.index} after ${this.lastIndex}`);
-    assert(entry.term >= this.lastTerm, `an entry of term ${entry.term} after one of term ${this.lastTerm}`);
+    if (entry.index !== this.lastIndex + 1) fail(`entry ${entry.index} after ${this.lastIndex}`);
+    if (entry.term < this.lastTerm) fail(`an entry of term ${entry.term} after one of term ${this.lastTerm}`);
     this.#entries.push(entry);
   }
 
@@ -177,14 +178,14 @@ export class RaftLog implements LogView {
       done++;
     if (done === 0) return;
     this.#stableIndex = this.#unstableLast[done - 1] as number;
-    this.#unstableSequence.splice(0, done);
-    this.#unstableLast.splice(0, done);
+    dropFirst(this.#unstableSequence, done);
+    dropFirst(this.#unstableLast, done);
   }
 
   /** Moves the commit index up to `index`; never down. */
   commitTo(index: number): void {
     if (index <= this.#commitIndex) return;
-    assert(index <= this.lastIndex, `commit index ${index} beyond the log's end ${this.lastIndex}`);
+    if (index > this.lastIndex) fail(`commit index ${index} beyond the log's end ${this.lastIndex}`);
     this.#commitIndex = index;
   }
 }

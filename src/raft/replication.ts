@@ -6,7 +6,8 @@ import { sendSnapshot } from "./snapshots.js";
 import type { AppendEntries, AppendEntriesResponse, Entry, HeartbeatResponse, MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
-const NO_ENTRIES: readonly Entry[] = Object.freeze([]);
+/** Not frozen: V8 would walk the entries of all messages the slow way. */
+const NO_ENTRIES: readonly Entry[] = [];
 
 /**
  * Takes proposals: appended by a leader, handed on to the leader by a follower, refused where none is known. A leader

@@ -1,4 +1,5 @@
-import { assert } from "../assert.js";
+import { assert, fail } from "../assert.js";
+import { dropFirst } from "../units/lists.js";
 import type { DurableImage, Entry, MemberId, Snapshot } from "./types.js";
 
 const NO_ENTRIES: readonly Entry[] = [];
@@ -90,17 +91,13 @@ export class WriteAheadLog {
 
   /** The disk has everything through `sequence`. */
   persisted(sequence: number): void {
-    assert(
-      sequence <= this.writeSequence,
-      `fsync of write ${sequence}, but only ${this.writeSequence} were made`,
-    );
-    assert(
-      sequence >= this.durableSequence,
-      `fsync of write ${sequence} reported after ${this.durableSequence}`,
-    );
+    if (sequence > this.writeSequence)
+      fail(`fsync of write ${sequence}, but only ${this.writeSequence} were made`);
+    if (sequence < this.durableSequence)
+      fail(`fsync of write ${sequence} reported after ${this.durableSequence}`);
     const count = sequence - this.durableSequence;
     for (let i = 0; i < count; i++) apply(this.#pending[i] as WalRecord, this.#disk);
-    this.#pending.splice(0, count);
+    dropFirst(this.#pending, count);
     this.durableSequence = sequence;
   }
 
@@ -157,10 +154,8 @@ function applySnapshot(snapshot: Snapshot, replaces: boolean, disk: Disk): void 
 function applyEntries(lastKept: number, added: readonly Entry[], disk: Disk): void {
   const { entries } = disk;
   const kept = lastKept - (disk.snapshot?.index ?? 0);
-  assert(
-    kept >= 0 && kept <= entries.length,
-    `a write begins after entry ${kept} of the ${entries.length} on disk`,
-  );
+  if (!(kept >= 0 && kept <= entries.length))
+    fail(`a write begins after entry ${kept} of the ${entries.length} on disk`);
   if (entries.length > kept) entries.length = kept;
   for (const entry of added) entries.push(entry);
 }

@@ -44,6 +44,10 @@ describe("indexes over pods", () => {
       for (const replicaSet of store.replicaSets) {
         const active = [...replicaSet.pods].filter(isActive);
         const readyReplicas = active.filter((pod) => pod.ready).length;
+        expect(counts.settledStatus(replicaSet, true)).toMatchObject({
+          replicas: active.length,
+          readyReplicas,
+        });
         const settled = counts.settledStatus(replicaSet);
         if (active.length !== replicaSet.replicas) expect(settled).toBeUndefined();
         else expect(settled).toMatchObject({ replicas: active.length, readyReplicas });

@@ -2,7 +2,7 @@
  * Which API server each centre uses, and what its watchers hear from it. All of a centre hear a change in one event; a
  * centre without a server hears nothing until it has found one again.
  */
-import { assert } from "../../assert.js";
+import { assert, fail } from "../../assert.js";
 import { mean } from "../../engine/variates.js";
 import type { Micros } from "../../units/time.js";
 import type { ClusterCore } from "../core.js";
@@ -246,7 +246,7 @@ export class CentreWatches {
 
   #watch(centre: number): CentreWatch {
     const watch = this.#centres[centre];
-    assert(watch !== undefined, `centre ${centre} exists`);
+    if (watch === undefined) fail(`centre ${centre} exists`);
     return watch;
   }
 }

@@ -66,7 +66,7 @@ export class PodGc implements Controller {
     const { sim, model, store } = this.#core;
     for (const node of store.nodes) {
       if (!node.exists && this.#isOverdue(node)) for (const pod of node.pods) this.#collect(pod);
-      else if (node.exists) this.#missedUs.delete(node.id);
+      else if (node.exists && this.#missedUs.size > 0) this.#missedUs.delete(node.id);
       if (node.ready === "True" || !node.taints.some((taint) => taint.key === TAINT_OUT_OF_SERVICE)) continue;
       for (const pod of node.pods) if (pod.deletingUs >= 0) this.#collect(pod);
     }

@@ -24,12 +24,15 @@ export class ReplicaCounts {
   }
 
   /**
-   * The status of a ReplicaSet that has as many active pods as it should; undefined where pods are to be made or deleted,
-   * or where being available is more than being Ready.
+   * The status of a ReplicaSet that has as many active pods as it should, or `isWaiting` to see those that it asked for; undefined
+   * where pods are to be made or deleted, or where being available is more than being Ready.
    */
-  settledStatus({ id, replicas, minReadySeconds }: ReplicaSetRecord): ReplicaSetStatus | undefined {
+  settledStatus(
+    { id, replicas, minReadySeconds }: ReplicaSetRecord,
+    isWaiting = false,
+  ): ReplicaSetStatus | undefined {
     const active = this.#active[id] ?? 0;
-    if (active !== replicas || minReadySeconds > 0) return undefined;
+    if ((active !== replicas && !isWaiting) || minReadySeconds > 0) return undefined;
     const ready = this.#ready[id] ?? 0;
     return { replicas: active, readyReplicas: ready, availableReplicas: ready, observedReplicas: replicas };
   }

@@ -71,7 +71,8 @@ export class ReplicaSetController implements Controller {
 
   #sync(id: number, done: (ok: boolean) => void): void {
     const replicaSet = this.#core.store.replicaSet(id);
-    const settled = this.#isBehind(id) ? undefined : this.#counts.settledStatus(replicaSet);
+    const isWaiting = !this.#loop.expectations.satisfied(id);
+    const settled = this.#isBehind(id) ? undefined : this.#counts.settledStatus(replicaSet, isWaiting);
     if (settled !== undefined) {
       this.#writeStatus(replicaSet, settled, done);
       return;

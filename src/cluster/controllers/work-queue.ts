@@ -3,7 +3,7 @@
  * again later where its sync failed. A controller has so many workers; each has one key in hand until its requests are
  * answered, the waits of the client's rate limit included. One host for all controllers owns the events.
  */
-import { assert } from "../../assert.js";
+import { assert, fail } from "../../assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
 import type { ClusterCore } from "../core.js";
 
@@ -42,7 +42,7 @@ export class WorkQueues {
 
   #queue(id: number): WorkQueue {
     const queue = this.#queues[id];
-    assert(queue !== undefined, `work queue ${id} exists`);
+    if (queue === undefined) fail(`work queue ${id} exists`);
     return queue;
   }
 }

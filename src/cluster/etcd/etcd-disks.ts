@@ -95,6 +95,6 @@ export class SlowDisks {
   }
 
   #slownessOf(member: number): number[] {
-    return present(this.#slowness[member], `etcd member ${member}`);
+    return present(this.#slowness[member], "a member of etcd");
   }
 }

@@ -133,7 +133,7 @@ export class EtcdMembers implements Etcd, Guest {
   }
 
   memberCentre(member: number): number {
-    return present(this.#core.model.controlPlane.etcd.members[member], `etcd member ${member}`).centre;
+    return present(this.#core.model.controlPlane.etcd.members[member], "a member of etcd").centre;
   }
 
   leader(): number {

@@ -15,6 +15,7 @@ import type {
   Snapshot,
 } from "../../raft/types.js";
 import { NONE } from "../../raft/types.js";
+import { dropFirst } from "../../units/lists.js";
 import type { Beat } from "../tcp/types.js";
 
 /** What the loop needs of its process. */
@@ -46,7 +47,7 @@ export interface TornWrite {
 }
 
 const WHOLLY_LOST: TornWrite = { share: 0, entries: 0 };
-const NOTHING: readonly Entry[] = Object.freeze([]);
+const NOTHING: readonly Entry[] = [];
 
 interface Outgoing {
   readonly message: Message;
@@ -62,6 +63,8 @@ export class RaftLoop {
   /** E, the election timeout in ticks. */
   readonly electionTicks: number;
   #outgoing: Outgoing[] = [];
+  /** Takes turns with it, and is empty between batches: a new list for each is much of what a write allocates. */
+  #spare: Outgoing[] = [];
   #committed: Entry[] = [];
   #snapshot: Snapshot | undefined;
   #readContext = -1;
@@ -313,12 +316,13 @@ export class RaftLoop {
     const { node } = this;
     const host = this.#host;
     const outgoing = this.#outgoing;
-    const committed = this.#committed;
+    const committed = this.#committed.length === 0 ? NOTHING : this.#committed.slice();
     const snapshot = this.#snapshot;
     const readContext = this.#readContext;
     const isLeader = node.role === "leader";
-    this.#outgoing = [];
-    this.#committed = [];
+    this.#outgoing = this.#spare;
+    this.#spare = outgoing;
+    dropFirst(this.#committed, committed.length);
     this.#snapshot = undefined;
     this.#readContext = -1;
     this.#batchCommitIndex = node.commitIndex;
@@ -329,6 +333,7 @@ export class RaftLoop {
     }
     if (readContext >= 0) host.readState(readContext, this.#readIndex);
     this.#queue(outgoing, isLeader);
+    dropFirst(outgoing, outgoing.length);
     if (snapshot !== undefined) {
       // Raft has written what it installed, so this batch is saved.
       this.#waitingSnapshot = snapshot;
