@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type { PodInfo, SchedulerView } from "../../src/policies/framework/types.js";
 import { type NodeWords, type PodWords, Small } from "./small-framework.js";
@@ -77,6 +78,35 @@ describe("the cache", () => {
     expect(small.cache.nodesWithRequiredAntiAffinityPods()).toEqual([0]);
     small.cache.removePod(pod, 0);
     expect(small.cache.podCount(0)).toBe(0);
+  });
+
+  it.each([3, 900])("has the pods of each node as plain lists have them, asked each %i changes", (every) => {
+    const chance = new RandomStreams("lists").stream("steps");
+    const lists = Array.from({ length: 40 }, (): PodInfo[] => []);
+    const small = new Small(Object.fromEntries(lists.map((_, node) => [`n${node}`, zone(`z${node % 3}`)])));
+    const { cache } = small;
+    const templates = [ANTI, PREFERS, { priority: 3 }, { priority: -1 }].map((words) => small.pod(words));
+    for (let step = 0; step < 4_000; step++) {
+      const node = chance.below(2) * chance.below(lists.length);
+      const list = lists[node] as PodInfo[];
+      if (chance.below(10) < (step < 2_000 ? 6 : 3)) {
+        // Those of one template share an id, as pods made for a trial may.
+        const pod = { ...(templates[chance.below(templates.length)] as PodInfo), name: `pod-${step}` };
+        list.push(pod);
+        cache.addPod(pod, node);
+      } else for (const pod of list.splice(chance.below(list.length + 1), 1)) cache.removePod(pod, node);
+      if (step % every > 0) continue;
+      const names = (pods: readonly PodInfo[]) => pods.map(({ name }) => name).join();
+      const having = (kinds: number) =>
+        [...cache.nodeOrder].filter((id) =>
+          lists[id]?.some(({ shape }) => templates.slice(0, kinds).some((kind) => kind.shape === shape)),
+        );
+      expect(lists.map((_, id) => names(cache.podsOn(id)))).toEqual(lists.map(names));
+      expect(cache.lowestPriorityOn(node)).toBe(Math.min(...list.map(({ shape }) => shape.priority)));
+      expect(cache.hasPodBelow(0)).toBe(lists.flat().some(({ shape }) => shape.priority < 0));
+      expect(cache.nodesWithRequiredAntiAffinityPods()).toEqual(having(1));
+      expect(cache.nodesWithAffinityPods()).toEqual(having(2));
+    }
   });
 
   it("stops when a pod leaves a node it is not on, or a node comes twice", () => {

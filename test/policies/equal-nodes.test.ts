@@ -40,6 +40,7 @@ const TEXTS = ["a", "b", "c", "d"].map((app, i) => ({
 describe.each([
   [100, "random", 200],
   [100, "name", 200],
+  [70, "random", 100],
   [30, "random", 100],
   [0, "name", 100],
 ] as const)("scoring %i %% of hundreds of equal nodes, ties by %s", (percentage, tieBreak, least) => {
@@ -72,7 +73,8 @@ describe.each([
     const known = vi.spyOn(EqualNodes.prototype, "find");
     const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
     for (let step = 0; step < 900; step++) {
-      const text = TEXTS[step < 500 ? (step >> 6) % 4 : chance.below(4)];
+      // The last Deployment comes first, too: its nodes are among the many once others have caught up.
+      const text = TEXTS[step < 700 ? (3 + (step >> 6)) % 4 : chance.below(4)];
       const pod = cluster.pod(text ?? {});
       const decision = grouped.schedule(pod);
       expect(decision).toEqual(literal.schedule(pod));

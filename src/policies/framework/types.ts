@@ -361,6 +361,7 @@ export interface Plugin<S = unknown, T = unknown> {
   giveUp?(pod: PodInfo, why: "refused" | "lost"): readonly PodInfo[];
   /** The pod's object is gone, whether it had a node or not: for plugins that remember. */
   forget?(pod: PodInfo): void;
+  /** `rejections` are to be read during the call: nodes may be asked only then. */
   postFilter?(
     context: PostFilterContext,
     pod: PodInfo,

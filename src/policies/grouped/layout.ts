@@ -46,7 +46,7 @@ export const enum Branch {
   Size,
 }
 
-/** So many nodes in a row cost no more than the boxes that would tell them apart. */
+/** A leaf that a search looks into has so many nodes at most: in a row they cost no more than the boxes that would tell them apart. */
 export const enum Leaf {
   Nodes = 32,
 }
