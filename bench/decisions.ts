@@ -21,7 +21,7 @@ const PER_CENT_IN_USE = [70, 82, 95];
 /** So many decisions warm up each contender. */
 const WARM_UP = 4_000;
 /** Decisions of which both scans' results are compared. */
-const COMPARED = 6;
+const COMPARED = 12;
 
 type Growth = Record<"small" | "whole" | "resources" | "scan", number>;
 
@@ -84,20 +84,23 @@ function againstLiteral(nodes: number, classes: number): void {
   for (const percentage of [100, 0]) {
     const search = new Turnover(cluster, "default profile", false, percentage);
     const literal = new Turnover(cluster, "default profile", true, percentage);
-    search.compare(literal, COMPARED);
     collectGarbage();
     search.timed(6 * many);
+    literal.timed(few);
     const medianUs = interleaved(rounds, {
       "default profile": () => settled(search, many),
-      "its literal scan": () => literal.timed(few),
+      "its literal scan": () => settled(literal, few),
     });
+    // Two new ones start at the same place, and find all that the cluster has kept for the search.
+    const late = new Turnover(cluster, "default profile", false, percentage);
+    late.compare(new Turnover(cluster, "default profile", true, percentage), COMPARED);
     const [a = 0, b = 0] = Object.values(medianUs);
     const what = `${figure(nodes).padStart(9)} nodes, ${String(classes).padStart(4)} classes, ${percentage === 0 ? "a sample" : "all     "}`;
     report(
       { nodes, classes, percentageOfNodesToScore: percentage },
       medianUs,
       rounds,
-      [search],
+      [search, late],
       `${what}: ${figure(a)}, literal ${figure(b)} (${figure(b / a)}x)`,
     );
   }
@@ -105,7 +108,7 @@ function againstLiteral(nodes: number, classes: number): void {
 
 /** The first decisions after another contender's find nothing of their own in the processor's caches. */
 function settled(contender: Turnover, decisions: number): number {
-  contender.timed(decisions / 4);
+  contender.timed(Math.ceil(decisions / 4));
   return contender.timed(decisions);
 }
 
