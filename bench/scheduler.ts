@@ -12,7 +12,7 @@
  */
 import type { Affinity, PodSpec, TopologySpreadConstraint } from "../src/api/objects.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
-import { built, collectGarbage, cpuSeconds, figure } from "./built.js";
+import { built, cpuSeconds, figure } from "./built.js";
 import { fill } from "./filling.js";
 import { interleaved, measurements } from "./report.js";
 import {
@@ -236,15 +236,7 @@ const FILLED = [
 ] as const;
 const secondsByPods = interleaved(
   FILLS,
-  Object.fromEntries(
-    FILLED.map(([nodes, pods, percentage]) => [
-      pods,
-      () => {
-        collectGarbage();
-        return fill(nodes, pods, percentage);
-      },
-    ]),
-  ),
+  Object.fromEntries(FILLED.map(([nodes, pods, percentage]) => [pods, () => fill(nodes, pods, percentage)])),
 );
 let before = Number.NaN;
 for (const [nodes, pods, percentage] of FILLED) {
