@@ -22,8 +22,8 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
 
   /** Of any map of rejections; not to be changed. */
   static tallyOf(map: ReadonlyMap<number, Rejection>): RejectionTally {
-    if (!(map instanceof RejectionMap)) return RejectionTally.of(map.values());
-    map.#tally ??= RejectionTally.of(map.values());
+    if (!(map instanceof RejectionMap)) return RejectionTally.of([...map.values()]);
+    map.#tally ??= RejectionTally.of(map.#lists()[1]);
     return map.#tally;
   }
 

@@ -12,7 +12,7 @@ import {
 import type { FilterRunner, PreFilterOutcome, Search } from "./filter-runner.js";
 import { Overlay } from "./overlay.js";
 import { podNumber } from "./pod-number.js";
-import type { RejectionTally } from "./tally.js";
+import { RejectionTally } from "./tally.js";
 import type {
   Decision,
   DisruptionBudget,
@@ -47,8 +47,10 @@ export class PostFilterRunner {
   unschedulable(pod: PodInfo, search: Search): Decision {
     const { preFilter } = search;
     const plugins = new Set(preFilter.kind === "ready" ? preFilter.limitedBy : preFilter.plugins);
-    for (const rejection of search.rejections) plugins.add(rejection.plugin);
-    const rejections = new RejectionMap(this.#rejectionsOf(search));
+    const walked = RejectionTally.of(search.rejections);
+    for (const plugin of walked.plugins) plugins.add(plugin);
+    const areAll = search.rejected.length === this.#context.cache.nodeOrder.length;
+    const rejections = new RejectionMap(this.#rejectionsOf(search), areAll ? walked : undefined);
     return this.#outcome(pod, preFilter, rejections, plugins, search.rejected.length);
   }
 

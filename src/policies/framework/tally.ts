@@ -9,23 +9,18 @@ export class RejectionTally {
   resolvable = 0;
 
   /** One for each node. */
-  static of(rejections: Iterable<Rejection>): RejectionTally {
-    const counts = new Map<Rejection, number>();
+  static of(rejections: readonly Rejection[]): RejectionTally {
+    const counts = new Map<Rejection, { nodes: number }>();
     // Equal ones come in runs.
-    let last: Rejection | undefined;
-    let run = 0;
-    const count = () => last !== undefined && counts.set(last, (counts.get(last) ?? 0) + run);
-    for (const rejection of rejections) {
-      if (rejection !== last) {
-        count();
-        last = rejection;
-        run = 0;
-      }
-      run++;
+    for (let from = 0, end = 0; from < rejections.length; from = end) {
+      const rejection = rejections[from] as Rejection;
+      while (end < rejections.length && rejections[end] === rejection) end++;
+      const counted = counts.get(rejection);
+      if (counted === undefined) counts.set(rejection, { nodes: end - from });
+      else counted.nodes += end - from;
     }
-    count();
     const tally = new RejectionTally();
-    for (const [rejection, nodes] of counts) tally.add(rejection, nodes);
+    for (const [rejection, { nodes }] of counts) tally.add(rejection, nodes);
     return tally;
   }
 

@@ -9,6 +9,8 @@ export class TieBreak {
   readonly #cache: SchedulerCache;
   readonly #rule: ProfileSpec["tieBreak"];
   readonly #draws: CountedDraws;
+  /** Reused. */
+  #best = new Int32Array(0);
 
   constructor(cache: SchedulerCache, rule: ProfileSpec["tieBreak"], draws: CountedDraws) {
     this.#cache = cache;
@@ -32,25 +34,18 @@ export class TieBreak {
 
   /** Of the nodes with the highest total; they come in the order of the walk. */
   ofBest(pod: PodInfo, nodes: Int32Array, totals: Float64Array): number {
+    if (this.#best.length < nodes.length) this.#best = new Int32Array(2 * nodes.length);
+    const found = this.#best;
     let best = Number.NEGATIVE_INFINITY;
     let count = 0;
     for (let i = 0; i < nodes.length; i++) {
       const total = totals[i] as number;
-      if (total > best) {
-        best = total;
-        count = 1;
-      } else if (total === best) count++;
+      if (total < best) continue;
+      if (total > best) count = 0;
+      best = total;
+      found[count++] = nodes[i] as number;
     }
-    const isRandom = this.#rule === "random";
-    let left = isRandom ? this.#draw(pod, count) : 0;
-    let chosen = -1;
-    for (let i = 0; i < nodes.length; i++) {
-      if (totals[i] !== best) continue;
-      const node = nodes[i] as number;
-      if (isRandom && left-- === 0) return node;
-      if (!isRandom && (chosen < 0 || this.#goesBefore(node, chosen))) chosen = node;
-    }
-    return chosen;
+    return this.ofListed(pod, found.subarray(0, count));
   }
 
   #draw(pod: PodInfo, count: number): number {

@@ -4,6 +4,7 @@
  */
 import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
+import { KnownRoom } from "./known-room.js";
 import { NodeGroups } from "./node-groups.js";
 import { type PodClass, PodClasses } from "./pod-classes.js";
 
@@ -11,6 +12,7 @@ export class ClusterGroups implements CacheFollower {
   readonly cache: SchedulerCache;
   readonly nodes = new NodeGroups();
   #pods: PodClasses | undefined;
+  #room: KnownRoom | undefined;
   /** Grows when namespaces' labels change: what selectors said of pods ends. */
   namespacesVersion = 0;
   static readonly #byCache = new WeakMap<SchedulerCache, ClusterGroups>();
@@ -37,6 +39,12 @@ export class ClusterGroups implements CacheFollower {
       for (const node of this.cache.nodeOrder) this.#countAll(node, 1);
     }
     return this.#pods;
+  }
+
+  /** Kept from the first walk on. */
+  get room(): KnownRoom {
+    this.#room ??= new KnownRoom(this.cache);
+    return this.#room;
   }
 
   /** Are nodes told apart by all these labels? They are from now on, unless a key would leave each node alone. */

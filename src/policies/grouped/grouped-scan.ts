@@ -130,11 +130,9 @@ export class GroupedScan {
     let found = 0;
     let at = start;
     for (let looked = 0; looked < total; ) {
-      const count = Math.min(CHUNK, total - looked, Math.max(32, wanted - found + 1));
-      for (let i = found; i < found + count; i++) {
-        feasible[i] = nodes[at] as number;
-        at = at + 1 === total ? 0 : at + 1;
-      }
+      const count = Math.min(CHUNK, total - at, total - looked, Math.max(32, wanted - found + 1));
+      feasible.set(nodes.subarray(at, at + count), found);
+      at = (at + count) % total;
       looked += count;
       found = this.#keep(pod, feasible, found, found + count);
       if (found <= wanted) continue;

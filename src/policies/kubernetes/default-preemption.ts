@@ -37,7 +37,8 @@ export const defaultPreemption: PluginFactory = {
           return noHelp(nodes, new RejectionTally().add(NO_VICTIMS, resolvable), resolvable);
         const { candidates, refusals } = dryRun(context, pod, rejections, limits);
         const best = pickOne(candidates, (node) => context.view.node(node).name);
-        if (best === undefined) return noHelp(nodes, RejectionTally.of(refusals.values()), refusals.size);
+        if (best === undefined)
+          return noHelp(nodes, RejectionTally.of([...refusals.values()]), refusals.size);
         return { kind: "nominated", ...best };
       },
       requeueOn: ["AssignedPodDelete"],

@@ -8,6 +8,7 @@ import type { GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types
 import { CPU, MAX_NODE_SCORE, MEMORY } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
+import type { RoomRequest } from "../grouped/known-room.js";
 import type { WorthTerms } from "../grouped/resource-worth.js";
 import type { Lacking } from "../grouped/room-counts.js";
 import type { ScoredResource } from "./allocation.js";
@@ -42,13 +43,11 @@ class ResourceRule {
   }
 }
 
-/** Asks for none of what no resource is. */
-const NOTHING = { resource: -1, amount: 0 };
-
 export class FitGroups extends ResourceRule implements GroupedRule {
   readonly #strategy: ScoringStrategy;
   /** The plugin's own states: they say nothing of a pod but what its shape asks for. */
   readonly #states = new ShapeMemory<FitState>();
+  readonly #requests = new ShapeMemory<RoomRequest>();
   /** Reused. */
   #lacking = new Float64Array(0);
   #isBeyond = new Uint8Array(0);
@@ -80,33 +79,12 @@ export class FitGroups extends ResourceRule implements GroupedRule {
   keep(nodes: Int32Array, from: number, end: number): number {
     const { groups, pod } = this;
     if (groups === undefined || pod === undefined) return end;
-    const { podCount, podsMax, allocatable, requested } = groups.cache.columns;
-    const { requests, bestEffort } = this.#stateFor(groups.cache, pod);
-    let kept = from;
-    // Places for pods, and the last request: a scalar, where there is one, leaves fewest nodes for the others to look at.
-    const wanted = bestEffort ? [] : requests;
-    const last = wanted.at(-1) ?? NOTHING;
-    const lastMax = allocatable[last.resource] ?? this.#zeros(podsMax.length);
-    const lastUsed = requested[last.resource] ?? this.#zeros(podsMax.length);
-    for (let i = from; i < end; i++) {
-      const node = nodes[i] as number;
-      nodes[kept] = node;
-      const isFull = (podCount[node] as number) >= (podsMax[node] as number);
-      if (!isFull && last.amount <= (lastMax[node] as number) - (lastUsed[node] as number)) kept++;
+    let request = this.#requests.get(pod.shape);
+    if (request === undefined) {
+      request = groups.room.requestFor(this.#stateFor(groups.cache, pod).requests);
+      this.#requests.set(pod.shape, request);
     }
-    for (let r = wanted.length - 2; r >= 0; r--) {
-      const { resource, amount } = wanted[r] as FitState["requests"][number];
-      const max = allocatable[resource] ?? this.#zeros(podsMax.length);
-      const used = requested[resource] ?? this.#zeros(podsMax.length);
-      const asked = kept;
-      kept = from;
-      for (let i = from; i < asked; i++) {
-        const node = nodes[i] as number;
-        nodes[kept] = node;
-        if (amount <= (max[node] as number) - (used[node] as number)) kept++;
-      }
-    }
-    return kept;
+    return groups.room.keep(request, nodes, from, end);
   }
 
   score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
