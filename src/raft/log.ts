@@ -138,7 +138,8 @@ export class RaftLog implements LogView {
   /** Appends one entry. Its write must be announced with {@link RaftLog.writing}. */
   append(entry: Entry): void {
     if (entry.index !== this.lastIndex + 1) fail(`entry ${entry.index} after ${this.lastIndex}`);
-    if (entry.term < this.lastTerm) fail(`an entry of term ${entry.term} after one of term ${this.lastTerm}`);
+    if (!(entry.term >= this.lastTerm))
+      fail(`an entry of term ${entry.term} after one of term ${this.lastTerm}`);
     this.#entries.push(entry);
   }
 
@@ -185,7 +186,7 @@ export class RaftLog implements LogView {
   /** Moves the commit index up to `index`; never down. */
   commitTo(index: number): void {
     if (index <= this.#commitIndex) return;
-    if (index > this.lastIndex) fail(`commit index ${index} beyond the log's end ${this.lastIndex}`);
+    if (!(index <= this.lastIndex)) fail(`commit index ${index} beyond the log's end ${this.lastIndex}`);
     this.#commitIndex = index;
   }
 }

@@ -91,9 +91,9 @@ export class WriteAheadLog {
 
   /** The disk has everything through `sequence`. */
   persisted(sequence: number): void {
-    if (sequence > this.writeSequence)
+    if (!(sequence <= this.writeSequence))
       fail(`fsync of write ${sequence}, but only ${this.writeSequence} were made`);
-    if (sequence < this.durableSequence)
+    if (!(sequence >= this.durableSequence))
       fail(`fsync of write ${sequence} reported after ${this.durableSequence}`);
     const count = sequence - this.durableSequence;
     for (let i = 0; i < count; i++) apply(this.#pending[i] as WalRecord, this.#disk);
