@@ -10,6 +10,7 @@
  * keys move; kind, subject and detail stay in the slot where they were put (bench/engine.ts has the figures).
  */
 import { assert } from "../assert.js";
+import { withLength } from "../units/columns.js";
 import type { Micros } from "../units/time.js";
 
 const INITIAL_CAPACITY = 1024;
@@ -147,24 +148,18 @@ export class EventList {
   #grow(): void {
     const size = this.#time.length;
     const capacity = size * 2;
-    this.#time = copyOf(this.#time, new Float64Array(capacity));
-    this.#sequence = copyOf(this.#sequence, new Float64Array(capacity));
-    this.#slot = copyOf(this.#slot, ascending(capacity));
-    this.#kind = copyOf(this.#kind, new Uint16Array(capacity));
-    this.#subject = copyOf(this.#subject, new Float64Array(capacity));
-    this.#detail = copyOf(this.#detail, new Float64Array(capacity));
+    this.#time = withLength(this.#time, capacity);
+    this.#sequence = withLength(this.#sequence, capacity);
+    const slots = ascending(capacity);
+    slots.set(this.#slot);
+    this.#slot = slots;
+    this.#kind = withLength(this.#kind, capacity);
+    this.#subject = withLength(this.#subject, capacity);
+    this.#detail = withLength(this.#detail, capacity);
   }
 }
 
 /** 0, 1, … */
 function ascending(length: number): Uint32Array<ArrayBuffer> {
   return new Uint32Array(length).map((_, i) => i);
-}
-
-function copyOf<A extends Float64Array<ArrayBuffer> | Uint16Array<ArrayBuffer> | Uint32Array<ArrayBuffer>>(
-  from: A,
-  to: A,
-): A {
-  to.set(from);
-  return to;
 }

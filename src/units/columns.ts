@@ -1,7 +1,7 @@
 /** Columns of numbers that grow. */
 
 /** A longer copy; what is new is 0. */
-export function withLength<T extends Float64Array | Int32Array | Uint8Array>(column: T, length: number): T {
+export function withLength<T extends Float64Array | Int32Array | Uint16Array>(column: T, length: number): T {
   const longer = new (column.constructor as new (length: number) => T)(length);
   longer.set(column);
   return longer;
