@@ -1,6 +1,6 @@
 /**
  * The event list against other lists, in one process. First against a plain binary heap of objects in the hold model (D. W.
- * Jones, CACM 29, 1986): take the first event and put one back a random time later, at several sizes. Then against a monotone
+ * Jones, CACM 29, 1986): take the first event and put one back a random time later, at several sizes. Then against its own heap alone, a monotone
  * radix list and std::priority_queue of C++ on the very events of whole runs, put in and taken out in the same order.
  *
  *   npm run bench -- engine
@@ -14,6 +14,7 @@ import { interleaved, measurements } from "./report.js";
 
 // The built files are measured, natively loaded: they are what runs (a loader that rewrites private fields slows them).
 const { EventList } = await fromBuild<typeof import("../src/engine/event-list.js")>("event-list.js");
+const { EventHeap } = await fromBuild<typeof import("../src/engine/event-heap.js")>("event-heap.js");
 const { RandomStreams } = await fromBuild<typeof import("../src/engine/random.js")>("random.js");
 
 function fromBuild<M>(file: string): Promise<M> {
@@ -123,28 +124,32 @@ function median(values: number[]): number {
 
 for (const size of [100, 1_000, 10_000, 100_000, 1_000_000]) compare(size);
 
-/** What a run did with its event list: the time of an event put in, or -1 for one taken out. */
-async function operationsOf(scenario: string, most: number): Promise<Float64Array> {
+/** What a run did with each of its event lists, etcd's first and then the cluster's: the time of an event put in, or -1 for one taken out. */
+async function operationsOf(scenario: string, most: number): Promise<Float64Array[]> {
   const { loadScenario } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
   const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
   const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
   const { study } = loadScenario(fileURLToPath(new URL(scenario, import.meta.url)), fileSource());
   const [policy] = study?.policies ?? [];
   if (study === undefined || policy === undefined) throw new Error(`${scenario} compiles`);
-  const operations = new Float64Array(most);
-  let count = 0;
+  const byList = new Map<object, number[]>();
+  const note = (list: object, operation: number): void => {
+    const operations = byList.get(list) ?? [];
+    byList.set(list, operations);
+    if (operations.length < most) operations.push(operation);
+  };
   const { push, pop } = EventList.prototype;
   EventList.prototype.push = function (time, kind, subject, detail) {
-    if (count < most) operations[count++] = time;
+    note(this, time);
     push.call(this, time, kind, subject, detail);
   };
   EventList.prototype.pop = function (out) {
-    if (count < most) operations[count++] = -1;
+    note(this, -1);
     pop.call(this, out);
   };
   simulate(study.model, policy, 0);
   Object.assign(EventList.prototype, { push, pop });
-  return operations.slice(0, count);
+  return [...byList.values()].map((operations) => Float64Array.from(operations));
 }
 
 /** ns of CPU time an operation, and a sum that depends on the order in which events came out. */
@@ -159,25 +164,25 @@ function replay(operations: Float64Array, push: (time: number) => void, pop: () 
   return { ns: (seconds * 1e9) / operations.length, sum };
 }
 
-async function compareOnRun(scenario: string): Promise<void> {
-  const operations = await operationsOf(scenario, 2_000_000);
+function compareOnRun(scenario: string, list: string, operations: Float64Array): void {
   const sums = new Set<number>();
   const timed = ({ ns, sum }: { ns: number; sum: number }): number => {
     sums.add(sum);
     return ns;
   };
   const program = compiled("queue.cpp");
-  const results = interleaved(5, {
-    "event list": () => {
-      const list = new EventList();
-      const event = { time: 0, kind: 0, subject: 0, detail: 0 };
-      let sequence = 0;
-      const pop = (): number => {
-        list.pop(event);
-        return event.subject;
-      };
-      return timed(replay(operations, (time) => list.push(time, 1, sequence++, 0), pop));
-    },
+  const replayed = (list: Pick<InstanceType<typeof EventList>, "push" | "pop">): number => {
+    const event = { time: 0, kind: 0, subject: 0, detail: 0 };
+    let sequence = 0;
+    const pop = (): number => {
+      list.pop(event);
+      return event.subject;
+    };
+    return timed(replay(operations, (time) => list.push(time, 1, sequence++, 0), pop));
+  };
+  const results = interleaved(15, {
+    "event list": () => replayed(new EventList()),
+    "its heap alone": () => replayed(new EventHeap()),
     "radix list": () => {
       const list = new RadixList();
       return timed(
@@ -197,12 +202,15 @@ async function compareOnRun(scenario: string): Promise<void> {
   program?.remove();
   const agrees = sums.size === 1;
   const medianUs = Object.fromEntries(Object.entries(results).map(([name, ns]) => [name, ns / 1_000]));
-  const of = { scenario, operations: operations.length };
-  measurements.push({ bench: "engine", of, medianUs, rounds: 5, counters: {}, agrees });
+  const of = { scenario, list, operations: operations.length };
+  measurements.push({ bench: "engine", of, medianUs, rounds: 15, counters: {}, agrees });
   const words = Object.entries(results).map(([name, ns]) => `${name} ${figure(ns)} ns`);
-  console.log(`${scenario}: ${words.join(", ")} an operation${agrees ? "" : "; THE ORDER DIFFERS"}`);
+  console.log(
+    `${scenario}, ${figure(operations.length)} of ${list}: ${words.join(", ")} an operation${agrees ? "" : "; THE ORDER DIFFERS"}`,
+  );
   if (!agrees) process.exitCode = 1;
 }
 
-await compareOnRun("../scenarios/production-centre-lost/scenario.yaml");
-await compareOnRun("thousand-nodes/scenario.yaml");
+for (const scenario of ["../scenarios/production-centre-lost/scenario.yaml", "thousand-nodes/scenario.yaml"])
+  for (const [nth, operations] of (await operationsOf(scenario, 2_000_000)).entries())
+    compareOnRun(scenario, nth === 0 ? "etcd" : "the cluster", operations);

@@ -1,165 +1,104 @@
 /**
- * The future event list: a heap in typed arrays, in total order by (time, sequence).
+ * The future event list, in total order by time and, within one time, by the order of scheduling.
  *
  * An event is four numbers: time, kind, subject, detail. There is no cancelling: a timer that is no longer wanted
  * is recognised by its handler, which compares the generation stamped into `detail` with the subject's own. That
  * keeps an event free of a heap position to maintain, makes forgetting a timer one increment, and a stale timer costs
  * one pop.
  *
- * Each parent has four children: half the levels of a binary heap, and the four keys share a cache line. Only the
- * keys move; kind, subject and detail stay in the slot where they were put (bench/engine.ts has the figures).
+ * Most events are messages that arrive before any of the many timers is due. In a heap each would climb all levels and be followed down
+ * all of them by another, so the earliest few stand in a sorted row before it (bench/engine.ts has the figures).
  */
-import { assert } from "../assert.js";
-import { withLength } from "../units/columns.js";
 import type { Micros } from "../units/time.js";
+import { EventHeap, type IgnoredEvents, type PoppedEvent } from "./event-heap.js";
 
-const INITIAL_CAPACITY = 1024;
+export type { PoppedEvent } from "./event-heap.js";
 
-/** One event taken from the list. The list reuses this object: copy what must outlive the next `pop`. */
-export interface PoppedEvent {
-  time: Micros;
-  kind: number;
-  subject: number;
-  detail: number;
-}
+const ROW_EVENTS_MAX = 16;
 
 export class EventList {
-  // The heap, by position.
-  #time = new Float64Array(INITIAL_CAPACITY);
-  #sequence = new Float64Array(INITIAL_CAPACITY);
-  /** Invariant: a permutation of all slots; positions at and after `#size` hold the free ones. */
-  #slot = ascending(INITIAL_CAPACITY);
-  // What an event carries, by slot.
-  #kind = new Uint16Array(INITIAL_CAPACITY);
-  #subject = new Float64Array(INITIAL_CAPACITY);
-  #detail = new Float64Array(INITIAL_CAPACITY);
-  #size = 0;
-  #nextSequence = 0;
+  readonly #heap = new EventHeap();
+  /** Time, kind, subject and detail of each, the earliest last. Invariant: all of them come before all of the heap. */
+  readonly #row = new Float64Array(4 * ROW_EVENTS_MAX);
+  /** Numbers of the row that are in use. */
+  #end = 0;
+  #nextTime = Number.POSITIVE_INFINITY;
+  /** Of the heap's first event. */
+  #heapTime = Number.POSITIVE_INFINITY;
 
   /** Events waiting. */
   get size(): number {
-    return this.#size;
+    return this.#end / 4 + this.#heap.size;
   }
 
   /** Time of the next event; Infinity when none waits. */
   get nextTime(): Micros {
-    return this.#size === 0 ? Number.POSITIVE_INFINITY : (this.#time[0] as number);
+    return this.#nextTime;
   }
 
-  /**
-   * Time of the earliest event that is not `ignored`; Infinity when there is none. Looks at the ignored ones and their
-   * heap children only, so it is cheap where those are few, however long the list.
-   */
-  nextTimeExcept(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
-    return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#earliest(0, Number.POSITIVE_INFINITY, ignored);
+  /** Time of the earliest event that is not `ignored`; Infinity when there is none. Cheap where few are ignored, however long the list. */
+  nextTimeExcept(ignored: IgnoredEvents): Micros {
+    const row = this.#row;
+    for (let at = this.#end - 4; at >= 0; at -= 4)
+      if (!ignored(row[at + 1] as number, row[at + 2] as number, row[at + 3] as number))
+        return row[at] as number;
+    return this.#heap.nextTimeExcept(ignored);
   }
 
   /** Adds an event. Events of one time come out in the order they were put in. */
   push(time: Micros, kind: number, subject: number, detail: number): void {
-    if (this.#size === this.#time.length) this.#grow();
-    const times = this.#time;
-    const sequences = this.#sequence;
-    const slots = this.#slot;
-    let hole = this.#size++;
-    const slot = slots[hole] as number;
-    this.#kind[slot] = kind;
-    this.#subject[slot] = subject;
-    this.#detail[slot] = detail;
-    while (hole > 0) {
-      const parent = (hole - 1) >> 2;
-      const parentTime = times[parent] as number;
-      // A later sequence never goes before an earlier one of the same time.
-      if (parentTime <= time) break;
-      times[hole] = parentTime;
-      sequences[hole] = sequences[parent] as number;
-      slots[hole] = slots[parent] as number;
-      hole = parent;
+    const row = this.#row;
+    if (this.#end === row.length) this.#spill();
+    if (time >= this.#heapTime) {
+      this.#heap.push(time, kind, subject, detail);
+      return;
     }
-    times[hole] = time;
-    sequences[hole] = this.#nextSequence++;
-    slots[hole] = slot;
+    if (time < this.#nextTime) this.#nextTime = time;
+    let at = this.#end;
+    this.#end = at + 4;
+    for (; at > 0 && (row[at - 4] as number) <= time; at -= 4) {
+      row[at] = row[at - 4] as number;
+      row[at + 1] = row[at - 3] as number;
+      row[at + 2] = row[at - 2] as number;
+      row[at + 3] = row[at - 1] as number;
+    }
+    row[at] = time;
+    row[at + 1] = kind;
+    row[at + 2] = subject;
+    row[at + 3] = detail;
   }
 
   /** Takes the first event into `out`. The list must not be empty. */
   pop(out: PoppedEvent): void {
-    assert(this.#size > 0, "pop from an empty event list");
-    const slot = this.#slot[0] as number;
-    out.time = this.#time[0] as number;
-    out.kind = this.#kind[slot] as number;
-    out.subject = this.#subject[slot] as number;
-    out.detail = this.#detail[slot] as number;
-    const last = --this.#size;
-    if (last > 0) this.#sink(last);
-    this.#slot[last] = slot;
-  }
-
-  /** Moves the key at `from` (just past the end) into the root's place, where it belongs. */
-  #sink(from: number): void {
-    const times = this.#time;
-    const sequences = this.#sequence;
-    const slots = this.#slot;
-    const size = this.#size;
-    const time = times[from] as number;
-    const sequence = sequences[from] as number;
-    const slot = slots[from] as number;
-    let hole = 0;
-    for (let child = 1; child < size; child = 4 * hole + 1) {
-      let first = child;
-      let firstTime = times[child] as number;
-      const end = Math.min(child + 4, size);
-      for (let other = child + 1; other < end; other++) {
-        const otherTime = times[other] as number;
-        if (
-          otherTime < firstTime ||
-          (otherTime === firstTime && (sequences[other] as number) < (sequences[first] as number))
-        ) {
-          first = other;
-          firstTime = otherTime;
-        }
-      }
-      if (time < firstTime || (time === firstTime && sequence < (sequences[first] as number))) break;
-      times[hole] = firstTime;
-      sequences[hole] = sequences[first] as number;
-      slots[hole] = slots[first] as number;
-      hole = first;
+    const at = this.#end - 4;
+    if (at < 0) {
+      this.#heap.pop(out);
+      this.#heapTime = this.#heap.nextTime;
+      this.#nextTime = this.#heapTime;
+      return;
     }
-    times[hole] = time;
-    sequences[hole] = sequence;
-    slots[hole] = slot;
+    const row = this.#row;
+    this.#end = at;
+    this.#nextTime = at === 0 ? this.#heapTime : (row[at - 4] as number);
+    out.time = row[at] as number;
+    out.kind = (row[at + 1] as number) | 0;
+    out.subject = row[at + 2] as number;
+    out.detail = row[at + 3] as number;
   }
 
-  /** The earliest time below `best` in the heap from `at` on of an event that is not ignored; `best` if none is. */
-  #earliest(
-    at: number,
-    best: Micros,
-    ignored: (kind: number, subject: number, detail: number) => boolean,
-  ): Micros {
-    const time = this.#time[at] as number;
-    if (time >= best) return best;
-    const slot = this.#slot[at] as number;
-    if (!ignored(this.#kind[slot] as number, this.#subject[slot] as number, this.#detail[slot] as number))
-      return time;
-    const end = Math.min(4 * at + 5, this.#size);
-    let earliest = best;
-    for (let child = 4 * at + 1; child < end; child++) earliest = this.#earliest(child, earliest, ignored);
-    return earliest;
+  /** The later half of the full row goes into the heap. */
+  #spill(): void {
+    const row = this.#row;
+    const half = row.length / 2;
+    for (let at = 0; at < half; at += 4)
+      this.#heap.pushFirst(
+        row[at] as number,
+        row[at + 1] as number,
+        row[at + 2] as number,
+        row[at + 3] as number,
+      );
+    this.#heapTime = this.#heap.nextTime;
+    row.copyWithin(0, half);
+    this.#end = half;
   }
-
-  #grow(): void {
-    const size = this.#time.length;
-    const capacity = size * 2;
-    this.#time = withLength(this.#time, capacity);
-    this.#sequence = withLength(this.#sequence, capacity);
-    const slots = ascending(capacity);
-    slots.set(this.#slot);
-    this.#slot = slots;
-    this.#kind = withLength(this.#kind, capacity);
-    this.#subject = withLength(this.#subject, capacity);
-    this.#detail = withLength(this.#detail, capacity);
-  }
-}
-
-/** 0, 1, … */
-function ascending(length: number): Uint32Array<ArrayBuffer> {
-  return new Uint32Array(length).map((_, i) => i);
 }

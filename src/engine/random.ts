@@ -90,10 +90,14 @@ export class CountedDraws {
 
   /** Uniform in [0, 1), 32 bits, for this (a, b); the counters are non-negative integers below 2^53. */
   uniform(a: number, b = 0): number {
+    return (this.bits(a, b) >>> 0) / 0x1_0000_0000;
+  }
+
+  /** The same draw as a signed 32-bit integer, which goes from function to function without being put on the heap. */
+  bits(a: number, b: number): number {
     let h = avalanche(this.#key ^ (a | 0));
-    h = avalanche(h + this.#secondKey + Math.imul(Math.floor(a / 0x1_0000_0000), 0x9e3779b9));
+    h = avalanche((h + this.#secondKey + Math.imul(Math.floor(a / 0x1_0000_0000), 0x9e3779b9)) | 0);
     h = avalanche(h ^ (b | 0));
-    h = avalanche(h + this.#secondKey + Math.imul(Math.floor(b / 0x1_0000_0000) + 1, 0x7f4a7c15));
-    return (h >>> 0) / 0x1_0000_0000;
+    return avalanche((h + this.#secondKey + Math.imul(Math.floor(b / 0x1_0000_0000) + 1, 0x7f4a7c15)) | 0);
   }
 }

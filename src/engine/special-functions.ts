@@ -172,13 +172,16 @@ const TAIL_BOTTOM: Coefficients = [
  * Relative error about 1e-16. −Infinity at 0, Infinity at 1.
  */
 export function normalQuantile(u: number): number {
+  const q = u - 0.5;
+  if (Math.abs(q) > 0.425) return normalTailQuantile(u);
+  const r = 0.180625 - q * q;
+  return (q * polynomial(CENTRE_TOP, r)) / polynomial(CENTRE_BOTTOM, r);
+}
+
+function normalTailQuantile(u: number): number {
   if (u <= 0) return Number.NEGATIVE_INFINITY;
   if (u >= 1) return Number.POSITIVE_INFINITY;
   const q = u - 0.5;
-  if (Math.abs(q) <= 0.425) {
-    const r = 0.180625 - q * q;
-    return (q * polynomial(CENTRE_TOP, r)) / polynomial(CENTRE_BOTTOM, r);
-  }
   const r = Math.sqrt(-Math.log(q < 0 ? u : 1 - u));
   const tail =
     r <= 5

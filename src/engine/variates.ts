@@ -34,9 +34,7 @@ export function quantile(variate: Variate, u: number): number {
     case "weibull":
       return u <= 0 ? 0 : variate.scale * Math.exp(Math.log(-Math.log1p(-u)) / variate.shape);
     case "logNormal":
-      return variate.sigma === 0
-        ? Math.exp(variate.mu)
-        : Math.exp(variate.mu + variate.sigma * normalQuantile(u));
+      return logNormalQuantile(variate.mu, variate.sigma, u);
     case "boundedPareto":
       return boundedParetoQuantile(variate.shape, variate.min, variate.max, u);
     case "gamma":
@@ -47,6 +45,17 @@ export function quantile(variate: Variate, u: number): number {
     default:
       return unreachable(variate);
   }
+}
+
+/** A delay in whole µs, at least 0: the quantile at a draw of `CountedDraws.bits`. For what is drawn for each message and each write. */
+export function drawnUs(variate: Variate, bits: number): number {
+  const u = (bits >>> 0) / 0x1_0000_0000;
+  if (variate.kind === "logNormal") return Math.round(logNormalQuantile(variate.mu, variate.sigma, u));
+  return Math.max(0, Math.round(quantile(variate, u)));
+}
+
+function logNormalQuantile(mu: number, sigma: number, u: number): number {
+  return Math.exp(sigma === 0 ? mu : mu + sigma * normalQuantile(u));
 }
 
 /** Expected value. */

@@ -17,6 +17,10 @@ class SortedList {
     return event && { time: event.time, kind: event.kind, subject: event.subject, detail: event.detail };
   }
 
+  get nextTime(): number {
+    return this.events[0]?.time ?? Number.POSITIVE_INFINITY;
+  }
+
   get size(): number {
     return this.events.length;
   }
@@ -41,7 +45,7 @@ describe("the event list", () => {
       { weight: 2, arbitrary: fc.constant("pop" as const) },
     );
     fc.assert(
-      fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
+      fc.property(fc.array(operation, { maxLength: 300, size: "max" }), (operations) => {
         const list = new EventList();
         const reference = new SortedList();
         let count = 0;
@@ -50,7 +54,7 @@ describe("the event list", () => {
             list.push(step.time, step.kind, ++count, -count);
             reference.push(step.time, step.kind, count, -count);
           } else if (reference.size > 0) expect(popped(list)).toEqual(reference.pop());
-          expect(list.size).toBe(reference.size);
+          expect([list.size, list.nextTime]).toEqual([reference.size, reference.nextTime]);
         }
         while (reference.size > 0) expect(popped(list)).toEqual(reference.pop());
         expect(list.nextTime).toBe(Number.POSITIVE_INFINITY);
@@ -62,6 +66,7 @@ describe("the event list", () => {
   it("finds the earliest event but for those ignored, as a look at all of them does", () => {
     const events = fc.array(fc.record({ time: fc.nat(50), kind: fc.nat(3), subject: fc.nat(5) }), {
       maxLength: 200,
+      size: "max",
     });
     fc.assert(
       fc.property(events, fc.nat(3), fc.nat(5), (all, kind, subject) => {
