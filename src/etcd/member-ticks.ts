@@ -35,6 +35,8 @@ export class MemberTicks implements QuietGroup {
   readonly #forecast: BeatForecast;
   readonly #skips: boolean;
   #orders = 0;
+  /** No process ticks earlier. */
+  #firstTickUs = Number.POSITIVE_INFINITY;
 
   constructor(
     clock: EtcdClock,
@@ -94,9 +96,12 @@ export class MemberTicks implements QuietGroup {
    * or what follows from one. Until then nothing can be seen of the group, and whoever runs it may leave it alone.
    */
   restsUntilUs(): Micros | undefined {
+    const leader = this.#skips && this.#clock.nextTime >= this.#firstTickUs ? this.#leaderNext() : undefined;
+    return leader === undefined ? undefined : this.#restUnder(leader);
+  }
+
+  #restUnder(leader: Ticker): Micros | undefined {
     const { nextTime } = this.#clock;
-    const leader = this.#skips ? this.#leaderAt(nextTime) : undefined;
-    if (leader === undefined) return undefined;
     const others = this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
     const { node } = serverOf(leader).loop;
     const isQuiet =
@@ -126,14 +131,16 @@ export class MemberTicks implements QuietGroup {
   readonly #isIgnored = (kind: number, subject: number, detail: number): boolean =>
     kind === this.#clock.kinds["member-tick"] || this.#network.isStale(kind, subject, detail);
 
-  /** Who leads and ticks next at that time. Asked after every event. */
-  #leaderAt(timeUs: Micros): Ticker | undefined {
+  /** Who leads, and ticks at the time of the next event. */
+  #leaderNext(): Ticker | undefined {
+    const timeUs = this.#clock.nextTime;
     for (const ticker of this.#tickers)
       if (ticker.nextUs === timeUs && ticker.member.server?.loop.node.role === "leader") return ticker;
     return undefined;
   }
 
   #passQuietTime(leader: Ticker): boolean {
+    if (this.quietUntilUs() <= this.nowUs + this.tickUs) return false;
     const others = this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
     if (!this.#canPass(leader, others)) return false;
     const { node } = serverOf(leader).loop;
@@ -187,6 +194,9 @@ export class MemberTicks implements QuietGroup {
   #put(ticker: Ticker, atUs: Micros): void {
     ticker.nextUs = atUs;
     ticker.order = ++this.#orders;
+    this.#firstTickUs = atUs;
+    for (const { member, nextUs } of this.#tickers)
+      if (member.server !== undefined && nextUs < this.#firstTickUs) this.#firstTickUs = nextUs;
     const { number, incarnation } = ticker.member;
     this.#clock.schedule(atUs, this.#clock.kinds["member-tick"], number, incarnation);
   }

@@ -84,6 +84,8 @@ export class RaftLog implements LogView {
   /** Up to `countMax` entries from `from` on. A copy. */
   slice(from: number, countMax: number): readonly Entry[] {
     const start = from - this.#offset - 1;
+    // Mostly the one that has just been written, and a call of `slice` costs more than that.
+    if (start === this.#entries.length - 1 && countMax > 0) return [this.#entries[start] as Entry];
     return this.#entries.slice(start, start + countMax);
   }
 

@@ -182,6 +182,7 @@ export function commitAndTell(core: RaftCore): boolean {
 
 /** Commits what a majority has on disk, provided it ends in an entry of this term (§5.4.2). Returns whether it did. */
 function maybeCommit(core: RaftCore): boolean {
+  if (core.log.commitIndex === core.log.lastIndex) return false;
   const index = core.quorumIndex(matchIndexOf);
   if (index <= core.log.commitIndex || core.log.termAt(index) !== core.term) return false;
   core.log.commitTo(index);

@@ -119,6 +119,12 @@ export class EtcdMembers implements Etcd, Guest {
   }
 
   goOn(): void {
+    // Asked only now that their next event is due: mostly a write has come before that.
+    const restUs = this.#literal ? undefined : this.#group.ticks.restsUntilUs();
+    if (restUs !== undefined && restUs - this.#aheadUs > this.#core.sim.now) {
+      this.nextUs = restUs - this.#aheadUs;
+      return;
+    }
     this.#catchUp();
     this.#plan();
   }
@@ -335,10 +341,9 @@ export class EtcdMembers implements Etcd, Guest {
     if (this.#changed) this.#tellChange();
   }
 
-  /** Says when the cluster is to let them go on: for their next event, unless they rest until a later one. */
+  /** The cluster is to let them go on for their next event. */
   #plan(): void {
-    const restUs = this.#literal ? undefined : this.#group.ticks.restsUntilUs();
-    this.nextUs = (restUs ?? this.#sim.nextTime) - this.#aheadUs;
+    this.nextUs = this.#sim.nextTime - this.#aheadUs;
   }
 
   #settle(): void {

@@ -10,9 +10,9 @@ const ENTRY_BYTES = 20;
 /** Of any message but a snapshot, whose length is the database's. */
 export function messageBytes(message: Message, group: Pick<GroupContext, "proposal">): number {
   let bytes = MESSAGE_BYTES;
-  if (message.type === "AppendEntries")
+  const { type } = message;
+  if (type === "AppendEntries")
     for (const { data } of message.entries) bytes += ENTRY_BYTES + (group.proposal(data)?.bytes ?? 0);
-  else if (message.type === "Propose")
-    for (const data of message.data) bytes += group.proposal(data)?.bytes ?? 0;
+  else if (type === "Propose") for (const data of message.data) bytes += group.proposal(data)?.bytes ?? 0;
   return bytes;
 }

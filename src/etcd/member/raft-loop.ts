@@ -15,14 +15,17 @@ import type {
   Snapshot,
 } from "../../raft/types.js";
 import { NONE } from "../../raft/types.js";
-import { dropFirst } from "../../units/lists.js";
 import type { Beat } from "../tcp/types.js";
+import { Outbox } from "./outbox.js";
 
 /** What the loop needs of its process. */
 export interface RaftLoopHost {
   /** Starts an fsync; {@link RaftLoop.saved} is called when it is done. */
   save(): void;
-  /** Hands a message to the transport. `beat`: it was made by that tick of this loop, or answers a message of another's tick. */
+  /**
+   * Hands a message to the transport, which tells the loop nothing before it returns. `beat`: it was made by that tick of this loop, or
+   * answers a message of another's tick.
+   */
   send(message: Message, beat: Beat | undefined): void;
   /** The role or the leader as of the batch that is handled now. */
   softState(role: Role, leader: number): void;
@@ -49,23 +52,16 @@ export interface TornWrite {
 const WHOLLY_LOST: TornWrite = { share: 0, entries: 0 };
 const NOTHING: readonly Entry[] = [];
 
-interface Outgoing {
-  readonly message: Message;
-  /** The write it waits for; 0: none. */
-  readonly after: number;
-  readonly beat: Beat | undefined;
-}
-
 export class RaftLoop {
   readonly node: RaftNode;
   readonly #host: RaftLoopHost;
   readonly #incarnation: number;
   /** E, the election timeout in ticks. */
   readonly electionTicks: number;
-  #outgoing: Outgoing[] = [];
-  /** Takes turns with it, and is empty between batches: a new list for each is much of what a write allocates. */
-  #spare: Outgoing[] = [];
-  #committed: Entry[] = [];
+  #outgoing = new Outbox();
+  /** Takes turns with it, and is empty between batches. */
+  #spare = new Outbox();
+  #committed: Entry[] | undefined;
   #snapshot: Snapshot | undefined;
   #readContext = -1;
   #readIndex = 0;
@@ -73,7 +69,7 @@ export class RaftLoop {
   /** The write that the disk is busy with; 0: the loop is free. */
   #saving = 0;
   /** Messages of the batch being saved, which leave after it. */
-  #held: Outgoing[] = [];
+  readonly #held = new Outbox();
   #missedTick = false;
   /** A snapshot of the batch being saved and what is committed behind it: applied once they are on the disk. */
   #waitingSnapshot: Snapshot | undefined;
@@ -260,15 +256,20 @@ export class RaftLoop {
     let isPreCampaign = false;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i] as Message;
-      if (message.type === "PreVote") isPreCampaign = true;
+      const { type } = message;
+      if (type === "PreVote") isPreCampaign = true;
       const after = sendAfter[i] as number;
-      this.#outgoing.push({ message, after, beat: isBeat(message) ? beat : undefined });
+      if (type === "AppendEntriesResponse") this.#outgoing.acknowledge(message, after);
+      else this.#outgoing.add(message, after, beat !== undefined && isBeat(message) ? beat : undefined);
     }
     if (effects.snapshot !== undefined) {
       this.#snapshot = effects.snapshot;
-      this.#committed = [];
+      this.#committed = undefined;
     }
-    for (const entry of committed) this.#committed.push(entry);
+    for (let i = 0; i < committed.length; i++) {
+      if (this.#committed === undefined) this.#committed = [committed[i] as Entry];
+      else this.#committed.push(committed[i] as Entry);
+    }
     // Asked before it is read: a read beyond an array's end is slow, and most steps come by here.
     const last = readStates.length > 0 ? readStates[readStates.length - 1] : undefined;
     if (last !== undefined) {
@@ -278,7 +279,7 @@ export class RaftLoop {
     if (effects.softStateChanged) this.#softStateChanged = true;
     if (effects.softStateChanged || isPreCampaign || this.node.term !== this.#term)
       this.#noteChange(isPreCampaign);
-    for (const data of dropped) this.#host.dropped(data);
+    for (let i = 0; i < dropped.length; i++) this.#host.dropped(dropped[i] as number);
   }
 
   #noteChange(isPreCampaign: boolean): void {
@@ -303,8 +304,8 @@ export class RaftLoop {
 
   #hasReady(): boolean {
     return (
-      this.#outgoing.length > 0 ||
-      this.#committed.length > 0 ||
+      this.#outgoing.size > 0 ||
+      this.#committed !== undefined ||
       this.#softStateChanged ||
       this.#readContext >= 0 ||
       this.#snapshot !== undefined ||
@@ -316,13 +317,13 @@ export class RaftLoop {
     const { node } = this;
     const host = this.#host;
     const outgoing = this.#outgoing;
-    const committed = this.#committed.length === 0 ? NOTHING : this.#committed.slice();
+    const committed = this.#committed ?? NOTHING;
     const snapshot = this.#snapshot;
     const readContext = this.#readContext;
     const isLeader = node.role === "leader";
     this.#outgoing = this.#spare;
     this.#spare = outgoing;
-    dropFirst(this.#committed, committed.length);
+    this.#committed = undefined;
     this.#snapshot = undefined;
     this.#readContext = -1;
     this.#batchCommitIndex = node.commitIndex;
@@ -333,7 +334,7 @@ export class RaftLoop {
     }
     if (readContext >= 0) host.readState(readContext, this.#readIndex);
     this.#queue(outgoing, isLeader);
-    dropFirst(outgoing, outgoing.length);
+    outgoing.clear();
     if (snapshot !== undefined) {
       // Raft has written what it installed, so this batch is saved.
       this.#waitingSnapshot = snapshot;
@@ -343,18 +344,13 @@ export class RaftLoop {
     else this.#sendHeld();
   }
 
-  /** A leader sends at once what does not wait for a write of its own; of several acknowledgements in a batch the last is sent. */
-  #queue(outgoing: Outgoing[], isLeader: boolean): void {
-    let acknowledged = false;
-    for (let i = outgoing.length - 1; i >= 0; i--) {
-      const one = outgoing[i] as Outgoing;
-      if (one.message.type !== "AppendEntriesResponse") continue;
-      if (acknowledged) outgoing.splice(i, 1);
-      acknowledged = true;
-    }
-    for (const one of outgoing) {
-      if (isLeader && one.after <= this.node.durableSequence) this.#host.send(one.message, one.beat);
-      else this.#held.push(one);
+  /** A leader sends at once what does not wait for a write of its own. */
+  #queue(outgoing: Outbox, isLeader: boolean): void {
+    for (let i = 0; i < outgoing.size; i++) {
+      const { message, after, beat, isOutdated } = outgoing.at(i);
+      if (isOutdated) continue;
+      if (isLeader && after <= this.node.durableSequence) this.#host.send(message, beat);
+      else this.#held.add(message, after, beat);
     }
   }
 
@@ -368,10 +364,12 @@ export class RaftLoop {
   }
 
   #sendHeld(): void {
-    if (this.#held.length === 0) return;
     const held = this.#held;
-    this.#held = [];
-    for (const one of held) this.#host.send(one.message, one.beat);
+    for (let i = 0; i < held.size; i++) {
+      const { message, beat } = held.at(i);
+      this.#host.send(message, beat);
+    }
+    held.clear();
   }
 }
 

@@ -2,9 +2,9 @@
  * One process of an etcd member from the moment its boot is over: raft loop, state machine and API together. It dies with
  * the process; what lives on is on the member's disk (member.ts).
  */
+
+import { DelaySequence } from "../../engine/delay-sequence.js";
 import type { Inbox } from "../../engine/paused-process.js";
-import type { CountedDraws } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
 import { membersOf } from "../../raft/configuration.js";
 import {
   type Configuration,
@@ -100,10 +100,9 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   /** It has published itself: it answers clients. */
   isReady = false;
   readonly #group: GroupContext;
-  readonly #fsyncs: CountedDraws;
+  readonly #fsyncs: DelaySequence;
   readonly #startsAlone: boolean;
   #isJoining: boolean;
-  #fsyncCount = 0;
   #queue: Batch[] = [];
   #isApplying = false;
   /** Index of the last snapshot, taken or installed. */
@@ -134,7 +133,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.#startsAlone = setup.startsAlone;
     this.#isJoining = setup.isJoining;
     this.#snapshotIndex = setup.image.snapshot?.index ?? 0;
-    this.#fsyncs = group.streams.counted(`etcd/${group.model.members[this.member]?.name}/fsync`);
+    const draws = group.streams.counted(`etcd/${group.model.members[this.member]?.name}/fsync`);
+    this.#fsyncs = new DelaySequence((nth) => draws.bits(setup.incarnation, nth + 1));
     this.loop = new RaftLoop(setup.config, setup.image, setup.appliedIndex, setup.incarnation, this);
     this.peers = makePeers(this);
     this.reads = new ReadLoop(
@@ -227,8 +227,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   save(): void {
     const fsyncUs = this.#group.fsyncOf(this.member);
-    const u = fsyncUs.kind === "constant" ? 0 : this.#fsyncs.uniform(this.incarnation, ++this.#fsyncCount);
-    this.#group.saveAfter(this.member, this.incarnation, Math.max(1, Math.round(quantile(fsyncUs, u))));
+    const takesUs = fsyncUs.kind === "constant" ? Math.round(fsyncUs.value) : this.#fsyncs.nextUs(fsyncUs);
+    this.#group.saveAfter(this.member, this.incarnation, Math.max(1, takesUs));
   }
 
   send(message: Message, beat: Beat | undefined): void {
@@ -268,8 +268,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   apply(snapshot: Snapshot | undefined, entries: readonly Entry[]): void {
     this.committedIndex = entries[entries.length - 1]?.index ?? snapshot?.index ?? this.committedIndex;
-    this.#queue.push({ snapshot, entries });
-    if (!this.#isApplying) this.#applyNext();
+    if (this.#isApplying) this.#queue.push({ snapshot, entries });
+    else this.#applyFrom({ snapshot, entries });
   }
 
   dropped(data: number): void {
@@ -286,7 +286,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   received(message: Message, beat?: Beat): void {
     if (this.inbox.paused) {
-      this.inbox.take(() => this.received(message, beat));
+      // Bound: for a closure, room would be made with every message.
+      this.inbox.take(this.received.bind(this, message, beat));
       return;
     }
     this.#group.observer.received?.(this.member, message);
@@ -309,10 +310,10 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   // The state machine.
 
-  #applyNext(): void {
+  #applyFrom(first: Batch | undefined): void {
     // What is applied may have Raft hand out more, which waits for its turn.
     this.#isApplying = true;
-    for (let batch = this.#queue.shift(); batch !== undefined; batch = this.#queue.shift()) {
+    for (let batch = first; batch !== undefined; batch = this.#queue.shift()) {
       const { applyUs } = this.#group.model.costs;
       const restoreUs = batch.snapshot === undefined ? 0 : RESTORE_US;
       const costUs = restoreUs + Math.round(batch.entries.length * applyUs);
@@ -320,7 +321,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
         const now = batch;
         this.after(costUs, () => {
           this.#applyBatch(now);
-          this.#applyNext();
+          this.#applyFrom(this.#queue.shift());
         });
         return;
       }

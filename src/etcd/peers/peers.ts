@@ -235,18 +235,20 @@ class Peer {
 
   /** Appends go by their own stream if it stands; everything by the other one if that stands; else by a request. */
   send(message: Message, bytes: number, beat: Beat | undefined): void {
-    // What goes with a beat is a heartbeat or its answer, and need not be asked for its type.
-    if (beat === undefined && message.type === "InstallSnapshot") {
+    const { type } = message;
+    if (type === "InstallSnapshot") {
       this.#sendSnapshot(message, bytes);
       return;
     }
     let isTaken: boolean;
-    if (beat === undefined && message.type === "AppendEntries" && this.#appends.isWorking)
+    if (type === "AppendEntries" && this.#appends.isWorking)
       isTaken = this.#appends.send(message, bytes, beat);
     else if (this.#messages.isWorking) isTaken = this.#messages.send(message, bytes, beat);
     else isTaken = this.#pipeline.send({ message, bytes, beat });
-    if (!isTaken) this.#context.after(0, () => this.#context.upcalls.unreachable(this.#member));
+    if (!isTaken) this.#context.after(0, this.#reportUnreachable);
   }
+
+  readonly #reportUnreachable = (): void => this.#context.upcalls.unreachable(this.#member);
 
   #sendSnapshot(message: InstallSnapshot, bytes: number): void {
     const post = new SnapshotPost(this.#context, this.#member, this.status, message, bytes, (done) =>

@@ -1,6 +1,7 @@
 /** One direction between two hosts, as the kernel of either sees it: whether it carries, how long a packet takes, which are lost. */
+import { DelaySequence } from "../../engine/delay-sequence.js";
 import type { CountedDraws, RandomStreams } from "../../engine/random.js";
-import { mean, quantile, upperBound, variance } from "../../engine/variates.js";
+import { drawnUs, mean, quantile, upperBound, variance } from "../../engine/variates.js";
 import { MILLISECOND, type Micros } from "../../units/time.js";
 import type { HostId, PathModel } from "../model.js";
 import type { Beat } from "./types.js";
@@ -26,17 +27,17 @@ export class TcpPath {
   slowestUs: Micros = 0;
   #variate: PathModel["oneWayUs"] = { kind: "constant", value: 0 };
   #isConstant = true;
-  readonly #draws: CountedDraws;
+  readonly #delays: DelaySequence;
   readonly #beatDraws: CountedDraws;
   readonly #lossDraws: CountedDraws;
   readonly #beatLossDraws: CountedDraws;
-  #delays = 0;
   #losses = 0;
 
   constructor(from: HostId, to: HostId, model: PathModel, streams: RandomStreams) {
     this.from = from;
     this.to = to;
-    this.#draws = streams.counted(`tcp-delay/${from}/${to}`);
+    const draws = streams.counted(`tcp-delay/${from}/${to}`);
+    this.#delays = new DelaySequence((nth) => draws.bits(nth, 0));
     this.#beatDraws = streams.counted(`tcp-beat/${from}/${to}`);
     this.#lossDraws = streams.counted(`tcp-loss/${from}/${to}`);
     this.#beatLossDraws = streams.counted(`tcp-beat-loss/${from}/${to}`);
@@ -55,21 +56,13 @@ export class TcpPath {
   /** One packet's (or one train of packets') delay, whole µs. A beat's is drawn from its number, any other from the path's sequence. */
   delayUs(beat?: Beat): Micros {
     if (this.#isConstant) return this.meanUs;
-    return this.delayAt(
-      beat === undefined
-        ? this.#draws.uniform(this.#delays++)
-        : this.#beatDraws.uniform(beat.tick, beat.incarnation),
-    );
+    if (beat === undefined) return this.#delays.nextUs(this.#variate);
+    return drawnUs(this.#variate, this.#beatDraws.bits(beat.tick, beat.incarnation));
   }
 
   /** The delay at a uniform that was drawn elsewhere, whole µs. */
   delayAt(u: number): Micros {
-    const variate = this.#variate;
-    // The two that most lines have are computed here: this is asked for every message.
-    if (variate.kind === "constant") return this.meanUs;
-    const delayUs =
-      variate.kind === "uniform" ? variate.min + u * (variate.max - variate.min) : quantile(variate, u);
-    return delayUs < 0 ? 0 : Math.round(delayUs);
+    return Math.max(0, Math.round(quantile(this.#variate, u)));
   }
 
   /** Whether the item of this beat, a packet, is lost. */

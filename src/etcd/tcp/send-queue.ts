@@ -19,8 +19,8 @@ export class SendQueue {
   #acked = 0;
   #delivered = 0;
   #pending = 0;
-  /** One that nobody needs any more. */
-  #spare: Segment | undefined;
+  /** Those that nobody needs any more. */
+  readonly #spares: Segment[] = [];
 
   get length(): number {
     return this.#segments.length;
@@ -69,11 +69,11 @@ export class SendQueue {
     return packets;
   }
 
-  /** The one that was acknowledged last is used again: most connections have one item on its way at a time. */
+  /** Acknowledged ones are used again: most connections have a few items on their way at a time. */
   add(item: NonNullable<unknown>, bytes: number, beat: Beat | undefined, sentUs: Micros): Segment {
     const packets = packetsOf(bytes);
     const ackUs = Number.POSITIVE_INFINITY;
-    let segment = this.#spare;
+    let segment = this.#spares.pop();
     if (segment === undefined)
       segment = {
         item,
@@ -87,7 +87,6 @@ export class SendQueue {
         wasLost: false,
       };
     else {
-      this.#spare = undefined;
       segment.item = item;
       segment.packets = packets;
       segment.bytes = bytes;
@@ -154,8 +153,11 @@ export class SendQueue {
     if (acked === 0) return;
     if (acked === segments.length) {
       // One by one, which keeps the array's places for what comes next.
-      while (segments.length > 0) this.#spare = segments.pop();
-      (this.#spare as Segment).item = NOTHING;
+      while (segments.length > 0) {
+        const segment = segments.pop() as Segment;
+        segment.item = NOTHING;
+        if (this.#spares.length < FORGET_BATCH) this.#spares.push(segment);
+      }
       this.#delivered = 0;
       this.#pending = 0;
       this.#acked = 0;

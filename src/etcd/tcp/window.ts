@@ -59,6 +59,7 @@ export class SendWindow {
     }
     const before = this.#burstBytes;
     this.#burstBytes += bytes;
+    if (this.#burstBytes <= SEGMENT_BYTES) return before === 0 ? 1 : 0;
     return Math.max(before === 0 ? 1 : 0, packetsAdded(before, bytes));
   }
 
