@@ -4,7 +4,7 @@
  */
 import type { CountedDraws, RandomStreams } from "../engine/random.js";
 import type { Simulation } from "../engine/simulation.js";
-import { quantile } from "../engine/variates.js";
+import { drawnUs } from "../engine/variates.js";
 import type { Micros } from "../units/time.js";
 import type { Variate } from "../units/variate.js";
 import type { EventName } from "./events.js";
@@ -153,11 +153,15 @@ export class Noise {
   /** A draw of `variate` in whole µs, at least 0. */
   us(purpose: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
-    return Math.max(0, Math.round(quantile(variate, this.uniform(purpose))));
+    return drawnUs(variate, this.#bits(purpose));
   }
 
   /** Uniform in [0, 1). */
   uniform(purpose: string): number {
+    return (this.#bits(purpose) >>> 0) / 0x1_0000_0000;
+  }
+
+  #bits(purpose: string): number {
     let own = this.#purposes.get(purpose);
     if (own === undefined) {
       own = { draws: this.#streams.counted(`noise/${purpose}`), moment: -1, nth: 0 };
@@ -168,6 +172,6 @@ export class Noise {
       own.moment = now;
       own.nth = 0;
     }
-    return own.draws.uniform(now, own.nth++);
+    return own.draws.bits(now, own.nth++);
   }
 }

@@ -10,6 +10,7 @@ import type { ChangeLog } from "./store-changes.js";
 import type { ServiceStorage } from "./store-services.js";
 import { recordAt, type StoreTables } from "./store-tables.js";
 import type { WorkloadStorage } from "./store-workloads.js";
+import { StoredPod } from "./stored-pod.js";
 import type { ApiWrite, ApplyOutcome, NewPod } from "./writes.js";
 
 export class PodStorage {
@@ -51,36 +52,8 @@ export class PodStorage {
   /** Past all that could refuse it. */
   make(spec: NewPod, now: Micros): Writable<PodRecord> {
     if (spec.owner.kind === "None") this.#barePods.add(`${spec.namespace}/${spec.name}`);
-    // Field by field: a copy of what is given costs many times as much.
-    const pod: Writable<PodRecord> = {
-      namespace: spec.namespace,
-      name: spec.name,
-      workload: spec.workload,
-      template: spec.template,
-      owner: spec.owner,
-      ordinal: spec.ordinal,
-      incarnation: spec.incarnation,
-      revision: spec.revision,
-      onlyNode: spec.onlyNode,
-      durationUs: spec.durationUs,
-      id: this.#tables.pods.length,
-      createdUs: now,
-      services: this.#services.selecting(spec.namespace, spec.template.labels),
-      phase: "Pending",
-      node: -1,
-      nominatedNode: -1,
-      ready: false,
-      readyChangedUs: -1,
-      deletingUs: -1,
-      gracePeriodUs: 0,
-      disruptionReason: "",
-      removed: false,
-      boundUs: -1,
-      readyUs: -1,
-      endedUs: -1,
-      message: "",
-      restarts: 0,
-    };
+    const services = this.#services.selecting(spec.namespace, spec.template.labels);
+    const pod = new StoredPod(this.#tables.pods.length, spec, services, now);
     this.#tables.pods.push(pod);
     this.live.add(pod);
     this.#workloads.podsOf(spec.owner)?.add(pod);

@@ -14,6 +14,8 @@ export interface Request {
   server: number;
   deadlineUs: Micros;
   outcome: ApplyOutcome | undefined;
+  /** A server has taken it. */
+  taken: boolean;
   settled: boolean;
   /** How often an API server had no room for it. */
   refusals: number;
@@ -56,6 +58,7 @@ export class Client implements ApiClient {
       server: -1,
       deadlineUs: Number.POSITIVE_INFINITY,
       outcome: undefined,
+      taken: false,
       settled: false,
       refusals: 0,
     });

@@ -2,6 +2,7 @@
  * etcd's log as the API reads it: whose request each entry is, and how far the objects are after it. The first member that applies
  * an entry changes the objects; the others come to that state when they apply it too.
  */
+import { IdMap } from "../../engine/id-map.js";
 import type { ClusterCore } from "../core.js";
 import type { StoreHistory } from "../store-history.js";
 import type { Request } from "./api-requests.js";
@@ -11,7 +12,7 @@ export class AppliedLog {
   readonly #history: StoreHistory | undefined;
   #nextData = 1;
   /** By the number proposed to Raft; gone once applied. */
-  readonly #proposed = new Map<number, Request>();
+  #proposed = new IdMap<Request>();
   /** By index of the entry: who asked for it and has no answer yet. */
   readonly #requestAt: (Request | undefined)[] = [undefined];
   /** By index of the entry: the store's revision after it. */
@@ -78,7 +79,7 @@ export class AppliedLog {
 
   /** What was proposed so far will not be applied. */
   forgetProposed(): void {
-    this.#proposed.clear();
+    this.#proposed = new IdMap();
   }
 
   /**

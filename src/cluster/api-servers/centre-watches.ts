@@ -98,9 +98,10 @@ export class CentreWatches {
     if (server.paused || revision <= server.revision) return;
     if (!server.etcd.works("pods", this.#core.sim.now)) return;
     server.revision = revision;
-    this.#centres.forEach((watch, centre) => {
+    for (let centre = 0; centre < this.#centres.length; centre++) {
+      const watch = this.#watch(centre);
       if (watch.server === server.id && !watch.searching) this.#scheduleDelivery(centre);
-    });
+    }
   }
 
   checkAll(): void {

@@ -30,8 +30,8 @@ export class RoundTrips {
   readonly #ideal: boolean;
   /** Those that an event will go on with. */
   readonly #requests = new SlotTable<Request>();
-  /** Those that a server has taken, until their client has an answer or gives up. */
-  readonly #inFlight = new Set<Request>();
+  /** Those that a server has taken, in that order; settled ones go with the next sweep. */
+  #inFlight: Request[] = [];
   #sweeping = false;
 
   constructor(core: ClusterCore, servers: readonly Server[], centres: CentreWatches, log: AppliedLog) {
@@ -82,7 +82,8 @@ export class RoundTrips {
       this.#refuse(request, server);
       return;
     }
-    this.#inFlight.add(request);
+    request.taken = true;
+    this.#inFlight.push(request);
     if (isWrite(request)) server.writers.begin(request.client);
     this.#startSweep();
     const travel = network.latencyUs(request.centre, server.centre);
@@ -196,8 +197,7 @@ export class RoundTrips {
 
   #settle(request: Request): void {
     request.settled = true;
-    if (this.#inFlight.delete(request) && isWrite(request))
-      this.#serverOf(request).writers.end(request.client);
+    if (request.taken && isWrite(request)) this.#serverOf(request).writers.end(request.client);
   }
 
   #tellClient(request: Request, outcome: RequestOutcome): void {
@@ -216,11 +216,13 @@ export class RoundTrips {
   /** Whose time limit is over gives up. */
   #sweep(): void {
     this.#sweeping = false;
-    const late: Request[] = [];
-    for (const request of this.#inFlight) if (request.deadlineUs <= this.#core.sim.now) late.push(request);
+    const late = this.#inFlight.filter(
+      ({ settled, deadlineUs }) => !settled && deadlineUs <= this.#core.sim.now,
+    );
     for (const request of late) this.#settle(request);
     for (const request of late) this.#tellClient(request, "timeout");
-    if (this.#inFlight.size > 0) this.#startSweep();
+    this.#inFlight = this.#inFlight.filter(({ settled }) => !settled);
+    if (this.#inFlight.length > 0) this.#startSweep();
   }
 
   /** The server's process, or one of its connections to etcd, goes on, and with it what it held back. */
@@ -239,7 +241,12 @@ export class RoundTrips {
     const { sim, network } = this.#core;
     if (!network.centreLit(server.centre)) return;
     for (const request of this.#inFlight) {
-      if (request.server !== server.id || !network.connected(server.centre, request.centre)) continue;
+      if (
+        request.settled ||
+        request.server !== server.id ||
+        !network.connected(server.centre, request.centre)
+      )
+        continue;
       sim.after(REFUSED_US, sim.kinds["api-result"], 0, this.#requests.put(request));
     }
   }

@@ -34,15 +34,20 @@ export function progressAfter(
   nowUs: Micros,
 ): RolloutProgress {
   const reached = before?.reason === "NewReplicaSetAvailable";
-  if (reached && counts.replicas === counts.updated) return { ...before, counts };
+  if (reached && counts.replicas === counts.updated)
+    return { reason: before.reason, sinceUs: before.sinceUs, counts };
   if (counts.updated === wanted && counts.replicas === wanted && counts.available === wanted) {
-    return reached ? { ...before, counts } : { reason: "NewReplicaSetAvailable", sinceUs: nowUs, counts };
+    return reached
+      ? { reason: before.reason, sinceUs: before.sinceUs, counts }
+      : { reason: "NewReplicaSetAvailable", sinceUs: nowUs, counts };
   }
   if (before === undefined || hasAdvanced(before.counts, counts)) {
     return { reason: "ReplicaSetUpdated", sinceUs: nowUs, counts };
   }
   const isOverdue = before.reason === "ReplicaSetUpdated" && nowUs > before.sinceUs + deadlineUs;
-  return isOverdue ? { reason: "ProgressDeadlineExceeded", sinceUs: nowUs, counts } : { ...before, counts };
+  return isOverdue
+    ? { reason: "ProgressDeadlineExceeded", sinceUs: nowUs, counts }
+    : { reason: before.reason, sinceUs: before.sinceUs, counts };
 }
 
 /** More new pods, fewer old ones, or more that are Ready or available (DeploymentProgressing). */

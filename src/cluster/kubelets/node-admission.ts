@@ -17,7 +17,7 @@ import type { PodRecord } from "../records.js";
 
 interface Ask {
   /** By place in the list of resources. */
-  readonly amounts: readonly (readonly [resource: number, amount: number])[];
+  readonly amounts: readonly { readonly resource: number; readonly amount: number }[];
   readonly ports: readonly HostPort[];
 }
 
@@ -51,7 +51,8 @@ export class NodeAdmission {
     if (this.#admitted.has(pod.id)) return true;
     const { amounts, ports } = this.#askOf(pod.template.spec);
     const first = pod.node * this.#resources.length;
-    if (amounts.some(([resource, amount]) => amount > (this.#left[first + resource] as number))) return false;
+    if (amounts.some(({ resource, amount }) => amount > (this.#left[first + resource] as number)))
+      return false;
     if (ports.length > 0 && this.#ports.get(pod.node)?.conflicts(ports) === true) return false;
     this.take(pod);
     return true;
@@ -78,7 +79,7 @@ export class NodeAdmission {
 
   #count(pod: PodRecord, sign: 1 | -1): void {
     const first = pod.node * this.#resources.length;
-    for (const [resource, amount] of this.#askOf(pod.template.spec).amounts) {
+    for (const { resource, amount } of this.#askOf(pod.template.spec).amounts) {
       this.#left[first + resource] = (this.#left[first + resource] as number) + sign * amount;
     }
   }
@@ -88,8 +89,11 @@ export class NodeAdmission {
     if (ask === undefined) {
       const { effective } = podRequestsOf(spec);
       const amounts = this.#resources
-        .map((name, resource) => [resource, resource === PODS ? 1 : roundedAmount(effective, name)] as const)
-        .filter(([, amount]) => amount > 0);
+        .map((name, resource) => ({
+          resource,
+          amount: resource === PODS ? 1 : roundedAmount(effective, name),
+        }))
+        .filter(({ amount }) => amount > 0);
       ask = { amounts, ports: hostPortsOf(spec) };
       this.#asks.set(spec, ask);
     }

@@ -155,7 +155,10 @@ export class PodStarts {
     const seenUs = startedUs + this.#book.draw(worker, "relist", relistUs);
     const start = { admittedUs, startedUs, seenUs, listeningUs };
     const verdict = probeVerdict(pod.template.spec.containers, start);
-    worker.verdict = { ...verdict, readyUs: Math.max(verdict.readyUs, worker.sidecarsReadyUs) };
+    worker.verdict = {
+      readyUs: Math.max(verdict.readyUs, worker.sidecarsReadyUs),
+      killedUs: verdict.killedUs,
+    };
     // Nobody asks a pod without a service.
     if (pod.services.length === 0) worker.listening = true;
     else this.#book.timer(worker, "pod-listening", listeningUs - startedUs);

@@ -27,63 +27,47 @@ type Stage =
   | "closing"
   | "ended";
 
-export interface PodWorker {
+const NO_VERDICT: Verdict = { readyUs: Number.POSITIVE_INFINITY, killedUs: Number.POSITIVE_INFINITY };
+
+/** Its moments are set by the constructor, for the reason given in `stored-pod.ts`. */
+export class PodWorker {
   readonly pod: PodRecord;
   readonly status: PodStatus;
   readonly admittedUs: Micros;
-  stage: Stage;
+  stage: Stage = "starting";
   /** Timers carry it; another one makes them stale. */
   generation: number;
   /** Containers run. */
-  running: boolean;
+  running = false;
   /** ... and the application in them answers. */
-  listening: boolean;
+  listening = false;
   startedUs: Micros;
-  verdict: Verdict;
-  starts: number;
+  verdict = NO_VERDICT;
+  starts = 0;
   /** Init containers that are done, and when the sidecars among them are ready. */
-  initialised: number;
+  initialised = 0;
   sidecarsReadyUs: Micros;
   /** The sidecar that is being started will be killed by its startup probe. */
-  startFails: boolean;
+  startFails = false;
   /** How long sidecars need when the containers have ended. */
-  closingUs: Micros;
+  closingUs: Micros = 0;
   /** What the containers ended with, where they did so by themselves. */
   outcome: "Succeeded" | "Failed" | undefined;
   /** The containers are stopped because their sandbox is gone: then all begins anew. */
-  sandboxLost: boolean;
-  backoffUs: Micros;
+  sandboxLost = false;
+  backoffUs: Micros = 0;
   /** Its node goes down. */
-  shutDown: boolean;
-}
+  shutDown = false;
 
-/** A pod that has just been seen: nothing of it runs. */
-export function newWorker(
-  pod: PodRecord,
-  status: PodStatus,
-  admittedUs: Micros,
-  generation: number,
-): PodWorker {
-  return {
-    pod,
-    status,
-    admittedUs,
-    stage: "starting",
-    generation,
-    running: false,
-    listening: false,
-    startedUs: -1,
-    verdict: { readyUs: Number.POSITIVE_INFINITY, killedUs: Number.POSITIVE_INFINITY },
-    starts: 0,
-    initialised: 0,
-    sidecarsReadyUs: 0,
-    startFails: false,
-    closingUs: 0,
-    outcome: undefined,
-    sandboxLost: false,
-    backoffUs: 0,
-    shutDown: false,
-  };
+  /** A pod that has just been seen: nothing of it runs. */
+  constructor(pod: PodRecord, status: PodStatus, admittedUs: Micros, generation: number) {
+    this.pod = pod;
+    this.status = status;
+    this.admittedUs = admittedUs;
+    this.generation = generation;
+    this.startedUs = -1;
+    this.sidecarsReadyUs = 0;
+  }
 }
 
 /** Its containers have been told to stop, or have ended for good. */

@@ -1,12 +1,12 @@
 /** The pods that kubelets run, by id and node, with what their start and their end share: timers, draws, and who answers. */
 import { IdMap } from "../../engine/id-map.js";
 import type { CountedDraws } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
+import { drawnUs } from "../../engine/variates.js";
 import type { Micros } from "../../units/time.js";
 import type { Variate } from "../../units/variate.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../records.js";
-import { newWorker, type PodWorker } from "./pod-worker.js";
+import { PodWorker } from "./pod-worker.js";
 import type { PodStatus } from "./status-manager.js";
 
 /** Container starts of one incarnation that have draws of their own. */
@@ -46,7 +46,7 @@ export class WorkerBook {
   }
 
   add(pod: PodRecord, status: PodStatus): PodWorker {
-    const worker = newWorker(pod, status, this.#core.sim.now, ++this.#generations);
+    const worker = new PodWorker(pod, status, this.#core.sim.now, ++this.#generations);
     this.#workers.set(pod.id, worker);
     this.on(pod.node).add(worker);
     return worker;
@@ -72,11 +72,11 @@ export class WorkerBook {
   draw(worker: PodWorker, stage: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
     const { ordinal, incarnation } = worker.pod;
-    const u = this.#drawsFor(worker.pod, stage).uniform(
+    const bits = this.#drawsFor(worker.pod, stage).bits(
       Math.max(0, ordinal),
       incarnation * STARTS_MAX + (worker.starts % STARTS_MAX),
     );
-    return Math.max(0, Math.round(quantile(variate, u)));
+    return drawnUs(variate, bits);
   }
 
   /** Each revision of a Deployment counts its pods anew. */

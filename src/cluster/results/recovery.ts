@@ -41,6 +41,8 @@ interface Occurrence {
   /** The time in which its consequences show is over. */
   settled: boolean;
   readonly workloads: Map<string, WorkloadLoss>;
+  /** By struck node: those of them that had pods on it. */
+  readonly onNode: ReadonlyMap<number, ReadonlySet<WorkloadLoss>>;
   /** By service: those of them with pods behind it, lost ones or new. */
   readonly behind: Map<number, Set<WorkloadLoss>>;
 }
@@ -101,6 +103,7 @@ export class RecoveryTracker {
       if (centre !== undefined && struckCentres.has(centre)) lostLeaders.add(stage);
     }
     const workloads = new Map<string, WorkloadLoss>();
+    const onNode = new Map<number, Set<WorkloadLoss>>();
     const behind = new Map<number, Set<WorkloadLoss>>();
     for (const name of this.#shareWorkloads) workloads.set(name, new WorkloadLoss());
     for (const pod of livePods) {
@@ -113,6 +116,7 @@ export class RecoveryTracker {
         workloads.set(pod.workload, loss);
       }
       loss.strike(pod);
+      onNode.set(pod.node, (onNode.get(pod.node) ?? new Set<WorkloadLoss>()).add(loss));
       putBehind(behind, pod, loss);
     }
     const struck: Occurrence = {
@@ -128,6 +132,7 @@ export class RecoveryTracker {
       lostLeaders,
       settled: false,
       workloads,
+      onNode,
       behind,
     };
     this.#occurrences.push(struck);
@@ -370,8 +375,7 @@ export class RecoveryTracker {
   #onNode(node: number, stage: StageName, now: Micros): void {
     this.#settle(now);
     for (const open of this.#open) {
-      if (!open.struckNodes.has(node)) continue;
-      for (const loss of open.workloads.values()) {
+      for (const loss of open.onNode.get(node) ?? []) {
         if (loss.nodes.has(node)) loss.reached[stage] ??= now - open.atUs;
       }
     }

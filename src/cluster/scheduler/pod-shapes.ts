@@ -15,8 +15,9 @@ export class PodShapes {
   readonly #topology: Topology;
   readonly #resources: ResourceTable;
   readonly #groups: PodGroups;
-  readonly #shapes = new Map<string, PodShape>();
-  readonly #templateIds = new Map<object, number>();
+  /** By template, then by the only node that will do: one for each namespace. */
+  readonly #shapes = new Map<object, Map<number, PodShape[]>>();
+  #count = 0;
 
   constructor(store: ClusterStore, topology: Topology, resources: ResourceTable, groups: PodGroups) {
     this.#groups = groups;
@@ -26,29 +27,28 @@ export class PodShapes {
   }
 
   of(pod: PodRecord): PodShape {
-    let templateId = this.#templateIds.get(pod.template);
-    if (templateId === undefined) {
-      templateId = this.#templateIds.size;
-      this.#templateIds.set(pod.template, templateId);
-    }
-    const key = `${templateId}/${pod.namespace}/${pod.onlyNode}`;
-    let shape = this.#shapes.get(key);
-    if (shape === undefined) {
-      const selector = this.#defaultSpreadSelector(pod);
-      shape = compileShape(
-        {
-          namespace: pod.namespace,
-          labels: pod.template.labels,
-          spec: specOf(pod, this.#topology),
-          ...(selector === undefined ? {} : { defaultSpreadSelector: selector }),
-          podGroup: this.#groups.of(pod.namespace, pod.template.labels),
-        },
-        this.#resources,
-        this.#shapes.size,
-      );
-      this.#shapes.set(key, shape);
-    }
+    const byNode = this.#shapes.get(pod.template) ?? new Map<number, PodShape[]>();
+    const shapes = byNode.get(pod.onlyNode) ?? [];
+    for (const shape of shapes) if (shape.namespace === pod.namespace) return shape;
+    const shape = this.#compile(pod);
+    shapes.push(shape);
+    this.#shapes.set(pod.template, byNode.set(pod.onlyNode, shapes));
     return shape;
+  }
+
+  #compile(pod: PodRecord): PodShape {
+    const selector = this.#defaultSpreadSelector(pod);
+    return compileShape(
+      {
+        namespace: pod.namespace,
+        labels: pod.template.labels,
+        spec: specOf(pod, this.#topology),
+        ...(selector === undefined ? {} : { defaultSpreadSelector: selector }),
+        podGroup: this.#groups.of(pod.namespace, pod.template.labels),
+      },
+      this.#resources,
+      this.#count++,
+    );
   }
 
   /** helper.DefaultSelector: what the pod's services select, and its ReplicaSet or StatefulSet. */
