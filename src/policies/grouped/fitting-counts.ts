@@ -1,84 +1,138 @@
 import { withLength } from "../../units/columns.js";
 import { Steps } from "./steps.js";
 
-/** More different requests than this are counted in the tree each time. */
-const MOST_REQUESTS = 2048;
+const enum Requests {
+  /** With a bit for each. */
+  Words = 64,
+  /** More different ones are counted in the tree each time. */
+  Most = 32 * Words,
+}
 
-/** A pool's counts, by request; the owner keeps them, this file writes them. */
-export interface Counted {
-  fitting: Int32Array;
+/** What counts have gained lately is a byte each, so that one addition serves four. */
+const enum Lately {
+  Nothing = 128,
+  Ones = 0x01010101,
+  FourNothings = Ones << 7,
+  /** After so many a byte may be at its end. */
+  Changes = 127,
+}
+
+/** Of one pool, by request: how many nodes have room. */
+export class PoolCounts {
+  #counts = new Int32Array(0);
+  /** Of the requests of a word of bits, the n-th is in word n mod 8 of eight, and there in byte n / 8. */
+  #lately = new Int32Array(0);
+  #changes = 0;
+
+  of(request: number): number {
+    return request < this.#counts.length ? (this.#counts[request] as number) + this.#gained(request) : 0;
+  }
+
+  set(request: number, nodes: number): void {
+    this.#reserve((request >> 5) + 1);
+    this.#counts[request] = nodes - this.#gained(request);
+  }
+
+  /** Before one change of a node, which concerns so many words of requests. */
+  begin(words: number): void {
+    this.#reserve(words);
+    if (this.#changes++ < Lately.Changes) return;
+    for (let request = 0; request < this.#counts.length; request++) this.#counts[request] = this.of(request);
+    this.#lately.fill(Lately.FourNothings);
+    this.#changes = 1;
+  }
+
+  /** The node had room for these requests of a word, and has now for those. */
+  change(word: number, had: number, has: number): void {
+    const lately = this.#lately;
+    for (let bit = 0, at = word << 3; bit < 8; bit++, at++)
+      lately[at] = (lately[at] as number) + ((has >> bit) & Lately.Ones) - ((had >> bit) & Lately.Ones);
+  }
+
+  #gained(request: number): number {
+    const four = this.#lately[((request >> 5) << 3) | (request & 7)] as number;
+    return ((four >> (request & 24)) & 0xff) - Lately.Nothing;
+  }
+
+  #reserve(words: number): void {
+    const { length } = this.#lately;
+    if (length >= 8 * words) return;
+    this.#counts = withLength(this.#counts, 32 * words);
+    this.#lately = withLength(this.#lately, 8 * words).fill(Lately.FourNothings, length);
+  }
+}
+
+/** For which requests an amount of one resource is enough. */
+class Enough {
+  /** A row of bits for each number of steps, from none on. */
+  rows = new Int32Array(Requests.Words);
+  readonly #steps = new Steps();
+
+  /** Where the row of so much begins; NaN is enough for none. */
+  rowOf(amount: number): number {
+    return this.#steps.upTo(amount) * Requests.Words;
+  }
+
+  add(request: number, amount: number): void {
+    const before = this.rowOf(amount);
+    const isNew = !this.#steps.has(amount);
+    if (isNew) this.#steps.add(amount);
+    const end = (this.#steps.count + 1) * Requests.Words;
+    if (end > this.rows.length) this.rows = withLength(this.rows, 2 * end);
+    const { rows } = this;
+    if (isNew) rows.copyWithin(before + Requests.Words, before, end - Requests.Words);
+    for (let at = this.rowOf(amount) + (request >> 5); at < end; at += Requests.Words)
+      rows[at] = (rows[at] as number) | (1 << request);
+  }
 }
 
 /**
  * How many nodes of each pool have room for a request, for every request that was asked about: counted once, then kept as nodes
- * fill and empty. A change costs a comparison a request, however many nodes there are.
+ * fill and empty. A change costs an addition for four requests, however many nodes there are.
  */
 export class FittingCounts {
   /** By cpu, then memory. */
   readonly #ids = new Map<number, Map<number, number>>();
   #count = 0;
-  /** All amounts that requests ask for, each once, rising. */
-  readonly #cpuSteps = new Steps();
-  readonly #memorySteps = new Steps();
-  /** By request: so many steps a node needs to have room for. */
-  #cpu = new Int32Array(64);
-  #memory = new Int32Array(64);
+  readonly #cpu = new Enough();
+  readonly #memory = new Enough();
 
-  /** The request's number, or -1 where there are too many to keep. `recount` is told of a new one. */
-  idOf(cpuMilli: number, memoryBytes: number, recount: (id: number) => void): number {
-    let byMemory = this.#ids.get(cpuMilli);
-    const known = byMemory?.get(memoryBytes);
-    if (known !== undefined) return known;
-    if (this.#count === MOST_REQUESTS) return -1;
-    if (byMemory === undefined) {
-      byMemory = new Map();
-      this.#ids.set(cpuMilli, byMemory);
-    }
+  /** The number of a request that is kept. */
+  idOf(cpuMilli: number, memoryBytes: number): number | undefined {
+    return this.#ids.get(cpuMilli)?.get(memoryBytes);
+  }
+
+  /** Keeps a new one, whose counts the caller sets in all pools. undefined: there are too many. */
+  add(cpuMilli: number, memoryBytes: number): number | undefined {
+    if (this.#count === Requests.Most) return undefined;
     const id = this.#count++;
-    byMemory.set(memoryBytes, id);
-    if (id === this.#cpu.length) {
-      this.#cpu = withLength(this.#cpu, 2 * id);
-      this.#memory = withLength(this.#memory, 2 * id);
-    }
-    this.#cpu[id] = this.#cpuSteps.add(cpuMilli, this.#cpu.subarray(0, id));
-    this.#memory[id] = this.#memorySteps.add(memoryBytes, this.#memory.subarray(0, id));
-    recount(id);
+    this.#ids.set(cpuMilli, (this.#ids.get(cpuMilli) ?? new Map<number, number>()).set(memoryBytes, id));
+    this.#cpu.add(id, cpuMilli);
+    this.#memory.add(id, memoryBytes);
     return id;
   }
 
-  /** All requests are asked about anew. */
-  forget(): void {
-    this.#ids.clear();
-    this.#count = 0;
-    this.#cpuSteps.clear();
-    this.#memorySteps.clear();
-  }
-
-  /** A pool's counts with room for all requests. */
-  roomIn(pool: Counted): Int32Array {
-    if (pool.fitting.length < this.#cpu.length) pool.fitting = withLength(pool.fitting, this.#cpu.length);
-    return pool.fitting;
-  }
-
   /** A node of the pool had so much to give, and has now so much. NaN for cpu: takes no pod. */
-  changed(pool: Counted, cpuBefore: number, memoryBefore: number, cpuNow: number, memoryNow: number): void {
-    const fitting = this.roomIn(pool);
-    const cpuSteps = this.#cpuSteps;
-    const memorySteps = this.#memorySteps;
-    const hadCpu = cpuSteps.upTo(cpuBefore);
-    const hadMemory = memorySteps.upTo(memoryBefore);
-    const hasCpu = cpuSteps.upTo(cpuNow);
-    const hasMemory = memorySteps.upTo(memoryNow);
+  changed(
+    pool: PoolCounts,
+    cpuBefore: number,
+    memoryBefore: number,
+    cpuNow: number,
+    memoryNow: number,
+  ): void {
+    const hadCpu = this.#cpu.rowOf(cpuBefore);
+    const hadMemory = this.#memory.rowOf(memoryBefore);
+    const hasCpu = this.#cpu.rowOf(cpuNow);
+    const hasMemory = this.#memory.rowOf(memoryNow);
     if (hadCpu === hasCpu && hadMemory === hasMemory) return;
-    const cpu = this.#cpu;
-    const memory = this.#memory;
-    for (let id = 0; id < this.#count; id++) {
-      const needsCpu = cpu[id] as number;
-      const needsMemory = memory[id] as number;
-      // The sign of what is missing, -1 or 0: as many requests fit as do not, and a wrong guess costs more than the arithmetic.
-      const lacked = ((hadCpu - needsCpu) | (hadMemory - needsMemory)) >> 31;
-      const lacks = ((hasCpu - needsCpu) | (hasMemory - needsMemory)) >> 31;
-      fitting[id] = (fitting[id] as number) + lacks - lacked;
+    const cpu = this.#cpu.rows;
+    const memory = this.#memory.rows;
+    const words = (this.#count + 31) >> 5;
+    pool.begin(words);
+    for (let word = 0; word < words; word++) {
+      const had = (cpu[hadCpu + word] as number) & (memory[hadMemory + word] as number);
+      const has = (cpu[hasCpu + word] as number) & (memory[hasMemory + word] as number);
+      if (had !== has) pool.change(word, had, has);
     }
   }
 }

@@ -2,6 +2,7 @@ import { assert } from "../../assert.js";
 import type { CacheColumns, CacheFollower, SchedulerCache } from "../framework/cache.js";
 import { CPU, MEMORY, type NodeInfo, type PodInfo } from "../framework/types.js";
 import type { ClusterGroups } from "./cluster-groups.js";
+import { PoolCounts } from "./fitting-counts.js";
 import { Axis } from "./layout.js";
 import type { NodeGroups } from "./node-groups.js";
 import { NodeRows } from "./node-rows.js";
@@ -250,7 +251,7 @@ export class ResourcePools implements CacheFollower {
         group,
         podsMax: pods,
         tree: new UsageTree(capacity, this.rows),
-        fitting: new Int32Array(0),
+        fitting: new PoolCounts(),
         size: 0,
         sample: node,
       };

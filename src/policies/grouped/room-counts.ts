@@ -26,7 +26,7 @@ export interface Lacking {
 export class RoomCounts {
   readonly barred: BarredNodes;
   readonly #rows: NodeRows;
-  readonly #fitting = new FittingCounts();
+  #fitting = new FittingCounts();
   readonly #lackingCpu = new LackingCounts();
   readonly #lackingMemory = new LackingCounts();
   /** By pool, of the last {@link count}. */
@@ -39,19 +39,22 @@ export class RoomCounts {
 
   /** Adds to `counts`, by group, how many nodes have room for the pod. `pools`: all. */
   count(pools: readonly Pool[], worth: ResourceWorth, counts: Int32Array): void {
-    const request = this.#fitting.idOf(worth.cpuMilli, worth.memoryBytes, (id) => {
-      const judge = new ShareJudge(worth, this.#rows);
-      for (const pool of pools) {
-        const leafNodes = Leaf.Nodes + Math.floor(pool.tree.count(At.Root) / COARSE_LEAVES);
-        this.#fitting.roomIn(pool)[id] = countFitting(pool.tree, judge, leafNodes);
-      }
-    });
-    const judge = request < 0 ? new ShareJudge(worth, this.#rows) : undefined;
-    for (const { index, group, tree, fitting } of pools) {
-      const nodes =
-        judge === undefined ? (fitting[request] as number) : countFitting(tree, judge, Leaf.Nodes);
+    const request = this.#fitting.idOf(worth.cpuMilli, worth.memoryBytes);
+    if (request === undefined) this.#countInTrees(pools, worth);
+    for (const { index, group, fitting } of pools) {
+      if (request !== undefined) this.#withRoom[index] = fitting.of(request);
+      counts[group] = (counts[group] as number) + (this.#withRoom[index] as number);
+    }
+  }
+
+  #countInTrees(pools: readonly Pool[], worth: ResourceWorth): void {
+    const request = this.#fitting.add(worth.cpuMilli, worth.memoryBytes);
+    const judge = new ShareJudge(worth, this.#rows);
+    for (const { index, tree, fitting } of pools) {
+      const coarser = request === undefined ? 0 : Math.floor(tree.count(At.Root) / COARSE_LEAVES);
+      const nodes = countFitting(tree, judge, Leaf.Nodes + coarser);
       this.#withRoom[index] = nodes;
-      counts[group] = (counts[group] as number) + nodes;
+      if (request !== undefined) fitting.set(request, nodes);
     }
   }
 
@@ -91,7 +94,7 @@ export class RoomCounts {
     const cpu = rows.cpuFree(node);
     const memory = rows.memoryFree(node);
     this.#fitting.changed(
-      pool,
+      pool.fitting,
       wasOpen ? cpuBefore : Number.NaN,
       memoryBefore,
       rows.isOpen(node) ? cpu : Number.NaN,
@@ -103,7 +106,7 @@ export class RoomCounts {
 
   /** Everything is counted anew when it is asked about. */
   forget(): void {
-    this.#fitting.forget();
+    this.#fitting = new FittingCounts();
     this.#lackingCpu.forget();
     this.#lackingMemory.forget();
     this.barred.forget();

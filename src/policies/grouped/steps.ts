@@ -26,13 +26,8 @@ export class Steps {
     return low;
   }
 
-  /** As {@link upTo} after it is one of them. `others`: what was returned for those before; it rises where the new one is less. */
-  add(amount: number, others: Int32Array = new Int32Array(0)): number {
-    const before = this.upTo(amount);
-    if (this.#amounts[before - 1] === amount) return before;
-    this.#amounts.splice(before, 0, amount);
-    for (let i = 0; i < others.length; i++)
-      if ((others[i] as number) > before) others[i] = (others[i] as number) + 1;
-    return before + 1;
+  /** It is not one of them yet. */
+  add(amount: number): void {
+    this.#amounts.splice(this.upTo(amount), 0, amount);
   }
 }
