@@ -1,4 +1,12 @@
-/** Short lists that fill and empty all the time. */
+/** Short lists that fill and empty all the time, or are read all the time. */
+
+/** Not frozen: that is another kind of array to V8, and loops over both kinds are slow. */
+const EMPTY: readonly never[] = [];
+
+/** The list, or the one empty list: of a thousand empty ones each is a wait for memory. */
+export function orEmpty<T>(list: readonly T[]): readonly T[] {
+  return list.length === 0 ? EMPTY : list;
+}
 
 /**
  * Takes the first `count` away. One by one, which keeps the list's places: `splice` makes another list, and with its length set to 0 a

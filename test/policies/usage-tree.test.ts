@@ -236,6 +236,6 @@ it("finds the k-th of few and of many numbers", () => {
     }
     const values = Int32Array.from(all.slice(0, count));
     const k = chance.below(count);
-    expect(kthSmallest(values.slice(), k, below)).toBe(values.toSorted()[k]);
+    expect(kthSmallest(values.slice(), values.length, k, below)).toBe(values.toSorted()[k]);
   }
 });

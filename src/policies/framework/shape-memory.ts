@@ -5,22 +5,21 @@ import type { PodShape } from "./types.js";
  * a WeakMap takes. *Invariant:* a value is of the shape object beside it; ids alone prove nothing.
  */
 export class ShapeMemory<T extends NonNullable<unknown>> {
-  readonly #shapes: (PodShape | undefined)[] = [];
-  readonly #values: (T | undefined)[] = [];
+  /** By id: a shape, then its value. */
+  readonly #pairs: (PodShape | T | undefined)[] = [];
 
   get(shape: PodShape): T | undefined {
-    const { id } = shape;
-    return id < this.#shapes.length && this.#shapes[id] === shape ? this.#values[id] : undefined;
+    const pairs = this.#pairs;
+    const at = 2 * shape.id;
+    return at < pairs.length && pairs[at] === shape ? (pairs[at + 1] as T) : undefined;
   }
 
   set(shape: PodShape, value: T): void {
-    const { id } = shape;
+    const pairs = this.#pairs;
+    const at = 2 * shape.id;
     // Arrays with holes are slower.
-    for (let missing = this.#shapes.length; missing <= id; missing++) {
-      this.#shapes.push(undefined);
-      this.#values.push(undefined);
-    }
-    this.#shapes[id] = shape;
-    this.#values[id] = value;
+    while (pairs.length <= at) pairs.push(undefined, undefined);
+    pairs[at] = shape;
+    pairs[at + 1] = value;
   }
 }

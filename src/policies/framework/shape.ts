@@ -1,5 +1,6 @@
 import type { Labels, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../api/objects.js";
 import { sidecarsOf } from "../../api/pods.js";
+import { orEmpty } from "../../units/lists.js";
 import { milliValue } from "../../units/quantity.js";
 import {
   compilePreferredNodeAffinity,
@@ -36,31 +37,34 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
   const scoreAmounts = amountsOf(requests.score, resources);
   const affinity = spec.affinity;
   return {
+    // What each decision and each departure reads stands together.
     id,
     namespace,
-    labels,
     priority: spec.priority ?? 0,
+    requests: inOrder(amounts, resources),
+    nonZeroCpuMilli: roundedAmount(requests.nonZero, "cpu"),
+    nonZeroMemoryBytes: roundedAmount(requests.nonZero, "memory"),
+    hostPorts: orEmpty(hostPortsOf(spec)),
+    affinityKey: affinityKeyOf(affinity),
+    volumes: orEmpty(podVolumesOf(spec)),
+    preferredNodeAffinity: orEmpty(compilePreferredNodeAffinity(affinity?.nodeAffinity)),
+    labels,
     preemptionPolicy: spec.preemptionPolicy,
     schedulerName: spec.schedulerName,
     schedulingGates: spec.schedulingGates,
     nodeName: spec.nodeName,
-    requests: inOrder(amounts, resources),
     requestOf: (resource) => amounts[resource] ?? 0,
-    nonZeroCpuMilli: roundedAmount(requests.nonZero, "cpu"),
-    nonZeroMemoryBytes: roundedAmount(requests.nonZero, "memory"),
     scoreCpuMilli: roundedAmount(requests.score, "cpu"),
     scoreMemoryBytes: roundedAmount(requests.score, "memory"),
     scoreRequestOf: (resource) => scoreAmounts[resource] ?? 0,
-    hostPorts: hostPortsOf(spec),
     tolerations: spec.tolerations,
     images: [...spec.initContainers, ...spec.containers].map((container) =>
       normalizedImageName(container.image),
     ),
     nodeAffinity: compileRequiredNodeAffinity(spec.nodeSelector, affinity?.nodeAffinity),
     nodeAffinityNames: nodeNamesOf(affinity?.nodeAffinity),
-    preferredNodeAffinity: compilePreferredNodeAffinity(affinity?.nodeAffinity),
     nodeLabelsAsked: nodeLabelsAsked(spec),
-    affinityKey: affinityKeyOf(affinity),
+    nodeAffinityKey: JSON.stringify([spec.nodeSelector, affinity?.nodeAffinity]),
     requiredAffinity: termsOf(affinity?.podAffinity?.required.map(unweighted), input),
     requiredAntiAffinity: termsOf(affinity?.podAntiAffinity?.required.map(unweighted), input),
     preferredAffinity: termsOf(affinity?.podAffinity?.preferred, input),
@@ -69,7 +73,6 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
     defaultSpreadSelector: input.defaultSpreadSelector,
     podGroup: input.podGroup,
     predictedCpuMilli: predictedCpuMilli(spec),
-    volumes: podVolumesOf(spec),
   };
 }
 

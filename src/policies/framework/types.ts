@@ -141,6 +141,8 @@ export interface PodShape {
   readonly preferredNodeAffinity: readonly { readonly weight: number; matches(node: NodeInfo): boolean }[];
   /** Keys of the node labels that all of these look at; undefined where one looks at a node's name, too. */
   readonly nodeLabelsAsked: readonly string[] | undefined;
+  /** Equal for pods whose nodeSelector and node affinity are the same. */
+  readonly nodeAffinityKey: string;
   /** Equal for pods of equal namespace and labels whose affinity terms, the four lists below, are the same; "": none. */
   readonly affinityKey: string;
   readonly requiredAffinity: readonly AffinityTerm[];
@@ -377,6 +379,8 @@ export interface Plugin<S = unknown, T = unknown> {
    * `unschedulable`. Nodes that agree in all these are asked about once. Absent or undefined: each node is asked.
    */
   nodeLabelsAsked?(shape: PodShape): readonly string[] | undefined;
+  /** For such a plugin: all of a pod that it looks at, as a text. Pods that agree in it are asked about once. Absent: each shape is. */
+  podFactsAsked?(shape: PodShape): string;
   /** The rule for many nodes at once, where the plugin has one. */
   readonly grouped?: GroupedRule;
   /**

@@ -69,8 +69,15 @@ export class BestNodeSearch {
     if (!taking.find(worth, plugins, sample)) return undefined;
     if (taking.count === 0) return "none";
     const found = taking.feasible();
-    const totals = plugins.score(found);
-    const equals = this.#search(worth, found.nodes, totals, found.unnamed.samples, plugins.less());
+    const { nodes, unnamed } = found;
+    unnamed.mayOverrate =
+      taking.window === undefined && nodes.length === unnamed.samples && !this.#equalNodes.knows(worth);
+    let equals: EquallyGood | undefined;
+    // Twice at most.
+    while (equals === undefined) {
+      equals = this.#search(worth, nodes, plugins.score(found), unnamed.samples, plugins.less());
+      unnamed.mayOverrate = false;
+    }
     return {
       equals,
       feasible: taking.count,
@@ -78,19 +85,20 @@ export class BestNodeSearch {
     };
   }
 
-  /** The first `ordinary` nodes stand for their groups, the others for themselves. */
+  /** The first `ordinary` nodes stand for their groups, the others for themselves. undefined: all that seemed best were overrated. */
   #search(
     worth: ResourceWorth,
     nodes: Int32Array,
     totals: Float64Array,
     ordinary: number,
     less: Deduction | undefined,
-  ): EquallyGood {
+  ): EquallyGood | undefined {
     const { of: groupOf } = this.#groups.nodes;
     const winners = this.#winners;
     const pools = this.#pools;
     if (this.#own.length !== this.#groups.nodes.count) this.#own = new Float64Array(this.#groups.nodes.count);
-    const own = this.#own.fill(Number.NEGATIVE_INFINITY);
+    const own = this.#own;
+    for (let group = 0; group < own.length; group++) own[group] = Number.NEGATIVE_INFINITY;
     for (let i = 0; i < ordinary; i++) own[groupOf[nodes[i] as number] as number] = totals[i] as number;
     let most = Number.NEGATIVE_INFINITY;
     for (let i = ordinary; i < nodes.length; i++) {
@@ -109,9 +117,13 @@ export class BestNodeSearch {
     }
     // Where few nodes are worth less than their group, only the best are asked about, all at once: what is known of them is far apart
     // in memory. If all of those are among the few, everybody is asked.
-    const isRare = less !== undefined && less.nodes.length * LESS_RARELY < this.#cache.nodeOrder.length;
+    const isRare =
+      less !== undefined && (less.isRough || less.nodes.length * LESS_RARELY < this.#cache.nodeOrder.length);
     this.#searchPools(worth, own, isRare ? undefined : less);
-    if (isRare && !winners.drop(less)) this.#searchPools(worth, own, less);
+    if (isRare && !winners.drop(less)) {
+      if (less.isRough) return undefined;
+      this.#searchPools(worth, own, less);
+    }
     for (let i = ordinary; i < nodes.length; i++) winners.take(nodes[i] as number, totals[i] as number);
     this.#equalNodes.remember(worth, winners.count);
     return this.#listed;

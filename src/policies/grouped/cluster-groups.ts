@@ -48,7 +48,7 @@ export class ClusterGroups implements CacheFollower {
   }
 
   /** Are nodes told apart by all these labels? They are from now on, unless a key would leave each node alone. */
-  ask(keys: Iterable<string>): boolean {
+  ask(keys: readonly string[]): boolean {
     const { generation } = this.nodes;
     let able = true;
     for (const key of keys) able &&= this.nodes.ask(key, () => this.#liveNodes());

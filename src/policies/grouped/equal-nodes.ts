@@ -92,6 +92,11 @@ export class EqualNodes implements EquallyGood {
     if (request.known === undefined) request.seen = seen;
   }
 
+  /** Is it kept who is equally good for such pods? */
+  knows(worth: ResourceWorth): boolean {
+    return this.#kept > 0 && this.#requests.get(worth)?.known !== undefined;
+  }
+
   /**
    * The best nodes for a pod, valid until the next call. `own`: by group, what nodes are worth without their resources; -Infinity where
    * the pod can't go. undefined: they are not known, and a search costs less than to find out.
@@ -110,7 +115,7 @@ export class EqualNodes implements EquallyGood {
     );
     if ((exceptions.less?.nodes.length ?? 0) > MANY + otherwise) return undefined;
     const known = this.#upToDate(request, worth, otherwise);
-    if (known === undefined) return undefined;
+    if (known === undefined || exceptions.less?.isRough === true) return undefined;
     this.#first = exceptions.sample?.start ?? 0;
     const winners = this.#winners;
     for (let isAgain = false; ; isAgain = true) {

@@ -24,6 +24,8 @@ export interface UnnamedNodes {
   readonly counts: Int32Array;
   /** Where in the order of nodes the sample begins that they are of; undefined: they may stand anywhere. */
   readonly start: number | undefined;
+  /** A rule may give samples more than they are worth, if its deduction says so. All nodes are looked at then, and none is named. */
+  mayOverrate: boolean;
   /** Is this node one of them? It is live, and of a group that has a sample. */
   includes(node: number): boolean;
   /** Shows those of a group that has some, in no order, until `visit` says true. Not of a sample. */

@@ -1,29 +1,47 @@
 import type { BaseView } from "../framework/cache.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { Plugin, PodInfo, PodShape, Rejection } from "../framework/types.js";
+import type { ClusterGroups } from "./cluster-groups.js";
 import type { NodeGroups } from "./node-groups.js";
 
 /** By group of nodes; undefined: not asked yet. null: the plugins take the node. */
 type Verdicts = (Rejection | null | undefined)[];
 
-/** What plugins of facts said of pods of one shape, once a group of nodes. */
+/** What plugins of facts said of pods that look the same to them, once a group of nodes. */
 class Answers {
+  /** Nodes are told apart by the labels that the plugins ask for, and so they stay. */
+  areToldApart = false;
   generation = -1;
   verdicts: Verdicts = [];
   /** All of the first so many groups take the pod. */
   open = 0;
   /** By plugin, then group: raw scores. */
-  scores = new Map<Plugin, (number | undefined)[]>();
+  readonly scores = new Map<Plugin, (number | undefined)[]>();
 }
 
 /** Asks plugins of facts, and remembers. *Invariant:* nodes are told apart by all the labels that these plugins ask for. */
 export class GroupAnswers {
   readonly #filters: readonly Plugin[];
   readonly #answers = new ShapeMemory<Answers>();
+  readonly #byFacts = new Map<string, Answers>();
+  readonly #plugins: readonly Plugin[];
 
-  /** `filters`: those that refuse nodes before anybody else does, in their order. */
-  constructor(filters: readonly Plugin[]) {
+  /** `plugins`: all of facts. `filters`: those that refuse nodes before anybody else does, in their order. */
+  constructor(plugins: readonly Plugin[], filters: readonly Plugin[]) {
+    this.#plugins = plugins;
     this.#filters = filters;
+  }
+
+  /** Has nodes told apart by what the plugins look at for such a pod; false: each node has to be asked. */
+  tellApart(groups: ClusterGroups, shape: PodShape): boolean {
+    if (this.#answers.get(shape)?.areToldApart === true) return true;
+    for (const plugin of this.#plugins) {
+      if (plugin.grouped !== undefined) continue;
+      const labels = plugin.nodeLabelsAsked?.(shape);
+      if (labels === undefined || !groups.ask(labels)) return false;
+    }
+    this.#of(shape, groups.nodes).areToldApart = true;
+    return true;
   }
 
   /** The first refusal of each node. */
@@ -90,10 +108,20 @@ export class GroupAnswers {
   }
 
   #of(shape: PodShape, { generation }: NodeGroups): Answers {
-    let answers = this.#answers.get(shape);
-    if (answers?.generation === generation) return answers;
-    answers = new Answers();
+    const answers = this.#answers.get(shape) ?? this.#meet(shape);
+    if (answers.generation === generation) return answers;
     answers.generation = generation;
+    answers.verdicts = [];
+    answers.open = 0;
+    answers.scores.clear();
+    return answers;
+  }
+
+  #meet(shape: PodShape): Answers {
+    const facts = this.#plugins.map((plugin) => plugin.podFactsAsked?.(shape));
+    const key = JSON.stringify(facts);
+    const answers = this.#byFacts.get(key) ?? new Answers();
+    if (!facts.includes(undefined)) this.#byFacts.set(key, answers);
     this.#answers.set(shape, answers);
     return answers;
   }

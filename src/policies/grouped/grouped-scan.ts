@@ -2,6 +2,7 @@
  * One attempt over many nodes at once: plugins of facts are asked once a group of nodes, plugins with a rule for many
  * nodes all together, and all others node by node. Finds what the literal scan finds, to the last refusal and tie.
  */
+import { dropFirst } from "../../units/lists.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { FilterRunner } from "../framework/filter-runner.js";
 import type { Nominator } from "../framework/nominator.js";
@@ -57,12 +58,11 @@ export class GroupedScan {
   readonly #nominator: Nominator;
   readonly #plugins: ScanPlugins;
   readonly #answers: GroupAnswers;
-  /** Of plugins of facts, each once. */
-  readonly #labelsAsked: readonly NonNullable<Plugin["nodeLabelsAsked"]>[];
   /** Rules for many nodes, each once. */
   readonly #rules: readonly GroupedRule[];
   /** Of this attempt: the other filters that have something to say, and their states. */
   readonly #steps: Step[] = [];
+  #areAllRules = true;
   readonly #otherSteps: readonly OtherStep[];
   readonly #chunk = new Int32Array(CHUNK);
   readonly #verdicts: (Rejection | undefined)[] = new Array<Rejection | undefined>(CHUNK).fill(undefined);
@@ -83,7 +83,11 @@ export class GroupedScan {
     // Filters of facts, as far as they come before all others.
     const first = end < 0 ? filters : filters.slice(0, end);
     const others = filters.slice(first.length);
-    this.#answers = new GroupAnswers(first);
+    const all = [...new Set([...filters, ...scorers.map(({ plugin }) => plugin)])];
+    this.#answers = new GroupAnswers(
+      all.filter((plugin) => plugin.nodeLabelsAsked !== undefined),
+      first,
+    );
     this.#scorer = new GroupScorer(cache, scorers, plugins.scoreRunner, this.#answers);
     this.#search = new ProfileSearch(cache, plugins, others, this.#answers);
     this.#otherSteps = others.flatMap((plugin): OtherStep[] => {
@@ -94,27 +98,22 @@ export class GroupedScan {
           : [{ plugin, ofRule: { plugin, state: undefined }, preFilter: undefined }];
       return [{ plugin, ofRule: undefined, preFilter: plugin.preFilter?.bind(plugin) }];
     });
-    const all = [...new Set([...filters, ...scorers.map(({ plugin }) => plugin)])];
     this.#rules = all.flatMap(({ grouped }) => grouped ?? []);
-    this.#labelsAsked = all.flatMap((plugin) =>
-      plugin.grouped === undefined ? (plugin.nodeLabelsAsked?.bind(plugin) ?? []) : [],
-    );
   }
 
   /** Turns to a pod; false: it has to be scanned for literally. */
   begin(pod: PodInfo): boolean {
     const groups = ClusterGroups.of(this.#cache);
-    for (const labelsAsked of this.#labelsAsked) {
-      const labels = labelsAsked(pod.shape);
-      if (labels === undefined || !groups.ask(labels)) return false;
-    }
+    if (!this.#answers.tellApart(groups, pod.shape)) return false;
     for (const rule of this.#rules) if (!rule.begin(groups, pod)) return false;
     const steps = this.#steps;
-    steps.length = 0;
+    dropFirst(steps, steps.length);
+    this.#areAllRules = true;
     for (const { plugin, ofRule, preFilter } of this.#otherSteps) {
       const asked = preFilter?.(this.#cache, pod);
       if (asked?.kind === "skip") continue;
       if (asked?.kind === "reject" || asked?.nodeNames !== undefined) return false;
+      if (ofRule === undefined) this.#areAllRules = false;
       steps.push(ofRule ?? { plugin, state: asked?.state });
     }
     return true;
@@ -191,9 +190,7 @@ export class GroupedScan {
   best(pod: PodInfo, sample?: Sample): BestNodes | "none" | undefined {
     const looked = sample?.wanted ?? this.#cache.nodeOrder.length;
     if (looked < this.#searchFromNodes || !this.#nominator.isEmpty) return undefined;
-    return this.#steps.some(({ plugin }) => plugin.grouped === undefined)
-      ? undefined
-      : this.#search.best(pod, sample);
+    return this.#areAllRules ? this.#search.best(pod, sample) : undefined;
   }
 
   /** After {@link best} found none: why, by counts. undefined: {@link walk} knows. */

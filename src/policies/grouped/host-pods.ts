@@ -42,15 +42,16 @@ export class HostPods {
 
   clear(): void {
     this.#single = undefined;
+    if (this.#nodes.length === 0) return;
     for (const node of this.#nodes) this.#sums[node] = 0;
-    if (this.#nodes.length > 0) this.#nodes = [];
+    this.#nodes = [];
     this.#counts = [];
   }
 
   /** Valid until pods come or go. */
   set(classes: readonly PodClass[], nodeIdsEnd: number): void {
     this.clear();
-    const [first] = classes;
+    const first = classes[0];
     if (first === undefined) return;
     if (classes.length === 1) {
       this.#single = first.on;
@@ -74,17 +75,22 @@ export class HostPods {
     if (this.#onEach.length < of.length) this.#onEach = new Int32Array(2 * of.length);
     const onEach = this.#onEach;
     const single = this.#single;
-    if (single !== undefined && single.nodes.length > of.length) {
-      for (let i = 0; i < of.length; i++) onEach[i] = single.of(of[i] as number);
-      return onEach;
-    }
+    if (single === undefined || single.nodes.length > of.length) return this.onFew(of, of.length);
     if (this.#sums.length < nodeIdsEnd) this.#sums = new Int32Array(2 * nodeIdsEnd);
     const sums = this.#sums;
-    if (single !== undefined)
-      for (let i = 0; i < single.nodes.length; i++)
-        sums[single.nodes[i] as number] = single.counts[i] as number;
+    for (let i = 0; i < single.nodes.length; i++)
+      sums[single.nodes[i] as number] = single.counts[i] as number;
     for (let i = 0; i < of.length; i++) onEach[i] = sums[of[i] as number] as number;
-    if (single !== undefined) for (const node of single.nodes) sums[node] = 0;
+    for (const node of single.nodes) sums[node] = 0;
+    return onEach;
+  }
+
+  /** The same of the first `count`, by a look at these alone. */
+  onFew(of: Int32Array, count: number): Int32Array {
+    if (this.#onEach.length < count) this.#onEach = new Int32Array(2 * count);
+    const onEach = this.#onEach;
+    if (this.#single !== undefined) this.#single.ofEach(of, count, onEach);
+    else for (let i = 0; i < count; i++) onEach[i] = this.on(of[i] as number);
     return onEach;
   }
 

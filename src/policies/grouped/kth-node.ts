@@ -4,27 +4,27 @@ const BUCKET_BITS = 6;
 /** By bucket, of the last call. */
 const SIZES = new Int32Array(1 << BUCKET_BITS);
 
-/** The k-th smallest of some whole numbers from 0 to `below`, which come in any order, each once, and change places. */
-export function kthSmallest(values: Int32Array, k: number, below: number): number {
-  return values.length < MANY ? select(values, values.length, k) : selectInBucket(values, k, below);
+/** The k-th smallest of the first `count` whole numbers from 0 to `below`, which come in any order, each once, and change places. */
+export function kthSmallest(values: Int32Array, count: number, k: number, below: number): number {
+  return count < MANY ? select(values, count, k) : selectInBucket(values, count, k, below);
 }
 
-function selectInBucket(values: Int32Array, k: number, below: number): number {
+function selectInBucket(values: Int32Array, count: number, k: number, below: number): number {
   const shift = Math.max(0, 32 - Math.clz32(below) - BUCKET_BITS);
   const sizes = SIZES.fill(0);
-  for (let i = 0; i < values.length; i++) {
+  for (let i = 0; i < count; i++) {
     const bucket = (values[i] as number) >>> shift;
     sizes[bucket] = (sizes[bucket] as number) + 1;
   }
   let bucket = 0;
   let left = k;
   for (; left >= (sizes[bucket] as number); bucket++) left -= sizes[bucket] as number;
-  let count = 0;
-  for (let i = 0; i < values.length; i++) {
+  let kept = 0;
+  for (let i = 0; i < count; i++) {
     const value = values[i] as number;
-    if (value >>> shift === bucket) values[count++] = value;
+    if (value >>> shift === bucket) values[kept++] = value;
   }
-  return select(values, count, left);
+  return select(values, kept, left);
 }
 
 /** Hoare's quickselect among the first `count`. */

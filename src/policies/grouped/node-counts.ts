@@ -19,7 +19,7 @@ export class NodeCounts {
   #table = new Int32Array(2 * 8).fill(EMPTY);
   #shift = 32 - 3;
   /** By number: how many nodes have as many or more; missing at the end: none. */
-  readonly #withMost: number[] = [0, 0];
+  readonly #withMost: number[] = [0, 0, 0];
   #watchers = NOBODY;
 
   watch(watcher: NodeWatcher): void {
@@ -32,7 +32,20 @@ export class NodeCounts {
 
   of(node: number): number {
     const at = this.#find(node);
-    return this.#table[at] === EMPTY ? 0 : (this.counts[this.#table[at + 1] as number] as number);
+    return this.#table[at] === EMPTY ? 0 : this.#countAt(at);
+  }
+
+  /** Of the first `count` nodes. The first loop decides nothing, so that its waits for memory overlap. */
+  ofEach(nodes: Int32Array, count: number, found: Int32Array): void {
+    const table = this.#table;
+    for (let i = 0; i < count; i++) found[i] = table[2 * this.#home(nodes[i] as number)] as number;
+    for (let i = 0; i < count; i++) found[i] = found[i] === EMPTY ? 0 : this.of(nodes[i] as number);
+  }
+
+  /** Most nodes have one, and their place says so. */
+  #countAt(at: number): number {
+    const place = this.#table[at + 1] as number;
+    return place >= (this.#withMost[2] as number) ? 1 : (this.counts[place] as number);
   }
 
   add(node: number, delta: 1 | -1): void {
@@ -47,7 +60,7 @@ export class NodeCounts {
       for (const watcher of this.#watchers) watcher.listed(node);
       return;
     }
-    const before = this.counts[this.#table[at + 1] as number] as number;
+    const before = this.#countAt(at);
     // First or last of those that have as many: there it may have one more or less.
     const withMost = this.#withMost;
     if (delta > 0) {

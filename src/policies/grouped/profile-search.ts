@@ -25,6 +25,7 @@ export class ProfileSearch implements PluginsOnSamples {
   readonly #weighing: readonly { readonly rule: GroupedRule; readonly weight: number }[];
   readonly #judging: readonly GroupedRule[];
   readonly #scoring: readonly GroupedRule[];
+  readonly #onlyScoring: readonly GroupedRule[];
   readonly #scorer: GroupScorer;
   /** Is there a filter that says which nodes have room? */
   readonly #knowsRoom: boolean;
@@ -37,6 +38,7 @@ export class ProfileSearch implements PluginsOnSamples {
   #search: BestNodeSearch | undefined;
   readonly #sampleSearch = new SampleSearch();
   #pod: PodInfo | undefined;
+  #knownGroups: ClusterGroups | undefined;
 
   /** `others`: the filters that `answers` does not speak for. */
   constructor(
@@ -53,6 +55,7 @@ export class ProfileSearch implements PluginsOnSamples {
     this.#weighing = [...filters, ...scores].filter(weighs);
     this.#judging = filters.filter((entry) => !weighs(entry)).map(({ rule }) => rule);
     this.#scoring = scores.filter((entry) => !weighs(entry)).map(({ rule }) => rule);
+    this.#onlyScoring = this.#scoring.filter((rule) => !this.#judging.includes(rule));
     const onGroups = scorers.filter(({ plugin }) => plugin.grouped?.weighResources === undefined);
     this.#scorer = new GroupScorer(cache, onGroups, scoreRunner, answers);
     this.#knowsRoom = filters.some(weighs);
@@ -63,11 +66,17 @@ export class ProfileSearch implements PluginsOnSamples {
       scorers.every(({ plugin }) => (plugin.grouped ?? plugin.nodeLabelsAsked) !== undefined);
   }
 
+  /** Made when the first pod asks. */
+  get #groups(): ClusterGroups {
+    this.#knownGroups ??= ClusterGroups.of(this.#cache);
+    return this.#knownGroups;
+  }
+
   /** The rules have turned to the pod. undefined: see {@link BestNodeSearch.find}, or a rule needs to look at each node. */
   best(pod: PodInfo, sample: Sample | undefined): BestNodes | "none" | undefined {
     const worth = this.#canSearch ? this.#worthFor(pod.shape) : undefined;
     if (worth === undefined) return undefined;
-    this.#search ??= new BestNodeSearch(ClusterGroups.of(this.#cache));
+    this.#search ??= new BestNodeSearch(this.#groups);
     this.#pod = pod;
     return this.#search.find(worth, this, sample);
   }
@@ -84,7 +93,7 @@ export class ProfileSearch implements PluginsOnSamples {
   bestAmong(pod: PodInfo, nodes: Int32Array, sorter: FeasibleSorter): Int32Array | undefined {
     const worth = this.#knowsRoom ? this.#worthFor(pod.shape) : undefined;
     if (worth === undefined) return undefined;
-    const groups = ClusterGroups.of(this.#cache);
+    const groups = this.#groups;
     const own = this.#scorer.score(pod, groups, sorter.sort(nodes, groups.nodes));
     const search = this.#sampleSearch;
     return search.find(worth, this.#cache.columns, nodes, own) ? search.winners.all() : undefined;
@@ -98,7 +107,7 @@ export class ProfileSearch implements PluginsOnSamples {
   judgeFacts(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     const pod = this.#pod;
     assert(pod !== undefined, "a search is about a pod");
-    const groups = ClusterGroups.of(this.#cache).nodes;
+    const groups = this.#groups.nodes;
     this.#answers.filter(groups, this.#cache, pod, nodes, count, verdicts);
   }
 
@@ -109,27 +118,21 @@ export class ProfileSearch implements PluginsOnSamples {
   score(feasible: FeasibleNodes): Float64Array {
     const pod = this.#pod;
     assert(pod !== undefined, "a search is about a pod");
-    return this.#scorer.score(pod, ClusterGroups.of(this.#cache), feasible);
+    return this.#scorer.score(pod, this.#groups, feasible);
   }
 
   apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     for (const rule of this.#judging) rule.apart?.(visit);
     // A rule that the profile has for its scores alone refuses nobody.
-    for (const rule of this.#scoring)
-      if (!this.#judging.includes(rule))
-        rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false));
+    for (const rule of this.#onlyScoring)
+      rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false));
   }
 
   less(): Deduction | undefined {
     let less: Deduction | undefined;
     for (const rule of this.#scoring) {
       const next = rule.less?.();
-      if (next === undefined) continue;
-      const before = less;
-      less =
-        before === undefined
-          ? next
-          : { nodes: [...before.nodes, ...next.nodes], of: (node) => before.of(node) + next.of(node) };
+      if (next !== undefined) less = less === undefined ? next : both(less, next);
     }
     return less;
   }
@@ -154,6 +157,18 @@ export class ProfileSearch implements PluginsOnSamples {
     this.#worthsByKey.set(worth.key, worth);
     return worth;
   }
+}
+
+function both(one: Deduction, other: Deduction): Deduction {
+  return {
+    nodes: [...one.nodes, ...other.nodes],
+    of: (node) => one.of(node) + other.of(node),
+    mark: (nodes, count, marks) => {
+      one.mark(nodes, count, marks);
+      other.mark(nodes, count, marks);
+    },
+    isRough: one.isRough || other.isRough,
+  };
 }
 
 function rulesOf(plugins: readonly ScorePlugin[]): { readonly rule: GroupedRule; readonly weight: number }[] {

@@ -15,6 +15,12 @@ const enum Rounding {
   InDoubt = 1 << 31,
 }
 
+/**
+ * Up to so many thousandths of cpu, those in use are either a whole per cent of the node or more than the margins off one, and no two
+ * amounts have neighbouring shares: there rounding decides nothing.
+ */
+const COARSE_CPU_MILLI = Share.PerCent / (4 * Rounding.Margin);
+
 /** Of an amount that is not below 0. It never falls as the amount rises. */
 export function shareOf(amount: number, capacity: number): number {
   return amount >= capacity ? Share.All : ((amount / capacity) * Share.All) | 0;
@@ -31,6 +37,8 @@ export class ShareJudge {
   /** With up to so much in use, however that is counted, it fits and no share ends at all of the node. */
   #cpuLimit = 0;
   #memoryLimit = 0;
+  /** So near to a whole score the share of cpu is in doubt. */
+  #cpuDoubt = 0;
   /** What the pod adds in each term. */
   #fitCpu = 0;
   #fitMemory = 0;
@@ -71,6 +79,9 @@ export class ShareJudge {
     const { cpuMax, memoryMax } = capacity;
     const { cpuMilli, memoryBytes, fit, balance } = this.#worth;
     this.#cpuRoom = roomFor(cpuMilli, cpuMax);
+    const isCoarse = cpuMax <= COARSE_CPU_MILLI;
+    if (isCoarse && this.#cpuRoom >= 0) this.#cpuRoom++;
+    this.#cpuDoubt = isCoarse ? 0 : 2 * Rounding.Margin;
     this.#memoryRoom = roomFor(memoryBytes, memoryMax);
     this.#fitCpu = shareOf(fit.cpuMilli, cpuMax);
     this.#fitMemory = shareOf(fit.memoryBytes, memoryMax);
@@ -98,18 +109,24 @@ export class ShareJudge {
     return this.#rows.fits(this.#worth, node);
   }
 
-  /** Writes the scores of `count` entries in a row. Those below `least` may be any that are. */
-  scoreEach(entries: Int32Array, from: number, count: number, least: number, scores: Int32Array): void {
+  /**
+   * Of `count` entries in a row, lists those that may score `least` or more: where each is, then its score, which may be any that is below
+   * `least` where it is. Returns the end of the list.
+   */
+  scoreEach(entries: Int32Array, from: number, count: number, least: number, scored: Int32Array): number {
     const flip = this.#flip;
     const cpuBase = (this.#base + (this.#fitCpu ^ flip) - flip) | 0;
     const memoryBase = (this.#base + (this.#fitMemory ^ flip) - flip) | 0;
     const added = (this.#balanceCpu - this.#balanceMemory) | 0;
     let doubts = 0;
+    let end = 0;
     for (let i = 0, at = from | 0; i < count; i++, at = (at + Entry.Size) | 0) {
       const cpu = entries[at + Axis.CpuNonZero] as number;
       const memory = entries[at + Axis.MemoryNonZero] as number;
-      const apart =
-        ((entries[at + Axis.CpuUsed] as number) - (entries[at + Axis.MemoryUsed] as number) + added) | 0;
+      const cpuUsed = entries[at + Axis.CpuUsed] as number;
+      const memoryUsed = entries[at + Axis.MemoryUsed] as number;
+      const noRoom = ((this.#cpuRoom - cpuUsed) | (this.#memoryRoom - memoryUsed)) >> 31;
+      const apart = (cpuUsed - memoryUsed + added) | 0;
       const ofCpu = ((cpu ^ flip) + cpuBase) | 0;
       const ofMemory = ((memory ^ flip) + memoryBase) | 0;
       const ofBalance = (2 * Share.All + Rounding.Margin - Math.abs(apart)) | 0;
@@ -117,26 +134,30 @@ export class ShareJudge {
       const doubt =
         (this.#cpuLimit - cpu) |
         (this.#memoryLimit - memory) |
-        ((ofCpu & (Share.PerCent - 1)) - 2 * Rounding.Margin) |
+        ((ofCpu & (Share.PerCent - 1)) - this.#cpuDoubt) |
         ((ofMemory & (Share.PerCent - 1)) - 2 * Rounding.Margin) |
         ((ofBalance & (2 * Share.PerCent - 1)) - 2 * Rounding.Margin);
-      doubts |= doubt;
-      scores[i] = this.#weigh(ofCpu, ofMemory, ofBalance) | (doubt & Rounding.InDoubt);
+      const inDoubt = doubt & ~noRoom;
+      const score = this.#weigh(ofCpu, ofMemory, ofBalance) | noRoom;
+      doubts |= inDoubt;
+      scored[end] = at;
+      scored[end + 1] = score | (doubt & Rounding.InDoubt);
+      end = (end + (2 & ((~(score - least) | inDoubt) >> 31))) | 0;
     }
-    if (doubts < 0) this.#settle(entries, from, count, least, scores);
+    if (doubts < 0) this.#settle(entries, least, scored, end);
+    return end;
   }
 
   /** Scores that are in doubt, by the nodes' own amounts where that matters. */
-  #settle(entries: Int32Array, from: number, count: number, least: number, scores: Int32Array): void {
-    for (let i = 0, at = from; i < count; i++, at += Entry.Size) {
-      const score = scores[i] as number;
+  #settle(entries: Int32Array, least: number, scored: Int32Array, end: number): void {
+    for (let i = 0; i < end; i += 2) {
+      const at = scored[i] as number;
+      const score = scored[i + 1] as number;
       if (score >= 0) continue;
-      const isOut = this.#isWithinLimits(entries, at)
-        ? (score & ~Rounding.InDoubt) < least
-        : this.room(entries, at) < 0;
-      scores[i] = isOut
-        ? Score.NoRoom
-        : this.#rows.score(this.#worth, this.#capacity, entries[at + Entry.Node] as number);
+      scored[i + 1] =
+        this.#isWithinLimits(entries, at) && (score & ~Rounding.InDoubt) < least
+          ? Score.NoRoom
+          : this.#rows.score(this.#worth, this.#capacity, entries[at + Entry.Node] as number);
     }
   }
 

@@ -9,6 +9,7 @@ import { ApartNodes } from "./apart-nodes.js";
 import type { ClusterGroups } from "./cluster-groups.js";
 import type { FeasibleNodes } from "./feasible-nodes.js";
 import type { NodeCounts } from "./node-counts.js";
+import type { Pool } from "./pool.js";
 import type { PoolPlaces } from "./pool-places.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
@@ -131,6 +132,7 @@ export class TakingNodes {
       samples,
       counts: this.#unnamed,
       start: this.window?.start,
+      mayOverrate: false,
       includes: this.#includes,
       some: this.#some,
       refuse: this.apart.refuse,
@@ -156,13 +158,14 @@ export class TakingNodes {
 
     const tight = pools.all.filter((pool) => pools.room.without(pool) > 0);
     this.#reserve(tight.length);
-    for (const [i, pool] of tight.entries()) this.#asked[i] = pools.anyOf(pool);
+    for (let i = 0; i < tight.length; i++) this.#asked[i] = pools.anyOf(tight[i] as Pool);
     filters.judgeFacts(this.#asked, tight.length, verdicts);
-    for (const [i, pool] of tight.entries()) {
+    const others: Pool[] = [];
+    for (let i = 0; i < tight.length; i++) {
       const verdict = verdicts[i];
-      if (verdict !== undefined) tally.add(verdict, pools.room.without(pool));
+      if (verdict === undefined) others.push(tight[i] as Pool);
+      else tally.add(verdict, pools.room.without(tight[i] as Pool));
     }
-    const others = tight.filter((_, i) => verdicts[i] === undefined);
     filters.tallyLacking(tally, pools.room.lacking(others, pools.all, worth));
     return tally;
   }

@@ -6,7 +6,7 @@ import type { UsageTree } from "./usage-tree.js";
 import type { NodeSet, Winners } from "./winners.js";
 
 /** Of the leaf that is looked at. */
-const SCORES = new Int32Array(Leaf.Nodes);
+const SCORED = new Int32Array(2 * Leaf.Nodes);
 /** Branches that wait, each with its bound: one a level at most. */
 const WAITING = new Int32Array(128);
 
@@ -72,8 +72,8 @@ function searchLeaf(
   // Only nodes that are alike are more than fit into one turn.
   for (; left > 0; left -= Leaf.Nodes, from += Leaf.Nodes * Entry.Size) {
     const count = left < Leaf.Nodes ? left : Leaf.Nodes;
-    judge.scoreEach(tree.entries, from, count, winners.leastScore(own), SCORES);
-    winners.offerEach(tree.entries, from, count, SCORES, own);
+    const end = judge.scoreEach(tree.entries, from, count, winners.leastScore(own), SCORED);
+    if (end > 0) winners.offerEach(tree.entries, SCORED, end, own);
   }
   return At.None;
 }

@@ -23,6 +23,10 @@ export interface Deduction {
   readonly nodes: readonly number[];
   /** Never below 0. */
   of(node: number): number;
+  /** Sets `marks[i]` to 1 where `nodes[i]`, `i < count`, is worth less. They take the pod, and no search is under way. */
+  mark(nodes: Int32Array, count: number, marks: Uint8Array): void;
+  /** Samples may be overrated: any node may be worth less, and only {@link mark} knows. */
+  readonly isRough: boolean;
 }
 
 /** Nodes among which chance decides, or a rule for equals. */
@@ -46,6 +50,8 @@ export class Winners {
   nodes = new Int32Array(64);
   /** Their places in the order of nodes, or {@link UNKNOWN}. */
   places = new Int32Array(64);
+  /** All 0 between calls. */
+  #marks = new Uint8Array(0);
   /** The search leaves these to others. */
   #leftOut: NodeSet | undefined;
   #less: Deduction | undefined;
@@ -81,41 +87,33 @@ export class Winners {
     return lead > 0 ? lead | 0 : 0;
   }
 
-  /** Offers `count` entries of a leaf in a row, whose totals are `own` and their scores. */
-  offerEach(entries: Int32Array, from: number, count: number, scores: Int32Array, own: number): void {
+  /** Offers entries of a leaf as `ShareJudge.scoreEach` lists them; their totals are `own` and their scores. */
+  offerEach(entries: Int32Array, scored: Int32Array, end: number, own: number): void {
     let least = this.leastScore(own);
     if (!this.#isPlain) {
-      for (let i = 0; i < count; i++) {
-        const score = scores[i] as number;
-        if (score >= least) this.#offerEntry(entries, from + i * Entry.Size, own + score);
+      for (let i = 0; i < end; i += 2) {
+        const score = scored[i + 1] as number;
+        if (score >= least) this.#offerEntry(entries, scored[i] as number, own + score);
       }
       return;
     }
-    this.#reserve(count);
+    this.#reserve(end);
     const { nodes, places } = this;
-    // To write each behind those found costs less than to guess which are as good.
-    let first = own + least === this.best ? 0 : this.count;
-    let found = this.count;
-    for (let i = 0, at = from | 0; i < count; i++, at += Entry.Size) {
-      const score = scores[i] as number;
-      if (score > least) {
+    for (let i = 0; i < end; i += 2) {
+      const at = scored[i] as number;
+      const score = scored[i + 1] as number;
+      if (score < least) continue;
+      if (own + score > this.best) {
         least = score;
-        first = found;
+        this.best = own + score;
+        this.count = 0;
       }
-      nodes[found] = entries[at + Entry.Node] as number;
-      places[found] = entries[at + Entry.Place] as number;
-      found += 1 + ((score - least) >> 31);
+      nodes[this.count] = entries[at + Entry.Node] as number;
+      places[this.count++] = entries[at + Entry.Place] as number;
     }
-    if (found === first) return;
-    for (let i = first; first > 0 && i < found; i++) {
-      nodes[i - first] = nodes[i] as number;
-      places[i - first] = places[i] as number;
-    }
-    this.count = found - first;
-    this.best = own + least;
   }
 
-  /** The same where all have one total, which is not below the best. */
+  /** Offers `count` entries in a row that all have one total, which is not below the best. */
   offerAll(entries: Int32Array, from: number, count: number, total: number): void {
     const end = from + count * Entry.Size;
     if (!this.#isPlain) {
@@ -136,12 +134,15 @@ export class Winners {
   /** Leaves out those that are worth less after all. False where nobody is left. */
   drop(less: Deduction): boolean {
     const { nodes, places } = this;
+    if (this.#marks.length < this.count) this.#marks = new Uint8Array(nodes.length);
+    const marks = this.#marks;
+    less.mark(nodes, this.count, marks);
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
-      const node = nodes[i] as number;
-      if (less.of(node) !== 0) continue;
       places[kept] = places[i] as number;
-      nodes[kept++] = node;
+      nodes[kept] = nodes[i] as number;
+      kept += 1 - (marks[i] as number);
+      marks[i] = 0;
     }
     this.count = kept;
     return kept > 0;
@@ -194,7 +195,7 @@ export class ListedEquals implements EquallyGood {
       const distance = (known === UNKNOWN ? this.#cache.nodePosition(nodes[i] as number) : known) - start;
       places[i] = distance + (total & (distance >> 31));
     }
-    return nodeOrder[(kthSmallest(places.subarray(0, count), k, total) + start) % total] as number;
+    return nodeOrder[(kthSmallest(places, count, k, total) + start) % total] as number;
   }
 
   all(): Int32Array {

@@ -1,6 +1,7 @@
 /** InterPodAffinity for many nodes at once: who is in which domain comes from counts by group of nodes. */
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../args.js";
+import { ShapeMemory } from "../framework/shape-memory.js";
 import type { AffinityTerm, GroupedRule, PodInfo, PodShape, Rejection } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
@@ -37,7 +38,7 @@ interface AffinityPlan {
   readonly opinions: readonly Concern[];
   /** Topology keys of the pod's own terms, without the hostname; and those of what others say of it. */
   readonly ownKeys: readonly string[];
-  readonly heardKeys: ReadonlySet<string>;
+  readonly heardKeys: readonly string[];
 }
 
 /** What pods with terms of their own say of pods with certain labels, found as their classes appear. */
@@ -45,7 +46,7 @@ interface Hearsay {
   readonly namespacesVersion: number;
   readonly objections: Concern[];
   readonly opinions: Concern[];
-  readonly keys: Set<string>;
+  readonly keys: string[];
   classesHeard: number;
 }
 
@@ -59,13 +60,16 @@ export class AffinityGroups implements GroupedRule {
   /** By the pod's class: what is the same for all of it is found out once. */
   readonly #plans = new WeakMap<PodClass, AffinityPlan>();
   readonly #hearsay = new WeakMap<PodClass, Hearsay>();
+  /** Of shapes that no term concerns: how much there was to hear of when that was last so. */
+  readonly #unconcerned = new ShapeMemory<number>();
   #groups: ClusterGroups | undefined;
+  /** undefined: no term concerns the pod. */
   #plan: AffinityPlan | undefined;
   /** What verdicts are ready for in this attempt. */
   #judged: "nothing" | "ordinary nodes" | "all nodes" = "nothing";
   #hasRules = false;
   /** By group, of a node without marks. */
-  #ordinary: (Rejection | undefined)[] = [];
+  readonly #ordinary: (Rejection | undefined)[] = [];
   #judge: ((group: number, marks: number) => Rejection | undefined) | undefined;
   readonly #marks = new NodeMarks();
 
@@ -74,13 +78,21 @@ export class AffinityGroups implements GroupedRule {
   }
 
   begin(groups: ClusterGroups, { shape }: PodInfo): boolean {
+    this.#plan = undefined;
+    this.#hasRules = false;
+    // Both only grow.
+    const news = groups.namespacesVersion + groups.pods.withTerms.length;
+    if (this.#unconcerned.get(shape) === news) return true;
     const plan = this.#planOf(groups, shape);
     this.#groups = groups;
-    this.#plan = plan;
     this.#judged = "nothing";
     const { affinity, antiAffinity, objections, preferences, opinions } = plan;
     this.#hasRules = affinity.length + antiAffinity.length + objections.length > 0;
-    if (!this.#hasRules && preferences.length + opinions.length === 0) return true;
+    if (!this.#hasRules && preferences.length + opinions.length === 0) {
+      this.#unconcerned.set(shape, news);
+      return true;
+    }
+    this.#plan = plan;
     return groups.nodes.hostsAreNodes && groups.ask(plan.ownKeys) && groups.ask(plan.heardKeys);
   }
 
@@ -130,7 +142,7 @@ export class AffinityGroups implements GroupedRule {
     if (preferences.length + opinions.length === 0) return;
     const marks = this.#marks;
     marks.clear(groups.cache.nodeIdsEnd);
-    const byKey = new Map<string, Float64Array>();
+    const byKey = new Map<string, number[]>();
     for (const concern of preferences) weigh(groups, concern, byKey, marks);
     for (const concern of opinions) weigh(groups, concern, byKey, marks);
     const ordinary = new Array<number>(groups.nodes.count).fill(0);
@@ -181,7 +193,7 @@ export class AffinityGroups implements GroupedRule {
       for (const { isIn } of objected) if (isIn(group, mark)) return EXISTING_ANTI_AFFINITY;
       return undefined;
     };
-    this.#ordinary = Array.from({ length: groups.nodes.count }, (_, group) => this.#judge?.(group, 0));
+    for (let group = 0; group < groups.nodes.count; group++) this.#ordinary[group] = this.#judge(group, 0);
   }
 
   #planOf(groups: ClusterGroups, shape: PodShape): AffinityPlan {
@@ -199,7 +211,7 @@ export class AffinityGroups implements GroupedRule {
   #hearsayOf({ namespacesVersion }: ClusterGroups, labels: PodClass): Hearsay {
     let hearsay = this.#hearsay.get(labels);
     if (hearsay?.namespacesVersion !== namespacesVersion) {
-      hearsay = { namespacesVersion, objections: [], opinions: [], keys: new Set(), classesHeard: 0 };
+      hearsay = { namespacesVersion, objections: [], opinions: [], keys: [], classesHeard: 0 };
       this.#hearsay.set(labels, hearsay);
     }
     return hearsay;
@@ -220,7 +232,8 @@ export class AffinityGroups implements GroupedRule {
         for (const term of terms) {
           if (!term.matches(incoming, labels)) continue;
           to.push({ topologyKey: term.topologyKey, weight: weightOf(term), classes: () => alone });
-          if (term.topologyKey !== LABEL_HOSTNAME) heard.keys.add(term.topologyKey);
+          if (term.topologyKey !== LABEL_HOSTNAME && !heard.keys.includes(term.topologyKey))
+            heard.keys.push(term.topologyKey);
         }
       };
       const { requiredAntiAffinity, requiredAffinity, preferredAffinity, preferredAntiAffinity } = pods.shape;
@@ -328,7 +341,7 @@ function whereabouts(
 function weigh(
   groups: ClusterGroups,
   { topologyKey, weight, classes }: Concern,
-  byKey: Map<string, Float64Array>,
+  byKey: Map<string, number[]>,
   marks: NodeMarks,
 ): void {
   const { nodes } = groups;
@@ -345,7 +358,7 @@ function weigh(
     const domains = nodes.domains(topologyKey);
     let weights = byKey.get(topologyKey);
     if (weights === undefined) {
-      weights = new Float64Array(domains.count);
+      weights = new Array<number>(domains.count).fill(0);
       byKey.set(topologyKey, weights);
     }
     // Many pods may have terms of their own: where each is on a node or two, that is all to look at.

@@ -34,6 +34,7 @@ export const nodeAffinity: PluginFactory = {
         addedLabels === undefined || shape.nodeLabelsAsked === undefined
           ? undefined
           : [...addedLabels, ...shape.nodeLabelsAsked],
+      podFactsAsked: ({ nodeAffinityKey }) => nodeAffinityKey,
       preFilter(_view, pod) {
         const { nodeAffinity: wanted, nodeAffinityNames: nodeNames } = pod.shape;
         if (wanted === undefined && addedRequired === undefined) return { kind: "skip" };

@@ -15,6 +15,7 @@ export const nodeName: PluginFactory = {
     name: "NodeName",
     dependsOn: "facts",
     nodeLabelsAsked: ({ nodeName: wanted }) => (wanted === undefined ? [] : undefined),
+    podFactsAsked: ({ nodeName: wanted }) => JSON.stringify([wanted]),
     filter(view, pod, node) {
       const wanted = pod.shape.nodeName;
       return wanted === undefined || wanted === view.node(node).name ? undefined : REJECTION;

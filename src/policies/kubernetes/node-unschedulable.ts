@@ -20,6 +20,7 @@ export const nodeUnschedulable: PluginFactory = {
     name: "NodeUnschedulable",
     dependsOn: "facts",
     nodeLabelsAsked: () => [],
+    podFactsAsked: ({ tolerations }) => JSON.stringify(tolerations),
     filter(view, pod, node) {
       if (!view.node(node).unschedulable) return undefined;
       return isTolerated(pod.shape.tolerations, TAINT) ? undefined : REJECTION;

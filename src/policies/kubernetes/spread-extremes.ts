@@ -13,7 +13,9 @@ const LOOKS_ANYWAY = 16;
  */
 export class SpreadExtremes {
   min = 0;
+  /** Where {@link includeUnnamed} was rough, the highest lies between these two until {@link settle}. Otherwise they are equal. */
   max = 0;
+  maxAtMost = 0;
   readonly #raw: RawSpread;
   /** By group: matching pods on those of its unnamed nodes that have fewest. */
   #fewest = new Int32Array(0);
@@ -32,15 +34,25 @@ export class SpreadExtremes {
   clear(): void {
     this.min = Number.POSITIVE_INFINITY;
     this.max = Number.NEGATIVE_INFINITY;
+    this.maxAtMost = Number.NEGATIVE_INFINITY;
   }
 
   include(raw: number): void {
     if (raw < this.min) this.min = raw;
     if (raw > this.max) this.max = raw;
+    if (raw > this.maxAtMost) this.maxAtMost = raw;
   }
 
-  /** Includes the nodes for which samples stand. Returns, by group, the matching pods on those of them that have fewest. */
-  includeUnnamed(groups: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes): Int32Array {
+  /**
+   * Includes the nodes for which samples stand. Returns, by group, the matching pods on those of them that have fewest; where it
+   * `isRough`, no more than that. Rough only of sorted pods, and not of a sample.
+   */
+  includeUnnamed(
+    groups: ClusterGroups,
+    feasible: FeasibleNodes,
+    unnamed: UnnamedNodes,
+    isRough: boolean,
+  ): Int32Array {
     const { pods, isIgnored } = this.#raw;
     this.#clearGroups(groups.nodes.count);
     let crowded = 0;
@@ -54,9 +66,40 @@ export class SpreadExtremes {
         crowded++;
       }
     }
+    if (isRough) {
+      if (crowded > 0) this.#findLowest(feasible, unnamed);
+      this.maxAtMost = this.#reckonWith(pods.counts[0] as number, feasible, unnamed);
+      return this.#fewest;
+    }
     if (crowded > 0) this.#findFewest(groups, feasible, unnamed, crowded);
     if (!pods.isEmpty) this.#findMost(groups, feasible, unnamed);
     return this.#fewest;
+  }
+
+  /** Finds the highest after all. */
+  settle(groups: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes): void {
+    this.#findMost(groups, feasible, unnamed);
+    this.maxAtMost = this.max;
+  }
+
+  /** Of the crowded groups only those are looked into that may have the lowest, the most promising first. */
+  #findLowest({ groups }: FeasibleNodes, unnamed: UnnamedNodes): void {
+    const isCrowded = this.#isCrowded;
+    for (;;) {
+      let next = -1;
+      let lowest = this.min;
+      for (const group of groups) {
+        if (isCrowded[group] === 0) continue;
+        const bare = this.#raw.of(group, 0);
+        if (bare > this.max) this.max = bare;
+        if (bare >= lowest) continue;
+        next = group;
+        lowest = bare;
+      }
+      if (next < 0) return;
+      isCrowded[next] = 0;
+      this.#findFewestIn(next, unnamed);
+    }
   }
 
   #clearGroups(count: number): void {

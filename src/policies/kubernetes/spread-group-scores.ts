@@ -4,17 +4,28 @@
  */
 import { MAX_NODE_SCORE } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
+import type { FeasibleNodes, UnnamedNodes } from "../grouped/feasible-nodes.js";
 import type { Deduction } from "../grouped/winners.js";
 import { SpreadExtremes } from "./spread-extremes.js";
 import type { SpreadPlan } from "./spread-plan.js";
 import { RawSpread } from "./spread-raw.js";
+
+/**
+ * To find the highest raw score takes looks at nodes with matching pods, and seldom changes who is best. That is put off where they are
+ * more than so many, yet at most one node in so many.
+ */
+const ROUGH_FROM_NODES = 16;
+const ROUGH_UP_TO_ONE_IN = 4;
 
 export class SpreadScoring {
   /** What nodes without a name of their own are worth less than their group's sample, after {@link score}. */
   less: Deduction | undefined;
   /** By group: the weighted score of a node without matching pods. */
   #bare = new Float64Array(0);
+  /** By group: the score of its sample, not weighted. */
+  #given = new Int32Array(0);
+  /** Of the nodes that are being marked. */
+  #groupOf = new Int32Array(0);
   /** By group: nodes with matching pods. */
   #matched = new Int32Array(0);
   readonly #raw = new RawSpread();
@@ -34,6 +45,7 @@ export class SpreadScoring {
     this.#extremes.clear();
     if (this.#bare.length < groups.nodes.count) {
       this.#bare = new Float64Array(2 * groups.nodes.count);
+      this.#given = new Int32Array(2 * groups.nodes.count);
       this.#matched = new Int32Array(2 * groups.nodes.count);
     }
     const { nodes, groupOf, unnamed } = feasible;
@@ -43,7 +55,13 @@ export class SpreadScoring {
     }
     const pods = this.#raw.pods;
     const isIgnored = this.#raw.isIgnored;
-    const fewest = this.#extremes.includeUnnamed(groups, feasible, unnamed);
+    const matched = pods.nodes.length;
+    const isRough =
+      unnamed.mayOverrate &&
+      pods.isSorted &&
+      matched > ROUGH_FROM_NODES &&
+      matched * ROUGH_UP_TO_ONE_IN <= groups.cache.nodeOrder.length;
+    const fewest = this.#extremes.includeUnnamed(groups, feasible, unnamed, isRough);
     const first = unnamed.samples;
     for (let i = first; i < nodes.length; i++) {
       const group = groupOf[i] as number;
@@ -51,27 +69,66 @@ export class SpreadScoring {
       const onHost = pods.on(nodes[i] as number);
       this.#extremes.include(this.#raw.of(group, onHost));
     }
-    // Most nodes have no matching pod: what follows for them is the same in all of a group.
-    const bare = this.#bare;
-    for (const group of feasible.groups) bare[group] = weight * this.#normalized(group, 0);
     for (let i = 0; i < nodes.length; i++) {
       const group = groupOf[i] as number;
-      const onHost = i < first ? (fewest[group] as number) : pods.on(nodes[i] as number);
-      const score = onHost === 0 ? (bare[group] as number) : weight * this.#normalized(group, onHost);
-      totals[i] = (totals[i] as number) + score;
+      const score = this.#normalized(
+        group,
+        i < first ? (fewest[group] as number) : pods.on(nodes[i] as number),
+      );
+      if (i < first) this.#given[group] = score;
+      totals[i] = (totals[i] as number) + weight * score;
     }
-    if (pods.isEmpty) return;
-    const { of } = groups.nodes;
-    this.less = {
+    if (!pods.isEmpty) this.less = this.#deduction(groups, feasible, unnamed, weight, isRough);
+  }
+
+  #deduction(
+    groups: ClusterGroups,
+    feasible: FeasibleNodes,
+    unnamed: UnnamedNodes,
+    weight: number,
+    isRough: boolean,
+  ): Deduction {
+    const { pods } = this.#raw;
+    return {
       nodes: pods.nodes,
       of: (node) => {
         const onHost = pods.on(node);
         if (onHost === 0) return 0;
-        const group = of[node] as number;
-        if (onHost === fewest[group]) return 0;
-        return weight * (this.#normalized(group, fewest[group] as number) - this.#normalized(group, onHost));
+        const group = groups.nodes.of[node] as number;
+        return weight * ((this.#given[group] as number) - this.#normalized(group, onHost));
       },
+      mark: (nodes, count, marks) => {
+        if (this.#mark(groups, nodes, count, marks)) return;
+        this.#extremes.settle(groups, feasible, unnamed);
+        this.#mark(groups, nodes, count, marks);
+      },
+      isRough,
     };
+  }
+
+  /**
+   * Marks nodes that score less than their samples were given. A score never falls as the highest raw score rises: false where the bounds
+   * of that leave one in doubt.
+   */
+  #mark({ nodes: { of } }: ClusterGroups, nodes: Int32Array, count: number, marks: Uint8Array): boolean {
+    if (this.#groupOf.length < count) this.#groupOf = new Int32Array(2 * count);
+    const groupOf = this.#groupOf;
+    // In loops that decide nothing, so that the waits for memory overlap.
+    for (let i = 0; i < count; i++) groupOf[i] = of[nodes[i] as number] as number;
+    const onHosts = this.#raw.pods.onFew(nodes, count);
+    const { max } = this.#extremes;
+    for (let i = 0, isLess = false; i < count; i++) {
+      const group = groupOf[i] as number;
+      const onHost = onHosts[i] as number;
+      if (i === 0 || group !== groupOf[i - 1] || onHost !== onHosts[i - 1]) {
+        const given = this.#given[group] as number;
+        isLess = this.#normalized(group, onHost) < given;
+        if (!isLess && this.#normalized(group, onHost, Math.max(max, this.#raw.of(group, onHost))) < given)
+          return false;
+      }
+      if (isLess) marks[i] = 1;
+    }
+    return true;
   }
 
   /** As {@link score} where each node is listed. */
@@ -104,9 +161,8 @@ export class SpreadScoring {
   }
 
   /** As normalizeSoft of spread-score.ts. */
-  #normalized(group: number, onHost: number): number {
+  #normalized(group: number, onHost: number, max = this.#extremes.maxAtMost): number {
     if (this.#raw.isIgnored[group] === true) return 0;
-    const max = this.#extremes.max;
     if (max === 0) return MAX_NODE_SCORE;
     return Math.trunc((MAX_NODE_SCORE * (max + this.#extremes.min - this.#raw.of(group, onHost))) / max);
   }

@@ -1,6 +1,5 @@
 /** PodTopologySpread for many nodes at once: counts by domain come from counts by group of nodes. */
-import { ShapeMemory } from "../framework/shape-memory.js";
-import type { GroupedRule, PodInfo, PodShape, Rejection } from "../framework/types.js";
+import type { GroupedRule, PodInfo, Rejection } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
@@ -9,17 +8,16 @@ import type { GroupDomains } from "../grouped/node-groups.js";
 import { NodeMarks } from "../grouped/node-marks.js";
 import type { PodClass } from "../grouped/pod-classes.js";
 import type { Deduction } from "../grouped/winners.js";
-import type { CountedConstraint, SpreadTasks } from "./spread-constraints.js";
+import type { SpreadTasks } from "./spread-constraints.js";
 import { MISSING_KEY, SKEW_TOO_LARGE } from "./spread-filter.js";
 import { SpreadScoring } from "./spread-group-scores.js";
-import { type GroupedConstraint, planFor, type SpreadPlan } from "./spread-plan.js";
+import { type GroupedConstraint, type SpreadPlan, SpreadPlans, type SpreadRule } from "./spread-plan.js";
 
 /** By domain; no node takes part in counting. */
 const UNREGISTERED = -1;
 
 export class SpreadGroups implements GroupedRule {
-  readonly #tasks: SpreadTasks;
-  readonly #plans = new ShapeMemory<SpreadPlan>();
+  readonly #plans: SpreadPlans;
   #groups: ClusterGroups | undefined;
   #plan: SpreadPlan | undefined;
   /** The hard constraints have been counted for this pod. */
@@ -33,11 +31,11 @@ export class SpreadGroups implements GroupedRule {
   readonly #scoring = new SpreadScoring();
 
   constructor(tasks: SpreadTasks) {
-    this.#tasks = tasks;
+    this.#plans = new SpreadPlans(tasks);
   }
 
   begin(groups: ClusterGroups, pod: PodInfo): boolean {
-    const plan = this.#planOf(pod.shape);
+    const plan = this.#plans.of(pod.shape);
     this.#groups = groups;
     this.#plan = plan;
     this.#isCounted = false;
@@ -117,7 +115,7 @@ export class SpreadGroups implements GroupedRule {
   /** Marks hosts with their matching pods; returns how many are not too many. */
   #countHosts(
     { nodes }: ClusterGroups,
-    rule: CountedConstraint,
+    rule: SpreadRule,
     classes: readonly PodClass[],
     takesPart: readonly boolean[],
   ): number {
@@ -133,15 +131,6 @@ export class SpreadGroups implements GroupedRule {
       for (const node of used) least = Math.min(least, marks.values[node] as number);
     }
     return rule.maxSkew - rule.selfMatch + least;
-  }
-
-  #planOf(shape: PodShape): SpreadPlan {
-    let plan = this.#plans.get(shape);
-    if (plan === undefined) {
-      plan = planFor(shape, this.#tasks.of(shape));
-      this.#plans.set(shape, plan);
-    }
-    return plan;
   }
 }
 

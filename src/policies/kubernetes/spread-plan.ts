@@ -1,13 +1,23 @@
 /** What PodTopologySpread has to count for pods of one shape, in terms of groups of nodes and classes of pods. */
 import { labelOf, neededLabels } from "../../api/selectors.js";
+import { orEmpty } from "../../units/lists.js";
+import { ShapeMemory } from "../framework/shape-memory.js";
 import type { NodeInfo, PodShape } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import { ClassSelection } from "../grouped/pod-classes.js";
-import { type CountedConstraint, includesNode, type SpreadTask } from "./spread-constraints.js";
+import {
+  type CountedConstraint,
+  includesNode,
+  type SpreadTask,
+  type SpreadTasks,
+} from "./spread-constraints.js";
+
+/** A constraint without its selector. */
+export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;
 
 /** A constraint of one pod shape with the classes of pods that it counts. */
 export interface GroupedConstraint {
-  readonly rule: CountedConstraint;
+  readonly rule: SpreadRule;
   readonly counted: ClassSelection;
   /** Groups whose nodes take part in counting. */
   readonly takesPart: GroupFact;
@@ -47,10 +57,47 @@ export interface SpreadPlan {
   readonly isTooSpecial: boolean;
 }
 
-/** Of pods of one shape. */
-export function planFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: SpreadTask): SpreadPlan {
+/** Plans by shape. Most differ only in whom they count, and share all else: what is found out about groups, too. */
+export class SpreadPlans {
+  readonly #tasks: SpreadTasks;
+  readonly #byShape = new ShapeMemory<SpreadPlan>();
+  readonly #firstByRules = new Map<string, SpreadPlan>();
+
+  constructor(tasks: SpreadTasks) {
+    this.#tasks = tasks;
+  }
+
+  of(shape: PodShape): SpreadPlan {
+    return this.#byShape.get(shape) ?? this.#make(shape);
+  }
+
+  #make(shape: PodShape): SpreadPlan {
+    const task = this.#tasks.of(shape);
+    const rules = [task.hard.map(ruleOf), task.soft.map(ruleOf), task.scoreNeedsAllKeys];
+    const key = JSON.stringify([rules, shape.nodeAffinityKey, shape.tolerations]);
+    const like = this.#firstByRules.get(key);
+    const plan = planFor(shape, task, like);
+    this.#firstByRules.set(key, like ?? plan);
+    this.#byShape.set(shape, plan);
+    return plan;
+  }
+}
+
+function ruleOf({ matches, countsNothing, domains, ...rule }: CountedConstraint): SpreadRule {
+  return rule;
+}
+
+function planFor(
+  shape: PodShape,
+  { hard, soft, scoreNeedsAllKeys }: SpreadTask,
+  like: SpreadPlan | undefined,
+): SpreadPlan {
   const selections = new Map<CountedConstraint["matches"], ClassSelection>();
-  const grouped = (rule: CountedConstraint, isLeftOut: (node: NodeInfo) => boolean): GroupedConstraint => {
+  const grouped = (
+    rule: CountedConstraint,
+    same: GroupedConstraint | undefined,
+    isLeftOut: (node: NodeInfo) => boolean,
+  ): GroupedConstraint => {
     let counted = selections.get(rule.matches);
     if (counted === undefined || rule.countsNothing) {
       counted = new ClassSelection(
@@ -63,8 +110,9 @@ export function planFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: Spre
       );
       if (!rule.countsNothing) selections.set(rule.matches, counted);
     }
-    const takesPart = new GroupFact((node) => !isLeftOut(node) && includesNode(rule, shape, node));
-    return { rule, counted, takesPart };
+    const takesPart =
+      same?.takesPart ?? new GroupFact((node) => !isLeftOut(node) && includesNode(rule, shape, node));
+    return { rule: same?.rule ?? rule, counted, takesPart };
   };
   const isIgnored = (node: NodeInfo): boolean => scoreNeedsAllKeys && !hasAllKeys(soft, node);
   const all = [...hard, ...soft];
@@ -72,10 +120,10 @@ export function planFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: Spre
   const overHosts = (rules: readonly CountedConstraint[]) => rules.filter((rule) => rule.isHostname).length;
   const keys = all.filter((rule) => !rule.isHostname).map((rule) => rule.topologyKey);
   return {
-    hard: hard.map((rule) => grouped(rule, (node) => !hasAllKeys(hard, node))),
-    soft: soft.map((rule) => grouped(rule, isIgnored)),
-    isIgnored: new GroupFact(isIgnored),
-    labels: all.length === 0 ? [] : [...keys, ...(shape.nodeLabelsAsked ?? [])],
+    hard: orEmpty(hard.map((rule, i) => grouped(rule, like?.hard[i], (node) => !hasAllKeys(hard, node)))),
+    soft: soft.map((rule, i) => grouped(rule, like?.soft[i], isIgnored)),
+    isIgnored: like?.isIgnored ?? new GroupFact(isIgnored),
+    labels: like?.labels ?? (all.length === 0 ? [] : [...keys, ...(shape.nodeLabelsAsked ?? [])]),
     isTooSpecial: honorsNames || overHosts(hard) > 1 || overHosts(soft) > 1,
   };
 }

@@ -1,6 +1,7 @@
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { HostPods } from "../grouped/host-pods.js";
+import type { PodClass } from "../grouped/pod-classes.js";
 import type { SpreadPlan } from "./spread-plan.js";
 
 /** PodTopologySpread's raw scores in one attempt, by a node's group and by how many matching pods are on the node itself. */
@@ -27,8 +28,10 @@ export class RawSpread {
     const { groups: present, counts: feasibleIn } = feasible;
     const { nodes, pods } = groups;
     this.#reserve(nodes.count, soft.length);
-    this.#hasHost.fill(0, 0, nodes.count);
-    this.#before.fill(0, 0, nodes.count);
+    for (let group = 0; group < nodes.count; group++) {
+      this.#hasHost[group] = 0;
+      this.#before[group] = 0;
+    }
     this.#afterCount = 0;
     let isAfter = false;
     this.isIgnored = isIgnored.among(groups);
@@ -47,8 +50,8 @@ export class RawSpread {
         this.#ofHost = ofRule;
         isAfter = true;
         // Pods that keep this one off their nodes make no difference to the others.
-        const near = classes.filter(({ on }) => feasible.unnamed?.refuse(on) !== true);
-        this.pods.set(near, groups.cache.nodeIdsEnd);
+        const isNear = ({ on }: PodClass): boolean => feasible.unnamed?.refuse(on) !== true;
+        this.pods.set(classes.every(isNear) ? classes : classes.filter(isNear), groups.cache.nodeIdsEnd);
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);
@@ -59,7 +62,12 @@ export class RawSpread {
         this.#inDomain = new Float64Array(2 * domains.count);
         this.#isSeen = new Uint8Array(2 * domains.count);
       }
-      const counts = this.#inDomain.fill(0, 0, domains.count);
+      const counts = this.#inDomain;
+      const isSeen = this.#isSeen;
+      for (let domain = domains.count - 1; domain >= 0; domain--) {
+        counts[domain] = 0;
+        isSeen[domain] = 0;
+      }
       for (const { byGroup } of classes) {
         for (let group = 0; group < byGroup.length; group++) {
           if (takesPart[group] !== true) continue;
@@ -68,7 +76,6 @@ export class RawSpread {
           counts[at] = (counts[at] as number) + (byGroup[group] as number);
         }
       }
-      const isSeen = this.#isSeen.fill(0, 0, domains.count);
       let seen = 0;
       for (const group of present) {
         if (this.isIgnored[group] === true) continue;

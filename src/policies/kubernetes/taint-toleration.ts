@@ -18,6 +18,7 @@ export const taintToleration: PluginFactory = {
       name: "TaintToleration",
       dependsOn: "facts",
       nodeLabelsAsked: () => [],
+      podFactsAsked: ({ tolerations }) => JSON.stringify(tolerations),
       filter(view, pod, node) {
         for (const taint of view.node(node).taints) {
           if (taint.effect === "PreferNoSchedule" || isTolerated(pod.shape.tolerations, taint)) continue;
