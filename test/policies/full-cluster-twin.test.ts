@@ -3,17 +3,20 @@
  * next (counts of room and of what lacks, barred nodes, trees) is used thousands of times here, and decides as the literal scan does.
  */
 import { describe, expect, it, vi } from "vitest";
-import type { Labels, Taint } from "../../src/api/objects.js";
+import type { Labels, Taint, TopologySpreadConstraint } from "../../src/api/objects.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../src/policies/args.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { Decision, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
-import { BarredNodes } from "../../src/policies/grouped/barred-nodes.js";
+import { BarredNodes, MOST_SETS } from "../../src/policies/grouped/barred-nodes.js";
 import { GroupedScan } from "../../src/policies/grouped/grouped-scan.js";
 import { RoomInOrder } from "../../src/policies/grouped/room-in-order.js";
 import { TakingNodes } from "../../src/policies/grouped/taking-nodes.js";
+import { ShunnedHosts } from "../../src/policies/kubernetes/affinity-hosts.js";
+import { SpreadExtremes } from "../../src/policies/kubernetes/spread-extremes.js";
+import { CrowdedHosts } from "../../src/policies/kubernetes/spread-hosts.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { shelfWith } from "../../src/policies/shelf.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
@@ -59,6 +62,33 @@ const DEPLOYMENTS: readonly (readonly [string, PodText])[] = [
   ["fast", { cpu: "1", memory: "6Gi", nodeSelector: { disk: "ssd" } }],
 ];
 
+const hosts = (app: string, rest: Partial<TopologySpreadConstraint>) => [
+  spreadOver(LABEL_HOSTNAME, { labelSelector: selector({ app }), ...rest }),
+];
+const shunning = (app: string, ...keys: string[]) => ({
+  podAntiAffinity: { required: [], preferred: keys.flatMap((key) => rather(key, app).preferred) },
+});
+
+/** So many that each is on few of the nodes, and several differ only in their labels. */
+const MANY_DEPLOYMENTS = Array.from({ length: 36 }, (_, nth): (typeof DEPLOYMENTS)[number] => {
+  const app = `app-${nth}`;
+  const rules: readonly PodText[] = [
+    {},
+    { tolerations: [{ ...TAINT, operator: "Equal" }] },
+    { nodeSelector: { disk: "ssd" } },
+    { affinity: shunning(app, LABEL_HOSTNAME) },
+    { affinity: shunning(app, LABEL_HOSTNAME, LABEL_ZONE) },
+    { affinity: shunning(`app-${nth - 3}`, LABEL_HOSTNAME), nodeSelector: { disk: "ssd" } },
+    { spread: hosts(app, { nodeTaintsPolicy: "Honor" }) },
+    { spread: hosts(app, { maxSkew: 2 }), nodeSelector: { disk: "ssd", [LABEL_ZONE]: "z1" } },
+    { spread: hosts(app, {}), nodeSelector: { disk: "ssd", [LABEL_ZONE]: "z0" } },
+  ];
+  return [
+    app,
+    { cpu: `${300 + 800 * (nth % 5)}m`, memory: `${1 + (nth % 4)}Gi`, ...rules[nth % rules.length] },
+  ];
+});
+
 class Life {
   readonly cluster = new SmallCluster([]);
   readonly schedulers: readonly [SchedulingFramework, SchedulingFramework];
@@ -66,11 +96,11 @@ class Life {
   readonly #templates: PodInfo[];
   readonly #placed: { readonly pod: PodInfo; readonly node: number }[] = [];
 
-  constructor(seed: string, profile: ProfileSpec, rejectionsOnDemand = true) {
+  constructor(seed: string, profile: ProfileSpec, rejectionsOnDemand = true, deployments = DEPLOYMENTS) {
     const { cache } = this.cluster;
     this.#chance = new RandomStreams(seed).stream("steps");
     for (let id = 0; id < NODES; id++) cache.addNode(this.#node(id));
-    this.#templates = DEPLOYMENTS.map(([app, text]) =>
+    this.#templates = deployments.map(([app, text]) =>
       this.cluster.pod({
         ...text,
         labels: { app },
@@ -96,7 +126,7 @@ class Life {
   step(id: number): void {
     const { cache } = this.cluster;
     const chance = this.#chance;
-    const template = this.#templates[chance.below(DEPLOYMENTS.length - +(id < STEPS / 2))] as PodInfo;
+    const template = this.#templates[chance.below(this.#templates.length - +(id < STEPS / 2))] as PodInfo;
     this.place({ ...template, id, name: `pod-${id}` });
     for (let leaving = id < 0.8 * STEPS ? +(chance.below(5) === 0) : 2; leaving > 0; leaving--)
       for (const { pod, node } of this.#placed.splice(chance.below(this.#placed.length + 1), 1))
@@ -160,9 +190,25 @@ const PATHS = {
   refusals: () => vi.spyOn(TakingNodes.prototype, "refusals"),
   barred: () => vi.spyOn(BarredNodes.prototype, "of"),
   samples: () => vi.spyOn(RoomInOrder.prototype, "endOf"),
+  shunned: () => vi.spyOn(ShunnedHosts.prototype, "lowest"),
+  crowded: () => vi.spyOn(CrowdedHosts.prototype, "apart"),
+  rough: () => vi.spyOn(SpreadExtremes.prototype, "settle"),
 };
 
-const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[]])[] = [
+const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[], typeof DEPLOYMENTS?])[] = [
+  ["many Deployments", ALL, ["shunned", "crowded", "rough"], MANY_DEPLOYMENTS],
+  [
+    "samples for many Deployments, the most allocated",
+    { ...defaultProfile(), args: PACKING },
+    ["shunned", "samples"],
+    MANY_DEPLOYMENTS,
+  ],
+  [
+    "many Deployments, and nobody to mind their selectors",
+    { ...ALL, plugins: ALL.plugins.filter(({ name }) => name !== "NodeAffinity") },
+    ["crowded"],
+    MANY_DEPLOYMENTS,
+  ],
   ["all nodes scored", ALL, ["refusals", "barred"]],
   ["samples", defaultProfile(), ["refusals", "samples"]],
   [
@@ -188,26 +234,49 @@ const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[]]
   ],
 ];
 
-describe.each(PROFILES)("with %s", (title, profile, paths) => {
-  it.each(Array.from({ length: LIVES }, (_, nth) => nth))("both scans decide alike in life %i", (nth) => {
-    const spies = paths.map((path) => PATHS[path]());
-    try {
-      const life = new Life(`${title}/${nth}`, profile);
-      for (let id = 0; id < STEPS; id++) life.step(id);
-      for (const spy of spies) expect(spy.mock.calls.length).toBeGreaterThan(50);
-    } finally {
-      vi.restoreAllMocks();
-    }
+for (const [title, profile, paths, deployments] of PROFILES)
+  describe(`with ${title}`, () => {
+    it.each(Array.from({ length: LIVES }, (_, nth) => nth))("both scans decide alike in life %i", (nth) => {
+      const spies = paths.map((path) => PATHS[path]());
+      try {
+        const life = new Life(`${title}/${nth}`, profile, true, deployments);
+        for (let id = 0; id < STEPS; id++) life.step(id);
+        // Few decisions hang on the highest raw score.
+        for (const [i, spy] of spies.entries())
+          expect(spy.mock.calls.length).toBeGreaterThan(paths[i] === "rough" ? 10 : 50);
+      } finally {
+        vi.restoreAllMocks();
+      }
+    });
   });
-});
 
 it("counts barred nodes right where pods ask for more different amounts than counts are kept for", () => {
   const life = new Life("many sets", ALL);
   const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") };
-  for (let i = 0; i < 700; i++) {
-    const labels = { app: i < 60 || i % 10 === 0 ? "lonely" : "other" };
-    life.place(life.cluster.pod({ labels, cpu: `${1_000 + 5 * (i % 300)}m`, affinity }));
+  for (let i = 0; i < MOST_SETS + 400; i++) {
+    const labels = { app: i < 60 || i % 40 === 0 ? "lonely" : "other" };
+    const pod = life.cluster.pod({ labels, cpu: `${1_000 + (i % (MOST_SETS + 100))}m`, affinity });
+    if (i < 60 || i % 10 === 0 || i > MOST_SETS + 100) life.place(pod);
+    else life.schedulers[0].schedule(pod);
   }
+});
+
+it("prefers a node that comes with the pod's image after such pods have been placed", () => {
+  const life = new Life("images", ALL);
+  const { cache, resources } = life.cluster;
+  const pod = life.cluster.pod({ cpu: "1" });
+  life.place(pod);
+  const allocatable = { cpu: fromWhole(8), memory: fromWhole(2 ** 34), pods: fromWhole(6) };
+  const images = [{ names: pod.shape.images, sizeBytes: 200 * 2 ** 30 }];
+  cache.addNode(
+    compileNode(
+      { name: "warm", labels: {}, taints: [], unschedulable: false, allocatable, images },
+      NODES,
+      resources,
+    ),
+  );
+  for (const scheduler of life.schedulers)
+    expect(scheduler.schedule({ ...pod, id: 1, name: "next" })).toMatchObject({ node: NODES });
 });
 
 describe("a pod that no node takes", () => {

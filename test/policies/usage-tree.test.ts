@@ -93,6 +93,12 @@ describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefe
     ["thirds that add up to whole per cents", { cpuMax: 96_000, memoryMax: 384 * 2 ** 30 }, 12, 0],
     ["a byte beside whole per cents, which shares can't tell apart", { cpuMax: 1e12, memoryMax: 8e13 }, 4, 1],
     ["as much beside them as shares are rounded", { cpuMax: 1e9, memoryMax: 3e9 }, 5, 20],
+    [
+      "a thousandth of a cpu beside whole per cents, on the largest node with exact shares",
+      { cpuMax: 262_101, memoryMax: 1e11 + 7 },
+      100,
+      1,
+    ],
     ["hardly anything to give", { cpuMax: 7, memoryMax: 5 }, 7, 0],
   ])("find the best nodes and count those with room while they fill and empty: %s", (title, capacity, steps, beside) => {
     const chance = new RandomStreams(title).stream("nodes");

@@ -95,6 +95,11 @@ export class SchedulerCache implements BaseView {
     return this.#version + (this.#volumes?.version ?? 0);
   }
 
+  /** Grows when other images are known than before. */
+  get imagesVersion(): number {
+    return this.#images.version;
+  }
+
   get nodeIdsEnd(): number {
     return this.#nodeIdsEnd;
   }

@@ -8,6 +8,8 @@ interface ImageState {
 
 /** Which images live nodes have, by name. The size is the one the first node of the present ones reported. */
 export class ImageStates {
+  /** Grows when a first node has an image, or no node has it any more. */
+  version = 0;
   readonly #states = new Map<string, ImageState>();
 
   get(name: string): { readonly sizeBytes: number; readonly nodes: number } | undefined {
@@ -17,8 +19,10 @@ export class ImageStates {
   add(info: NodeInfo): void {
     for (const [name, sizeBytes] of namesOf(info)) {
       const state = this.#states.get(name);
-      if (state === undefined) this.#states.set(name, { sizeBytes, nodes: 1 });
-      else state.nodes++;
+      if (state === undefined) {
+        this.#states.set(name, { sizeBytes, nodes: 1 });
+        this.version++;
+      } else state.nodes++;
     }
   }
 
@@ -27,7 +31,9 @@ export class ImageStates {
       const state = this.#states.get(name);
       if (state === undefined) continue;
       state.nodes--;
-      if (state.nodes === 0) this.#states.delete(name);
+      if (state.nodes > 0) continue;
+      this.#states.delete(name);
+      this.version++;
     }
   }
 }

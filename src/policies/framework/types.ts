@@ -309,9 +309,10 @@ export interface GroupedRule {
   score?(feasible: FeasibleNodes, totals: Float64Array, weight: number): void;
   /**
    * Shows lists of nodes that, by the pods on them, the rule may refuse where it takes others of their group, or may like
-   * better. `areRefused`: it does refuse them, where they are live. Absent: there are none.
+   * better. `areRefused`: it does refuse them, where they are live and not of a group that `isClosed` to the pod by its facts. Absent:
+   * there are none.
    */
-  apart?(visit: (nodes: NodeCounts, areRefused: boolean) => void): void;
+  apart?(visit: (nodes: NodeCounts, areRefused: boolean) => void, isClosed: (group: number) => boolean): void;
   /**
    * After `score` of samples: by how much the totals of nodes for which a sample stands are below the sample's, weighted, as the
    * rule sees it. Absent or undefined: such nodes are alike.
@@ -320,7 +321,7 @@ export interface GroupedRule {
   /**
    * For a rule by which nodes of one group differ: says how, in terms of cpu and memory, which can be searched. False: this
    * pod's needs more, and each node has to be looked at. Where it is true, the rule is not asked to filter or score. Asked once for
-   * all pods of a shape.
+   * all pods of a shape, until nodes have other images.
    */
   weighResources?(worth: WorthTerms, weight: number): boolean;
   /** For such a rule that filters: adds what it would say of these nodes. */

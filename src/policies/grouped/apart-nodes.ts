@@ -61,6 +61,11 @@ export class ApartNodes implements NodeSet {
     return (this.#marked.length > 0 && this.#isMarked[node] === 1) || this.#barred?.has(node) === true;
   }
 
+  /** Sets `marks[i]` to whether it {@link has} `nodes[i]`, `i < count`. */
+  mark(nodes: Int32Array, count: number, marks: Uint8Array): void {
+    for (let i = 0; i < count; i++) marks[i] = +this.has(nodes[i] as number);
+  }
+
   /** Takes those that have room for the pod from `counts`, by group. False where more than `most` would have to be looked at. */
   takeFrom(counts: Int32Array, worth: ResourceWorth, most: number): boolean {
     if (this.lists.length === 0) return true;
@@ -75,10 +80,10 @@ export class ApartNodes implements NodeSet {
         const { group } = pools.all[pool] as Pool;
         counts[group] = (counts[group] as number) - count;
       });
-    } else if (!refusing.every((list) => this.#mark(list, most))) return false;
+    } else if (!refusing.every((list) => this.#single(list, most))) return false;
     const marked = this.#marked;
     const refused = marked.length;
-    if (!this.lists.every((list) => this.refuse(list) || this.#mark(list, most))) return false;
+    if (!this.lists.every((list) => this.refuse(list) || this.#single(list, most))) return false;
     for (let i = 0; i < marked.length; i++) {
       const node = marked[i] as number;
       if (!pools.rows.fits(worth, node)) continue;
@@ -98,7 +103,7 @@ export class ApartNodes implements NodeSet {
     return [...found];
   }
 
-  #mark({ nodes }: NodeCounts, most: number): boolean {
+  #single({ nodes }: NodeCounts, most: number): boolean {
     if (nodes.length > most) return false;
     for (const node of nodes) {
       if (this.has(node)) continue;

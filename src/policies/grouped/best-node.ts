@@ -85,7 +85,7 @@ export class BestNodeSearch {
     };
   }
 
-  /** The first `ordinary` nodes stand for their groups, the others for themselves. undefined: all that seemed best were overrated. */
+  /** The first `ordinary` nodes stand for their groups, the others for themselves. undefined: it takes exact totals. */
   #search(
     worth: ResourceWorth,
     nodes: Int32Array,
@@ -115,24 +115,32 @@ export class BestNodeSearch {
       this.#equalNodes.remember(worth, sample.looked);
       return this.#searchSample(sample, worth, own, less);
     }
-    // Where few nodes are worth less than their group, only the best are asked about, all at once: what is known of them is far apart
-    // in memory. If all of those are among the few, everybody is asked.
-    const isRare =
-      less !== undefined && (less.isRough || less.nodes.length * LESS_RARELY < this.#cache.nodeOrder.length);
-    this.#searchPools(worth, own, isRare ? undefined : less);
-    if (isRare && !winners.drop(less)) {
-      if (less.isRough) return undefined;
-      this.#searchPools(worth, own, less);
+    if (!this.#searchHoping(worth, own, less)) {
+      if (less?.isRough === true) return undefined;
+      winners.begin(apart.ifAny, less, sample);
+      this.#searchPools(worth, own);
     }
     for (let i = ordinary; i < nodes.length; i++) winners.take(nodes[i] as number, totals[i] as number);
     this.#equalNodes.remember(worth, winners.count);
     return this.#listed;
   }
 
-  #searchPools(worth: ResourceWorth, own: Float64Array, less: Deduction | undefined): void {
+  /**
+   * Where few nodes are apart or worth less than their group, only the best are asked about, all at once: what is known of them is far
+   * apart in memory. False where all of the best are among the few, or where those are not few.
+   */
+  #searchHoping(worth: ResourceWorth, own: Float64Array, less: Deduction | undefined): boolean {
+    const { apart, window } = this.taking;
+    if ((apart.listed + (less?.listed ?? 0)) * LESS_RARELY >= this.#cache.nodeOrder.length) return false;
+    const winners = this.#winners;
+    winners.begin(undefined, undefined, window);
+    this.#searchPools(worth, own);
+    return (apart.listed === 0 || winners.drop(apart)) && (less === undefined || winners.drop(less));
+  }
+
+  #searchPools(worth: ResourceWorth, own: Float64Array): void {
     const pools = this.#pools;
     const winners = this.#winners;
-    winners.begin(this.taking.apart.ifAny, less, this.taking.window);
     if (this.#bounds.length < pools.all.length) this.#bounds = new Float64Array(2 * pools.all.length);
     const bounds = this.#bounds;
     const judge = pools.judgeOf(worth);

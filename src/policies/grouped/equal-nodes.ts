@@ -113,7 +113,7 @@ export class EqualNodes implements EquallyGood {
       request.equals,
       exceptions.sample?.isOfWholeGroups === true ? exceptions.sample.looked : 0,
     );
-    if ((exceptions.less?.nodes.length ?? 0) > MANY + otherwise) return undefined;
+    if ((exceptions.less?.listed ?? 0) > MANY + otherwise) return undefined;
     const known = this.#upToDate(request, worth, otherwise);
     if (known === undefined || exceptions.less?.isRough === true) return undefined;
     this.#first = exceptions.sample?.start ?? 0;
@@ -261,14 +261,14 @@ export class EqualNodes implements EquallyGood {
       }
     }
     if (less === undefined) return;
-    const { nodes } = less;
-    for (let i = 0; i < nodes.length; i++) {
-      const node = nodes[i] as number;
-      // These may be many, and most of them not in the sample.
-      const place = cache.nodePosition(node);
-      if (sample?.hasPlace(place) !== false && this.#isAt(place) && less.of(node) > 0)
-        this.#leaveOutAt(place);
-    }
+    for (const nodes of less.lists)
+      for (let i = 0; i < nodes.length; i++) {
+        const node = nodes[i] as number;
+        // These may be many, and most of them not in the sample.
+        const place = cache.nodePosition(node);
+        if (sample?.hasPlace(place) !== false && this.#isAt(place) && less.of(node) > 0)
+          this.#leaveOutAt(place);
+      }
   }
 
   /** Does one of those found stand there? */

@@ -28,7 +28,7 @@ export interface UnnamedNodes {
   mayOverrate: boolean;
   /** Is this node one of them? It is live, and of a group that has a sample. */
   includes(node: number): boolean;
-  /** Shows those of a group that has some, in no order, until `visit` says true. Not of a sample. */
+  /** Shows those of a group that has some, in no order, until `visit` says true. */
   some(group: number, visit: (node: number) => boolean): void;
   /** Is it known that none of these nodes is feasible, named or not? */
   refuse(nodes: NodeCounts): boolean;

@@ -44,6 +44,11 @@ export class GroupAnswers {
     return true;
   }
 
+  /** Is it known that the group's nodes refuse such pods? */
+  isClosed(groups: NodeGroups, shape: PodShape, group: number): boolean {
+    return Boolean(this.#of(shape, groups).verdicts[group]);
+  }
+
   /** The first refusal of each node. */
   filter(
     groups: NodeGroups,

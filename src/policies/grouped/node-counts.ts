@@ -21,6 +21,21 @@ export class NodeCounts {
   /** By number: how many nodes have as many or more; missing at the end: none. */
   readonly #withMost: number[] = [0, 0, 0];
   #watchers = NOBODY;
+  /** By number, where somebody has asked. */
+  #above: Map<number, NodeCounts> | undefined;
+
+  /** The nodes that have more than so many, kept from now on; its counts mean nothing. */
+  above(most: number): NodeCounts {
+    if (most === 0) return this;
+    this.#above ??= new Map();
+    let above = this.#above.get(most);
+    if (above === undefined) {
+      above = new NodeCounts();
+      for (const node of this.nodes.slice(0, this.#withMost[most + 1] ?? 0)) above.add(node, 1);
+      this.#above.set(most, above);
+    }
+    return above;
+  }
 
   watch(watcher: NodeWatcher): void {
     this.#watchers = [...this.#watchers, watcher];
@@ -61,6 +76,7 @@ export class NodeCounts {
       return;
     }
     const before = this.#countAt(at);
+    this.#above?.get(delta > 0 ? before : before - 1)?.add(node, delta);
     // First or last of those that have as many: there it may have one more or less.
     const withMost = this.#withMost;
     if (delta > 0) {

@@ -11,11 +11,6 @@ export class NodeMarks {
     this.#marked = [];
   }
 
-  /** The marked nodes; one may come twice. */
-  get marked(): readonly number[] {
-    return this.#marked;
-  }
-
   add(node: number, amount: number): void {
     this.#marked.push(node);
     this.values[node] = (this.values[node] as number) + amount;

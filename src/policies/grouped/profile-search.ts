@@ -33,12 +33,16 @@ export class ProfileSearch implements PluginsOnSamples {
   readonly #firstOfRoom: GroupedRule | undefined;
   readonly #canSearch: boolean;
   /** False: more than a matter of cpu and memory. Shapes that ask for the same share theirs. */
-  readonly #worths = new ShapeMemory<ResourceWorth | false>();
+  #worths = new ShapeMemory<ResourceWorth | false>();
+  /** Of the images that nodes had when those were weighed. */
+  #imagesVersion = 0;
   readonly #worthsByKey = new Map<string, ResourceWorth>();
   #search: BestNodeSearch | undefined;
   readonly #sampleSearch = new SampleSearch();
   #pod: PodInfo | undefined;
   #knownGroups: ClusterGroups | undefined;
+  readonly #isClosed = (group: number): boolean =>
+    this.#pod !== undefined && this.#answers.isClosed(this.#groups.nodes, this.#pod.shape, group);
 
   /** `others`: the filters that `answers` does not speak for. */
   constructor(
@@ -122,10 +126,10 @@ export class ProfileSearch implements PluginsOnSamples {
   }
 
   apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
-    for (const rule of this.#judging) rule.apart?.(visit);
+    for (const rule of this.#judging) rule.apart?.(visit, this.#isClosed);
     // A rule that the profile has for its scores alone refuses nobody.
     for (const rule of this.#onlyScoring)
-      rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false));
+      rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false), this.#isClosed);
   }
 
   less(): Deduction | undefined {
@@ -139,6 +143,10 @@ export class ProfileSearch implements PluginsOnSamples {
 
   /** undefined where resources are more than a matter of cpu and memory. */
   #worthFor(shape: PodShape): ResourceWorth | undefined {
+    if (this.#imagesVersion !== this.#cache.imagesVersion) {
+      this.#imagesVersion = this.#cache.imagesVersion;
+      this.#worths = new ShapeMemory();
+    }
     let worth = this.#worths.get(shape);
     if (worth === undefined) {
       worth = this.#weigh(shape);
@@ -161,7 +169,8 @@ export class ProfileSearch implements PluginsOnSamples {
 
 function both(one: Deduction, other: Deduction): Deduction {
   return {
-    nodes: [...one.nodes, ...other.nodes],
+    lists: [...one.lists, ...other.lists],
+    listed: one.listed + other.listed,
     of: (node) => one.of(node) + other.of(node),
     mark: (nodes, count, marks) => {
       one.mark(nodes, count, marks);

@@ -86,20 +86,14 @@ export class RoomCounts {
     const rows = this.#rows;
     const cpuBefore = rows.cpuFree(node);
     const memoryBefore = rows.memoryFree(node);
-    const wasOpen = rows.isOpen(node);
-    this.barred.count(node, -1);
+    const offeredBefore = rows.isOpen(node) ? cpuBefore : Number.NaN;
     if (used === undefined) rows.clear(node, node + 1);
     else rows.set(node, pool.index, pool.tree.capacity, used, at, isFull);
-    this.barred.count(node, 1);
     const cpu = rows.cpuFree(node);
     const memory = rows.memoryFree(node);
-    this.#fitting.changed(
-      pool.fitting,
-      wasOpen ? cpuBefore : Number.NaN,
-      memoryBefore,
-      rows.isOpen(node) ? cpu : Number.NaN,
-      memory,
-    );
+    const offered = rows.isOpen(node) ? cpu : Number.NaN;
+    this.barred.changed(node, pool.index, offeredBefore, memoryBefore, offered, memory);
+    this.#fitting.changed(pool.fitting, offeredBefore, memoryBefore, offered, memory);
     this.#lackingCpu.changed(pool.index, cpuBefore, cpu);
     this.#lackingMemory.changed(pool.index, memoryBefore, memory);
   }

@@ -102,6 +102,13 @@ export class SampleWindow {
     return 32 * word + kthBit(bits, nth - this.#countBefore(32 * word));
   }
 
+  /** Shows the nodes at its places until `visit` says true. */
+  some(visit: (node: number) => boolean): void {
+    const { nodeOrder } = this.#cache;
+    for (let i = 0; i < this.looked; i++)
+      if (visit(nodeOrder[(this.start + i) % this.#total] as number)) return;
+  }
+
   /** Is this live node at one of the places? */
   includes(node: number): boolean {
     return this.hasPlace(this.#cache.nodePosition(node));

@@ -64,7 +64,12 @@ export class TakingNodes {
     (this.#unnamed[this.#pools.poolOf(node)?.group as number] as number) > 0 &&
     !this.apart.has(node);
   readonly #some = (group: number, visit: (node: number) => boolean): void => {
-    assert(this.#worth !== undefined && this.window === undefined, "all nodes were counted for a pod");
+    assert(this.#worth !== undefined, "nodes were counted for a pod");
+    if (this.window !== undefined) {
+      const { of } = this.#groups.nodes;
+      this.window.some((node) => of[node] === group && this.#includes(node) && visit(node));
+      return;
+    }
     const judge = this.#pools.judgeOf(this.#worth);
     const { ifAny } = this.apart;
     const unnamed = ifAny === undefined ? visit : (node: number) => !ifAny.has(node) && visit(node);

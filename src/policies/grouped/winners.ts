@@ -19,8 +19,10 @@ export interface Stretch {
 
 /** What nodes are worth less than the best of their group with the same resources. */
 export interface Deduction {
-  /** Of all others it is 0. */
-  readonly nodes: readonly number[];
+  /** Of nodes in none of them it is 0. */
+  readonly lists: readonly (readonly number[])[];
+  /** Their lengths together. */
+  readonly listed: number;
   /** Never below 0. */
   of(node: number): number;
   /** Sets `marks[i]` to 1 where `nodes[i]`, `i < count`, is worth less. They take the pod, and no search is under way. */
@@ -131,12 +133,12 @@ export class Winners {
     this.best = total;
   }
 
-  /** Leaves out those that are worth less after all. False where nobody is left. */
-  drop(less: Deduction): boolean {
+  /** Leaves out those that are marked. False where nobody is left. */
+  drop(worse: Pick<Deduction, "mark">): boolean {
     const { nodes, places } = this;
     if (this.#marks.length < this.count) this.#marks = new Uint8Array(nodes.length);
     const marks = this.#marks;
-    less.mark(nodes, this.count, marks);
+    worse.mark(nodes, this.count, marks);
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       places[kept] = places[i] as number;

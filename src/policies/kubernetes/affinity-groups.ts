@@ -1,54 +1,18 @@
 /** InterPodAffinity for many nodes at once: who is in which domain comes from counts by group of nodes. */
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../args.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
-import type { AffinityTerm, GroupedRule, PodInfo, PodShape, Rejection } from "../framework/types.js";
+import type { GroupedRule, PodInfo, Rejection } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
 import { NodeMarks } from "../grouped/node-marks.js";
-import { ClassSelection, type PodClass } from "../grouped/pod-classes.js";
-import {
-  EXISTING_ANTI_AFFINITY,
-  matchesAll,
-  REQUIRED_AFFINITY,
-  REQUIRED_ANTI_AFFINITY,
-  selectsForIncoming,
-} from "./affinity-filter.js";
-import { normalizedAffinity } from "./affinity-score.js";
-
-/** Pods of some classes, in whose domains of the key something is so. */
-interface Concern {
-  readonly topologyKey: string;
-  readonly weight: number;
-  readonly classes: () => readonly PodClass[];
-}
-
-/** What concerns pods of one shape. */
-interface AffinityPlan {
-  /** What selectors said holds as long as namespaces keep their labels. */
-  readonly namespacesVersion: number;
-  readonly matchesOwnAffinity: boolean;
-  /** A key each; the pods are those that match all required terms. */
-  readonly affinity: readonly Concern[];
-  readonly antiAffinity: readonly Concern[];
-  readonly preferences: readonly Concern[];
-  readonly objections: readonly Concern[];
-  readonly opinions: readonly Concern[];
-  /** Topology keys of the pod's own terms, without the hostname; and those of what others say of it. */
-  readonly ownKeys: readonly string[];
-  readonly heardKeys: readonly string[];
-}
-
-/** What pods with terms of their own say of pods with certain labels, found as their classes appear. */
-interface Hearsay {
-  readonly namespacesVersion: number;
-  readonly objections: Concern[];
-  readonly opinions: Concern[];
-  readonly keys: string[];
-  classesHeard: number;
-}
+import type { PodClass } from "../grouped/pod-classes.js";
+import type { Deduction } from "../grouped/winners.js";
+import { EXISTING_ANTI_AFFINITY, REQUIRED_AFFINITY, REQUIRED_ANTI_AFFINITY } from "./affinity-filter.js";
+import { AffinityScoring } from "./affinity-group-scores.js";
+import { ShunnedHosts } from "./affinity-hosts.js";
+import { type AffinityPlan, AffinityPlans, type Concern, mayRefuse } from "./affinity-plan.js";
 
 /** What is marked on a host of its own. */
 const NEAR_FRIEND = 1;
@@ -57,11 +21,7 @@ const OBJECTED_TO = 4;
 
 export class AffinityGroups implements GroupedRule {
   readonly #args: InterPodAffinityArgs;
-  /** By the pod's class: what is the same for all of it is found out once. */
-  readonly #plans = new WeakMap<PodClass, AffinityPlan>();
-  readonly #hearsay = new WeakMap<PodClass, Hearsay>();
-  /** Of shapes that no term concerns: how much there was to hear of when that was last so. */
-  readonly #unconcerned = new ShapeMemory<number>();
+  readonly #plans: AffinityPlans;
   #groups: ClusterGroups | undefined;
   /** undefined: no term concerns the pod. */
   #plan: AffinityPlan | undefined;
@@ -72,27 +32,29 @@ export class AffinityGroups implements GroupedRule {
   readonly #ordinary: (Rejection | undefined)[] = [];
   #judge: ((group: number, marks: number) => Rejection | undefined) | undefined;
   readonly #marks = new NodeMarks();
+  /** What the score is made of. */
+  #weighing: readonly Concern[] = [];
+  #shunned: ShunnedHosts | undefined;
+  readonly #scoring = new AffinityScoring();
+  #less: Deduction | undefined;
 
   constructor(args: InterPodAffinityArgs) {
     this.#args = args;
+    this.#plans = new AffinityPlans(args);
   }
 
   begin(groups: ClusterGroups, { shape }: PodInfo): boolean {
-    this.#plan = undefined;
-    this.#hasRules = false;
-    // Both only grow.
-    const news = groups.namespacesVersion + groups.pods.withTerms.length;
-    if (this.#unconcerned.get(shape) === news) return true;
-    const plan = this.#planOf(groups, shape);
+    const plan = this.#plans.of(groups, shape);
+    this.#plan = plan;
+    this.#hasRules = plan !== undefined && mayRefuse(plan);
+    this.#less = undefined;
+    if (plan === undefined) return true;
     this.#groups = groups;
     this.#judged = "nothing";
-    const { affinity, antiAffinity, objections, preferences, opinions } = plan;
-    this.#hasRules = affinity.length + antiAffinity.length + objections.length > 0;
-    if (!this.#hasRules && preferences.length + opinions.length === 0) {
-      this.#unconcerned.set(shape, news);
-      return true;
-    }
-    this.#plan = plan;
+    const { preferences, opinions } = plan;
+    const isDeaf = this.#args.ignorePreferredTermsOfExistingPods && preferences.length === 0;
+    this.#weighing = isDeaf ? [] : [...preferences, ...opinions];
+    this.#shunned = ShunnedHosts.of(groups, this.#weighing);
     return groups.nodes.hostsAreNodes && groups.ask(plan.ownKeys) && groups.ask(plan.heardKeys);
   }
 
@@ -120,7 +82,7 @@ export class AffinityGroups implements GroupedRule {
   apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     const groups = this.#groups;
     if (this.#plan === undefined || groups === undefined) return;
-    const { affinity, antiAffinity, objections, preferences, opinions } = this.#plan;
+    const { affinity, antiAffinity, objections } = this.#plan;
     const show = (concerns: readonly Concern[], areRefused: boolean): void => {
       for (const { topologyKey, classes } of concerns)
         if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on, areRefused);
@@ -129,43 +91,16 @@ export class AffinityGroups implements GroupedRule {
     show(antiAffinity, isEachHostNamed);
     show(objections, isEachHostNamed);
     show(affinity, false);
-    show(preferences, false);
-    show(opinions, false);
+    if (this.#shunned === undefined) show(this.#weighing, false);
   }
 
-  score({ nodes, groupOf, groups: present }: FeasibleNodes, totals: Float64Array, weight: number): void {
-    const groups = this.#groups;
-    const plan = this.#plan;
-    if (groups === undefined || plan === undefined) return;
-    const { preferences, opinions } = plan;
-    if (this.#args.ignorePreferredTermsOfExistingPods && preferences.length === 0) return;
-    if (preferences.length + opinions.length === 0) return;
-    const marks = this.#marks;
-    marks.clear(groups.cache.nodeIdsEnd);
-    const byKey = new Map<string, number[]>();
-    for (const concern of preferences) weigh(groups, concern, byKey, marks);
-    for (const concern of opinions) weigh(groups, concern, byKey, marks);
-    const ordinary = new Array<number>(groups.nodes.count).fill(0);
-    for (const [key, weights] of byKey) {
-      const { of } = groups.nodes.domains(key);
-      for (const group of present) {
-        const domain = of[group] as number;
-        if (domain >= 0) ordinary[group] = (ordinary[group] as number) + (weights[domain] as number);
-      }
-    }
-    const onHost = marks.values;
-    let min = Number.POSITIVE_INFINITY;
-    let max = Number.NEGATIVE_INFINITY;
-    for (let i = 0; i < nodes.length; i++) {
-      const raw = (ordinary[groupOf[i] as number] as number) + (onHost[nodes[i] as number] as number);
-      if (raw < min) min = raw;
-      if (raw > max) max = raw;
-    }
-    if (!(max > min)) return;
-    for (let i = 0; i < nodes.length; i++) {
-      const raw = (ordinary[groupOf[i] as number] as number) + (onHost[nodes[i] as number] as number);
-      totals[i] = (totals[i] as number) + weight * normalizedAffinity(raw, min, max - min);
-    }
+  score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
+    if (this.#groups === undefined || this.#plan === undefined || this.#weighing.length === 0) return;
+    this.#less = this.#scoring.score(this.#groups, this.#weighing, this.#shunned, feasible, totals, weight);
+  }
+
+  less(): Deduction | undefined {
+    return this.#less;
   }
 
   /** Sets up the verdicts of this attempt; hosts are marked unless the nodes are ordinary. */
@@ -195,99 +130,6 @@ export class AffinityGroups implements GroupedRule {
     };
     for (let group = 0; group < groups.nodes.count; group++) this.#ordinary[group] = this.#judge(group, 0);
   }
-
-  #planOf(groups: ClusterGroups, shape: PodShape): AffinityPlan {
-    const { labels, terms } = groups.pods.of(shape, false);
-    const own = terms ?? labels;
-    let plan = this.#plans.get(own);
-    if (plan?.namespacesVersion !== groups.namespacesVersion) {
-      plan = planFor(groups, shape, this.#hearsayOf(groups, labels));
-      this.#plans.set(own, plan);
-    }
-    this.#hear(groups, shape, this.#hearsayOf(groups, labels));
-    return plan;
-  }
-
-  #hearsayOf({ namespacesVersion }: ClusterGroups, labels: PodClass): Hearsay {
-    let hearsay = this.#hearsay.get(labels);
-    if (hearsay?.namespacesVersion !== namespacesVersion) {
-      hearsay = { namespacesVersion, objections: [], opinions: [], keys: [], classesHeard: 0 };
-      this.#hearsay.set(labels, hearsay);
-    }
-    return hearsay;
-  }
-
-  /** Asks classes with terms that have appeared since what they say of such a pod. */
-  #hear(groups: ClusterGroups, incoming: PodShape, heard: Hearsay): void {
-    const { pods: classes } = groups;
-    if (heard.classesHeard === classes.withTerms.length) return;
-    const labels = groups.cache.namespaceLabels(incoming.namespace);
-    for (const pods of classes.withTermsAbout(incoming.labels, heard.classesHeard)) {
-      const alone = [pods];
-      const say = (
-        to: Concern[],
-        terms: readonly AffinityTerm[],
-        weightOf: (term: AffinityTerm) => number,
-      ) => {
-        for (const term of terms) {
-          if (!term.matches(incoming, labels)) continue;
-          to.push({ topologyKey: term.topologyKey, weight: weightOf(term), classes: () => alone });
-          if (term.topologyKey !== LABEL_HOSTNAME && !heard.keys.includes(term.topologyKey))
-            heard.keys.push(term.topologyKey);
-        }
-      };
-      const { requiredAntiAffinity, requiredAffinity, preferredAffinity, preferredAntiAffinity } = pods.shape;
-      say(heard.objections, requiredAntiAffinity, () => 1);
-      const { hardPodAffinityWeight } = this.#args;
-      if (hardPodAffinityWeight > 0) say(heard.opinions, requiredAffinity, () => hardPodAffinityWeight);
-      say(heard.opinions, preferredAffinity, (term) => term.weight);
-      say(heard.opinions, preferredAntiAffinity, (term) => -term.weight);
-    }
-    heard.classesHeard = classes.withTerms.length;
-  }
-}
-
-function planFor(
-  groups: ClusterGroups,
-  shape: PodShape,
-  { objections, opinions, keys: heardKeys }: Hearsay,
-): AffinityPlan {
-  const { cache, pods } = groups;
-  const labelsOf = (other: PodShape) => cache.namespaceLabels(other.namespace);
-  const concern = (
-    { topologyKey, weight }: Pick<Concern, "topologyKey" | "weight">,
-    needed: readonly string[],
-    test: (other: PodShape) => boolean,
-  ): Concern => {
-    const selection = new ClassSelection(needed, (candidate) => test(candidate.shape));
-    return { topologyKey, weight, classes: () => selection.among(pods) };
-  };
-  const { requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity } = shape;
-  const selecting = (term: AffinityTerm, weight: number) =>
-    concern({ topologyKey: term.topologyKey, weight }, term.neededLabels, (other) =>
-      selectsForIncoming(term, other, labelsOf(other)),
-    );
-  const neededByAll = requiredAffinity.flatMap((term) => term.neededLabels);
-  return {
-    namespacesVersion: groups.namespacesVersion,
-    matchesOwnAffinity: matchesAll(requiredAffinity, shape, labelsOf(shape)),
-    affinity: [...new Set(requiredAffinity.map(({ topologyKey }) => topologyKey))].map((topologyKey) =>
-      concern({ topologyKey, weight: 1 }, neededByAll, (other) =>
-        matchesAll(requiredAffinity, other, labelsOf(other)),
-      ),
-    ),
-    antiAffinity: requiredAntiAffinity.map((term) => selecting(term, 1)),
-    preferences: [
-      ...preferredAffinity.map((term) => selecting(term, term.weight)),
-      ...preferredAntiAffinity.map((term) => selecting(term, -term.weight)),
-    ],
-    objections,
-    opinions,
-    ownKeys: [requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity]
-      .flatMap((terms) => terms.map(({ topologyKey }) => topologyKey))
-      .filter((key) => key !== LABEL_HOSTNAME),
-    heardKeys,
-  };
 }
 
 /** In which domains the pods of a concern are. */
@@ -335,46 +177,6 @@ function whereabouts(
     hasKey: (group) => (domains.of[group] as number) >= 0,
     isIn: (group) => present.has(domains.of[group] as number),
   };
-}
-
-/** Adds what the concern's pods weigh: on hosts as marks, in other domains to those of their key. All are whole numbers. */
-function weigh(
-  groups: ClusterGroups,
-  { topologyKey, weight, classes }: Concern,
-  byKey: Map<string, number[]>,
-  marks: NodeMarks,
-): void {
-  const { nodes } = groups;
-  for (const some of classes()) {
-    const { on } = some;
-    if (on.nodes.length === 0) continue;
-    if (topologyKey === LABEL_HOSTNAME) {
-      for (let i = 0; i < on.nodes.length; i++) {
-        const node = on.nodes[i] as number;
-        if (nodes.hasHostname(nodes.of[node] as number)) marks.add(node, weight * (on.counts[i] as number));
-      }
-      continue;
-    }
-    const domains = nodes.domains(topologyKey);
-    let weights = byKey.get(topologyKey);
-    if (weights === undefined) {
-      weights = new Array<number>(domains.count).fill(0);
-      byKey.set(topologyKey, weights);
-    }
-    // Many pods may have terms of their own: where each is on a node or two, that is all to look at.
-    if (on.nodes.length < some.byGroup.length) {
-      for (let i = 0; i < on.nodes.length; i++) {
-        const domain = domains.of[nodes.of[on.nodes[i] as number] as number] as number;
-        if (domain >= 0) weights[domain] = (weights[domain] as number) + weight * (on.counts[i] as number);
-      }
-      continue;
-    }
-    for (let group = 0; group < some.byGroup.length; group++) {
-      const domain = domains.of[group] as number;
-      if (domain >= 0)
-        weights[domain] = (weights[domain] as number) + weight * (some.byGroup[group] as number);
-    }
-  }
 }
 
 /** Visits the groups that the pods are in, some perhaps in parts; by node where those are fewer. */

@@ -90,7 +90,8 @@ export class SpreadScoring {
   ): Deduction {
     const { pods } = this.#raw;
     return {
-      nodes: pods.nodes,
+      lists: [pods.nodes],
+      listed: pods.nodes.length,
       of: (node) => {
         const onHost = pods.on(node);
         if (onHost === 0) return 0;

@@ -5,13 +5,13 @@ import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
 import type { GroupDomains } from "../grouped/node-groups.js";
-import { NodeMarks } from "../grouped/node-marks.js";
 import type { PodClass } from "../grouped/pod-classes.js";
 import type { Deduction } from "../grouped/winners.js";
 import type { SpreadTasks } from "./spread-constraints.js";
 import { MISSING_KEY, SKEW_TOO_LARGE } from "./spread-filter.js";
 import { SpreadScoring } from "./spread-group-scores.js";
-import { type GroupedConstraint, type SpreadPlan, SpreadPlans, type SpreadRule } from "./spread-plan.js";
+import { CrowdedHosts } from "./spread-hosts.js";
+import { type GroupedConstraint, type SpreadPlan, SpreadPlans } from "./spread-plan.js";
 
 /** By domain; no node takes part in counting. */
 const UNREGISTERED = -1;
@@ -25,9 +25,8 @@ export class SpreadGroups implements GroupedRule {
   /** By group: refused before the constraint over hosts is looked at, and after. */
   #before: (Rejection | undefined)[] = [];
   #after: (Rejection | undefined)[] = [];
-  /** More matching pods than this on a host are too many. */
-  #mostOnHost = Number.POSITIVE_INFINITY;
-  readonly #hosts = new NodeMarks();
+  readonly #hosts = new CrowdedHosts();
+  #isOverHosts = false;
   readonly #scoring = new SpreadScoring();
 
   constructor(tasks: SpreadTasks) {
@@ -42,7 +41,7 @@ export class SpreadGroups implements GroupedRule {
     return !plan.isTooSpecial && groups.nodes.hostsAreNodes && groups.ask(plan.labels);
   }
 
-  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {
     const groups = this.#groups;
     const plan = this.#plan;
     if (groups === undefined || plan === undefined || plan.hard.length === 0) return;
@@ -50,13 +49,13 @@ export class SpreadGroups implements GroupedRule {
     const { of } = groups.nodes;
     const before = this.#before;
     const after = this.#after;
-    const onHost = this.#hosts.values;
-    const most = this.#mostOnHost;
+    const hosts = this.#isOverHosts && !areOrdinary ? this.#hosts : undefined;
     for (let i = 0; i < count; i++) {
       if (verdicts[i] !== undefined) continue;
       const node = nodes[i] as number;
       const group = of[node] as number;
-      verdicts[i] = before[group] ?? ((onHost[node] as number) > most ? SKEW_TOO_LARGE : after[group]);
+      verdicts[i] =
+        before[group] ?? (hosts?.hasTooMany(node, group) === true ? SKEW_TOO_LARGE : after[group]);
     }
   }
 
@@ -64,12 +63,10 @@ export class SpreadGroups implements GroupedRule {
     return this.#plan?.hard.length === 0 ? end : keepUnrefused(this, nodes, from, end);
   }
 
-  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
-    const pods = this.#groups?.pods;
-    if (pods === undefined || this.#plan === undefined) return;
-    for (const { rule, counted } of this.#plan.hard) {
-      if (rule.isHostname) for (const { on } of counted.among(pods)) visit(on, false);
-    }
+  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void, isClosed: (group: number) => boolean): void {
+    if (this.#groups === undefined || this.#plan === undefined || this.#plan.hard.length === 0) return;
+    if (!this.#isCounted) this.#count(this.#groups, this.#plan.hard);
+    if (this.#isOverHosts) this.#hosts.apart(visit, isClosed);
   }
 
   score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
@@ -87,58 +84,27 @@ export class SpreadGroups implements GroupedRule {
     const { nodes } = groups;
     this.#before = new Array<Rejection | undefined>(nodes.count).fill(undefined);
     this.#after = new Array<Rejection | undefined>(nodes.count).fill(undefined);
-    this.#mostOnHost = Number.POSITIVE_INFINITY;
-    this.#hosts.clear(groups.cache.nodeIdsEnd);
+    this.#isOverHosts = false;
     let refusals = this.#before;
-    for (const { rule, counted, takesPart: fact } of hard) {
-      const takesPart = fact.among(groups);
-      const classes = counted.among(groups.pods);
+    for (const constraint of hard) {
+      const { rule, counted, takesPart } = constraint;
       if (rule.isHostname) {
         for (let group = 0; group < nodes.count; group++) {
           if (!nodes.hasHostname(group)) refusals[group] ??= MISSING_KEY;
         }
-        this.#mostOnHost = this.#countHosts(groups, rule, classes, takesPart);
+        this.#hosts.begin(groups, constraint);
+        this.#isOverHosts = true;
         refusals = this.#after;
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);
-      const counts = countDomains(groups, domains, classes, takesPart);
+      const counts = countDomains(groups, domains, counted.among(groups.pods), takesPart.among(groups));
       const most = rule.maxSkew - rule.selfMatch + leastOf(counts, rule.minDomains);
       for (let group = 0; group < nodes.count; group++) {
         const domain = domains.of[group] as number;
         if (domain < 0) refusals[group] ??= MISSING_KEY;
         else if (Math.max(0, counts[domain] as number) > most) refusals[group] ??= SKEW_TOO_LARGE;
       }
-    }
-  }
-
-  /** Marks hosts with their matching pods; returns how many are not too many. */
-  #countHosts(
-    { nodes }: ClusterGroups,
-    rule: SpreadRule,
-    classes: readonly PodClass[],
-    takesPart: readonly boolean[],
-  ): number {
-    const marks = this.#hosts;
-    markHosts(marks, classes, (node) => takesPart[nodes.of[node] as number] === true);
-    let hosts = 0;
-    for (let group = 0; group < nodes.count; group++)
-      if (takesPart[group] === true) hosts += nodes.sizes[group] as number;
-    const used = new Set(marks.marked);
-    let least = 0;
-    if (hosts >= rule.minDomains && used.size === hosts && hosts > 0) {
-      least = Number.POSITIVE_INFINITY;
-      for (const node of used) least = Math.min(least, marks.values[node] as number);
-    }
-    return rule.maxSkew - rule.selfMatch + least;
-  }
-}
-
-function markHosts(marks: NodeMarks, classes: readonly PodClass[], counts: (node: number) => boolean): void {
-  for (const { on } of classes) {
-    for (let i = 0; i < on.nodes.length; i++) {
-      const node = on.nodes[i] as number;
-      if (counts(node)) marks.add(node, on.counts[i] as number);
     }
   }
 }
