@@ -30,6 +30,9 @@ const NANO = 10n ** 9n;
 /** Everything of the default profile, or what C++ scans: room, the least allocated share and the balance. */
 export type Rules = "default profile" | "resources";
 
+/** A part of the spec of pods with these labels. */
+export type PodRule = (labels: Labels) => Partial<PodSpec>;
+
 export function profileFor(rules: Rules, percentageOfNodesToScore = 100): ProfileSpec {
   const whole = { ...defaultProfile(), percentageOfNodesToScore };
   if (rules === "default profile") return whole;
@@ -43,14 +46,17 @@ export class BigCluster {
   readonly #nominator = new Nominator();
   readonly #chance;
   readonly #shapes: PodShape[];
-  readonly #placed: { pod: PodInfo; node: number }[] = [];
+  readonly #placed: PodInfo[] = [];
+  /** Beside them. */
+  readonly #nodesOfPlaced: number[] = [];
   #pods = 0;
 
-  constructor(nodes: number, classes: number, fill = FILLED) {
+  /** `rule`: what pods of all classes ask for besides. */
+  constructor(nodes: number, classes: number, fill = FILLED, rule?: PodRule) {
     this.#chance = new RandomStreams(`bench/${nodes}/${classes}`).stream("cluster");
     this.cache = new SchedulerCache(this.#resources);
     for (let id = 0; id < nodes; id++) this.cache.addNode(this.#node(id));
-    this.#shapes = Array.from({ length: classes }, (_, id) => this.#shape(id));
+    this.#shapes = Array.from({ length: classes }, (_, id) => this.#shape(id, rule));
     const wanted = fill * nodes * NODE.cpuMilli;
     // Where memory is full before, that is that.
     for (let used = 0, node = 0, inVain = 0; used < wanted && inVain < nodes; node = (node + 1) % nodes) {
@@ -90,16 +96,14 @@ export class BigCluster {
 
   place(pod: PodInfo, node: number): void {
     this.cache.addPod(pod, node);
-    this.#placed.push({ pod, node });
+    this.#placed.push(pod);
+    this.#nodesOfPlaced.push(node);
   }
 
   /** Any pod leaves. */
   departure(): { readonly pod: PodInfo; readonly node: number } {
     const at = this.#chance.below(this.#placed.length);
-    const last = this.#placed.pop();
-    const leaving = this.#placed[at] ?? last;
-    if (leaving === undefined || last === undefined) throw new Error("there is a pod to leave");
-    if (at < this.#placed.length) this.#placed[at] = last;
+    const leaving = { pod: takeOut(this.#placed, at), node: takeOut(this.#nodesOfPlaced, at) };
     this.cache.removePod(leaving.pod, leaving.node);
     return leaving;
   }
@@ -131,7 +135,7 @@ export class BigCluster {
   }
 
   /** Services spread all; a tenth have affinity terms, others look at a label or tolerate the taint. */
-  #shape(id: number): PodShape {
+  #shape(id: number, rule: PodRule | undefined): PodShape {
     const labels: Labels = { app: `app-${id}` };
     const cpuMilli = 2000 + 500 * this.#chance.below(25);
     // Between six and eleven tenths of the same share of a node.
@@ -145,10 +149,20 @@ export class BigCluster {
       ...(id % 10 === 7 && {
         tolerations: [{ key: "dedicated", operator: "Exists" as const, value: "", effect: "" as const }],
       }),
+      ...rule?.(labels),
     };
     const defaultSpreadSelector = compileMatchLabels(labels);
     return compileShape({ namespace: "default", labels, spec, defaultSpreadSelector }, this.#resources, id);
   }
+}
+
+/** The last one takes its place. */
+function takeOut<T>(list: T[], at: number): T {
+  const taken = list[at];
+  const last = list.pop();
+  if (taken === undefined || last === undefined) throw new Error("there is a pod to leave");
+  if (at < list.length) list[at] = last;
+  return taken;
 }
 
 /** Never two of them on a host, or rather near each other in a zone. */

@@ -18,8 +18,8 @@ const SIZES = [...new Set([100, 1_000, 10_000, LARGEST])];
 const CLASSES = [1_000, 30, 1] as const;
 /** Of the cpu, when the decisions begin. */
 const PER_CENT_IN_USE = [70, 82, 95];
-/** So many decisions warm up each contender. */
-const WARM_UP = 4_000;
+/** So many decisions warm up each contender: until then code is compiled, and amounts are met for the first time. */
+const WARM_UP = 20_000;
 /** Decisions of which both scans' results are compared. */
 const COMPARED = 12;
 

@@ -1,5 +1,5 @@
 /**
- * All benches, one after the other: npm run bench [-- engine decisions scheduler large where raft idle flagship audit way page] [--json FILE]
+ * All benches, one after the other: npm run bench [-- engine decisions rules scheduler large where raft idle flagship audit way page] [--json FILE]
  *
  * Each prints figures of this machine and ratios to a baseline measured in the same run, so that a ratio means
  * something where the machine does not. The built files are measured; the benches themselves are loaded by jiti.
@@ -12,6 +12,7 @@ import { createJiti } from "jiti";
 const ALL = [
   "engine",
   "decisions",
+  "rules",
   "scheduler",
   "large",
   "where",

@@ -1,0 +1,82 @@
+/** What a decision costs where all pods have a rule about the others of their class, on a small cluster and on a large one in turns. */
+import type { Labels, TopologySpreadConstraint } from "../src/api/objects.js";
+import { BigCluster, type PodRule } from "./big-cluster.js";
+import { collectGarbage, figure } from "./built.js";
+import { interleaved, measurements } from "./report.js";
+import { Turnover } from "./turnover.js";
+
+const HOST = "kubernetes.io/hostname";
+const ZONE = "topology.kubernetes.io/zone";
+const SIZES = [1_000, process.argv.includes("small") ? 10_000 : 130_000] as const;
+const CLASSES = 1_000;
+const ROUNDS = 7;
+
+const about = (topologyKey: string, matchLabels: Labels) => ({
+  topologyKey,
+  labelSelector: { matchLabels, matchExpressions: [] },
+  matchLabelKeys: [],
+});
+const term = (key: string, labels: Labels) => ({
+  ...about(key, labels),
+  namespaces: [],
+  mismatchLabelKeys: [],
+});
+const rather = (labels: Labels) => ({
+  required: [],
+  preferred: [{ weight: 100, podAffinityTerm: term(HOST, labels) }],
+});
+const spread = (key: string, maxSkew: number, labels: Labels): TopologySpreadConstraint => ({
+  ...about(key, labels),
+  maxSkew,
+  whenUnsatisfiable: "DoNotSchedule",
+  nodeAffinityPolicy: "Honor",
+  nodeTaintsPolicy: "Ignore",
+});
+
+const RULES: Readonly<Record<string, PodRule>> = {
+  "DoNotSchedule over zones": (labels) => ({ topologySpreadConstraints: [spread(ZONE, 1, labels)] }),
+  "DoNotSchedule over hosts, maxSkew 1": (labels) => ({
+    topologySpreadConstraints: [spread(HOST, 1, labels)],
+  }),
+  "DoNotSchedule over hosts, maxSkew 2": (labels) => ({
+    topologySpreadConstraints: [spread(HOST, 2, labels)],
+  }),
+  "required anti-affinity over hosts": (labels) => ({
+    affinity: { podAntiAffinity: { required: [term(HOST, labels)], preferred: [] } },
+  }),
+  "preferred anti-affinity over hosts": (labels) => ({ affinity: { podAntiAffinity: rather(labels) } }),
+  "preferred affinity over hosts": (labels) => ({ affinity: { podAffinity: rather(labels) } }),
+};
+
+console.log(`All nodes scored, ${figure(CLASSES)} classes, µs on ${SIZES.map(figure).join(" and ")} nodes`);
+for (const [title, rule] of Object.entries(RULES)) {
+  const contenders = SIZES.map((nodes) => {
+    const cluster = new BigCluster(nodes, CLASSES, undefined, rule);
+    return { nodes, cluster, search: new Turnover(cluster, "default profile") };
+  });
+  for (const { search } of contenders) search.timed(6 * CLASSES);
+  collectGarbage();
+  const medianUs = interleaved(
+    ROUNDS,
+    Object.fromEntries(
+      contenders.map(({ nodes, search }) => [`${figure(nodes)} nodes`, () => search.timed(2_000)]),
+    ),
+  );
+  for (const { cluster, search } of contenders)
+    search.compare(new Turnover(cluster, "default profile", true), 6);
+  const otherwise = contenders.reduce((sum, { search }) => sum + search.counters.otherwise, 0);
+  const agrees = otherwise === 0;
+  measurements.push({
+    bench: "rules",
+    of: { rule: title },
+    medianUs,
+    rounds: ROUNDS,
+    counters: { otherwise },
+    agrees,
+  });
+  const [small = 0, large = 0] = Object.values(medianUs);
+  console.log(
+    `  ${title}: ${figure(small)} and ${figure(large)} (${figure(large / small)}x)${agrees ? "" : "; RESULTS DIFFER"}`,
+  );
+  if (!agrees) process.exitCode = 1;
+}
