@@ -5,7 +5,7 @@ export interface Measurement {
   readonly bench: string;
   /** What was measured: sizes and the like. */
   readonly of: Readonly<Record<string, string | number>>;
-  /** Median CPU time of one decision or event in µs, by contender; `rounds` interleaved rounds. */
+  /** Median CPU time of one decision or event in µs (or of a run, where `of` names another clock), by contender; `rounds` interleaved rounds. */
   readonly medianUs: Readonly<Record<string, number>>;
   readonly rounds: number;
   /** Exact figures, the same on every machine. */

@@ -186,8 +186,9 @@ function runWorker<Common, Job, Result>(
         set.onOutcome(answer.index, { status: "failed", error: answer.error });
         stop();
       } else {
-        set.onOutcome(answer.index, { status: "done", result: answer.replication });
+        // First, so that the worker does not wait while its result is written or shown.
         next();
+        set.onOutcome(answer.index, { status: "done", result: answer.replication });
       }
     });
     worker.on("error", (error) => {

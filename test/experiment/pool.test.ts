@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Cell, planCells, runOrder } from "../../src/experiment/plan.js";
-import { type CellOutcome, runCells } from "../../src/experiment/pool.js";
+import { type CellOutcome, runCells, runJobs } from "../../src/experiment/pool.js";
 import { studyOf, TASK } from "./study.js";
 
 const task = TASK;
@@ -42,6 +42,17 @@ describe("the pool", () => {
     expect(outcomes.every((outcome) => outcome.status === "done")).toBe(true);
     expect(finished).toHaveLength(6);
     expect(new Set(finished).size).toBe(6);
+  });
+
+  it("hands a worker its next cell before it deals with the last one's result", async () => {
+    const steps: string[] = [];
+    const jobs = (replication: number): Cell => {
+      steps.push(`out ${replication}`);
+      return { policyIndex: 0, replication };
+    };
+    const onOutcome = (index: number) => steps.push(`done ${index}`);
+    await runJobs({ common: studyOf(["ok"], 2), jobs, order: [0, 1], task, onOutcome }, { workers: 1 });
+    expect(steps).toEqual(["out 0", "out 1", "done 0", "done 1"]);
   });
 
   it("gives the same outcomes inline, with one worker and with three", async () => {
