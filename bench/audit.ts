@@ -22,7 +22,7 @@ for (const policy of study.policies) {
     });
     return (seconds * 1e6) / steps;
   };
-  const medianUs = interleaved(ROUNDS, { audited: microseconds(true), unaudited: microseconds(false) });
+  const medianUs = await interleaved(ROUNDS, { audited: microseconds(true), unaudited: microseconds(false) });
   const agrees = digests.size === 1;
   const of = { scenario: study.model.name, policy: policy.name };
   measurements.push({ bench: "audit", of, medianUs, rounds: ROUNDS, counters: { steps }, agrees });

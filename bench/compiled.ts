@@ -1,5 +1,5 @@
 /** Baselines in C++: compiled where g++ is present, given their input as a file of 64-bit integers. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, fork } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 
 export interface Compiled {
   /** What the program prints, in one line. */
-  run(words: Iterable<number>): string;
+  run(words: Iterable<number>): Promise<string>;
   remove(): void;
 }
 
@@ -24,12 +24,20 @@ export function compiled(source: string): Compiled | undefined {
     remove();
     return undefined;
   }
+  const starter = fork(fileURLToPath(new URL("starter.mjs", import.meta.url)), { execArgv: [] });
+  starter.on("exit", (code) => {
+    if (code !== 0) throw new Error(`${source} has failed`);
+  });
   return {
     run: (words) => {
       writeFileSync(file, wholeNumbers([...words]));
-      return execFileSync(program, [file], { encoding: "utf8" }).trim();
+      starter.send([program, file]);
+      return new Promise((resolve) => starter.once("message", (said) => resolve(String(said))));
     },
-    remove,
+    remove: () => {
+      starter.disconnect();
+      remove();
+    },
   };
 }
 

@@ -30,7 +30,8 @@ if (program === undefined) console.log("(no g++ here: without the scan in C++)")
 console.log(
   `All nodes scored, 1,000 classes, µs: the default profile on 1,000 and ${figure(LARGEST)} nodes; there resources alone, and C++`,
 );
-const growths = PER_CENT_IN_USE.map(againstSize);
+const growths: Growth[] = [];
+for (const perCent of PER_CENT_IN_USE) growths.push(await againstSize(perCent));
 const mean = (of: keyof Growth): number =>
   growths.reduce((sum, growth) => sum + growth[of], 0) / growths.length;
 console.log(
@@ -40,9 +41,9 @@ program?.remove();
 console.log(
   "The default profile at 82 %, µs: all nodes scored, and kube-scheduler's sample of them, each with its literal scan",
 );
-for (const classes of CLASSES) for (const nodes of SIZES) againstLiteral(nodes, classes);
+for (const classes of CLASSES) for (const nodes of SIZES) await againstLiteral(nodes, classes);
 
-function againstSize(perCentInUse: number): Growth {
+async function againstSize(perCentInUse: number): Promise<Growth> {
   const [classes] = CLASSES;
   const rounds = 15;
   const clusterOf = (nodes: number) => new BigCluster(nodes, classes, perCentInUse / 100);
@@ -53,7 +54,7 @@ function againstSize(perCentInUse: number): Growth {
   const resources = new Turnover(clusterOf(LARGEST), "resources");
   for (const contender of [small, whole, resources]) contender.timed(WARM_UP);
   collectGarbage();
-  const medianUs = interleaved(rounds, {
+  const medianUs = await interleaved(rounds, {
     "default profile, 1,000 nodes": () => settled(small, 2_000),
     "default profile": () => settled(whole, 2_000),
     "resources alone": () => settled(resources, 2_000),
@@ -76,7 +77,7 @@ function inWords({ small, whole, resources, scan }: Growth): string {
   );
 }
 
-function againstLiteral(nodes: number, classes: number): void {
+async function againstLiteral(nodes: number, classes: number): Promise<void> {
   const rounds = 5;
   const cluster = new BigCluster(nodes, classes);
   const few = Math.max(2, Math.min(100, Math.round(60_000 / nodes)));
@@ -87,7 +88,7 @@ function againstLiteral(nodes: number, classes: number): void {
     collectGarbage();
     search.timed(6 * many);
     literal.timed(few);
-    const medianUs = interleaved(rounds, {
+    const medianUs = await interleaved(rounds, {
       "default profile": () => settled(search, many),
       "its literal scan": () => settled(literal, few),
     });

@@ -164,7 +164,7 @@ function replay(operations: Float64Array, push: (time: number) => void, pop: () 
   return { ns: (seconds * 1e9) / operations.length, sum };
 }
 
-function compareOnRun(scenario: string, list: string, operations: Float64Array): void {
+async function compareOnRun(scenario: string, list: string, operations: Float64Array): Promise<void> {
   const sums = new Set<number>();
   const timed = ({ ns, sum }: { ns: number; sum: number }): number => {
     sums.add(sum);
@@ -180,7 +180,7 @@ function compareOnRun(scenario: string, list: string, operations: Float64Array):
     };
     return timed(replay(operations, (time) => list.push(time, 1, sequence++, 0), pop));
   };
-  const results = interleaved(15, {
+  const results = await interleaved(15, {
     "event list": () => replayed(new EventList()),
     "its heap alone": () => replayed(new EventHeap()),
     "radix list": () => {
@@ -193,9 +193,9 @@ function compareOnRun(scenario: string, list: string, operations: Float64Array):
         ),
       );
     },
-    "std::priority_queue": () => {
+    "std::priority_queue": async () => {
       if (program === undefined) return Number.NaN;
-      const [ns = "", sum = ""] = program.run(operations).split(" ");
+      const [ns = "", sum = ""] = (await program.run(operations)).split(" ");
       return timed({ ns: Number(ns), sum: Number(sum) });
     },
   });
@@ -213,4 +213,4 @@ function compareOnRun(scenario: string, list: string, operations: Float64Array):
 
 for (const scenario of ["../scenarios/production-centre-lost/scenario.yaml", "thousand-nodes/scenario.yaml"])
   for (const [nth, operations] of (await operationsOf(scenario, 2_000_000)).entries())
-    compareOnRun(scenario, nth === 0 ? "etcd" : "the cluster", operations);
+    await compareOnRun(scenario, nth === 0 ? "etcd" : "the cluster", operations);

@@ -18,12 +18,12 @@ export interface Measurement {
 export const measurements: Measurement[] = [];
 
 /** Takes the contenders in turn, round after round, so that a busy machine hurts all alike; medians by contender. */
-export function interleaved(
+export async function interleaved(
   rounds: number,
-  contenders: Readonly<Record<string, () => number>>,
-): Record<string, number> {
+  contenders: Readonly<Record<string, () => number | Promise<number>>>,
+): Promise<Record<string, number>> {
   const taken = Object.fromEntries(Object.keys(contenders).map((name) => [name, [] as number[]]));
   for (let round = 0; round < rounds; round++)
-    for (const [name, measure] of Object.entries(contenders)) taken[name]?.push(measure());
+    for (const [name, measure] of Object.entries(contenders)) taken[name]?.push(await measure());
   return Object.fromEntries(Object.entries(taken).map(([name, values]) => [name, median(values)]));
 }

@@ -56,7 +56,7 @@ for (const [title, rule] of Object.entries(RULES)) {
   });
   for (const { search } of contenders) search.timed(6 * CLASSES);
   collectGarbage();
-  const medianUs = interleaved(
+  const medianUs = await interleaved(
     ROUNDS,
     Object.fromEntries(
       contenders.map(({ nodes, search }) => [`${figure(nodes)} nodes`, () => search.timed(2_000)]),

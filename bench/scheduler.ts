@@ -234,7 +234,7 @@ const FILLED = [
   [50_000, 500_000, 0],
   [5_000, 150_000, 100],
 ] as const;
-const secondsByPods = interleaved(
+const secondsByPods = await interleaved(
   FILLS,
   Object.fromEntries(FILLED.map(([nodes, pods, percentage]) => [pods, () => fill(nodes, pods, percentage)])),
 );

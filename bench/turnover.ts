@@ -37,7 +37,7 @@ export class Turnover {
   }
 
   /** Decides by resources alone, and scan.cpp follows: the same pods on the same nodes. Returns what that needed for a decision, µs. */
-  followedBy(program: Compiled, decisions: number): number {
+  async followedBy(program: Compiled, decisions: number): Promise<number> {
     const { cache } = this.#cluster;
     const words: number[] = [cache.nodeOrder.length, NODE.cpuMilli, NODE.memoryBytes, NODE.pods];
     for (let node = 0; node < cache.nodeOrder.length; node++)
@@ -52,7 +52,7 @@ export class Turnover {
       if (decision.kind !== "scheduled" || left === undefined) words.push(-1, 0, -1, 0, 0);
       else words.push(decision.node, decision.feasible, left.node, ...amounts(left.pod));
     }
-    const [nanoseconds = "", otherwise = ""] = program.run(words).split(" ");
+    const [nanoseconds = "", otherwise = ""] = (await program.run(words)).split(" ");
     this.counters.otherwise += Number(otherwise);
     return Number(nanoseconds) / 1_000;
   }

@@ -40,7 +40,7 @@ for (const variant of study?.variants ?? []) {
     return (seconds * 1e6) / REPLICATIONS;
   };
 }
-const medianUs = interleaved(ROUNDS, contenders);
+const medianUs = await interleaved(ROUNDS, contenders);
 const agrees = digests.size === REPLICATIONS * Object.keys(contenders).length;
 const of = { scenario: study?.base.scenario.metadata.name ?? "" };
 measurements.push({ bench: "way", of, medianUs, rounds: ROUNDS, counters, agrees });
