@@ -3,7 +3,7 @@ import type { NodeCounts } from "./node-counts.js";
 import type { Pool } from "./pool.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
-import type { NodeSet } from "./winners.js";
+import type { Candidates, NodeSet } from "./winners.js";
 
 /** Fewer refusing nodes cost less to look at than to keep count of; so do those of more classes, which are others from pod to pod. */
 const KEPT_FROM_NODES = 48;
@@ -61,8 +61,8 @@ export class ApartNodes implements NodeSet {
     return (this.#marked.length > 0 && this.#isMarked[node] === 1) || this.#barred?.has(node) === true;
   }
 
-  /** Sets `marks[i]` to whether it {@link has} `nodes[i]`, `i < count`. */
-  mark(nodes: Int32Array, count: number, marks: Uint8Array): void {
+  /** Sets `marks[i]` to whether it {@link has} the i-th. */
+  mark({ nodes, count }: Candidates, marks: Uint8Array): void {
     for (let i = 0; i < count; i++) marks[i] = +this.has(nodes[i] as number);
   }
 

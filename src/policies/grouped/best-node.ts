@@ -12,6 +12,7 @@ import { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
 import { SampleSearch } from "./sample-search.js";
 import type { Sample } from "./sample-window.js";
+import type { ShareJudge } from "./share-judge.js";
 import { type FiltersOnSamples, TakingNodes } from "./taking-nodes.js";
 import { mostOf, searchTree } from "./tree-search.js";
 import { type Deduction, type EquallyGood, ListedEquals, type Stretch, Winners } from "./winners.js";
@@ -155,12 +156,19 @@ export class BestNodeSearch {
       first = pool;
       most = bound;
     }
-    if (first !== undefined) searchTree(first.tree, judge, own[first.group] as number, winners);
+    if (first !== undefined) this.#searchPool(first, judge, own);
     for (const pool of pools.all) {
       const bound = bounds[pool.index] as number;
       if (pool !== first && bound >= winners.best && bound > Number.NEGATIVE_INFINITY)
-        searchTree(pool.tree, judge, own[pool.group] as number, winners);
+        this.#searchPool(pool, judge, own);
     }
+  }
+
+  #searchPool({ tree, group }: Pool, judge: ShareJudge, own: Float64Array): void {
+    const winners = this.#winners;
+    const { best, count } = winners;
+    searchTree(tree, judge, own[group] as number, winners);
+    winners.areOf(group, winners.best === best ? count : 0);
   }
 
   /** Looks at each node of the sample that takes the pod. */

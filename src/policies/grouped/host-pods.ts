@@ -29,15 +29,25 @@ export class HostPods {
     return this.#single !== undefined;
   }
 
+  /** How many nodes have some. */
+  get size(): number {
+    return this.#single?.size ?? this.#nodes.length;
+  }
+
+  /** On the node that has most. */
+  get most(): number {
+    return this.#single?.most ?? this.#counts.reduce((most, count) => Math.max(most, count), 0);
+  }
+
   get isEmpty(): boolean {
-    return this.nodes.length === 0;
+    return this.size === 0;
   }
 
   /** No more nodes of the group have some. */
   mostNodesIn(group: number): number {
-    const { length } = this.nodes;
-    if (this.#single === undefined) return length;
-    return group < this.#singleByGroup.length ? Math.min(length, this.#singleByGroup[group] as number) : 0;
+    const { size } = this;
+    if (this.#single === undefined) return size;
+    return group < this.#singleByGroup.length ? Math.min(size, this.#singleByGroup[group] as number) : 0;
   }
 
   clear(): void {

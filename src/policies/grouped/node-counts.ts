@@ -15,10 +15,14 @@ export class NodeCounts {
   /** *Invariant:* `counts[i]`, above 0, belongs to `nodes[i]`; nodes with more come first. */
   readonly nodes: number[] = [];
   readonly counts: number[] = [];
+  /** What the lists say, without the wait for them: how many nodes they have, how many the first one has, and how many have several. */
+  size = 0;
+  most = 0;
+  #withSeveral = 0;
   /** A hash table with linear probing: a node, then its place in `nodes`. At most half full. */
   #table = new Int32Array(2 * 8).fill(EMPTY);
   #shift = 32 - 3;
-  /** By number: how many nodes have as many or more; missing at the end: none. */
+  /** By number from 2 on: how many nodes have as many or more; missing at the end: none. */
   readonly #withMost: number[] = [0, 0, 0];
   #watchers = NOBODY;
   /** By number, where somebody has asked. */
@@ -60,44 +64,49 @@ export class NodeCounts {
   /** Most nodes have one, and their place says so. */
   #countAt(at: number): number {
     const place = this.#table[at + 1] as number;
-    return place >= (this.#withMost[2] as number) ? 1 : (this.counts[place] as number);
+    return place >= this.#withSeveral ? 1 : (this.counts[place] as number);
   }
 
   add(node: number, delta: 1 | -1): void {
     const at = this.#find(node);
-    if (this.#table[at] === EMPTY) {
-      this.#table[at] = node;
-      this.#table[at + 1] = this.nodes.length;
-      this.nodes.push(node);
-      this.counts.push(delta);
-      this.#withMost[1] = this.nodes.length;
-      if (4 * this.nodes.length > this.#table.length) this.#grow();
-      for (const watcher of this.#watchers) watcher.listed(node);
-      return;
-    }
-    const before = this.#countAt(at);
-    this.#above?.get(delta > 0 ? before : before - 1)?.add(node, delta);
-    // First or last of those that have as many: there it may have one more or less.
-    const withMost = this.#withMost;
-    if (delta > 0) {
-      if (before + 1 === withMost.length) withMost.push(0);
-      const place = withMost[before + 1] as number;
-      this.#moveTo(place, at);
-      this.counts[place] = before + 1;
-      withMost[before + 1] = place + 1;
-      return;
-    }
-    const place = (withMost[before] as number) - 1;
-    this.#moveTo(place, at);
-    withMost[before] = place;
-    if (before > 1) {
-      this.counts[place] = before - 1;
-      return;
-    }
+    if (this.#table[at] === EMPTY) this.#list(node, at);
+    else if (delta < 0 && this.#countAt(at) === 1) this.#unlist(node, at);
+    else this.#recount(node, at, delta);
+  }
+
+  #list(node: number, at: number): void {
+    this.#table[at] = node;
+    this.#table[at + 1] = this.size++;
+    this.nodes.push(node);
+    this.counts.push(1);
+    if (this.most === 0) this.most = 1;
+    if (4 * this.size > this.#table.length) this.#grow();
+    for (const watcher of this.#watchers) watcher.listed(node);
+  }
+
+  #unlist(node: number, at: number): void {
+    this.#moveTo(--this.size, at);
     this.nodes.pop();
     this.counts.pop();
+    if (this.size === 0) this.most = 0;
     this.#free(at);
     for (const watcher of this.#watchers) watcher.unlisted(node);
+  }
+
+  /** The node becomes first or last of those that have as many: there it may have one more or less. */
+  #recount(node: number, at: number, delta: 1 | -1): void {
+    const before = this.#countAt(at);
+    const higher = Math.max(before, before + delta);
+    const withMost = this.#withMost;
+    if (higher === withMost.length) withMost.push(0);
+    const border = withMost[higher] as number;
+    const place = Math.min(border, border + delta);
+    this.#moveTo(place, at);
+    this.counts[place] = before + delta;
+    withMost[higher] = border + delta;
+    this.most = this.counts[0] as number;
+    this.#withSeveral = withMost[2] as number;
+    this.#above?.get(higher - 1)?.add(node, delta);
   }
 
   /** The node at `at` in the table changes places with another one that has as many. */

@@ -172,9 +172,9 @@ function both(one: Deduction, other: Deduction): Deduction {
     lists: [...one.lists, ...other.lists],
     listed: one.listed + other.listed,
     of: (node) => one.of(node) + other.of(node),
-    mark: (nodes, count, marks) => {
-      one.mark(nodes, count, marks);
-      other.mark(nodes, count, marks);
+    mark: (candidates, marks) => {
+      one.mark(candidates, marks);
+      other.mark(candidates, marks);
     },
     isRough: one.isRough || other.isRough,
   };

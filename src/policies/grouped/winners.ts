@@ -17,6 +17,13 @@ export interface Stretch {
   hasPlace(place: number): boolean;
 }
 
+/** The first `count` nodes, each with its group. */
+export interface Candidates {
+  readonly count: number;
+  readonly nodes: Int32Array;
+  readonly groups: Int32Array;
+}
+
 /** What nodes are worth less than the best of their group with the same resources. */
 export interface Deduction {
   /** Of nodes in none of them it is 0. */
@@ -25,8 +32,8 @@ export interface Deduction {
   readonly listed: number;
   /** Never below 0. */
   of(node: number): number;
-  /** Sets `marks[i]` to 1 where `nodes[i]`, `i < count`, is worth less. They take the pod, and no search is under way. */
-  mark(nodes: Int32Array, count: number, marks: Uint8Array): void;
+  /** Sets `marks[i]` to 1 where the i-th is worth less. They take the pod, and no search is under way. */
+  mark(candidates: Candidates, marks: Uint8Array): void;
   /** Samples may be overrated: any node may be worth less, and only {@link mark} knows. */
   readonly isRough: boolean;
 }
@@ -52,6 +59,8 @@ export class Winners {
   nodes = new Int32Array(64);
   /** Their places in the order of nodes, or {@link UNKNOWN}. */
   places = new Int32Array(64);
+  /** Their groups, as far as {@link areOf} was told. */
+  groups = new Int32Array(64);
   /** All 0 between calls. */
   #marks = new Uint8Array(0);
   /** The search leaves these to others. */
@@ -133,16 +142,22 @@ export class Winners {
     this.best = total;
   }
 
+  /** Those from this one on are of the group. */
+  areOf(group: number, from: number): void {
+    for (let i = from; i < this.count; i++) this.groups[i] = group;
+  }
+
   /** Leaves out those that are marked. False where nobody is left. */
   drop(worse: Pick<Deduction, "mark">): boolean {
     const { nodes, places } = this;
     if (this.#marks.length < this.count) this.#marks = new Uint8Array(nodes.length);
     const marks = this.#marks;
-    worse.mark(nodes, this.count, marks);
+    worse.mark(this, marks);
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       places[kept] = places[i] as number;
       nodes[kept] = nodes[i] as number;
+      this.groups[kept] = this.groups[i] as number;
       kept += 1 - (marks[i] as number);
       marks[i] = 0;
     }
@@ -169,6 +184,7 @@ export class Winners {
   #reserve(more: number): void {
     if (this.count + more <= this.nodes.length) return;
     this.nodes = withLength(this.nodes, 2 * (this.count + more));
+    this.groups = withLength(this.groups, this.nodes.length);
     this.places = withLength(this.places, this.nodes.length);
   }
 }

@@ -71,7 +71,7 @@ function deduction({ lists }: ShunnedHosts, of: Deduction["of"]): Deduction {
     lists,
     listed: lists.reduce((sum, { length }) => sum + length, 0),
     of,
-    mark: (nodes, count, marks) => {
+    mark: ({ nodes, count }, marks) => {
       for (let i = 0; i < count; i++) if (of(nodes[i] as number) > 0) marks[i] = 1;
     },
     isRough: false,

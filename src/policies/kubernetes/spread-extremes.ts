@@ -68,7 +68,7 @@ export class SpreadExtremes {
     }
     if (isRough) {
       if (crowded > 0) this.#findLowest(feasible, unnamed);
-      this.maxAtMost = this.#reckonWith(pods.counts[0] as number, feasible, unnamed);
+      this.maxAtMost = this.#reckonWith(pods.most, feasible, unnamed);
       return this.#fewest;
     }
     if (crowded > 0) this.#findFewest(groups, feasible, unnamed, crowded);
@@ -124,7 +124,7 @@ export class SpreadExtremes {
   #findMost({ nodes: { of } }: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes): void {
     const { nodes, counts, isSorted } = this.#raw.pods;
     const raw = this.#rawWith;
-    let onHostMost = isSorted ? (counts[0] as number) : highest(counts);
+    let onHostMost = this.#raw.pods.most;
     // No node that is still to come has a higher raw score.
     let most = this.#reckonWith(onHostMost, feasible, unnamed);
     let patience = this.#patience(feasible, unnamed);
@@ -256,10 +256,4 @@ export class SpreadExtremes {
     }
     return false;
   }
-}
-
-function highest(counts: readonly number[]): number {
-  let most = 0;
-  for (let i = 0; i < counts.length; i++) most = Math.max(most, counts[i] as number);
-  return most;
 }

@@ -5,7 +5,7 @@
 import { MAX_NODE_SCORE } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes, UnnamedNodes } from "../grouped/feasible-nodes.js";
-import type { Deduction } from "../grouped/winners.js";
+import type { Candidates, Deduction } from "../grouped/winners.js";
 import { SpreadExtremes } from "./spread-extremes.js";
 import type { SpreadPlan } from "./spread-plan.js";
 import { RawSpread } from "./spread-raw.js";
@@ -24,8 +24,6 @@ export class SpreadScoring {
   #bare = new Float64Array(0);
   /** By group: the score of its sample, not weighted. */
   #given = new Int32Array(0);
-  /** Of the nodes that are being marked. */
-  #groupOf = new Int32Array(0);
   /** By group: nodes with matching pods. */
   #matched = new Int32Array(0);
   readonly #raw = new RawSpread();
@@ -55,7 +53,7 @@ export class SpreadScoring {
     }
     const pods = this.#raw.pods;
     const isIgnored = this.#raw.isIgnored;
-    const matched = pods.nodes.length;
+    const matched = pods.size;
     const isRough =
       unnamed.mayOverrate &&
       pods.isSorted &&
@@ -91,17 +89,17 @@ export class SpreadScoring {
     const { pods } = this.#raw;
     return {
       lists: [pods.nodes],
-      listed: pods.nodes.length,
+      listed: pods.size,
       of: (node) => {
         const onHost = pods.on(node);
         if (onHost === 0) return 0;
         const group = groups.nodes.of[node] as number;
         return weight * ((this.#given[group] as number) - this.#normalized(group, onHost));
       },
-      mark: (nodes, count, marks) => {
-        if (this.#mark(groups, nodes, count, marks)) return;
+      mark: (candidates, marks) => {
+        if (this.#mark(candidates, marks)) return;
         this.#extremes.settle(groups, feasible, unnamed);
-        this.#mark(groups, nodes, count, marks);
+        this.#mark(candidates, marks);
       },
       isRough,
     };
@@ -111,11 +109,7 @@ export class SpreadScoring {
    * Marks nodes that score less than their samples were given. A score never falls as the highest raw score rises: false where the bounds
    * of that leave one in doubt.
    */
-  #mark({ nodes: { of } }: ClusterGroups, nodes: Int32Array, count: number, marks: Uint8Array): boolean {
-    if (this.#groupOf.length < count) this.#groupOf = new Int32Array(2 * count);
-    const groupOf = this.#groupOf;
-    // In loops that decide nothing, so that the waits for memory overlap.
-    for (let i = 0; i < count; i++) groupOf[i] = of[nodes[i] as number] as number;
+  #mark({ nodes, groups: groupOf, count }: Candidates, marks: Uint8Array): boolean {
     const onHosts = this.#raw.pods.onFew(nodes, count);
     const { max } = this.#extremes;
     for (let i = 0, isLess = false; i < count; i++) {
