@@ -4,6 +4,12 @@ import { type BigCluster, NODE, outcomeOf, type Rules } from "./big-cluster.js";
 import { cpuSeconds } from "./built.js";
 import type { Compiled } from "./compiled.js";
 
+/**
+ * The first one stays. V8 settles how large a class's objects are with the seventh: where all before it have been collected it leaves no
+ * room for fields, and those with many private ones become hash tables. Whoever is measured later would be an eighth slower.
+ */
+const kept: Turnover[] = [];
+
 export class Turnover {
   /** Pods so far, those that no node took, and those for which a baseline decided otherwise. */
   readonly counters = { decisions: 0, refused: 0, otherwise: 0 };
@@ -13,6 +19,7 @@ export class Turnover {
   constructor(cluster: BigCluster, rules: Rules, literalScan = false, percentageOfNodesToScore = 100) {
     this.#cluster = cluster;
     this.#scheduler = cluster.framework(rules, literalScan, percentageOfNodesToScore);
+    if (kept.length === 0) kept.push(this);
   }
 
   /** µs of CPU time a decision, with the pod's coming and another one's going: the mean, so that rare dear ones count. */
