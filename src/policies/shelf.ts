@@ -37,6 +37,7 @@ import { random } from "./research/random.js";
 import { roundRobin } from "./research/round-robin.js";
 import { targetLoadPacking } from "./research/target-load-packing.js";
 import { worstFit } from "./research/worst-fit.js";
+import { shelved, withOwnShortcuts } from "./shortcuts.js";
 
 /** kube-scheduler's plugins in its own (MultiPoint) order, then the policies for comparison. */
 export const SHELF: readonly PluginFactory[] = [
@@ -75,12 +76,12 @@ export const SHELF: readonly PluginFactory[] = [
   fgdGpuPacking,
   fgdGpuClustering,
   fgdRandom,
-];
+].map(shelved);
 
 /** The shelf by name, with a user's own policies added. Throws when two have the same name. */
 export function shelfWith(own: readonly PluginFactory[] = []): ReadonlyMap<string, PluginFactory> {
   const byName = new Map<string, PluginFactory>();
-  for (const factory of [...SHELF, ...own]) {
+  for (const factory of [...SHELF, ...own.map(withOwnShortcuts)]) {
     if (byName.has(factory.name)) {
       throw new Error(`policy ${factory.name} is on the shelf already; give yours another name`);
     }
