@@ -38,8 +38,9 @@ async function againstProcesses(policies: readonly string[]): Promise<void> {
   const halves = [policies.slice(0, policies.length / 2), policies.slice(policies.length / 2)];
   const cells = new Set<string>();
   for (let round = 0; round < ROUNDS; round++) {
+    if (round % 2 === 1) processes.push(await wallUs(halves, 0, cells));
     threads.push(await wallUs([policies], 2, cells));
-    processes.push(await wallUs(halves, 0, cells));
+    if (round % 2 === 0) processes.push(await wallUs(halves, 0, cells));
   }
   const agrees = cells.size === policies.length * REPLICATIONS;
   const ratios = threads.map((us, round) => us / (processes[round] as number));

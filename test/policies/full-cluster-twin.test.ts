@@ -250,13 +250,26 @@ for (const [title, profile, paths, deployments] of PROFILES)
     });
   });
 
-it("counts barred nodes right where pods ask for more different amounts than counts are kept for", () => {
+it.each([
+  1, 9,
+])("counts barred nodes right where pods shun %i kinds, and ask for more different amounts than counts are kept for", (kinds) => {
   const life = new Life("many sets", ALL);
-  const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") };
-  for (let i = 0; i < MOST_SETS + 400; i++) {
-    const labels = { app: i < 60 || i % 40 === 0 ? "lonely" : "other" };
-    const pod = life.cluster.pod({ labels, cpu: `${1_000 + (i % (MOST_SETS + 100))}m`, affinity });
-    if (i < 60 || i % 10 === 0 || i > MOST_SETS + 100) life.place(pod);
+  const { cluster } = life;
+  for (let i = 0; i < 60 * kinds; i++)
+    cluster.cache.addPod(
+      cluster.pod({ labels: { app: `lonely-${Math.floor(i / 60)}` }, cpu: "1" }),
+      i % NODES,
+    );
+  const sets = kinds === 1 ? 300 : MOST_SETS + 4;
+  for (let i = 0; i < sets + 300; i++) {
+    const app = `lonely-${i % kinds}`;
+    const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, app) };
+    const pod = cluster.pod({
+      labels: { app: i % 40 === 0 ? app : "other" },
+      cpu: `${1_000 + (i % sets)}m`,
+      affinity,
+    });
+    if (i % 20 === 0 || i > sets) life.place(pod);
     else life.schedulers[0].schedule(pod);
   }
 });

@@ -9,9 +9,12 @@ import type { NodeSet } from "./winners.js";
 
 /** A further one takes the place of the oldest. Each costs a bit a node. */
 export const MOST_SETS = 2048;
+/** The same of those about one list, each of which costs time when one of its nodes changes. */
+const MOST_SETS_A_LIST = 256;
 
 /** The nodes of some lists, for pods that ask for the same. */
 export interface BarredSet extends NodeSet, NodeWatcher {
+  readonly id: number;
   readonly lists: readonly NodeCounts[];
   readonly worth: ResourceWorth;
   /** By pool: how many of them have room, as {@link NodeRows} has it; missing at the end: none. */
@@ -73,11 +76,12 @@ export class BarredNodes {
   }
 
   #add(lists: readonly NodeCounts[], worth: ResourceWorth): BarredSet {
-    const id = this.#next;
-    this.#next = (id + 1) % MOST_SETS;
+    const others = this.#byFirstList.get(lists[0]) ?? [];
+    const id = others.at(-MOST_SETS_A_LIST)?.id ?? this.#next++ % MOST_SETS;
     this.#drop(id);
     if (id === 32 * this.#words) this.#resize(this.#nodeIdsEnd, 2 * this.#words);
     const set: BarredSet = {
+      id,
       lists,
       worth,
       withRoom: [],
@@ -90,7 +94,7 @@ export class BarredNodes {
     this.#sets[id] = set;
     this.#asked[2 * id] = worth.cpuMilli;
     this.#asked[2 * id + 1] = worth.memoryBytes;
-    this.#byFirstList.set(lists[0], [...(this.#byFirstList.get(lists[0]) ?? []), set]);
+    this.#byFirstList.set(lists[0], [...others, set]);
     for (const list of lists) {
       list.watch(set);
       for (const node of list.nodes) set.listed(node);

@@ -32,6 +32,9 @@ export class SampleWindow {
   #takingCount = 0;
   /** Places of the whole order. */
   #total = 0;
+  /** The nodes at so many of its first places. */
+  #passed = 0;
+  readonly #byGroup = new Map<number, number[]>();
 
   constructor(cache: SchedulerCache, pools: ResourcePools, places: PoolPlaces) {
     this.#cache = cache;
@@ -76,6 +79,7 @@ export class SampleWindow {
   #lay(start: number, end: number, isOfWholeGroups: boolean): void {
     this.#total = this.#cache.nodeOrder.length;
     this.start = start;
+    this.#passed = 0;
     this.looked = end < start ? end + this.#total - start : end - start;
     this.isOfWholeGroups = isOfWholeGroups;
   }
@@ -102,11 +106,19 @@ export class SampleWindow {
     return 32 * word + kthBit(bits, nth - this.#countBefore(32 * word));
   }
 
-  /** Shows the nodes at its places until `visit` says true. */
-  some(visit: (node: number) => boolean): void {
+  /** Shows the nodes of a group at its places until `visit` says true. For all groups together each place is passed once. */
+  some(groupOf: Int32Array, group: number, visit: (node: number) => boolean): void {
+    if (this.#passed === 0) this.#byGroup.clear();
+    if (this.#byGroup.get(group)?.some(visit) === true) return;
     const { nodeOrder } = this.#cache;
-    for (let i = 0; i < this.looked; i++)
-      if (visit(nodeOrder[(this.start + i) % this.#total] as number)) return;
+    while (this.#passed < this.looked) {
+      const node = nodeOrder[(this.start + this.#passed++) % this.#total] as number;
+      const own = groupOf[node] as number;
+      const met = this.#byGroup.get(own);
+      if (met === undefined) this.#byGroup.set(own, [node]);
+      else met.push(node);
+      if (own === group && visit(node)) return;
+    }
   }
 
   /** Is this live node at one of the places? */

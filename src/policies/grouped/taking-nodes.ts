@@ -34,6 +34,9 @@ const APART_MOST = 2;
 /** A pool costs as much as a look at so many nodes: it does not pay to count where they are smaller, unless they are few. */
 const NODES_A_POOL = 4;
 const MOST_POOLS_ANYWAY = 256;
+/** The same for samples, whose nodes are looked for among all of each pool. */
+const SAMPLED_A_POOL = 16;
+const MOST_SAMPLED_POOLS_ANYWAY = 32;
 
 /** All that it says is about the last pod of {@link find}. */
 export class TakingNodes {
@@ -67,7 +70,7 @@ export class TakingNodes {
     assert(this.#worth !== undefined, "nodes were counted for a pod");
     if (this.window !== undefined) {
       const { of } = this.#groups.nodes;
-      this.window.some((node) => of[node] === group && this.#includes(node) && visit(node));
+      this.window.some(of, group, (node) => this.#includes(node) && visit(node));
       return;
     }
     const judge = this.#pools.judgeOf(this.#worth);
@@ -89,7 +92,10 @@ export class TakingNodes {
     const groups = this.#groups.nodes.count;
     const { apart } = this;
     const pools = this.#pools;
-    const most = Math.max(MOST_POOLS_ANYWAY, (sample?.wanted ?? nodeOrder.length) / NODES_A_POOL);
+    const most =
+      sample === undefined
+        ? Math.max(MOST_POOLS_ANYWAY, nodeOrder.length / NODES_A_POOL)
+        : Math.max(MOST_SAMPLED_POOLS_ANYWAY, sample.wanted / SAMPLED_A_POOL);
     if (Math.max(groups, pools.all.length) > most) return false;
     apart.clear(nodeIdsEnd);
     filters.apart(apart.add);
