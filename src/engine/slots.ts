@@ -1,9 +1,6 @@
 /** A table for what does not fit into an event's numbers (a Raft message, an API request). One owner each. */
 import { assert } from "../assert.js";
 
-/** Few enough that handles of the first two million slots are small integers, which need no memory and no division. */
-const GENERATIONS = 1024;
-
 /**
  * Values by slot number. `put` returns a handle that carries the slot's generation, so that a handle kept past its
  * `take` is found out instead of reading somebody else's value.
@@ -22,17 +19,17 @@ export class SlotTable<T extends NonNullable<unknown>> {
   put(value: T): number {
     const slot = this.#free.pop() ?? this.#values.length;
     this.#values[slot] = value;
-    const generation = ((this.#generations[slot] ?? 0) + 1) % GENERATIONS;
+    const generation = ((this.#generations[slot] ?? 0) + 1) % 0x10_0000;
     this.#generations[slot] = generation;
-    return slot * GENERATIONS + generation;
+    return generation * 0x1_0000_0000 + slot;
   }
 
   /** The value of a handle that is still held; it stays held. */
   get(handle: number): T {
-    const slot = Math.floor(handle / GENERATIONS);
+    const slot = handle % 0x1_0000_0000;
     const value = this.#values[slot];
     assert(
-      value !== undefined && this.#generations[slot] === handle - slot * GENERATIONS,
+      value !== undefined && this.#generations[slot] === Math.floor(handle / 0x1_0000_0000),
       "a slot's handle used after its value was taken",
     );
     return value;
@@ -41,7 +38,7 @@ export class SlotTable<T extends NonNullable<unknown>> {
   /** Removes and returns the value of a handle that is still held. */
   take(handle: number): T {
     const value = this.get(handle);
-    const slot = Math.floor(handle / GENERATIONS);
+    const slot = handle % 0x1_0000_0000;
     this.#values[slot] = undefined;
     this.#free.push(slot);
     return value;

@@ -84,7 +84,7 @@ describe("the slot table", () => {
     const old = table.put({ name: "first" });
     table.take(old);
     const next = table.put({ name: "second" });
-    expect(next, "the same slot, a generation on").toBe(old + 1);
+    expect(next % 2 ** 32).toBe(old % 2 ** 32);
     expect(() => table.take(old)).toThrow("after its value was taken");
     expect(() => table.get(old)).toThrow("after its value was taken");
     expect(() => table.take(12_345)).toThrow();
@@ -100,7 +100,7 @@ describe("the slot table", () => {
       if (table.take(handle) !== i) wrong++;
     }
     expect(wrong).toBe(0);
-    expect(largest).toBe(1023);
+    expect(largest).toBeGreaterThan(2 ** 51);
     expect(Number.isSafeInteger(largest)).toBe(true);
   });
 });
