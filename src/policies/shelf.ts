@@ -1,4 +1,6 @@
 /** The one shelf: every plugin and policy there is. Help texts, the schema, tests and tables read it. */
+
+import { shelved } from "./framework/shortcuts.js";
 import type { PluginFactory } from "./framework/types.js";
 import { defaultPreemption } from "./kubernetes/default-preemption.js";
 import { dynamicResources } from "./kubernetes/dynamic-resources.js";
@@ -37,7 +39,6 @@ import { random } from "./research/random.js";
 import { roundRobin } from "./research/round-robin.js";
 import { targetLoadPacking } from "./research/target-load-packing.js";
 import { worstFit } from "./research/worst-fit.js";
-import { shelved, withOwnShortcuts } from "./shortcuts.js";
 
 /** kube-scheduler's plugins in its own (MultiPoint) order, then the policies for comparison. */
 export const SHELF: readonly PluginFactory[] = [
@@ -81,7 +82,7 @@ export const SHELF: readonly PluginFactory[] = [
 /** The shelf by name, with a user's own policies added. Throws when two have the same name. */
 export function shelfWith(own: readonly PluginFactory[] = []): ReadonlyMap<string, PluginFactory> {
   const byName = new Map<string, PluginFactory>();
-  for (const factory of [...SHELF, ...own.map(withOwnShortcuts)]) {
+  for (const factory of [...SHELF, ...own]) {
     if (byName.has(factory.name)) {
       throw new Error(`policy ${factory.name} is on the shelf already; give yours another name`);
     }

@@ -30,6 +30,11 @@ function lenient(name: string): PluginFactory {
   };
 }
 
+it("the shelf holds a user's factory as it was given", () => {
+  const own = lenient("TaintToleration");
+  expect(shelfWith([own]).get(own.name)).toBe(own);
+});
+
 describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) => {
   /** Says where a pod would go. */
   function scheduler(cluster: SmallCluster, replaced?: string): (pod: PodText) => string {

@@ -16,6 +16,7 @@ import { Permits } from "./permits.js";
 import { noNodes, PostFilterRunner } from "./post-filter-runner.js";
 import { feasibleNodesToFind } from "./sampling.js";
 import { type PluginScores, ScoreRunner } from "./score-runner.js";
+import { withOwnShortcuts } from "./shortcuts.js";
 import { TieBreak } from "./tie-break.js";
 import type {
   ClusterEvent,
@@ -88,7 +89,8 @@ export class SchedulingFramework {
         factory !== undefined,
         `profile ${profile.schedulerName} names ${entry.name}, which is on no shelf`,
       );
-      return { entry, plugin: factory.create(profile.args[entry.name], pluginContext) };
+      const plugin = factory.create(profile.args[entry.name], pluginContext);
+      return { entry, plugin: withOwnShortcuts(plugin, factory) };
     });
     this.#plugins = new Map(enabled.map(({ plugin }) => [plugin.name, plugin]));
     this.permits = new Permits(this.#plugins.values());
