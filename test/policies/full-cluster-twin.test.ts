@@ -250,9 +250,17 @@ for (const [title, profile, paths, deployments] of PROFILES)
     });
   });
 
-it.each([
-  1, 9,
-])("counts barred nodes right where pods shun %i kinds, and ask for more different amounts than counts are kept for", (kinds) => {
+it("counts barred nodes right where pods ask for more different amounts than counts are kept for", () => {
+  const life = new Life("many sets", ALL);
+  const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") };
+  for (let i = 0; i < 700; i++) {
+    const labels = { app: i < 60 || i % 10 === 0 ? "lonely" : "other" };
+    life.place(life.cluster.pod({ labels, cpu: `${1_000 + 5 * (i % 300)}m`, affinity }));
+  }
+});
+
+it("counts them right where pods shun so many kinds that not all sets are kept", () => {
+  const kinds = 9;
   const life = new Life("many sets", ALL);
   const { cluster } = life;
   for (let i = 0; i < 60 * kinds; i++)
@@ -260,7 +268,7 @@ it.each([
       cluster.pod({ labels: { app: `lonely-${Math.floor(i / 60)}` }, cpu: "1" }),
       i % NODES,
     );
-  const sets = kinds === 1 ? 300 : MOST_SETS + 4;
+  const sets = MOST_SETS + 4;
   for (let i = 0; i < sets + 300; i++) {
     const app = `lonely-${i % kinds}`;
     const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, app) };
