@@ -2,7 +2,7 @@
  * What the parts of the cluster share, and the faces they show each other. Each part is one class with one owner;
  * cluster.ts builds them and wires events to handlers.
  */
-import type { CountedDraws, RandomStreams } from "../engine/random.js";
+import { type CountedDraws, type RandomStreams, uniformOf } from "../engine/random.js";
 import type { Simulation } from "../engine/simulation.js";
 import { drawnUs } from "../engine/variates.js";
 import type { Micros } from "../units/time.js";
@@ -158,7 +158,7 @@ export class Noise {
 
   /** Uniform in [0, 1). */
   uniform(purpose: string): number {
-    return (this.#bits(purpose) >>> 0) / 0x1_0000_0000;
+    return uniformOf(this.#bits(purpose));
   }
 
   #bits(purpose: string): number {

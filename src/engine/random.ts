@@ -74,6 +74,11 @@ export function entityNumber(name: string): number {
   return (avalanche(high) >>> 11) * 0x1_0000_0000 + (avalanche(low) >>> 0);
 }
 
+/** A draw of {@link CountedDraws.bits} as a number in [0, 1). */
+export function uniformOf(bits: number): number {
+  return (bits >>> 0) / 0x1_0000_0000;
+}
+
 /** Draws computed from their address and up to two counters, in any order. */
 export class CountedDraws {
   readonly #key: number;
@@ -90,7 +95,7 @@ export class CountedDraws {
 
   /** Uniform in [0, 1), 32 bits, for this (a, b); the counters are non-negative integers below 2^53. */
   uniform(a: number, b = 0): number {
-    return (this.bits(a, b) >>> 0) / 0x1_0000_0000;
+    return uniformOf(this.bits(a, b));
   }
 
   /** The same draw as a signed 32-bit integer, which goes from function to function without being put on the heap. */

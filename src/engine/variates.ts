@@ -8,7 +8,7 @@
  */
 import { assert, unreachable } from "../assert.js";
 import type { Variate } from "../units/variate.js";
-import type { RandomStream } from "./random.js";
+import { type RandomStream, uniformOf } from "./random.js";
 import { inverseLowerGamma, logGamma, normalQuantile } from "./special-functions.js";
 
 export type { Variate } from "../units/variate.js";
@@ -49,7 +49,7 @@ export function quantile(variate: Variate, u: number): number {
 
 /** A delay in whole µs, at least 0: the quantile at a draw of `CountedDraws.bits`. For what is drawn for each message and each write. */
 export function drawnUs(variate: Variate, bits: number): number {
-  const u = (bits >>> 0) / 0x1_0000_0000;
+  const u = uniformOf(bits);
   if (variate.kind === "logNormal") return Math.round(logNormalQuantile(variate.mu, variate.sigma, u));
   return Math.max(0, Math.round(quantile(variate, u)));
 }

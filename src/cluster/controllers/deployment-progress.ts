@@ -34,12 +34,9 @@ export function progressAfter(
   nowUs: Micros,
 ): RolloutProgress {
   const reached = before?.reason === "NewReplicaSetAvailable";
-  if (reached && counts.replicas === counts.updated)
-    return { reason: before.reason, sinceUs: before.sinceUs, counts };
+  if (reached && counts.replicas === counts.updated) return recounted(before, counts);
   if (counts.updated === wanted && counts.replicas === wanted && counts.available === wanted) {
-    return reached
-      ? { reason: before.reason, sinceUs: before.sinceUs, counts }
-      : { reason: "NewReplicaSetAvailable", sinceUs: nowUs, counts };
+    return reached ? recounted(before, counts) : { reason: "NewReplicaSetAvailable", sinceUs: nowUs, counts };
   }
   if (before === undefined || hasAdvanced(before.counts, counts)) {
     return { reason: "ReplicaSetUpdated", sinceUs: nowUs, counts };
@@ -47,7 +44,12 @@ export function progressAfter(
   const isOverdue = before.reason === "ReplicaSetUpdated" && nowUs > before.sinceUs + deadlineUs;
   return isOverdue
     ? { reason: "ProgressDeadlineExceeded", sinceUs: nowUs, counts }
-    : { reason: before.reason, sinceUs: before.sinceUs, counts };
+    : recounted(before, counts);
+}
+
+/** Field by field: V8 is slow to spread what was spread itself. */
+function recounted({ reason, sinceUs }: RolloutProgress, counts: RolloutCounts): RolloutProgress {
+  return { reason, sinceUs, counts };
 }
 
 /** More new pods, fewer old ones, or more that are Ready or available (DeploymentProgressing). */
