@@ -38,12 +38,16 @@ const TEXTS = ["a", "b", "c", "d"].map((app, i) => ({
 }));
 
 describe.each([
-  [100, "random", 200],
-  [100, "name", 200],
-  [70, "random", 100],
-  [30, "random", 100],
-  [0, "name", 100],
-] as const)("scoring %i %% of hundreds of equal nodes, ties by %s", (percentage, tieBreak, least) => {
+  [100, "random", "spread", 200],
+  [100, "name", "spread", 200],
+  [70, "random", "spread", 100],
+  [30, "random", "spread", 100],
+  [0, "name", "spread", 100],
+  // Zones are worth the same then, and the last few best nodes of one are as good as the many of another.
+  [100, "random", "not spread", 200],
+  [30, "random", "not spread", 100],
+  [70, "name", "not spread", 100],
+] as const)("scoring %i %% of hundreds of equal nodes, ties by %s, %s", (percentage, tieBreak, how, least) => {
   it("chooses what the literal scan chooses, as pods and nodes come and go", () => {
     const chance = new RandomStreams("equals").stream("steps");
     const cluster = new SmallCluster([]);
@@ -75,7 +79,7 @@ describe.each([
     for (let step = 0; step < 900; step++) {
       // The last Deployment comes first, too: its nodes are among the many once others have caught up.
       const text = TEXTS[step < 700 ? (3 + (step >> 6)) % 4 : chance.below(4)];
-      const pod = cluster.pod(text ?? {});
+      const pod = cluster.pod({ ...text, ...(how !== "spread" && { defaultSpreadSelector: () => false }) });
       const decision = grouped.schedule(pod);
       expect(decision).toEqual(literal.schedule(pod));
       if (decision.kind !== "scheduled") continue;

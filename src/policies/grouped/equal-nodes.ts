@@ -2,9 +2,9 @@
  * Where many nodes are equally good for a pod, as where a cluster fills: who they are is remembered by what the pod asks for. For the
  * next such pod only those nodes are looked at that pods have come to or left since.
  */
-import { between, clearBit, countBits, kthBit, setBit } from "../../units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ApartNodes } from "./apart-nodes.js";
+import { CountedPlaces } from "./counted-places.js";
 import { KnownNodes } from "./known-nodes.js";
 import type { PoolPlaces } from "./pool-places.js";
 import type { ResourcePools } from "./resource-pools.js";
@@ -66,17 +66,21 @@ export class EqualNodes implements EquallyGood {
   #version = -1;
   readonly #winners = new Winners();
   readonly #listed: ListedEquals;
-  /** Of the last {@link find}: the bits, those pools' members to whom they count, and the places whose bit is missing for as long. */
-  #bits: Int32Array = new Int32Array(0);
-  readonly #from: Int32Array[] = [];
+  /** Of the last {@link find}. */
+  #many: CountedPlaces;
+  /** So many of them are not among the many, but in {@link #winners}. */
+  #listedToo = 0;
   /** At this place or after it stands the first of them. */
   #first = 0;
+  /** Left out of them for as long: a place, then its pool. */
   readonly #missing: number[] = [];
+  #missingEnd = 0;
 
   constructor(cache: SchedulerCache, pools: ResourcePools, places: PoolPlaces) {
     this.#cache = cache;
     this.#pools = pools;
     this.#places = places;
+    this.#many = new CountedPlaces(places, 0);
     this.#listed = new ListedEquals(cache, this.#winners);
   }
 
@@ -124,35 +128,42 @@ export class EqualNodes implements EquallyGood {
       if (winners.best > best) return this.#listed;
       this.#turnTo(known, own, best);
       request.equals = this.count;
-      if (exceptions.sample !== undefined) this.#keepWithin(exceptions.sample);
+      if (exceptions.sample !== undefined)
+        this.count = known.many.countIn(this.#first, exceptions.sample.looked);
       this.#leaveOut(exceptions);
-      if (this.count > 0) return winners.best < best ? this : undefined;
+      this.#listedToo = winners.best === best ? winners.count : 0;
+      this.count += this.#listedToo;
+      if (this.count > 0) return this;
       this.#restore();
       // Where the many have become few, they are listed, and others are known after them.
       if (isAgain || !known.forgetFew(own, best)) return undefined;
     }
   }
 
-  #keepWithin({ start, looked }: SampleWindow): void {
-    const total = this.#places.order.length;
-    const end = start + looked;
-    this.count = this.#countIn(start, Math.min(end, total)) + this.#countIn(0, end - total);
-  }
-
   nth(k: number, start: number): number {
-    const total = this.#places.order.length;
-    let left = k | 0;
-    for (let word = start >> 5, from = start; ; word++) {
-      if (word << 5 >= total) word = from = 0;
-      const bits = this.#word(word) & between(word, from, total);
-      const here = countBits(bits);
-      if (left < here) return this.#places.order[32 * word + kthBit(bits, left)] as number;
-      left -= here;
+    const { order } = this.#places;
+    let ofMany = k;
+    if (this.#listedToo > 0) {
+      const distanceOf = (node: number) =>
+        (this.#cache.nodePosition(node) - start + order.length) % order.length;
+      for (const distance of this.#winners.all().map(distanceOf).sort()) {
+        const before = this.#many.countIn(start, distance);
+        if (ofMany < before) break;
+        if (ofMany-- === before) return order[(start + distance) % order.length] as number;
+      }
     }
+    return order[this.#many.nth(ofMany, start)] as number;
   }
 
   all(): Int32Array {
-    return Int32Array.from({ length: this.count }, (_, k) => this.nth(k, this.#first));
+    const all = new Int32Array(this.count);
+    if (this.#listedToo > 0) all.set(this.#winners.all());
+    for (let i = this.#listedToo, from = this.#first; i < all.length; i++) {
+      const place = this.#many.nth(0, from);
+      all[i] = this.#places.order[place] as number;
+      from = place + 1;
+    }
+    return all;
   }
 
   /** Forgets everything where nodes came, left or changed their pools. */
@@ -192,7 +203,7 @@ export class EqualNodes implements EquallyGood {
   }
 
   #nothing(): KnownNodes {
-    const known = new KnownNodes(this.#cache, this.#pools, this.#places);
+    const known = new KnownNodes(this.#pools, this.#places);
     if (known.bytes * ++this.#kept > MOST_BYTES) {
       for (const request of this.#requests.values()) request.known = undefined;
       this.#kept = 1;
@@ -234,67 +245,44 @@ export class EqualNodes implements EquallyGood {
 
   /** To the best nodes of those pools whose total this is. */
   #turnTo(known: KnownNodes, own: Float64Array, best: number): void {
-    this.#bits = known.bits;
-    this.#from.length = 0;
+    const { many } = known;
+    this.#many = many;
+    many.chooseNone();
     this.count = 0;
     for (const { group, index } of this.#pools.all) {
       if ((own[group] as number) + (known.best[index] as number) !== best) continue;
-      this.count += known.counts[index] as number;
-      this.#from.push(this.#places.of(index));
+      this.count += many.counts[index] as number;
+      many.choose(index);
     }
-  }
-
-  /** The bits of 32 places, as far as they count. */
-  #word(at: number): number {
-    const from = this.#from;
-    let members = 0;
-    for (let i = 0; i < from.length; i++) members |= (from[i] as Int32Array)[at] as number;
-    return members & (this.#bits[at] as number);
   }
 
   #leaveOut({ apart, less, sample }: Exceptions): void {
+    for (const { nodes } of apart.lists) this.#leaveOutOf(nodes, sample, undefined);
+    if (less !== undefined) for (const nodes of less.lists) this.#leaveOutOf(nodes, sample, less);
+  }
+
+  /** With `less` only those that are worth less. */
+  #leaveOutOf(nodes: readonly number[], sample: SampleWindow | undefined, less: Deduction | undefined): void {
     const cache = this.#cache;
-    for (const { nodes } of apart.lists) {
-      for (const node of nodes) {
-        const place = cache.nodePosition(node);
-        if (sample?.hasPlace(place) !== false && this.#isAt(place)) this.#leaveOutAt(place);
-      }
+    const many = this.#many;
+    for (let i = 0; i < nodes.length; i++) {
+      const node = nodes[i] as number;
+      const place = cache.nodePosition(node);
+      // These may be many, and most of them not in the sample.
+      if (place < 0 || sample?.hasPlace(place) === false) continue;
+      const pool = many.poolAt(place);
+      if (pool < 0 || less?.of(node) === 0) continue;
+      many.delete(place, pool);
+      this.#missing[this.#missingEnd++] = place;
+      this.#missing[this.#missingEnd++] = pool;
+      this.count--;
     }
-    if (less === undefined) return;
-    for (const nodes of less.lists)
-      for (let i = 0; i < nodes.length; i++) {
-        const node = nodes[i] as number;
-        // These may be many, and most of them not in the sample.
-        const place = cache.nodePosition(node);
-        if (sample?.hasPlace(place) !== false && this.#isAt(place) && less.of(node) > 0)
-          this.#leaveOutAt(place);
-      }
-  }
-
-  /** Does one of those found stand there? */
-  #isAt(place: number): boolean {
-    return place >= 0 && (this.#word(place >> 5) & (1 << (place & 31))) !== 0;
-  }
-
-  #leaveOutAt(place: number): void {
-    clearBit(this.#bits, place);
-    this.#missing.push(place);
-    this.count--;
   }
 
   #restore(): void {
-    for (const place of this.#missing) setBit(this.#bits, place);
-    this.#missing.length = 0;
-  }
-
-  /** How many of those found stand at these places. */
-  #countIn(from: number, end: number): number {
-    let count = 0;
-    const last = (end - 1) >> 5;
-    for (let word = from >> 5; word <= last; word++) {
-      const isWhole = word << 5 >= from && word < last;
-      count += countBits(isWhole ? this.#word(word) : this.#word(word) & between(word, from, end));
-    }
-    return count;
+    const missing = this.#missing;
+    for (let i = 0; i < this.#missingEnd; i += 2)
+      this.#many.add(missing[i] as number, missing[i + 1] as number);
+    this.#missingEnd = 0;
   }
 }

@@ -1,5 +1,4 @@
-import { clearBit, hasBit, setBit } from "../../units/bits.js";
-import type { SchedulerCache } from "../framework/cache.js";
+import { CountedPlaces } from "./counted-places.js";
 import { Score } from "./layout.js";
 import type { Pool } from "./pool.js";
 import type { PoolPlaces } from "./pool-places.js";
@@ -20,31 +19,24 @@ const LISTED_IN_ALL = 128;
 export class KnownNodes {
   /** By pool: what the many are worth. NaN: not known; -Infinity: no node has room but for those listed. */
   readonly best: Float64Array;
-  /** By pool: how many they are; 0 where they are not known. */
-  readonly counts: Int32Array;
-  /** A bit for each place in the order of nodes. */
-  readonly bits: Int32Array;
+  /** Where they stand; nowhere of a pool that is not known. */
+  readonly many: CountedPlaces;
   /** *Invariant:* where the many of a pool are known, exactly those of its nodes that are worth more, and what they are worth. */
   readonly listed = new Map<number, number>();
   /** Of each pool. */
   readonly #mostListed: number;
-  readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
-  readonly #places: PoolPlaces;
 
   /** Nothing is known yet. Valid as long as nodes stay in their pools. */
-  constructor(cache: SchedulerCache, pools: ResourcePools, places: PoolPlaces) {
-    this.#cache = cache;
+  constructor(pools: ResourcePools, places: PoolPlaces) {
     this.#pools = pools;
-    this.#places = places;
     this.#mostListed = Math.min(MOST_LISTED, Math.floor(LISTED_IN_ALL / pools.all.length));
     this.best = new Float64Array(pools.all.length).fill(Number.NaN);
-    this.counts = new Int32Array(pools.all.length);
-    this.bits = new Int32Array(places.words);
+    this.many = new CountedPlaces(places, pools.all.length);
   }
 
   get bytes(): number {
-    return 4 * this.bits.length + 12 * this.counts.length;
+    return this.many.bytes + this.best.byteLength;
   }
 
   /** The node that has changed may be one of the best now, or no longer. `at`: of the change, in {@link ResourcePools.changed}. */
@@ -57,7 +49,7 @@ export class KnownNodes {
     if (Number.isNaN(best)) return;
     const pool = pools.all[index] as Pool;
     const place = (changed[at + Change.Place] as number) | 0;
-    const isOne = hasBit(this.bits, place);
+    const isOne = this.many.has(place);
     const score = worth.score(pool.tree.capacity, changed, at);
     const now = score === Score.NoRoom ? Number.NEGATIVE_INFINITY : score;
     if (!isOne && now < best) {
@@ -67,15 +59,12 @@ export class KnownNodes {
     }
     if (now > best) this.listed.set(node, now);
     else this.listed.delete(node);
-    const count = this.counts[index] as number;
     if (now === best && now > Number.NEGATIVE_INFINITY) {
       if (isOne) return;
-      setBit(this.bits, place);
-      this.counts[index] = count + 1;
+      this.many.add(place, index);
     } else if (isOne) {
-      clearBit(this.bits, place);
-      this.counts[index] = count - 1;
-      if (count === 1) this.#forget(index);
+      this.many.delete(place, index);
+      if (this.many.counts[index] === 0) this.#forget(index);
     }
     if (this.listed.size > 2 * LISTED_IN_ALL) this.#forget(index);
   }
@@ -84,7 +73,7 @@ export class KnownNodes {
   forgetFew(own: Float64Array, best: number): boolean {
     let isAny = false;
     for (const { group, index } of this.#pools.all) {
-      const count = this.counts[index] as number;
+      const count = this.many.counts[index] as number;
       const total = (own[group] as number) + (this.best[index] as number);
       if (count === 0 || count > this.#mostListed || total !== best) continue;
       this.#forget(index);
@@ -103,19 +92,13 @@ export class KnownNodes {
       if (winners.count === 0 || listed > this.#mostListed) break;
       for (const node of winners.all()) this.listed.set(node, winners.best);
     }
-    for (const node of winners.all()) setBit(this.bits, this.#cache.nodePosition(node));
-    this.counts[pool.index] = winners.count;
+    for (let i = 0; i < winners.count; i++) this.many.add(winners.places[i] as number, pool.index);
     this.best[pool.index] = winners.best;
     return winners.best;
   }
 
   #forget(pool: number): void {
-    if ((this.counts[pool] as number) > 0) {
-      const members = this.#places.of(pool);
-      for (let word = 0; word < members.length; word++)
-        this.bits[word] = (this.bits[word] as number) & ~(members[word] as number);
-    }
-    this.counts[pool] = 0;
+    this.many.clear(pool);
     this.best[pool] = Number.NaN;
     for (const node of this.listed.keys())
       if (this.#pools.poolOf(node)?.index === pool) this.listed.delete(node);

@@ -64,7 +64,8 @@ export class SampleWindow {
     const total = places.order.length;
     const all = this.#countBefore(total);
     // The one after the last ends the walk, perhaps after another beginning.
-    const last = this.#placeOf((this.#countBefore(start) + wanted) % all);
+    const nth = (this.#countBefore(start) + wanted) % all;
+    const last = all === total ? nth : this.#placeOf(nth);
     for (let i = 0; i < this.#takingCount; i++) counts[(pools[taking[i] as number] as Pool).group] = 0;
     for (let i = 0; i < this.#takingCount; i++) {
       const { group, index } = pools[taking[i] as number] as Pool;
