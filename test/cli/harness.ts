@@ -105,11 +105,12 @@ export class Workshop {
   }
 
   #run(program: string, words: readonly string[]): Promise<Ended> {
-    return new Promise((resolve) => {
+    return new Promise((resolve, reject) => {
       const options = { cwd: this.folder, maxBuffer: 64 * 1024 * 1024 };
       execFile(program, words, options, (error, stdout, stderr) => {
-        const code = error === null ? 0 : typeof error.code === "number" ? error.code : -1;
-        resolve({ code, stdout, stderr });
+        const code = error === null ? 0 : error.code;
+        if (typeof code === "number") resolve({ code, stdout, stderr });
+        else reject(new Error(`${words.join(" ")} ended by ${error?.signal ?? code}:\n${stderr}`));
       });
     });
   }
