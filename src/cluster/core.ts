@@ -4,7 +4,7 @@
  */
 import { type CountedDraws, type RandomStreams, uniformOf } from "../engine/random.js";
 import type { Simulation } from "../engine/simulation.js";
-import { drawnUs } from "../engine/variates.js";
+import { WholeDelays } from "../engine/whole-delays.js";
 import type { Micros } from "../units/time.js";
 import type { Variate } from "../units/variate.js";
 import type { EventName } from "./events.js";
@@ -136,6 +136,14 @@ export interface Controller {
   onChange(change: ApiChange): void;
 }
 
+interface Purpose {
+  readonly draws: CountedDraws;
+  moment: Micros;
+  nth: number;
+  /** Of the variate that was drawn from last. */
+  delays: WholeDelays | undefined;
+}
+
 /**
  * Costs of single steps. A draw is addressed by purpose, moment and number within that moment, so that one policy's
  * extra step shifts nobody else's draws.
@@ -143,7 +151,7 @@ export interface Controller {
 export class Noise {
   readonly #streams: RandomStreams;
   readonly #now: () => Micros;
-  readonly #purposes = new Map<string, { readonly draws: CountedDraws; moment: Micros; nth: number }>();
+  readonly #purposes = new Map<string, Purpose>();
 
   constructor(streams: RandomStreams, now: () => Micros) {
     this.#streams = streams;
@@ -153,20 +161,26 @@ export class Noise {
   /** A draw of `variate` in whole µs, at least 0. */
   us(purpose: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
-    return drawnUs(variate, this.#bits(purpose));
+    const own = this.#of(purpose);
+    if (own.delays?.variate !== variate) own.delays = WholeDelays.of(variate);
+    return own.delays.us(this.#bits(own));
   }
 
   /** Uniform in [0, 1). */
   uniform(purpose: string): number {
-    return uniformOf(this.#bits(purpose));
+    return uniformOf(this.#bits(this.#of(purpose)));
   }
 
-  #bits(purpose: string): number {
+  #of(purpose: string): Purpose {
     let own = this.#purposes.get(purpose);
     if (own === undefined) {
-      own = { draws: this.#streams.counted(`noise/${purpose}`), moment: -1, nth: 0 };
+      own = { draws: this.#streams.counted(`noise/${purpose}`), moment: -1, nth: 0, delays: undefined };
       this.#purposes.set(purpose, own);
     }
+    return own;
+  }
+
+  #bits(own: Purpose): number {
     const now = this.#now();
     if (now !== own.moment) {
       own.moment = now;

@@ -5,6 +5,7 @@
 import { assert } from "../assert.js";
 import type { CountedDraws } from "../engine/random.js";
 import { quantile, scaled } from "../engine/variates.js";
+import { WholeDelays } from "../engine/whole-delays.js";
 import { linkBetween } from "../topology/topology.js";
 import { type Micros, SECOND } from "../units/time.js";
 import type { Variate } from "../units/variate.js";
@@ -36,6 +37,7 @@ interface DirectedLink {
   latency: number;
   readonly slowness: SlowLine[];
   readonly delays: CountedDraws;
+  readonly usual: WholeDelays;
   /** When the last message left whose latency was drawn in turn, and how many had left at that moment with it. */
   momentUs: Micros;
   nth: number;
@@ -79,7 +81,8 @@ export class NetworkState implements Network {
           oneWayUs,
           ...{ ownLoss: loss, loss, latency: 1, slowness: [] },
           delays: core.streams.counted(`noise/${name}`),
-          momentUs: -1,
+          usual: WholeDelays.of(oneWayUs),
+          momentUs: Number.NEGATIVE_INFINITY,
           nth: 0,
           cuts: 0,
           broken: 0,
@@ -122,6 +125,7 @@ export class NetworkState implements Network {
     const { now } = this.#core.sim;
     link.nth = link.momentUs === now ? link.nth + 1 : 0;
     link.momentUs = now;
+    if (latency === 1) return link.usual.us(delays.bits(now, link.nth));
     return Math.max(0, Math.round(latency * quantile(oneWayUs, delays.uniform(now, link.nth))));
   }
 

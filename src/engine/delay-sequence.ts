@@ -1,6 +1,7 @@
 /** Delays that are drawn one after the other, by number. */
 import type { Micros } from "../units/time.js";
-import { drawnUs, type Variate } from "./variates.js";
+import type { Variate } from "./variates.js";
+import { WholeDelays } from "./whole-delays.js";
 
 /** Computed at a time: a processor works on several of them at once, and waits for each step of a single one. */
 const AHEAD = 32;
@@ -29,6 +30,7 @@ export class DelaySequence {
     this.#variate = variate;
     this.#first += this.#taken;
     this.#taken = 0;
-    for (let i = 0; i < AHEAD; i++) this.#aheadUs[i] = drawnUs(variate, this.#bitsOf(this.#first + i));
+    const delays = WholeDelays.of(variate);
+    for (let i = 0; i < AHEAD; i++) this.#aheadUs[i] = delays.us(this.#bitsOf(this.#first + i));
   }
 }

@@ -47,7 +47,7 @@ export function quantile(variate: Variate, u: number): number {
   }
 }
 
-/** A delay in whole µs, at least 0: the quantile at a draw of `CountedDraws.bits`. For what is drawn for each message and each write. */
+/** A delay in whole µs, at least 0: the quantile at a draw of `CountedDraws.bits`. */
 export function drawnUs(variate: Variate, bits: number): number {
   const u = uniformOf(bits);
   if (variate.kind === "logNormal") return Math.round(logNormalQuantile(variate.mu, variate.sigma, u));

@@ -1,0 +1,31 @@
+import { describe, expect, it } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
+import { drawnUs, type Variate } from "../../src/engine/variates.js";
+import { WholeDelays } from "../../src/engine/whole-delays.js";
+
+const VARIATES: readonly Variate[] = [
+  ...[0.4, 2.5, 250, 15_000, 3e6, 1e13].flatMap((median) =>
+    [0, 1e-9, 0.05, 0.5, 1.3, 4].map(
+      (sigma): Variate => ({ kind: "logNormal", mu: Math.log(median), sigma }),
+    ),
+  ),
+  { kind: "uniform", min: -100, max: 900 },
+  { kind: "empirical", values: [1, 500, 20_000], weights: [1, 0.001, 1] },
+];
+
+describe.each(VARIATES)("whole delays of %j", (variate) => {
+  it("are the rounded quantiles, also on both sides of a step", () => {
+    const draws = new RandomStreams("whole").counted("draws");
+    const asked = [0, 1, -1, 2 ** 31 - 1, -(2 ** 31)];
+    for (let nth = 0; nth < 2_000; nth++) {
+      const bits = draws.bits(nth, 0);
+      const us = drawnUs(variate, bits);
+      let last = bits >>> 0;
+      for (let step = 2 ** 31; step >= 1; step /= 2)
+        if (last + step < 2 ** 32 && drawnUs(variate, (last + step) | 0) === us) last += step;
+      asked.push(bits, last | 0, (last + 1) | 0);
+    }
+    const delays = WholeDelays.of(variate);
+    expect(asked.filter((bits) => !Object.is(delays.us(bits), drawnUs(variate, bits)))).toEqual([]);
+  });
+});
