@@ -91,10 +91,7 @@ export class WriteAheadLog {
 
   /** The disk has everything through `sequence`. */
   persisted(sequence: number): void {
-    if (!(sequence <= this.writeSequence))
-      fail(`fsync of write ${sequence}, but only ${this.writeSequence} were made`);
-    if (!(sequence >= this.durableSequence))
-      fail(`fsync of write ${sequence} reported after ${this.durableSequence}`);
+    if (!(sequence <= this.writeSequence && sequence >= this.durableSequence)) this.#refuse(sequence);
     const count = sequence - this.durableSequence;
     for (let i = 0; i < count; i++) apply(this.#pending[i] as WalRecord, this.#disk);
     dropFirst(this.#pending, count);
@@ -119,6 +116,14 @@ export class WriteAheadLog {
     const { term, votedFor, commitIndex, snapshot, entries } = disk;
     const hardState = { term, votedFor, commitIndex };
     return snapshot === undefined ? { hardState, entries } : { hardState, snapshot, entries };
+  }
+
+  #refuse(sequence: number): never {
+    const why =
+      sequence < this.durableSequence
+        ? ` reported after ${this.durableSequence}`
+        : `, but only ${this.writeSequence} were made`;
+    fail(`fsync of write ${sequence}${why}`);
   }
 
   #write(record: WalRecord): number {

@@ -8,8 +8,8 @@ export interface Letter {
   /** The write it waits for; 0: none. */
   after: number;
   beat: Beat | undefined;
-  /** A later one says all that it would. */
-  isOutdated: boolean;
+  /** It has left, or a later one says all that it would. */
+  isSettled: boolean;
 }
 
 export class Outbox {
@@ -18,18 +18,18 @@ export class Outbox {
   #acknowledgement: Letter | undefined;
 
   add(message: Message, after: number, beat: Beat | undefined): Letter {
-    if (this.size === this.#letters.length) this.#letters.push({ message, after, beat, isOutdated: false });
+    if (this.size === this.#letters.length) this.#letters.push({ message, after, beat, isSettled: false });
     const letter = this.at(this.size++);
     letter.message = message;
     letter.after = after;
     letter.beat = beat;
-    letter.isOutdated = false;
+    letter.isSettled = false;
     return letter;
   }
 
   /** Of several acknowledgements in a batch the last is sent. */
   acknowledge(message: Message, after: number): void {
-    if (this.#acknowledgement !== undefined) this.#acknowledgement.isOutdated = true;
+    if (this.#acknowledgement !== undefined) this.#acknowledgement.isSettled = true;
     this.#acknowledgement = this.add(message, after, undefined);
   }
 

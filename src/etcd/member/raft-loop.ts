@@ -59,8 +59,6 @@ export class RaftLoop {
   /** E, the election timeout in ticks. */
   readonly electionTicks: number;
   #outgoing = new Outbox();
-  /** Takes turns with it, and is empty between batches. */
-  #spare = new Outbox();
   #committed: Entry[] | undefined;
   #snapshot: Snapshot | undefined;
   #readContext = -1;
@@ -68,8 +66,8 @@ export class RaftLoop {
   #softStateChanged = false;
   /** The write that the disk is busy with; 0: the loop is free. */
   #saving = 0;
-  /** Messages of the batch being saved, which leave after it. */
-  readonly #held = new Outbox();
+  /** Messages of the batch being saved, which leave after it. Takes turns with {@link #outgoing}. */
+  #held = new Outbox();
   #missedTick = false;
   /** A snapshot of the batch being saved and what is committed behind it: applied once they are on the disk. */
   #waitingSnapshot: Snapshot | undefined;
@@ -321,8 +319,8 @@ export class RaftLoop {
     const snapshot = this.#snapshot;
     const readContext = this.#readContext;
     const isLeader = node.role === "leader";
-    this.#outgoing = this.#spare;
-    this.#spare = outgoing;
+    this.#outgoing = this.#held;
+    this.#held = outgoing;
     this.#committed = undefined;
     this.#snapshot = undefined;
     this.#readContext = -1;
@@ -333,8 +331,7 @@ export class RaftLoop {
       host.softState(node.role, node.leader);
     }
     if (readContext >= 0) host.readState(readContext, this.#readIndex);
-    this.#queue(outgoing, isLeader);
-    outgoing.clear();
+    if (isLeader) this.#sendThrough(node.durableSequence);
     if (snapshot !== undefined) {
       // Raft has written what it installed, so this batch is saved.
       this.#waitingSnapshot = snapshot;
@@ -344,13 +341,14 @@ export class RaftLoop {
     else this.#sendHeld();
   }
 
-  /** A leader sends at once what does not wait for a write of its own. */
-  #queue(outgoing: Outbox, isLeader: boolean): void {
-    for (let i = 0; i < outgoing.size; i++) {
-      const { message, after, beat, isOutdated } = outgoing.at(i);
-      if (isOutdated) continue;
-      if (isLeader && after <= this.node.durableSequence) this.#host.send(message, beat);
-      else this.#held.add(message, after, beat);
+  /** Those held that wait for no later write than this. */
+  #sendThrough(write: number): void {
+    const held = this.#held;
+    for (let i = 0; i < held.size; i++) {
+      const letter = held.at(i);
+      if (letter.isSettled || letter.after > write) continue;
+      letter.isSettled = true;
+      this.#host.send(letter.message, letter.beat);
     }
   }
 
@@ -364,12 +362,8 @@ export class RaftLoop {
   }
 
   #sendHeld(): void {
-    const held = this.#held;
-    for (let i = 0; i < held.size; i++) {
-      const { message, beat } = held.at(i);
-      this.#host.send(message, beat);
-    }
-    held.clear();
+    this.#sendThrough(this.node.writeSequence);
+    this.#held.clear();
   }
 }
 

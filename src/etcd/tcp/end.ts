@@ -79,7 +79,7 @@ export class TcpEnd implements Socket {
   #other: TcpEnd | undefined;
   /** Of the arrivals that are still to come. */
   #epoch: number;
-  #lastArrivalUs: Micros = 0;
+  #lastArrivalUs: Micros = Number.NEGATIVE_INFINITY;
   /** Something unacknowledged may be lost: the retransmission timer runs. */
   #isStalled = false;
   #packetsBehindHole = 0;

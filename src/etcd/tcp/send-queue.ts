@@ -19,11 +19,11 @@ export class SendQueue {
   #acked = 0;
   #delivered = 0;
   #pending = 0;
-  /** Those that nobody needs any more. */
-  readonly #spares: Segment[] = [];
+  /** Segments behind so many are kept to be used again. */
+  #length = 0;
 
   get length(): number {
-    return this.#segments.length;
+    return this.#length;
   }
 
   /** The place of the first that waits for a retransmission. */
@@ -33,12 +33,12 @@ export class SendQueue {
 
   /** The first that is unacknowledged. */
   get head(): Segment | undefined {
-    return this.#segments[this.#acked];
+    return this.#acked < this.#length ? this.at(this.#acked) : undefined;
   }
 
   /** The first that has not arrived. */
   get next(): Segment | undefined {
-    return this.#segments[this.#delivered];
+    return this.#delivered < this.#length ? this.at(this.#delivered) : undefined;
   }
 
   /** Whether an arrival is still to come. */
@@ -54,7 +54,7 @@ export class SendQueue {
   /** Of all that are unacknowledged. */
   get bytes(): number {
     let bytes = 0;
-    for (let i = this.#acked; i < this.#segments.length; i++) bytes += this.at(i).bytes;
+    for (let i = this.#acked; i < this.#length; i++) bytes += this.at(i).bytes;
     return bytes;
   }
 
@@ -71,33 +71,17 @@ export class SendQueue {
 
   /** Acknowledged ones are used again: most connections have a few items on their way at a time. */
   add(item: NonNullable<unknown>, bytes: number, beat: Beat | undefined, sentUs: Micros): Segment {
-    const packets = packetsOf(bytes);
-    const ackUs = Number.POSITIVE_INFINITY;
-    let segment = this.#spares.pop();
-    if (segment === undefined)
-      segment = {
-        item,
-        packets,
-        bytes,
-        beat,
-        sentUs,
-        arriveUs: 0,
-        ackUs,
-        isBehindHole: false,
-        wasLost: false,
-      };
-    else {
-      segment.item = item;
-      segment.packets = packets;
-      segment.bytes = bytes;
-      segment.beat = beat;
-      segment.sentUs = sentUs;
-      segment.arriveUs = 0;
-      segment.ackUs = ackUs;
-      segment.isBehindHole = false;
-      segment.wasLost = false;
-    }
-    this.#segments.push(segment);
+    if (this.#length === this.#segments.length) this.#segments.push(blankSegment());
+    const segment = this.at(this.#length++);
+    segment.item = item;
+    segment.packets = packetsOf(bytes);
+    segment.bytes = bytes;
+    segment.beat = beat;
+    segment.sentUs = sentUs;
+    segment.arriveUs = 0;
+    segment.ackUs = Number.POSITIVE_INFINITY;
+    segment.isBehindHole = false;
+    segment.wasLost = false;
     return segment;
   }
 
@@ -105,7 +89,8 @@ export class SendQueue {
   recall(segment: Segment): void {
     const { head } = this;
     if (head !== undefined && head.sentUs <= segment.sentUs) return;
-    this.#segments.splice(this.#acked, 0, segment);
+    this.#segments.splice(this.#acked, 0, Object.assign(blankSegment(), segment));
+    this.#length++;
     this.#delivered++;
     this.#pending++;
   }
@@ -143,30 +128,20 @@ export class SendQueue {
 
   /** Drops what is known to be acknowledged. */
   forget(now: Micros): void {
-    const segments = this.#segments;
     let acked = this.#acked;
-    while (acked < this.#delivered && (segments[acked] as Segment).ackUs <= now) acked++;
-    if (acked > this.#acked) {
-      this.lastAckUs = (segments[acked - 1] as Segment).ackUs;
-      this.#acked = acked;
+    for (; acked < this.#delivered; acked++) {
+      const segment = this.at(acked);
+      if (segment.ackUs > now) break;
+      this.lastAckUs = segment.ackUs;
+      segment.item = NOTHING;
     }
-    if (acked === 0) return;
-    if (acked === segments.length) {
-      // One by one, which keeps the array's places for what comes next.
-      while (segments.length > 0) {
-        const segment = segments.pop() as Segment;
-        segment.item = NOTHING;
-        if (this.#spares.length < FORGET_BATCH) this.#spares.push(segment);
-      }
-      this.#delivered = 0;
-      this.#pending = 0;
-      this.#acked = 0;
-    } else if (acked >= FORGET_BATCH) {
-      segments.splice(0, acked);
-      this.#delivered -= acked;
-      this.#pending -= acked;
-      this.#acked = 0;
-    }
+    this.#acked = acked;
+    if (acked >= FORGET_BATCH) this.#segments.splice(0, acked);
+    else if (acked < this.#length) return;
+    this.#length -= acked;
+    this.#delivered -= acked;
+    this.#pending -= acked;
+    this.#acked = 0;
   }
 
   /**
@@ -182,12 +157,12 @@ export class SendQueue {
       break;
     }
     this.forget(now);
-    return this.#segments.length === 0;
+    return this.#length === 0;
   }
 
   /** What is under way is lost, and so is what would have come to lie behind a hole. */
   loseSegments(now: Micros): void {
-    for (let i = this.#delivered; i < this.#segments.length; i++) {
+    for (let i = this.#delivered; i < this.#length; i++) {
       const segment = this.at(i);
       if (i < this.#pending || segment.arriveUs > now) segment.isBehindHole = false;
     }
@@ -195,21 +170,37 @@ export class SendQueue {
   }
 
   loseAcknowledgements(): void {
-    for (let i = this.#acked; i < this.#segments.length; i++) this.at(i).ackUs = Number.POSITIVE_INFINITY;
+    for (let i = this.#acked; i < this.#length; i++) this.at(i).ackUs = Number.POSITIVE_INFINITY;
   }
 
   /** Nothing more is sent: only what has left the host still arrives. */
   stop(now: Micros): void {
     let keep = this.#delivered;
     while (keep < this.#pending && this.at(keep).sentUs <= now) keep++;
-    this.#segments.length = keep;
+    this.#length = keep;
     this.#pending = keep;
   }
 
   clear(): void {
     this.#segments.length = 0;
+    this.#length = 0;
     this.#acked = 0;
     this.#delivered = 0;
     this.#pending = 0;
   }
+}
+
+/** Its times are no small integers, or V8 would compile all that reads them anew after 36 simulated minutes. */
+function blankSegment(): Segment {
+  return {
+    item: NOTHING,
+    packets: 0,
+    bytes: 0,
+    beat: undefined,
+    sentUs: Number.POSITIVE_INFINITY,
+    arriveUs: Number.POSITIVE_INFINITY,
+    ackUs: Number.POSITIVE_INFINITY,
+    isBehindHole: false,
+    wasLost: false,
+  };
 }
