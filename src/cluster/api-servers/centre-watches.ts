@@ -52,7 +52,7 @@ export class CentreWatches {
       searching: false,
       refusedUs: -1,
       revision: 0,
-      lastDeliveryUs: 0,
+      lastDeliveryUs: Number.NEGATIVE_INFINITY,
     }));
   }
 

@@ -91,23 +91,33 @@ export class ListQueue {
 /** Clients whose writes a server has in hand. One that has several counts once: kubelets send one after the other. */
 export class Writers<Client> {
   readonly #limit: number;
-  readonly #writes = new Map<Client, number>();
+  /** Clients without any stay: a Map that fills and empties makes a new table each time. */
+  readonly #writes = new Map<Client, { count: number }>();
+  #clients = 0;
 
   constructor(limit: number) {
     this.#limit = limit;
   }
 
   hasRoomFor(client: Client): boolean {
-    return this.#writes.size < this.#limit || this.#writes.has(client);
+    return this.#clients < this.#limit || this.#of(client).count > 0;
   }
 
   begin(client: Client): void {
-    this.#writes.set(client, (this.#writes.get(client) ?? 0) + 1);
+    if (this.#of(client).count++ === 0) this.#clients++;
   }
 
   end(client: Client): void {
-    const left = (this.#writes.get(client) ?? 1) - 1;
-    if (left === 0) this.#writes.delete(client);
-    else this.#writes.set(client, left);
+    const writes = this.#of(client);
+    if (writes.count > 0 && --writes.count === 0) this.#clients--;
+  }
+
+  #of(client: Client): { count: number } {
+    let writes = this.#writes.get(client);
+    if (writes === undefined) {
+      writes = { count: 0 };
+      this.#writes.set(client, writes);
+    }
+    return writes;
   }
 }

@@ -25,6 +25,8 @@ export class PodGc implements Controller {
   readonly #ended = new Set<PodRecord>();
   /** Nodes whose object is gone, and since when a round knows. */
   readonly #missedUs = new Map<number, Micros>();
+  /** Those that a round has to look at; undefined after a Node has changed. */
+  #suspects: readonly NodeRecord[] | undefined;
   #centre = -1;
   #generation = 0;
 
@@ -36,6 +38,7 @@ export class PodGc implements Controller {
     core.store.listen((change) => {
       if (change.type === "podStatus" && isTerminal(change.pod)) this.#ended.add(change.pod);
       else if (change.type === "podRemoved") this.#ended.delete(change.pod);
+      else if (change.type === "nodeRemoved" || change.type === "nodeTaints") this.#suspects = undefined;
     });
   }
 
@@ -64,10 +67,13 @@ export class PodGc implements Controller {
 
   #round(): void {
     const { sim, model, store } = this.#core;
-    for (const node of store.nodes) {
+    this.#suspects ??= store.nodes.filter(
+      (node) => !node.exists || this.#missedUs.has(node.id) || isOutOfService(node),
+    );
+    for (const node of this.#suspects) {
       if (!node.exists && this.#isOverdue(node)) for (const pod of node.pods) this.#collect(pod);
       else if (node.exists && this.#missedUs.size > 0) this.#missedUs.delete(node.id);
-      if (node.ready === "True" || !node.taints.some((taint) => taint.key === TAINT_OUT_OF_SERVICE)) continue;
+      if (node.ready === "True" || !isOutOfService(node)) continue;
       for (const pod of node.pods) if (pod.deletingUs >= 0) this.#collect(pod);
     }
     this.#collectTerminated();
@@ -104,4 +110,8 @@ export class PodGc implements Controller {
       else this.#pending.delete(pod.id);
     });
   }
+}
+
+function isOutOfService({ taints }: NodeRecord): boolean {
+  return taints.some(({ key }) => key === TAINT_OUT_OF_SERVICE);
 }

@@ -4,6 +4,8 @@
  * answered, the waits of the client's rate limit included. One host for all controllers owns the events.
  */
 import { assert, fail } from "../../assert.js";
+import { IdMap } from "../../engine/id-map.js";
+import { dropFirst } from "../../units/lists.js";
 import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
 import type { ClusterCore } from "../core.js";
 
@@ -68,7 +70,7 @@ export class WorkQueue {
   readonly #sync: Sync;
   readonly #backoffBaseUs: Micros;
   readonly #workers: number;
-  readonly #keys = new Map<number, KeyState>();
+  #keys = new IdMap<KeyState>();
   /** When a key is added that waits. */
   readonly #delayed = new Map<number, Micros>();
   /** Keys whose time has come and that wait for a worker, first come first served. */
@@ -101,7 +103,7 @@ export class WorkQueue {
   stop(): void {
     this.#running = false;
     this.#epoch++;
-    this.#keys.clear();
+    this.#keys = new IdMap();
     this.#delayed.clear();
     this.#ready.length = 0;
     this.#taken = 0;
@@ -130,7 +132,7 @@ export class WorkQueue {
   /** A sync's time has come. */
   work(detail: number): void {
     if (!this.#isCurrent(detail)) return;
-    const key = detail % KEYS_END;
+    const key = keyOf(detail);
     this.#ready.push(key);
     this.#takeReady();
   }
@@ -143,7 +145,7 @@ export class WorkQueue {
       this.#take(this.#ready[this.#taken++] as number);
     }
     if (this.#taken === this.#ready.length) {
-      this.#ready.length = 0;
+      dropFirst(this.#ready, this.#taken);
       this.#taken = 0;
     }
     this.#taking = false;
@@ -164,7 +166,7 @@ export class WorkQueue {
 
   /** A delayed key's time has come. */
   timeUp(detail: number): void {
-    const key = detail % KEYS_END;
+    const key = keyOf(detail);
     if (!this.#isCurrent(detail) || this.#delayed.get(key) !== this.#core.sim.now) return;
     this.#delayed.delete(key);
     this.add(key);
@@ -199,4 +201,9 @@ export class WorkQueue {
     }
     return state;
   }
+}
+
+/** Its low 32 bits. A remainder would be a double, here and in every record that gets the key. */
+function keyOf(detail: number): number {
+  return detail | 0;
 }

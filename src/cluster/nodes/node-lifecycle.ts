@@ -246,8 +246,10 @@ export class NodeLifecycle implements Controller {
   #shuffled(nodes: readonly number[]): number[] {
     const draws = this.#core.streams.counted("node-lifecycle/order");
     const { now } = this.#core.sim;
-    const keys = new Map(nodes.map((node) => [node, draws.uniform(node, now)]));
-    return [...nodes].sort((a, b) => (keys.get(a) ?? 0) - (keys.get(b) ?? 0) || a - b);
+    return nodes
+      .map((node) => ({ node, key: draws.uniform(node, now) }))
+      .sort((a, b) => a.key - b.key || a.node - b.node)
+      .map(({ node }) => node);
   }
 
   /** A pass over `order`; every other node is well and has been looked at. */

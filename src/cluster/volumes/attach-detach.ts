@@ -137,7 +137,7 @@ export class AttachDetachController implements Controller {
   }
 
   #see(pod: PodRecord): void {
-    if (pod.node < 0) return;
+    if (pod.node < 0 || pod.template.spec.volumes.length === 0) return;
     for (const volume of this.#volumesOf(pod)) {
       if (pod.removed || isTerminal(pod)) volume.pods.delete(pod);
       else volume.pods.add(pod);
