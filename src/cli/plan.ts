@@ -1,4 +1,5 @@
 /** `seatrial plan`: the fewest nodes of a pool that keep the scenario's objectives. */
+
 import { join } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
@@ -8,6 +9,7 @@ import {
   type Judgement,
 } from "../experiment/capacity.js";
 import { writeResult } from "../experiment/csv.js";
+import { keepingWorkers } from "../experiment/idle-workers.js";
 import type { BindingConstraint } from "../placement/binding.js";
 import type { Undecided } from "../planning/certainty.js";
 import { bindingOfRuns } from "../planning/pending.js";
@@ -89,7 +91,9 @@ export function addPlanCommand(program: Command, run: Run): void {
     .option("--out <dir>", "folder of the results (default: results/NAME-plan)");
   addStudyOptions(command)
     .addHelpText("after", EXAMPLES)
-    .action((file: string, options: PlanOptions) => run((terminal) => plan(file, options, terminal)));
+    .action((file: string, options: PlanOptions) =>
+      run((terminal) => keepingWorkers(() => plan(file, options, terminal))),
+    );
 }
 
 function wholeNumberOf(text: string): number {

@@ -1,7 +1,9 @@
 /** `seatrial run` of a study: every variant and policy, kept as it ends, and the table that decides. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "../assert.js";
+import { keepingWorkers } from "../experiment/idle-workers.js";
 import {
   type CellLine,
   removeUnfinished,
@@ -52,11 +54,13 @@ export async function runStudyFile(
   const journal = openJournal(folder, head, options);
   return interruptible(async ({ signal, exitCode }) => {
     const { workers, heap, quiet } = options;
-    const { complete, warnings } = await runVariants(plan, journal, {
-      ...{ workers, signal, studyOf: opened.studyOf, shard: shard ?? { index: 0, count: 1 } },
-      ...(heap === undefined ? {} : { workerHeapMiB: heap }),
-      ...(quiet === true ? {} : { onProgress: progressLine(terminal, plan.name) }),
-    }).catch((error: unknown) => {
+    const { complete, warnings } = await keepingWorkers(() =>
+      runVariants(plan, journal, {
+        ...{ workers, signal, studyOf: opened.studyOf, shard: shard ?? { index: 0, count: 1 } },
+        ...(heap === undefined ? {} : { workerHeapMiB: heap }),
+        ...(quiet === true ? {} : { onProgress: progressLine(terminal, plan.name) }),
+      }),
+    ).catch((error: unknown) => {
       journal.close();
       throw mistakeOf(error, opened);
     });

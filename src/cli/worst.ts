@@ -1,8 +1,10 @@
 /** `seatrial worst`: the shortest schedule of failures that breaks an objective of a scenario. */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Command } from "commander";
 import type { StudyModel } from "../cluster/model.js";
+import { keepingWorkers } from "../experiment/idle-workers.js";
 import { evaluateObjectives } from "../experiment/objectives.js";
 import { builtFile, runJobs } from "../experiment/pool.js";
 import type { StudyFigures, StudyJob } from "../experiment/run-study-cell.js";
@@ -44,7 +46,9 @@ export function addWorstCommand(program: Command, run: Run): void {
     .addOption(wholeNumber("--most <n>", "the longest schedule", 1).default(3))
     .option("--out <file>", "where the schedule goes", "results/worst.yaml")
     .addHelpText("after", EXAMPLES)
-    .action((file: string, options: WorstOptions) => run((terminal) => searchWorst(file, options, terminal)));
+    .action((file: string, options: WorstOptions) =>
+      run((terminal) => keepingWorkers(() => searchWorst(file, options, terminal))),
+    );
 }
 
 async function searchWorst(file: string, options: WorstOptions, terminal: Terminal): Promise<number> {

@@ -14,6 +14,7 @@ import {
   type TaskModule,
   type WorkerStart,
 } from "./cell-messages.js";
+import { keepWorker, takeWorker } from "./idle-workers.js";
 import { type Cell, runOrder } from "./plan.js";
 
 /** What became of a cell. `skipped`: the study was stopped before it was finished. */
@@ -154,23 +155,22 @@ function runWorker<Common, Job, Result>(
   return new Promise((resolve) => {
     const heap = options.workerHeapMiB;
     const task = set.task === RUN_CELL_FILE ? builtFile(RUN_CELL_FILE).href : set.task;
-    const start: WorkerStart<Common> = { study: set.common, task };
-    const worker = new Worker(builtFile("worker.js"), {
-      workerData: start,
-      // The parent's loaders and inspectors are not the worker's business.
-      execArgv: [],
-      ...(heap === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: heap } }),
-    });
+    const worker = workerFor({ study: set.common, task }, heap);
     let current: number | undefined;
     let death: string | undefined;
     const stop = (): void => {
       current = undefined;
       void worker.terminate();
     };
+    const end = (): void => {
+      stops.delete(stop);
+      resolve();
+    };
     const next = (): void => {
       const index = queue.shift();
       if (index === undefined) {
-        stop();
+        if (keepWorker(worker, heap)) end();
+        else stop();
         return;
       }
       const order = orderOf(set, index);
@@ -199,14 +199,27 @@ function runWorker<Common, Job, Result>(
       void worker.terminate();
     });
     worker.on("exit", (code) => {
-      stops.delete(stop);
       if (current !== undefined) {
         const error = death ?? `the worker thread exited with code ${code}`;
         set.onOutcome(current, { status: "failed", error });
       }
-      resolve();
+      end();
     });
     next();
+  });
+}
+
+function workerFor(start: WorkerStart<unknown>, heapMiB: number | undefined): Worker {
+  const idle = takeWorker(heapMiB);
+  if (idle !== undefined) {
+    idle.postMessage(start);
+    return idle;
+  }
+  return new Worker(builtFile("worker.js"), {
+    workerData: start,
+    // The parent's loaders and inspectors are not the worker's business.
+    execArgv: [],
+    ...(heapMiB === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: heapMiB } }),
   });
 }
 

@@ -11,14 +11,18 @@ import {
 
 const pool = present(parentPort, "worker.js runs in a worker thread only");
 // What the jobs are is between who gave them and the task: the worker only carries them.
-const { study, task } = workerData as WorkerStart<unknown>;
-const loading = import(task) as Promise<TaskModule<unknown, unknown, unknown>>;
+let start = workerData as WorkerStart<unknown>;
 
-pool.on("message", async ({ index, cell }: CellOrder<unknown>) => {
+pool.on("message", async (message: CellOrder<unknown> | WorkerStart<unknown>) => {
+  if ("task" in message) {
+    start = message;
+    return;
+  }
+  const { index, cell } = message;
   const post = (answer: CellAnswer<unknown>): void => pool.postMessage(answer);
   try {
-    const { runCell } = await loading;
-    post({ index, replication: await runCell(study, cell) });
+    const { runCell } = (await import(start.task)) as TaskModule<unknown, unknown, unknown>;
+    post({ index, replication: await runCell(start.study, cell) });
   } catch (error) {
     // The task's own error, or a result that cannot be sent to another thread.
     post({ index, error: errorText(error) });

@@ -125,7 +125,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   "d3-array": ["experiment/statistics.ts"],
   "csv-stringify": ["experiment/csv.ts"],
   "csv-stringify/sync": ["experiment/csv.ts"],
-  "node:worker_threads": ["experiment/pool.ts", "experiment/worker.ts"],
+  "node:worker_threads": ["experiment/pool.ts", "experiment/idle-workers.ts", "experiment/worker.ts"],
   "node:fs": [
     ...["cli", "experiment/csv.ts", "experiment/pool.ts", "experiment/study-files.ts", "policies/load.ts"],
     "workload/files.ts",
