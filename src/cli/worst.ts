@@ -5,7 +5,7 @@ import { dirname, relative, resolve } from "node:path";
 import type { Command } from "commander";
 import type { StudyModel } from "../cluster/model.js";
 import { keepingWorkers } from "../experiment/idle-workers.js";
-import { evaluateObjectives } from "../experiment/objectives.js";
+import { evaluateObjectives, isUntried } from "../experiment/objectives.js";
 import { builtFile, runJobs } from "../experiment/pool.js";
 import type { StudyFigures, StudyJob } from "../experiment/run-study-cell.js";
 import { summarise } from "../experiment/summary.js";
@@ -65,6 +65,7 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
     if (compiled === undefined) throw new BadInput(problems.list().map(({ message }) => message));
     return compiled.study;
   };
+  const neverTried = new Set(objectives);
   const missedBy = async (
     schedules: readonly (readonly ScheduledFailure[])[],
   ): Promise<(string | undefined)[]> => {
@@ -86,7 +87,10 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
           if (outcome.status !== "done") return;
           const policy = study.policies[0]?.name ?? "";
           const run = { policy, replication: 0, metrics: outcome.result.metrics };
-          const verdicts = evaluateObjectives(objectives, [policy], summarise([policy], [run]).rows);
+          const { rows } = summarise([policy], [run]);
+          const atStake = objectives.filter((objective) => !isUntried(objective, rows));
+          for (const objective of atStake) neverTried.delete(objective);
+          const verdicts = evaluateObjectives(atStake, [policy], rows);
           missed[index] = verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;
         },
       },
@@ -118,6 +122,8 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
   );
   terminal.status("");
   if (worst === undefined) {
+    for (const { metric, of } of neverTried)
+      terminal.err(`warning: ${metric} of ${of}: not judged, no run has such a figure`);
     terminal.out(`None of ${tried} schedules of up to ${options.most} failures breaks an objective.`);
     return EXIT.fine;
   }

@@ -43,6 +43,15 @@ export function evaluateObjectives(
   });
 }
 
+/** Figures of a recovery: a run in which nothing was lost has none. */
+const OF_RECOVERY: readonly string[] = ["rto", "fullCapacity"];
+
+/** Is it a promise about recovering, of which these runs have nothing to say? */
+export function isUntried({ metric, of }: Objective, summary: readonly SummaryRow[]): boolean {
+  const matches = globMatcher(of);
+  return OF_RECOVERY.includes(metric) && !summary.some((row) => row.metric === metric && matches(row.of));
+}
+
 function verdictOf(objective: Objective, row: SummaryRow): Verdict {
   if (row.n + row.censored === 0) {
     const detail = `${row.metric} of ${row.of}: no failure touched it in any run`;

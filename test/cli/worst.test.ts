@@ -1,0 +1,29 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { deployment, PLACEMENT, ROOT, Workshop } from "./harness.js";
+
+let workshop: Workshop;
+beforeAll(() => {
+  workshop = new Workshop();
+});
+afterAll(() => workshop.remove());
+
+describe("seatrial worst", () => {
+  it("looks for failures where a time to recover is promised, and finds the same ones with workers", async () => {
+    const scenario = `${ROOT}scenarios/node-failure-defaults/scenario.yaml`;
+    const found = await workshop.seatrial("worst", scenario, "--workers=0");
+    expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/^1 failure breaks an objective/) });
+    expect(await workshop.seatrial("worst", scenario, "--workers=2")).toEqual(found);
+  });
+
+  it("says which promise no schedule has put to the test", async () => {
+    const promise = "metric: fullCapacity, of: deployment/default/web, atMost: 2h";
+    const text = PLACEMENT.replace("metric: podsPendingAtEnd, atMost: 0", promise).replace("ideal", "full");
+    workshop.write("pods.yaml", deployment(0));
+    const words = ["worst", workshop.write("scenario.yaml", text), "--tries=4", "--most=1", "--workers=0"];
+    expect(await workshop.seatrial(...words)).toEqual({
+      code: 0,
+      stdout: expect.stringMatching(/^None of 4 schedules/),
+      stderr: "warning: fullCapacity of deployment/default/web: not judged, no run has such a figure\n",
+    });
+  });
+});
