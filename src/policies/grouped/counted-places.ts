@@ -31,6 +31,9 @@ export class CountedPlaces {
   readonly #chosen: number[] = [];
   readonly #members: Int32Array[] = [];
   #chosenCount = 0;
+  /** Left out for a while: a place, then its pool. */
+  readonly #missing: number[] = [];
+  #missingEnd = 0;
 
   constructor(places: Places, pools: number) {
     this.#places = places;
@@ -59,6 +62,19 @@ export class CountedPlaces {
   delete(place: number, pool: number): void {
     clearBit(this.#bits, place);
     this.#count(place >> 5, pool, -1);
+  }
+
+  /** As {@link delete}, until {@link restore}; nothing else changes meanwhile. */
+  leaveOut(place: number, pool: number): void {
+    this.delete(place, pool);
+    this.#missing[this.#missingEnd++] = place;
+    this.#missing[this.#missingEnd++] = pool;
+  }
+
+  restore(): void {
+    const missing = this.#missing;
+    for (let i = 0; i < this.#missingEnd; i += 2) this.add(missing[i] as number, missing[i + 1] as number);
+    this.#missingEnd = 0;
   }
 
   clear(pool: number): void {

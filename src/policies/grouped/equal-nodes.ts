@@ -72,9 +72,6 @@ export class EqualNodes implements EquallyGood {
   #listedToo = 0;
   /** At this place or after it stands the first of them. */
   #first = 0;
-  /** Left out of them for as long: a place, then its pool. */
-  readonly #missing: number[] = [];
-  #missingEnd = 0;
 
   constructor(cache: SchedulerCache, pools: ResourcePools, places: PoolPlaces) {
     this.#cache = cache;
@@ -106,7 +103,7 @@ export class EqualNodes implements EquallyGood {
    * the pod can't go. undefined: they are not known, and a search costs less than to find out.
    */
   find(worth: ResourceWorth, own: Float64Array, exceptions: Exceptions): EquallyGood | undefined {
-    this.#restore();
+    this.#many.restore();
     if (this.#pools.all.length > Math.max(POOLS_ANYWAY, this.#cache.nodeOrder.length / NODES_A_POOL))
       return undefined;
     this.#follow();
@@ -134,7 +131,7 @@ export class EqualNodes implements EquallyGood {
       this.#listedToo = winners.best === best ? winners.count : 0;
       this.count += this.#listedToo;
       if (this.count > 0) return this;
-      this.#restore();
+      this.#many.restore();
       // Where the many have become few, they are listed, and others are known after them.
       if (isAgain || !known.forgetFew(own, best)) return undefined;
     }
@@ -272,17 +269,8 @@ export class EqualNodes implements EquallyGood {
       if (place < 0 || sample?.hasPlace(place) === false) continue;
       const pool = many.poolAt(place);
       if (pool < 0 || less?.of(node) === 0) continue;
-      many.delete(place, pool);
-      this.#missing[this.#missingEnd++] = place;
-      this.#missing[this.#missingEnd++] = pool;
+      many.leaveOut(place, pool);
       this.count--;
     }
-  }
-
-  #restore(): void {
-    const missing = this.#missing;
-    for (let i = 0; i < this.#missingEnd; i += 2)
-      this.#many.add(missing[i] as number, missing[i + 1] as number);
-    this.#missingEnd = 0;
   }
 }

@@ -58,15 +58,23 @@ export class ResourceWorth {
     return this.fitWeight + this.balanceWeight <= MOST_WEIGHT;
   }
 
+  /** `used` as for {@link score}. */
+  fits({ cpuMax, memoryMax }: Capacity, used: Float64Array, at: number): boolean {
+    return (
+      (used[at + Axis.CpuUsed] as number) <= cpuMax - this.cpuMilli &&
+      (used[at + Axis.MemoryUsed] as number) <= memoryMax - this.memoryBytes
+    );
+  }
+
   /**
    * By the plugins' own arithmetic, of a node that {@link isMeasurable}. `used` has its amounts by axis from `at` on.
    * {@link Score.NoRoom} where the pod does not fit, as into NaN.
    */
-  score({ cpuMax, memoryMax }: Capacity, used: Float64Array, at: number): number {
+  score(capacity: Capacity, used: Float64Array, at: number): number {
+    if (!this.fits(capacity, used, at)) return Score.NoRoom;
+    const { cpuMax, memoryMax } = capacity;
     const cpuUsed = used[at + Axis.CpuUsed] as number;
     const memoryUsed = used[at + Axis.MemoryUsed] as number;
-    if (!(cpuUsed <= cpuMax - this.cpuMilli && memoryUsed <= memoryMax - this.memoryBytes))
-      return Score.NoRoom;
     const { fit, balance } = this;
     let cpu = Math.min(cpuMax, (used[at + Axis.CpuNonZero] as number) + fit.cpuMilli);
     let memory = Math.min(memoryMax, (used[at + Axis.MemoryNonZero] as number) + fit.memoryBytes);

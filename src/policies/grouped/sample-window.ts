@@ -5,6 +5,7 @@ import type { PoolPlaces } from "./pool-places.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceWorth } from "./resource-worth.js";
 import { RoomInOrder, type Singled } from "./room-in-order.js";
+import { RoomPlaces } from "./room-places.js";
 
 /** An attempt that looks at some nodes: from which place on, and how many that take the pod it needs. */
 export interface Sample {
@@ -24,6 +25,7 @@ export class SampleWindow {
   /** Has it all nodes there of some groups, and none of the others? */
   isOfWholeGroups = false;
   readonly #room: RoomInOrder;
+  readonly #counted: RoomPlaces;
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   readonly #places: PoolPlaces;
@@ -41,14 +43,18 @@ export class SampleWindow {
     this.#pools = pools;
     this.#places = places;
     this.#room = new RoomInOrder(cache, pools);
+    this.#counted = new RoomPlaces(cache, pools, places);
   }
 
   /**
-   * Writes into `counts`, by group, how many nodes of the sample it has. `counts` says before which groups take the pod: 0 for none of
-   * theirs. More nodes take it than the sample has.
+   * Writes into `counts`, by group, how many nodes of the sample it has. `counts` says before how many take the pod, those singled
+   * out aside. More nodes take it than the sample has.
    */
   take(worth: ResourceWorth, { start, wanted }: Sample, counts: Int32Array, singled: Singled): void {
-    this.#lay(start, this.#room.endOf(worth, start, wanted, counts, singled), false);
+    const end =
+      this.#counted.endOf(worth, start, wanted, counts, singled) ??
+      this.#room.endOf(worth, start, wanted, counts, singled);
+    this.#lay(start, end, false);
   }
 
   /** The same without a pass over the nodes, where all of each group take the pod or none. False: that would cost more. */

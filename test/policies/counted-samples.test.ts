@@ -1,0 +1,66 @@
+/** Samples of a cluster in which most nodes are full or nearly so: their ends come from counts, and are the literal scan's. */
+import { afterEach, expect, it, vi } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
+import { SchedulingFramework } from "../../src/policies/framework/framework.js";
+import { compileNode } from "../../src/policies/framework/node.js";
+import { Nominator } from "../../src/policies/framework/nominator.js";
+import type { PodInfo } from "../../src/policies/framework/types.js";
+import { RoomPlaces } from "../../src/policies/grouped/room-places.js";
+import { defaultProfile } from "../../src/policies/profiles.js";
+import { shelfWith } from "../../src/policies/shelf.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
+import { fromWhole } from "../../src/units/quantity.js";
+import { type PodText, SmallCluster, selector, term } from "./small-cluster.js";
+
+const NODES = 1_500;
+const LONELY = { app: "lonely" };
+const TEXTS: readonly PodText[] = [
+  // So small that its nodes stay among the equally good ones.
+  {
+    ...{ labels: LONELY, cpu: "1m", memory: "1Mi" },
+    affinity: { podAntiAffinity: { required: [term(LABEL_HOSTNAME, selector(LONELY))], preferred: [] } },
+  },
+  { cpu: "5" },
+  { cpu: "1", memory: "9Gi" },
+  { cpu: "1", nodeSelector: { [LABEL_ZONE]: "z1" } },
+];
+
+afterEach(() => vi.restoreAllMocks());
+
+it("decides as the literal scan does while pods and nodes change", () => {
+  const chance = new RandomStreams("samples").stream("steps");
+  const cluster = new SmallCluster([]);
+  const { cache } = cluster;
+  const nodeOf = (id: number, zone: number, pods: number) => {
+    const labels = { [LABEL_HOSTNAME]: `n${id}`, [LABEL_ZONE]: `z${zone}` };
+    const allocatable = { cpu: fromWhole(8), memory: fromWhole(2 ** 34), pods: fromWhole(pods) };
+    const facts = { name: `n${id}`, labels, taints: [], unschedulable: false, allocatable, images: [] };
+    return compileNode(facts, id, cluster.resources);
+  };
+  const placed: [PodInfo, number][] = [];
+  const place = (pod: PodInfo, node: number): void => {
+    cache.addPod(pod, node);
+    placed.push([pod, node]);
+  };
+  for (let id = 0; id < NODES; id++) {
+    cache.addNode(nodeOf(id, id % 2, 1 + chance.below(2)));
+    if (chance.below(2) === 0) place(cluster.pod({ cpu: "8" }), id);
+  }
+  const scheduler = (literalScan: boolean) =>
+    new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore: 15 }, shelfWith(), {
+      ...{ cache, literalScan, nominator: new Nominator(), streams: new RandomStreams("samples") },
+      podDisruptionBudgets: () => [],
+    });
+  const [grouped, literal] = [scheduler(false), scheduler(true)];
+  const ends = vi.spyOn(RoomPlaces.prototype, "endOf");
+  for (let step = 0; step < 1_400; step++) {
+    const pod = cluster.pod(TEXTS[step < 100 ? 0 : chance.below(TEXTS.length)] ?? {});
+    const decision = grouped.schedule(pod);
+    expect(decision).toEqual(literal.schedule(pod));
+    if (decision.kind === "scheduled") place(pod, decision.node);
+    for (const leaving of placed.splice(chance.below(placed.length), 1)) cache.removePod(...leaving);
+    if (step === 400) cache.removeNode(7);
+    if (step === 700) for (let id = 10; id < 50; id++) cache.updateNode(nodeOf(id, id % 2, 2));
+  }
+  expect(ends.mock.results.filter(({ value }) => value !== undefined).length).toBeGreaterThan(300);
+});
