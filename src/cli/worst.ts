@@ -32,6 +32,8 @@ The schedule that is found is a study: seatrial run results/worst.yaml --variant
 
 /** Schedules judged side by side; the same whatever the number of workers, so that the same one is found. */
 const BATCH = 8;
+/** Figures of the whole cluster, in place of those that only a workload has. */
+const PRIMARY_FOR: Readonly<Record<string, string>> = { rto: "availability", fullCapacity: "podsPendingMax" };
 
 export function addWorstCommand(program: Command, run: Run): void {
   const command = program
@@ -180,6 +182,6 @@ spec:
   vary:
     spec.failures:
       - ${JSON.stringify(failures)}
-  primary: { metric: ${metric === "rto" ? "availability" : metric} }
+  primary: { metric: ${PRIMARY_FOR[metric] ?? metric} }
 `;
 }
