@@ -20,6 +20,7 @@ const TEXTS: readonly PodText[] = [
     ...{ labels: LONELY, cpu: "1m", memory: "1Mi" },
     affinity: { podAntiAffinity: { required: [term(LABEL_HOSTNAME, selector(LONELY))], preferred: [] } },
   },
+  { cpu: "1m", memory: "1Mi" },
   { cpu: "5" },
   { cpu: "1", memory: "9Gi" },
   { cpu: "1", nodeSelector: { [LABEL_ZONE]: "z1" } },
