@@ -8,7 +8,7 @@ import type { Worker } from "node:worker_threads";
 const idle = new Map<Worker, number | undefined>();
 let keepers = 0;
 
-/** Until `work` is over, the workers of one set of jobs go on to the next. They keep what they have loaded, policy files too. */
+/** Until `work` is over, the workers of one set of jobs go on to the next. They keep the modules that they have imported. */
 export async function keepingWorkers<Result>(work: () => Promise<Result>): Promise<Result> {
   keepers++;
   try {

@@ -53,6 +53,7 @@ export async function runCells(
     common: study,
     jobs: cells,
     order: runOrder(cells),
+    endsWorkers: study.policies.some(({ file }) => file !== undefined),
     ...(options.task === undefined
       ? { task: RUN_CELL_FILE, load: () => import("./run-cell.js") }
       : { task: options.task }),
@@ -79,6 +80,8 @@ export interface JobSet<Common, Job, Result> {
   readonly order: readonly number[];
   /** A module that exports `runCell(common, job)`: a file: URL. */
   readonly task: string;
+  /** They go on to no other jobs: what a user's file imports may remember these. */
+  readonly endsWorkers?: boolean;
   /** Loads it in this thread; by default by the URL. */
   readonly load?: () => Promise<TaskModule<Common, Job, Result>>;
   /** Called as each job ends, in whatever order they do; not for those that were skipped. */
@@ -169,7 +172,7 @@ function runWorker<Common, Job, Result>(
     const next = (): void => {
       const index = queue.shift();
       if (index === undefined) {
-        if (keepWorker(worker, heap)) end();
+        if (set.endsWorkers !== true && keepWorker(worker, heap)) end();
         else stop();
         return;
       }

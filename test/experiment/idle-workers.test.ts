@@ -54,6 +54,14 @@ describe("workers between sets of jobs", () => {
     expect(started).toHaveLength(2);
   });
 
+  it("end after the cells of a policy file", () =>
+    keepingWorkers(async () => {
+      const study = studyOf(["a"], 1);
+      const policies = study.policies.map((policy) => ({ ...policy, file: "own.ts" }));
+      await runCells({ ...study, policies }, planCells(1, 1), { workers: 1, task: TASK });
+      expect([started.length, living()]).toEqual([1, 0]);
+    }));
+
   it.each(["throws", "leaves a timer"])("are replaced after a job that %s", (job) =>
     keepingWorkers(async () => {
       await run("one", [job]);
