@@ -37,6 +37,7 @@ interface DirectedLink {
   latency: number;
   readonly slowness: SlowLine[];
   readonly delays: CountedDraws;
+  /** Of `oneWayUs`, for as long as nothing slows the line. */
   readonly usual: WholeDelays;
   /** When the last message left whose latency was drawn in turn, and how many had left at that moment with it. */
   momentUs: Micros;

@@ -331,6 +331,7 @@ export class RaftLoop {
       host.softState(node.role, node.leader);
     }
     if (readContext >= 0) host.readState(readContext, this.#readIndex);
+    // A leader sends at once what does not wait for a write of its own.
     if (isLeader) this.#sendThrough(node.durableSequence);
     if (snapshot !== undefined) {
       // Raft has written what it installed, so this batch is saved.
