@@ -67,5 +67,8 @@ export function seconds(us: number | null): number | null {
 
 /** A computed figure, to nine significant digits: what lies beyond them is rounding, not knowledge. */
 export function derived(value: number | null): number | null {
-  return value === null ? null : Number(value.toPrecision(9));
+  if (value === null) return null;
+  const isShort = Number.isInteger(value) && Math.abs(value) < 1e9;
+  // The sum makes 0 of -0, as the text does.
+  return isShort ? value + 0 : Number(value.toPrecision(9));
 }

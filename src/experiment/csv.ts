@@ -129,8 +129,9 @@ export function* csvChunks(table: Table): Iterable<string> {
   yield stringify([header]);
   let batch = "";
   let count = 0;
+  const place = (column: number): string => `${file}, column ${header[column]}`;
   for (const row of rows) {
-    batch += rowText(row, (column) => `${file}, column ${header[column]}`);
+    batch += rowText(row, place);
     if (++count % BATCH !== 0) continue;
     yield batch;
     batch = "";
@@ -146,19 +147,19 @@ export function csvRows(rows: readonly (readonly TableCell[])[], table: string):
 /** Anything that may have to be quoted, and more. */
 const SPECIAL = /[^\w .:/+-]/;
 
-/** Most rows are words and numbers, of which there is nothing to quote; the library knows what to do with the others. */
+/**
+ * Most rows are words and numbers, of which there is nothing to quote; the library knows what to do with the others. Numbers have their
+ * shortest form that reads back as the same number, with a point, in no locale.
+ */
 function rowText(row: readonly TableCell[], place: (column: number) => string): string {
-  const cells = row.map((cell, column) => cellText(cell, () => place(column)));
-  const isPlain = cells.length > 1 && !cells.some((cell) => SPECIAL.test(cell));
-  return isPlain ? `${cells.join()}\n` : stringify([cells]);
-}
-
-/** A cell as text; numbers in their shortest form that reads back as the same number, with a point, in no locale. */
-function cellText(cell: TableCell, place: () => string): string {
-  if (cell === null) return "";
-  if (typeof cell !== "number") return String(cell);
-  if (!Number.isFinite(cell)) assert(false, `${place()}: ${cell} is no figure`);
-  return String(cell === 0 ? 0 : cell);
+  let isPlain = row.length > 1;
+  for (let column = 0; column < row.length; column++) {
+    const cell = row[column];
+    if (typeof cell === "string") isPlain &&= !SPECIAL.test(cell);
+    else if (typeof cell === "number" && !Number.isFinite(cell))
+      assert(false, `${place(column)}: ${cell} is no figure`);
+  }
+  return isPlain ? `${row.join()}\n` : stringify([row.map((cell) => String(cell ?? ""))]);
 }
 
 /** What the run was and what became of each cell. No clock, no machine: the same run gives the same manifest. */

@@ -250,6 +250,16 @@ export function studentQuantile(degrees: number, p: number): number {
   assert(degrees >= 1 && p > 0 && p < 1, "Student's t needs at least one degree of freedom and 0 < p < 1");
   if (p === 0.5) return 0;
   if (p < 0.5) return -studentQuantile(degrees, 1 - p);
+  const key = `${degrees} ${p}`;
+  const quantile = knownQuantiles.get(key) ?? bisectedQuantile(degrees, p);
+  knownQuantiles.set(key, quantile);
+  return quantile;
+}
+
+/** The rows of a summary ask for the same few, after the last run, while all other cores wait. */
+const knownQuantiles = new Map<string, number>();
+
+function bisectedQuantile(degrees: number, p: number): number {
   const z = normalQuantile(p);
   let low = 0;
   let high = 2 * (z + (z * z * z + z) / (4 * degrees)) + 1;

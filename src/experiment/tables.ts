@@ -141,9 +141,17 @@ function podsTable(replications: readonly Replication[]): Table {
     ],
     rows: rowsOf(replications, (run) =>
       run.pods.map((row) => [
-        ...[row.pod, row.workload, row.node, row.zone],
-        ...[row.createdUs, row.scheduledUs, row.readyUs, row.endedUs].map(seconds),
-        ...[row.outcome, row.attempts, row.message],
+        row.pod,
+        row.workload,
+        row.node,
+        row.zone,
+        seconds(row.createdUs),
+        seconds(row.scheduledUs),
+        seconds(row.readyUs),
+        seconds(row.endedUs),
+        row.outcome,
+        row.attempts,
+        row.message,
       ]),
     ),
   };
