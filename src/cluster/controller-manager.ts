@@ -141,11 +141,12 @@ export class ControllerManager implements LeaderCallbacks {
   /** One more process than ever worked at a time before. */
   #hire(): Process {
     const clients: ApiClient[] = [];
-    const { sim, api } = this.#core;
+    const { sim, api, ...shared } = this.#core;
     const core = {
-      ...this.#core,
       sim: this.#processes.length === 0 ? sim : new CrewClock(sim, this.#processes.length * SUBJECTS),
       api: noting(api, clients),
+      // Not first: see docs/SPEED.md, "Compiling".
+      ...shared,
     };
     const worker = { crew: this.#makeCrew(core), clients, inbox: new Inbox(), centre: -1 };
     this.#processes.push(worker);

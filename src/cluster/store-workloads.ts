@@ -108,8 +108,9 @@ export class WorkloadStorage {
       workload,
       deployment: deploymentId,
       template: {
-        ...template,
         labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
+        annotations: template.annotations,
+        spec: template.spec,
       },
       revision,
       minReadySeconds,

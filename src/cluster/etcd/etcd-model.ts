@@ -4,10 +4,12 @@ import type { Model } from "../model.js";
 import type { NetworkState } from "../network.js";
 
 /** Nothing but the network and the disk takes time here: what a request costs is the API server's ({@link ApiServerModel}). */
-export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">): EtcdModel {
+export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, skips: boolean): EtcdModel {
   const { topology } = model;
   const { etcd } = model.controlPlane;
   return {
+    skips,
+    // Not first: see docs/SPEED.md, "Compiling".
     ...ETCD_MODEL_DEFAULTS,
     hosts: etcd.members.map(({ name, centre }) => ({
       name,

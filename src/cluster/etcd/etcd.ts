@@ -67,7 +67,7 @@ export class EtcdMembers implements Etcd, Guest {
     this.#core = core;
     this.#network = network;
     this.#literal = literal;
-    const model = { ...etcdModelOf(core.model, network), skips: !literal };
+    const model = etcdModelOf(core.model, network, !literal);
     this.#lines = model.paths.flatMap((paths) => paths.map((path) => ({ isCut: false, path })));
     this.#tcp = new TcpNetwork(this.#sim, model, core.streams);
     this.#group = new EtcdGroup(this.#sim, this.#tcp, model, core.streams, {

@@ -326,8 +326,9 @@ export class Member implements MemberFace {
     const draws = streams.counted(`etcd/${this.name}/election-timeout`);
     const { incarnation } = this;
     return {
-      ...ETCD_RAFT_DEFAULTS,
       id: raftId(this.number),
+      // Not first: see docs/SPEED.md, "Compiling".
+      ...ETCD_RAFT_DEFAULTS,
       voters: this.#founders.voters,
       learners: this.#founders.learners,
       electionTicks,
