@@ -167,6 +167,20 @@ it("keeps trees coarse where nobody looks", () => {
   for (const { branches } of trees.trees) expect(branches.byteLength).toBeLessThan(120 * 64);
 });
 
+it("makes one leaf of a branch that nodes have left", () => {
+  const trees = new TwoTrees(USUAL);
+  const worth = worthOf(0, 0, true);
+  const put = (node: number, step: number) => trees.put(node, [step, 2 ** 22 * step, step, 2 ** 22 * step]);
+  const tree = trees.trees[0] as UsageTree;
+  const depth = (at = 0): number => (tree.below(at) < 0 ? 0 : 1 + depth(tree.below(at)));
+  for (let node = 0; node < 2_000; node++) put(node, node < 200 ? 100 * node : 60_000);
+  trees.check(worth);
+  expect(depth()).toBeGreaterThan(2);
+  for (let node = 0; node < 200; node++) if (node % 20 > 0) put(node, 60_000);
+  expect(depth()).toBe(1);
+  trees.check(worth);
+});
+
 it("finds the best of a sample in which nodes have more in use than they have to give", () => {
   const chance = new RandomStreams("sample").stream("nodes");
   const search = new SampleSearch();
@@ -214,14 +228,19 @@ it("counts on nodes as a map does", () => {
   const chance = new RandomStreams("counts").stream("steps");
   const counts = new NodeCounts();
   const expected = new Map<number, number>();
+  const all = Int32Array.from({ length: 300 }, () => chance.below(130_000));
+  const found = new Int32Array(all.length);
   for (let step = 0; step < 20_000; step++) {
-    const node = chance.below(300) * 64;
+    const node = all[chance.below(all.length)] as number;
     const before = expected.get(node) ?? 0;
-    const delta = before > 0 && chance.below(2) === 0 ? -1 : 1;
+    const delta = before > 0 && chance.below(step < 10_000 ? 4 : 2) > 0 ? -1 : 1;
     counts.add(node, delta);
     if (before + delta === 0) expected.delete(node);
     else expected.set(node, before + delta);
     expect(counts.of(node)).toBe(before + delta);
+    if (step % 50 > 0) continue;
+    counts.ofEach(all, all.length, found);
+    expect(found).toEqual(all.map((other) => expected.get(other) ?? 0));
   }
   expect(new Map(counts.nodes.map((node, i) => [node, counts.counts[i]]))).toEqual(expected);
 });

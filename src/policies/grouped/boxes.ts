@@ -40,17 +40,20 @@ export function extend(boxes: Int32Array, at: number, points: Int32Array, point:
 
 /** The smallest box around two others; false where it was that already. */
 export function unite(boxes: Int32Array, at: number, first: number, second: number): boolean {
-  let hasChanged = false;
-  for (let side = 0; side < 2 * Axis.Count; side++) {
-    const a = boxes[first + side] as number;
-    const b = boxes[second + side] as number;
-    const bound = side < Axis.Count === a < b ? a : b;
-    if (boxes[at + side] === bound) continue;
-    boxes[at + side] = bound;
-    hasChanged = true;
+  let changes = 0;
+  for (let low = 0, high = Branch.High; low < Axis.Count; low++, high++) {
+    const least = smaller(boxes[first + low] as number, boxes[second + low] as number);
+    const most = larger(boxes[first + high] as number, boxes[second + high] as number);
+    changes |= (least ^ (boxes[at + low] as number)) | (most ^ (boxes[at + high] as number));
+    boxes[at + low] = least;
+    boxes[at + high] = most;
   }
-  return hasChanged;
+  return changes !== 0;
 }
+
+/** By signs, for a guess would be wrong half of the time. */
+const smaller = (a: number, b: number): number => (b + ((a - b) & ((a - b) >> 31))) | 0;
+const larger = (a: number, b: number): number => (a - ((a - b) & ((a - b) >> 31))) | 0;
 
 /** Might the box be smaller without this point, which is not its only one? */
 export function isOnBorder(boxes: Int32Array, at: number, points: Int32Array, point: number): boolean {

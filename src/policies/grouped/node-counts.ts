@@ -12,16 +12,22 @@ const NOBODY: readonly NodeWatcher[] = [];
 
 /** How many of something are on which nodes, for as few nodes as there are. Nothing is allocated as they come and go. */
 export class NodeCounts {
-  /** *Invariant:* `counts[i]`, above 0, belongs to `nodes[i]`; nodes with more come first. */
+  /** *Invariant:* `counts[i]`, above 0, belongs to `nodes[i]`; nodes with more come first. `counts` never gets shorter: the rest is ones. */
   readonly nodes: number[] = [];
   readonly counts: number[] = [];
   /** What the lists say, without the wait for them: how many nodes they have, how many the first one has, and how many have several. */
   size = 0;
   most = 0;
   #withSeveral = 0;
+  #countsEnd = 0;
   /** A hash table with linear probing: a node, then its place in `nodes`. At most half full. */
   #table = new Int32Array(2 * 8).fill(EMPTY);
   #shift = 32 - 3;
+  /**
+   * By slot of the table: the bits of the nodes whose home it is. Most nodes that are asked about have none of the counted; this says so
+   * from an eighth of the memory.
+   */
+  #sieve = new Uint8Array(8);
   /** By number from 2 on: how many nodes have as many or more; missing at the end: none. */
   readonly #withMost: number[] = [0, 0, 0];
   #watchers = NOBODY;
@@ -50,15 +56,20 @@ export class NodeCounts {
   }
 
   of(node: number): number {
+    if (this.#sifted(node) === 0) return 0;
     const at = this.#find(node);
     return this.#table[at] === EMPTY ? 0 : this.#countAt(at);
   }
 
   /** Of the first `count` nodes. The first loop decides nothing, so that its waits for memory overlap. */
   ofEach(nodes: Int32Array, count: number, found: Int32Array): void {
-    const table = this.#table;
-    for (let i = 0; i < count; i++) found[i] = table[2 * this.#home(nodes[i] as number)] as number;
-    for (let i = 0; i < count; i++) found[i] = found[i] === EMPTY ? 0 : this.of(nodes[i] as number);
+    for (let i = 0; i < count; i++) found[i] = this.#sifted(nodes[i] as number);
+    for (let i = 0; i < count; i++) if (found[i] !== 0) found[i] = this.of(nodes[i] as number);
+  }
+
+  /** 0: the node is not listed. */
+  #sifted(node: number): number {
+    return (this.#sieve[this.#home(node)] as number) & this.#bit(node);
   }
 
   /** Most nodes have one, and their place says so. */
@@ -78,7 +89,8 @@ export class NodeCounts {
     this.#table[at] = node;
     this.#table[at + 1] = this.size++;
     this.nodes.push(node);
-    this.counts.push(1);
+    if (this.size > this.#countsEnd) this.#countsEnd = this.counts.push(1);
+    this.#sift(node);
     if (this.most === 0) this.most = 1;
     if (4 * this.size > this.#table.length) this.#grow();
     for (const watcher of this.#watchers) watcher.listed(node);
@@ -87,9 +99,9 @@ export class NodeCounts {
   #unlist(node: number, at: number): void {
     this.#moveTo(--this.size, at);
     this.nodes.pop();
-    this.counts.pop();
     if (this.size === 0) this.most = 0;
     this.#free(at);
+    this.#siftAnew(this.#home(node));
     for (const watcher of this.#watchers) watcher.unlisted(node);
   }
 
@@ -133,6 +145,23 @@ export class NodeCounts {
     return Math.imul(node, SPREAD) >>> this.#shift;
   }
 
+  /** One of eight, by the hash's next three bits. */
+  #bit(node: number): number {
+    return 1 << ((Math.imul(node, SPREAD) >>> (this.#shift - 3)) & 7);
+  }
+
+  #sift(node: number): void {
+    const home = this.#home(node);
+    this.#sieve[home] = (this.#sieve[home] as number) | this.#bit(node);
+  }
+
+  #siftAnew(home: number): void {
+    const table = this.#table;
+    this.#sieve[home] = 0;
+    for (let at = 2 * home; table[at] !== EMPTY; at = (at + 2) & (table.length - 1))
+      this.#sift(table[at] as number);
+  }
+
   /** Those behind that would not be found across the gap move up. */
   #free(gap: number): void {
     const table = this.#table;
@@ -150,11 +179,13 @@ export class NodeCounts {
 
   #grow(): void {
     this.#table = new Int32Array(2 * this.#table.length).fill(EMPTY);
+    this.#sieve = new Uint8Array(2 * this.#sieve.length);
     this.#shift--;
     for (let i = 0; i < this.nodes.length; i++) {
       const at = this.#find(this.nodes[i] as number);
       this.#table[at] = this.nodes[i] as number;
       this.#table[at + 1] = i;
+      this.#sift(this.nodes[i] as number);
     }
   }
 }

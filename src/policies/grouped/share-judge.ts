@@ -109,23 +109,54 @@ export class ShareJudge {
     return this.#rows.fits(this.#worth, node);
   }
 
+  /** Of `count` entries in a row, lists where those are that may have room, each with a place for its score. Returns the end of the list. */
+  listFitting(entries: Int32Array, from: number, count: number, scored: Int32Array): number {
+    let end = 0;
+    for (let i = 0, at = from | 0; i < count; i++, at = (at + Entry.Size) | 0) {
+      scored[end] = at;
+      end = (end + (2 & ~(this.room(entries, at) >> 31))) | 0;
+    }
+    return end;
+  }
+
+  /** The same of those that may score `least` or more, in a box where {@link least} is not below 0. Most do not, and are spared the doubts. */
+  listHopeful(entries: Int32Array, from: number, count: number, least: number, scored: Int32Array): number {
+    const flip = this.#flip;
+    const cpuBase = (this.#base + (this.#fitCpu ^ flip) - flip) | 0;
+    const memoryBase = (this.#base + (this.#fitMemory ^ flip) - flip) | 0;
+    const added = (this.#balanceCpu - this.#balanceMemory) | 0;
+    let end = 0;
+    for (let at = from | 0, last = (from + count * Entry.Size) | 0; at < last; at = (at + Entry.Size) | 0) {
+      const apart =
+        ((entries[at + Axis.CpuUsed] as number) - (entries[at + Axis.MemoryUsed] as number) + added) | 0;
+      const score = this.#weigh(
+        (((entries[at + Axis.CpuNonZero] as number) ^ flip) + cpuBase) | 0,
+        (((entries[at + Axis.MemoryNonZero] as number) ^ flip) + memoryBase) | 0,
+        (2 * Share.All + Rounding.Margin - Math.abs(apart)) | 0,
+      );
+      scored[end] = at;
+      end = (end + (2 & ~((score - least) >> 31))) | 0;
+    }
+    return end;
+  }
+
   /**
-   * Of `count` entries in a row, lists those that may score `least` or more: where each is, then its score, which may be any that is below
-   * `least` where it is. Returns the end of the list.
+   * Of such a list, keeps those that may score `least` or more, each with its score, which may be any that is below
+   * `least` where it is. Returns the new end.
    */
-  scoreEach(entries: Int32Array, from: number, count: number, least: number, scored: Int32Array): number {
+  scoreEach(entries: Int32Array, listed: number, least: number, scored: Int32Array): number {
     const flip = this.#flip;
     const cpuBase = (this.#base + (this.#fitCpu ^ flip) - flip) | 0;
     const memoryBase = (this.#base + (this.#fitMemory ^ flip) - flip) | 0;
     const added = (this.#balanceCpu - this.#balanceMemory) | 0;
     let doubts = 0;
     let end = 0;
-    for (let i = 0, at = from | 0; i < count; i++, at = (at + Entry.Size) | 0) {
+    for (let i = 0; i < listed; i += 2) {
+      const at = scored[i] as number;
       const cpu = entries[at + Axis.CpuNonZero] as number;
       const memory = entries[at + Axis.MemoryNonZero] as number;
       const cpuUsed = entries[at + Axis.CpuUsed] as number;
       const memoryUsed = entries[at + Axis.MemoryUsed] as number;
-      const noRoom = ((this.#cpuRoom - cpuUsed) | (this.#memoryRoom - memoryUsed)) >> 31;
       const apart = (cpuUsed - memoryUsed + added) | 0;
       const ofCpu = ((cpu ^ flip) + cpuBase) | 0;
       const ofMemory = ((memory ^ flip) + memoryBase) | 0;
@@ -137,12 +168,11 @@ export class ShareJudge {
         ((ofCpu & (Share.PerCent - 1)) - this.#cpuDoubt) |
         ((ofMemory & (Share.PerCent - 1)) - 2 * Rounding.Margin) |
         ((ofBalance & (2 * Share.PerCent - 1)) - 2 * Rounding.Margin);
-      const inDoubt = doubt & ~noRoom;
-      const score = this.#weigh(ofCpu, ofMemory, ofBalance) | noRoom;
-      doubts |= inDoubt;
+      const score = this.#weigh(ofCpu, ofMemory, ofBalance);
+      doubts |= doubt;
       scored[end] = at;
       scored[end + 1] = score | (doubt & Rounding.InDoubt);
-      end = (end + (2 & ((~(score - least) | inDoubt) >> 31))) | 0;
+      end = (end + (2 & ((~(score - least) | doubt) >> 31))) | 0;
     }
     if (doubts < 0) this.#settle(entries, least, scored, end);
     return end;

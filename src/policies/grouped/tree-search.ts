@@ -63,7 +63,8 @@ function searchLeaf(
 ): number {
   let from = tree.block(leaf);
   let left = tree.count(leaf);
-  if (judge.least(tree.branches, leaf) === most) {
+  const least = judge.least(tree.branches, leaf);
+  if (least === most) {
     winners.offerAll(tree.entries, from, left, own + most);
     return At.None;
   }
@@ -72,8 +73,14 @@ function searchLeaf(
   // Only nodes that are alike are more than fit into one turn.
   for (; left > 0; left -= Leaf.Nodes, from += Leaf.Nodes * Entry.Size) {
     const count = left < Leaf.Nodes ? left : Leaf.Nodes;
-    const end = judge.scoreEach(tree.entries, from, count, winners.leastScore(own), SCORED);
-    if (end > 0) winners.offerEach(tree.entries, SCORED, end, own);
+    const needed = winners.leastScore(own);
+    const listed =
+      least < 0
+        ? judge.listFitting(tree.entries, from, count, SCORED)
+        : judge.listHopeful(tree.entries, from, count, needed, SCORED);
+    if (listed === 0) continue;
+    const end = judge.scoreEach(tree.entries, listed, needed, SCORED);
+    winners.offerEach(tree.entries, SCORED, end, own);
   }
   return At.None;
 }

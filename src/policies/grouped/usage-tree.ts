@@ -5,7 +5,7 @@
  */
 import { withLength } from "../../units/columns.js";
 import { enclose, extend, isOnBorder, isPoint, unite } from "./boxes.js";
-import { At, Axis, Branch, Entry } from "./layout.js";
+import { At, Axis, Branch, Entry, Leaf } from "./layout.js";
 import type { NodeRows } from "./node-rows.js";
 import type { Capacity } from "./resource-worth.js";
 import { shareOf } from "./share-judge.js";
@@ -96,6 +96,29 @@ export class UsageTree {
     )
       branches[leaf + Branch.IsLoose] = 1;
     if (nth < left) this.#seat(leaf, nth, entries, block + left * Entry.Size);
+    let sparse = leaf;
+    while (sparse !== At.Root && this.count(this.#above(sparse)) <= Leaf.Joined) sparse = this.#above(sparse);
+    if (sparse !== leaf) this.#join(sparse);
+  }
+
+  /** Makes one leaf of a branch, if there is space: the best nodes are taken, and leave boxes that cost more than the few nodes in them. */
+  #join(at: number): void {
+    const block = this.#entriesEnd;
+    if (block + Leaf.Nodes * Entry.Size > this.entries.length) return;
+    this.#entriesEnd += Leaf.Nodes * Entry.Size;
+    const count = this.count(at);
+    this.#moveOut(at, block);
+    this.#makeLeaf(at, this.#above(at), block, count, Leaf.Nodes);
+  }
+
+  /** The entries of a branch go elsewhere; returns their end. Its leaves stay behind without nodes. */
+  #moveOut(at: number, to: number): number {
+    const below = this.below(at);
+    if (below !== At.None) return this.#moveOut(below + Branch.Size, this.#moveOut(below, to));
+    const length = this.count(at) * Entry.Size;
+    this.entries.copyWithin(to, this.block(at), this.block(at) + length);
+    this.branches[at + Branch.Count] = 0;
+    return to + length;
   }
 
   /** As {@link below}, for somebody who looks at no more than `most` nodes of a leaf: one that has more is halved, unless all are alike. */
