@@ -16,3 +16,17 @@ export function dropFirst<T>(list: T[], count: number): void {
   for (let i = count; i < list.length; i++) list[i - count] = list[i] as T;
   for (let i = 0; i < count; i++) list.pop();
 }
+
+const FEW_TEXTS = 8;
+
+/** As `sort()`, which takes a kilobyte of memory however few they are. */
+export function sortTexts(texts: string[]): string[] {
+  if (texts.length > FEW_TEXTS) return texts.sort();
+  for (let next = 1; next < texts.length; next++) {
+    const text = texts[next] as string;
+    let at = next;
+    for (; at > 0 && text < (texts[at - 1] as string); at--) texts[at] = texts[at - 1] as string;
+    texts[at] = text;
+  }
+  return texts;
+}

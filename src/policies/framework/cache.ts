@@ -66,6 +66,7 @@ export class SchedulerCache implements BaseView {
   /** By resource, then by node. */
   #allocatable: Float64Array[] = [];
   #requested: Float64Array[] = [];
+  #columns: CacheColumns | undefined;
   readonly #tree = new NodeTree();
   /** undefined: to be listed again. */
   #order: Int32Array | undefined;
@@ -115,7 +116,7 @@ export class SchedulerCache implements BaseView {
   }
 
   get columns(): CacheColumns {
-    return {
+    this.#columns ??= {
       allocatable: this.#allocatable,
       requested: this.#requested,
       nonZeroCpuMilli: this.#nonZeroCpuMilli,
@@ -123,6 +124,7 @@ export class SchedulerCache implements BaseView {
       podsMax: this.#podsMax,
       podCount: this.#podCount,
     };
+    return this.#columns;
   }
 
   /** The node with this id joins. The id is not live. */
@@ -352,8 +354,11 @@ export class SchedulerCache implements BaseView {
   #ensureNode(node: number): void {
     if (node < this.#nodeIdsEnd) return;
     this.#nodeIdsEnd = node + 1;
-    if (node < this.#capacity) return;
-    const capacity = Math.max(64, 2 * this.#capacity, node + 1);
+    if (node >= this.#capacity) this.#grow(Math.max(64, 2 * this.#capacity, node + 1));
+  }
+
+  #grow(capacity: number): void {
+    this.#columns = undefined;
     this.#capacity = capacity;
     this.#allocatable = this.#allocatable.map((column) => withLength(column, capacity));
     this.#requested = this.#requested.map((column) => withLength(column, capacity));

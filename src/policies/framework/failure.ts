@@ -1,4 +1,5 @@
 /** Why no node was found: the rejections by node, and kube-scheduler's text (framework.FitError). */
+import { sortTexts } from "../../units/lists.js";
 import { RejectionTally } from "./tally.js";
 import type { Rejection, RejectionCode } from "./types.js";
 
@@ -75,8 +76,9 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
 
 /** `0/3 nodes are available: 1 Insufficient memory, 2 Insufficient cpu.`: a node counts once for each of its reasons. */
 export function failureText(nodes: number, { byReason }: RejectionTally): string {
-  const parts = [...byReason].map(([reason, count]) => `${count} ${reason}`).sort();
-  return preFilterText(nodes, parts.join(", "));
+  const parts: string[] = [];
+  for (const [reason, count] of byReason) parts.push(`${count} ${reason}`);
+  return preFilterText(nodes, sortTexts(parts).join(", "));
 }
 
 /**

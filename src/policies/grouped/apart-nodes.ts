@@ -68,7 +68,10 @@ export class ApartNodes implements NodeSet {
 
   /** Takes those that have room for the pod from `counts`, by group. False where more than `most` would have to be looked at. */
   takeFrom(counts: Int32Array, worth: ResourceWorth, most: number): boolean {
-    if (this.lists.length === 0) return true;
+    return this.lists.length === 0 || this.#takeListed(counts, worth, most);
+  }
+
+  #takeListed(counts: Int32Array, worth: ResourceWorth, most: number): boolean {
     const pools = this.#pools;
     const refusing = [...this.#refusing];
     if (

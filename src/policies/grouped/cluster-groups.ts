@@ -15,6 +15,7 @@ export class ClusterGroups implements CacheFollower {
   #room: KnownRoom | undefined;
   /** Grows when namespaces' labels change: what selectors said of pods ends. */
   namespacesVersion = 0;
+  readonly #allLive = (): Iterable<NodeInfo> => this.#liveNodes();
   static readonly #byCache = new WeakMap<SchedulerCache, ClusterGroups>();
 
   /** The one of this cache, made for whoever asks first. */
@@ -51,7 +52,7 @@ export class ClusterGroups implements CacheFollower {
   ask(keys: readonly string[]): boolean {
     const { generation } = this.nodes;
     let able = true;
-    for (const key of keys) able &&= this.nodes.ask(key, () => this.#liveNodes());
+    for (const key of keys) able &&= this.nodes.ask(key, this.#allLive);
     if (this.nodes.generation !== generation) this.#recount();
     return able;
   }

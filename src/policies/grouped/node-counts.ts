@@ -1,6 +1,10 @@
 const EMPTY = -1;
 /** Fibonacci hashing: 2^32 divided by the golden ratio. */
 const SPREAD = 0x9e3779b1;
+/** Of the table; a smaller one is as near as a sieve would be. */
+const SIFTED_FROM_WORDS = 512;
+/** With more stale bits the sieve is made anew. */
+const WORDS_A_STALE_BIT = 8;
 
 /** Hears of a node after it got its first one, and after it lost its last. */
 export interface NodeWatcher {
@@ -25,9 +29,11 @@ export class NodeCounts {
   #shift = 32 - 3;
   /**
    * By slot of the table: the bits of the nodes whose home it is. Most nodes that are asked about have none of the counted; this says so
-   * from an eighth of the memory.
+   * from an eighth of the memory. Of large tables only.
    */
-  #sieve = new Uint8Array(8);
+  #sieve: Uint8Array | undefined;
+  /** Of nodes that have left: such a bit costs a look at the table, no more. */
+  #staleBits = 0;
   /** By number from 2 on: how many nodes have as many or more; missing at the end: none. */
   readonly #withMost: number[] = [0, 0, 0];
   #watchers = NOBODY;
@@ -69,7 +75,7 @@ export class NodeCounts {
 
   /** 0: the node is not listed. */
   #sifted(node: number): number {
-    return (this.#sieve[this.#home(node)] as number) & this.#bit(node);
+    return this.#sieve === undefined ? 1 : (this.#sieve[this.#home(node)] as number) & this.#bit(node);
   }
 
   /** Most nodes have one, and their place says so. */
@@ -101,7 +107,7 @@ export class NodeCounts {
     this.nodes.pop();
     if (this.size === 0) this.most = 0;
     this.#free(at);
-    this.#siftAnew(this.#home(node));
+    if (++this.#staleBits > this.#table.length / WORDS_A_STALE_BIT) this.#siftAnew();
     for (const watcher of this.#watchers) watcher.unlisted(node);
   }
 
@@ -151,15 +157,16 @@ export class NodeCounts {
   }
 
   #sift(node: number): void {
+    if (this.#sieve === undefined) return;
     const home = this.#home(node);
     this.#sieve[home] = (this.#sieve[home] as number) | this.#bit(node);
   }
 
-  #siftAnew(home: number): void {
-    const table = this.#table;
-    this.#sieve[home] = 0;
-    for (let at = 2 * home; table[at] !== EMPTY; at = (at + 2) & (table.length - 1))
-      this.#sift(table[at] as number);
+  #siftAnew(): void {
+    this.#staleBits = 0;
+    if (this.#sieve === undefined) return;
+    this.#sieve.fill(0);
+    for (const node of this.nodes) this.#sift(node);
   }
 
   /** Those behind that would not be found across the gap move up. */
@@ -179,13 +186,13 @@ export class NodeCounts {
 
   #grow(): void {
     this.#table = new Int32Array(2 * this.#table.length).fill(EMPTY);
-    this.#sieve = new Uint8Array(2 * this.#sieve.length);
+    if (this.#table.length >= SIFTED_FROM_WORDS) this.#sieve = new Uint8Array(this.#table.length / 2);
     this.#shift--;
+    this.#siftAnew();
     for (let i = 0; i < this.nodes.length; i++) {
       const at = this.#find(this.nodes[i] as number);
       this.#table[at] = this.nodes[i] as number;
       this.#table[at + 1] = i;
-      this.#sift(this.nodes[i] as number);
     }
   }
 }

@@ -156,8 +156,7 @@ export class ResourcePools implements CacheFollower {
       this.#startAnew();
     }
     const { columns, nodeOrder } = this.#cache;
-    if (nodeOrder !== this.#order)
-      for (const { tree } of this.#pools) tree.reorder((node) => this.#cache.nodePosition(node));
+    if (nodeOrder !== this.#order) for (const { tree } of this.#pools) tree.reorder(this.#cache);
     this.#order = nodeOrder;
     for (let i = 0; i < this.#touchedCount; i++) {
       const node = this.#touched[i] as number;

@@ -18,11 +18,9 @@ export class Steps {
   upTo(amount: number): number {
     const amounts = this.#amounts;
     let low = 0;
-    for (let high = amounts.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if ((amounts[middle] as number) <= amount) low = middle + 1;
-      else high = middle;
-    }
+    // Without a branch, of which half would be guessed wrong.
+    for (let left = amounts.length; left > 0; left >>= 1)
+      low += ((left + 1) >> 1) & -((amounts[low + ((left - 1) >> 1)] as number) <= amount);
     return low;
   }
 

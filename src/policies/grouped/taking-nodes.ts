@@ -3,6 +3,7 @@
  * tells from their group by the pods on them are looked at one by one.
  */
 import { assert } from "../../assert.js";
+import { dropFirst } from "../../units/lists.js";
 import { RejectionTally } from "../framework/tally.js";
 import type { Rejection } from "../framework/types.js";
 import { ApartNodes } from "./apart-nodes.js";
@@ -60,6 +61,8 @@ export class TakingNodes {
   #askedCount = 0;
   readonly #verdicts: (Rejection | undefined)[] = [];
   #groupOf = new Int32Array(64);
+  readonly #takingGroups: number[] = [];
+  readonly #firsts: number[] = [];
   readonly #includes = (node: number): boolean =>
     this.window?.includes(node) !== false &&
     this.#worth !== undefined &&
@@ -119,8 +122,10 @@ export class TakingNodes {
     const asked = this.#asked;
     const counts = this.#feasible;
     const groupOf = this.#groupOf;
-    const groups: number[] = [];
-    const firsts: number[] = [];
+    const groups = this.#takingGroups;
+    const firsts = this.#firsts;
+    dropFirst(groups, groups.length);
+    dropFirst(firsts, firsts.length);
     let samples = 0;
     let kept = 0;
     for (let i = 0; i < this.#askedCount; i++) {

@@ -131,11 +131,11 @@ export class UsageTree {
   }
 
   /** The order of nodes has changed. */
-  reorder(placeOf: (node: number) => number): void {
+  reorder(order: { nodePosition(node: number): number }): void {
     const { entries } = this;
     for (const leaf of this.#leaves())
       for (let left = this.count(leaf), at = this.block(leaf); left > 0; left--, at += Entry.Size)
-        entries[at + Entry.Place] = placeOf(entries[at + Entry.Node] as number);
+        entries[at + Entry.Place] = order.nodePosition(entries[at + Entry.Node] as number);
   }
 
   #leaves(): number[] {

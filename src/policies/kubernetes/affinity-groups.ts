@@ -83,15 +83,11 @@ export class AffinityGroups implements GroupedRule {
     const groups = this.#groups;
     if (this.#plan === undefined || groups === undefined) return;
     const { affinity, antiAffinity, objections } = this.#plan;
-    const show = (concerns: readonly Concern[], areRefused: boolean): void => {
-      for (const { topologyKey, classes } of concerns)
-        if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on, areRefused);
-    };
     const { isEachHostNamed } = groups.nodes;
-    show(antiAffinity, isEachHostNamed);
-    show(objections, isEachHostNamed);
-    show(affinity, false);
-    if (this.#shunned === undefined) show(this.#weighing, false);
+    showHosts(visit, antiAffinity, isEachHostNamed);
+    showHosts(visit, objections, isEachHostNamed);
+    showHosts(visit, affinity, false);
+    if (this.#shunned === undefined) showHosts(visit, this.#weighing, false);
   }
 
   score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
@@ -130,6 +126,15 @@ export class AffinityGroups implements GroupedRule {
     };
     for (let group = 0; group < groups.nodes.count; group++) this.#ordinary[group] = this.#judge(group, 0);
   }
+}
+
+function showHosts(
+  visit: (nodes: NodeCounts, areRefused: boolean) => void,
+  concerns: readonly Concern[],
+  areRefused: boolean,
+): void {
+  for (const { topologyKey, classes } of concerns)
+    if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on, areRefused);
 }
 
 /** In which domains the pods of a concern are. */

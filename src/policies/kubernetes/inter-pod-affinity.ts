@@ -1,4 +1,5 @@
 import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, type InterPodAffinityArgs } from "../args.js";
+import { SKIP } from "../framework/skip.js";
 import type {
   AffinityTerm,
   Plugin,
@@ -45,7 +46,7 @@ function create(args: InterPodAffinityArgs): Plugin<AffinityState, AffinityScore
     grouped: new AffinityGroups(args),
     preFilter(view, pod) {
       const state = countAffinity(view, pod, columns);
-      return state === undefined ? { kind: "skip" } : { kind: "state", state };
+      return state === undefined ? SKIP : { kind: "state", state };
     },
     addPod: (state, view, _pod, added, node) => updateAffinity(state, view, added, node, 1),
     removePod: (state, view, _pod, removed, node) => updateAffinity(state, view, removed, node, -1),
@@ -53,7 +54,7 @@ function create(args: InterPodAffinityArgs): Plugin<AffinityState, AffinityScore
     filter: (view, _pod, node, state) => filterAffinity(state, view, node),
     preScore(view, pod) {
       const state = weighAffinity(view, pod, args, records);
-      return state === undefined ? { kind: "skip" } : { kind: "state", state };
+      return state === undefined ? SKIP : { kind: "state", state };
     },
     score: (view, _pod, node, state) => scoreAffinity(state, view, node),
     normalizeScore: (_view, _pod, _nodes, scores) => normalizeAffinity(scores),

@@ -4,6 +4,7 @@ import {
   compilePreferredNodeAffinity,
   labelsAskedBy,
 } from "../framework/node-selector.js";
+import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, PluginFactory, Rejection } from "../framework/types.js";
 
 const NAME = "NodeAffinity";
@@ -37,7 +38,7 @@ export const nodeAffinity: PluginFactory = {
       podFactsAsked: ({ nodeAffinityKey }) => nodeAffinityKey,
       preFilter(_view, pod) {
         const { nodeAffinity: wanted, nodeAffinityNames: nodeNames } = pod.shape;
-        if (wanted === undefined && addedRequired === undefined) return { kind: "skip" };
+        if (wanted === undefined && addedRequired === undefined) return SKIP;
         if (nodeNames === undefined) return { kind: "state", state: undefined };
         if (nodeNames.length === 0) return { kind: "reject", rejection: CONFLICT };
         return { kind: "state", state: undefined, nodeNames };
@@ -49,8 +50,7 @@ export const nodeAffinity: PluginFactory = {
         return wanted === undefined || wanted(info) ? undefined : REJECTION;
       },
       preScore(_view, pod) {
-        if (pod.shape.preferredNodeAffinity.length === 0 && addedPreferred.length === 0)
-          return { kind: "skip" };
+        if (pod.shape.preferredNodeAffinity.length === 0 && addedPreferred.length === 0) return SKIP;
         return { kind: "state", state: undefined };
       },
       score(view, pod, node) {

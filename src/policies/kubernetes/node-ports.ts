@@ -1,4 +1,5 @@
 import { UsedPorts } from "../framework/ports.js";
+import { SKIP } from "../framework/skip.js";
 import type { PluginFactory, Rejection } from "../framework/types.js";
 
 const REJECTION: Rejection = {
@@ -16,7 +17,7 @@ export const nodePorts: PluginFactory = {
     name: "NodePorts",
     dependsOn: "node",
     preFilter: (_view, pod) =>
-      pod.shape.hostPorts.length === 0 ? { kind: "skip" } : { kind: "state", state: undefined },
+      pod.shape.hostPorts.length === 0 ? SKIP : { kind: "state", state: undefined },
     filter: (view, pod, node) => (view.portsConflict(node, pod.shape.hostPorts) ? REJECTION : undefined),
     requeueOn: ["NodeAdd", "AssignedPodDelete"],
     queueingHint(pod, event) {

@@ -1,4 +1,5 @@
 import { argsOr, DEFAULT_BALANCED_ALLOCATION_ARGS } from "../args.js";
+import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, SchedulerView } from "../framework/types.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
 import { type ScoredResource, scoredResources } from "./allocation.js";
@@ -18,7 +19,7 @@ export const nodeResourcesBalancedAllocation: PluginFactory = {
       dependsOn: "node",
       preScore(view, pod) {
         const state = scoredResources(resources, view, (resource) => pod.shape.requestOf(resource));
-        return state.some(({ request }) => request > 0) ? { kind: "state", state } : { kind: "skip" };
+        return state.some(({ request }) => request > 0) ? { kind: "state", state } : SKIP;
       },
       score: (view, _pod, node, state) => Math.trunc((1 - deviation(view, node, state)) * MAX_NODE_SCORE),
       normalizer: "none",

@@ -1,5 +1,6 @@
 import { driverOf, handleOf } from "../../api/migrated-volumes.js";
 import type { InTreeDisk, PersistentVolumeClaim } from "../../api/objects.js";
+import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
 import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.js";
@@ -33,7 +34,7 @@ function create(): Plugin<AttachedVolumes | Rejection> {
     name: NAME,
     dependsOn: "cluster",
     preFilter(view, pod) {
-      if (view.volumes === undefined || !isAnyCounted(pod)) return { kind: "skip" };
+      if (view.volumes === undefined || !isAnyCounted(pod)) return SKIP;
       return { kind: "state", state: volumesOfIncoming(view.volumes, pod) };
     },
     filter(view, _pod, node, state) {

@@ -1,4 +1,5 @@
 import { argsOr, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS, type PodTopologySpreadArgs } from "../args.js";
+import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory } from "../framework/types.js";
 import { SpreadTasks } from "./spread-constraints.js";
 import { cloneHard, countHard, filterHard, type SpreadState, updateHard } from "./spread-filter.js";
@@ -29,7 +30,7 @@ function create(args: PodTopologySpreadArgs): Plugin<SpreadState, SpreadScoreSta
     grouped: new SpreadGroups(tasks),
     preFilter(view, pod) {
       const { hard } = tasks.of(pod.shape);
-      return hard.length === 0 ? { kind: "skip" } : { kind: "state", state: countHard(view, pod, hard) };
+      return hard.length === 0 ? SKIP : { kind: "state", state: countHard(view, pod, hard) };
     },
     addPod: (state, view, pod, added, node) => updateHard(state, view, pod, added, node, 1),
     removePod: (state, view, pod, removed, node) => updateHard(state, view, pod, removed, node, -1),
@@ -37,9 +38,7 @@ function create(args: PodTopologySpreadArgs): Plugin<SpreadState, SpreadScoreSta
     filter: (view, _pod, node, state) => filterHard(state, view, node),
     preScore(view, pod, nodes) {
       const task = tasks.of(pod.shape);
-      return task.soft.length === 0
-        ? { kind: "skip" }
-        : { kind: "state", state: countSoft(view, pod, nodes, task) };
+      return task.soft.length === 0 ? SKIP : { kind: "state", state: countSoft(view, pod, nodes, task) };
     },
     score: (view, pod, node, state) => scoreSoft(state, view, pod, node),
     normalizeScore: (view, _pod, nodes, scores, state) => normalizeSoft(state, view, nodes, scores),

@@ -2,6 +2,7 @@
  * PodTopologySpread's ScheduleAnyway constraints scored for many nodes at once: a raw score depends on a node's group and on how
  * many matching pods are on the node itself.
  */
+import { present } from "../../assert.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes, UnnamedNodes } from "../grouped/feasible-nodes.js";
@@ -17,9 +18,19 @@ import { RawSpread } from "./spread-raw.js";
 const ROUGH_FROM_NODES = 16;
 const ROUGH_UP_TO_ONE_IN = 4;
 
-export class SpreadScoring {
+interface Scored {
+  readonly groups: ClusterGroups;
+  readonly feasible: FeasibleNodes;
+  readonly unnamed: UnnamedNodes;
+  readonly weight: number;
+}
+
+export class SpreadScoring implements Deduction {
   /** What nodes without a name of their own are worth less than their group's sample, after {@link score}. */
   less: Deduction | undefined;
+  isRough = false;
+  /** What {@link less} is about. */
+  #scored: Scored | undefined;
   /** By group: the weighted score of a node without matching pods. */
   #bare = new Float64Array(0);
   /** By group: the score of its sample, not weighted. */
@@ -76,33 +87,33 @@ export class SpreadScoring {
       if (i < first) this.#given[group] = score;
       totals[i] = (totals[i] as number) + weight * score;
     }
-    if (!pods.isEmpty) this.less = this.#deduction(groups, feasible, unnamed, weight, isRough);
+    if (pods.isEmpty) return;
+    this.#scored = { groups, feasible, unnamed, weight };
+    this.isRough = isRough;
+    this.less = this;
   }
 
-  #deduction(
-    groups: ClusterGroups,
-    feasible: FeasibleNodes,
-    unnamed: UnnamedNodes,
-    weight: number,
-    isRough: boolean,
-  ): Deduction {
-    const { pods } = this.#raw;
-    return {
-      lists: [pods.nodes],
-      listed: pods.size,
-      of: (node) => {
-        const onHost = pods.on(node);
-        if (onHost === 0) return 0;
-        const group = groups.nodes.of[node] as number;
-        return weight * ((this.#given[group] as number) - this.#normalized(group, onHost));
-      },
-      mark: (candidates, marks) => {
-        if (this.#mark(candidates, marks)) return;
-        this.#extremes.settle(groups, feasible, unnamed);
-        this.#mark(candidates, marks);
-      },
-      isRough,
-    };
+  get lists(): Deduction["lists"] {
+    return [this.#raw.pods.nodes];
+  }
+
+  get listed(): number {
+    return this.#raw.pods.size;
+  }
+
+  of(node: number): number {
+    const onHost = this.#raw.pods.on(node);
+    if (onHost === 0) return 0;
+    const { groups, weight } = present(this.#scored, "samples were scored");
+    const group = groups.nodes.of[node] as number;
+    return weight * ((this.#given[group] as number) - this.#normalized(group, onHost));
+  }
+
+  mark(candidates: Candidates, marks: Uint8Array): void {
+    if (this.#mark(candidates, marks)) return;
+    const { groups, feasible, unnamed } = present(this.#scored, "samples were scored");
+    this.#extremes.settle(groups, feasible, unnamed);
+    this.#mark(candidates, marks);
   }
 
   /**

@@ -49,9 +49,7 @@ export class RawSpread {
         this.#ofHostPod = Math.log(hosts + 2);
         this.#ofHost = ofRule;
         isAfter = true;
-        // Pods that keep this one off their nodes make no difference to the others.
-        const isNear = ({ on }: PodClass): boolean => feasible.unnamed?.refuse(on) !== true;
-        this.pods.set(classes.every(isNear) ? classes : classes.filter(isNear), groups.cache.nodeIdsEnd);
+        this.pods.set(unrefused(classes, feasible), groups.cache.nodeIdsEnd);
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);
@@ -99,7 +97,8 @@ export class RawSpread {
     let score = this.#before[group] as number;
     if (this.#hasHost[group] === 1) score += onHost * this.#ofHostPod + this.#ofHost;
     for (let i = 0; i < this.#afterCount; i++) score += (this.#after[i] as Float64Array)[group] as number;
-    return Math.round(score);
+    // As Math.round, without its branch: no score lies just below a half.
+    return Math.floor(score + 0.5);
   }
 
   #reserve(groupCount: number, constraints: number): void {
@@ -110,4 +109,11 @@ export class RawSpread {
     }
     while (this.#after.length < constraints) this.#after.push(new Float64Array(this.#before.length));
   }
+}
+
+/** Pods that keep the incoming one off their nodes make no difference to the others. */
+function unrefused(classes: readonly PodClass[], { unnamed }: FeasibleNodes): readonly PodClass[] {
+  for (const { on } of classes)
+    if (unnamed?.refuse(on) === true) return classes.filter((some) => !unnamed.refuse(some.on));
+  return classes;
 }

@@ -1,4 +1,5 @@
 import type { PersistentVolumeClaim, StorageClass } from "../../api/objects.js";
+import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
 import {
@@ -60,7 +61,7 @@ function create(): Plugin<PodClaims> {
     name: NAME,
     dependsOn: "cluster",
     preFilter(view, pod) {
-      if (view.volumes === undefined || !pod.shape.volumes.some(isClaim)) return { kind: "skip" };
+      if (view.volumes === undefined || !pod.shape.volumes.some(isClaim)) return SKIP;
       const sorted = sortOut(view.volumes, pod);
       if (typeof sorted === "string") return { kind: "reject", rejection: unresolvable([sorted]) };
       return { kind: "state", state: sorted };

@@ -1,4 +1,5 @@
 import type { InTreeDisk } from "../../api/objects.js";
+import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection, SchedulerView } from "../framework/types.js";
 import { claimNameOf } from "../framework/volumes.js";
 import { claimsOf, isNamedClaim, notFound } from "./volume-claims.js";
@@ -45,7 +46,7 @@ function create(): Plugin<RestrictionsState> {
     dependsOn: "cluster",
     preFilter(view, pod) {
       const { volumes } = pod.shape;
-      if (volumes.length === 0 || view.volumes === undefined) return { kind: "skip" };
+      if (volumes.length === 0 || view.volumes === undefined) return SKIP;
       const disks = disksOf(pod.shape);
       const claims = new Set<string>();
       for (const { name, claim } of claimsOf(view.volumes, pod, isNamedClaim)) {
@@ -53,7 +54,7 @@ function create(): Plugin<RestrictionsState> {
         if (claim.spec.accessModes.includes("ReadWriteOncePod")) claims.add(name);
       }
       const uses = claims.size === 0 ? 0 : usesInCluster(view, pod, claims);
-      if (disks.length === 0 && uses === 0) return { kind: "skip" };
+      if (disks.length === 0 && uses === 0) return SKIP;
       return { kind: "state", state: { disks, claims, uses } };
     },
     // Names alone are compared here, not namespaces, as upstream does.

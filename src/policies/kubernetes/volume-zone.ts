@@ -1,6 +1,7 @@
 import type { PersistentVolume } from "../../api/objects.js";
 import { labelOf } from "../../api/selectors.js";
 import { LABEL_REGION, LABEL_REGION_BETA, LABEL_ZONE, LABEL_ZONE_BETA } from "../../api/well-known.js";
+import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
 import { claimsOf, classOf, isNamedClaim, notFound } from "./volume-claims.js";
@@ -40,10 +41,10 @@ function create(): Plugin<readonly VolumeTopology[]> {
     name: NAME,
     dependsOn: "cluster",
     preFilter(view, pod) {
-      if (view.volumes === undefined || !pod.shape.volumes.some(isNamedClaim)) return { kind: "skip" };
+      if (view.volumes === undefined || !pod.shape.volumes.some(isNamedClaim)) return SKIP;
       const found = topologiesOf(view.volumes, pod);
       if (typeof found === "string") return { kind: "reject", rejection: unresolvable(found) };
-      return found.length === 0 ? { kind: "skip" } : { kind: "state", state: found };
+      return found.length === 0 ? SKIP : { kind: "state", state: found };
     },
     filter: (view, _pod, node, topologies) => (fits(topologies, view.node(node)) ? undefined : CONFLICT),
     requeueOn: [
