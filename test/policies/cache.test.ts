@@ -1,8 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
+import { SchedulerCache } from "../../src/policies/framework/cache.js";
+import { compileNode } from "../../src/policies/framework/node.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
-import type { PodInfo, SchedulerView } from "../../src/policies/framework/types.js";
+import { ResourceTable } from "../../src/policies/framework/resources.js";
+import { CPU, type PodInfo, type SchedulerView } from "../../src/policies/framework/types.js";
 import { type NodeWords, type PodWords, Small } from "./small-framework.js";
 
 const zone = (name: string, region = "r"): NodeWords => ({
@@ -216,5 +219,16 @@ describe("an overlay", () => {
       journal.push({ pod, node, leaving });
     }
     return journal;
+  }
+});
+
+it("shows each node in its columns while the cluster outgrows them", () => {
+  const resources = new ResourceTable();
+  const cache = new SchedulerCache(resources);
+  for (let node = 0; node < 200; node++) {
+    const allocatable = { cpu: BigInt(node + 1) * 10n ** 9n };
+    const facts = { name: `n${node}`, labels: {}, taints: [], unschedulable: false, allocatable, images: [] };
+    cache.addNode(compileNode(facts, node, resources));
+    expect(cache.columns.allocatable[CPU]?.[node]).toBe(1_000 * (node + 1));
   }
 });
