@@ -31,7 +31,10 @@ export default defineConfig({
         },
       },
       { extends: true, test: { name: "planted", include: PLANTED } },
-      { extends: true, test: { name: "built", include: BUILT, globalSetup: "test/build.ts" } },
+      {
+        extends: true,
+        test: { name: "built", include: BUILT, globalSetup: "test/build.ts", isolate: false },
+      },
     ],
   },
 });
