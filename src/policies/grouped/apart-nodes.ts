@@ -71,6 +71,7 @@ export class ApartNodes implements NodeSet {
     return this.lists.length === 0 || this.#takeListed(counts, worth, most);
   }
 
+  /** By itself: a function with closures allocates for them even where it returns at once. */
   #takeListed(counts: Int32Array, worth: ResourceWorth, most: number): boolean {
     const pools = this.#pools;
     const refusing = [...this.#refusing];

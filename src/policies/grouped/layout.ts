@@ -49,7 +49,7 @@ export const enum Branch {
 /** A leaf that a search looks into has so many nodes at most: in a row they cost no more than the boxes that would tell them apart. */
 export const enum Leaf {
   Nodes = 32,
-  /** A branch that has no more left is one leaf again. */
+  /** A branch with so many nodes or fewer is one leaf again. */
   Joined = 20,
 }
 

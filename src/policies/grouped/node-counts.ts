@@ -3,7 +3,7 @@ const EMPTY = -1;
 const SPREAD = 0x9e3779b1;
 /** Of the table; a smaller one is as near as a sieve would be. */
 const SIFTED_FROM_WORDS = 512;
-/** With more stale bits the sieve is made anew. */
+/** The sieve is made anew once it has a stale bit for so many words of the table. */
 const WORDS_A_STALE_BIT = 8;
 
 /** Hears of a node after it got its first one, and after it lost its last. */
@@ -23,6 +23,7 @@ export class NodeCounts {
   size = 0;
   most = 0;
   #withSeveral = 0;
+  /** The length of `counts`, likewise. */
   #countsEnd = 0;
   /** A hash table with linear probing: a node, then its place in `nodes`. At most half full. */
   #table = new Int32Array(2 * 8).fill(EMPTY);
