@@ -13,7 +13,8 @@ import { NodeTree, zoneKeyOf } from "./node-order.js";
 import type { NodePods } from "./node-pods.js";
 import { PlacedPods } from "./placed-pods.js";
 import type { ResourceTable } from "./resources.js";
-import { type HostPort, MEMORY, type NodeInfo, type PodInfo, type SchedulerView } from "./types.js";
+import { ShapeAmounts } from "./shape-amounts.js";
+import { CPU, type HostPort, MEMORY, type NodeInfo, type PodInfo, type SchedulerView } from "./types.js";
 import type { VolumesView, VolumeTable } from "./volumes.js";
 
 /** What an overlay needs of the view below it, besides what plugins see. */
@@ -59,6 +60,7 @@ export class SchedulerCache implements BaseView {
   #nodeIdsEnd = 0;
   #infos: (NodeInfo | undefined)[] = [];
   readonly #pods = new PlacedPods();
+  readonly #amounts = new ShapeAmounts();
   #podsMax = new Int32Array(0);
   #podCount = new Int32Array(0);
   #nonZeroCpuMilli: Float64Array = new Float64Array(0);
@@ -305,14 +307,19 @@ export class SchedulerCache implements BaseView {
 
   #account(pod: PodInfo, node: number, sign: 1 | -1): void {
     const { shape } = pod;
-    this.#podCount[node] = (this.#podCount[node] as number) + sign;
-    for (const { resource, amount } of shape.requests) {
+    const amounts = this.#amounts;
+    for (const { resource, amount } of amounts.turnTo(shape)) {
       const column = this.#column(this.#requested, resource);
       column[node] = (column[node] as number) + sign * amount;
     }
-    this.#nonZeroCpuMilli[node] = (this.#nonZeroCpuMilli[node] as number) + sign * shape.nonZeroCpuMilli;
+    const cpu = this.#requested[CPU] as Float64Array;
+    const memory = this.#requested[MEMORY] as Float64Array;
+    this.#podCount[node] = (this.#podCount[node] as number) + sign;
+    cpu[node] = (cpu[node] as number) + sign * amounts.cpuMilli;
+    memory[node] = (memory[node] as number) + sign * amounts.memoryBytes;
+    this.#nonZeroCpuMilli[node] = (this.#nonZeroCpuMilli[node] as number) + sign * amounts.nonZeroCpuMilli;
     this.#nonZeroMemoryBytes[node] =
-      (this.#nonZeroMemoryBytes[node] as number) + sign * shape.nonZeroMemoryBytes;
+      (this.#nonZeroMemoryBytes[node] as number) + sign * amounts.nonZeroMemoryBytes;
     if (shape.affinityKey !== "") {
       this.#affinityNodes.touch(node);
       this.#antiAffinityNodes.touch(node);

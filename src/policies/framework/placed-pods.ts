@@ -1,5 +1,5 @@
 /**
- * Which pods are on which node, in columns of whole numbers: among a million pods each object on the way from a node to its pods is a
+ * Which pods are on which node, in one column: among a million pods each object on the way from a node to its pods is a
  * wait for memory. The lists that plugins read are made when one asks, and hold until the node's pods change.
  */
 import { assert } from "../../assert.js";
@@ -15,22 +15,15 @@ const LIMIT = 2;
 const IS_LISTED = 3;
 const NODE = 4;
 
-/** So is a pod: its id, by which it is found without a look at the others, and where its object is. */
-const ID = 0;
-const SLOT = 1;
-const POD = 2;
-
 /** A node has space for so many at first, then for twice as many each time: what it leaves behind is less than what it has. */
 const FIRST_PODS = 8;
+/** With no more than a gap in so many places its space would soon be full again. */
+const PLACES_A_GAP = 16;
 
 export class PlacedPods {
   #nodes = new Int32Array(0);
-  /** Those of a node in a row, in order of arrival. */
-  #pods = new Int32Array(0);
-  #podsEnd = 0;
-  /** By slot. */
-  readonly #objects: (PodInfo | undefined)[] = [];
-  readonly #freeSlots: number[] = [];
+  /** Those of a node in a row, in order of arrival, with gaps where some have left: the garbage collector looks at each that moves. */
+  readonly #pods: (PodInfo | undefined)[] = [];
   /** By node id. */
   readonly #lists: (NodePods | undefined)[] = [];
   readonly #ports = new Map<number, UsedPorts>();
@@ -58,11 +51,8 @@ export class PlacedPods {
     const row = node * NODE;
     if (nodes[row + END] === nodes[row + LIMIT]) this.#makeSpace(row);
     const at = nodes[row + END] as number;
-    const slot = this.#freeSlots.pop() ?? this.#objects.length;
-    this.#objects[slot] = pod;
-    this.#pods[at + ID] = pod.id;
-    this.#pods[at + SLOT] = slot;
-    nodes[row + END] = at + POD;
+    this.#pods[at] = pod;
+    nodes[row + END] = at + 1;
     nodes[row + IS_LISTED] = 0;
     this.#count(pod, 1);
     if (pod.shape.hostPorts.length === 0) return;
@@ -77,21 +67,16 @@ export class PlacedPods {
     const pods = this.#pods;
     const row = node * NODE;
     const start = nodes[row + START] as number;
-    const last = (nodes[row + END] as number) - POD;
-    const id = pod.id | 0;
-    let at = last;
-    // Pods made for a trial may share an id.
-    while (at >= start && (pods[at + ID] !== id || this.#objects[pods[at + SLOT] as number] !== pod))
-      at -= POD;
-    assert(at >= start, "a pod is on the node that it is removed from");
-    const slot = pods[at + SLOT] as number;
-    this.#objects[slot] = undefined;
-    this.#freeSlots.push(slot);
-    for (; at < last; at++) pods[at] = pods[at + POD] as number;
-    nodes[row + END] = last;
+    const { shape } = pod;
+    const last = (nodes[row + END] as number) - 1;
+    // Not by `===`, for which V8 looks into each of the others.
+    const at = pods.indexOf(pod, start);
+    assert(at >= start && at <= last, "a pod is on the node that it is removed from");
+    pods[at] = undefined;
+    if (at === last) nodes[row + END] = last;
     nodes[row + IS_LISTED] = 0;
     this.#count(pod, -1);
-    if (pod.shape.hostPorts.length > 0) this.#ports.get(node)?.remove(pod.shape.hostPorts);
+    if (shape.hostPorts.length > 0) this.#ports.get(node)?.remove(shape.hostPorts);
   }
 
   #count({ shape: { priority } }: PodInfo, by: 1 | -1): void {
@@ -103,24 +88,35 @@ export class PlacedPods {
   #list(node: number): NodePods {
     const row = node * NODE;
     const all: PodInfo[] = [];
-    for (let at = this.#nodes[row + START] as number; at < (this.#nodes[row + END] as number); at += POD)
-      all.push(this.#objects[this.#pods[at + SLOT] as number] as PodInfo);
+    for (let at = this.#nodes[row + START] as number; at < (this.#nodes[row + END] as number); at++) {
+      const pod = this.#pods[at];
+      if (pod !== undefined) all.push(pod);
+    }
     const lists = NodePods.of(all, this.#ports.get(node));
     this.#lists[node] = lists;
     this.#nodes[row + IS_LISTED] = 1;
     return lists;
   }
 
+  /** Closes the gaps; where they are few, in twice the space behind all others. */
   #makeSpace(row: number): void {
     const nodes = this.#nodes;
+    const pods = this.#pods;
     const start = nodes[row + START] as number;
-    const length = (nodes[row + END] as number) - start;
-    const to = this.#podsEnd;
-    this.#podsEnd += Math.max(FIRST_PODS * POD, 2 * length);
-    if (this.#podsEnd > this.#pods.length) this.#pods = withLength(this.#pods, 2 * this.#podsEnd);
-    this.#pods.copyWithin(to, start, start + length);
-    nodes[row + START] = to;
-    nodes[row + END] = to + length;
-    nodes[row + LIMIT] = this.#podsEnd;
+    const end = nodes[row + END] as number;
+    let gaps = 0;
+    for (let at = start; at < end; at++) if (pods[at] === undefined) gaps++;
+    if (gaps * PLACES_A_GAP <= end - start) {
+      nodes[row + START] = pods.length;
+      for (let more = Math.max(FIRST_PODS, 2 * (end - start)); more > 0; more--) pods.push(undefined);
+      nodes[row + LIMIT] = pods.length;
+    }
+    let to = nodes[row + START] as number;
+    for (let at = start; at < end; at++) {
+      const pod = pods[at];
+      pods[at] = undefined;
+      if (pod !== undefined) pods[to++] = pod;
+    }
+    nodes[row + END] = to;
   }
 }
