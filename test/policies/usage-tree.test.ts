@@ -2,12 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { PodShape } from "../../src/policies/framework/types.js";
+import { judgeFor } from "../../src/policies/grouped/default-judge.js";
 import { kthSmallest } from "../../src/policies/grouped/kth-node.js";
-import { NodeCounts } from "../../src/policies/grouped/node-counts.js";
 import { NodeRows } from "../../src/policies/grouped/node-rows.js";
 import { type Capacity, ResourceWorth } from "../../src/policies/grouped/resource-worth.js";
 import { SampleSearch } from "../../src/policies/grouped/sample-search.js";
-import { ShareJudge } from "../../src/policies/grouped/share-judge.js";
 import { countFitting, mostOf, searchTree } from "../../src/policies/grouped/tree-search.js";
 import { UsageTree } from "../../src/policies/grouped/usage-tree.js";
 import { Winners } from "../../src/policies/grouped/winners.js";
@@ -46,7 +45,7 @@ class TwoTrees {
 
   /** Counts, bounds, the best nodes and their places are those of a look at each node. */
   check(worth: ResourceWorth): void {
-    const judge = new ShareJudge(worth, this.#rows);
+    const judge = judgeFor(worth, this.#rows);
     const totals = this.#used.map((used, node) => 7 * (node % 2) + plainScore(worth, this.#capacity, used));
     const winners = new Winners();
     this.trees.forEach((tree, i) => {
@@ -141,6 +140,7 @@ describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefe
           ...(round % 7 > 0 && { balance: { cpuMilli, memoryBytes }, balanceWeight: weight() }),
         }),
       );
+      if (prefersFree) trees.check(defaultWorthOf(...amounts(round % 10 === 0 ? 1.3 : 0.9)));
     }
   });
 
@@ -214,6 +214,12 @@ function shapeOf(...requests: number[]): PodShape {
   return { requestOf: (resource: number) => requests[resource] ?? 0 } as PodShape;
 }
 
+function defaultWorthOf(cpuMilli: number, memoryBytes: number): ResourceWorth {
+  const balance = { cpuMilli, memoryBytes };
+  const fit = { cpuWeight: 1, memoryWeight: 1, prefersFree: true, ...balance };
+  return new ResourceWorth(shapeOf(cpuMilli, memoryBytes), { fit, fitWeight: 1, balance, balanceWeight: 1 });
+}
+
 function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): ResourceWorth {
   const fit = { cpuWeight: 3, memoryWeight: 2, cpuMilli, memoryBytes, prefersFree };
   return new ResourceWorth(shapeOf(cpuMilli, memoryBytes), {
@@ -223,27 +229,6 @@ function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): R
     balanceWeight: prefersFree ? 1 : 5,
   });
 }
-
-it("counts on nodes as a map does", () => {
-  const chance = new RandomStreams("counts").stream("steps");
-  const counts = new NodeCounts();
-  const expected = new Map<number, number>();
-  const all = Int32Array.from({ length: 300 }, () => chance.below(130_000));
-  const found = new Int32Array(all.length);
-  for (let step = 0; step < 20_000; step++) {
-    const node = all[chance.below(all.length)] as number;
-    const before = expected.get(node) ?? 0;
-    const delta = before > 0 && chance.below(step < 10_000 ? 4 : 2) > 0 ? -1 : 1;
-    counts.add(node, delta);
-    if (before + delta === 0) expected.delete(node);
-    else expected.set(node, before + delta);
-    expect(counts.of(node)).toBe(before + delta);
-    if (step % 50 > 0) continue;
-    counts.ofEach(all, all.length, found);
-    expect(found).toEqual(all.map((other) => expected.get(other) ?? 0));
-  }
-  expect(new Map(counts.nodes.map((node, i) => [node, counts.counts[i]]))).toEqual(expected);
-});
 
 it("finds the k-th of few and of many numbers", () => {
   const chance = new RandomStreams("kth").stream("numbers");

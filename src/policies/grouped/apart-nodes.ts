@@ -47,9 +47,9 @@ export class ApartNodes implements NodeSet {
   }
 
   readonly add = (list: NodeCounts, areRefused: boolean): void => {
-    if (list.nodes.length === 0) return;
+    if (list.size === 0) return;
     this.lists.push(list);
-    this.listed += list.nodes.length;
+    this.listed += list.size;
     if (areRefused) this.#refusing.add(list);
   };
 
@@ -75,10 +75,7 @@ export class ApartNodes implements NodeSet {
   #takeListed(counts: Int32Array, worth: ResourceWorth, most: number): boolean {
     const pools = this.#pools;
     const refusing = [...this.#refusing];
-    if (
-      refusing.length <= KEPT_UP_TO_CLASSES &&
-      refusing.some(({ nodes }) => nodes.length >= KEPT_FROM_NODES)
-    ) {
+    if (refusing.length <= KEPT_UP_TO_CLASSES && refusing.some(({ size }) => size >= KEPT_FROM_NODES)) {
       this.#barred = pools.room.barred.of(refusing, worth);
       this.#barred.withRoom.forEach((count, pool) => {
         const { group } = pools.all[pool] as Pool;

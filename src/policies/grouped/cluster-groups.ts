@@ -6,7 +6,7 @@ import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
 import { KnownRoom } from "./known-room.js";
 import { NodeGroups } from "./node-groups.js";
-import { type PodClass, PodClasses } from "./pod-classes.js";
+import { PodClasses } from "./pod-classes.js";
 
 export class ClusterGroups implements CacheFollower {
   readonly cache: SchedulerCache;
@@ -36,7 +36,7 @@ export class ClusterGroups implements CacheFollower {
   /** Counted from when a rule first asks: a profile without rules about other pods pays nothing for them. */
   get pods(): PodClasses {
     if (this.#pods === undefined) {
-      this.#pods = new PodClasses();
+      this.#pods = new PodClasses(this.nodes);
       for (const node of this.cache.nodeOrder) this.#countAll(node, 1);
     }
     return this.#pods;
@@ -87,33 +87,17 @@ export class ClusterGroups implements CacheFollower {
     if (this.#pods === undefined) return;
     const group = this.nodes.of[node] ?? -1;
     if (group < 0) return;
-    const { labels, terms } = this.#pods.of(pod.shape, pod.terminating);
-    countIn(labels, node, group, delta);
-    if (terms !== undefined) countIn(terms, node, group, delta);
+    this.#pods.of(pod.shape, pod.terminating).count(node, group, delta);
+    this.#pods.withTermsOf(pod.shape, pod.terminating)?.count(node, group, delta);
   }
 
   #recount(): void {
     if (this.#pods === undefined) return;
-    for (const pods of this.pods.all) pods.byGroup = this.#byGroup(pods);
-    for (const pods of this.pods.withTerms) pods.byGroup = this.#byGroup(pods);
-  }
-
-  #byGroup({ on }: PodClass): number[] {
-    const counts = new Array<number>(this.nodes.count).fill(0);
-    for (let i = 0; i < on.nodes.length; i++) {
-      const group = this.nodes.of[on.nodes[i] as number] as number;
-      counts[group] = (counts[group] as number) + (on.counts[i] as number);
-    }
-    return counts;
+    for (const pods of this.pods.all) pods.regroup();
+    for (const pods of this.pods.withTerms) pods.regroup();
   }
 
   *#liveNodes(): Iterable<NodeInfo> {
     for (const node of this.cache.nodeOrder) yield this.cache.node(node);
   }
-}
-
-function countIn({ byGroup, on }: PodClass, node: number, group: number, delta: 1 | -1): void {
-  for (let missing = byGroup.length; missing <= group; missing++) byGroup.push(0);
-  byGroup[group] = (byGroup[group] as number) + delta;
-  on.add(node, delta);
 }

@@ -1,5 +1,5 @@
 import type { NodeCounts } from "./node-counts.js";
-import type { PodClass } from "./pod-classes.js";
+import type { PodClass } from "./pod-class.js";
 
 const NO_NODES: readonly number[] = [];
 
@@ -7,7 +7,7 @@ const NO_NODES: readonly number[] = [];
 export class HostPods {
   /** Of a single class, whose counts are read where they are. */
   #single: NodeCounts | undefined;
-  #singleByGroup: readonly number[] = NO_NODES;
+  #singleClass: PodClass | undefined;
   /** Otherwise by node id, 0 on all that are not listed. */
   #sums = new Int32Array(0);
   #nodes: number[] = [];
@@ -19,9 +19,17 @@ export class HostPods {
     return this.#single?.nodes ?? (this.#nodes.length === 0 ? NO_NODES : this.#nodes);
   }
 
-  /** `counts[i]`: on `nodes[i]`. */
-  get counts(): readonly number[] {
-    return this.#single?.counts ?? this.#counts;
+  /** These three as those of {@link NodeCounts}. */
+  countAt(place: number): number {
+    return this.#single?.countAt(place) ?? (this.#counts[place] as number);
+  }
+
+  get turns(): number {
+    return this.#single?.turns ?? this.#nodes.length;
+  }
+
+  nodeAt(turn: number): number {
+    return this.#single?.nodeAt(turn) ?? (this.#nodes[turn] as number);
   }
 
   /** Do nodes with more come first? */
@@ -46,12 +54,12 @@ export class HostPods {
   /** No more nodes of the group have some. */
   mostNodesIn(group: number): number {
     const { size } = this;
-    if (this.#single === undefined) return size;
-    return group < this.#singleByGroup.length ? Math.min(size, this.#singleByGroup[group] as number) : 0;
+    return Math.min(size, this.#singleClass?.inGroup(group) ?? size);
   }
 
   clear(): void {
     this.#single = undefined;
+    this.#singleClass = undefined;
     if (this.#nodes.length === 0) return;
     for (const node of this.#nodes) this.#sums[node] = 0;
     this.#nodes = [];
@@ -65,47 +73,42 @@ export class HostPods {
     if (first === undefined) return;
     if (classes.length === 1) {
       this.#single = first.on;
-      this.#singleByGroup = first.byGroup;
+      this.#singleClass = first;
       return;
     }
     if (this.#sums.length < nodeIdsEnd) this.#sums = new Int32Array(2 * nodeIdsEnd);
     const sums = this.#sums;
     for (const { on } of classes) {
-      for (let i = 0; i < on.nodes.length; i++) {
-        const node = on.nodes[i] as number;
+      const { nodes } = on;
+      for (let i = 0; i < nodes.length; i++) {
+        const node = nodes[i] as number;
         if (sums[node] === 0) this.#nodes.push(node);
-        sums[node] = (sums[node] as number) + (on.counts[i] as number);
+        sums[node] = (sums[node] as number) + on.countAt(i);
       }
     }
     this.#counts = this.#nodes.map((node) => sums[node] as number);
   }
 
   /** How many are on each of these nodes; valid until the next call. */
-  onEach(of: Int32Array, nodeIdsEnd: number): Int32Array {
+  onEach(of: Int32Array, groupOf: Int32Array, nodeIdsEnd: number): Int32Array {
     if (this.#onEach.length < of.length) this.#onEach = new Int32Array(2 * of.length);
     const onEach = this.#onEach;
     const single = this.#single;
-    if (single === undefined || single.nodes.length > of.length) return this.onFew(of, of.length);
+    if (single === undefined || single.size > of.length) {
+      for (let i = 0; i < of.length; i++) onEach[i] = this.on(of[i] as number, groupOf[i] as number);
+      return onEach;
+    }
     if (this.#sums.length < nodeIdsEnd) this.#sums = new Int32Array(2 * nodeIdsEnd);
     const sums = this.#sums;
-    for (let i = 0; i < single.nodes.length; i++)
-      sums[single.nodes[i] as number] = single.counts[i] as number;
+    const { nodes } = single;
+    for (let i = 0; i < nodes.length; i++) sums[nodes[i] as number] = single.countAt(i);
     for (let i = 0; i < of.length; i++) onEach[i] = sums[of[i] as number] as number;
-    for (const node of single.nodes) sums[node] = 0;
+    for (const node of nodes) sums[node] = 0;
     return onEach;
   }
 
-  /** The same of the first `count`, by a look at these alone. */
-  onFew(of: Int32Array, count: number): Int32Array {
-    if (this.#onEach.length < count) this.#onEach = new Int32Array(2 * count);
-    const onEach = this.#onEach;
-    if (this.#single !== undefined) this.#single.ofEach(of, count, onEach);
-    else for (let i = 0; i < count; i++) onEach[i] = this.on(of[i] as number);
-    return onEach;
-  }
-
-  on(node: number): number {
-    if (this.#single !== undefined) return this.#single.of(node);
+  on(node: number, group: number): number {
+    if (this.#singleClass !== undefined) return this.#singleClass.onNode(node, group);
     return this.#nodes.length === 0 ? 0 : (this.#sums[node] as number);
   }
 }

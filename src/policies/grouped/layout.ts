@@ -17,6 +17,10 @@ export const enum Share {
   Bits = 22,
   PerCent = 1 << Bits,
   All = 100 * PerCent,
+  /** A sum of two shares is less than 3 below the true one, and so near is the difference of two such sums. */
+  Margin = 4,
+  /** Twice the balance of a node whose two shares are equal, with the margin. */
+  Even = 2 * All + Margin,
 }
 
 /** A node in a leaf: its shares by axis, then these. */

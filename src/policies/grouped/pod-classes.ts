@@ -4,26 +4,11 @@ import { labelText } from "../../api/selectors.js";
 import { hasAffinity } from "../framework/node-pods.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { PodShape } from "../framework/types.js";
-import { NodeCounts } from "./node-counts.js";
+import type { NodeGroups } from "./node-groups.js";
+import { type ClassContext, PodClass } from "./pod-class.js";
+import { Slabs } from "./slabs.js";
 
 const ANY = "";
-
-/** Pods of one namespace that no selector can tell apart: with equal labels, terminating or not. */
-export interface PodClass {
-  /** Of the first pod; what else it says is not all pods'. */
-  readonly shape: PodShape;
-  readonly terminating: boolean;
-  /** Pods on live nodes, by group of nodes; missing at the end: none. */
-  byGroup: number[];
-  readonly on: NodeCounts;
-}
-
-/** Where a pod is counted. */
-export interface ClassesOfPod {
-  readonly labels: PodClass;
-  /** Of the pods with equal affinity terms besides; undefined where it has none. */
-  readonly terms: PodClass | undefined;
-}
 
 /** All classes that have been seen. */
 export class PodClasses {
@@ -34,23 +19,36 @@ export class PodClasses {
   /** By a label that one of their terms asks for; {@link ANY}: where one asks for none. */
   readonly #byNeed = new LabelIndex();
   /** Of pods that do not terminate, and of those that do. */
-  readonly #byShape = [new ShapeMemory<ClassesOfPod>(), new ShapeMemory<ClassesOfPod>()] as const;
+  readonly #byShape = [new ShapeMemory<PodClass>(), new ShapeMemory<PodClass>()] as const;
+  readonly #withTermsByShape = [new ShapeMemory<PodClass>(), new ShapeMemory<PodClass>()] as const;
   readonly #byKey = new Map<string, PodClass>();
+  readonly #one: PodClass[] = [];
+  readonly #context: ClassContext;
 
-  of(shape: PodShape, terminating: boolean): ClassesOfPod {
-    const byShape = this.#byShape[terminating ? 1 : 0];
-    const known = byShape.get(shape);
-    if (known !== undefined) return known;
-    const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
-    const key = JSON.stringify([terminating, shape.namespace, labels]);
-    const found = {
-      labels: this.#find(this.all, key, shape, terminating),
-      terms: hasAffinity(shape)
-        ? this.#find(this.withTerms, `${key}${shape.affinityKey}`, shape, terminating)
-        : undefined,
-    };
-    byShape.set(shape, found);
-    return found;
+  constructor(groups: NodeGroups) {
+    this.#context = { groups, forNodes: new Slabs(), forGroups: new Slabs(), forSieves: new Slabs() };
+  }
+
+  /** Where such a pod is counted. */
+  of(shape: PodShape, terminating: boolean): PodClass {
+    const known = this.#byShape[terminating ? 1 : 0];
+    return known.get(shape) ?? this.#meet(known, this.all, shape, terminating);
+  }
+
+  /** Where it is counted besides, with the pods that have equal affinity terms; undefined where it has none. */
+  withTermsOf(shape: PodShape, terminating: boolean): PodClass | undefined {
+    if (shape.affinityKey === "") return undefined;
+    const known = this.#withTermsByShape[terminating ? 1 : 0];
+    return (
+      known.get(shape) ??
+      (hasAffinity(shape) ? this.#meet(known, this.withTerms, shape, terminating) : undefined)
+    );
+  }
+
+  /** A list of this one alone, valid until the next call: one of its own would be two more waits for memory. */
+  asList(only: PodClass): readonly PodClass[] {
+    this.#one[0] = only;
+    return this.#one;
   }
 
   /** Classes seen at this place of {@link all} or later: at least those that have all these labels. */
@@ -69,15 +67,19 @@ export class PodClasses {
     return [...found].map((place) => this.withTerms[place] as PodClass);
   }
 
-  #find(among: PodClass[], key: string, shape: PodShape, terminating: boolean): PodClass {
+  #meet(known: ShapeMemory<PodClass>, among: PodClass[], shape: PodShape, terminating: boolean): PodClass {
+    const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
+    const key =
+      JSON.stringify([terminating, shape.namespace, labels]) + (among === this.all ? "" : shape.affinityKey);
     let found = this.#byKey.get(key);
     if (found === undefined) {
-      found = { shape, terminating, byGroup: [], on: new NodeCounts() };
+      found = new PodClass(shape, terminating, this.#context);
       this.#byKey.set(key, found);
       among.push(found);
       if (among === this.all) this.#indexLabels(shape, among.length - 1);
       else this.#indexTerms(shape, among.length - 1);
     }
+    known.set(shape, found);
     return found;
   }
 

@@ -2,6 +2,7 @@ import { assert } from "../../assert.js";
 import type { CacheColumns, CacheFollower, SchedulerCache } from "../framework/cache.js";
 import { CPU, MEMORY, type NodeInfo, type PodInfo } from "../framework/types.js";
 import type { ClusterGroups } from "./cluster-groups.js";
+import { judgeFor } from "./default-judge.js";
 import { PoolCounts } from "./fitting-counts.js";
 import { Axis } from "./layout.js";
 import type { NodeGroups } from "./node-groups.js";
@@ -9,7 +10,7 @@ import { NodeRows } from "./node-rows.js";
 import type { Pool } from "./pool.js";
 import { type Capacity, isMeasurable, type ResourceWorth } from "./resource-worth.js";
 import { RoomCounts } from "./room-counts.js";
-import { ShareJudge } from "./share-judge.js";
+import type { ShareJudge } from "./share-judge.js";
 import { anyNode } from "./tree-search.js";
 import { UsageTree } from "./usage-tree.js";
 import type { NodeSet } from "./winners.js";
@@ -128,7 +129,7 @@ export class ResourcePools implements CacheFollower {
   judgeOf(worth: ResourceWorth): ShareJudge {
     let judge = this.#judges.get(worth);
     if (judge === undefined) {
-      judge = new ShareJudge(worth, this.rows);
+      judge = judgeFor(worth, this.rows);
       this.#judges.set(worth, judge);
     }
     return judge;

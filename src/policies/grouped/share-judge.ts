@@ -7,8 +7,6 @@ import type { NodeRows } from "./node-rows.js";
 import type { Capacity, ResourceWorth } from "./resource-worth.js";
 
 const enum Rounding {
-  /** A sum of two shares is less than 3 below the true one, and so near is the difference of two such sums. */
-  Margin = 4,
   /** A weighted mean of two scores is a product with so many bits behind the point: exact for weights up to 100. */
   MeanBits = 23,
   /** Marks a score. */
@@ -19,7 +17,7 @@ const enum Rounding {
  * Up to so many thousandths of cpu, those in use are either a whole per cent of the node or more than the margins off one, and no two
  * amounts have neighbouring shares: there rounding decides nothing.
  */
-const COARSE_CPU_MILLI = Share.PerCent / (4 * Rounding.Margin);
+const COARSE_CPU_MILLI = Share.PerCent / (4 * Share.Margin);
 
 /** Of an amount that is not below 0. It never falls as the amount rises. */
 export function shareOf(amount: number, capacity: number): number {
@@ -29,7 +27,7 @@ export function shareOf(amount: number, capacity: number): number {
 /** All numbers have a first value: a field that was once undefined is read with a check, and converted, each time. */
 export class ShareJudge {
   readonly #rows: NodeRows;
-  readonly #worth: ResourceWorth;
+  protected readonly worth: ResourceWorth;
   #capacity: Capacity = { cpuMax: 0, memoryMax: 0 };
   /** With more in use the pod does not fit, with less it does. */
   #cpuRoom = 0;
@@ -61,27 +59,30 @@ export class ShareJudge {
     const weights = fit.cpuWeight + fit.memoryWeight;
     const part = Math.ceil(2 ** Rounding.MeanBits / weights);
     this.#rows = rows;
-    this.#worth = worth;
+    this.worth = worth;
     this.#fitWeight = fitWeight | 0;
     this.#balanceWeight = balanceWeight | 0;
     this.#cpuPart = (fit.cpuWeight * part) | 0;
     this.#memoryPart = (fit.memoryWeight * part) | 0;
     this.#flip = fit.prefersFree ? -1 : 0;
-    this.#base = Rounding.Margin + (fit.prefersFree ? Share.All + 1 : 0);
+    this.#base = Share.Margin + (fit.prefersFree ? Share.All + 1 : 0);
     this.#gainOfCpu = Math.max(0, (fitWeight * fit.cpuWeight) / weights - balanceWeight / 2);
     this.#gainOfMemory = Math.max(0, (fitWeight * fit.memoryWeight) / weights - balanceWeight / 2);
   }
 
   /** Turns to nodes that have so much. */
   on(capacity: Capacity): void {
-    if (capacity === this.#capacity) return;
+    if (capacity !== this.#capacity) this.turnTo(capacity);
+  }
+
+  protected turnTo(capacity: Capacity): void {
     this.#capacity = capacity;
     const { cpuMax, memoryMax } = capacity;
-    const { cpuMilli, memoryBytes, fit, balance } = this.#worth;
+    const { cpuMilli, memoryBytes, fit, balance } = this.worth;
     this.#cpuRoom = roomFor(cpuMilli, cpuMax);
     const isCoarse = cpuMax <= COARSE_CPU_MILLI;
     if (isCoarse && this.#cpuRoom >= 0) this.#cpuRoom++;
-    this.#cpuDoubt = isCoarse ? 0 : 2 * Rounding.Margin;
+    this.#cpuDoubt = isCoarse ? 0 : 2 * Share.Margin;
     this.#memoryRoom = roomFor(memoryBytes, memoryMax);
     this.#fitCpu = shareOf(fit.cpuMilli, cpuMax);
     this.#fitMemory = shareOf(fit.memoryBytes, memoryMax);
@@ -95,7 +96,7 @@ export class ShareJudge {
     );
     // The terms may count the pod itself differently; what is on a node never counts for less in the fit term.
     const unseen = Math.max(0, this.#balanceCpu - this.#fitCpu, this.#balanceMemory - this.#fitMemory);
-    this.#top = Share.All + unseen + Rounding.Margin;
+    this.#top = Share.All + unseen + Share.Margin;
   }
 
   /** Below 0 where a node with such shares has no room for the pod, above where it has; 0: {@link fits} knows. */
@@ -106,7 +107,7 @@ export class ShareJudge {
   }
 
   fits(node: number): boolean {
-    return this.#rows.fits(this.#worth, node);
+    return this.#rows.fits(this.worth, node);
   }
 
   /** Of `count` entries in a row, lists where those are that may have room, each with a place for its score. Returns the end of the list. */
@@ -119,25 +120,9 @@ export class ShareJudge {
     return end;
   }
 
-  /** The same of those that may score `least` or more, in a box where {@link least} is not below 0. Most do not, and are spared the doubts. */
-  listHopeful(entries: Int32Array, from: number, count: number, least: number, scored: Int32Array): number {
-    const flip = this.#flip;
-    const cpuBase = (this.#base + (this.#fitCpu ^ flip) - flip) | 0;
-    const memoryBase = (this.#base + (this.#fitMemory ^ flip) - flip) | 0;
-    const added = (this.#balanceCpu - this.#balanceMemory) | 0;
-    let end = 0;
-    for (let at = from | 0, last = (from + count * Entry.Size) | 0; at < last; at = (at + Entry.Size) | 0) {
-      const apart =
-        ((entries[at + Axis.CpuUsed] as number) - (entries[at + Axis.MemoryUsed] as number) + added) | 0;
-      const score = this.#weigh(
-        (((entries[at + Axis.CpuNonZero] as number) ^ flip) + cpuBase) | 0,
-        (((entries[at + Axis.MemoryNonZero] as number) ^ flip) + memoryBase) | 0,
-        (2 * Share.All + Rounding.Margin - Math.abs(apart)) | 0,
-      );
-      scored[end] = at;
-      end = (end + (2 & ~((score - least) >> 31))) | 0;
-    }
-    return end;
+  /** The same in a box where {@link least} is not below 0. Who sees at a glance that one scores less than `_least` may leave it out. */
+  listHopeful(entries: Int32Array, from: number, count: number, _least: number, scored: Int32Array): number {
+    return this.listFitting(entries, from, count, scored);
   }
 
   /**
@@ -160,14 +145,14 @@ export class ShareJudge {
       const apart = (cpuUsed - memoryUsed + added) | 0;
       const ofCpu = ((cpu ^ flip) + cpuBase) | 0;
       const ofMemory = ((memory ^ flip) + memoryBase) | 0;
-      const ofBalance = (2 * Share.All + Rounding.Margin - Math.abs(apart)) | 0;
+      const ofBalance = (Share.Even - Math.abs(apart)) | 0;
       // By signs: does a share end at a limit, or lie next to a whole score?
       const doubt =
         (this.#cpuLimit - cpu) |
         (this.#memoryLimit - memory) |
         ((ofCpu & (Share.PerCent - 1)) - this.#cpuDoubt) |
-        ((ofMemory & (Share.PerCent - 1)) - 2 * Rounding.Margin) |
-        ((ofBalance & (2 * Share.PerCent - 1)) - 2 * Rounding.Margin);
+        ((ofMemory & (Share.PerCent - 1)) - 2 * Share.Margin) |
+        ((ofBalance & (2 * Share.PerCent - 1)) - 2 * Share.Margin);
       const score = this.#weigh(ofCpu, ofMemory, ofBalance);
       doubts |= doubt;
       scored[end] = at;
@@ -187,7 +172,7 @@ export class ShareJudge {
       scored[i + 1] =
         this.#isWithinLimits(entries, at) && (score & ~Rounding.InDoubt) < least
           ? Score.NoRoom
-          : this.#rows.score(this.#worth, this.#capacity, entries[at + Entry.Node] as number);
+          : this.#rows.score(this.worth, this.#capacity, entries[at + Entry.Node] as number);
     }
   }
 
@@ -214,7 +199,7 @@ export class ShareJudge {
     const high = at + Branch.High;
     if (!this.#isWithinLimits(branches, high)) return Score.NoRoom;
     const flip = this.#flip;
-    const base = this.#base - 2 * Rounding.Margin;
+    const base = this.#base - 2 * Share.Margin;
     const added = this.#balanceCpu - this.#balanceMemory;
     const cpuAhead =
       (branches[high + Axis.CpuUsed] as number) - (branches[at + Axis.MemoryUsed] as number) + added;
@@ -224,7 +209,7 @@ export class ShareJudge {
     return this.#weigh(
       (((branches[corner + Axis.CpuNonZero] as number) + this.#fitCpu) ^ flip) + base,
       (((branches[corner + Axis.MemoryNonZero] as number) + this.#fitMemory) ^ flip) + base,
-      2 * Share.All - Rounding.Margin - cpuAhead - aboveZero(memoryAhead - cpuAhead),
+      2 * Share.All - Share.Margin - cpuAhead - aboveZero(memoryAhead - cpuAhead),
     );
   }
 
@@ -250,7 +235,7 @@ export class ShareJudge {
       (upToAll((branches[corner + Axis.CpuNonZero] as number) + this.#fitCpu) ^ flip) + this.#base;
     const ofMemory =
       (upToAll((branches[corner + Axis.MemoryNonZero] as number) + this.#fitMemory) ^ flip) + this.#base;
-    const each = this.#weigh(ofCpu, ofMemory, 2 * Share.All + Rounding.Margin - apart);
+    const each = this.#weigh(ofCpu, ofMemory, Share.Even - apart);
     if (flip === 0) return each;
     const higher = cpuLow + aboveZero(memoryLow - cpuLow);
     const gain = this.#gainOfCpu * (higher - cpuLow) + this.#gainOfMemory * (higher - memoryLow);

@@ -56,23 +56,26 @@ export class AffinityScoring {
     if (shunned === undefined || samples === 0) return undefined;
     const highest = ordinary.slice();
     for (let i = 0; i < samples; i++) highest[groupOf[i] as number] = raw[i] as number;
-    return deduction(shunned, (node) => {
-      const onHost = shunned.on(node);
+    return deduction(groups, shunned, (node, group) => {
+      const onHost = shunned.on(node, group);
       if (onHost === 0) return 0;
-      const group = groups.nodes.of[node] as number;
       const own = normalizedAffinity((ordinary[group] as number) + onHost, lowest, range);
       return weight * (normalizedAffinity(highest[group] as number, lowest, range) - own);
     });
   }
 }
 
-function deduction({ lists }: ShunnedHosts, of: Deduction["of"]): Deduction {
+function deduction(
+  { nodes: all }: ClusterGroups,
+  { lists }: ShunnedHosts,
+  of: (node: number, group: number) => number,
+): Deduction {
   return {
     lists,
     listed: lists.reduce((sum, { length }) => sum + length, 0),
-    of,
-    mark: ({ nodes, count }, marks) => {
-      for (let i = 0; i < count; i++) if (of(nodes[i] as number) > 0) marks[i] = 1;
+    of: (node) => of(node, all.of[node] as number),
+    mark: ({ nodes, groups, count }, marks) => {
+      for (let i = 0; i < count; i++) if (of(nodes[i] as number, groups[i] as number) > 0) marks[i] = 1;
     },
     isRough: false,
   };
@@ -108,12 +111,12 @@ function weigh(
   const { nodes } = groups;
   for (const some of classes()) {
     const { on } = some;
-    if (on.nodes.length === 0) continue;
+    if (on.size === 0) continue;
     if (topologyKey === LABEL_HOSTNAME) {
       if (marks === undefined) return;
-      for (let i = 0; i < on.nodes.length; i++) {
+      for (let i = 0; i < on.size; i++) {
         const node = on.nodes[i] as number;
-        if (nodes.hasHostname(nodes.of[node] as number)) marks.add(node, weight * (on.counts[i] as number));
+        if (nodes.hasHostname(nodes.of[node] as number)) marks.add(node, weight * on.countAt(i));
       }
       continue;
     }
@@ -124,17 +127,16 @@ function weigh(
       byKey.set(topologyKey, weights);
     }
     // Many pods may have terms of their own: where each is on a node or two, that is all to look at.
-    if (on.nodes.length < some.byGroup.length) {
-      for (let i = 0; i < on.nodes.length; i++) {
+    if (on.size < some.groupsEnd) {
+      for (let i = 0; i < on.size; i++) {
         const domain = domains.of[nodes.of[on.nodes[i] as number] as number] as number;
-        if (domain >= 0) weights[domain] = (weights[domain] as number) + weight * (on.counts[i] as number);
+        if (domain >= 0) weights[domain] = (weights[domain] as number) + weight * on.countAt(i);
       }
       continue;
     }
-    for (let group = 0; group < some.byGroup.length; group++) {
+    for (let group = 0; group < some.groupsEnd; group++) {
       const domain = domains.of[group] as number;
-      if (domain >= 0)
-        weights[domain] = (weights[domain] as number) + weight * (some.byGroup[group] as number);
+      if (domain >= 0) weights[domain] = (weights[domain] as number) + weight * some.inGroup(group);
     }
   }
 }

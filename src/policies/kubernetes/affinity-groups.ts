@@ -7,7 +7,7 @@ import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
 import { NodeMarks } from "../grouped/node-marks.js";
-import type { PodClass } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
 import type { Deduction } from "../grouped/winners.js";
 import { EXISTING_ANTI_AFFINITY, REQUIRED_AFFINITY, REQUIRED_ANTI_AFFINITY } from "./affinity-filter.js";
 import { AffinityScoring } from "./affinity-group-scores.js";
@@ -156,6 +156,10 @@ function whereabouts(
   if (topologyKey === LABEL_HOSTNAME) {
     let isNowhere = true;
     for (const { on } of classes()) {
+      if (marks === undefined && nodes.isEachHostNamed) {
+        isNowhere &&= on.size === 0;
+        continue;
+      }
       for (const node of on.nodes) {
         if (!nodes.hasHostname(nodes.of[node] as number)) continue;
         isNowhere = false;
@@ -187,13 +191,13 @@ function whereabouts(
 /** Visits the groups that the pods are in, some perhaps in parts; by node where those are fewer. */
 function forEachGroup(
   { nodes }: ClusterGroups,
-  { byGroup, on }: PodClass,
+  pods: PodClass,
   visit: (group: number, count: number) => void,
 ): void {
-  if (on.nodes.length < byGroup.length) {
-    for (let i = 0; i < on.nodes.length; i++)
-      visit(nodes.of[on.nodes[i] as number] as number, on.counts[i] as number);
+  const { on } = pods;
+  if (on.size < pods.groupsEnd) {
+    for (let i = 0; i < on.size; i++) visit(nodes.of[on.nodes[i] as number] as number, on.countAt(i));
     return;
   }
-  for (let group = 0; group < byGroup.length; group++) visit(group, byGroup[group] as number);
+  for (let group = 0; group < pods.groupsEnd; group++) visit(group, pods.inGroup(group));
 }

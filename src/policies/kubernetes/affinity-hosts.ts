@@ -5,7 +5,7 @@
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { UnnamedNodes } from "../grouped/feasible-nodes.js";
-import type { PodClass } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
 import type { Concern } from "./affinity-plan.js";
 
 /** Each class costs a look for each node that is asked about, and where they are on many nodes it takes long to find one without. */
@@ -28,7 +28,7 @@ export class ShunnedHosts {
     for (const { topologyKey, weight, classes } of concerns) {
       if (topologyKey !== LABEL_HOSTNAME) continue;
       for (const pods of classes()) {
-        const nodes = pods.on.nodes.length;
+        const nodes = pods.on.size;
         if (nodes === 0) continue;
         if (weight >= 0 || nodes * UP_TO_ONE_NODE_IN > groups.cache.nodeOrder.length) return undefined;
         if (shunned.push({ pods, weight }) > MOST_CLASSES) return undefined;
@@ -48,19 +48,19 @@ export class ShunnedHosts {
   }
 
   /** What the pods on the node add to its raw score. */
-  on(node: number): number {
+  on(node: number, group: number): number {
     let sum = 0;
-    for (const { pods, weight } of this.#shunned) sum += weight * pods.on.of(node);
+    for (const { pods, weight } of this.#shunned) sum += weight * pods.onNode(node, group);
     return sum;
   }
 
   /** The highest of that among the unnamed nodes of a group that has some. */
   highestIn(group: number, unnamed: UnnamedNodes): number {
     const count = unnamed.counts[group] as number;
-    if (count > this.#shunned.reduce((sum, { pods }) => sum + (pods.byGroup[group] ?? 0), 0)) return 0;
+    if (count > this.#shunned.reduce((sum, { pods }) => sum + pods.inGroup(group), 0)) return 0;
     let highest = Number.NEGATIVE_INFINITY;
     unnamed.some(group, (node) => {
-      highest = Math.max(highest, this.on(node));
+      highest = Math.max(highest, this.on(node, group));
       return highest === 0;
     });
     return highest;
@@ -77,15 +77,15 @@ export class ShunnedHosts {
     for (let nth = 0; ; nth++) {
       let most = 0;
       for (const { pods, weight } of this.#shunned)
-        if (nth < pods.on.nodes.length) most += weight * (pods.on.counts[nth] as number);
+        if (nth < pods.on.size) most += weight * pods.on.countAt(nth);
       if (most === 0 || floor + most >= lowest) return lowest;
       for (const { pods } of this.#shunned) {
-        if (nth >= pods.on.nodes.length) continue;
+        if (nth >= pods.on.size) continue;
         const node = pods.on.nodes[nth] as number;
         const group = of[node] as number;
         const bare = ordinary[group] as number;
         if (unnamed.counts[group] !== 0 && bare + most < lowest && unnamed.includes(node))
-          lowest = Math.min(lowest, bare + this.on(node));
+          lowest = Math.min(lowest, bare + this.on(node, group));
       }
     }
   }

@@ -4,7 +4,8 @@ import type { InterPodAffinityArgs } from "../args.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { AffinityTerm, PodShape } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import { ClassSelection, type PodClass } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
+import { ClassSelection } from "../grouped/pod-classes.js";
 import { matchesAll, selectsForIncoming } from "./affinity-filter.js";
 
 /** Pods of some classes, in whose domains of the key something is so. */
@@ -63,8 +64,8 @@ export class AffinityPlans {
   }
 
   #planOf(groups: ClusterGroups, shape: PodShape): AffinityPlan {
-    const { labels, terms } = groups.pods.of(shape, false);
-    const own = terms ?? labels;
+    const labels = groups.pods.of(shape, false);
+    const own = groups.pods.withTermsOf(shape, false) ?? labels;
     let plan = this.#plans.get(own);
     if (plan?.namespacesVersion !== groups.namespacesVersion) {
       plan = planFor(groups, shape, this.#hearsayOf(groups, labels));

@@ -122,26 +122,28 @@ export class SpreadExtremes {
    * other way round would, the feasible nodes are looked through for matching pods.
    */
   #findMost({ nodes: { of } }: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes): void {
-    const { nodes, counts, isSorted } = this.#raw.pods;
+    const { pods } = this.#raw;
+    const { turns, isSorted } = pods;
     const raw = this.#rawWith;
-    let onHostMost = this.#raw.pods.most;
+    let onHostMost = pods.most;
     // No node that is still to come has a higher raw score.
     let most = this.#reckonWith(onHostMost, feasible, unnamed);
     let patience = this.#patience(feasible, unnamed);
-    for (let i = 0; i < nodes.length; i++) {
-      const onHost = counts[i] as number;
+    for (let turn = 0, looks = 0; turn < turns; turn++) {
+      const node = pods.nodeAt(turn);
+      if (node < 0) continue;
+      const onHost = pods.countAt(turn);
       if (isSorted && onHost !== onHostMost) {
         onHostMost = onHost;
         most = this.#reckonWith(onHost, feasible, unnamed);
         patience = this.#patience(feasible, unnamed);
       }
       if (most <= this.max) return;
-      if (i > patience) {
+      if (looks++ > patience) {
         for (const group of feasible.groups)
           if ((raw[group] as number) > this.max) this.#findMostIn(group, unnamed);
         return;
       }
-      const node = nodes[i] as number;
       const group = of[node] as number;
       // What is known of nodes is far apart in memory: those that make no difference are not asked about.
       if ((raw[group] as number) <= this.max) continue;
@@ -163,7 +165,7 @@ export class SpreadExtremes {
   #findMostIn(group: number, unnamed: UnnamedNodes): void {
     let most = 0;
     unnamed.some(group, (node) => {
-      const onHost = this.#raw.pods.on(node);
+      const onHost = this.#raw.pods.on(node, group);
       if (onHost <= most) return false;
       most = onHost;
       this.include(this.#raw.of(group, onHost));
@@ -188,7 +190,7 @@ export class SpreadExtremes {
   #findFewest(groups: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes, crowded: number): void {
     const pods = this.#raw.pods;
     const isCrowded = this.#isCrowded;
-    if (pods.isSorted && pods.nodes.length === groups.cache.nodeOrder.length) {
+    if (pods.isSorted && pods.size === groups.cache.nodeOrder.length) {
       this.#findLast(groups, unnamed, crowded);
       return;
     }
@@ -200,12 +202,12 @@ export class SpreadExtremes {
     const { of } = groups.nodes;
     const matched = this.#matched.fill(0, 0, groups.nodes.count);
     const least = this.#least.fill(Number.POSITIVE_INFINITY, 0, groups.nodes.count);
-    for (let i = 0; i < pods.nodes.length; i++) {
+    for (let i = 0; i < pods.size; i++) {
       const node = pods.nodes[i] as number;
       const group = of[node] as number;
       if (isCrowded[group] === 0 || !unnamed.includes(node)) continue;
       matched[group] = (matched[group] as number) + 1;
-      least[group] = Math.min(least[group] as number, pods.counts[i] as number);
+      least[group] = Math.min(least[group] as number, pods.countAt(i));
     }
     for (const group of feasible.groups) {
       if (isCrowded[group] === 0) continue;
@@ -218,7 +220,7 @@ export class SpreadExtremes {
   #findFewestIn(group: number, unnamed: UnnamedNodes): void {
     let fewest = Number.POSITIVE_INFINITY;
     unnamed.some(group, (node) => {
-      fewest = Math.min(fewest, this.#raw.pods.on(node));
+      fewest = Math.min(fewest, this.#raw.pods.on(node, group));
       return fewest === 0;
     });
     this.#fewest[group] = fewest;
@@ -227,13 +229,14 @@ export class SpreadExtremes {
 
   /** Where all nodes have matching pods, sorted: the last unnamed one of each group has the fewest. */
   #findLast({ nodes: { of } }: ClusterGroups, unnamed: UnnamedNodes, crowded: number): void {
-    const { nodes, counts } = this.#raw.pods;
+    const { pods } = this.#raw;
+    const { nodes } = pods;
     for (let i = nodes.length - 1, left = crowded; i >= 0 && left > 0; i--) {
       const group = of[nodes[i] as number] as number;
       if (this.#isCrowded[group] === 0 || !unnamed.includes(nodes[i] as number)) continue;
       this.#isCrowded[group] = 0;
-      this.#fewest[group] = counts[i] as number;
-      this.include(this.#raw.of(group, counts[i] as number));
+      this.#fewest[group] = pods.countAt(i);
+      this.include(this.#raw.of(group, pods.countAt(i)));
       left--;
     }
   }
@@ -242,12 +245,12 @@ export class SpreadExtremes {
   #findBare({ cache, nodes: { of } }: ClusterGroups, unnamed: UnnamedNodes, crowded: number): boolean {
     const { nodeOrder } = cache;
     const isCrowded = this.#isCrowded;
-    const tries = Math.min(nodeOrder.length, this.#raw.pods.nodes.length / LOOKS_A_TRY);
+    const tries = Math.min(nodeOrder.length, this.#raw.pods.size / LOOKS_A_TRY);
     let place = unnamed.start ?? 0;
     for (let i = 0, left = crowded; i < tries; i++) {
       const node = nodeOrder[place] as number;
       const group = of[node] as number;
-      if (isCrowded[group] === 1 && this.#raw.pods.on(node) === 0 && unnamed.includes(node)) {
+      if (isCrowded[group] === 1 && this.#raw.pods.on(node, group) === 0 && unnamed.includes(node)) {
         isCrowded[group] = 0;
         this.include(this.#raw.of(group, 0));
         if (--left === 0) return true;

@@ -49,7 +49,7 @@ export class SpreadScoring implements Deduction {
     weight: number,
   ): void {
     this.less = undefined;
-    if (plan.soft.length === 0) return;
+    if (plan.rules.soft.length === 0) return;
     this.#raw.begin(groups, plan, feasible);
     this.#extremes.clear();
     if (this.#bare.length < groups.nodes.count) {
@@ -75,14 +75,14 @@ export class SpreadScoring implements Deduction {
     for (let i = first; i < nodes.length; i++) {
       const group = groupOf[i] as number;
       if (isIgnored[group] === true) continue;
-      const onHost = pods.on(nodes[i] as number);
+      const onHost = pods.on(nodes[i] as number, group);
       this.#extremes.include(this.#raw.of(group, onHost));
     }
     for (let i = 0; i < nodes.length; i++) {
       const group = groupOf[i] as number;
       const score = this.#normalized(
         group,
-        i < first ? (fewest[group] as number) : pods.on(nodes[i] as number),
+        i < first ? (fewest[group] as number) : pods.on(nodes[i] as number, group),
       );
       if (i < first) this.#given[group] = score;
       totals[i] = (totals[i] as number) + weight * score;
@@ -102,10 +102,10 @@ export class SpreadScoring implements Deduction {
   }
 
   of(node: number): number {
-    const onHost = this.#raw.pods.on(node);
-    if (onHost === 0) return 0;
     const { groups, weight } = present(this.#scored, "samples were scored");
     const group = groups.nodes.of[node] as number;
+    const onHost = this.#raw.pods.on(node, group);
+    if (onHost === 0) return 0;
     return weight * ((this.#given[group] as number) - this.#normalized(group, onHost));
   }
 
@@ -121,12 +121,13 @@ export class SpreadScoring implements Deduction {
    * of that leave one in doubt.
    */
   #mark({ nodes, groups: groupOf, count }: Candidates, marks: Uint8Array): boolean {
-    const onHosts = this.#raw.pods.onFew(nodes, count);
+    const { pods } = this.#raw;
     const { max } = this.#extremes;
-    for (let i = 0, isLess = false; i < count; i++) {
+    for (let i = 0, before = 0, isLess = false; i < count; i++) {
       const group = groupOf[i] as number;
-      const onHost = onHosts[i] as number;
-      if (i === 0 || group !== groupOf[i - 1] || onHost !== onHosts[i - 1]) {
+      const onHost = pods.on(nodes[i] as number, group);
+      if (i === 0 || group !== groupOf[i - 1] || onHost !== before) {
+        before = onHost;
         const given = this.#given[group] as number;
         isLess = this.#normalized(group, onHost) < given;
         if (!isLess && this.#normalized(group, onHost, Math.max(max, this.#raw.of(group, onHost))) < given)
@@ -144,7 +145,7 @@ export class SpreadScoring implements Deduction {
     totals: Float64Array,
     weight: number,
   ): void {
-    const onHosts = this.#raw.pods.onEach(nodes, cache.nodeIdsEnd);
+    const onHosts = this.#raw.pods.onEach(nodes, groupOf, cache.nodeIdsEnd);
     const matched = this.#matched.fill(0, 0, count);
     for (let i = 0; i < nodes.length; i++) {
       const onHost = onHosts[i] as number;

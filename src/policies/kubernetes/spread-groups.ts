@@ -5,13 +5,13 @@ import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
 import type { GroupDomains } from "../grouped/node-groups.js";
-import type { PodClass } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
 import type { Deduction } from "../grouped/winners.js";
 import type { SpreadTasks } from "./spread-constraints.js";
 import { MISSING_KEY, SKEW_TOO_LARGE } from "./spread-filter.js";
 import { SpreadScoring } from "./spread-group-scores.js";
 import { CrowdedHosts } from "./spread-hosts.js";
-import { type GroupedConstraint, type SpreadPlan, SpreadPlans } from "./spread-plan.js";
+import { type SpreadPlan, SpreadPlans } from "./spread-plan.js";
 
 /** By domain; no node takes part in counting. */
 const UNREGISTERED = -1;
@@ -38,14 +38,14 @@ export class SpreadGroups implements GroupedRule {
     this.#groups = groups;
     this.#plan = plan;
     this.#isCounted = false;
-    return !plan.isTooSpecial && groups.nodes.hostsAreNodes && groups.ask(plan.labels);
+    return !plan.rules.isTooSpecial && groups.nodes.hostsAreNodes && groups.ask(plan.rules.labels);
   }
 
   filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {
     const groups = this.#groups;
     const plan = this.#plan;
-    if (groups === undefined || plan === undefined || plan.hard.length === 0) return;
-    if (!this.#isCounted) this.#count(groups, plan.hard);
+    if (groups === undefined || plan === undefined || plan.rules.hard.length === 0) return;
+    if (!this.#isCounted) this.#count(groups, plan);
     const { of } = groups.nodes;
     const before = this.#before;
     const after = this.#after;
@@ -60,12 +60,12 @@ export class SpreadGroups implements GroupedRule {
   }
 
   keep(nodes: Int32Array, from: number, end: number): number {
-    return this.#plan?.hard.length === 0 ? end : keepUnrefused(this, nodes, from, end);
+    return this.#plan?.rules.hard.length === 0 ? end : keepUnrefused(this, nodes, from, end);
   }
 
   apart(visit: (nodes: NodeCounts, areRefused: boolean) => void, isClosed: (group: number) => boolean): void {
-    if (this.#groups === undefined || this.#plan === undefined || this.#plan.hard.length === 0) return;
-    if (!this.#isCounted) this.#count(this.#groups, this.#plan.hard);
+    if (this.#groups === undefined || this.#plan === undefined || this.#plan.rules.hard.length === 0) return;
+    if (!this.#isCounted) this.#count(this.#groups, this.#plan);
     if (this.#isOverHosts) this.#hosts.apart(visit, isClosed);
   }
 
@@ -79,26 +79,27 @@ export class SpreadGroups implements GroupedRule {
   }
 
   /** Counts by domain, and what follows for each group. */
-  #count(groups: ClusterGroups, hard: readonly GroupedConstraint[]): void {
+  #count(groups: ClusterGroups, plan: SpreadPlan): void {
     this.#isCounted = true;
     const { nodes } = groups;
     this.#before = new Array<Rejection | undefined>(nodes.count).fill(undefined);
     this.#after = new Array<Rejection | undefined>(nodes.count).fill(undefined);
     this.#isOverHosts = false;
     let refusals = this.#before;
-    for (const constraint of hard) {
-      const { rule, counted, takesPart } = constraint;
+    for (const constraint of plan.rules.hard) {
+      const { rule, takesPart } = constraint;
+      const counted = plan.countedBy(constraint, groups.pods);
       if (rule.isHostname) {
         for (let group = 0; group < nodes.count; group++) {
           if (!nodes.hasHostname(group)) refusals[group] ??= MISSING_KEY;
         }
-        this.#hosts.begin(groups, constraint);
+        this.#hosts.begin(groups, constraint, counted);
         this.#isOverHosts = true;
         refusals = this.#after;
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);
-      const counts = countDomains(groups, domains, counted.among(groups.pods), takesPart.among(groups));
+      const counts = countDomains(groups, domains, counted, takesPart.among(groups));
       const most = rule.maxSkew - rule.selfMatch + leastOf(counts, rule.minDomains);
       for (let group = 0; group < nodes.count; group++) {
         const domain = domains.of[group] as number;
@@ -121,7 +122,7 @@ function countDomains(
     if (takesPart[group] !== true || nodes.sizes[group] === 0) continue;
     const domain = domains.of[group] as number;
     let pods = 0;
-    for (const { byGroup } of classes) pods += byGroup[group] ?? 0;
+    for (const some of classes) pods += some.inGroup(group);
     counts[domain] = Math.max(0, counts[domain] as number) + pods;
   }
   return counts;

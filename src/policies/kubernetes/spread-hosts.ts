@@ -2,7 +2,7 @@
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import { HostPods } from "../grouped/host-pods.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
-import type { PodClass } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
 import type { GroupedConstraint } from "./spread-plan.js";
 
 export class CrowdedHosts {
@@ -16,11 +16,15 @@ export class CrowdedHosts {
   #isAddedUp = false;
   #nodeIdsEnd = 0;
 
-  begin(groups: ClusterGroups, { rule, counted, takesPart: fact }: GroupedConstraint): void {
+  begin(
+    groups: ClusterGroups,
+    { rule, takesPart: fact }: GroupedConstraint,
+    counted: readonly PodClass[],
+  ): void {
     const { nodes } = groups;
     const takesPart = fact.among(groups);
     this.#takesPart = takesPart;
-    this.#classes = counted.among(groups.pods).filter(({ on }) => on.nodes.length > 0);
+    this.#classes = counted.filter(({ on }) => on.size > 0);
     this.#isAddedUp = false;
     this.#nodeIdsEnd = groups.cache.nodeIdsEnd;
     let hosts = 0;
@@ -31,7 +35,7 @@ export class CrowdedHosts {
   }
 
   hasTooMany(node: number, group: number): boolean {
-    return this.#takesPart[group] === true && this.#addedUp().on(node) > this.#most;
+    return this.#takesPart[group] === true && this.#addedUp().on(node, group) > this.#most;
   }
 
   /** As `GroupedRule.apart`. */
@@ -43,22 +47,24 @@ export class CrowdedHosts {
 
   /** Are all matching pods on hosts that take part, some groups aside? */
   #areAllCounted(isAside: (group: number) => boolean): boolean {
-    return this.#classes.every(({ byGroup }) =>
-      byGroup.every((pods, group) => pods === 0 || this.#takesPart[group] || isAside(group)),
-    );
+    for (const pods of this.#classes)
+      for (let group = 0; group < pods.groupsEnd; group++)
+        if (pods.inGroup(group) > 0 && !this.#takesPart[group] && !isAside(group)) return false;
+    return true;
   }
 
   /** Matching pods on the one that has fewest, of so many hosts that take part. */
   #fewestOn(hosts: number, groupOf: Int32Array): number {
-    if (this.#classes.reduce((sum, { on }) => sum + on.nodes.length, 0) < hosts) return 0;
-    const { nodes, counts, isSorted } = this.#addedUp();
-    if (isSorted && this.#areAllCounted(() => false)) return counts[hosts - 1] as number;
+    if (this.#classes.reduce((sum, { on }) => sum + on.size, 0) < hosts) return 0;
+    const pods = this.#addedUp();
+    if (pods.isSorted && this.#areAllCounted(() => false)) return pods.countAt(hosts - 1);
+    const { nodes } = pods;
     let fewest = Number.POSITIVE_INFINITY;
     let used = 0;
     for (let i = 0; i < nodes.length; i++) {
       if (this.#takesPart[groupOf[nodes[i] as number] as number] !== true) continue;
       used++;
-      fewest = Math.min(fewest, counts[i] as number);
+      fewest = Math.min(fewest, pods.countAt(i));
     }
     return used < hosts ? 0 : fewest;
   }

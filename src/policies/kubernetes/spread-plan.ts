@@ -4,7 +4,8 @@ import { orEmpty } from "../../units/lists.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { NodeInfo, PodShape } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import { ClassSelection } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
+import { ClassSelection, type PodClasses } from "../grouped/pod-classes.js";
 import {
   type CountedConstraint,
   includesNode,
@@ -15,10 +16,11 @@ import {
 /** A constraint without its selector. */
 export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;
 
-/** A constraint of one pod shape with the classes of pods that it counts. */
+/** A constraint in terms of groups of nodes. */
 export interface GroupedConstraint {
   readonly rule: SpreadRule;
-  readonly counted: ClassSelection;
+  /** Its place among those of the pod, the hard ones first. */
+  readonly index: number;
   /** Groups whose nodes take part in counting. */
   readonly takesPart: GroupFact;
 }
@@ -46,7 +48,8 @@ export class GroupFact {
   }
 }
 
-export interface SpreadPlan {
+/** Most shapes differ only in whom they count, and share all of this: what is found out about groups, too. */
+export interface SpreadRules {
   readonly hard: readonly GroupedConstraint[];
   readonly soft: readonly GroupedConstraint[];
   /** Groups whose nodes lack a key that scoring needs. */
@@ -57,11 +60,37 @@ export interface SpreadPlan {
   readonly isTooSpecial: boolean;
 }
 
-/** Plans by shape. Most differ only in whom they count, and share all else: what is found out about groups, too. */
+/** The constraints of one shape, and whom each counts. */
+export class SpreadPlan {
+  readonly rules: SpreadRules;
+  /** Where all count one and the same class, as a Service's do: that one, for as long as there are so many classes. */
+  #only: PodClass | undefined;
+  #onlyAmong = 0;
+  /** By constraint. */
+  readonly #selections: readonly ClassSelection[];
+  readonly #isOneSelection: boolean;
+
+  constructor(rules: SpreadRules, selections: readonly ClassSelection[]) {
+    this.rules = rules;
+    this.#selections = selections;
+    this.#isOneSelection = new Set(selections).size === 1;
+  }
+
+  /** Valid until any plan is asked again. */
+  countedBy({ index }: GroupedConstraint, pods: PodClasses): readonly PodClass[] {
+    if (this.#only !== undefined && this.#onlyAmong === pods.all.length) return pods.asList(this.#only);
+    const classes = (this.#selections[index] as ClassSelection).among(pods);
+    this.#only = this.#isOneSelection && classes.length === 1 ? classes[0] : undefined;
+    this.#onlyAmong = pods.all.length;
+    return classes;
+  }
+}
+
+/** Plans by shape. */
 export class SpreadPlans {
   readonly #tasks: SpreadTasks;
   readonly #byShape = new ShapeMemory<SpreadPlan>();
-  readonly #firstByRules = new Map<string, SpreadPlan>();
+  readonly #rulesByKey = new Map<string, SpreadRules>();
 
   constructor(tasks: SpreadTasks) {
     this.#tasks = tasks;
@@ -73,11 +102,11 @@ export class SpreadPlans {
 
   #make(shape: PodShape): SpreadPlan {
     const task = this.#tasks.of(shape);
-    const rules = [task.hard.map(ruleOf), task.soft.map(ruleOf), task.scoreNeedsAllKeys];
-    const key = JSON.stringify([rules, shape.nodeAffinityKey, shape.tolerations]);
-    const like = this.#firstByRules.get(key);
-    const plan = planFor(shape, task, like);
-    this.#firstByRules.set(key, like ?? plan);
+    const constraints = [task.hard.map(ruleOf), task.soft.map(ruleOf), task.scoreNeedsAllKeys];
+    const key = JSON.stringify([constraints, shape.nodeAffinityKey, shape.tolerations]);
+    const rules = this.#rulesByKey.get(key) ?? rulesFor(shape, task);
+    this.#rulesByKey.set(key, rules);
+    const plan = new SpreadPlan(rules, selectionsFor(shape, task));
     this.#byShape.set(shape, plan);
     return plan;
   }
@@ -87,43 +116,42 @@ function ruleOf({ matches, countsNothing, domains, ...rule }: CountedConstraint)
   return rule;
 }
 
-function planFor(
-  shape: PodShape,
-  { hard, soft, scoreNeedsAllKeys }: SpreadTask,
-  like: SpreadPlan | undefined,
-): SpreadPlan {
-  const selections = new Map<CountedConstraint["matches"], ClassSelection>();
+/** By constraint; those with one selector have one. */
+function selectionsFor({ namespace }: PodShape, { hard, soft }: SpreadTask): ClassSelection[] {
+  const bySelector = new Map<CountedConstraint["matches"], ClassSelection>();
+  return [...hard, ...soft].map(({ matches, countsNothing }) => {
+    if (countsNothing) return new ClassSelection(neededLabels(matches), () => false);
+    const selection =
+      bySelector.get(matches) ??
+      new ClassSelection(
+        neededLabels(matches),
+        ({ shape, terminating }) => !terminating && shape.namespace === namespace && matches(shape.labels),
+      );
+    bySelector.set(matches, selection);
+    return selection;
+  });
+}
+
+function rulesFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: SpreadTask): SpreadRules {
   const grouped = (
     rule: CountedConstraint,
-    same: GroupedConstraint | undefined,
+    index: number,
     isLeftOut: (node: NodeInfo) => boolean,
-  ): GroupedConstraint => {
-    let counted = selections.get(rule.matches);
-    if (counted === undefined || rule.countsNothing) {
-      counted = new ClassSelection(
-        neededLabels(rule.matches),
-        ({ shape: other, terminating }) =>
-          !rule.countsNothing &&
-          !terminating &&
-          other.namespace === shape.namespace &&
-          rule.matches(other.labels),
-      );
-      if (!rule.countsNothing) selections.set(rule.matches, counted);
-    }
-    const takesPart =
-      same?.takesPart ?? new GroupFact((node) => !isLeftOut(node) && includesNode(rule, shape, node));
-    return { rule: same?.rule ?? rule, counted, takesPart };
-  };
+  ): GroupedConstraint => ({
+    rule,
+    index,
+    takesPart: new GroupFact((node) => !isLeftOut(node) && includesNode(rule, shape, node)),
+  });
   const isIgnored = (node: NodeInfo): boolean => scoreNeedsAllKeys && !hasAllKeys(soft, node);
   const all = [...hard, ...soft];
   const honorsNames = shape.nodeLabelsAsked === undefined && all.some((rule) => rule.honorsNodeAffinity);
   const overHosts = (rules: readonly CountedConstraint[]) => rules.filter((rule) => rule.isHostname).length;
   const keys = all.filter((rule) => !rule.isHostname).map((rule) => rule.topologyKey);
   return {
-    hard: orEmpty(hard.map((rule, i) => grouped(rule, like?.hard[i], (node) => !hasAllKeys(hard, node)))),
-    soft: soft.map((rule, i) => grouped(rule, like?.soft[i], isIgnored)),
-    isIgnored: like?.isIgnored ?? new GroupFact(isIgnored),
-    labels: like?.labels ?? (all.length === 0 ? [] : [...keys, ...(shape.nodeLabelsAsked ?? [])]),
+    hard: orEmpty(hard.map((rule, i) => grouped(rule, i, (node) => !hasAllKeys(hard, node)))),
+    soft: soft.map((rule, i) => grouped(rule, hard.length + i, isIgnored)),
+    isIgnored: new GroupFact(isIgnored),
+    labels: all.length === 0 ? [] : [...keys, ...(shape.nodeLabelsAsked ?? [])],
     isTooSpecial: honorsNames || overHosts(hard) > 1 || overHosts(soft) > 1,
   };
 }

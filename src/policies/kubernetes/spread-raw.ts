@@ -1,7 +1,7 @@
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { HostPods } from "../grouped/host-pods.js";
-import type { PodClass } from "../grouped/pod-classes.js";
+import type { PodClass } from "../grouped/pod-class.js";
 import type { SpreadPlan } from "./spread-plan.js";
 
 /** PodTopologySpread's raw scores in one attempt, by a node's group and by how many matching pods are on the node itself. */
@@ -24,7 +24,8 @@ export class RawSpread {
   #isSeen = new Uint8Array(0);
 
   /** Counts by domain (countSoft of spread-score.ts). */
-  begin(groups: ClusterGroups, { soft, isIgnored }: SpreadPlan, feasible: FeasibleNodes): void {
+  begin(groups: ClusterGroups, plan: SpreadPlan, feasible: FeasibleNodes): void {
+    const { soft, isIgnored } = plan.rules;
     const { groups: present, counts: feasibleIn } = feasible;
     const { nodes, pods } = groups;
     this.#reserve(nodes.count, soft.length);
@@ -36,9 +37,10 @@ export class RawSpread {
     let isAfter = false;
     this.isIgnored = isIgnored.among(groups);
     this.pods.clear();
-    for (const { rule, counted, takesPart: fact } of soft) {
+    for (const constraint of soft) {
+      const { rule, takesPart: fact } = constraint;
       const ofRule = rule.maxSkew - 1;
-      const classes = counted.among(pods);
+      const classes = plan.countedBy(constraint, pods);
       if (rule.isHostname) {
         let hosts = 0;
         for (const group of present) {
@@ -66,12 +68,12 @@ export class RawSpread {
         counts[domain] = 0;
         isSeen[domain] = 0;
       }
-      for (const { byGroup } of classes) {
-        for (let group = 0; group < byGroup.length; group++) {
+      for (const some of classes) {
+        for (let group = 0; group < some.groupsEnd; group++) {
           if (takesPart[group] !== true) continue;
           const domain = domains.of[group] as number;
           const at = domain < 0 ? missing : domain;
-          counts[at] = (counts[at] as number) + (byGroup[group] as number);
+          counts[at] = (counts[at] as number) + some.inGroup(group);
         }
       }
       let seen = 0;
