@@ -235,8 +235,9 @@ export class EqualNodes implements EquallyGood {
     winners.begin(apart.ifAny, less);
     // Not by its iterator, which makes an object for each.
     listed.forEach((score, node) => {
+      if (sample?.includes(node) === false) return;
       const total = (own[this.#pools.poolOf(node)?.group as number] as number) + score;
-      if (total > Number.NEGATIVE_INFINITY && sample?.includes(node) !== false) winners.offer(node, total);
+      if (total > Number.NEGATIVE_INFINITY) winners.offer(node, total);
     });
   }
 

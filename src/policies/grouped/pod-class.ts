@@ -4,8 +4,12 @@ import type { NodeGroups } from "./node-groups.js";
 import { NodeSieve } from "./node-sieve.js";
 import type { Slabs } from "./slabs.js";
 
-/** The counts of fewer are as near as a sieve would be. */
-const SIFTED_FROM_NODES = 128;
+const enum Sifted {
+  /** The counts of fewer are as near as a sieve would be. */
+  FromNodes = 128,
+  /** Of more it would spare few looks. */
+  UpToOneIn = 8,
+}
 
 /** What the classes of a cluster share. Each decision reads counts by group: in slabs of their own they lie close together. */
 export interface ClassContext {
@@ -48,7 +52,9 @@ export class PodClass {
   /** As `on.of`, for who knows the node's group and asks about several, most of which have none. */
   onNode(node: number, group: number): number {
     if (this.#changesLeft === 0) {
-      if (this.on.size < SIFTED_FROM_NODES) return this.on.of(node);
+      const { size } = this.on;
+      if (size < Sifted.FromNodes || size * Sifted.UpToOneIn > this.#context.groups.of.length)
+        return this.on.of(node);
       this.#sift();
     }
     return this.#sieve.passes(node, group) ? this.on.of(node) : 0;
