@@ -12,6 +12,7 @@ import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { Decision, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
 import { BarredNodes, MOST_SETS } from "../../src/policies/grouped/barred-nodes.js";
 import { GroupedScan } from "../../src/policies/grouped/grouped-scan.js";
+import { NodeSieve } from "../../src/policies/grouped/node-sieve.js";
 import { RoomInOrder } from "../../src/policies/grouped/room-in-order.js";
 import { TakingNodes } from "../../src/policies/grouped/taking-nodes.js";
 import { ShunnedHosts } from "../../src/policies/kubernetes/affinity-hosts.js";
@@ -140,6 +141,18 @@ class Life {
     else if (what === 4 && some !== undefined) cache.terminatePod(some.pod, some.node, false);
   }
 
+  /** The cluster grows to so many nodes, each with pods of two Deployments that nobody has decided on. */
+  scatter(nodes: number): void {
+    const { cache } = this.cluster;
+    for (let id = cache.nodeIdsEnd; id < nodes; id++) cache.addNode(this.#node(id));
+    for (let nth = 0; nth < 2 * nodes; nth++) {
+      const template = this.#templates[this.#chance.below(this.#templates.length)] as PodInfo;
+      const placed = { pod: { ...template, id: STEPS + nth }, node: nth % nodes };
+      cache.addPod(placed.pod, placed.node);
+      this.#placed.push(placed);
+    }
+  }
+
   /** Both decide, and have to agree. */
   place(pod: PodInfo): void {
     const [grouped, literal] = this.schedulers;
@@ -249,6 +262,30 @@ for (const [title, profile, paths, deployments] of PROFILES)
       }
     });
   });
+
+it.each([
+  100, 30,
+])("decides alike where classes are on so many nodes that they are sifted, %i per cent scored", (percentageOfNodesToScore) => {
+  const deployments = Array.from({ length: 16 }, (_, nth): (typeof DEPLOYMENTS)[number] => [
+    `app-${nth}`,
+    {
+      cpu: "500m",
+      memory: "1Gi",
+      ...(nth % 4 === 1 && { affinity: shunning(`app-${nth - 1}`, LABEL_HOSTNAME) }),
+      ...(nth === 15 && { nodeSelector: { disk: "ssd" } }),
+    },
+  ]);
+  const life = new Life("sieves", { ...ALL, percentageOfNodesToScore }, true, deployments);
+  life.scatter(1_400);
+  const sifted = vi.spyOn(NodeSieve.prototype, "clear");
+  try {
+    for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) life.step(id);
+    // Before the last Deployment has had all nodes grouped anew, and after.
+    expect(sifted.mock.calls.length).toBeGreaterThan(1.5 * deployments.length);
+  } finally {
+    vi.restoreAllMocks();
+  }
+});
 
 it("counts barred nodes right where pods ask for more different amounts than counts are kept for", () => {
   const life = new Life("many sets", ALL);
