@@ -8,6 +8,7 @@
  */
 import { assert, unreachable } from "../assert.js";
 import type { Micros } from "../units/time.js";
+import { BudgetCounts } from "./controllers/budget-counts.js";
 import { mayEvict } from "./controllers/pod-disruption-budget.js";
 import type {
   DaemonSetRecord,
@@ -39,6 +40,7 @@ export class ClusterStore {
   readonly #pods = new PodStorage(this.#tables, this.#log, this.#services, this.#workloads);
   /** By owner, then by place: see {@link numberPod}. */
   readonly #podNumbers = new Map<string, number[]>();
+  #budgetCounts: BudgetCounts | undefined;
 
   readonly pods: readonly PodRecord[] = this.#tables.pods;
   readonly nodes: readonly NodeRecord[] = this.#tables.nodes;
@@ -56,6 +58,12 @@ export class ClusterStore {
 
   get revision(): number {
     return this.changes.length;
+  }
+
+  /** The pods under {@link podDisruptionBudgets}. Asked for once the store is filled. */
+  get budgetCounts(): BudgetCounts {
+    this.#budgetCounts ??= new BudgetCounts(this);
+    return this.#budgetCounts;
   }
 
   /** The pod made last, for the caller of `createPod`. */

@@ -1,0 +1,70 @@
+/** The pods under each disruption budget as they are counted, beside a walk over all pods. */
+import { expect, it } from "vitest";
+import type { KubernetesObject, LabelSelector } from "../../../src/api/objects.js";
+import { isTerminal } from "../../../src/api/pods.js";
+import { compileLabelSelector } from "../../../src/api/selectors.js";
+import { isTerminating } from "../../../src/cluster/controllers/pods.js";
+import type { PodRecord } from "../../../src/cluster/records.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { SECOND } from "../../../src/units/time.js";
+import { deployment, Harness, metadata, statefulSet } from "../workload-harness.js";
+
+const SELECTORS: readonly (LabelSelector | undefined)[] = [
+  { matchLabels: { app: "web" }, matchExpressions: [] },
+  { matchLabels: { app: "web" }, matchExpressions: [{ key: "none", operator: "DoesNotExist", values: [] }] },
+  { matchLabels: { app: "db", tier: "none" }, matchExpressions: [] },
+  { matchLabels: {}, matchExpressions: [{ key: "app", operator: "In", values: ["db", "api"] }] },
+  { matchLabels: {}, matchExpressions: [] },
+  undefined,
+];
+
+function byOwner(pods: readonly PodRecord[], kind: "ReplicaSet" | "StatefulSet"): Map<number, number> {
+  const counts = new Map<number, number>();
+  for (const { owner } of pods)
+    if (owner.kind === kind) counts.set(owner.id, (counts.get(owner.id) ?? 0) + 1);
+  return counts;
+}
+
+it.each([0, 1, 2])("life %i: whenever somebody asks, the counts are what a walk finds", (seed) => {
+  const budgets = SELECTORS.flatMap((selector, nth) =>
+    [metadata("web").namespace, "other"].map(
+      (namespace): KubernetesObject => ({
+        kind: "PodDisruptionBudget",
+        metadata: { ...metadata(`budget-${nth}`), namespace },
+        ...(selector && { selector }),
+        disruptedPods: [],
+      }),
+    ),
+  );
+  const objects = [deployment("web", 7), deployment("api", 4), statefulSet("db", 3), ...budgets];
+  const harness = new Harness({ objects }).start();
+  const { store } = harness;
+  const chance = new RandomStreams(`budgets/${seed}`).stream("steps");
+  let healthy = 0;
+  for (let step = 0; step < 150; step++) {
+    harness.runFor(chance.below(2 * SECOND));
+    const pod = [...store.livePods][chance.below(Math.max(1, store.livePods.size))]?.id ?? 0;
+    const what = chance.below(12);
+    if (what < 3) harness.write({ type: "podStatus", pod, ready: what === 0 });
+    else if (what < 6) harness.write({ type: "deletePod", pod, gracePeriodUs: (what - 3) * SECOND });
+    else if (what === 6) harness.write({ type: "podStatus", pod, phase: "Failed" });
+    else if (what === 7) harness.write({ type: "newRevision", kind: "Deployment", id: chance.below(2) });
+    if (chance.below(3) === 0) continue;
+    for (const budget of store.budgetCounts.all()) {
+      const matches = compileLabelSelector(budget.record.selector);
+      const pods = [...store.livePods].filter(
+        ({ namespace, template }) => namespace === budget.record.namespace && matches(template.labels),
+      );
+      expect(budget).toMatchObject({
+        healthy: pods.filter((one) => one.ready && !isTerminating(one)).length,
+        unended: pods.filter((one) => !isTerminal(one)).length,
+      });
+      expect(budget.ofReplicaSets).toEqual(byOwner(pods, "ReplicaSet"));
+      expect(budget.ofStatefulSets).toEqual(byOwner(pods, "StatefulSet"));
+      expect([...store.livePods].filter((one) => store.budgetCounts.of(one).includes(budget))).toEqual(pods);
+      healthy += budget.healthy;
+    }
+  }
+  expect(healthy).toBeGreaterThan(500);
+  expect(store.replicaSets.length).toBeGreaterThan(4);
+});
