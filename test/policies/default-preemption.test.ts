@@ -18,7 +18,6 @@ import {
   defaultPreemption,
   dryRun,
   pickOne,
-  splitByBudgets,
 } from "../../src/policies/kubernetes/default-preemption.js";
 import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
 import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.js";
@@ -26,6 +25,7 @@ import { nodePorts } from "../../src/policies/kubernetes/node-ports.js";
 import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.js";
 import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.js";
 import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
+import { VictimBudgets } from "../../src/policies/kubernetes/victim-budgets.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { NAMESPACES, nodes, pods } from "./random-clusters.js";
 import {
@@ -241,7 +241,7 @@ describe("DefaultPreemption selects victims on a node", () => {
 describe("DefaultPreemption and disruption budgets", () => {
   const cluster = new SmallCluster([]);
   const split = (texts: readonly PodText[], ...budgets: DisruptionBudget[]) => {
-    const { violating, others } = splitByBudgets(
+    const { violating, others } = new VictimBudgets().split(
       texts.map((text) => cluster.pod(text)),
       budgets,
     );

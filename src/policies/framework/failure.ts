@@ -1,7 +1,7 @@
 /** Why no node was found: the rejections by node, and kube-scheduler's text (framework.FitError). */
 import { sortTexts } from "../../units/lists.js";
 import { RejectionTally } from "./tally.js";
-import type { Rejection, RejectionCode } from "./types.js";
+import type { Rejection } from "./types.js";
 
 /** The text when there is no node at all (scheduler.ErrNoNodesAvailable). */
 export const NO_NODES_MESSAGE = "no nodes available to schedule pods";
@@ -14,10 +14,16 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   #listed: ListedRejections | (() => ListedRejections);
   #tally: RejectionTally | undefined;
   #index: Map<number, Rejection> | undefined;
+  readonly #ask: ((node: number) => Rejection | undefined) | undefined;
 
-  /** The lists become this map's own; a function makes them when somebody asks for more than the `tally`. */
-  constructor(listed: ListedRejections | (() => ListedRejections), tally?: RejectionTally) {
+  /** The lists become this map's own; a function makes them when somebody wants more than the `tally`, or than `ask` says of a node. */
+  constructor(
+    listed: ListedRejections | (() => ListedRejections),
+    tally?: RejectionTally,
+    ask?: (node: number) => Rejection | undefined,
+  ) {
     this.#listed = listed;
+    this.#ask = ask;
     this.#tally = tally;
   }
 
@@ -38,6 +44,7 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   }
 
   get(node: number): Rejection | undefined {
+    if (this.#ask !== undefined && typeof this.#listed === "function") return this.#ask(node);
     this.#index ??= new Map(this.entries());
     return this.#index.get(node);
   }
@@ -46,14 +53,9 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
     return this.get(node) !== undefined;
   }
 
-  /** Nodes with a rejection of this code, in the order given. */
-  nodesWith(code: RejectionCode): Int32Array {
-    const [nodes, rejections] = this.#lists();
-    return nodes.filter((_, i) => rejections[i]?.code === code);
-  }
-
   forEach(visit: (rejection: Rejection, node: number, map: ReadonlyMap<number, Rejection>) => void): void {
-    for (const [node, rejection] of this) visit(rejection, node, this);
+    const [nodes, rejections] = this.#lists();
+    for (let i = 0; i < nodes.length; i++) visit(rejections[i] as Rejection, nodes[i] as number, this);
   }
 
   *entries(): MapIterator<[number, Rejection]> {

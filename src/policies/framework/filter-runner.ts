@@ -1,9 +1,10 @@
 /** PreFilter and Filter of one profile, with nominated pods counted as kube-scheduler counts them. */
 import { assert } from "../../assert.js";
-import type { BaseView } from "./cache.js";
+import { ClusterGroups } from "../grouped/cluster-groups.js";
+import type { BaseView, SchedulerCache } from "./cache.js";
 import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
-import type { CycleState, OverlayView, Plugin, PodInfo, Rejection } from "./types.js";
+import type { CycleState, OverlayView, Plugin, PodInfo, PreFilterResult, Rejection } from "./types.js";
 
 /** Stands for the state of a plugin that PreFilter told to sit this cycle out. */
 const SKIPPED: unique symbol = Symbol("skipped");
@@ -36,8 +37,11 @@ export interface Search {
 export class FilterRunner {
   readonly #plugins: readonly Plugin[];
   readonly #nominator: Nominator;
+  readonly #counted: SchedulerCache | undefined;
 
-  constructor(plugins: readonly Plugin[], nominator: Nominator) {
+  /** `counted`: of this view PreFilter goes by the counts that are kept of it. Absent: plugins look at its pods. */
+  constructor(plugins: readonly Plugin[], nominator: Nominator, counted?: SchedulerCache) {
+    this.#counted = counted;
     this.#plugins = plugins;
     this.#nominator = nominator;
   }
@@ -58,7 +62,7 @@ export class FilterRunner {
     const limitedBy: string[] = [];
     for (let i = 0; i < this.#plugins.length; i++) {
       const plugin = this.#plugins[i] as Plugin;
-      const result = plugin.preFilter?.(view, pod);
+      const result = this.#preFilter(plugin, view, pod);
       if (result === undefined) continue;
       if (result.kind === "reject")
         return { kind: "rejected", rejection: result.rejection, plugins: [plugin.name] };
@@ -77,12 +81,42 @@ export class FilterRunner {
    * with and without them: affinity may need their absence, resources their presence.
    */
   filter(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
+    return (
+      this.filterWithNominated(view, cycle, pod, node) ?? this.filterWithoutNominated(view, cycle, pod, node)
+    );
+  }
+
+  /** The first half of {@link filter}; undefined also where no nominated pod counts. */
+  filterWithNominated(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
     const nominated = this.#nominator.podsOn(node);
-    if (nominated !== undefined) {
-      const rejection = this.#filterWithNominated(view, cycle, pod, node, nominated);
+    if (nominated === undefined) return undefined;
+    let overlay: Overlay | undefined;
+    let withNominated = cycle;
+    for (const other of nominated) {
+      if (other === pod || other.shape.priority < pod.shape.priority) continue;
+      if (overlay === undefined) withNominated = this.clone(cycle);
+      overlay ??= new Overlay(view);
+      this.addPod(overlay, withNominated, pod, other, node);
+    }
+    return overlay === undefined ? undefined : this.filterWithoutNominated(overlay, withNominated, pod, node);
+  }
+
+  /** The second half of {@link filter}. */
+  filterWithoutNominated(
+    view: BaseView,
+    cycle: CycleState,
+    pod: PodInfo,
+    node: number,
+  ): Rejection | undefined {
+    const plugins = this.#plugins;
+    const { states } = cycle;
+    for (let i = 0; i < plugins.length; i++) {
+      const state = states[i];
+      if (state === SKIPPED) continue;
+      const rejection = (plugins[i] as Plugin).filter?.(view, pod, node, state);
       if (rejection !== undefined) return rejection;
     }
-    return this.#filter(view, cycle, pod, node);
+    return undefined;
   }
 
   addPod(overlay: OverlayView, cycle: CycleState, pod: PodInfo, added: PodInfo, node: number): void {
@@ -101,6 +135,11 @@ export class FilterRunner {
     }
   }
 
+  /** Those that PreFilter has not told to sit the cycle out. */
+  activeIn({ states }: CycleState): readonly Plugin[] {
+    return this.#plugins.filter((_, i) => states[i] !== SKIPPED);
+  }
+
   /** States without a cloneState are not changed by addPod and removePod, and are shared. */
   clone(cycle: CycleState): CycleState {
     const states = cycle.states.map((state, i) => {
@@ -110,31 +149,11 @@ export class FilterRunner {
     return { states };
   }
 
-  #filter(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
-    const plugins = this.#plugins;
-    const { states } = cycle;
-    for (let i = 0; i < plugins.length; i++) {
-      const state = states[i];
-      if (state === SKIPPED) continue;
-      const rejection = (plugins[i] as Plugin).filter?.(view, pod, node, state);
-      if (rejection !== undefined) return rejection;
-    }
-    return undefined;
-  }
-
-  #filterWithNominated(
-    view: BaseView,
-    cycle: CycleState,
-    pod: PodInfo,
-    node: number,
-    nominated: readonly PodInfo[],
-  ): Rejection | undefined {
-    const counted = nominated.filter((other) => other !== pod && other.shape.priority >= pod.shape.priority);
-    if (counted.length === 0) return undefined;
-    const overlay = new Overlay(view);
-    const withNominated = this.clone(cycle);
-    for (const other of counted) this.addPod(overlay, withNominated, pod, other, node);
-    return this.#filter(overlay, withNominated, pod, node);
+  #preFilter(plugin: Plugin, view: BaseView, pod: PodInfo): PreFilterResult<unknown> | undefined {
+    const cache = this.#counted;
+    return view === cache && plugin.grouped?.preFilter !== undefined
+      ? plugin.grouped.preFilter(ClusterGroups.of(cache), pod)
+      : plugin.preFilter?.(view, pod);
   }
 }
 

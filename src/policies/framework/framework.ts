@@ -55,6 +55,7 @@ export interface FrameworkContext {
 }
 
 const NO_NODES = new Int32Array(0);
+const READ_AT_ONCE = "rejections are read before anything changes";
 
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
@@ -98,7 +99,11 @@ export class SchedulingFramework {
     const filters = enabled
       .filter(({ entry, plugin }) => entry.filter && (plugin.preFilter ?? plugin.filter) !== undefined)
       .map(({ plugin }) => plugin);
-    this.#filters = new FilterRunner(filters, context.nominator);
+    this.#filters = new FilterRunner(
+      filters,
+      context.nominator,
+      context.literalScan === true ? undefined : known,
+    );
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
       .map(({ plugin }) => plugin);
@@ -126,25 +131,39 @@ export class SchedulingFramework {
   schedule(pod: PodInfo): Decision {
     const { cache } = this.#context;
     if (cache.nodeOrder.length === 0) return noNodes();
-    const grouped = pod.nominatedNode < 0 && this.#grouped?.begin(pod) === true ? this.#grouped : undefined;
+    const isNominated = cache.nodePosition(pod.nominatedNode) >= 0;
+    if (isNominated && this.#grouped !== undefined && this.check(pod, pod.nominatedNode) === undefined)
+      return this.#scheduled(pod, pod.nominatedNode, 1, 1);
+    const grouped = this.#grouped?.begin(pod) === true ? this.#grouped : undefined;
     const known = this.#scores.hasScoring ? grouped?.best(pod, this.#sample()) : undefined;
     if (known === "none") return this.#refused(pod);
-    if (known !== undefined) {
-      const { equals, feasible, evaluated } = known;
-      const node = this.#ties.of(pod, equals, this.#nextStartIndex % cache.nodeOrder.length);
-      this.#nextStartIndex = (this.#nextStartIndex + evaluated) % cache.nodeOrder.length;
-      for (const plugin of this.#reserving) plugin.reserve?.(cache, pod, node);
-      return { kind: "scheduled", node, feasible, evaluated };
-    }
+    if (known === undefined) return this.#walked(pod, isNominated ? undefined : grouped);
+    const nodes = cache.nodeOrder.length;
+    const start = this.#nextStartIndex % nodes;
+    const node = this.#ties.of(pod, known.equals, start);
+    // A nominated node outside the sample was looked at all the same.
+    const isOutside =
+      isNominated && (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= known.evaluated;
+    const evaluated = known.evaluated + (isOutside ? 1 : 0);
+    this.#nextStartIndex = (start + evaluated) % nodes;
+    return this.#scheduled(pod, node, known.feasible, evaluated);
+  }
+
+  #scheduled(pod: PodInfo, node: number, feasible: number, evaluated: number): Decision {
+    for (const plugin of this.#reserving) plugin.reserve?.(this.#context.cache, pod, node);
+    return { kind: "scheduled", node, feasible, evaluated };
+  }
+
+  /** The attempt by a walk over the nodes, which is the literal one unless `grouped` has turned to the pod. */
+  #walked(pod: PodInfo, grouped: GroupedScan | undefined): Decision {
     const quick = grouped === undefined ? undefined : this.#findGrouped(pod, grouped);
     if (quick !== undefined) return quick;
     const search = grouped === undefined ? this.#search(pod, true) : this.#searchGrouped(pod, grouped);
     this.#advance(search);
     if (search.feasible.length === 0) return this.#postFilters.unschedulable(pod, search);
     const node = this.#choose(pod, search.feasible, grouped);
-    for (const plugin of this.#reserving) plugin.reserve?.(cache, pod, node);
     const feasible = search.feasible.length;
-    return { kind: "scheduled", node, feasible, evaluated: feasible + search.rejected.length };
+    return this.#scheduled(pod, node, feasible, feasible + search.rejected.length);
   }
 
   /**
@@ -271,8 +290,7 @@ export class SchedulingFramework {
     const evaluated = grouped.looked;
     this.#nextStartIndex = (this.#nextStartIndex + evaluated) % nodes.length;
     const node = this.#choose(pod, this.#feasible.subarray(0, found), grouped);
-    for (const plugin of this.#reserving) plugin.reserve?.(cache, pod, node);
-    return { kind: "scheduled", node, feasible: found, evaluated };
+    return this.#scheduled(pod, node, found, evaluated);
   }
 
   /** Of a pod that the search found no node for. A walk over all nodes ends where it began. */
@@ -285,9 +303,16 @@ export class SchedulingFramework {
     const tally = rejectionsOnDemand === true ? grouped.refusals() : undefined;
     if (tally === undefined) return this.#postFilters.unschedulable(pod, this.#searchGrouped(pod, grouped));
     const { version } = cache;
-    return this.#postFilters.counted(pod, this.#filters.readyWhenAsked(cache, pod), tally, () => {
-      assert(cache.version === version && grouped.begin(pod), "rejections are read before anything changes");
+    const preFilter = this.#filters.readyWhenAsked(cache, pod);
+    const walk = (): Search => {
+      assert(cache.version === version && grouped.begin(pod), READ_AT_ONCE);
       return this.#searchGrouped(pod, grouped, start);
+    };
+    return this.#postFilters.counted(pod, preFilter, tally, walk, (node) => {
+      assert(cache.version === version, READ_AT_ONCE);
+      return cache.nodePosition(node) < 0
+        ? undefined
+        : this.#filters.filter(cache, preFilter.cycle, pod, node);
     });
   }
 

@@ -2,11 +2,14 @@ import type { PodInfo } from "./types.js";
 
 /** Which pods are nominated to run on which node (status.nominatedNodeName), in order of nomination. */
 export class Nominator {
+  /** Grows with each change. Read only. */
+  version = 0;
   readonly #podsByNode = new Map<number, PodInfo[]>();
 
   /** Records the nomination on the pod and here; an older one of the same pod is replaced. */
   nominate(pod: PodInfo, node: number): void {
     this.denominate(pod);
+    this.version++;
     pod.nominatedNode = node;
     const pods = this.#podsByNode.get(node);
     if (pods === undefined) this.#podsByNode.set(node, [pod]);
@@ -18,6 +21,7 @@ export class Nominator {
     const pods = this.#podsByNode.get(pod.nominatedNode);
     const at = pods?.indexOf(pod) ?? -1;
     if (pods !== undefined && at >= 0) {
+      this.version++;
       pods.splice(at, 1);
       if (pods.length === 0) this.#podsByNode.delete(pod.nominatedNode);
     }
@@ -26,6 +30,11 @@ export class Nominator {
 
   get isEmpty(): boolean {
     return this.#podsByNode.size === 0;
+  }
+
+  /** Those that pods are nominated to; some may not be live. */
+  get nodes(): Iterable<number> {
+    return this.#podsByNode.keys();
   }
 
   /** undefined where there is none, which is nearly everywhere. */

@@ -1,4 +1,4 @@
-/** A view that shadows another, for dry runs: only the nodes it touches are copied. */
+/** A view that shadows another, for dry runs: only the nodes it touches are copied, and their lists of pods only for who reads them. */
 import type { Labels } from "../../api/objects.js";
 import type { BaseView } from "./cache.js";
 import type { NodePods } from "./node-pods.js";
@@ -6,7 +6,13 @@ import type { HostPort, NodeInfo, OverlayView, PodInfo, ResourceIds } from "./ty
 import type { VolumesView } from "./volumes.js";
 
 interface Shadow {
-  readonly pods: NodePods;
+  readonly node: number;
+  /** Once somebody has read them. */
+  pods: NodePods | undefined;
+  /** Those that came (1) or left (-1) since, in order. */
+  readonly moved: PodInfo[];
+  readonly signs: (1 | -1)[];
+  podCount: number;
   /** By resource id, as far as known when the node was touched. */
   readonly requested: number[];
   nonZeroCpuMilli: number;
@@ -19,7 +25,9 @@ interface Shadow {
  */
 export class Overlay implements OverlayView, BaseView {
   readonly #base: BaseView;
-  readonly #shadows = new Map<number, Shadow>();
+  /** Of the first node that was touched, and of the others: most dry runs are about one. */
+  #first: Shadow | undefined;
+  #others: Map<number, Shadow> | undefined;
   #changes = 0;
   #affinityNodes: readonly number[] | undefined;
   #antiAffinityNodes: readonly number[] | undefined;
@@ -29,20 +37,17 @@ export class Overlay implements OverlayView, BaseView {
   }
 
   addPod(pod: PodInfo, node: number): void {
-    const shadow = this.#shadow(node);
-    shadow.pods.add(pod);
-    this.#account(shadow, pod, 1);
+    this.#account(this.#shadow(node), pod, 1);
   }
 
   removePod(pod: PodInfo, node: number): void {
-    const shadow = this.#shadow(node);
-    shadow.pods.remove(pod);
-    this.#account(shadow, pod, -1);
+    this.#account(this.#shadow(node), pod, -1);
   }
 
   reset(): void {
-    if (this.#shadows.size === 0) return;
-    this.#shadows.clear();
+    if (this.#first === undefined) return;
+    this.#first = undefined;
+    this.#others = undefined;
     this.#changed();
   }
 
@@ -83,16 +88,16 @@ export class Overlay implements OverlayView, BaseView {
   }
 
   requested(node: number, resource: number): number {
-    const shadow = this.#shadows.get(node);
+    const shadow = this.#shadowOf(node);
     return shadow === undefined ? this.#base.requested(node, resource) : (shadow.requested[resource] ?? 0);
   }
 
   nonZeroCpuMilli(node: number): number {
-    return this.#shadows.get(node)?.nonZeroCpuMilli ?? this.#base.nonZeroCpuMilli(node);
+    return this.#shadowOf(node)?.nonZeroCpuMilli ?? this.#base.nonZeroCpuMilli(node);
   }
 
   nonZeroMemoryBytes(node: number): number {
-    return this.#shadows.get(node)?.nonZeroMemoryBytes ?? this.#base.nonZeroMemoryBytes(node);
+    return this.#shadowOf(node)?.nonZeroMemoryBytes ?? this.#base.nonZeroMemoryBytes(node);
   }
 
   podsMax(node: number): number {
@@ -100,46 +105,45 @@ export class Overlay implements OverlayView, BaseView {
   }
 
   podCount(node: number): number {
-    return this.#shadows.get(node)?.pods.count ?? this.#base.podCount(node);
+    return this.#shadowOf(node)?.podCount ?? this.#base.podCount(node);
   }
 
   lowestPriorityOn(node: number): number {
-    return this.#shadows.get(node)?.pods.lowestPriority ?? this.#base.lowestPriorityOn(node);
+    return this.#podsOf(node)?.lowestPriority ?? this.#base.lowestPriorityOn(node);
   }
 
   podsOn(node: number): readonly PodInfo[] {
-    return this.#shadows.get(node)?.pods.all ?? this.#base.podsOn(node);
+    return this.#podsOf(node)?.all ?? this.#base.podsOn(node);
   }
 
   podsWithRequiredAntiAffinityOn(node: number): readonly PodInfo[] {
-    const shadow = this.#shadows.get(node);
-    return shadow?.pods.withRequiredAntiAffinity ?? this.#base.podsWithRequiredAntiAffinityOn(node);
+    return this.#podsOf(node)?.withRequiredAntiAffinity ?? this.#base.podsWithRequiredAntiAffinityOn(node);
   }
 
   podsWithAffinityOn(node: number): readonly PodInfo[] {
-    return this.#shadows.get(node)?.pods.withAffinity ?? this.#base.podsWithAffinityOn(node);
+    return this.#podsOf(node)?.withAffinity ?? this.#base.podsWithAffinityOn(node);
   }
 
   nodesWithRequiredAntiAffinityPods(): readonly number[] {
-    if (this.#shadows.size === 0) return this.#base.nodesWithRequiredAntiAffinityPods();
+    if (this.#first === undefined) return this.#base.nodesWithRequiredAntiAffinityPods();
     this.#antiAffinityNodes ??= this.#relist(
       this.#base.nodesWithRequiredAntiAffinityPods(),
-      (shadow) => shadow.pods.withRequiredAntiAffinity.length > 0,
+      (pods) => pods.withRequiredAntiAffinity.length > 0,
     );
     return this.#antiAffinityNodes;
   }
 
   nodesWithAffinityPods(): readonly number[] {
-    if (this.#shadows.size === 0) return this.#base.nodesWithAffinityPods();
+    if (this.#first === undefined) return this.#base.nodesWithAffinityPods();
     this.#affinityNodes ??= this.#relist(
       this.#base.nodesWithAffinityPods(),
-      (shadow) => shadow.pods.withAffinity.length > 0,
+      (pods) => pods.withAffinity.length > 0,
     );
     return this.#affinityNodes;
   }
 
   portsConflict(node: number, ports: readonly HostPort[]): boolean {
-    return this.#shadows.get(node)?.pods.portsConflict(ports) ?? this.#base.portsConflict(node, ports);
+    return this.#podsOf(node)?.portsConflict(ports) ?? this.#base.portsConflict(node, ports);
   }
 
   namespaceLabels(namespace: string): Labels {
@@ -151,25 +155,51 @@ export class Overlay implements OverlayView, BaseView {
   }
 
   clonePodsOn(node: number): NodePods {
-    return this.#shadows.get(node)?.pods.clone() ?? this.#base.clonePodsOn(node);
+    return this.#podsOf(node)?.clone() ?? this.#base.clonePodsOn(node);
+  }
+
+  #shadowOf(node: number): Shadow | undefined {
+    return this.#first?.node === node ? this.#first : this.#others?.get(node);
+  }
+
+  /** undefined: the node was not touched. */
+  #podsOf(node: number): NodePods | undefined {
+    const shadow = this.#shadowOf(node);
+    if (shadow === undefined) return undefined;
+    shadow.pods ??= this.#base.clonePodsOn(node);
+    for (const [i, pod] of shadow.moved.entries()) {
+      if (shadow.signs[i] === 1) shadow.pods.add(pod);
+      else shadow.pods.remove(pod);
+    }
+    shadow.moved.length = 0;
+    shadow.signs.length = 0;
+    return shadow.pods;
   }
 
   #shadow(node: number): Shadow {
-    const known = this.#shadows.get(node);
+    const known = this.#shadowOf(node);
     if (known !== undefined) return known;
     const requested: number[] = [];
     for (let r = 0; r < this.#base.resources.count; r++) requested.push(this.#base.requested(node, r));
-    const shadow = {
-      pods: this.#base.clonePodsOn(node),
+    const shadow: Shadow = {
+      node,
+      pods: undefined,
+      moved: [],
+      signs: [],
+      podCount: this.#base.podCount(node),
       requested,
       nonZeroCpuMilli: this.#base.nonZeroCpuMilli(node),
       nonZeroMemoryBytes: this.#base.nonZeroMemoryBytes(node),
     };
-    this.#shadows.set(node, shadow);
+    if (this.#first === undefined) this.#first = shadow;
+    else this.#others = (this.#others ?? new Map<number, Shadow>()).set(node, shadow);
     return shadow;
   }
 
   #account(shadow: Shadow, pod: PodInfo, sign: 1 | -1): void {
+    shadow.moved.push(pod);
+    shadow.signs.push(sign);
+    shadow.podCount += sign;
     for (const { resource, amount } of pod.shape.requests) {
       shadow.requested[resource] = (shadow.requested[resource] ?? 0) + sign * amount;
     }
@@ -185,10 +215,11 @@ export class Overlay implements OverlayView, BaseView {
   }
 
   /** The base's list with the touched nodes put in or left out, in nodeOrder. */
-  #relist(below: readonly number[], condition: (shadow: Shadow) => boolean): readonly number[] {
-    const nodes = below.filter((node) => !this.#shadows.has(node));
-    for (const [node, shadow] of this.#shadows) {
-      if (this.#base.nodePosition(node) >= 0 && condition(shadow)) nodes.push(node);
+  #relist(below: readonly number[], condition: (pods: NodePods) => boolean): readonly number[] {
+    const nodes = below.filter((node) => this.#shadowOf(node) === undefined);
+    for (const node of [this.#first?.node ?? -1, ...(this.#others?.keys() ?? [])]) {
+      const pods = this.#podsOf(node);
+      if (pods !== undefined && this.#base.nodePosition(node) >= 0 && condition(pods)) nodes.push(node);
     }
     return nodes.sort((a, b) => this.#base.nodePosition(a) - this.#base.nodePosition(b));
   }

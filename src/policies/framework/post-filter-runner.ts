@@ -1,5 +1,6 @@
 import { assert } from "../../assert.js";
 import type { CountedDraws } from "../../engine/random.js";
+import { DryRunShortcuts, NO_SHORTCUTS, type Shortcuts } from "../grouped/dry-run-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import {
   failureText,
@@ -10,6 +11,7 @@ import {
   RejectionMap,
 } from "./failure.js";
 import type { FilterRunner, PreFilterOutcome, Search } from "./filter-runner.js";
+import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
 import { podNumber } from "./pod-number.js";
 import { RejectionTally } from "./tally.js";
@@ -26,6 +28,8 @@ import type {
 /** What preemption looks at. */
 interface Victims {
   readonly cache: SchedulerCache;
+  readonly nominator: Nominator;
+  readonly literalScan?: boolean;
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
@@ -35,8 +39,11 @@ export class PostFilterRunner {
   readonly #filters: FilterRunner;
   readonly #context: Victims;
   readonly #draws: CountedDraws;
+  /** undefined: every scan is literal. */
+  readonly #shortcuts: DryRunShortcuts | undefined;
 
   constructor(plugins: readonly Plugin[], filters: FilterRunner, context: Victims, draws: CountedDraws) {
+    if (context.literalScan !== true) this.#shortcuts = new DryRunShortcuts(context.cache, context.nominator);
     this.#plugins = plugins;
     this.#filters = filters;
     this.#context = context;
@@ -54,9 +61,15 @@ export class PostFilterRunner {
     return this.#outcome(pod, preFilter, rejections, plugins, search.rejected.length);
   }
 
-  /** The same where the refusals of all nodes were counted. `walk` is called if somebody asks about single ones. */
-  counted(pod: PodInfo, preFilter: PreFilterOutcome, tally: RejectionTally, walk: () => Search): Decision {
-    const rejections = new RejectionMap(() => this.#rejectionsOf(walk()), tally);
+  /** The same where the refusals of all nodes were counted. `walk` is called if somebody lists them, `ask` for a single one. */
+  counted(
+    pod: PodInfo,
+    preFilter: PreFilterOutcome,
+    tally: RejectionTally,
+    walk: () => Search,
+    ask: (node: number) => Rejection | undefined,
+  ): Decision {
+    const rejections = new RejectionMap(() => this.#rejectionsOf(walk()), tally, ask);
     return this.#outcome(pod, preFilter, rejections, tally.plugins, this.#context.cache.nodeOrder.length);
   }
 
@@ -131,12 +144,22 @@ export class PostFilterRunner {
 
   #postFilterContext(pod: PodInfo, preFilter: PreFilterOutcome): PostFilterContext {
     let nth = 0;
-    const { cache, podDisruptionBudgets } = this.#context;
+    let known: Shortcuts | undefined;
+    let budgets: readonly DisruptionBudget[] | undefined;
+    const victims = this.#context;
+    const { cache } = victims;
     const filters = this.#filters;
+    const shortcuts = (): Shortcuts => {
+      if (this.#shortcuts === undefined || preFilter.kind !== "ready") return NO_SHORTCUTS;
+      known ??= this.#shortcuts.of(pod, filters.activeIn(preFilter.cycle));
+      return known;
+    };
     return {
       view: cache,
       refusedAsWhole: preFilter.kind === "rejected",
       mayHaveVictims: () => cache.hasPodBelow(pod.shape.priority),
+      isBeyondHelp: (node, rejection) => shortcuts().isBeyondHelp(node, rejection),
+      situation: () => shortcuts().situation,
       overlay: () => new Overlay(cache),
       cloneCycle: () => {
         assert(preFilter.kind === "ready", "a pod refused by PreFilter has no cycle");
@@ -150,8 +173,12 @@ export class PostFilterRunner {
         filters.addPod(overlay, cycle, filtered, added, node),
       removePod: (overlay, cycle, filtered, removed, node) =>
         filters.removePod(overlay, cycle, filtered, removed, node),
-      podDisruptionBudgets: podDisruptionBudgets.call(this.#context),
       below: (bound) => Math.floor(this.#draws.uniform(podNumber(pod), nth++) * bound),
+      // Most pods that find no node have nobody to preempt.
+      get podDisruptionBudgets() {
+        budgets ??= victims.podDisruptionBudgets();
+        return budgets;
+      },
     };
   }
 }

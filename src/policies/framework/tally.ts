@@ -4,7 +4,7 @@ import type { Rejection } from "./types.js";
 export class RejectionTally {
   /** A node counts once for each of its reasons. */
   readonly byReason = new Map<string, number>();
-  readonly plugins = new Set<string>();
+  readonly #byPlugin = new Map<string, number>();
   /** Nodes where it may help if pods leave: their code is Unschedulable. */
   resolvable = 0;
 
@@ -24,9 +24,14 @@ export class RejectionTally {
     return tally;
   }
 
+  /** Those that refuse a node. */
+  get plugins(): ReadonlySet<string> {
+    return new Set(this.#byPlugin.keys());
+  }
+
+  /** `nodes` below 0: takes back what was added. */
   add({ plugin, code, reasons }: Rejection, nodes: number): this {
-    if (nodes === 0) return this;
-    this.plugins.add(plugin);
+    countIn(this.#byPlugin, plugin, nodes);
     if (code === "Unschedulable") this.resolvable += nodes;
     for (const reason of reasons) this.addReason(reason, nodes);
     return this;
@@ -34,6 +39,14 @@ export class RejectionTally {
 
   /** So many of the nodes that were added have this reason, too. */
   addReason(reason: string, nodes: number): void {
-    if (nodes > 0) this.byReason.set(reason, (this.byReason.get(reason) ?? 0) + nodes);
+    countIn(this.byReason, reason, nodes);
   }
+}
+
+/** No count is 0. */
+function countIn(counts: Map<string, number>, key: string, by: number): void {
+  if (by === 0) return;
+  const count = (counts.get(key) ?? 0) + by;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
 }

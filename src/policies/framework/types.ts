@@ -15,6 +15,7 @@ import type { RandomStreams } from "../../engine/random.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import type { NodeCounts } from "../grouped/node-counts.js";
+import type { PodClass } from "../grouped/pod-class.js";
 import type { WorthTerms } from "../grouped/resource-worth.js";
 import type { Lacking } from "../grouped/room-counts.js";
 import type { Deduction } from "../grouped/winners.js";
@@ -295,6 +296,13 @@ export interface QueuedPod {
 export interface GroupedRule {
   /** Turns to a pod; false: this one needs to be asked about node by node. What a rule says ends with the next call. */
   begin(groups: ClusterGroups, pod: PodInfo): boolean;
+  /** The plugin's own PreFilter of the cache, without a walk over its pods. Of any pod, whether the rule has turned to it or not. */
+  preFilter?(groups: ClusterGroups, pod: PodInfo): PreFilterResult<unknown>;
+  /**
+   * For a filter that goes by domains: the pods that it counts for this one. It says the same of a node whichever others leave it. As
+   * `preFilter`, of any pod.
+   */
+  counts?(groups: ClusterGroups, pod: PodInfo): readonly PodClass[];
   /**
    * Refuses nodes: writes `verdicts[i]` for `nodes[i]`, `i < count`, where nobody has refused it yet. `areOrdinary`: none of them
    * is shown by `apart`.
@@ -438,6 +446,13 @@ export interface PostFilterContext {
   readonly refusedAsWhole: boolean;
   /** False where it is known that no pod on any node has a lower priority. */
   mayHaveVictims(): boolean;
+  /** True where it is known that the node would refuse the pod as it did, in `rejection`, whichever pods of a lower priority left it. */
+  isBeyondHelp(node: number, rejection: Rejection): boolean;
+  /**
+   * The same object in attempts in which the filters are known to say the same of each node, whichever pods leave it: those of like pods
+   * between which nothing has changed. undefined: that is not known of any other attempt.
+   */
+  situation(): object | undefined;
   /** A fresh overlay of the current state. */
   overlay(): OverlayView;
   /** The PreFilter states of the current cycle; pass a clone through add/removePod. */

@@ -15,6 +15,8 @@ export class ClusterGroups implements CacheFollower {
   #room: KnownRoom | undefined;
   /** Grows when namespaces' labels change: what selectors said of pods ends. */
   namespacesVersion = 0;
+  /** Grows when a node joins, leaves or has other facts. */
+  nodesVersion = 0;
   readonly #allLive = (): Iterable<NodeInfo> => this.#liveNodes();
   static readonly #byCache = new WeakMap<SchedulerCache, ClusterGroups>();
 
@@ -58,11 +60,13 @@ export class ClusterGroups implements CacheFollower {
   }
 
   nodeJoined(node: NodeInfo): void {
+    this.nodesVersion++;
     this.nodes.add(node);
     this.#countAll(node.id, 1);
   }
 
   nodeLeaves(node: NodeInfo): void {
+    this.nodesVersion++;
     this.#countAll(node.id, -1);
     this.nodes.remove(node);
   }

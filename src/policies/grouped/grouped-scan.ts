@@ -15,6 +15,7 @@ import { FeasibleSorter } from "./feasible-nodes.js";
 import { GroupAnswers } from "./group-answers.js";
 import { GroupScorer } from "./group-scorer.js";
 import { keepUnrefused } from "./keep-unrefused.js";
+import { NominatedNodes } from "./nominated-nodes.js";
 import { ProfileSearch } from "./profile-search.js";
 import type { Sample } from "./sample-window.js";
 
@@ -89,7 +90,8 @@ export class GroupedScan {
       first,
     );
     this.#scorer = new GroupScorer(cache, scorers, plugins.scoreRunner, this.#answers);
-    this.#search = new ProfileSearch(cache, plugins, others, this.#answers);
+    const nominated = new NominatedNodes(cache, nominator, plugins.filterRunner);
+    this.#search = new ProfileSearch(cache, plugins, others, this.#answers, nominated);
     this.#otherSteps = others.flatMap((plugin): OtherStep[] => {
       const { grouped } = plugin;
       if (grouped !== undefined)
@@ -189,7 +191,7 @@ export class GroupedScan {
    */
   best(pod: PodInfo, sample?: Sample): BestNodes | "none" | undefined {
     const looked = sample?.wanted ?? this.#cache.nodeOrder.length;
-    if (looked < this.#searchFromNodes || !this.#nominator.isEmpty) return undefined;
+    if (looked < this.#searchFromNodes) return undefined;
     return this.#areAllRules ? this.#search.best(pod, sample) : undefined;
   }
 

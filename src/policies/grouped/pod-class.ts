@@ -24,6 +24,8 @@ export class PodClass {
   readonly on: NodeCounts;
   /** Groups of nodes from this one on have none. Read only. */
   groupsEnd = 0;
+  /** None of them has, or had, a lower one. Kept by who sorts shapes into classes. */
+  lowestPriority = Number.POSITIVE_INFINITY;
   /** Counts by group, from `#start` on. */
   #words: Int32Array;
   #start = 0;

@@ -79,6 +79,7 @@ export class PodClasses {
       if (among === this.all) this.#indexLabels(shape, among.length - 1);
       else this.#indexTerms(shape, among.length - 1);
     }
+    found.lowestPriority = Math.min(found.lowestPriority, shape.priority);
     known.set(shape, found);
     return found;
   }

@@ -11,6 +11,7 @@ import type { GroupAnswers } from "./group-answers.js";
 import { GroupScorer } from "./group-scorer.js";
 import type { ScanPlugins } from "./grouped-scan.js";
 import type { NodeCounts } from "./node-counts.js";
+import type { NominatedNodes } from "./nominated-nodes.js";
 import { ResourceWorth, type WorthTerms } from "./resource-worth.js";
 import type { Lacking } from "./room-counts.js";
 import { SampleSearch } from "./sample-search.js";
@@ -21,6 +22,7 @@ import type { Deduction } from "./winners.js";
 export class ProfileSearch implements PluginsOnSamples {
   readonly #cache: SchedulerCache;
   readonly #answers: GroupAnswers;
+  readonly #nominated: NominatedNodes;
   /** Filters and scores by which nodes of one group differ. */
   readonly #weighing: readonly { readonly rule: GroupedRule; readonly weight: number }[];
   readonly #judging: readonly GroupedRule[];
@@ -50,7 +52,9 @@ export class ProfileSearch implements PluginsOnSamples {
     { scorers, scoreRunner }: ScanPlugins,
     others: readonly Plugin[],
     answers: GroupAnswers,
+    nominated: NominatedNodes,
   ) {
+    this.#nominated = nominated;
     this.#cache = cache;
     this.#answers = answers;
     const filters = rulesOf(others.map((plugin) => ({ plugin, weight: 0 })));
@@ -82,12 +86,14 @@ export class ProfileSearch implements PluginsOnSamples {
     if (worth === undefined) return undefined;
     this.#search ??= new BestNodeSearch(this.#groups);
     this.#pod = pod;
+    this.#nominated.begin(pod);
     return this.#search.find(worth, this, sample);
   }
 
   /** After {@link best} found none: why. undefined: each node has to be asked. */
   refusals(): RejectionTally | undefined {
-    return this.#firstOfRoom === undefined ? undefined : this.#search?.taking.refusals(this);
+    if (this.#firstOfRoom === undefined || this.#search === undefined) return undefined;
+    return this.#nominated.reword(this.#search.taking.refusals(this));
   }
 
   /**
@@ -106,6 +112,7 @@ export class ProfileSearch implements PluginsOnSamples {
   judge(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void {
     this.judgeFacts(nodes, count, verdicts);
     for (const rule of this.#judging) rule.filter?.(nodes, count, verdicts, areOrdinary);
+    this.#nominated.judge(nodes, count, verdicts);
   }
 
   judgeFacts(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
@@ -127,6 +134,7 @@ export class ProfileSearch implements PluginsOnSamples {
 
   apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
     for (const rule of this.#judging) rule.apart?.(visit, this.#isClosed);
+    visit(this.#nominated.held, false);
     // A rule that the profile has for its scores alone refuses nobody.
     for (const rule of this.#onlyScoring)
       rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false), this.#isClosed);

@@ -53,6 +53,17 @@ export interface AffinityState {
   readonly existingAntiAffinity: Map<string, PairCounts>;
 }
 
+/** Before any pod is counted. */
+export function emptyAffinity(view: SchedulerView, shape: PodShape, columns: TopologyDomains): AffinityState {
+  const empty = (key: string) => new PairCounts(columns.column(key));
+  return {
+    incoming: new IncomingPod(shape, view.namespaceLabels(shape.namespace), columns),
+    affinity: keysOf(shape.requiredAffinity).map(empty),
+    antiAffinity: keysOf(shape.requiredAntiAffinity).map(empty),
+    existingAntiAffinity: new Map(),
+  };
+}
+
 /** Counts all pods of the cluster, as a fresh PreFilter does; undefined where no rule concerns the pod. */
 export function countAffinity(
   view: SchedulerView,
@@ -60,13 +71,7 @@ export function countAffinity(
   columns: TopologyDomains,
 ): AffinityState | undefined {
   const { requiredAffinity, requiredAntiAffinity } = pod.shape;
-  const empty = (key: string) => new PairCounts(columns.column(key));
-  const state: AffinityState = {
-    incoming: new IncomingPod(pod.shape, view.namespaceLabels(pod.shape.namespace), columns),
-    affinity: keysOf(requiredAffinity).map(empty),
-    antiAffinity: keysOf(requiredAntiAffinity).map(empty),
-    existingAntiAffinity: new Map(),
-  };
+  const state = emptyAffinity(view, pod.shape, columns);
   if (requiredAffinity.length > 0 || requiredAntiAffinity.length > 0) {
     for (const node of view.nodeOrder) {
       const info = view.node(node);
@@ -146,13 +151,21 @@ function update(
   const effect = state.incoming.effectOf(changed.shape, view);
   for (const i of effect.affinity) (state.affinity[i] as PairCounts).add(info, delta);
   for (const i of effect.antiAffinity) (state.antiAffinity[i] as PairCounts).add(info, delta);
-  for (const column of effect.objections) {
-    const key = column.topologyKey;
-    const counts = state.existingAntiAffinity.get(key) ?? new PairCounts(column);
-    counts.add(info, delta);
-    if (counts.counts.size === 0) state.existingAntiAffinity.delete(key);
-    else state.existingAntiAffinity.set(key, counts);
-  }
+  for (const column of effect.objections) addObjections(state, column, info, delta);
+}
+
+/** So many terms of pods on the node, more or fewer, keep the incoming pod out of its domain. */
+export function addObjections(
+  state: AffinityState,
+  column: DomainColumn,
+  info: NodeInfo,
+  delta: number,
+): void {
+  const key = column.topologyKey;
+  const counts = state.existingAntiAffinity.get(key) ?? new PairCounts(column);
+  counts.add(info, delta);
+  if (counts.counts.size === 0) state.existingAntiAffinity.delete(key);
+  else state.existingAntiAffinity.set(key, counts);
 }
 
 /**
@@ -175,7 +188,7 @@ export class PairCounts {
   }
 
   /** A node without the key changes nothing. */
-  add(info: NodeInfo, delta: 1 | -1): void {
+  add(info: NodeInfo, delta: number): void {
     const domain = this.domains.of(info);
     if (domain < 0) return;
     if (this.#shared) {

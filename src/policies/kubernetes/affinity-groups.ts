@@ -1,7 +1,8 @@
 /** InterPodAffinity for many nodes at once: who is in which domain comes from counts by group of nodes. */
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../args.js";
-import type { GroupedRule, PodInfo, Rejection } from "../framework/types.js";
+import { SKIP } from "../framework/skip.js";
+import type { GroupedRule, PodInfo, PreFilterResult, Rejection } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
@@ -9,10 +10,17 @@ import type { NodeCounts } from "../grouped/node-counts.js";
 import { NodeMarks } from "../grouped/node-marks.js";
 import type { PodClass } from "../grouped/pod-class.js";
 import type { Deduction } from "../grouped/winners.js";
-import { EXISTING_ANTI_AFFINITY, REQUIRED_AFFINITY, REQUIRED_ANTI_AFFINITY } from "./affinity-filter.js";
+import { affinityByClasses } from "./affinity-counted.js";
+import {
+  type AffinityState,
+  EXISTING_ANTI_AFFINITY,
+  REQUIRED_AFFINITY,
+  REQUIRED_ANTI_AFFINITY,
+} from "./affinity-filter.js";
 import { AffinityScoring } from "./affinity-group-scores.js";
 import { ShunnedHosts } from "./affinity-hosts.js";
 import { type AffinityPlan, AffinityPlans, type Concern, mayRefuse } from "./affinity-plan.js";
+import type { TopologyDomains } from "./topology-domains.js";
 
 /** What is marked on a host of its own. */
 const NEAR_FRIEND = 1;
@@ -22,6 +30,7 @@ const OBJECTED_TO = 4;
 export class AffinityGroups implements GroupedRule {
   readonly #args: InterPodAffinityArgs;
   readonly #plans: AffinityPlans;
+  readonly #columns: TopologyDomains;
   #groups: ClusterGroups | undefined;
   /** undefined: no term concerns the pod. */
   #plan: AffinityPlan | undefined;
@@ -38,7 +47,9 @@ export class AffinityGroups implements GroupedRule {
   readonly #scoring = new AffinityScoring();
   #less: Deduction | undefined;
 
-  constructor(args: InterPodAffinityArgs) {
+  /** `columns`: those of the plugin's own states. */
+  constructor(args: InterPodAffinityArgs, columns: TopologyDomains) {
+    this.#columns = columns;
     this.#args = args;
     this.#plans = new AffinityPlans(args);
   }
@@ -56,6 +67,19 @@ export class AffinityGroups implements GroupedRule {
     this.#weighing = isDeaf ? [] : [...preferences, ...opinions];
     this.#shunned = ShunnedHosts.of(groups, this.#weighing);
     return groups.nodes.hostsAreNodes && groups.ask(plan.ownKeys) && groups.ask(plan.heardKeys);
+  }
+
+  preFilter(groups: ClusterGroups, { shape }: PodInfo): PreFilterResult<AffinityState> {
+    const plan = this.#plans.of(groups, shape);
+    const state =
+      plan === undefined ? undefined : affinityByClasses(groups.cache, shape, plan, this.#columns);
+    return state === undefined ? SKIP : { kind: "state", state };
+  }
+
+  counts(groups: ClusterGroups, { shape }: PodInfo): readonly PodClass[] {
+    const plan = this.#plans.of(groups, shape);
+    const concerns = plan === undefined ? [] : [...plan.affinity, ...plan.antiAffinity, ...plan.objections];
+    return concerns.flatMap(({ classes }) => classes());
   }
 
   filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {

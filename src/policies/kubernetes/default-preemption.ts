@@ -3,7 +3,6 @@ import { failureText, RejectionMap } from "../framework/failure.js";
 import { RejectionTally } from "../framework/tally.js";
 import type {
   CycleState,
-  DisruptionBudget,
   OverlayView,
   PluginFactory,
   PodInfo,
@@ -12,6 +11,7 @@ import type {
   Rejection,
   SchedulerView,
 } from "../framework/types.js";
+import { VictimBudgets } from "./victim-budgets.js";
 
 /**
  * DefaultPreemption of kube-scheduler v1.34: when no node takes a pod, looks for a node that would if pods of lower
@@ -24,6 +24,9 @@ export const defaultPreemption: PluginFactory = {
   origin: "kubernetes",
   create: (args) => {
     const limits = argsOr(args, DEFAULT_PREEMPTION_ARGS);
+    const budgets = new VictimBudgets();
+    // Where no node would do, all were tried: it does not matter from which one on, nor what budgets allow.
+    const inVain = new WeakMap<object, PostFilterResult>();
     return {
       name: "DefaultPreemption",
       dependsOn: "cluster",
@@ -35,11 +38,15 @@ export const defaultPreemption: PluginFactory = {
         // Where all pods are as important, no node needs to be tried.
         if (resolvable === 0 || !context.mayHaveVictims())
           return noHelp(nodes, new RejectionTally().add(NO_VICTIMS, resolvable), resolvable);
-        const { candidates, refusals } = dryRun(context, pod, rejections, limits);
+        const situation = context.situation();
+        const known = situation && inVain.get(situation);
+        if (known !== undefined) return known;
+        const { candidates, refusals } = dryRun(context, pod, rejections, limits, budgets);
         const best = pickOne(candidates, (node) => context.view.node(node).name);
-        if (best === undefined)
-          return noHelp(nodes, RejectionTally.of([...refusals.values()]), refusals.size);
-        return { kind: "nominated", ...best };
+        if (best !== undefined) return { kind: "nominated", ...best };
+        const result = noHelp(nodes, RejectionTally.of([...refusals.values()]), refusals.size);
+        if (situation !== undefined) inVain.set(situation, result);
+        return result;
       },
       requeueOn: ["AssignedPodDelete"],
     };
@@ -91,22 +98,23 @@ export function dryRun(
   pod: PodInfo,
   rejections: ReadonlyMap<number, Rejection>,
   limits: DefaultPreemptionArgs,
+  budgets = new VictimBudgets(),
 ): DryRun {
   const { view } = context;
-  const nodes = unschedulable(view, rejections);
+  const { nodes, byNode } = unschedulable(view, rejections);
   const candidates: Candidate[] = [];
   const refusing: number[] = [];
   const refused: Rejection[] = [];
   if (nodes.length === 0) return { candidates, refusals: new Map() };
   const offset = context.below(nodes.length);
   const wanted = candidatesWanted(nodes.length, limits);
-  const trial = new Trial(context, pod);
+  const trial = new Trial(context, pod, budgets);
   let nonViolating = false;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[(offset + i) % nodes.length] as number;
     // Where nobody weaker is, nothing needs to be tried.
     const hasVictims = view.lowestPriorityOn(node) < pod.shape.priority;
-    const outcome = hasVictims ? trial.selectVictims(node) : NO_VICTIMS;
+    const outcome = hasVictims ? trial.selectVictims(node, byNode[node] as Rejection) : NO_VICTIMS;
     if ("victims" in outcome) {
       candidates.push(outcome);
       nonViolating ||= outcome.pdbViolations === 0;
@@ -119,13 +127,18 @@ export function dryRun(
   return { candidates, refusals: new RejectionMap([Int32Array.from(refusing), refused]) };
 }
 
-/** Nodes whose refusal is exactly Unschedulable, in node order. */
-function unschedulable(view: SchedulerView, rejections: ReadonlyMap<number, Rejection>): number[] {
-  if (!(rejections instanceof RejectionMap))
-    return [...view.nodeOrder].filter((node) => rejections.get(node)?.code === "Unschedulable");
-  const isOne = new Uint8Array(view.nodeIdsEnd);
-  for (const node of rejections.nodesWith("Unschedulable")) isOne[node] = 1;
-  return [...view.nodeOrder.filter((node) => isOne[node] === 1)];
+/** Nodes whose refusal is exactly Unschedulable, in node order, and their refusals. */
+function unschedulable(
+  { nodeOrder, nodeIdsEnd }: SchedulerView,
+  rejections: ReadonlyMap<number, Rejection>,
+): { readonly nodes: readonly number[]; readonly byNode: readonly (Rejection | undefined)[] } {
+  const byNode = new Array<Rejection | undefined>(nodeIdsEnd);
+  rejections.forEach((refusal, node) => {
+    if (refusal.code === "Unschedulable") byNode[node] = refusal;
+  });
+  const nodes: number[] = [];
+  for (const node of nodeOrder) if (byNode[node] !== undefined) nodes.push(node);
+  return { nodes, byNode };
 }
 
 function candidatesWanted(nodes: number, limits: DefaultPreemptionArgs): number {
@@ -138,16 +151,19 @@ class Trial {
   readonly #context: PostFilterContext;
   readonly #pod: PodInfo;
   readonly #overlay: OverlayView;
+  readonly #budgets: VictimBudgets;
 
-  constructor(context: PostFilterContext, pod: PodInfo) {
+  constructor(context: PostFilterContext, pod: PodInfo, budgets: VictimBudgets) {
+    this.#budgets = budgets;
     this.#context = context;
     this.#pod = pod;
     this.#overlay = context.overlay();
   }
 
   /** The pods that must leave the node, after as many as possible were let back; or why that would not help. */
-  selectVictims(node: number): Candidate | Rejection {
+  selectVictims(node: number, refused: Rejection): Candidate | Rejection {
     const context = this.#context;
+    if (context.isBeyondHelp(node, refused)) return refused;
     const overlay = this.#overlay;
     const pod = this.#pod;
     const potential = overlay.podsOn(node).filter((other) => other.shape.priority < pod.shape.priority);
@@ -157,8 +173,10 @@ class Trial {
       for (const other of potential) context.removePod(overlay, cycle, pod, other, node);
       const refusal = context.filter(overlay, cycle, pod, node);
       if (refusal !== undefined) return refusal;
-      inOrderOfImportance(potential);
-      const { violating, others } = splitByBudgets(potential, context.podDisruptionBudgets);
+      const { violating, others } = this.#budgets.split(
+        inOrderOfImportance(potential),
+        context.podDisruptionBudgets,
+      );
       const victims: PodInfo[] = [];
       let pdbViolations = 0;
       for (const other of violating) {
@@ -190,13 +208,11 @@ class Trial {
  * Equals stay in the node's order, but those that have yet to start are turned round: each is compared as if it started now, later than
  * the one before (util.GetPodStartTime, MoreImportantPod).
  */
-function inOrderOfImportance(pods: PodInfo[]): void {
-  const places = new Map(pods.map((pod, place) => [pod, place]));
-  const placeOf = (pod: PodInfo): number => places.get(pod) ?? 0;
-  pods.sort((a, b) => {
-    const order = byImportance(a, b);
-    return order === 0 && a.startTimeUs === Number.POSITIVE_INFINITY ? placeOf(b) - placeOf(a) : order;
-  });
+function inOrderOfImportance(pods: PodInfo[]): readonly PodInfo[] {
+  const started = pods.filter(({ startTimeUs }) => startTimeUs !== Number.POSITIVE_INFINITY);
+  if (started.length === pods.length) return pods.sort(byImportance);
+  const others = pods.filter(({ startTimeUs }) => startTimeUs === Number.POSITIVE_INFINITY);
+  return [...started, ...others.reverse()].sort(byImportance);
 }
 
 /** More important pods first: by priority, then by how long they have run. */
@@ -204,37 +220,6 @@ function byImportance(a: PodInfo, b: PodInfo): number {
   if (a.shape.priority !== b.shape.priority) return b.shape.priority - a.shape.priority;
   if (a.startTimeUs === b.startTimeUs) return 0;
   return a.startTimeUs < b.startTimeUs ? -1 : 1;
-}
-
-/**
- * Walks the pods in order, each taking one disruption from every budget that covers it; those that find a budget
- * used up are violating.
- */
-export function splitByBudgets(
-  pods: readonly PodInfo[],
-  budgets: readonly DisruptionBudget[],
-): { readonly violating: readonly PodInfo[]; readonly others: readonly PodInfo[] } {
-  const left = budgets.map((budget) => budget.disruptionsAllowed);
-  const violating: PodInfo[] = [];
-  const others: PodInfo[] = [];
-  for (const pod of pods) {
-    let violates = false;
-    for (const [i, budget] of budgets.entries()) {
-      if (!covers(budget, pod)) continue;
-      const remaining = (left[i] as number) - 1;
-      left[i] = remaining;
-      if (remaining < 0) violates = true;
-    }
-    (violates ? violating : others).push(pod);
-  }
-  return { violating, others };
-}
-
-/** A pod without labels is under no budget, nor is one whose disruption the API server is already processing. */
-function covers(budget: DisruptionBudget, pod: PodInfo): boolean {
-  const { namespace, labels } = pod.shape;
-  if (budget.namespace !== namespace || Object.keys(labels).length === 0) return false;
-  return budget.matches(labels) && !budget.disruptedPods.has(pod.name);
 }
 
 /** Of the candidates whose victims matter least the one of the bytewise lowest name; upstream's order is random here. */

@@ -43,7 +43,7 @@ function create(args: InterPodAffinityArgs): Plugin<AffinityState, AffinityScore
   return {
     name: "InterPodAffinity",
     dependsOn: "domain",
-    grouped: new AffinityGroups(args),
+    grouped: new AffinityGroups(args, columns),
     preFilter(view, pod) {
       const state = countAffinity(view, pod, columns);
       return state === undefined ? SKIP : { kind: "state", state };

@@ -64,12 +64,13 @@ export function updateHard(
   node: number,
   delta: 1 | -1,
 ): void {
-  const info = view.node(node);
-  if (!hasAllKeys(state.constraints, info)) return;
-  for (const [i, constraint] of state.constraints.entries()) {
+  const { constraints, counts } = state;
+  for (let i = 0; i < constraints.length; i++) {
+    const constraint = constraints[i] as CountedConstraint;
     if (!countsPod(constraint, pod.shape.namespace, changed)) continue;
-    if (!includesNode(constraint, pod.shape, info)) continue;
-    (state.counts[i] as DomainCounts).add(constraint.domains.of(info), delta);
+    const info = view.node(node);
+    if (hasAllKeys(constraints, info) && includesNode(constraint, pod.shape, info))
+      (counts[i] as DomainCounts).add(constraint.domains.of(info), delta);
   }
 }
 
@@ -93,11 +94,11 @@ export function filterHard(state: SpreadState, view: SchedulerView, node: number
 }
 
 /** A domain in which no node takes part in counting. It counts as 0, but not towards the minimum. */
-const UNREGISTERED = -1;
+export const UNREGISTERED = -1;
 
 /**
- * Matching pods by domain of one constraint, and the smallest count. Copies share the column until one of them
- * changes it: preemption clones the state for each node, and most victims do not match. What is public is equal
+ * Matching pods by domain of one constraint, and the smallest count. Copies share their counts until one of them
+ * changes some: preemption clones the state for each node, and most victims do not match. What is public is equal
  * between an updated and a fresh one; only {@link add} writes.
  */
 export class DomainCounts {
@@ -140,6 +141,11 @@ export class DomainCounts {
       before !== UNREGISTERED && after >= 0,
       "a spread count changes in a registered domain and stays >= 0",
     );
+    if (this.#shared) {
+      this.#domainsByCount = new Map(this.#histogram());
+      this.counts = this.counts.slice();
+      this.#shared = false;
+    }
     const histogram = this.#histogram();
     const left = (histogram.get(before) ?? 0) - 1;
     if (left === 0) histogram.delete(before);
@@ -147,16 +153,12 @@ export class DomainCounts {
     histogram.set(after, (histogram.get(after) ?? 0) + 1);
     // A step is one: if the smallest count has lost its last domain, that domain's new count is the smallest.
     if (after < this.minimum || (left === 0 && before === this.minimum)) this.minimum = after;
-    if (this.#shared) {
-      this.counts = this.counts.slice();
-      this.#shared = false;
-    }
     this.counts[domain] = after;
   }
 
   clone(): DomainCounts {
     const copy = new DomainCounts(this.counts, this.registered, this.minimum);
-    copy.#domainsByCount = new Map(this.#histogram());
+    copy.#domainsByCount = this.#histogram();
     copy.#shared = true;
     this.#shared = true;
     return copy;

@@ -1,5 +1,6 @@
 /** PodTopologySpread for many nodes at once: counts by domain come from counts by group of nodes. */
-import type { GroupedRule, PodInfo, Rejection } from "../framework/types.js";
+import { SKIP } from "../framework/skip.js";
+import type { GroupedRule, PodInfo, PreFilterResult, Rejection } from "../framework/types.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { keepUnrefused } from "../grouped/keep-unrefused.js";
@@ -8,16 +9,16 @@ import type { GroupDomains } from "../grouped/node-groups.js";
 import type { PodClass } from "../grouped/pod-class.js";
 import type { Deduction } from "../grouped/winners.js";
 import type { SpreadTasks } from "./spread-constraints.js";
-import { MISSING_KEY, SKEW_TOO_LARGE } from "./spread-filter.js";
+import { CountedSpread } from "./spread-counted.js";
+import { MISSING_KEY, SKEW_TOO_LARGE, type SpreadState, UNREGISTERED } from "./spread-filter.js";
 import { SpreadScoring } from "./spread-group-scores.js";
 import { CrowdedHosts } from "./spread-hosts.js";
 import { type SpreadPlan, SpreadPlans } from "./spread-plan.js";
 
-/** By domain; no node takes part in counting. */
-const UNREGISTERED = -1;
-
 export class SpreadGroups implements GroupedRule {
+  readonly #tasks: SpreadTasks;
   readonly #plans: SpreadPlans;
+  readonly #states = new CountedSpread();
   #groups: ClusterGroups | undefined;
   #plan: SpreadPlan | undefined;
   /** The hard constraints have been counted for this pod. */
@@ -30,6 +31,7 @@ export class SpreadGroups implements GroupedRule {
   readonly #scoring = new SpreadScoring();
 
   constructor(tasks: SpreadTasks) {
+    this.#tasks = tasks;
     this.#plans = new SpreadPlans(tasks);
   }
 
@@ -39,6 +41,17 @@ export class SpreadGroups implements GroupedRule {
     this.#plan = plan;
     this.#isCounted = false;
     return !plan.rules.isTooSpecial && groups.nodes.hostsAreNodes && groups.ask(plan.rules.labels);
+  }
+
+  preFilter(groups: ClusterGroups, { shape }: PodInfo): PreFilterResult<SpreadState> {
+    const { hard } = this.#tasks.of(shape);
+    if (hard.length === 0) return SKIP;
+    return { kind: "state", state: this.#states.stateOf(groups, shape, this.#plans.of(shape), hard) };
+  }
+
+  counts(groups: ClusterGroups, { shape }: PodInfo): readonly PodClass[] {
+    const plan = this.#plans.of(shape);
+    return plan.rules.hard.flatMap((constraint) => plan.countedBy(constraint, groups.pods));
   }
 
   filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {

@@ -1,0 +1,43 @@
+/** PreFilter's states from the counts of classes are those from a walk over all pods. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { compileNode } from "../../src/policies/framework/node.js";
+import { ClusterGroups } from "../../src/policies/grouped/cluster-groups.js";
+import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
+import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.js";
+import { NAMESPACES, nodes, pods } from "./random-clusters.js";
+import { SmallCluster } from "./small-cluster.js";
+
+const RULES = { spread: true, affinity: true };
+
+describe.each([interPodAffinity, podTopologySpread])("$name", (factory) => {
+  it("counts what its walk finds, before and after nodes change", () => {
+    let states = 0;
+    const property = fc.property(
+      nodes(pods(RULES)),
+      fc.array(pods(RULES), { maxLength: 4 }),
+      (texts, incoming) => {
+        const cluster = new SmallCluster(texts, NAMESPACES);
+        const { cache, resources } = cluster;
+        const plugin = cluster.plugin(factory);
+        const asking = incoming.map((text) => cluster.pod(text));
+        const compare = (): void => {
+          for (const pod of asking) {
+            const walked = plugin.preFilter?.(cache, pod);
+            expect(plugin.grouped?.preFilter?.(ClusterGroups.of(cache), pod)).toEqual(walked);
+            if (walked?.kind === "state") states++;
+          }
+        };
+        compare();
+        for (const node of cache.nodeOrder.slice(0, 1)) cache.removeNode(node);
+        compare();
+        const labels = texts.at(-1)?.labels ?? {};
+        const facts = { name: "new", labels, taints: [], unschedulable: false, allocatable: {}, images: [] };
+        cache.addNode(compileNode(facts, 0, resources));
+        compare();
+      },
+    );
+    fc.assert(property, { seed: 20_261_225, numRuns: 150 });
+    expect(states).toBeGreaterThan(100);
+  });
+});
