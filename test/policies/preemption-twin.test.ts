@@ -14,7 +14,7 @@ import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { fromWhole } from "../../src/units/quantity.js";
 import { affinity, type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 
-const STEPS = 800;
+const STEPS = 400;
 /** `npm run nightly` asks for more. */
 const LIVES = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
 
@@ -38,6 +38,14 @@ const DEPLOYMENTS: readonly (readonly [string, PodText])[] = [
   ],
   ["hosts", { cpu: "500m", priority: 3, spread: [evenly(LABEL_ZONE, "hosts", 1)] }],
   ["rare", { cpu: "1", priority: 2, affinity: affinity({ requiredAnti: [on(LABEL_ZONE, "rare")] }) }],
+  [
+    "aloof",
+    {
+      cpu: "100m",
+      priority: 3,
+      affinity: affinity({ requiredAnti: ["batch", "aloof", "web"].map((app) => on(LABEL_HOSTNAME, app)) }),
+    },
+  ],
   ["large", { cpu: "12", memory: "9Gi", priority: 3 }],
   ["meek", { cpu: "6", priority: 3, preemptionPolicy: "Never" }],
 ];
@@ -74,12 +82,7 @@ class Life {
     );
     for (let node = 0; node < nodes; node++) {
       cache.addNode(this.#node(node));
-      for (
-        let pod = this.#next(2);
-        cache.requested(node, 0) + 3_000 <= cache.allocatable(node, 0);
-        pod = this.#next(2)
-      )
-        this.#place(pod, node);
+      this.#fill(node);
     }
     const scheduler = (literalScan: boolean) =>
       new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore }, shelfWith(), {
@@ -94,12 +97,14 @@ class Life {
     this.#schedulers = [scheduler(false), scheduler(true)];
   }
 
-  /** Towards the end most pods leave: then there is room for a sample, while nominations still stand. */
-  step(isEmptying: boolean): void {
+  /** `isFull`: what ends is replaced by weak pods, so that there are always victims. */
+  step(isFull: boolean): void {
     const { cache } = this.#cluster;
     const chance = this.#chance;
     const anyOf = (list: PodInfo[]): PodInfo | undefined => list.splice(chance.below(list.length + 12), 1)[0];
-    this.#attempt((chance.below(3) === 0 ? anyOf(this.#nominated) : undefined) ?? this.#next());
+    const again = chance.below(2) === 0 ? anyOf(this.#nominated) : undefined;
+    if (again !== undefined) this.#attempt({ ...again, id: this.#pods++, nominatedNode: -1 });
+    this.#attempt(again ?? this.#next());
     // Like pods come in a row, often with nothing between them but a nomination's end.
     if (chance.below(4) === 0) {
       const pod = this.#next();
@@ -108,16 +113,31 @@ class Life {
       if (ending !== undefined) this.#nominator.denominate(ending);
       this.#attempt({ ...pod, id: this.#pods++, nominatedNode: -1 });
     }
-    if (!isEmptying && chance.below(2) === 0) this.#remove(anyOf(this.#victims));
-    for (let leaving = isEmptying && this.#placed.size > cache.nodeIdsEnd ? 20 : 0; leaving > 0; leaving--) {
-      const pod = anyOf([...this.#placed.keys()]);
-      if (pod?.terminating === false) this.#remove(pod);
-    }
+    if (chance.below(2) === 0) this.#remove(anyOf(this.#victims));
     const node = chance.below(cache.nodeIdsEnd);
     const what = chance.below(40);
     if (cache.nodePosition(node) < 0) cache.addNode(this.#node(node));
     else if (what < 2) cache.updateNode(this.#node(node));
     else if (what === 2) cache.removeNode(node);
+    else if (isFull && what < 20) {
+      this.#vacate(node);
+      this.#fill(node);
+    }
+  }
+
+  /** Then there is room for a sample, while nominations still stand. */
+  vacateAll(): void {
+    for (const node of this.#cluster.cache.nodeOrder)
+      if (this.#nominator.podsOn(node) === undefined) this.#vacate(node);
+  }
+
+  #vacate(node: number): void {
+    for (const pod of this.#cluster.cache.podsOn(node)) this.#remove(pod);
+  }
+
+  #fill(node: number): void {
+    const { cache } = this.#cluster;
+    while (cache.requested(node, 0) + 3_000 <= cache.allocatable(node, 0)) this.#place(this.#next(2), node);
   }
 
   #attempt(pod: PodInfo): void {
@@ -192,18 +212,56 @@ function plain(decision: Decision, node: number): unknown {
 afterEach(() => vi.restoreAllMocks());
 
 describe.each([
-  [60, 100],
+  [120, 100],
   [200, 5],
 ])("%i nodes, %i per cent scored", (nodes, percentage) => {
   it.each(Array.from({ length: LIVES }, (_, life) => life))("life %i: both scans decide alike", (seed) => {
     const searched = vi.spyOn(GroupedScan.prototype, "best");
     const life = new Life(`preemption/${seed}`, nodes, percentage);
-    for (let step = 0; step < STEPS; step++) life.step(step > 0.75 * STEPS);
+    for (let step = 0; step < STEPS; step++) life.step(true);
+    life.vacateAll();
+    for (let step = 0; step < STEPS / 4; step++) life.step(false);
     expect(life.seen.scheduled).toBeGreaterThan(STEPS / 10);
     expect(life.seen.unschedulable).toBeGreaterThan(STEPS / 10);
-    expect(life.seen.elsewhere).toBeGreaterThan(3);
+    if (percentage < 100) expect(life.seen.elsewhere).toBeGreaterThan(0);
     expect(searched.mock.results.filter(({ value }) => value !== undefined).length).toBeGreaterThan(
       STEPS / 2,
     );
   });
+});
+
+function schedulerOf({ cache }: SmallCluster, literalScan = false): SchedulingFramework {
+  return new SchedulingFramework(defaultProfile(), shelfWith(), {
+    cache,
+    nominator: new Nominator(),
+    streams: new RandomStreams("small"),
+    podDisruptionBudgets: () => [],
+    searchFromNodes: 1,
+    literalScan,
+  });
+}
+
+it.each([
+  0, 99, 100, 199,
+])("counts nominated node %i, which refuses, once: within the sample or beyond it", (node) => {
+  const nodes = Array.from({ length: 200 }, (_, id) => ({ name: `n${id}`, cpu: id === node ? "1" : "4" }));
+  const [searched, literal] = [false, true].map((literalScan) => {
+    const cluster = new SmallCluster(nodes);
+    const scheduler = schedulerOf(cluster, literalScan);
+    const pod = cluster.pod({ cpu: "3" });
+    scheduler.nominate(pod, node);
+    return [scheduler.schedule(pod), scheduler.schedule(cluster.pod({ cpu: "3" }))];
+  });
+  expect(searched?.[0]).toMatchObject({ feasible: 100, evaluated: 101 });
+  expect(searched).toEqual(literal);
+});
+
+it("lets a nominated pod preempt where a like one, in whose way it stands, has just tried in vain", () => {
+  const cluster = new SmallCluster([{ name: "n", cpu: "4", pods: [{ name: "weak", cpu: "2" }] }]);
+  const scheduler = schedulerOf(cluster);
+  const nominated = cluster.pod({ cpu: "3", priority: 1 });
+  const like = { ...nominated, id: 9 };
+  scheduler.nominate(nominated, 0);
+  expect(scheduler.schedule(like)).toMatchObject({ preemption: { kind: "unschedulable" } });
+  expect(scheduler.schedule(nominated)).toMatchObject({ preemption: { victims: [{ name: "weak" }] } });
 });

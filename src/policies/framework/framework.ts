@@ -11,6 +11,8 @@ import type { SchedulerCache } from "./cache.js";
 import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
 import { leftOutBy } from "./failure.js";
 import { FilterRunner, type Search } from "./filter-runner.js";
+import { Found } from "./found.js";
+import { LiteralScan } from "./literal-scan.js";
 import type { Nominator } from "./nominator.js";
 import { Permits } from "./permits.js";
 import { noNodes, PostFilterRunner } from "./post-filter-runner.js";
@@ -20,7 +22,6 @@ import { withOwnShortcuts } from "./shortcuts.js";
 import { TieBreak } from "./tie-break.js";
 import type {
   ClusterEvent,
-  CycleState,
   Decision,
   DisruptionBudget,
   Plugin,
@@ -54,7 +55,6 @@ export interface FrameworkContext {
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
-const NO_NODES = new Int32Array(0);
 const READ_AT_ONCE = "rejections are read before anything changes";
 
 export class SchedulingFramework {
@@ -73,10 +73,8 @@ export class SchedulingFramework {
   readonly #ties: TieBreak;
   /** Rotates so that all nodes get their turn when only a sample is looked at. */
   #nextStartIndex = 0;
-  /** Reused by every attempt. */
-  #feasible = new Int32Array(0);
-  #rejected = new Int32Array(0);
-  readonly #rejections: Rejection[] = [];
+  readonly #found = new Found();
+  readonly #literal: LiteralScan;
 
   /** `shelf`: every factory that the profile names, by name. */
   constructor(profile: ProfileSpec, shelf: ReadonlyMap<string, PluginFactory>, context: FrameworkContext) {
@@ -104,6 +102,7 @@ export class SchedulingFramework {
       context.nominator,
       context.literalScan === true ? undefined : known,
     );
+    this.#literal = new LiteralScan(known, this.#filters, this.#found);
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
       .map(({ plugin }) => plugin);
@@ -235,48 +234,8 @@ export class SchedulingFramework {
   }
 
   #search(pod: PodInfo, sampled: boolean): Search {
-    const { cache } = this.#context;
-    const percentage = sampled ? this.profile.percentageOfNodesToScore : 100;
-    const startIndex = sampled ? this.#nextStartIndex : 0;
-    const preFilter = this.#filters.preFilter(cache, pod);
-    const none = {
-      preFilter,
-      nominatedOnly: false,
-      startIndex,
-      feasible: NO_NODES,
-      rejected: NO_NODES,
-      rejections: [],
-    };
-    if (preFilter.kind === "rejected") return none;
-    const { cycle } = preFilter;
-    this.#reserveBuffers(cache.nodeOrder.length);
-    const nominated = cache.nodePosition(pod.nominatedNode) >= 0 ? pod.nominatedNode : -1;
-    let nominatedRejection: Rejection | undefined;
-    if (nominated >= 0) {
-      nominatedRejection = this.#filters.filter(cache, cycle, pod, nominated);
-      if (nominatedRejection === undefined) {
-        return { ...none, nominatedOnly: true, feasible: Int32Array.of(nominated) };
-      }
-    }
-    const nodes = preFilter.nodeNames === undefined ? cache.nodeOrder : this.#nodesNamed(preFilter.nodeNames);
-    const one = sampled && !this.#scores.hasScoring;
-    const wanted = one ? 1 : feasibleNodesToFind(nodes.length, percentage);
-    const feasible = this.#walk(pod, cycle, nodes, startIndex, wanted);
-    const rejections = this.#rejections;
-    // A nominated node that the walk did not reach was looked at all the same.
-    if (
-      nominatedRejection !== undefined &&
-      !this.#rejected.subarray(0, rejections.length).includes(nominated)
-    ) {
-      this.#rejected[rejections.length] = nominated;
-      rejections.push(nominatedRejection);
-    }
-    return {
-      ...none,
-      feasible: this.#feasible.subarray(0, feasible),
-      rejected: this.#rejected.subarray(0, rejections.length),
-      rejections,
-    };
+    if (!sampled) return this.#literal.search(pod, 0, (nodes) => nodes);
+    return this.#literal.search(pod, this.#nextStartIndex, (nodes) => this.#wanted(nodes));
   }
 
   /** The decision for a pod that some node takes; undefined where none does, or where pods are nominated. */
@@ -284,12 +243,18 @@ export class SchedulingFramework {
     const { cache, nominator } = this.#context;
     if (!nominator.isEmpty) return undefined;
     const nodes = cache.nodeOrder;
-    this.#reserveBuffers(nodes.length);
-    const found = grouped.find(pod, nodes, this.#nextStartIndex, this.#wanted(nodes.length), this.#feasible);
+    this.#found.clear(nodes.length);
+    const found = grouped.find(
+      pod,
+      nodes,
+      this.#nextStartIndex,
+      this.#wanted(nodes.length),
+      this.#found.feasible,
+    );
     if (found === 0) return undefined;
     const evaluated = grouped.looked;
     this.#nextStartIndex = (this.#nextStartIndex + evaluated) % nodes.length;
-    const node = this.#choose(pod, this.#feasible.subarray(0, found), grouped);
+    const node = this.#choose(pod, this.#found.feasible.subarray(0, found), grouped);
     return this.#scheduled(pod, node, found, evaluated);
   }
 
@@ -325,46 +290,12 @@ export class SchedulingFramework {
   #searchGrouped(pod: PodInfo, grouped: GroupedScan, startIndex = this.#nextStartIndex): Search {
     const { cache } = this.#context;
     const nodes = cache.nodeOrder;
-    this.#reserveBuffers(nodes.length);
+    this.#found.clear(nodes.length);
     const preFilter = this.#filters.readyWhenAsked(cache, pod);
     const wanted = this.#wanted(nodes.length);
-    const rejections = this.#rejections;
-    const found = { feasible: this.#feasible, rejected: this.#rejected, rejections };
+    const found = this.#found;
     const feasible = grouped.walk(pod, nodes, startIndex, wanted, found, () => preFilter.cycle);
-    return {
-      preFilter,
-      nominatedOnly: false,
-      startIndex,
-      feasible: this.#feasible.subarray(0, feasible),
-      rejected: this.#rejected.subarray(0, rejections.length),
-      rejections,
-    };
-  }
-
-  /**
-   * Filters nodes from the start index on, wrapping, until enough feasible ones are found: the one after the last
-   * ends the walk and is dropped, as with one worker of kube-scheduler. Returns the number of feasible nodes.
-   */
-  #walk(pod: PodInfo, cycle: CycleState, nodes: Int32Array, startIndex: number, wanted: number): number {
-    const { cache } = this.#context;
-    const count = nodes.length;
-    const rejections = this.#rejections;
-    rejections.length = 0;
-    let feasible = 0;
-    let at = count === 0 ? 0 : startIndex % count;
-    for (let looked = 0; looked < count; looked++) {
-      const node = nodes[at] as number;
-      at = at + 1 === count ? 0 : at + 1;
-      const rejection = this.#filters.filter(cache, cycle, pod, node);
-      if (rejection !== undefined) {
-        this.#rejected[rejections.length] = node;
-        rejections.push(rejection);
-      } else {
-        if (feasible === wanted) break;
-        this.#feasible[feasible++] = node;
-      }
-    }
-    return feasible;
+    return found.asSearch(preFilter, startIndex, feasible);
   }
 
   /** Not after a PreFilter rejection, nor when the nominated node was taken. */
@@ -372,13 +303,6 @@ export class SchedulingFramework {
     if (search.preFilter.kind === "rejected" || search.nominatedOnly) return;
     const looked = search.feasible.length + search.rejected.length;
     this.#nextStartIndex = (this.#nextStartIndex + looked) % this.#context.cache.nodeOrder.length;
-  }
-
-  /** Live nodes of these names in nodeOrder. */
-  #nodesNamed(names: readonly string[]): Int32Array {
-    const { cache } = this.#context;
-    const nodes = names.map((name) => cache.nodeByName(name)).filter((node) => node >= 0);
-    return Int32Array.from(nodes.sort((a, b) => cache.nodePosition(a) - cache.nodePosition(b)));
   }
 
   #choose(pod: PodInfo, feasible: Int32Array, grouped: GroupedScan | undefined): number {
@@ -394,12 +318,5 @@ export class SchedulingFramework {
     const nodes = this.#context.cache.nodeOrder.length;
     const wanted = feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore);
     return wanted >= nodes ? undefined : { start: this.#nextStartIndex % nodes, wanted };
-  }
-
-  #reserveBuffers(nodes: number): void {
-    this.#rejections.length = 0;
-    if (this.#feasible.length > nodes) return;
-    this.#feasible = new Int32Array(2 * nodes + 1);
-    this.#rejected = new Int32Array(2 * nodes + 1);
   }
 }

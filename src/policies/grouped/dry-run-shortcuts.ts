@@ -63,7 +63,7 @@ export class DryRunShortcuts {
     return situation;
   }
 
-  /** By node id: 1 where a rule may count a pod of a lower priority, or where pods are nominated. */
+  /** By node id: 1 where a rule may count a pod of a lower priority. */
   #whereDomainsMayChange(pod: PodInfo, rules: readonly Plugin[]): Uint8Array {
     const groups = ClusterGroups.of(this.#cache);
     const marks = new Uint8Array(this.#cache.nodeIdsEnd);
@@ -71,7 +71,6 @@ export class DryRunShortcuts {
       for (const { lowestPriority, on } of grouped?.counts?.(groups, pod) ?? [])
         if (lowestPriority < pod.shape.priority) for (const node of on.nodes) marks[node] = 1;
     }
-    for (const node of this.#nominator.nodes) marks[node] = 1;
     return marks;
   }
 }

@@ -5,6 +5,7 @@
 import { dropFirst } from "../../units/lists.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { FilterRunner } from "../framework/filter-runner.js";
+import type { Found } from "../framework/found.js";
 import type { Nominator } from "../framework/nominator.js";
 import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
 import type { RejectionTally } from "../framework/tally.js";
@@ -24,14 +25,6 @@ const CHUNK = 1024;
 
 /** Where an attempt looks at fewer nodes, that costs less than keeping them in order. */
 export const SEARCH_FROM_NODES = 200;
-
-/** Where a walk puts what it finds. */
-export interface Found {
-  readonly feasible: Int32Array;
-  readonly rejected: Int32Array;
-  /** Empty at the beginning; `rejections[i]` belongs to `rejected[i]`. */
-  readonly rejections: Rejection[];
-}
 
 export interface ScanPlugins {
   readonly filters: readonly Plugin[];
