@@ -125,7 +125,7 @@ export class Cluster {
     const asksUsage = policy.profiles.some(({ plugins }) =>
       plugins.some(({ name }) => shelf.get(name)?.asksUsage === true),
     );
-    this.elasticity = new Elasticity(core, this.kubelets, this.traffic, asksUsage);
+    this.elasticity = new Elasticity(core, this.kubelets, this.traffic, asksUsage, options.literal);
     this.recorder = new ClusterRecorder(model, store, now, this.elasticity.totals, options.events === true);
     core.observer = this.recorder;
     this.recorder.reaches = (centre, node) =>

@@ -39,12 +39,13 @@ export class Elasticity {
   readonly #removals: NodeRemovals | undefined;
   readonly #nodes: NodeAutoscaler | Karpenter | undefined;
 
-  /** After the initial objects are in the store. */
+  /** After the initial objects are in the store. `literal`: nothing that a step or a pass found is used again. */
   constructor(
     core: ClusterCore,
     kubelets: ServingPods & Machines & ProbedPods & KilledPods,
     traffic: Traffic,
     asksUsage = false,
+    literal = false,
   ) {
     const { model } = core;
     this.#core = core;
@@ -52,7 +53,7 @@ export class Elasticity {
     const { load, autoscaling } = model;
     const { horizontal, nodes } = autoscaling ?? {};
     if (load !== undefined) {
-      this.load = new Load(core, load, kubelets, traffic);
+      this.load = new Load(core, load, kubelets, traffic, literal);
       this.#results.push(new LoadResults(model, this.load, new LoadProbes(core, this.load, kubelets)));
       if (MemoryShortage.isModelled(load.costs.values()))
         this.#results.push(new MemoryShortage(core, this.load, kubelets));

@@ -88,6 +88,17 @@ export class QueueCurve {
   }
 }
 
+/** What somebody meets who comes now. */
+export interface QueueState {
+  readonly curve: QueueCurve;
+  readonly inSystem: number;
+  /** Arrivals over capacity. */
+  readonly load: number;
+  readonly serviceUs: number;
+  /** Share of the arrivals that found the queue full. */
+  readonly refusedShare: number;
+}
+
 /** How long requests take that come to a queue in this state, in the unit of the service time. */
 export interface ResponseTime {
   readonly mean: number;

@@ -18,7 +18,8 @@ export function waitingShare(servers: number, utilisation: number): number {
 function erlangC(servers: number, utilisation: number): number {
   const offered = servers * utilisation;
   let blocked = 1;
-  for (let k = 1; k <= servers; k++) blocked = (offered * blocked) / (k + offered * blocked);
+  // Once it is too small for a number it stays 0, and a pod that mostly waits for others has thousands of servers.
+  for (let k = 1; k <= servers && blocked !== 0; k++) blocked = (offered * blocked) / (k + offered * blocked);
   return blocked / (1 - utilisation * (1 - blocked));
 }
 
@@ -30,11 +31,16 @@ export function meanInSystem(servers: number, utilisation: number): number {
 
 /**
  * Share of requests that take longer than `time`, in multiples of the mean service time: the sum of the service and,
- * for those that wait, of an exponential wait.
+ * for those that wait, of an exponential wait. `waiting` takes a division for each server: who asks about many times
+ * of one queue brings it along.
  */
-export function slowerThan(time: number, servers: number, utilisation: number): number {
+export function slowerThan(
+  time: number,
+  servers: number,
+  utilisation: number,
+  waiting = waitingShare(servers, utilisation),
+): number {
   if (time <= 0) return 1;
-  const waiting = waitingShare(servers, utilisation);
   const served = Math.exp(-time);
   // Rate at which the queue before a waiting request shrinks.
   const rate = servers * (1 - utilisation);

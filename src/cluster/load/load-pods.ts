@@ -1,7 +1,8 @@
 /** What pods can take: the CPU that their limits and their node leave them, and the queue that each of them has. */
 
 import { capacityOf, coresUsed, memoryUsed, type RequestCost } from "../../load/cost.js";
-import { QueueCurve } from "../../load/queue.js";
+import { QueueCurve, type QueueState } from "../../load/queue.js";
+import type { Responses } from "../../load/responses.js";
 import { milliValue } from "../../units/quantity.js";
 import type { Micros } from "../../units/time.js";
 import type { Model } from "../model.js";
@@ -13,6 +14,8 @@ export interface Part {
   readonly service: number;
   inSystem: number;
   arrivals: number;
+  /** As of the last step in which it had requests. */
+  responses: Responses | undefined;
 }
 
 export interface PodLoad {
@@ -20,6 +23,9 @@ export interface PodLoad {
   /** undefined: it answers any number of requests at once. */
   readonly cost: RequestCost | undefined;
   readonly parts: Part[];
+  /** Cores that it requests, and that it may use at most. */
+  readonly requestCores: number;
+  readonly limitCores: number;
   /** Of the last step: CPU in use, bytes, requests served a second. */
   cores: number;
   bytes: number;
@@ -32,17 +38,6 @@ export interface PodLoad {
   queue: QueueState | undefined;
 }
 
-/** What somebody meets who comes now. */
-export interface QueueState {
-  readonly curve: QueueCurve;
-  readonly inSystem: number;
-  /** Arrivals over capacity. */
-  readonly load: number;
-  readonly serviceUs: Micros;
-  /** Share of the arrivals that found the queue full. */
-  readonly refusedShare: number;
-}
-
 /** A pod's queue for one step. */
 export interface Queue {
   readonly curve: QueueCurve;
@@ -53,12 +48,17 @@ export class PodLoads {
   readonly #model: Model;
   readonly #pods = new Map<number, PodLoad>();
   readonly #curves = new Map<number, QueueCurve>();
+  /** By node: what it has for pods. */
+  readonly #cores: Float64Array;
   /** By node: cores in use by pods with a cost, and what they request of CPU, as of the last step. */
   readonly #used: Float64Array;
   readonly #requested: Float64Array;
 
   constructor(model: Model) {
     this.#model = model;
+    this.#cores = Float64Array.from(model.topology.nodes, ({ allocatable: { cpu } }) =>
+      cpu === undefined ? CPU_LIMITLESS : milliValue(cpu) / 1_000,
+    );
     this.#used = new Float64Array(model.topology.nodes.length);
     this.#requested = new Float64Array(model.topology.nodes.length);
   }
@@ -75,6 +75,8 @@ export class PodLoads {
         pod,
         cost,
         parts: [],
+        requestCores: cpuRequestOf(pod.template.spec),
+        limitCores: cpuLimitOf(pod.template.spec),
         cores: 0,
         bytes: cost?.memoryBytes ?? 0,
         servedPerSecond: 0,
@@ -98,17 +100,16 @@ export class PodLoads {
   partOf(load: PodLoad, service: number): Part {
     let part = load.parts.find((one) => one.service === service);
     if (part === undefined) {
-      part = { service, inSystem: 0, arrivals: 0 };
+      part = { service, inSystem: 0, arrivals: 0, responses: undefined };
       load.parts.push(part);
     }
     return part;
   }
 
   /** What a pod with this cost can do now; a neighbour's idle CPU is its own, up to its limit. */
-  queueOf({ pod, cores }: PodLoad, cost: RequestCost): Queue {
-    const node = this.#coresOf(pod.node);
-    const limit = Math.min(cpuLimitOf(pod.template.spec), node);
-    const request = cpuRequestOf(pod.template.spec);
+  queueOf({ pod, cores, requestCores: request, limitCores }: PodLoad, cost: RequestCost): Queue {
+    const node = this.#cores[pod.node] ?? CPU_LIMITLESS;
+    const limit = Math.min(limitCores, node);
     const requested = this.#requested[pod.node] ?? 0;
     const fairShare = requested > 0 ? (node * request) / Math.max(requested, request) : node;
     const free = node - ((this.#used[pod.node] ?? 0) - cores);
@@ -129,16 +130,11 @@ export class PodLoads {
   endStep(): void {
     this.#used.fill(0);
     this.#requested.fill(0);
-    for (const { pod, cost, cores } of this.#pods.values()) {
+    for (const { pod, cost, cores, requestCores } of this.#pods.values()) {
       if (cost === undefined || pod.node < 0) continue;
       this.#used[pod.node] = (this.#used[pod.node] ?? 0) + cores;
-      this.#requested[pod.node] = (this.#requested[pod.node] ?? 0) + cpuRequestOf(pod.template.spec);
+      this.#requested[pod.node] = (this.#requested[pod.node] ?? 0) + requestCores;
     }
-  }
-
-  #coresOf(node: number): number {
-    const cpu = this.#model.topology.nodes[node]?.allocatable.cpu;
-    return cpu === undefined ? CPU_LIMITLESS : milliValue(cpu) / 1_000;
   }
 
   #curveOf(servers: number): QueueCurve {

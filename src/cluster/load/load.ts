@@ -6,14 +6,15 @@ import { Attempts } from "../../load/attempts.js";
 import { type Demand, demandAt } from "../../load/demand.js";
 import { ResponseTimes } from "../../load/histogram.js";
 import { type LoadModel, PLAIN_USERS, type UsersModel } from "../../load/model.js";
-import { responseTime } from "../../load/queue.js";
+import type { QueueState } from "../../load/queue.js";
+import { Responses } from "../../load/responses.js";
 import { lostInAll } from "../../network/doors/passive.js";
 import { type Micros, SECOND } from "../../units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { AsksNext } from "../doors/door.js";
 import type { PodRecord } from "../records.js";
 import { KEPT, type ServingPods, type ShareListener, type Traffic } from "../users/traffic.js";
-import { type PodLoad, PodLoads } from "./load-pods.js";
+import { type Part, type PodLoad, PodLoads } from "./load-pods.js";
 
 /** Where the users of each centre get in, and what becomes of those who meet a dead pod. */
 export type UserEntry = Pick<Traffic, "entriesOf" | "asksNext" | "answers">;
@@ -30,6 +31,8 @@ export interface ServiceLoad {
   readonly kept: number;
   readonly attempts: Attempts;
   readonly times: ResponseTimes;
+  /** The last that were computed for one of its pods. */
+  responses: Responses | undefined;
   /** Requests a second: of users, answered, and that the believed endpoints could answer. */
   offered: number;
   answered: number;
@@ -55,9 +58,17 @@ export class Load {
   readonly #shareListeners: ShareListener[] = [];
   readonly #stepListeners: ((atUs: Micros, stepUs: Micros) => void)[] = [];
   readonly #byId: ReadonlyMap<number, ServiceLoad>;
+  readonly #literal: boolean;
 
-  /** After the initial objects are in the store. */
-  constructor(core: ClusterCore, model: LoadModel, serving: ServingPods, entries: UserEntry) {
+  /** After the initial objects are in the store. `literal`: response times are computed for each pod in each step. */
+  constructor(
+    core: ClusterCore,
+    model: LoadModel,
+    serving: ServingPods,
+    entries: UserEntry,
+    literal = false,
+  ) {
+    this.#literal = literal;
     this.#core = core;
     this.#stepUs = model.stepUs;
     this.#entries = entries;
@@ -126,6 +137,7 @@ export class Load {
       kept,
       attempts: new Attempts(users.retries),
       times: new ResponseTimes(),
+      responses: undefined,
       offered: 0,
       answered: 0,
       capacity: 0,
@@ -281,16 +293,24 @@ export class Load {
       part.arrivals = 0;
       if (one === undefined) continue;
       const served = step.served * share;
-      const time = responseTime(curve, step.inSystem, busy, serviceUs, one.users.timeoutUs);
+      const time = this.#responsesOf(one, part, load.queue);
       const late = got === 1 ? time.late : 1 - (1 - time.late) * got;
       one.good += served * (1 - late);
       one.bad += served * late + step.refused * share;
       one.served += served;
-      one.sumUs += served * time.mean;
+      one.sumUs += served * time.spread.meanUs;
       one.capacity += perSecond * share;
-      if (this.#core.sim.now > this.#core.model.warmUpUs)
-        one.times.add(served, curve, time.utilisation, serviceUs, time.waitForAll, time.mean);
+      if (this.#core.sim.now > this.#core.model.warmUpUs) one.times.add(served, time.spread);
     }
+  }
+
+  /** A steady load leaves a queue as it was; one that changes does the same to pods that are alike. */
+  #responsesOf(one: ServiceLoad, part: Part, queue: QueueState): Responses {
+    if (this.#literal) return new Responses(queue, one.users.timeoutUs);
+    if (part.responses?.holdFor(queue) === true) return part.responses;
+    if (one.responses?.holdFor(queue) !== true) one.responses = new Responses(queue, one.users.timeoutUs);
+    part.responses = one.responses;
+    return part.responses;
   }
 
   #conclude(one: ServiceLoad, seconds: number): void {
