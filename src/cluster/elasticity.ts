@@ -79,8 +79,8 @@ export class Elasticity {
     const ways = isKarpenter ? KARPENTER_WAYS : CLUSTER_AUTOSCALER_WAYS;
     this.#removals = new NodeRemovals(core, this.groups, ways);
     this.#nodes = isKarpenter
-      ? new Karpenter(core, autoscaler, this.groups, this.#removals)
-      : new NodeAutoscaler(core, autoscaler, this.groups, this.#removals);
+      ? new Karpenter(core, autoscaler, this.groups, this.#removals, literal)
+      : new NodeAutoscaler(core, autoscaler, this.groups, this.#removals, literal);
   }
 
   /** Thousandths of a core that the pod uses, as metrics-server last said. */

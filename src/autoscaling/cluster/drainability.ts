@@ -1,5 +1,5 @@
 /** Whether a pod may leave its node for the autoscaler's sake. Rule: simulator/drainability/rules; the first that fits wins. */
-import type { DisruptionBudget, PodInfo } from "../../policies/framework/types.js";
+import type { DisruptionBudget, PodInfo, PodShape } from "../../policies/framework/types.js";
 import type { PodFacts } from "./types.js";
 
 const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
@@ -12,6 +12,7 @@ const SYSTEM_NAMESPACE = "kube-system";
 const LONG_TERMINATING_US = 30_000_000;
 /** A pod of kube-system without a budget keeps its node for this long (--bsp-disruption-timeout). */
 const SYSTEM_POD_US = 3_600_000_000;
+const NEVER = Number.POSITIVE_INFINITY;
 
 const REPLICATED: ReadonlySet<string> = new Set([
   "ReplicationController",
@@ -43,6 +44,8 @@ export type Drainability =
 export class RemainingBudgets {
   readonly #budgets: readonly DisruptionBudget[];
   readonly #allowed: number[];
+  /** Shapes are few, pods many. */
+  readonly #matching = new Map<PodShape, readonly number[]>();
 
   constructor(budgets: readonly DisruptionBudget[]) {
     this.#budgets = budgets;
@@ -50,10 +53,13 @@ export class RemainingBudgets {
   }
 
   matching({ shape }: PodInfo): readonly number[] {
+    const known = this.#matching.get(shape);
+    if (known !== undefined) return known;
     const found: number[] = [];
     this.#budgets.forEach(({ namespace, matches }, i) => {
       if (namespace === shape.namespace && matches(shape.labels)) found.push(i);
     });
+    this.#matching.set(shape, found);
     return found;
   }
 
@@ -105,12 +111,23 @@ export function drainabilityOf(
   return { kind: "move" };
 }
 
+/** Before this moment time alone changes nothing of what {@link drainabilityOf} and {@link isLongTerminating} say of a pod. */
+export function drainabilityHoldsUntilUs({ shape }: PodInfo, facts: PodFacts, nowUs: number): number {
+  const oldUs = shape.namespace === SYSTEM_NAMESPACE ? facts.createdAtUs + SYSTEM_POD_US : NEVER;
+  const goneUs = takenForGoneUs(facts);
+  return Math.min(oldUs < nowUs ? NEVER : oldUs, goneUs < nowUs ? NEVER : goneUs);
+}
+
 export function isDaemonSetPod({ owner, annotations }: PodFacts): boolean {
   return owner?.kind === "DaemonSet" || annotations[DAEMON_SET_POD] === "true";
 }
 
-export function isLongTerminating({ deleted }: PodFacts, nowUs: number): boolean {
-  return deleted !== undefined && deleted.atUs + deleted.gracePeriodUs + LONG_TERMINATING_US < nowUs;
+export function isLongTerminating(facts: PodFacts, nowUs: number): boolean {
+  return takenForGoneUs(facts) < nowUs;
+}
+
+function takenForGoneUs({ deleted }: PodFacts): number {
+  return deleted === undefined ? NEVER : deleted.atUs + deleted.gracePeriodUs + LONG_TERMINATING_US;
 }
 
 function hasEnded({ phase, restartPolicy }: PodFacts): boolean {

@@ -181,7 +181,8 @@ class Pass {
     let waits: 0 | 1 = 0;
     for (const pod of simulation.cache.podsOn(node)) {
       const facts = factsOf(pod);
-      const owned = facts.owner === undefined ? facts : { ...facts, owner: { ...facts.owner, exists: true } };
+      const owned =
+        facts.owner?.exists === false ? { ...facts, owner: { ...facts.owner, exists: true } } : facts;
       const { kind } = drainabilityOf(pod, owned, none, nowUs);
       if (kind === "move" || kind === "blocked") return undefined;
       if (kind === "onCompletion") waits = 1;

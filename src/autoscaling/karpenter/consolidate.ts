@@ -54,18 +54,24 @@ interface Candidate extends ConsolidatedNode {
   readonly cost: number;
 }
 
+/** What comes of taking these nodes away; undefined: they have to stay. */
+type Attempt = (gone: readonly Candidate[]) => Consolidation | undefined;
+
 /** Decides; undefined: all is as it should be. The simulation is as before afterwards. */
 export function consolidate(facts: ConsolidationFacts): Consolidation | undefined {
   const { nodes, allowed, onlyEmpty } = facts;
   if (allowed <= 0) return undefined;
+  // Nothing is taken from them: each try begins with all that they allow.
+  const budgets = new RemainingBudgets(facts.budgets);
   const candidates = nodes
-    .flatMap((node) => candidateOf(facts, node))
+    .flatMap((node) => candidateOf(facts, budgets, node))
     .sort((a, b) => a.cost - b.cost || a.node - b.node);
   const empty = withinSpare(candidates.filter(({ moving }) => moving.length === 0));
   if (empty.length > 0) return { nodes: empty.slice(0, allowed).map(({ node }) => node) };
   if (onlyEmpty) return undefined;
   const together = withinSpare(candidates).slice(0, Math.min(allowed, TOGETHER_MAX));
-  return several(facts, together) ?? one(facts, candidates);
+  const attempt: Attempt = (gone) => without(facts, budgets, gone);
+  return several(attempt, together) ?? one(attempt, candidates);
 }
 
 /** Those that may go together: of each type the first ones. */
@@ -79,13 +85,13 @@ function withinSpare(candidates: readonly Candidate[]): readonly Candidate[] {
 }
 
 /** The longest beginning of the list that can go, by bisection; at least two. */
-function several(facts: ConsolidationFacts, candidates: readonly Candidate[]): Consolidation | undefined {
+function several(attempt: Attempt, candidates: readonly Candidate[]): Consolidation | undefined {
   let found: Consolidation | undefined;
   let low = 2;
   let high = candidates.length;
   while (low <= high) {
     const middle = (low + high) >>> 1;
-    const tried = without(facts, candidates.slice(0, middle));
+    const tried = attempt(candidates.slice(0, middle));
     if (tried === undefined) high = middle - 1;
     else {
       found = tried;
@@ -95,9 +101,9 @@ function several(facts: ConsolidationFacts, candidates: readonly Candidate[]): C
   return found;
 }
 
-function one(facts: ConsolidationFacts, candidates: readonly Candidate[]): Consolidation | undefined {
+function one(attempt: Attempt, candidates: readonly Candidate[]): Consolidation | undefined {
   for (const candidate of candidates) {
-    const found = without(facts, [candidate]);
+    const found = attempt([candidate]);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -105,11 +111,12 @@ function one(facts: ConsolidationFacts, candidates: readonly Candidate[]): Conso
 
 /** Whether the cluster does without these nodes, or with one new machine that costs less and is of none of their types. */
 function without(
-  { simulation, types, budgets }: ConsolidationFacts,
+  { simulation, types }: ConsolidationFacts,
+  budgets: RemainingBudgets,
   gone: readonly Candidate[],
 ): Consolidation | undefined {
   const moving = gone.flatMap((candidate) => candidate.moving);
-  if (!new RemainingBudgets(budgets).allowsTogether(moving)) return undefined;
+  if (!budgets.allowsTogether(moving)) return undefined;
   const mark = simulation.fork();
   for (const { node, facts, pods } of gone) {
     for (const pod of pods) simulation.unplace(pod, node);
@@ -128,18 +135,18 @@ function without(
 
 /** None where a pod may not be disrupted. */
 function candidateOf(
-  { simulation, factsOf, budgets }: ConsolidationFacts,
+  { simulation, factsOf }: ConsolidationFacts,
+  budgets: RemainingBudgets,
   node: ConsolidatedNode,
 ): Candidate[] {
   const pods = [...simulation.cache.podsOn(node.node)].sort((a, b) => a.id - b.id);
-  const remaining = new RemainingBudgets(budgets);
   const moving: PodInfo[] = [];
   for (const pod of pods) {
     const facts = factsOf(pod);
     if (facts.phase === "Succeeded" || facts.phase === "Failed") continue;
     if (facts.annotations[DO_NOT_DISRUPT] === "true") return [];
     if (isDaemonSetPod(facts) || facts.deleted !== undefined) continue;
-    if (!remaining.matching(pod).every((budget) => remaining.allows(budget))) return [];
+    if (!budgets.matching(pod).every((budget) => budgets.allows(budget))) return [];
     moving.push(pod);
   }
   const cost = moving.reduce((sum, { shape }) => sum + 1 + shape.priority / PRIORITY_UNIT, 0);

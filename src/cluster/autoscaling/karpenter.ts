@@ -13,6 +13,8 @@ import { type Micros, SECOND } from "../../units/time.js";
 import { firstCentreWithApi } from "../api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
+import type { PodRecord } from "../records.js";
+import { type Finding, inputsOf, LastPass } from "./last-pass.js";
 import type { NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import { NodeSimulations } from "./node-simulation.js";
@@ -31,6 +33,8 @@ export class Karpenter {
   readonly #groups: NodeGroups;
   readonly #removals: NodeRemovals;
   readonly #simulations: NodeSimulations;
+  readonly #lastLaunches: LastPass<readonly MachineType[]>;
+  readonly #lastConsolidation: LastPass<Consolidation | undefined>;
   /** Pods that it has heard of, and the batch that is being gathered. */
   #known: ReadonlySet<number> = new Set();
   #batch: { readonly sinceUs: Micros; lastUs: Micros } | undefined;
@@ -40,12 +44,21 @@ export class Karpenter {
   /** A machine that has to be Ready before the nodes go that it replaces. */
   #replacing: { readonly fresh: number; readonly old: readonly number[] } | undefined;
 
-  constructor(core: ClusterCore, model: KarpenterModel, groups: NodeGroups, removals: NodeRemovals) {
+  /** `literal`: each pass is made, whether or not anything has changed. */
+  constructor(
+    core: ClusterCore,
+    model: KarpenterModel,
+    groups: NodeGroups,
+    removals: NodeRemovals,
+    literal: boolean,
+  ) {
     this.#core = core;
     this.#model = model;
     this.#groups = groups;
     this.#removals = removals;
-    this.#simulations = new NodeSimulations(core);
+    this.#simulations = new NodeSimulations(core, literal);
+    this.#lastLaunches = new LastPass(literal);
+    this.#lastConsolidation = new LastPass(literal);
   }
 
   start(): void {
@@ -73,12 +86,21 @@ export class Karpenter {
     if (isFull || (batch === undefined && pending.length > 0 && sim.now - this.#provisionedUs >= POLL_US)) {
       this.#batch = undefined;
       this.#provisionedUs = sim.now;
-      const simulation = this.#simulations.look(this.#coming(), this.#removals.nodes);
-      const pods = pending.map((pod) => this.#simulations.infoOf(pod));
-      for (const type of provision(simulation, pods, this.#types()).launches) this.#launch(type);
+      const inputs = [...inputsOf(this.#core, this.#groups, this.#removals), ...pending];
+      for (const type of this.#lastLaunches.find(sim.now, inputs, () => this.#provision(pending)))
+        this.#launch(type);
     }
     if (pending.length > 0) this.#intended = undefined;
     else this.#consolidate();
+  }
+
+  #provision(pending: readonly PodRecord[]): Finding<readonly MachineType[]> {
+    const simulation = this.#simulations.look(this.#coming(), this.#removals.nodes);
+    const pods = pending.map((pod) => this.#simulations.infoOf(pod));
+    return {
+      found: provision(simulation, pods, this.#types()).launches,
+      untilUs: this.#groups.backoffEndsUs,
+    };
   }
 
   #consolidate(): void {
@@ -93,7 +115,8 @@ export class Karpenter {
     const dueUs = intended === undefined ? this.#lookedUs + POLL_US : intended.sinceUs + VALIDATION_US;
     if (now < dueUs) return;
     this.#lookedUs = now;
-    const found = this.#find();
+    const inputs = inputsOf(this.#core, this.#groups, this.#removals);
+    const found = this.#lastConsolidation.find(now, inputs, () => this.#find());
     const key = found === undefined ? "" : `${found.nodes.join()}/${found.replacement?.name ?? ""}`;
     this.#intended = undefined;
     if (found === undefined) return;
@@ -113,16 +136,22 @@ export class Karpenter {
     this.#replacing = undefined;
   }
 
-  #find(): Consolidation | undefined {
+  #find(): Finding<Consolidation | undefined> {
     const { store, sim } = this.#core;
     const { consolidateAfterUs, budget, onlyEmpty } = this.#model;
     const there = this.#groups.groups.flatMap((group) =>
       [...group.wanted].filter((node) => store.node(node).exists).map((node) => ({ node, group })),
     );
     const unready = there.filter(({ node }) => store.node(node).ready !== "True").length;
-    const isQuiet = (node: number): boolean =>
-      [...store.node(node).pods].every(({ boundUs }) => sim.now - boundUs >= consolidateAfterUs);
-    return consolidate({
+    let untilUs = this.#groups.backoffEndsUs;
+    const isQuiet = (node: number): boolean => {
+      let quietUs = Number.NEGATIVE_INFINITY;
+      for (const { boundUs } of store.node(node).pods)
+        quietUs = Math.max(quietUs, boundUs + consolidateAfterUs);
+      if (quietUs > sim.now) untilUs = Math.min(untilUs, quietUs);
+      return quietUs <= sim.now;
+    };
+    const found = consolidate({
       simulation: this.#simulations.look([], new Set()),
       nodes: there
         .filter(
@@ -139,6 +168,7 @@ export class Karpenter {
       allowed: allowedDisruptions(budget, there.length, this.#removals.nodes.size, unready),
       onlyEmpty,
     });
+    return { found, untilUs };
   }
 
   *#coming(): Iterable<number> {

@@ -3,10 +3,12 @@
  * nobody would miss. Rule: core/static_autoscaler.go; it runs where the API can be reached, and decides on what that says.
  */
 import { present } from "../../assert.js";
+import { repeatsUntilUs } from "../../autoscaling/cluster/repetition.js";
 import {
   type GroupNode,
   NO_MEMORY,
   type ScaleDown,
+  type ScaleDownOptions,
   scaleDown,
 } from "../../autoscaling/cluster/scale-down.js";
 import { type ScaleUp, scaleUp } from "../../autoscaling/cluster/scale-up.js";
@@ -16,6 +18,8 @@ import { type Micros, SECOND } from "../../units/time.js";
 import { firstCentreWithApi } from "../api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
+import type { NodeRecord, PodRecord } from "../records.js";
+import { type Finding, inputsOf, LastPass } from "./last-pass.js";
 import type { Group, NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import { NodeSimulations } from "./node-simulation.js";
@@ -32,15 +36,28 @@ export class NodeAutoscaler {
   readonly #groups: NodeGroups;
   readonly #removals: NodeRemovals;
   readonly #simulations: NodeSimulations;
+  readonly #lastHealth: LastPass<boolean>;
+  readonly #lastUp: LastPass<ScaleUp>;
+  readonly #lastDown: LastPass<ScaleDown>;
   #memory = NO_MEMORY;
   #lastGrowthUs = Number.NEGATIVE_INFINITY;
 
-  constructor(core: ClusterCore, model: NodeAutoscalerModel, groups: NodeGroups, removals: NodeRemovals) {
+  /** `literal`: each pass is made, whether or not anything has changed. */
+  constructor(
+    core: ClusterCore,
+    model: NodeAutoscalerModel,
+    groups: NodeGroups,
+    removals: NodeRemovals,
+    literal: boolean,
+  ) {
     this.#core = core;
     this.#model = model;
     this.#groups = groups;
     this.#removals = removals;
-    this.#simulations = new NodeSimulations(core);
+    this.#simulations = new NodeSimulations(core, literal);
+    this.#lastHealth = new LastPass(literal);
+    this.#lastUp = new LastPass(literal);
+    this.#lastDown = new LastPass(literal);
   }
 
   start(): void {
@@ -55,20 +72,35 @@ export class NodeAutoscaler {
   #run(): void {
     this.#groups.settle();
     const { store, sim } = this.#core;
-    const existing = store.nodes.filter(({ exists }) => exists);
-    const unready = existing.filter(({ ready }) => ready !== "True").length;
-    if (unready > UNREADY_OK && unready > UNREADY_SHARE_MAX * existing.length) {
+    const health = () => ({ found: isUnwell(store.nodes), untilUs: Number.POSITIVE_INFINITY });
+    if (this.#lastHealth.find(sim.now, [store.revision], health)) {
       this.#memory = NO_MEMORY;
       return;
     }
     const pending = this.#simulations.pending();
     if (pending.length > 0 && pending.every(({ createdUs }) => sim.now - createdUs < NEW_POD_US)) return;
-    const grown = pending.length > 0 && this.#scaleUp(pending.map((pod) => this.#simulations.infoOf(pod)));
+    const grown = pending.length > 0 && this.#scaleUp(pending);
     if (!grown && this.#model.scaleDown !== undefined) this.#scaleDown();
   }
 
-  #scaleUp(pending: Parameters<typeof scaleUp>[0]["pending"]): boolean {
+  #scaleUp(pending: readonly PodRecord[]): boolean {
+    const { now } = this.#core.sim;
+    const { growth } = this.#lastUp.find(
+      now,
+      [...inputsOf(this.#core, this.#groups, this.#removals), ...pending],
+      () => this.#passUp(pending),
+    );
+    for (const { group, from, to } of growth) {
+      const own = this.#groups.groups.find(({ model }) => model.name === group.name);
+      if (own !== undefined) this.#groups.grow(own, to - from);
+    }
+    if (growth.length > 0) this.#lastGrowthUs = now;
+    return growth.length > 0;
+  }
+
+  #passUp(pods: readonly PodRecord[]): Finding<ScaleUp> {
     const { sim, streams } = this.#core;
+    const pending = pods.map((pod) => this.#simulations.infoOf(pod));
     const coming = this.#groups.groups.flatMap(({ orders }) => [...orders.keys()]);
     const simulation = this.#simulations.look(coming, this.#removals.nodes);
     const found: ScaleUp = scaleUp({
@@ -83,19 +115,28 @@ export class NodeAutoscaler {
         return present(options[Math.floor(u * options.length)], "there is an option to pick");
       },
     });
-    for (const { group, from, to } of found.growth) {
-      const own = this.#groups.groups.find(({ model }) => model.name === group.name);
-      if (own !== undefined) this.#groups.grow(own, to - from);
-    }
-    if (found.growth.length > 0) this.#lastGrowthUs = sim.now;
-    return found.growth.length > 0;
+    // Each moment has a draw of its own among the options.
+    return { found, untilUs: found.chosen === undefined ? this.#groups.backoffEndsUs : sim.now };
   }
 
   #scaleDown(): void {
-    const { store, sim } = this.#core;
+    const { now } = this.#core.sim;
     const { scaleDown: options, delayAfterAddUs } = this.#model;
     if (options === undefined || this.#groups.groups.every(({ size, model }) => size <= model.minSize))
       return;
+    const intervalUs = now - (this.#memory.lastPassUs ?? Number.NEGATIVE_INFINITY);
+    const inputs = [...inputsOf(this.#core, this.#groups, this.#removals), intervalUs];
+    const found = this.#lastDown.find(now, inputs, () => this.#passDown(options));
+    this.#memory = { ...found.memory, lastPassUs: now };
+    if (now - this.#lastGrowthUs < delayAfterAddUs) return;
+    this.#removals.begin(
+      found.deleteEmpty.map(({ node }) => node),
+      found.deleteDrain.map(({ node }) => node),
+    );
+  }
+
+  #passDown(options: ScaleDownOptions): Finding<ScaleDown> {
+    const { store, sim } = this.#core;
     const groups = new Map(this.#groups.groups.map((group) => [group, this.#groupOf(group)]));
     const nodes = [...groups].flatMap(([own, group]) =>
       [...own.wanted]
@@ -106,32 +147,23 @@ export class NodeAutoscaler {
           return { node, group, machine, ready: store.node(node).ready === "True", disabled: false };
         }),
     );
-    const found: ScaleDown = scaleDown(
-      {
-        nowUs: sim.now,
-        simulation: this.#simulations.look([], new Set()),
-        nodes,
-        factsOf: this.#simulations.podFacts,
-        budgets: disruptionBudgets(store),
-        options,
-        deleting: this.#removals.nodes,
-      },
-      this.#memory,
-    );
-    this.#memory = found.memory;
-    if (sim.now - this.#lastGrowthUs < delayAfterAddUs) return;
-    this.#removals.begin(
-      found.deleteEmpty.map(({ node }) => node),
-      found.deleteDrain.map(({ node }) => node),
-    );
+    const facts = {
+      nowUs: sim.now,
+      simulation: this.#simulations.look([], new Set()),
+      nodes,
+      factsOf: this.#simulations.podFacts,
+      budgets: disruptionBudgets(store),
+      options,
+      deleting: this.#removals.nodes,
+    };
+    const found = scaleDown(facts, this.#memory);
+    return { found, untilUs: repeatsUntilUs(facts, this.#memory, found) };
   }
 
   #groupOf(group: Group): NodeGroup {
     const { model, size, backoffUntilUs } = group;
     const { store, sim } = this.#core;
-    const there = [...group.wanted].filter((node) => store.node(node).exists);
-    const unready = there.filter((node) => store.node(node).ready !== "True").length;
-    const unwell = unready > UNREADY_OK && unready > UNREADY_SHARE_MAX * there.length;
+    const unwell = isUnwell([...group.wanted].map((node) => store.node(node)));
     const unavailable =
       backoffUntilUs > sim.now
         ? "in backoff after failed scale-up"
@@ -154,4 +186,11 @@ export class NodeAutoscaler {
     if (sim.now + this.#model.scanIntervalUs > model.horizonUs) return;
     sim.after(this.#model.scanIntervalUs, sim.kinds["node-autoscaler"], 0);
   }
+}
+
+/** Too many of these nodes, as far as they exist, are not ready. */
+function isUnwell(nodes: readonly NodeRecord[]): boolean {
+  const existing = nodes.filter(({ exists }) => exists);
+  const unready = existing.filter(({ ready }) => ready !== "True").length;
+  return unready > UNREADY_OK && unready > UNREADY_SHARE_MAX * existing.length;
 }

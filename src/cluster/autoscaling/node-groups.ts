@@ -54,6 +54,7 @@ export class NodeGroups {
   readonly #model: NodeAutoscalingModel;
   readonly #machines: Machines;
   readonly #listeners: ((group: Group) => void)[] = [];
+  #version = 0;
 
   constructor(core: ClusterCore, model: NodeAutoscalingModel, machines: Machines) {
     this.#core = core;
@@ -62,9 +63,20 @@ export class NodeGroups {
     this.groups = model.groups.map((group) => new Group(group));
   }
 
+  /** Grows when machines are ordered or given back. */
+  get version(): number {
+    return this.#version;
+  }
+
   /** `listener` hears when a group was asked to have another size. */
   onSize(listener: (group: Group) => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** When the first of the groups that are left alone now may be asked again; Infinity: none is. */
+  get backoffEndsUs(): Micros {
+    const ends = this.groups.map(({ backoffUntilUs }) => backoffUntilUs);
+    return Math.min(...ends.filter((endUs) => endUs > this.#core.sim.now));
   }
 
   groupOf(node: number): Group | undefined {
@@ -131,6 +143,7 @@ export class NodeGroups {
   }
 
   #tell(group: Group): void {
+    this.#version++;
     for (const listener of this.#listeners) listener(group);
   }
 }

@@ -116,6 +116,7 @@ export class NodeRemovals {
 
   /** As far as the budgets allow; true where one did not. */
   #evict(pods: readonly PodRecord[]): boolean {
+    if (pods.length === 0) return false;
     const budgets = disruptionBudgets(this.#core.store);
     const allowed = budgets.map(({ disruptionsAllowed }) => disruptionsAllowed);
     let refused = false;

@@ -12,7 +12,7 @@ import type { PodInfo, PodShape } from "../../policies/framework/types.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { shelfWith } from "../../policies/shelf.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord, Writable } from "../records.js";
 
 /** Ids of pods that stand for a DaemonSet's on machines that are not there. */
 const TEMPLATE_PODS = 1e9;
@@ -26,8 +26,14 @@ export class NodeSimulations {
   readonly #records = new Map<PodInfo, PodRecord>();
   /** By the node that the machine is like. */
   readonly #templates = new Map<number, NodeTemplate>();
+  readonly #literal: boolean;
+  /** Of the store's first `#podsSeen` pods, those that were live and had no node at the last look. */
+  #unbound: readonly PodRecord[] = [];
+  #podsSeen = 0;
 
-  constructor(core: ClusterCore) {
+  /** `literal`: pending pods are looked for among all. */
+  constructor(core: ClusterCore, literal: boolean) {
+    this.#literal = literal;
     this.#core = core;
     this.#filters = filtersOf(defaultProfile(), shelfWith(), {
       resources: this.#resources,
@@ -37,9 +43,12 @@ export class NodeSimulations {
 
   /** Pods that the scheduler has found no place for, in order of creation. */
   pending(): PodRecord[] {
-    return [...this.#core.store.livePods].filter(
-      (pod) => pod.node < 0 && pod.deletingUs < 0 && !isTerminal(pod) && pod.message !== "",
-    );
+    const { pods, livePods } = this.#core.store;
+    // A pod that has a node, or is gone, stays so.
+    const unbound = this.#literal ? [...livePods] : this.#unbound.concat(pods.slice(this.#podsSeen));
+    this.#unbound = unbound.filter(({ node, removed }) => node < 0 && !removed);
+    this.#podsSeen = pods.length;
+    return this.#unbound.filter((pod) => pod.deletingUs < 0 && !isTerminal(pod) && pod.message !== "");
   }
 
   /** `coming`: machines that are taken for empty ready nodes. `away`: nodes that are left out. */
@@ -115,17 +124,18 @@ export class NodeSimulations {
       return { ...NO_FACTS, owner };
     }
     const { owner, template, phase, createdUs, deletingUs, gracePeriodUs } = pod;
-    return {
-      ...(owner.kind === "None"
-        ? {}
-        : { owner: { kind: owner.kind, uid: `${owner.kind}/${owner.id}`, exists: true } }),
+    // It begins with a field: an object that begins with a spread is slow to make and to read.
+    const facts: Writable<PodFacts> = {
       annotations: template.annotations,
       phase,
       restartPolicy: template.spec.restartPolicy,
       createdAtUs: createdUs,
-      ...(deletingUs < 0 ? {} : { deleted: { atUs: deletingUs, gracePeriodUs } }),
       localVolumes: template.spec.volumes.filter(({ local }) => local === true).map(({ name }) => name),
     };
+    if (owner.kind !== "None")
+      facts.owner = { kind: owner.kind, uid: `${owner.kind}/${owner.id}`, exists: true };
+    if (deletingUs >= 0) facts.deleted = { atUs: deletingUs, gracePeriodUs };
+    return facts;
   };
 
   #shapeOf(key: string, namespace: string, template: PodRecord["template"]): PodShape {
