@@ -1,5 +1,6 @@
 /** Whether a pod may leave its node for the autoscaler's sake. Rule: simulator/drainability/rules; the first that fits wins. */
-import type { DisruptionBudget, PodInfo, PodShape } from "../../policies/framework/types.js";
+import { SelectorIndex } from "../../api/selector-index.js";
+import type { DisruptionBudget, PodInfo } from "../../policies/framework/types.js";
 import type { PodFacts } from "./types.js";
 
 const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
@@ -42,25 +43,16 @@ export type Drainability =
 
 /** What is left of the disruption budgets while nodes are taken out one after the other. */
 export class RemainingBudgets {
-  readonly #budgets: readonly DisruptionBudget[];
+  readonly #index: SelectorIndex;
   readonly #allowed: number[];
-  /** Shapes are few, pods many. */
-  readonly #matching = new Map<PodShape, readonly number[]>();
 
   constructor(budgets: readonly DisruptionBudget[]) {
-    this.#budgets = budgets;
+    this.#index = new SelectorIndex(budgets);
     this.#allowed = budgets.map(({ disruptionsAllowed }) => disruptionsAllowed);
   }
 
   matching({ shape }: PodInfo): readonly number[] {
-    const known = this.#matching.get(shape);
-    if (known !== undefined) return known;
-    const found: number[] = [];
-    this.#budgets.forEach(({ namespace, matches }, i) => {
-      if (namespace === shape.namespace && matches(shape.labels)) found.push(i);
-    });
-    this.#matching.set(shape, found);
-    return found;
+    return this.#index.matching(shape.namespace, shape.labels);
   }
 
   allows(budget: number): boolean {

@@ -142,6 +142,7 @@ class Pass {
   readonly #facts: ScaleDownFacts;
   readonly #memory: ScaleDownMemory;
   readonly #budgets: RemainingBudgets;
+  readonly #noBudgets = new RemainingBudgets([]);
   readonly #utilization = new Map<number, number>();
   readonly #unremovable = new Map<number, Unremovable>();
   readonly #until = new Map<number, number>();
@@ -177,13 +178,12 @@ class Pass {
   /** 0: nothing would have to move; 1: the same, but the node waits for a pod to end; undefined: not empty. */
   #emptiness(node: number): 0 | 1 | undefined {
     const { simulation, factsOf, nowUs } = this.#facts;
-    const none = new RemainingBudgets([]);
     let waits: 0 | 1 = 0;
     for (const pod of simulation.cache.podsOn(node)) {
       const facts = factsOf(pod);
       const owned =
         facts.owner?.exists === false ? { ...facts, owner: { ...facts.owner, exists: true } } : facts;
-      const { kind } = drainabilityOf(pod, owned, none, nowUs);
+      const { kind } = drainabilityOf(pod, owned, this.#noBudgets, nowUs);
       if (kind === "move" || kind === "blocked") return undefined;
       if (kind === "onCompletion") waits = 1;
     }

@@ -3,7 +3,6 @@ import { isTerminal } from "../../api/pods.js";
 import { ClusterSimulation } from "../../autoscaling/cluster/simulation.js";
 import type { NodeTemplate, PodFacts } from "../../autoscaling/cluster/types.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
-import type { FilterRunner } from "../../policies/framework/filter-runner.js";
 import { filtersOf } from "../../policies/framework/filters-of.js";
 import { compileNode, type NodeFacts } from "../../policies/framework/node.js";
 import { ResourceTable } from "../../policies/framework/resources.js";
@@ -20,7 +19,6 @@ const TEMPLATE_PODS = 1e9;
 export class NodeSimulations {
   readonly #core: ClusterCore;
   readonly #resources = new ResourceTable();
-  readonly #filters: FilterRunner;
   readonly #shapes = new Map<string, PodShape>();
   readonly #infos = new Map<number, PodInfo>();
   readonly #records = new Map<PodInfo, PodRecord>();
@@ -31,14 +29,10 @@ export class NodeSimulations {
   #unbound: readonly PodRecord[] = [];
   #podsSeen = 0;
 
-  /** `literal`: pending pods are looked for among all. */
+  /** `literal`: pending pods are looked for among all, and PreFilter walks over the pods of the cluster. */
   constructor(core: ClusterCore, literal: boolean) {
     this.#literal = literal;
     this.#core = core;
-    this.#filters = filtersOf(defaultProfile(), shelfWith(), {
-      resources: this.#resources,
-      streams: core.streams,
-    });
   }
 
   /** Pods that the scheduler has found no place for, in order of creation. */
@@ -68,7 +62,14 @@ export class NodeSimulations {
       if (pod.node >= 0 && !isTerminal(pod) && cache.nodePosition(pod.node) >= 0)
         cache.addPod(this.infoOf(pod), pod.node);
     }
-    return new ClusterSimulation(cache, this.#filters, nodes);
+    return this.#simulationOf(cache, nodes);
+  }
+
+  /** With plugins of its own: what they remember of counts holds for one cache. */
+  #simulationOf(cache: SchedulerCache, nodes: readonly number[]): ClusterSimulation {
+    const context = { resources: this.#resources, streams: this.#core.streams };
+    const filters = filtersOf(defaultProfile(), shelfWith(), context, this.#literal ? undefined : cache);
+    return new ClusterSimulation(cache, filters, nodes);
   }
 
   /** A machine as it is when it is new. */
@@ -92,7 +93,7 @@ export class NodeSimulations {
     const facts = this.factsOf(node);
     const empty = new SchedulerCache(this.#resources);
     empty.addNode(compileNode(facts, node, this.#resources));
-    const simulation = new ClusterSimulation(empty, this.#filters, [node]);
+    const simulation = this.#simulationOf(empty, [node]);
     const pods = this.#core.store.daemonSets
       .map(({ id, workload, namespace, template }) => {
         const shape = this.#shapeOf(`${workload}/template`, namespace, template);

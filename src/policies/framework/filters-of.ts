@@ -1,14 +1,16 @@
 /** The filters of a profile by themselves, for those who ask what fits without scheduling anything. */
 import { present } from "../../assert.js";
+import type { SchedulerCache } from "./cache.js";
 import { FilterRunner } from "./filter-runner.js";
 import { Nominator } from "./nominator.js";
 import type { PluginContext, PluginFactory, ProfileSpec } from "./types.js";
 
-/** `shelf`: every factory that the profile names, by name. No pod is nominated anywhere. */
+/** `shelf`: every factory that the profile names, by name. No pod is nominated anywhere. `counted`: as for {@link FilterRunner}. */
 export function filtersOf(
   profile: ProfileSpec,
   shelf: ReadonlyMap<string, PluginFactory>,
   context: PluginContext,
+  counted?: SchedulerCache,
 ): FilterRunner {
   const plugins = profile.plugins
     .filter(({ filter }) => filter)
@@ -16,5 +18,5 @@ export function filtersOf(
       present(shelf.get(name), `plugin ${name} is on the shelf`).create(profile.args[name], context),
     )
     .filter((plugin) => (plugin.preFilter ?? plugin.filter) !== undefined);
-  return new FilterRunner(plugins, new Nominator());
+  return new FilterRunner(plugins, new Nominator(), counted);
 }
