@@ -3,6 +3,7 @@ import { present } from "../../assert.js";
 import type { SchedulerCache } from "./cache.js";
 import { FilterRunner } from "./filter-runner.js";
 import { Nominator } from "./nominator.js";
+import { withOwnShortcuts } from "./shortcuts.js";
 import type { PluginContext, PluginFactory, ProfileSpec } from "./types.js";
 
 /** `shelf`: every factory that the profile names, by name. No pod is nominated anywhere. `counted`: as for {@link FilterRunner}. */
@@ -14,9 +15,10 @@ export function filtersOf(
 ): FilterRunner {
   const plugins = profile.plugins
     .filter(({ filter }) => filter)
-    .map(({ name }) =>
-      present(shelf.get(name), `plugin ${name} is on the shelf`).create(profile.args[name], context),
-    )
+    .map(({ name }) => {
+      const factory = present(shelf.get(name), `plugin ${name} is on the shelf`);
+      return withOwnShortcuts(factory.create(profile.args[name], context), factory);
+    })
     .filter((plugin) => (plugin.preFilter ?? plugin.filter) !== undefined);
   return new FilterRunner(plugins, new Nominator(), counted);
 }
