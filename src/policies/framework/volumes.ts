@@ -17,14 +17,20 @@ import type {
   VolumeObject,
 } from "../../api/objects.js";
 import { compileLabelSelector, labelOf } from "../../api/selectors.js";
-import { compileNodeSelectorTerms } from "./node-selector.js";
+import { compileNodeSelectorTerms, labelsAskedBy } from "./node-selector.js";
 import type { NodeInfo, PodVolume } from "./types.js";
+import { VolumeIndex } from "./volume-index.js";
+import { type Pin, PlacesOfClass, pinsOf } from "./volume-places.js";
 
 /** A persistent volume with its node affinity compiled. */
 export interface VolumeInfo {
   readonly object: PersistentVolume;
   /** Can the node mount it? (CheckNodeAffinity) */
   reaches(node: NodeInfo): boolean;
+  /** Labels of which each node that it reaches has one; undefined: there are none such. */
+  readonly pins: readonly Pin[] | undefined;
+  /** Keys of the labels that `reaches` looks at; undefined: at the node's name, too. */
+  readonly labelsAsked: readonly string[] | undefined;
 }
 
 /** A CSIStorageCapacity with its selector compiled. */
@@ -37,25 +43,44 @@ export interface StorageRoom {
 export interface VolumesView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): VolumeInfo | undefined;
-  /** In the order in which they joined; upstream's order is that of a map. */
-  volumesOfClass(storageClassName: string): readonly VolumeInfo[];
+  /**
+   * Volumes of any class whose claimRef has this name. Like all lists here in the order in which they joined (upstream's order is
+   * that of a map), and valid until the next change.
+   */
+  volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[];
+  /** Volumes of the class without a claimRef. With a node: all that reach it, and perhaps others. */
+  unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[];
+  /** The `labelsAsked` of those volumes together, and perhaps more. */
+  labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined;
   storageClass(name: string): StorageClass | undefined;
   csiNode(nodeName: string): CSINode | undefined;
   csiDriver(name: string): CSIDriver | undefined;
   /** Where there is room for new volumes of the class, for drivers that tell. */
   roomFor(storageClassName: string): readonly StorageRoom[];
   attachmentsTo(nodeName: string): readonly VolumeAttachment[];
+  /** Each node takes at least so many of the driver's volumes besides its VolumeAttachments. Infinity: none has a limit. */
+  volumesTakenEverywhere(driver: string): number;
 }
+
+/** The heading of claims without a phase. */
+const UNSEEN = "unseen";
 
 export class VolumeTable implements VolumesView {
   #version = 0;
-  readonly #claims = new Map<string, PersistentVolumeClaim>();
-  readonly #volumes = new Map<string, VolumeInfo>();
+  readonly #claims = new VolumeIndex<PersistentVolumeClaim>(({ phase }) =>
+    phase === undefined ? [UNSEEN] : [],
+  );
+  readonly #volumes = new VolumeIndex(headingsOf);
+  /** By class. */
+  readonly #places = new Map<string, PlacesOfClass>();
   readonly #classes = new Map<string, StorageClass>();
   readonly #csiNodes = new Map<string, CSINode>();
   readonly #csiDrivers = new Map<string, CSIDriver>();
-  readonly #rooms = new Map<string, StorageRoom>();
-  readonly #attachments = new Map<string, VolumeAttachment>();
+  readonly #rooms = new VolumeIndex<StorageRoom>(({ object }) => [object.storageClassName]);
+  readonly #attachments = new VolumeIndex<VolumeAttachment>(({ nodeName }) => [nodeName]);
+  /** The lowest limit by driver, and the most attachments, that any node ever had. */
+  readonly #leastLimits = new Map<string, number>();
+  #mostAttachments = 0;
 
   /** The volume objects among the given ones. */
   static of(objects: Iterable<KubernetesObject>): VolumeTable {
@@ -76,8 +101,9 @@ export class VolumeTable implements VolumesView {
     return this.#version;
   }
 
-  get claims(): Iterable<PersistentVolumeClaim> {
-    return this.#claims.values();
+  /** Those that no controller has said anything of: they have no phase. */
+  get unseenClaims(): readonly PersistentVolumeClaim[] {
+    return [...this.#claims.under(UNSEEN)];
   }
 
   get storageClasses(): Iterable<StorageClass> {
@@ -93,13 +119,15 @@ export class VolumeTable implements VolumesView {
         this.#claims.set(`${namespace}/${name}`, object);
         break;
       case "PersistentVolume":
-        this.#volumes.set(name, infoOf(object));
+        this.#setVolume(infoOf(object));
         break;
       case "StorageClass":
         this.#classes.set(name, object);
         break;
       case "CSINode":
         this.#csiNodes.set(name, object);
+        for (const { name: driver, volumesMax = Number.POSITIVE_INFINITY } of object.drivers)
+          this.#leastLimits.set(driver, Math.min(volumesMax, this.#leastLimit(driver)));
         break;
       case "CSIDriver":
         this.#csiDrivers.set(name, object);
@@ -109,6 +137,7 @@ export class VolumeTable implements VolumesView {
         break;
       case "VolumeAttachment":
         this.#attachments.set(name, object);
+        this.#mostAttachments = Math.max(this.#mostAttachments, this.attachmentsTo(object.nodeName).length);
     }
   }
 
@@ -124,8 +153,23 @@ export class VolumeTable implements VolumesView {
     return this.#volumes.get(name);
   }
 
-  volumesOfClass(storageClassName: string): readonly VolumeInfo[] {
-    return [...this.#volumes.values()].filter(({ object }) => object.storageClassName === storageClassName);
+  volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[] {
+    return this.#volumes.under(keptFor(namespace, claimName));
+  }
+
+  unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[] {
+    if (node === undefined) return this.#volumes.under(unclaimed(storageClassName));
+    const headings = [unpinned(storageClassName)];
+    for (const key of this.#places.get(storageClassName)?.pinKeys ?? []) {
+      const value = labelOf(node.labels, key);
+      if (value !== undefined) headings.push(pinned(storageClassName, { key, value }));
+    }
+    return this.#volumes.underAny(headings);
+  }
+
+  labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined {
+    if (this.unclaimedVolumes(storageClassName).length === 0) return [];
+    return this.#places.get(storageClassName)?.labelsAsked;
   }
 
   storageClass(name: string): StorageClass | undefined {
@@ -141,13 +185,41 @@ export class VolumeTable implements VolumesView {
   }
 
   roomFor(storageClassName: string): readonly StorageRoom[] {
-    return [...this.#rooms.values()].filter(({ object }) => object.storageClassName === storageClassName);
+    return this.#rooms.under(storageClassName);
   }
 
   attachmentsTo(nodeName: string): readonly VolumeAttachment[] {
-    return [...this.#attachments.values()].filter((attachment) => attachment.nodeName === nodeName);
+    return this.#attachments.under(nodeName);
+  }
+
+  volumesTakenEverywhere(driver: string): number {
+    return this.#leastLimit(driver) - this.#mostAttachments;
+  }
+
+  #leastLimit(driver: string): number {
+    return this.#leastLimits.get(driver) ?? Number.POSITIVE_INFINITY;
+  }
+
+  #setVolume(volume: VolumeInfo): void {
+    const { metadata, storageClassName, claimRef } = volume.object;
+    this.#volumes.set(metadata.name, volume);
+    if (claimRef !== undefined) return;
+    const places = this.#places.get(storageClassName) ?? new PlacesOfClass();
+    places.add(volume.pins, volume.labelsAsked);
+    this.#places.set(storageClassName, places);
   }
 }
+
+function headingsOf({ object: { claimRef, storageClassName }, pins }: VolumeInfo): readonly string[] {
+  if (claimRef !== undefined) return [keptFor(claimRef.namespace, claimRef.name)];
+  const places = pins?.map((pin) => pinned(storageClassName, pin)) ?? [unpinned(storageClassName)];
+  return [unclaimed(storageClassName), ...places];
+}
+
+const keptFor = (namespace: string, claimName: string): string => `kept ${namespace}/${claimName}`;
+const unclaimed = (className: string): string => `unclaimed ${className}`;
+const unpinned = (className: string): string => `unpinned ${className}`;
+const pinned = (className: string, { key, value }: Pin): string => `pinned ${className} ${key}=${value}`;
 
 function isVolumeObject(object: KubernetesObject): object is VolumeObject {
   return (
@@ -171,6 +243,8 @@ function infoOf(object: PersistentVolume): VolumeInfo {
   return {
     object,
     reaches: nodeAffinity === undefined ? () => true : compileNodeSelectorTerms(nodeAffinity),
+    pins: nodeAffinity === undefined ? undefined : pinsOf(nodeAffinity),
+    labelsAsked: labelsAskedBy({ required: nodeAffinity ?? [], preferred: [] }),
   };
 }
 

@@ -3,7 +3,11 @@ import type { InTreeDisk, PersistentVolumeClaim } from "../../api/objects.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
+import type { ClusterGroups } from "../grouped/cluster-groups.js";
+import type { NodeCounts } from "../grouped/node-counts.js";
 import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.js";
+import { withVolumeRule } from "./volume-groups.js";
+import { VolumeNodes } from "./volume-nodes.js";
 
 const NAME = "NodeVolumeLimits";
 
@@ -23,7 +27,7 @@ export const nodeVolumeLimits: PluginFactory = {
   name: NAME,
   description: "Refuses nodes where a CSI driver could not attach the pod's volumes besides those there.",
   origin: "kubernetes",
-  create,
+  create: () => withVolumeRule(create(), nearTheirLimits),
 };
 
 /** A volume's unique name → its driver. */
@@ -59,6 +63,19 @@ function create(): Plugin<AttachedVolumes | Rejection> {
     requeueOn: ["CSINodeAdd", "CSINodeUpdate", "AssignedPodDelete", "PersistentVolumeClaimAdd"],
     queueingHint: (_pod, event) => event.kind !== "AssignedPodDelete" || isAnyCounted(event.pod),
   };
+}
+
+/** Nodes with so many volumes, of whichever driver, that they may refuse these. All others take them. */
+function nearTheirLimits(
+  { cache }: ClusterGroups,
+  volumes: VolumesView,
+  state: AttachedVolumes | Rejection,
+): NodeCounts | undefined {
+  if (!(state instanceof Map)) return undefined;
+  const taken = Math.min(...Array.from(state.values(), (driver) => volumes.volumesTakenEverywhere(driver)));
+  if (taken === Number.POSITIVE_INFINITY) return undefined;
+  const nodes = VolumeNodes.of(cache);
+  return taken < state.size ? nodes.all : nodes.byVolumes.above(taken - state.size);
 }
 
 function isAnyCounted({ shape }: PodInfo): boolean {

@@ -2,6 +2,7 @@ import type { PersistentVolumeClaim, StorageClass } from "../../api/objects.js";
 import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
+import { apartForClaims } from "./volume-binding-groups.js";
 import {
   claimsOf,
   classOf,
@@ -10,9 +11,12 @@ import {
   isFullyBound,
   NO_PROVISIONER,
   notFound,
+  type PodClaims,
   SELECTED_NODE,
+  volumesKeptFor,
   whyNotOwned,
 } from "./volume-claims.js";
+import { withVolumeRule } from "./volume-groups.js";
 
 const NAME = "VolumeBinding";
 
@@ -31,17 +35,8 @@ export const volumeBinding: PluginFactory = {
   description:
     "Refuses nodes that the pod's volumes do not reach, and where its unbound claims could not be satisfied.",
   origin: "kubernetes",
-  create,
+  create: () => withVolumeRule(create(), apartForClaims),
 };
-
-/** The pod's claims, sorted out. */
-export interface PodClaims {
-  readonly bound: readonly PersistentVolumeClaim[];
-  /** Unbound ones that wait for their first consumer, smallest request first. */
-  readonly delayed: readonly PersistentVolumeClaim[];
-  /** Volumes that a delayed claim of the class could get, by class. */
-  readonly candidates: ReadonlyMap<string, readonly VolumeInfo[]>;
-}
 
 /** What would be done for the pod's delayed claims on a node. */
 export interface PodVolumes {
@@ -99,11 +94,10 @@ export function sortOut(volumes: VolumesView, pod: PodInfo): PodClaims | string 
   if (!unbound.every(isDelayed)) return "pod has unbound immediate PersistentVolumeClaims";
   const bySize = (a: PersistentVolumeClaim, b: PersistentVolumeClaim) =>
     a.spec.storage < b.spec.storage ? -1 : a.spec.storage > b.spec.storage ? 1 : 0;
-  const classes = new Set(unbound.map(classOf));
   return {
     bound: claims.filter(isFullyBound),
     delayed: unbound.sort(bySize),
-    candidates: new Map(Array.from(classes, (name) => [name, volumes.volumesOfClass(name)])),
+    kept: new Map(unbound.map((claim) => [claim, volumesKeptFor(volumes, claim)])),
   };
 }
 
@@ -131,7 +125,7 @@ function whyUnusable(
 /** What the claims would get on the node, or the reasons why they cannot have it (binder.go, FindPodVolumes). */
 export function findPodVolumes(
   volumes: VolumesView,
-  { bound, delayed, candidates }: PodClaims,
+  { bound, delayed, kept }: PodClaims,
   node: NodeInfo,
 ): PodVolumes | string[] {
   const reasons = boundConflicts(volumes, bound, node);
@@ -151,7 +145,8 @@ export function findPodVolumes(
       provisions.push(claim);
       continue;
     }
-    const volume = findMatchingVolume(claim, candidates.get(classOf(claim)) ?? [], node, chosen, true);
+    const candidates = [...(kept.get(claim) ?? []), ...volumes.unclaimedVolumes(classOf(claim), node)];
+    const volume = findMatchingVolume(claim, candidates, node, chosen, true);
     if (volume === undefined) unmatched.push(claim);
     else {
       chosen.add(volume);

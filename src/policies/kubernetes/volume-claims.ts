@@ -13,6 +13,15 @@ export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
 export type ClaimVolume = Exclude<PodVolume, { readonly kind: "disk" }>;
 
+/** The pod's claims, sorted out. */
+export interface PodClaims {
+  readonly bound: readonly PersistentVolumeClaim[];
+  /** Unbound ones that wait for their first consumer, smallest request first. */
+  readonly delayed: readonly PersistentVolumeClaim[];
+  /** The volumes that are kept for each of those. */
+  readonly kept: ReadonlyMap<PersistentVolumeClaim, readonly VolumeInfo[]>;
+}
+
 export function isClaim(volume: PodVolume): volume is ClaimVolume {
   return volume.kind !== "disk";
 }
@@ -67,6 +76,14 @@ export function isForClaim({ claimRef }: PersistentVolume, { metadata }: Persist
   if (claimRef === undefined) return false;
   if (claimRef.name !== metadata.name || claimRef.namespace !== metadata.namespace) return false;
   return claimRef.uid === "" || claimRef.uid === metadata.uid;
+}
+
+/** Volumes of the claim's class that are kept for a claim of its name. Beside unclaimed ones it can get no others. */
+export function volumesKeptFor(volumes: VolumesView, claim: PersistentVolumeClaim): readonly VolumeInfo[] {
+  const { namespace, name } = claim.metadata;
+  return volumes
+    .volumesKeptFor(namespace, name)
+    .filter(({ object }) => object.storageClassName === classOf(claim));
 }
 
 /**

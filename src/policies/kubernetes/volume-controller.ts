@@ -16,7 +16,14 @@ import { assert } from "../../assert.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
 import type { VolumeInfo, VolumesView, VolumeTable } from "../framework/volumes.js";
 import { findPodVolumes, sortOut } from "./volume-binding.js";
-import { BIND_COMPLETED, classOf, findMatchingVolume, isForClaim, NO_PROVISIONER } from "./volume-claims.js";
+import {
+  BIND_COMPLETED,
+  classOf,
+  findMatchingVolume,
+  isForClaim,
+  NO_PROVISIONER,
+  volumesKeptFor,
+} from "./volume-claims.js";
 
 /**
  * Binds the claims that no controller has said anything of yet (manifests; a snapshot's claims have a phase): claims
@@ -25,8 +32,7 @@ import { BIND_COMPLETED, classOf, findMatchingVolume, isForClaim, NO_PROVISIONER
  */
 export function bindImmediateClaims(table: VolumeTable): void {
   const byDefault = [...table.storageClasses].find(({ isDefault }) => isDefault)?.metadata.name;
-  for (const given of [...table.claims]) {
-    if (given.phase !== undefined) continue;
+  for (const given of table.unseenClaims) {
     const named = given.spec.storageClassName !== undefined || byDefault === undefined;
     const claim = named ? given : { ...given, spec: { ...given.spec, storageClassName: byDefault } };
     const volume = immediateVolume(table, claim);
@@ -45,7 +51,8 @@ function immediateVolume(table: VolumeTable, claim: PersistentVolumeClaim): Volu
   }
   const storageClass = table.storageClass(classOf(claim));
   const delayed = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
-  const candidates = table.volumesOfClass(classOf(claim));
+  const unclaimed = delayed ? [] : table.unclaimedVolumes(classOf(claim));
+  const candidates = [...volumesKeptFor(table, claim), ...unclaimed];
   const found = findMatchingVolume(claim, candidates, undefined, new Set(), delayed);
   if (found !== undefined || delayed || storageClass === undefined || !canProvision(storageClass))
     return found;

@@ -1,4 +1,6 @@
 import type { InTreeDisk } from "../../api/objects.js";
+import type { SchedulerCache } from "../framework/cache.js";
+import { followPods } from "../framework/follow-pods.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection, SchedulerView } from "../framework/types.js";
 import { claimNameOf } from "../framework/volumes.js";
@@ -29,7 +31,7 @@ export const volumeRestrictions: PluginFactory = {
   description:
     "Refuses nodes where a disk of the pod is mounted already, and all nodes while its ReadWriteOncePod claim is in use.",
   origin: "kubernetes",
-  create,
+  create: (_args, { cache }) => create(cache),
 };
 
 interface RestrictionsState {
@@ -40,7 +42,17 @@ interface RestrictionsState {
   uses: number;
 }
 
-function create(): Plugin<RestrictionsState> {
+function create(cache: SchedulerCache | undefined): Plugin<RestrictionsState> {
+  /** Counted from the first pod with such a claim on. */
+  let counted: ReadonlyMap<string, number> | undefined;
+  const usesOf = (view: SchedulerView, pod: PodInfo, claims: ReadonlySet<string>): number => {
+    // An overlay has pods that the cache knows nothing of.
+    if (cache === undefined || view !== cache) return usesInCluster(view, pod, claims);
+    counted ??= countUses(cache);
+    let uses = 0;
+    for (const name of claims) uses += counted.get(`${pod.shape.namespace}/${name}`) ?? 0;
+    return uses;
+  };
   return {
     name: NAME,
     dependsOn: "cluster",
@@ -53,7 +65,7 @@ function create(): Plugin<RestrictionsState> {
         if (claim === undefined) return { kind: "reject", rejection: missing(name) };
         if (claim.spec.accessModes.includes("ReadWriteOncePod")) claims.add(name);
       }
-      const uses = claims.size === 0 ? 0 : usesInCluster(view, pod, claims);
+      const uses = claims.size === 0 ? 0 : usesOf(view, pod, claims);
       if (disks.length === 0 && uses === 0) return SKIP;
       return { kind: "state", state: { disks, claims, uses } };
     },
@@ -87,6 +99,21 @@ function disksOf({ volumes }: PodInfo["shape"]): readonly InTreeDisk[] {
 
 function missing(claimName: string): Rejection {
   return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [notFound(claimName)] };
+}
+
+/** How often pods on live nodes use each claim, by `namespace/name`: kept as they come and go. */
+function countUses(cache: SchedulerCache): ReadonlyMap<string, number> {
+  const uses = new Map<string, number>();
+  followPods(cache, {
+    pod({ name, shape }, by) {
+      for (const volume of shape.volumes) {
+        if (!isNamedClaim(volume)) continue;
+        const claim = `${shape.namespace}/${claimNameOf(volume, name)}`;
+        uses.set(claim, (uses.get(claim) ?? 0) + by);
+      }
+    },
+  });
+  return uses;
 }
 
 function usesInCluster(view: SchedulerView, pod: PodInfo, claims: ReadonlySet<string>): number {

@@ -1,0 +1,139 @@
+/** Volume objects by chance, of every kind that a decision reads. */
+import type {
+  NodeSelectorRequirement,
+  NodeSelectorTerm,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  VolumeObject,
+} from "../../src/api/objects.js";
+import { RandomStreams } from "../../src/engine/random.js";
+import { NO_PROVISIONER, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
+import { selector } from "./small-cluster.js";
+import { claim, csiNode, GIB, meta, storageClass, volume, within } from "./small-volumes.js";
+
+const DRIVER = "csi.example.com";
+
+/** Classes by what their volumes look at; the last three make their own. */
+const CLASSES = ["local", "zonal", "mixed", "anywhere", "restricted", "measured"] as const;
+
+/** A claim's class follows from its number, so that volumes can be kept for it before it is there. */
+function classOf(claimName: string): string {
+  return CLASSES[Number(claimName.slice("claim-".length)) % CLASSES.length] as string;
+}
+
+export class RandomVolumes {
+  readonly #chance;
+  readonly #nodes: number;
+
+  /** Nodes are called n0, n1 and so on. */
+  constructor(seed: number, nodes: number) {
+    this.#chance = new RandomStreams(`volumes/${seed}`).stream("objects");
+    this.#nodes = nodes;
+  }
+
+  below(bound: number): number {
+    return this.#chance.below(bound);
+  }
+
+  pick<T>(...of: readonly T[]): T {
+    return of[this.below(of.length)] as T;
+  }
+
+  labels(node: number): Record<string, string> {
+    return {
+      [LABEL_HOSTNAME]: `n${node}`,
+      [LABEL_ZONE]: this.pick("a", "b", "c"),
+      rack: this.pick("r1", "r2"),
+      power: this.pick("p1", "p2"),
+      // Nearly as fine as a host's name, but shared, and missing here and there.
+      ...(this.below(8) > 0 && { shelf: `s${node >> 1}` }),
+    };
+  }
+
+  /** `limit`: the least that a node's driver has; undefined: none has any. */
+  objects(limit: number | undefined): VolumeObject[] {
+    const nodes = Array.from({ length: this.#nodes }, (_, node) => `n${node}`);
+    return [
+      ...CLASSES.slice(0, 3).map((name) => storageClass(name, { provisioner: NO_PROVISIONER })),
+      storageClass("anywhere"),
+      storageClass("restricted", { allowedTopologies: [[{ key: "power", values: ["p1"] }]] }),
+      storageClass("measured", { provisioner: "measured" }),
+      { kind: "CSIDriver", metadata: meta("measured"), storageCapacity: true },
+      ...nodes.flatMap((node): VolumeObject[] => [
+        csiNode(node, limit === undefined ? limit : limit + this.below(2), [this.pick(LABEL_ZONE, "shelf")]),
+        ...(this.below(3) === 0 ? [this.#room(node)] : []),
+        ...(this.below(4) === 0 ? [this.#attachment(node)] : []),
+        this.volume(),
+        this.volume(),
+      ]),
+    ];
+  }
+
+  /** Names come again: it may take the place of another. */
+  volume(): PersistentVolume {
+    const name = this.#volumeName();
+    const keptFor = this.below(3) === 0 ? this.claimName() : undefined;
+    const storageClassName =
+      keptFor === undefined
+        ? this.pick("local", "local", "zonal", "mixed")
+        : this.pick("local", classOf(keptFor));
+    const nodeAffinity = this.#affinity(storageClassName);
+    return volume(name, {
+      storageClassName,
+      storage: GIB * this.pick(1n, 2n, 3n),
+      csi: { driver: DRIVER, volumeHandle: name },
+      ...(nodeAffinity !== undefined && { nodeAffinity }),
+      ...(keptFor !== undefined && { claimRef: { namespace: "default", name: keptFor, uid: "" } }),
+    });
+  }
+
+  claimName(): string {
+    return `claim-${this.below(2 * this.#nodes)}`;
+  }
+
+  claim(name: string): PersistentVolumeClaim {
+    const accessModes = [this.below(5) === 0 ? "ReadWriteOncePod" : "ReadWriteOnce"] as const;
+    if (this.below(4) === 0) return claim(name, { accessModes, volumeName: this.#volumeName() });
+    const annotations = this.below(12) === 0 ? { [SELECTED_NODE]: this.#node() } : {};
+    const spec = { accessModes, storageClassName: classOf(name), storage: GIB * this.pick(1n, 2n) };
+    return claim(name, spec, { metadata: { annotations } });
+  }
+
+  #node(): string {
+    return `n${this.below(this.#nodes)}`;
+  }
+
+  #volumeName(): string {
+    return `pv-${this.below(2 * this.#nodes)}`;
+  }
+
+  #room(node: string): VolumeObject {
+    const place = { storageClassName: "measured", nodeTopology: selector({ [LABEL_HOSTNAME]: node }) };
+    return { kind: "CSIStorageCapacity", metadata: meta(node), volumeMax: GIB * this.pick(1n, 2n), ...place };
+  }
+
+  #attachment(nodeName: string): VolumeObject {
+    const attached = { attacher: DRIVER, nodeName, persistentVolumeName: this.#volumeName() };
+    return { kind: "VolumeAttachment", metadata: meta(nodeName), ...attached };
+  }
+
+  #affinity(className: string): readonly NodeSelectorTerm[] | undefined {
+    const host = within(LABEL_HOSTNAME, this.#node());
+    const zone = this.pick(within(LABEL_ZONE, "a"), within("rack", "r1"));
+    if (className !== "mixed") return className === "zonal" ? zone : host;
+    const not = (key: string, value: string): NodeSelectorRequirement => ({
+      key,
+      operator: "NotIn",
+      values: [value],
+    });
+    return this.pick<readonly NodeSelectorTerm[] | undefined>(
+      undefined,
+      [...host, ...zone],
+      within("shelf", `s${this.below(this.#nodes >> 1)}`, `s${this.below(this.#nodes >> 1)}`),
+      [{ matchExpressions: [...zone, ...host].flatMap((term) => term.matchExpressions), matchFields: [] }],
+      [{ matchExpressions: [not(LABEL_HOSTNAME, this.#node())], matchFields: [] }],
+      [{ matchExpressions: [], matchFields: [not("metadata.name", this.#node())] }],
+    );
+  }
+}
