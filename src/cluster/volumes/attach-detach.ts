@@ -6,6 +6,7 @@
  */
 import { isTerminal } from "../../api/pods.js";
 import { TAINT_OUT_OF_SERVICE } from "../../api/well-known.js";
+import { VolumeIndex } from "../../policies/framework/volume-index.js";
 import { MINUTE, type Micros } from "../../units/time.js";
 import { isTerminating } from "../controllers/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
@@ -20,7 +21,7 @@ interface Attachment {
   readonly id: number;
   /** `namespace/claim`. */
   readonly claim: string;
-  /** Node that has it, or -1. */
+  /** Node that has it, or -1. Changed by `#put` alone. */
   node: number;
   /** Pods that are bound and name it, in order of binding, until they are gone or have ended. */
   readonly pods: Set<PodRecord>;
@@ -36,7 +37,7 @@ export class AttachDetachController implements Controller {
   readonly #core: ClusterCore;
   readonly #attachable: AttachableVolumes;
   readonly #volumes: Attachment[] = [];
-  readonly #byClaim = new Map<string, Attachment>();
+  readonly #byClaim = new VolumeIndex<Attachment>(({ node }) => (node < 0 ? [] : [String(node)]));
   readonly #listeners: ((pod: PodRecord) => void)[] = [];
   #leading = false;
 
@@ -66,7 +67,7 @@ export class AttachDetachController implements Controller {
       for (const volume of this.#volumesOf(pod)) {
         volume.pods.add(pod);
         if (pod.phase !== "Running") continue;
-        volume.node = pod.node;
+        this.#put(volume, pod.node);
         volume.mounted.add(pod.id);
       }
     }
@@ -97,7 +98,7 @@ export class AttachDetachController implements Controller {
         return;
       case "nodeReady":
       case "nodeTaints":
-        for (const volume of this.#volumes) if (volume.node === change.node) this.#consider(volume);
+        for (const volume of this.#volumesAt(change.node)) this.#consider(volume);
         return;
       default:
         return;
@@ -124,8 +125,7 @@ export class AttachDetachController implements Controller {
 
   /** The node runs anew: nothing is mounted there until its pods start again. */
   rebooted(node: number): void {
-    for (const volume of this.#volumes) {
-      if (volume.node !== node) continue;
+    for (const volume of this.#volumesAt(node)) {
       volume.mounted.clear();
       this.#consider(volume);
     }
@@ -194,7 +194,7 @@ export class AttachDetachController implements Controller {
     const { sim, noise, model } = this.#core;
     const { attachUs, detachUs } = model.controlPlane.controllerManager;
     volume.busy = busy;
-    volume.node = node;
+    this.#put(volume, node);
     const delay = noise.us(`volume/${busy}`, busy === "attaching" ? attachUs : detachUs);
     sim.after(delay, sim.kinds["volume-moved"], volume.id);
   }
@@ -205,7 +205,7 @@ export class AttachDetachController implements Controller {
     volume.unwantedUs = -1;
     if (busy === "detaching") {
       this.#core.observer.condition(`volume/${volume.claim}`, undefined);
-      volume.node = -1;
+      this.#put(volume, -1);
       volume.mounted.clear();
     } else {
       for (const pod of volume.pods) {
@@ -213,6 +213,16 @@ export class AttachDetachController implements Controller {
       }
     }
     this.#consider(volume);
+  }
+
+  #put(volume: Attachment, node: number): void {
+    volume.node = node;
+    this.#byClaim.set(volume.claim, volume);
+  }
+
+  /** By id. A copy: they may move meanwhile. */
+  #volumesAt(node: number): Attachment[] {
+    return [...this.#byClaim.under(String(node))];
   }
 
   #volumesOf(pod: PodRecord): Attachment[] {
