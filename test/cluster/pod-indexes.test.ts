@@ -44,11 +44,11 @@ describe("indexes over pods", () => {
       for (const replicaSet of store.replicaSets) {
         const active = [...replicaSet.pods].filter(isActive);
         const readyReplicas = active.filter((pod) => pod.ready).length;
-        expect(counts.settledStatus(replicaSet, true)).toMatchObject({
+        expect(counts.settledStatus(replicaSet, cluster.sim.now, true)).toMatchObject({
           replicas: active.length,
           readyReplicas,
         });
-        const settled = counts.settledStatus(replicaSet);
+        const settled = counts.settledStatus(replicaSet, cluster.sim.now);
         if (active.length !== replicaSet.replicas) expect(settled).toBeUndefined();
         else expect(settled).toMatchObject({ replicas: active.length, readyReplicas });
       }

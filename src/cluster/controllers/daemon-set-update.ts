@@ -4,12 +4,29 @@
  */
 import { resolveIntOrPercent } from "../../api/int-or-percent.js";
 import { isTerminal } from "../../api/pods.js";
+import { present } from "../../assert.js";
 import type { Micros } from "../../units/time.js";
 import type { DaemonSetRecord, PodRecord } from "../records.js";
+import type { Marks } from "./marks.js";
 import { isAvailable, isTerminating } from "./pods.js";
 
-/** The set's pods by node, terminating ones included, in order of creation. */
-export type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;
+/** What the pods of a node mean to an update. */
+export type UpdateMark =
+  /** It has an old pod and no new one: available or not. */
+  | "oldUp"
+  | "oldDown"
+  /** Without a surge it counts as unavailable. */
+  | "down"
+  /** The others are for a surge. Its old pod, or else its new one, is available. */
+  | "serving"
+  /** It has a pod more than it will keep, and that has to be waited for. */
+  | "surging"
+  /** Its old pod goes at once, or as soon as the others make up for it: none should be there. */
+  | "spent"
+  | "misplaced"
+  /** It gets a new pod beside the old one: at once, or in its turn. */
+  | "urgent"
+  | "due";
 
 export interface UpdateStep {
   readonly remove: readonly PodRecord[];
@@ -22,70 +39,56 @@ export function maySurge({ onDelete, maxSurge }: DaemonSetRecord): boolean {
   return !onDelete && resolveIntOrPercent(maxSurge, 1, "up") > 0;
 }
 
-/** What a sync does for the update once every node has the pods that it should have; `wanted`: how many nodes those are. */
+/** `pods`: all on one node, terminating ones included, in order of creation. `run`: the node should have one. */
+export function updateMarksOf(
+  set: DaemonSetRecord,
+  pods: readonly PodRecord[],
+  run: boolean,
+  now: Micros,
+): UpdateMark[] {
+  const available = (pod: PodRecord | undefined): boolean =>
+    pod !== undefined && isAvailable(pod, set.minReadySeconds, now);
+  const { fresh, old, excess } = pairOn(set, pods);
+  if (excess) return ["down", "surging"];
+  if (old === undefined) return available(fresh) ? ["serving"] : ["down"];
+  if (fresh !== undefined) {
+    const marks: UpdateMark[] = ["down", available(fresh) ? "spent" : "surging"];
+    return available(old) ? [...marks, "serving"] : marks;
+  }
+  return available(old)
+    ? ["oldUp", "serving", run ? "due" : "misplaced"]
+    : ["oldDown", "down", run ? "urgent" : "spent"];
+}
+
+/**
+ * What a sync does for the update once every node has the pods that it should have. `nodes` are taken in the order of their ids,
+ * for which `podsOf` gives their pods. `wanted`: how many nodes should have one. `most`: of deletions, and of creations.
+ */
 export function updateStep(
   set: DaemonSetRecord,
-  byNode: PodsByNode,
-  wanted: number,
-  now: Micros,
-  runsOn: (node: number) => boolean,
+  nodes: Marks<UpdateMark>,
+  podsOf: (id: number) => readonly PodRecord[],
+  { wanted, most }: { readonly wanted: number; readonly most: number },
 ): UpdateStep {
+  const count = (mark: UpdateMark): number => nodes.with(mark).size;
+  /** The old pods of all nodes with one mark, and of `more` with another. */
+  const oldPods = (all: UpdateMark, some: UpdateMark, more: number): PodRecord[] => {
+    const first = nodes.with(all).lowest(most);
+    return [...first, ...nodes.with(some).lowest(Math.min(more, most - first.length))].map((id) =>
+      present(pairOn(set, podsOf(id)).old, "such a node has an old pod"),
+    );
+  };
   const surge = resolveIntOrPercent(set.maxSurge, wanted, "up");
-  if (surge > 0) return surgeStep(set, byNode, { surge, wanted }, now, runsOn);
+  if (surge > 0) {
+    return {
+      remove: oldPods("spent", "misplaced", count("serving") - wanted),
+      create: oldPods("urgent", "due", surge - count("surging")).map(({ onlyNode }) => onlyNode),
+    };
+  }
   // The API server takes no set that may change nothing; one from elsewhere updates one at a time.
   const unavailable = Math.max(1, resolveIntOrPercent(set.maxUnavailable, wanted, "up"));
-  return { remove: replaced(set, byNode, unavailable, now), create: [] };
-}
-
-/** Old pods that are out of service, and so many more that no more than `unavailable` nodes are without. */
-function replaced(set: DaemonSetRecord, byNode: PodsByNode, unavailable: number, now: Micros): PodRecord[] {
-  const broken: PodRecord[] = [];
-  const candidates: PodRecord[] = [];
-  let down = 0;
-  for (const pods of byNode.values()) {
-    const { fresh, old, excess } = pairOn(set, pods);
-    const one = fresh ?? old;
-    if (excess || one === undefined || (fresh !== undefined && old !== undefined)) down++;
-    else if (isAvailable(one, set.minReadySeconds, now)) {
-      if (old !== undefined) candidates.push(old);
-    } else {
-      if (old !== undefined) broken.push(old);
-      down++;
-    }
-  }
-  return [...broken, ...candidates.slice(0, Math.max(0, unavailable - down))];
-}
-
-function surgeStep(
-  set: DaemonSetRecord,
-  byNode: PodsByNode,
-  limits: { readonly surge: number; readonly wanted: number },
-  now: Micros,
-  runsOn: (node: number) => boolean,
-): UpdateStep {
-  const available = (pod: PodRecord): boolean => isAvailable(pod, set.minReadySeconds, now);
-  const remove: PodRecord[] = [];
-  /** Old pods where none should be: they stay until the others make up for them. */
-  const misplaced: PodRecord[] = [];
-  const create: number[] = [];
-  const candidates: number[] = [];
-  let surging = 0;
-  let serving = 0;
-  for (const [node, pods] of byNode) {
-    const { fresh, old, excess } = pairOn(set, pods);
-    const one = old ?? fresh;
-    if (excess) surging++;
-    else if (one !== undefined && available(one)) serving++;
-    if (excess || old === undefined) continue;
-    if (fresh !== undefined) {
-      if (available(fresh)) remove.push(old);
-      else surging++;
-    } else if (runsOn(node)) (available(old) ? candidates : create).push(node);
-    else (available(old) ? misplaced : remove).push(old);
-  }
-  remove.push(...misplaced.slice(0, Math.max(0, serving - limits.wanted)));
-  create.push(...candidates.slice(0, Math.max(0, limits.surge - surging)));
-  return { remove, create };
+  // Old pods that are out of service, and so many more that no more than `unavailable` nodes are without.
+  return { remove: oldPods("oldDown", "oldUp", unavailable - count("down")), create: [] };
 }
 
 /** Pods that a surging set has too many on a node: more than an old and a new one, or an old one that is done with. */
@@ -101,7 +104,7 @@ export function surplusOfSurge(set: DaemonSetRecord, pods: readonly PodRecord[],
 }
 
 /** The new and the old pod of a node; `excess`: there are several of one kind (findUpdatedPodsOnNode). */
-function pairOn(
+export function pairOn(
   set: DaemonSetRecord,
   pods: readonly PodRecord[],
 ): { readonly fresh?: PodRecord; readonly old?: PodRecord; readonly excess: boolean } {

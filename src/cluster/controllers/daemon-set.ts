@@ -1,7 +1,6 @@
 /** The DaemonSet controller (pkg/controller/daemon): one pod on each node that fits, and none is moved. */
 
 import type { Toleration } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
 import { isTolerated } from "../../api/tolerations.js";
 import {
   TAINT_DISK_PRESSURE,
@@ -12,14 +11,16 @@ import {
   TAINT_UNREACHABLE,
   TAINT_UNSCHEDULABLE,
 } from "../../api/well-known.js";
+import { present } from "../../assert.js";
 import { compileRequiredNodeAffinity, type NodePredicate } from "../../policies/framework/node-selector.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { DaemonSetRecord, PodRecord } from "../records.js";
+import type { DaemonSetRecord } from "../records.js";
 import type { ClusterStore } from "../store.js";
 import type { ApiChange, NewPod } from "../writes.js";
 import { ControllerLoop } from "./controller-loop.js";
-import { maySurge, type PodsByNode, surplusOfSurge, updateStep } from "./daemon-set-update.js";
-import { isTerminating } from "./pods.js";
+import { DaemonSetNodes, type Eligibility } from "./daemon-set-nodes.js";
+import type { UpdateStep } from "./daemon-set-update.js";
+import { PodPlaces } from "./pod-places.js";
 import type { WorkQueues } from "./work-queue.js";
 
 /** Creations or deletions of one sync at most (daemon.BurstReplicas). */
@@ -47,12 +48,6 @@ function daemonToleration(key: string, effect: "NoSchedule" | "NoExecute"): Tole
   return { key, operator: "Exists", value: "", effect };
 }
 
-/** Whether a node should get a pod, and may keep the one it has. */
-interface Eligibility {
-  readonly run: boolean;
-  readonly keep: boolean;
-}
-
 export class DaemonSetController implements Controller {
   readonly name = "daemonset-controller";
   readonly #core: ClusterCore;
@@ -61,20 +56,28 @@ export class DaemonSetController implements Controller {
   /** By set, then node; an entry is empty after its node's taints changed. */
   readonly #eligible: (Eligibility | undefined)[][] = [];
   readonly #affinity: (NodePredicate | undefined)[] = [];
+  /** By set. */
+  readonly #places: readonly PodPlaces[];
+  #nodes: readonly DaemonSetNodes[] = [];
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
+    this.#places = PodPlaces.follow(core.store, "DaemonSet");
     const sync = (id: number, done: (ok: boolean) => void): void => this.#sync(id, done);
     this.#loop = new ControllerLoop(core, queues, this.name, sync, { workers: WORKERS });
   }
 
   start(centre: number): void {
-    const sets = this.#core.store.daemonSets;
+    const { store } = this.#core;
+    const sets = store.daemonSets;
     this.#statuses.clear();
     sets.forEach(({ id, template: { spec } }) => {
       this.#eligible[id] = [];
       this.#affinity[id] = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
     });
+    this.#nodes = sets.map(
+      (set) => new DaemonSetNodes(store, set, this.#placesOf(set), (node) => this.#eligibility(set, node)),
+    );
     this.#loop.start(centre, sets.length);
   }
 
@@ -114,18 +117,21 @@ export class DaemonSetController implements Controller {
     if (row === undefined || before === undefined) return;
     row[node] = undefined;
     const after = this.#eligibility(set, node);
-    if (before.run !== after.run || before.keep !== after.keep) this.#loop.queue.add(set.id);
+    if (before.run === after.run && before.keep === after.keep) return;
+    this.#placesOf(set).touch(node);
+    this.#loop.queue.add(set.id);
   }
 
   #sync(id: number, done: (ok: boolean) => void): void {
     const set = this.#core.store.daemonSet(id);
-    const byNode = podsByNode(set);
     const finish = (ok: boolean): void => (ok ? this.#writeStatus(set, done) : done(false));
     if (!this.#loop.expectations.satisfied(id)) {
       finish(true);
       return;
     }
-    const { missing, surplus } = this.#manage(set, byNode);
+    const { now } = this.#core.sim;
+    const nodes = present(this.#nodes[id], "who syncs has started");
+    const { missing, surplus } = nodes.manage(now, BURST_REPLICAS);
     this.#loop.createPods(
       id,
       missing.length,
@@ -133,55 +139,26 @@ export class DaemonSetController implements Controller {
       (created) => {
         this.#loop.deletePods(id, surplus, (deleted) => {
           const quiet = missing.length === 0 && surplus.length === 0;
-          if (!(created && deleted && quiet) || set.onDelete || isUpdated(set)) finish(created && deleted);
-          else this.#update(set, byNode, finish);
+          const isUpdated = this.#placesOf(set).ofRevision(set.revision) === set.pods.size;
+          if (!(created && deleted && quiet) || set.onDelete || isUpdated) finish(created && deleted);
+          else this.#update(set, nodes.update(now, BURST_REPLICAS), finish);
         });
       },
     );
   }
 
-  /** Nodes without their pod, and pods that should not be (podsShouldBeOnNode). */
-  #manage(
-    set: DaemonSetRecord,
-    byNode: ReadonlyMap<number, readonly PodRecord[]>,
-  ): { missing: number[]; surplus: PodRecord[] } {
-    const missing: number[] = [];
-    const surplus: PodRecord[] = [];
-    const surging = maySurge(set);
-    for (const { id: node } of this.#core.store.nodes) {
-      const pods = byNode.get(node) ?? [];
-      const { run, keep } = this.#eligibility(set, node);
-      if (run && pods.length === 0) missing.push(node);
-      let kept = 0;
-      for (const pod of pods) {
-        if (isTerminating(pod)) continue;
-        if (!keep || isTerminal(pod) || (kept > 0 && !surging)) surplus.push(pod);
-        else kept++;
-      }
-      if (surging && keep) surplus.push(...surplusOfSurge(set, pods, this.#core.sim.now));
-    }
-    missing.length = Math.min(missing.length, BURST_REPLICAS);
-    surplus.length = Math.min(surplus.length, BURST_REPLICAS);
-    return { missing, surplus };
-  }
-
   /** A rolling update's next step. */
-  #update(set: DaemonSetRecord, byNode: PodsByNode, done: (ok: boolean) => void): void {
-    const runsOn = (node: number): boolean => this.#eligibility(set, node).run;
-    const { remove, create } = updateStep(set, byNode, this.#wanted(set), this.#core.sim.now, runsOn);
-    const nodes = create.slice(0, BURST_REPLICAS);
+  #update(set: DaemonSetRecord, { remove, create }: UpdateStep, done: (ok: boolean) => void): void {
     this.#loop.createPods(
       set.id,
-      nodes.length,
-      (index) => newPodOf(this.#core.store, set, nodes[index] ?? 0),
-      (created) =>
-        this.#loop.deletePods(set.id, remove.slice(0, BURST_REPLICAS), (deleted) => done(created && deleted)),
+      create.length,
+      (index) => newPodOf(this.#core.store, set, create[index] ?? 0),
+      (created) => this.#loop.deletePods(set.id, remove, (deleted) => done(created && deleted)),
     );
   }
 
-  /** Nodes that should run a pod. */
-  #wanted(set: DaemonSetRecord): number {
-    return this.#core.store.nodes.filter(({ id }) => this.#eligibility(set, id).run).length;
+  #placesOf({ id }: DaemonSetRecord): PodPlaces {
+    return present(this.#places[id], "each set's pods are followed");
   }
 
   #eligibility(set: DaemonSetRecord, node: number): Eligibility {
@@ -213,14 +190,9 @@ export class DaemonSetController implements Controller {
   }
 
   #writeStatus(set: DaemonSetRecord, done: (ok: boolean) => void): void {
-    let ready = 0;
-    let updated = 0;
-    for (const pod of set.pods) {
-      if (pod.ready) ready++;
-      if (pod.revision === set.revision) updated++;
-    }
-    this.#loop.lookWhenAvailable(set.id, set.pods, set.minReadySeconds);
-    const status = [set.revision, set.pods.size, ready, updated].join();
+    const places = this.#placesOf(set);
+    this.#loop.lookWhenAvailable(set.id, places.ripening(this.#core.sim.now), set.minReadySeconds);
+    const status = [set.revision, set.pods.size, places.ready, places.ofRevision(set.revision)].join();
     if (this.#statuses.get(set.id) === status) {
       done(true);
       return;
@@ -230,17 +202,6 @@ export class DaemonSetController implements Controller {
       done(outcome === "ok");
     });
   }
-}
-
-/** Terminating pods included: their node gets no second pod until they are gone. In order of creation. */
-function podsByNode(set: DaemonSetRecord): Map<number, PodRecord[]> {
-  const byNode = new Map<number, PodRecord[]>();
-  for (const pod of set.pods) {
-    const pods = byNode.get(pod.onlyNode);
-    if (pods === undefined) byNode.set(pod.onlyNode, [pod]);
-    else pods.push(pod);
-  }
-  return byNode;
 }
 
 function newPodOf(store: ClusterStore, set: DaemonSetRecord, node: number): NewPod {
@@ -258,10 +219,4 @@ function newPodOf(store: ClusterStore, set: DaemonSetRecord, node: number): NewP
     onlyNode: node,
     durationUs: Number.POSITIVE_INFINITY,
   };
-}
-
-/** Every pod is of the latest template. */
-function isUpdated(set: DaemonSetRecord): boolean {
-  for (const pod of set.pods) if (pod.revision !== set.revision) return false;
-  return true;
 }

@@ -72,8 +72,10 @@ export class ReplicaSetController implements Controller {
   #sync(id: number, done: (ok: boolean) => void): void {
     const replicaSet = this.#core.store.replicaSet(id);
     const isWaiting = !this.#loop.expectations.satisfied(id);
-    const settled = this.#isBehind(id) ? undefined : this.#counts.settledStatus(replicaSet, isWaiting);
+    const { now } = this.#core.sim;
+    const settled = this.#isBehind(id) ? undefined : this.#counts.settledStatus(replicaSet, now, isWaiting);
     if (settled !== undefined) {
+      this.#loop.lookWhenAvailable(id, this.#counts.ripening(id, now), replicaSet.minReadySeconds);
       this.#writeStatus(replicaSet, settled, done);
       return;
     }

@@ -1,0 +1,138 @@
+/** Controllers that look only at what has changed do what they would after a walk over all pods. */
+import { describe, expect, it } from "vitest";
+import { DaemonSetNodes, type Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
+import { PodPlaces } from "../../../src/cluster/controllers/pod-places.js";
+import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
+import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
+import { type Action, StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
+import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/records.js";
+import type { Micros } from "../../../src/units/time.js";
+import { daemonSet, replicaSet, statefulSet } from "../workload-harness.js";
+import { daemonSetByWalk } from "./daemon-set-walk.js";
+import { PLACES, RandomPods } from "./random-pods.js";
+import { statefulSetByWalk } from "./stateful-set-walk.js";
+
+const STEPS = 120;
+const ids = (pods: Iterable<PodRecord>): number[] => Array.from(pods, ({ id }) => id);
+const rising = (pods: Iterable<PodRecord>): number[] => ids(pods).sort((a, b) => a - b);
+
+function expectCounts(places: PodPlaces, set: DaemonSetRecord | StatefulSetRecord, now: Micros): void {
+  const ready = [...set.pods].filter((pod) => pod.ready);
+  const updated = [...set.pods].filter((pod) => pod.revision === set.revision);
+  expect([
+    places.ready,
+    places.ofRevision(set.revision),
+    places.stayingOfRevision(set.revision),
+    rising(places.ripening(now)),
+  ]).toEqual([
+    ready.length,
+    updated.length,
+    updated.filter((pod) => !isTerminating(pod)).length,
+    ids(ready.filter((pod) => !isAvailable(pod, set.minReadySeconds, now))),
+  ]);
+}
+
+describe("a sync that looks at what has changed", () => {
+  it("does for a DaemonSet what a walk over all nodes does", () => {
+    let updates = 0;
+    for (let seed = 0; seed < 30; seed++) {
+      const life = new RandomPods(seed, "DaemonSet", (pick) =>
+        daemonSet("one", {
+          maxSurge: pick({ absolute: 0 }, { absolute: 0 }, { absolute: 2 }, { percent: 30 }),
+          maxUnavailable: pick({ absolute: 1 }, { percent: 50 }),
+          minReadySeconds: pick(0, 3),
+        }),
+      );
+      const { store } = life;
+      const set = store.daemonSet(0);
+      const [places] = PodPlaces.follow(store, "DaemonSet") as [PodPlaces];
+      const eligible: Eligibility[] = store.nodes.map(() => ({ run: true, keep: true }));
+      const lead = () => new DaemonSetNodes(store, set, places, (node) => eligible[node] as Eligibility);
+      let nodes = lead();
+      for (let step = 0; step < STEPS; step++) {
+        life.step(set.revision);
+        const what = life.below(30);
+        if (what < 2) life.write({ type: "newRevision", kind: "DaemonSet", id: 0 });
+        else if (what === 2) nodes = lead();
+        else if (what < 8) {
+          const node = life.below(PLACES);
+          const run = life.below(3) > 0;
+          eligible[node] = { run, keep: run || life.below(3) > 0 };
+          places.touch(node);
+        } else if (what < 14) continue;
+        const { now } = life;
+        const most = life.pick(2, 250);
+        if (step % 2 === 0) expectCounts(places, set, now);
+        const { missing, surplus } = nodes.manage(now, most);
+        const { create, remove } = nodes.update(now, most);
+        const all = daemonSetByWalk(set, eligible, now);
+        expect([missing, ids(surplus), create, ids(remove)]).toEqual(
+          [all.missing, ids(all.surplus), all.create, ids(all.remove)].map((list) => list.slice(0, most)),
+        );
+        updates += create.length + remove.length;
+        if (life.below(3) === 0) continue;
+        for (const node of [...missing, ...create]) life.create(node, set.revision);
+        for (const pod of [...surplus, ...remove]) life.delete(pod);
+      }
+    }
+    expect(updates).toBeGreaterThan(1000);
+  });
+
+  it("does for a StatefulSet what a walk over all ordinals does", () => {
+    const plain = (action: Action) => (action.kind === "delete" ? ids(action.pods) : action);
+    let deletions = 0;
+    for (let seed = 0; seed < 50; seed++) {
+      const life = new RandomPods(seed, "StatefulSet", (pick) =>
+        statefulSet("one", 4, {
+          podManagementPolicy: pick("OrderedReady", "Parallel"),
+          partition: pick(0, 0, 2),
+          maxUnavailable: pick({ absolute: 2 }, { percent: 50 }),
+          minReadySeconds: pick(0, 3),
+        }),
+      );
+      const { store } = life;
+      const set = store.statefulSet(0);
+      const lead = () => {
+        const [places] = PodPlaces.follow(store, "StatefulSet") as [PodPlaces];
+        return { places, ordinals: new StatefulSetOrdinals(set, places) };
+      };
+      let leader = lead();
+      for (let step = 0; step < STEPS; step++) {
+        life.step(set.revision);
+        const what = life.below(30);
+        if (what < 2) life.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
+        else if (what < 4)
+          life.write({ type: "scale", kind: "StatefulSet", id: 0, replicas: life.below(PLACES) });
+        else if (what === 4) leader = lead();
+        else if (what < 9) continue;
+        if (step % 2 === 0) expectCounts(leader.places, set, life.now);
+        const action = leader.ordinals.nextAction(life.now);
+        expect(plain(action)).toEqual(plain(statefulSetByWalk(set, life.now)));
+        if (action.kind === "create")
+          for (const ordinal of action.ordinals) life.create(ordinal, set.revision);
+        if (action.kind !== "delete") continue;
+        deletions++;
+        for (const pod of action.pods) life.delete(pod);
+      }
+    }
+    expect(deletions).toBeGreaterThan(500);
+  });
+
+  it("finds as many pods of a ReplicaSet available as a walk does", () => {
+    for (let seed = 0; seed < 5; seed++) {
+      const life = new RandomPods(seed, "ReplicaSet", () => replicaSet("one", 4, { minReadySeconds: 3 }));
+      const set = life.store.replicaSet(0);
+      const counts = new ReplicaCounts(life.store);
+      for (let step = 0; step < STEPS; step++) {
+        if (step % 3 === 0) life.create(step, 1);
+        life.step(1);
+        const ready = [...set.pods].filter((pod) => isActive(pod) && pod.ready);
+        const ripening = ready.filter((pod) => !isAvailable(pod, 3, life.now));
+        expect(rising(counts.ripening(0, life.now))).toEqual(ids(ripening));
+        expect(counts.settledStatus(set, life.now, true)?.availableReplicas).toBe(
+          ready.length - ripening.length,
+        );
+      }
+    }
+  });
+});

@@ -1,0 +1,88 @@
+/** A DaemonSet's sync as upstream writes it, by a walk over all nodes and pods: the twin of `DaemonSetNodes`. */
+import { resolveIntOrPercent } from "../../../src/api/int-or-percent.js";
+import { isTerminal } from "../../../src/api/pods.js";
+import type { Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
+import {
+  maySurge,
+  pairOn,
+  surplusOfSurge,
+  type UpdateStep,
+} from "../../../src/cluster/controllers/daemon-set-update.js";
+import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
+import type { DaemonSetRecord, PodRecord } from "../../../src/cluster/records.js";
+import type { Micros } from "../../../src/units/time.js";
+
+/** In the order of their oldest pods. */
+type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;
+
+/** All that a sync could do. `nodes`: by id. */
+export function daemonSetByWalk(set: DaemonSetRecord, nodes: readonly Eligibility[], now: Micros) {
+  const byNode = new Map<number, PodRecord[]>();
+  for (const pod of set.pods) byNode.set(pod.onlyNode, [...(byNode.get(pod.onlyNode) ?? []), pod]);
+  const missing = nodes.flatMap(({ run }, node) => (run && !byNode.has(node) ? [node] : []));
+  const surplus = nodes.flatMap(({ keep }, node) => {
+    const pods = (byNode.get(node) ?? []).filter((pod) => !isTerminating(pod));
+    if (!keep) return pods;
+    if (maySurge(set)) return [...pods.filter(isTerminal), ...surplusOfSurge(set, pods, now)];
+    return pods.filter((pod) => pod !== pods.find((one) => !isTerminal(one)));
+  });
+  const wanted = nodes.filter(({ run }) => run).length;
+  const surge = resolveIntOrPercent(set.maxSurge, wanted, "up");
+  const unavailable = Math.max(1, resolveIntOrPercent(set.maxUnavailable, wanted, "up"));
+  const step =
+    surge > 0
+      ? surgeStep(set, byNode, { surge, wanted }, now, (node) => nodes[node]?.run === true)
+      : { remove: replaced(set, byNode, unavailable, now), create: [] };
+  return { missing, surplus, ...step };
+}
+
+/** Old pods that are out of service, and so many more that no more than `unavailable` nodes are without. */
+function replaced(set: DaemonSetRecord, byNode: PodsByNode, unavailable: number, now: Micros): PodRecord[] {
+  const broken: PodRecord[] = [];
+  const candidates: PodRecord[] = [];
+  let down = 0;
+  for (const pods of byNode.values()) {
+    const { fresh, old, excess } = pairOn(set, pods);
+    const one = fresh ?? old;
+    if (excess || one === undefined || (fresh !== undefined && old !== undefined)) down++;
+    else if (isAvailable(one, set.minReadySeconds, now)) {
+      if (old !== undefined) candidates.push(old);
+    } else {
+      if (old !== undefined) broken.push(old);
+      down++;
+    }
+  }
+  return [...broken, ...candidates.slice(0, Math.max(0, unavailable - down))];
+}
+
+function surgeStep(
+  set: DaemonSetRecord,
+  byNode: PodsByNode,
+  limits: { readonly surge: number; readonly wanted: number },
+  now: Micros,
+  runsOn: (node: number) => boolean,
+): UpdateStep {
+  const available = (pod: PodRecord): boolean => isAvailable(pod, set.minReadySeconds, now);
+  const remove: PodRecord[] = [];
+  /** Old pods where none should be: they stay until the others make up for them. */
+  const misplaced: PodRecord[] = [];
+  const create: number[] = [];
+  const candidates: number[] = [];
+  let surging = 0;
+  let serving = 0;
+  for (const [node, pods] of byNode) {
+    const { fresh, old, excess } = pairOn(set, pods);
+    const one = old ?? fresh;
+    if (excess) surging++;
+    else if (one !== undefined && available(one)) serving++;
+    if (excess || old === undefined) continue;
+    if (fresh !== undefined) {
+      if (available(fresh)) remove.push(old);
+      else surging++;
+    } else if (runsOn(node)) (available(old) ? candidates : create).push(node);
+    else (available(old) ? misplaced : remove).push(old);
+  }
+  remove.push(...misplaced.slice(0, Math.max(0, serving - limits.wanted)));
+  create.push(...candidates.slice(0, Math.max(0, limits.surge - surging)));
+  return { remove, create };
+}

@@ -1,0 +1,113 @@
+/** A StatefulSet's sync as upstream writes it, by a walk over all ordinals: the twin of `StatefulSetOrdinals`. */
+import { resolveIntOrPercent } from "../../../src/api/int-or-percent.js";
+import type { IntOrPercent } from "../../../src/api/objects.js";
+import { isTerminal } from "../../../src/api/pods.js";
+import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
+import type { Action } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
+import type { PodRecord, StatefulSetRecord } from "../../../src/cluster/records.js";
+import type { Micros } from "../../../src/units/time.js";
+
+const WAIT: Action = { kind: "wait" };
+
+/** What updateStatefulSet does next. OrderedReady takes one step at a time and waits for the pod before. */
+export function statefulSetByWalk(set: StatefulSetRecord, now: Micros): Action {
+  const byOrdinal = new Map<number, PodRecord>();
+  for (const pod of set.pods) byOrdinal.set(pod.ordinal, pod);
+  return fill(set, byOrdinal, now) ?? condemn(set, byOrdinal, now) ?? update(set, byOrdinal, now) ?? WAIT;
+}
+
+/** From ordinal 0: replace ended pods, create missing ones. */
+function fill(
+  set: StatefulSetRecord,
+  byOrdinal: ReadonlyMap<number, PodRecord>,
+  now: Micros,
+): Action | undefined {
+  const missing: number[] = [];
+  const ended: PodRecord[] = [];
+  for (let ordinal = 0; ordinal < set.replicas; ordinal++) {
+    const pod = byOrdinal.get(ordinal);
+    if (pod === undefined) {
+      if (!set.parallel) return { kind: "create", ordinals: [ordinal] };
+      missing.push(ordinal);
+    } else if (isTerminal(pod) && !isTerminating(pod)) {
+      if (!set.parallel) return { kind: "delete", pods: [pod] };
+      ended.push(pod);
+    } else if (!set.parallel && !isServing(set, pod, now)) {
+      return WAIT;
+    }
+  }
+  if (missing.length > 0) return { kind: "create", ordinals: missing };
+  return ended.length > 0 ? { kind: "delete", pods: ended } : undefined;
+}
+
+/** From the highest ordinal down: pods beyond `replicas` go. */
+function condemn(
+  set: StatefulSetRecord,
+  byOrdinal: ReadonlyMap<number, PodRecord>,
+  now: Micros,
+): Action | undefined {
+  const condemned = [...byOrdinal.values()]
+    .filter(({ ordinal }) => ordinal >= set.replicas)
+    .sort((a, b) => b.ordinal - a.ordinal);
+  if (set.parallel) {
+    const pods = condemned.filter((pod) => !isTerminating(pod));
+    return pods.length > 0 ? { kind: "delete", pods } : undefined;
+  }
+  const [highest] = condemned;
+  if (highest === undefined) return undefined;
+  if (isTerminating(highest)) return WAIT;
+  // An unhealthy pod is waited for, unless it is the first unhealthy one of all.
+  const unhealthyBelow = condemned.some((pod) => pod.ordinal < highest.ordinal && !isHealthy(pod));
+  const firstUnhealthy = !isHealthy(highest) && !unhealthyBelow;
+  return isServing(set, highest, now) || firstUnhealthy ? { kind: "delete", pods: [highest] } : WAIT;
+}
+
+/** Rolling update from the highest ordinal down to the partition, one pod at a time, Parallel sets included. */
+function update(
+  set: StatefulSetRecord,
+  byOrdinal: ReadonlyMap<number, PodRecord>,
+  now: Micros,
+): Action | undefined {
+  if (set.onDelete) return undefined;
+  if (set.maxUnavailable !== undefined) return updateSeveral(set, set.maxUnavailable, byOrdinal, now);
+  for (let ordinal = set.replicas - 1; ordinal >= (set.partition ?? 0); ordinal--) {
+    const pod = byOrdinal.get(ordinal);
+    if (pod === undefined) return WAIT;
+    if (pod.revision !== set.revision && !isTerminating(pod)) return { kind: "delete", pods: [pod] };
+    if (!isServing(set, pod, now)) return WAIT;
+  }
+  return undefined;
+}
+
+/**
+ * With the feature gate MaxUnavailableStatefulSet, from the highest ordinal down to the partition: as many as may still be
+ * missed. Whoever is unavailable counts, below the partition and of the old template too (updateStatefulSetAfterInvariantEstablished
+ * of 1.36).
+ */
+function updateSeveral(
+  set: StatefulSetRecord,
+  maxUnavailable: IntOrPercent,
+  byOrdinal: ReadonlyMap<number, PodRecord>,
+  now: Micros,
+): Action | undefined {
+  let left = Math.max(1, resolveIntOrPercent(maxUnavailable, set.replicas, "down"));
+  const old: PodRecord[] = [];
+  for (let ordinal = set.replicas - 1; ordinal >= 0; ordinal--) {
+    const pod = byOrdinal.get(ordinal);
+    if (pod === undefined || !isServing(set, pod, now)) left--;
+    if (pod === undefined || isTerminating(pod) || ordinal < (set.partition ?? 0)) continue;
+    if (pod.revision !== set.revision) old.push(pod);
+  }
+  const pods = old.slice(0, Math.max(0, left));
+  return pods.length > 0 ? { kind: "delete", pods } : undefined;
+}
+
+/** Running, Ready and not terminating. */
+function isHealthy(pod: PodRecord): boolean {
+  return pod.phase === "Running" && pod.ready && !isTerminating(pod);
+}
+
+/** Healthy for at least minReadySeconds (isRunningAndAvailable). */
+function isServing(set: StatefulSetRecord, pod: PodRecord, now: Micros): boolean {
+  return isHealthy(pod) && isAvailable(pod, set.minReadySeconds, now);
+}
