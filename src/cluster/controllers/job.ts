@@ -6,8 +6,9 @@ import type { JobRecord, PodRecord } from "../records.js";
 import type { ClusterStore } from "../store.js";
 import type { ApiChange, NewPod } from "../writes.js";
 import { ControllerLoop } from "./controller-loop.js";
+import { JobPods } from "./job-pods.js";
 import { jobSurplus } from "./pod-ranking.js";
-import { isActive, isTerminating } from "./pods.js";
+import { isTerminating } from "./pods.js";
 import type { WorkQueues } from "./work-queue.js";
 
 /** Creations or deletions of one sync at most (job.MaxPodCreateDeletePerSync). */
@@ -37,10 +38,16 @@ export class JobController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #memory = new Map<number, Memory>();
+  /** By Job, from its first sync to its end. */
+  readonly #pods = new Map<number, JobPods>();
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
     this.#loop = new ControllerLoop(core, queues, this.name, (id, done) => this.#sync(id, done));
+    core.store.listen((change) => {
+      if ("pod" in change && change.pod.owner.kind === "Job")
+        this.#pods.get(change.pod.owner.id)?.note(change.pod);
+    });
   }
 
   start(centre: number): void {
@@ -91,6 +98,7 @@ export class JobController implements Controller {
     const memory = this.#remember(id);
     memory.waiting = false;
     if (job.finished !== "") {
+      this.#pods.delete(id);
       done(true);
       return;
     }
@@ -101,13 +109,13 @@ export class JobController implements Controller {
       });
       return;
     }
-    const ended = this.#countEnded(job, memory);
-    const active = [...job.pods].filter(isActive);
-    if (memory.outcome === "") memory.outcome = this.#isOverdue(job) ? "Failed" : outcomeOf(job, active);
+    const pods = this.#podsOf(job);
+    const ended = this.#countEnded(job, memory, pods);
+    if (memory.outcome === "") memory.outcome = this.#isOverdue(job) ? "Failed" : outcomeOf(job, pods);
     const { outcome } = memory;
     const finish = (ok: boolean): void => (ok ? this.#writeStatus(job, memory, ended, done) : done(false));
-    if (outcome !== "") this.#finish(job, outcome, active, finish);
-    else if (this.#loop.expectations.satisfied(id)) this.#manage(job, memory, active, finish);
+    if (outcome !== "") this.#finish(job, outcome, pods, finish);
+    else if (this.#loop.expectations.satisfied(id)) this.#manage(job, memory, pods, finish);
     else finish(true);
   }
 
@@ -120,9 +128,11 @@ export class JobController implements Controller {
   }
 
   /** Pods that ended since the last look, with their part in the back-off. Returns how many. */
-  #countEnded(job: JobRecord, memory: Memory): number {
+  #countEnded(job: JobRecord, memory: Memory, pods: JobPods): number {
     let ended = 0;
-    const fresh = [...job.pods].filter((pod) => !memory.counted.has(pod.id) && hasEnded(job, pod));
+    const fresh = [...pods.takeEnded(), ...pods.terminating].filter(
+      (pod) => !memory.counted.has(pod.id) && hasEnded(job, pod),
+    );
     fresh.sort((a, b) => endedAt(a) - endedAt(b) || a.id - b.id);
     for (const pod of fresh) {
       memory.counted.add(pod.id);
@@ -137,17 +147,16 @@ export class JobController implements Controller {
     return ended;
   }
 
-  #manage(job: JobRecord, memory: Memory, active: readonly PodRecord[], done: Done): void {
-    const wanted = wantedPods(job, active.length);
-    if (active.length > wanted) {
-      const count = Math.min(active.length - wanted, BURST_PODS);
-      this.#loop.deletePods(job.id, jobSurplus(this.#core, active, count), done);
+  #manage(job: JobRecord, memory: Memory, pods: JobPods, done: Done): void {
+    const { active } = pods;
+    const wanted = wantedPods(job, active.size);
+    if (active.size > wanted) {
+      const count = Math.min(active.size - wanted, BURST_PODS);
+      this.#loop.deletePods(job.id, jobSurplus(this.#core, [...active], count), done);
       return;
     }
-    const terminating = job.replaceFailedOnly
-      ? [...job.pods].filter((pod) => isTerminating(pod) && !isTerminal(pod)).length
-      : 0;
-    const missing = wanted - active.length - terminating;
+    const terminating = job.replaceFailedOnly ? pods.terminating.size : 0;
+    const missing = wanted - active.size - terminating;
     if (missing <= 0) {
       done(true);
       return;
@@ -159,18 +168,17 @@ export class JobController implements Controller {
       return;
     }
     const count = Math.min(missing, BURST_PODS);
-    const indexes = pendingIndexes(job, count);
+    const indexes = pods.pendingIndexes(count);
     this.#loop.createPods(job.id, count, (nth) => newPodOf(this.#core.store, job, indexes[nth]), done);
   }
 
   /** The remaining pods go first; the Job has its last word when none runs any more. */
-  #finish(job: JobRecord, outcome: "Complete" | "Failed", active: readonly PodRecord[], done: Done): void {
-    if (active.length > 0) {
-      this.#loop.deletePods(job.id, active, done);
+  #finish(job: JobRecord, outcome: "Complete" | "Failed", pods: JobPods, done: Done): void {
+    if (pods.active.size > 0) {
+      this.#loop.deletePods(job.id, [...pods.active], done);
       return;
     }
-    for (const pod of job.pods) {
-      if (isTerminal(pod)) continue;
+    if (pods.terminating.size > 0) {
       done(true);
       return;
     }
@@ -181,13 +189,8 @@ export class JobController implements Controller {
 
   /** One request for each ended pod (its finalizer) and one for the counts. */
   #writeStatus(job: JobRecord, memory: Memory, ended: number, done: Done): void {
-    let ready = 0;
-    let active = 0;
-    for (const pod of job.pods) {
-      if (pod.ready) ready++;
-      if (isActive(pod)) active++;
-    }
-    const status = [active, ready, job.succeeded, job.failed].join();
+    const { active, ready } = this.#podsOf(job);
+    const status = [active.size, ready, job.succeeded, job.failed].join();
     for (let pod = 0; pod < ended; pod++) this.#loop.client.submitNoop();
     if (memory.status === status) {
       done(true);
@@ -197,6 +200,12 @@ export class JobController implements Controller {
       if (outcome === "ok") memory.status = status;
       done(outcome === "ok");
     });
+  }
+
+  #podsOf(job: JobRecord): JobPods {
+    const pods = this.#pods.get(job.id) ?? new JobPods(job);
+    this.#pods.set(job.id, pods);
+    return pods;
   }
 
   #remember(id: number): Memory {
@@ -225,24 +234,24 @@ function backoffEndUs(memory: Memory): Micros {
   return memory.lastFailureUs + Math.min(BACKOFF_MAX_US, BACKOFF_BASE_US * 2 ** (memory.failures - 1));
 }
 
-function outcomeOf(job: JobRecord, active: readonly PodRecord[]): JobRecord["finished"] {
+function outcomeOf(job: JobRecord, { active, terminating }: JobPods): JobRecord["finished"] {
   let failed = job.failed;
   if (!job.replaceFailedOnly) {
-    for (const pod of job.pods) {
+    for (const pod of terminating) {
       const isIgnored = pod.disruptionReason !== "" && job.onDisruption === "Ignore";
-      if (isTerminating(pod) && !isTerminal(pod) && !isIgnored) failed++;
+      if (!isIgnored) failed++;
     }
   }
   if (job.failedByRule) return "Failed";
   if (failed > job.backoffLimit || isRestartedTooOften(job, active)) return "Failed";
   if (job.completions >= 0) return job.succeeded >= job.completions ? "Complete" : "";
-  return job.succeeded > 0 && active.length === 0 ? "Complete" : "";
+  return job.succeeded > 0 && active.size === 0 ? "Complete" : "";
 }
 
 /** With restartPolicy OnFailure the limit counts restarts in place (pastBackoffLimitOnFailure). */
-function isRestartedTooOften({ template, backoffLimit }: JobRecord, active: readonly PodRecord[]): boolean {
+function isRestartedTooOften({ template, backoffLimit }: JobRecord, active: ReadonlySet<PodRecord>): boolean {
   if (template.spec.restartPolicy !== "OnFailure") return false;
-  const restarts = active.reduce((sum, pod) => sum + pod.restarts, 0);
+  const restarts = [...active].reduce((sum, pod) => sum + pod.restarts, 0);
   return restarts > 0 && restarts >= backoffLimit;
 }
 
@@ -251,23 +260,6 @@ function wantedPods(job: JobRecord, active: number): number {
   if (job.suspended) return 0;
   if (job.completions < 0) return job.succeeded > 0 ? active : job.parallelism;
   return Math.max(0, Math.min(job.completions - job.succeeded, job.parallelism));
-}
-
-/** The lowest numbers that are not done and that no pod works on; empty where pods have none (firstPendingIndexes). */
-function pendingIndexes(
-  { indexed, doneIndexes, completions, replaceFailedOnly, pods }: JobRecord,
-  count: number,
-): number[] {
-  if (!indexed) return [];
-  const taken = new Set<number>();
-  for (const pod of pods) {
-    if (isActive(pod) || (replaceFailedOnly && !isTerminal(pod))) taken.add(pod.ordinal);
-  }
-  const pending: number[] = [];
-  for (let index = 0; index < completions && pending.length < count; index++) {
-    if (!doneIndexes.has(index) && !taken.has(index)) pending.push(index);
-  }
-  return pending;
 }
 
 /** `index`: its number in an indexed Job. */

@@ -5,7 +5,7 @@
 import type { Micros } from "../../units/time.js";
 import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../records.js";
 import type { ClusterStore } from "../store.js";
-import { isTerminating } from "./pods.js";
+import { isTerminating, keepIn } from "./pods.js";
 import { RipeningPods } from "./ripening-pods.js";
 
 /** Of one set. */
@@ -89,16 +89,8 @@ export class PodPlaces {
       this.#byPlace.set(ordinal, removed ? there.filter((other) => other !== pod) : [...there, pod]);
       this.#ofRevision[revision] = this.ofRevision(revision) + (removed ? -1 : 1);
     }
-    keep(this.#ready, pod, pod.ready);
-    const more = keep(this.#terminating, pod, !removed && isTerminating(pod));
+    keepIn(this.#ready, pod, pod.ready);
+    const more = keepIn(this.#terminating, pod, !removed && isTerminating(pod));
     this.#terminatingOfRevision[revision] = (this.#terminatingOfRevision[revision] ?? 0) + more;
   }
-}
-
-/** Returns by how many the set has grown. */
-function keep(pods: Set<PodRecord>, pod: PodRecord, belongs: boolean): number {
-  const { size } = pods;
-  if (belongs) pods.add(pod);
-  else pods.delete(pod);
-  return pods.size - size;
 }

@@ -17,3 +17,11 @@ export function isActive(pod: PodRecord): boolean {
 export function isAvailable(pod: PodRecord, minReadySeconds: number, now: Micros): boolean {
   return pod.ready && now - pod.readyChangedUs >= minReadySeconds * SECOND;
 }
+
+/** Has the pod in the set or not, as it `belongs`. Returns by how many the set has grown. */
+export function keepIn(pods: Set<PodRecord>, pod: PodRecord, belongs: boolean): number {
+  const { size } = pods;
+  if (belongs) pods.add(pod);
+  else pods.delete(pod);
+  return pods.size - size;
+}

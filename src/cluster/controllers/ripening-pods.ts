@@ -1,7 +1,7 @@
 /** Pods that are Ready but not yet available: the only ones of which time alone changes what a controller thinks. */
 import type { Micros } from "../../units/time.js";
 import type { PodRecord } from "../records.js";
-import { isAvailable } from "./pods.js";
+import { isAvailable, keepIn } from "./pods.js";
 
 /** Those of one owner. */
 export class RipeningPods {
@@ -17,9 +17,7 @@ export class RipeningPods {
 
   /** The pod has changed. */
   note(pod: PodRecord): void {
-    if (this.#minReadySeconds === 0) return;
-    if (pod.ready) this.#pods.add(pod);
-    else this.#pods.delete(pod);
+    if (this.#minReadySeconds > 0) keepIn(this.#pods, pod, pod.ready);
   }
 
   /** `now` never falls. */

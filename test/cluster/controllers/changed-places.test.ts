@@ -1,13 +1,15 @@
 /** Controllers that look only at what has changed do what they would after a walk over all pods. */
 import { describe, expect, it } from "vitest";
+import { isTerminal } from "../../../src/api/pods.js";
 import { DaemonSetNodes, type Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
+import { JobPods } from "../../../src/cluster/controllers/job-pods.js";
 import { PodPlaces } from "../../../src/cluster/controllers/pod-places.js";
 import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
 import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
 import { type Action, StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
 import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/records.js";
 import type { Micros } from "../../../src/units/time.js";
-import { daemonSet, replicaSet, statefulSet } from "../workload-harness.js";
+import { daemonSet, job, replicaSet, statefulSet } from "../workload-harness.js";
 import { daemonSetByWalk } from "./daemon-set-walk.js";
 import { PLACES, RandomPods } from "./random-pods.js";
 import { statefulSetByWalk } from "./stateful-set-walk.js";
@@ -116,6 +118,63 @@ describe("a sync that looks at what has changed", () => {
       }
     }
     expect(deletions).toBeGreaterThan(500);
+  });
+
+  it("finds of a Job's pods and indexes what a walk does", () => {
+    const completions = 12;
+    for (let seed = 0; seed < 20; seed++) {
+      const life = new RandomPods(seed, "Job", (pick) =>
+        job("one", {
+          completions,
+          completionMode: "Indexed",
+          podReplacementPolicy: pick("Failed", "TerminatingOrFailed"),
+        }),
+      );
+      const record = life.store.job(0);
+      const pods = new JobPods(record);
+      life.store.listen((change) => "pod" in change && pods.note(change.pod));
+      const told = new Set<PodRecord>();
+      for (let step = 0; step < STEPS; step++) {
+        life.step(0);
+        const [oldest] = pods.active;
+        if (oldest !== undefined && life.below(4) === 0)
+          life.write({ type: "podStatus", pod: oldest.id, phase: "Succeeded" });
+        if (life.below(4) === 0) continue;
+        const all = [...record.pods];
+        const unended = all.filter((pod) => !isTerminal(pod));
+        const working = record.replaceFailedOnly ? unended : all.filter(isActive);
+        const pending = [...new Array(completions).keys()].filter(
+          (index) => !record.doneIndexes.has(index) && !working.some(({ ordinal }) => ordinal === index),
+        );
+        const ended = pods.takeEnded().filter((pod) => !told.has(pod));
+        expect([
+          ids(pods.active),
+          rising(pods.terminating),
+          pods.ready,
+          rising(ended),
+          pods.pendingIndexes(2),
+        ]).toEqual([
+          ids(all.filter(isActive)),
+          ids(unended.filter(isTerminating)),
+          all.filter(({ ready }) => ready).length,
+          ids(all.filter((pod) => isTerminal(pod) && !told.has(pod))),
+          pending.slice(0, 2),
+        ]);
+        for (const pod of ended) told.add(pod);
+        if (working.length < 4) for (const index of pending.slice(0, 2)) life.create(index, 0);
+      }
+    }
+  });
+
+  it("finds a Job's index pending again that was done after the backup", () => {
+    const life = new RandomPods(0, "Job", () => job("one", { completions: 2, completionMode: "Indexed" }));
+    const pods = new JobPods(life.store.job(0));
+    life.store.listen((change) => "pod" in change && pods.note(change.pod));
+    life.create(0, 0);
+    life.write({ type: "podStatus", pod: 0, phase: "Succeeded" });
+    expect(pods.pendingIndexes(2)).toEqual([1]);
+    life.goBack(2);
+    expect(pods.pendingIndexes(2)).toEqual([0, 1]);
   });
 
   it("finds as many pods of a ReplicaSet available as a walk does", () => {

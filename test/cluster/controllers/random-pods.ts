@@ -52,6 +52,16 @@ export class RandomPods {
     this.write({ type: "deletePod", pod: id, gracePeriodUs: 30 * SECOND });
   }
 
+  /** etcd is restored to how it was so many writes ago. */
+  goBack(writes: number): void {
+    this.#history.goBack(
+      this.store,
+      Math.max(0, this.#history.length - writes),
+      new Set([0, 2, 4]),
+      this.now,
+    );
+  }
+
   /** Time passes, most pods get on as they should, and one thing happens. `revision`: the workload's. */
   step(revision: number): void {
     this.now += this.pick(0, SECOND, 2 * SECOND);
@@ -59,10 +69,8 @@ export class RandomPods {
     const pod = this.pick(...this.store.livePods, undefined);
     const what = this.below(40);
     if (what < 2) this.create(this.below(PLACES), this.pick(revision, revision, 1));
-    else if (what === 2 && this.#restores++ % 2 === 1 && this.#restores < 5) {
-      const length = Math.max(0, this.#history.length - this.below(30));
-      this.#history.goBack(this.store, length, new Set([0, 2, 4]), this.now);
-    } else if (pod === undefined) return;
+    else if (what === 2 && this.#restores++ % 2 === 1 && this.#restores < 5) this.goBack(this.below(30));
+    else if (pod === undefined) return;
     else if (what < 5) this.delete(pod);
     else if (what < 7)
       this.write({ type: "podStatus", pod: pod.id, phase: this.pick("Failed", "Succeeded") });
