@@ -62,7 +62,7 @@ export class RandomVolumes {
       { kind: "CSIDriver", metadata: meta("measured"), storageCapacity: true },
       ...nodes.flatMap((node): VolumeObject[] => [
         csiNode(node, limit === undefined ? limit : limit + this.below(2), [this.pick(LABEL_ZONE, "shelf")]),
-        ...(this.below(3) === 0 ? [this.#room(node)] : []),
+        ...(this.below(3) === 0 ? [this.room(node)] : []),
         ...(this.below(4) === 0 ? [this.#attachment(node)] : []),
         this.volume(),
         this.volume(),
@@ -108,7 +108,8 @@ export class RandomVolumes {
     return `pv-${this.below(2 * this.#nodes)}`;
   }
 
-  #room(node: string): VolumeObject {
+  /** How large a volume of the class "measured" the node can get. */
+  room(node: string): VolumeObject {
     const place = { storageClassName: "measured", nodeTopology: selector({ [LABEL_HOSTNAME]: node }) };
     return { kind: "CSIStorageCapacity", metadata: meta(node), volumeMax: GIB * this.pick(1n, 2n), ...place };
   }

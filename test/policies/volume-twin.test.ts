@@ -5,11 +5,12 @@ import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
-import type { Decision, NodeInfo, PodInfo } from "../../src/policies/framework/types.js";
+import type { Decision, NodeInfo, PodInfo, Rejection } from "../../src/policies/framework/types.js";
 import { VolumeIndex } from "../../src/policies/framework/volume-index.js";
 import type { VolumeTable } from "../../src/policies/framework/volumes.js";
 import { BestNodeSearch } from "../../src/policies/grouped/best-node.js";
-import { findPodVolumes, sortOut } from "../../src/policies/kubernetes/volume-binding.js";
+import { ClusterGroups } from "../../src/policies/grouped/cluster-groups.js";
+import { findPodVolumes, sortOut, volumeBinding } from "../../src/policies/kubernetes/volume-binding.js";
 import { classOf, findMatchingVolume, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.js";
 import { bindPodVolumes } from "../../src/policies/kubernetes/volume-controller.js";
 import { volumeRestrictions } from "../../src/policies/kubernetes/volume-restrictions.js";
@@ -27,6 +28,7 @@ class VolumeRun {
   readonly table: VolumeTable;
   readonly #placed: (readonly [PodInfo, number])[] = [];
   readonly #nodes: number;
+  #claims = 1000;
 
   constructor(seed: number, nodes: number, limit?: number) {
     this.#nodes = nodes;
@@ -42,7 +44,7 @@ class VolumeRun {
     const { cache } = this.cluster;
     const what = chance.below(8);
     const node = chance.below(this.#nodes);
-    if (what === 0) table.set(chance.volume());
+    if (what === 0) table.set(chance.below(3) === 0 ? chance.room(`n${node}`) : chance.volume());
     else if (what < 3) {
       if (cache.nodeByName(`n${node}`) < 0) cache.addNode(this.#node(node));
       else if (what === 1) cache.updateNode(this.#node(node));
@@ -51,7 +53,9 @@ class VolumeRun {
       for (const [pod, at] of this.#placed.splice(chance.below(this.#placed.length + 1), 1))
         cache.removePod(pod, at);
     }
-    const names = new Set(Array.from({ length: claims }, () => chance.claimName()));
+    // Some are new, as those of a StatefulSet's next pod are.
+    const claimName = () => (chance.below(2) === 0 ? chance.claimName() : `claim-${this.#claims++}`);
+    const names = new Set(Array.from({ length: claims }, claimName));
     for (const name of names) if (table.claim("default", name) === undefined) table.set(chance.claim(name));
     const volumes = Array.from(names, (name) => ({ name, claimName: name }));
     return this.cluster.pod({ cpu: chance.pick("0", "1"), volumes });
@@ -140,11 +144,31 @@ describe("volumes that are looked up", () => {
       if (counted?.kind === "state") inUse++;
       if (step % 3 === 0) run.place(pod, run.chance.below(12));
     }
-    expect(inUse).toBeGreaterThan(20);
+    expect(inUse).toBeGreaterThan(10);
   });
 });
 
 describe("pods with volumes", () => {
+  it("are told of each node what a new look at it finds, though verdicts are remembered", () => {
+    for (let seed = 0; seed < 20; seed++) {
+      const run = new VolumeRun(seed, 6);
+      const { cache } = run.cluster;
+      const plugin = run.cluster.plugin(volumeBinding);
+      for (let step = 0; step < 100; step++) {
+        const pod = run.next(1);
+        const asked = plugin.preFilter?.(cache, pod);
+        if (asked?.kind !== "state") continue;
+        const nodes = cache.nodeOrder;
+        const verdicts = new Array<Rejection | undefined>(nodes.length).fill(undefined);
+        plugin.grouped?.begin(ClusterGroups.of(cache), pod);
+        plugin.grouped?.filter?.(nodes, nodes.length, verdicts);
+        expect(verdicts).toEqual(Array.from(nodes, (node) => plugin.filter?.(cache, pod, node, asked.state)));
+        const node = nodes[verdicts.indexOf(undefined)];
+        if (node !== undefined && step % 4 === 0) bindPodVolumes(run.table, pod, cache.node(node));
+      }
+    }
+  });
+
   it.each([
     [40, 100, undefined],
     [40, 100, 1],

@@ -27,8 +27,12 @@ export class PlacesOfClass {
   readonly pinKeys: string[] = [];
   /** Of all their terms; undefined: one looks at a node's name. */
   labelsAsked: readonly string[] | undefined = [];
+  /** The pins of each volume that has joined them, changed or left; undefined: it had none. */
+  readonly changes: (readonly Pin[] | undefined)[] = [];
 
-  add(pins: readonly Pin[] | undefined, labelsAsked: readonly string[] | undefined): void {
+  /** Of an unclaimed volume that comes or goes. */
+  note(pins: readonly Pin[] | undefined, labelsAsked: readonly string[] | undefined): void {
+    this.changes.push(pins);
     for (const { key } of pins ?? []) if (!this.pinKeys.includes(key)) this.pinKeys.push(key);
     if (this.labelsAsked === undefined) return;
     this.labelsAsked = labelsAsked && [...new Set([...this.labelsAsked, ...labelsAsked])];

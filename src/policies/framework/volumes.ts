@@ -52,6 +52,10 @@ export interface VolumesView {
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[];
   /** The `labelsAsked` of those volumes together, and perhaps more. */
   labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined;
+  /** Where those volumes have changed: the pins of each that came or went, oldest first. The list only grows. */
+  changesOfUnclaimed(storageClassName: string): readonly (readonly Pin[] | undefined)[];
+  /** Grows with each change of what says where volumes can be made: classes, drivers, their room. */
+  readonly provisioningVersion: number;
   storageClass(name: string): StorageClass | undefined;
   csiNode(nodeName: string): CSINode | undefined;
   csiDriver(name: string): CSIDriver | undefined;
@@ -67,6 +71,7 @@ const UNSEEN = "unseen";
 
 export class VolumeTable implements VolumesView {
   #version = 0;
+  #provisioningVersion = 0;
   readonly #claims = new VolumeIndex<PersistentVolumeClaim>(({ phase }) =>
     phase === undefined ? [UNSEEN] : [],
   );
@@ -101,6 +106,10 @@ export class VolumeTable implements VolumesView {
     return this.#version;
   }
 
+  get provisioningVersion(): number {
+    return this.#provisioningVersion;
+  }
+
   /** Those that no controller has said anything of: they have no phase. */
   get unseenClaims(): readonly PersistentVolumeClaim[] {
     return [...this.#claims.under(UNSEEN)];
@@ -123,6 +132,7 @@ export class VolumeTable implements VolumesView {
         break;
       case "StorageClass":
         this.#classes.set(name, object);
+        this.#provisioningVersion++;
         break;
       case "CSINode":
         this.#csiNodes.set(name, object);
@@ -131,9 +141,11 @@ export class VolumeTable implements VolumesView {
         break;
       case "CSIDriver":
         this.#csiDrivers.set(name, object);
+        this.#provisioningVersion++;
         break;
       case "CSIStorageCapacity":
         this.#rooms.set(`${namespace}/${name}`, roomOf(object));
+        this.#provisioningVersion++;
         break;
       case "VolumeAttachment":
         this.#attachments.set(name, object);
@@ -172,6 +184,10 @@ export class VolumeTable implements VolumesView {
     return this.#places.get(storageClassName)?.labelsAsked;
   }
 
+  changesOfUnclaimed(storageClassName: string): readonly (readonly Pin[] | undefined)[] {
+    return this.#places.get(storageClassName)?.changes ?? [];
+  }
+
   storageClass(name: string): StorageClass | undefined {
     return this.#classes.get(name);
   }
@@ -201,11 +217,17 @@ export class VolumeTable implements VolumesView {
   }
 
   #setVolume(volume: VolumeInfo): void {
-    const { metadata, storageClassName, claimRef } = volume.object;
-    this.#volumes.set(metadata.name, volume);
+    const { name } = volume.object.metadata;
+    const before = this.#volumes.get(name);
+    if (before !== undefined) this.#notePlaces(before);
+    this.#volumes.set(name, volume);
+    this.#notePlaces(volume);
+  }
+
+  #notePlaces({ object: { storageClassName, claimRef }, pins, labelsAsked }: VolumeInfo): void {
     if (claimRef !== undefined) return;
     const places = this.#places.get(storageClassName) ?? new PlacesOfClass();
-    places.add(volume.pins, volume.labelsAsked);
+    places.note(pins, labelsAsked);
     this.#places.set(storageClassName, places);
   }
 }

@@ -4,9 +4,8 @@ import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import type { NodeCounts } from "../grouped/node-counts.js";
 import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.js";
-import { withVolumeRule } from "./volume-groups.js";
+import { type NodesApart, withVolumeRule } from "./volume-groups.js";
 import { VolumeNodes } from "./volume-nodes.js";
 
 const NAME = "NodeVolumeLimits";
@@ -70,12 +69,12 @@ function nearTheirLimits(
   { cache }: ClusterGroups,
   volumes: VolumesView,
   state: AttachedVolumes | Rejection,
-): NodeCounts | undefined {
+): NodesApart | undefined {
   if (!(state instanceof Map)) return undefined;
   const taken = Math.min(...Array.from(state.values(), (driver) => volumes.volumesTakenEverywhere(driver)));
   if (taken === Number.POSITIVE_INFINITY) return undefined;
   const nodes = VolumeNodes.of(cache);
-  return taken < state.size ? nodes.all : nodes.byVolumes.above(taken - state.size);
+  return { nodes: taken < state.size ? nodes.all : nodes.byVolumes.above(taken - state.size) };
 }
 
 function isAnyCounted({ shape }: PodInfo): boolean {

@@ -3,20 +3,24 @@ import type { PersistentVolumeClaim } from "../../api/objects.js";
 import type { Pin } from "../framework/volume-places.js";
 import type { VolumeInfo, VolumesView } from "../framework/volumes.js";
 import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import type { NodeCounts } from "../grouped/node-counts.js";
 import { classOf, type PodClaims, SELECTED_NODE } from "./volume-claims.js";
+import type { NodesApart } from "./volume-groups.js";
 import { VolumeNodes } from "./volume-nodes.js";
+import type { VerdictsByClaims } from "./volume-verdicts.js";
 
 /** The nodes where the claims may fare otherwise than on the rest of their group; undefined: there are none. */
 export function apartForClaims(
   groups: ClusterGroups,
   volumes: VolumesView,
-  { bound, delayed, kept }: PodClaims,
-): NodeCounts | undefined {
+  claims: PodClaims,
+  known: VerdictsByClaims,
+): NodesApart | undefined {
+  const { bound, delayed, kept } = claims;
   const nodes = VolumeNodes.of(groups.cache);
   const areGrouped = (keys: readonly string[] | undefined): boolean =>
     keys !== undefined && !keys.some((key) => nodes.isFine(key)) && groups.ask(keys);
-  if (!delayed.every((claim) => areGrouped(labelsAskedFor(volumes, claim)))) return nodes.all;
+  if (!delayed.every((claim) => areGrouped(labelsAskedFor(volumes, claim))))
+    return { nodes: nodes.all, recall: known.recallFor(nodes, volumes, claims) };
   const own: VolumeInfo[] = [
     ...bound.flatMap(({ spec }) => volumes.volume(spec.volumeName ?? "") ?? []),
     ...[...kept.values()].flat(),
@@ -25,10 +29,10 @@ export function apartForClaims(
   for (const volume of own) {
     if (areGrouped(volume.labelsAsked)) continue;
     // Nodes without one of its pins are all alike to it: out of its reach.
-    if (volume.pins === undefined) return nodes.all;
+    if (volume.pins === undefined) return { nodes: nodes.all };
     pins.push(...volume.pins);
   }
-  return pins.length === 0 ? undefined : nodes.withAny(pins);
+  return pins.length === 0 ? undefined : { nodes: nodes.withAny(pins) };
 }
 
 /** The labels that say whether a claim finds an unclaimed volume or gets a new one; undefined: it takes more than labels. */

@@ -17,6 +17,7 @@ import {
   whyNotOwned,
 } from "./volume-claims.js";
 import { withVolumeRule } from "./volume-groups.js";
+import { VerdictsByClaims } from "./volume-verdicts.js";
 
 const NAME = "VolumeBinding";
 
@@ -35,7 +36,12 @@ export const volumeBinding: PluginFactory = {
   description:
     "Refuses nodes that the pod's volumes do not reach, and where its unbound claims could not be satisfied.",
   origin: "kubernetes",
-  create: () => withVolumeRule(create(), apartForClaims),
+  create() {
+    const known = new VerdictsByClaims();
+    return withVolumeRule(create(), (groups, volumes, claims) =>
+      apartForClaims(groups, volumes, claims, known),
+    );
+  },
 };
 
 /** What would be done for the pod's delayed claims on a node. */

@@ -16,6 +16,8 @@ export class VolumeNodes implements CacheFollower {
   readonly all = new NodeCounts(this.#slabs);
   /** By how many volumes their pods name together; one that several share counts for each. */
   readonly byVolumes = new NodeCounts(this.#slabs);
+  /** By node id, from 1: grows when the node joins, when its facts change, and by {@link stamp}. Read only. */
+  readonly stamps: number[] = [];
   readonly #pinned = new NodeCounts(this.#slabs);
   /** By the label keys that were asked about, then by value. */
   readonly #byLabel = new Map<string, Map<string, Set<number>>>();
@@ -49,7 +51,14 @@ export class VolumeNodes implements CacheFollower {
     return pinned;
   }
 
+  /** Gives a new stamp to those that have one of the labels. */
+  stamp(pins: readonly Pin[]): void {
+    for (const { key, value } of pins)
+      for (const node of this.#valuesOf(key).get(value) ?? []) this.#stamp(node);
+  }
+
   nodeJoined(node: NodeInfo): void {
+    this.#stamp(node.id);
     this.all.add(node.id, 1);
     for (const pod of this.#cache.podsOn(node.id)) this.podJoined(pod, node.id);
     for (const [key, values] of this.#byLabel) list(values, key, node);
@@ -73,6 +82,11 @@ export class VolumeNodes implements CacheFollower {
   }
 
   namespacesChanged(): void {}
+
+  #stamp(node: number): void {
+    while (this.stamps.length <= node) this.stamps.push(0);
+    this.stamps[node] = (this.stamps[node] as number) + 1;
+  }
 
   #count({ shape: { volumes } }: PodInfo, node: number, delta: 1 | -1): void {
     if (volumes.length === 0 || this.all.of(node) === 0) return;
