@@ -1,63 +1,38 @@
 /**
- * Quiet hours of a whole estate: 1,002 nodes, 2,000 pods, five etcd members. First an hour in which nothing fails, with its
+ * Quiet hours of a whole estate: 1,002 nodes, 10,000 pods, five etcd members. First an hour in which nothing fails, with its
  * heartbeats, renewals and monitor passes computed beside a twin that plays each of them, in turns; then a month with about
- * 1.5 node failures a day, its start included.
+ * 1.5 node failures a day, its start included, and what a day costs in each of the months after it.
  */
 import { built, cpuSeconds, figure, median } from "./built.js";
+import { deployment, modelOf, threeCentres } from "./models.js";
 
 const { Cluster } = await built<typeof import("../src/cluster/cluster.js")>("cluster/cluster");
 const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
 const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("engine/random");
 const { shelfWith } = await built<typeof import("../src/policies/shelf.js")>("policies/shelf");
-const { compile } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
-const { parseScenario } = await built<typeof import("../src/scenario/scenario.js")>("scenario/scenario");
 
 const ROUNDS = 5;
 const HOUR_US = 3_600_000_000;
 const SETTLED_US = HOUR_US / 2;
+const DAY_US = 24 * HOUR_US;
+const MONTHS = 4;
 
-const centre = (name: string): string =>
-  `{ name: ${name}, nodePools: [{ name: web, count: 334, allocatable: { cpu: "16", memory: 64Gi } }] }`;
-const scenario = (horizon: string, failures: string): string => `
-apiVersion: seatrial.dev/v1alpha1
-kind: Scenario
-metadata: { name: estate }
-spec:
-  horizon: ${horizon}
-  topology: { sites: [{ name: metro, centres: [${["a", "b", "c"].map(centre).join(", ")}] }] }
-  controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } } }
-  workload: { manifests: [apps.yaml] }
-  failures: [${failures}]
-`;
-const apps = Array.from(
-  { length: 10 },
-  (_, app) => `
-apiVersion: apps/v1
-kind: Deployment
-metadata: { name: app-${app} }
-spec:
-  replicas: 200
-  selector: { matchLabels: { app: app-${app} } }
-  template:
-    metadata: { labels: { app: app-${app} } }
-    spec: { containers: [{ name: main, image: app, resources: { requests: { cpu: 250m, memory: 512Mi } } }] }
-`,
-).join("---");
-
-function modelOf(horizon: string, failures = "") {
-  const files = new Map([
-    ["scenario.yaml", scenario(horizon, failures)],
-    ["apps.yaml", apps],
-  ]);
-  const source = { readFile: (path: string) => files.get(path), list: () => undefined };
-  const parsed = parseScenario("scenario.yaml", source).scenario;
-  const study = parsed && compile(parsed, source).study;
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined) throw new Error("the estate compiles");
-  return { model: study.model, policy };
+function estate(horizon: string, failures: readonly object[] = []) {
+  const spec = {
+    horizon,
+    topology: threeCentres(1_002, { allocatable: { cpu: "16", memory: "64Gi" } }),
+    controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } } },
+    workload: { manifests: ["apps.yaml"] },
+    failures,
+  };
+  const requests = { cpuMilli: 250, mebibytes: 512 };
+  return modelOf(
+    spec,
+    Array.from({ length: 50 }, (_, nth) => deployment(`app-${nth}`, 200, requests)),
+  );
 }
 
-const quiet = modelOf("2h");
+const quiet = estate("2h");
 const digests = new Set<string>();
 
 /** CPU seconds of an hour after the start is over. */
@@ -80,9 +55,9 @@ console.log(
 );
 if (digests.size > 1) process.exitCode = 1;
 
-const failures =
-  "{ name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 668d } }, for: 1h }";
-const month = modelOf("30d", failures);
+const timeToFailure = { exponential: { mean: "668d" } };
+const failures = [{ name: "node", kind: "power", scope: { eachNode: true }, timeToFailure, for: "1h" }];
+const month = estate("30d", failures);
 let steps = 0;
 const seconds = cpuSeconds(() => {
   steps = simulate(month.model, month.policy, 0).steps;
@@ -90,3 +65,14 @@ const seconds = cpuSeconds(() => {
 console.log(
   `its month with 1.5 node failures a day: ${figure(seconds)} s of CPU for ${figure(steps)} events`,
 );
+
+const { model, policy } = estate(`${30 * MONTHS}d`, failures);
+const cluster = new Cluster(model, policy, shelfWith(), new RandomStreams("bench/0"), {});
+cluster.start();
+cluster.sim.run(DAY_US);
+const daysMs = Array.from({ length: MONTHS }, (_, nth) => {
+  const untilUs = 30 * (nth + 1) * DAY_US;
+  const days = (untilUs - cluster.sim.now) / DAY_US;
+  return (1000 * cpuSeconds(() => cluster.sim.run(untilUs))) / days;
+});
+console.log(`a day after the first, month by month: ${daysMs.map(figure).join(", ")} ms of CPU`);

@@ -9,13 +9,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { figure } from "./built.js";
 import { REPLICAS, requestsOf } from "./filling.js";
+import { deployment, threeCentres } from "./models.js";
 import { measurements } from "./report.js";
 
 const COMMAND = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));
 /** Has the command say what it took, as the only thing that it prints. */
 const SAYS_USAGE =
   'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
-const CENTRES = ["a", "b", "c"];
 
 run("with a control plane, all nodes scored", 5_000, 150_000, 100, {
   horizon: "24h",
@@ -38,7 +38,7 @@ function run(
     const spec = {
       seed: "bench",
       replications: 1,
-      topology: topologyOf(nodes),
+      topology: threeCentres(nodes, { allocatable: { cpu: "64", memory: "256Gi" } }),
       workload: { manifests: ["apps.yaml"] },
       ...rest,
     };
@@ -48,7 +48,12 @@ function run(
       metadata: { name: "large" },
       spec,
     });
-    write("apps.yaml", ...Array.from({ length: pods / REPLICAS }, (_, nth) => deployment(nth)));
+    write(
+      "apps.yaml",
+      ...Array.from({ length: pods / REPLICAS }, (_, nth) =>
+        deployment(`app-${nth}`, REPLICAS, requestsOf(nth)),
+      ),
+    );
     write("scheduler.yaml", {
       apiVersion: "kubescheduler.config.k8s.io/v1",
       kind: "KubeSchedulerConfiguration",
@@ -86,29 +91,4 @@ function run(
   } finally {
     rmSync(folder, { recursive: true });
   }
-}
-
-function topologyOf(nodes: number): object {
-  const allocatable = { cpu: "64", memory: "256Gi" };
-  const centres = CENTRES.map((name, i) => ({
-    name,
-    nodePools: [{ name: "web", count: Math.floor((nodes + i) / CENTRES.length), allocatable }],
-  }));
-  return { sites: [{ name: "metro", centres }] };
-}
-
-function deployment(nth: number): object {
-  const labels = { app: `app-${nth}` };
-  const { cpuMilli, mebibytes } = requestsOf(nth);
-  const resources = { requests: { cpu: `${cpuMilli}m`, memory: `${mebibytes}Mi` } };
-  const template = {
-    metadata: { labels },
-    spec: { containers: [{ name: "main", image: "app", resources }] },
-  };
-  return {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name: labels.app },
-    spec: { replicas: REPLICAS, selector: { matchLabels: labels }, template },
-  };
 }

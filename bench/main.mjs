@@ -1,5 +1,5 @@
 /**
- * All benches, one after the other: npm run bench [-- engine decisions rules scheduler large workers where raft idle flagship audit way page] [--json FILE]
+ * All benches, one after the other: npm run bench [-- engine decisions rules scheduler large outage workers where raft idle flagship audit way page] [--json FILE]
  *
  * Each prints figures of this machine and ratios to a baseline measured in the same run, so that a ratio means
  * something where the machine does not. The built files are measured; the benches themselves are loaded by jiti.
@@ -15,6 +15,7 @@ const ALL = [
   "rules",
   "scheduler",
   "large",
+  "outage",
   "workers",
   "where",
   "raft",

@@ -1,0 +1,52 @@
+/** Scenarios that benches write down themselves. */
+import { built } from "./built.js";
+
+const { compile } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
+const { parseScenario } = await built<typeof import("../src/scenario/scenario.js")>("scenario/scenario");
+
+/** The model and first policy of a scenario with this `spec`, whose workload is in `apps.yaml`. */
+export function modelOf(spec: object, apps: readonly object[]) {
+  const scenario = {
+    apiVersion: "seatrial.dev/v1alpha1",
+    kind: "Scenario",
+    metadata: { name: "bench" },
+    spec,
+  };
+  const files = new Map([
+    ["scenario.yaml", JSON.stringify(scenario)],
+    ["apps.yaml", apps.map((app) => JSON.stringify(app)).join("\n---\n")],
+  ]);
+  const source = { readFile: (path: string) => files.get(path), list: () => undefined };
+  const parsed = parseScenario("scenario.yaml", source).scenario;
+  const study = parsed && compile(parsed, source).study;
+  const policy = study?.policies[0];
+  if (study === undefined || policy === undefined) throw new Error("the bench's scenario compiles");
+  return { model: study.model, policy };
+}
+
+/** So many nodes over the centres a, b and c; `pool`: more fields of their pools. */
+export function threeCentres(nodes: number, pool: object): object {
+  const centres = ["a", "b", "c"].map((name, i) => ({
+    name,
+    nodePools: [{ name: "web", count: Math.floor((nodes + i) / 3), ...pool }],
+  }));
+  return { sites: [{ name: "metro", centres }] };
+}
+
+/** A Deployment whose pods have the label `app: name`; `podSpec`: more fields of theirs. */
+export function deployment(
+  name: string,
+  replicas: number,
+  { cpuMilli, mebibytes }: { readonly cpuMilli: number; readonly mebibytes: number },
+  podSpec: object = {},
+) {
+  const labels = { app: name };
+  const resources = { requests: { cpu: `${cpuMilli}m`, memory: `${mebibytes}Mi` } };
+  const spec = { containers: [{ name: "main", image: "app", resources }], ...podSpec };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+}

@@ -1,0 +1,164 @@
+/**
+ * Whole runs in which a centre is lost, or drained, and what is left is too little or hard to use: the CPU time of four times the pods on
+ * four times the nodes, in turns. A smaller one of each kind is played by the literal ways, too, and has to end in the same digest.
+ */
+import { built, cpuSeconds, figure } from "./built.js";
+import { deployment, modelOf, threeCentres } from "./models.js";
+import { interleaved, measurements } from "./report.js";
+
+const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
+
+const SIZES = [150, 600] as const;
+const COMPARED_NODES = 30;
+const ROUNDS = 5;
+const REPLICAS = 20;
+
+/** A Deployment for every two nodes. */
+interface Estate {
+  /** Of the nth of them, and what belongs to it. */
+  readonly app: (name: string, nth: number) => readonly object[];
+  readonly besides?: readonly object[];
+  readonly failure?: "drain";
+  readonly hasAutoscaler?: true;
+}
+
+const own = (app: string) => ({ matchLabels: { app } });
+const small = (nth: number) => ({ cpuMilli: 1_000 + 250 * (nth % 9), mebibytes: 2_048 });
+/** Together 86 % of all cpu. */
+const large = (nth: number) => ({ cpuMilli: 3_500 + 500 * (nth % 9), mebibytes: 8_192 });
+const budget = (name: string) => ({
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
+  metadata: { name },
+  spec: { maxUnavailable: "10%", selector: own(name) },
+});
+const apart = (name: string) => ({
+  affinity: {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [
+        { topologyKey: "kubernetes.io/hostname", labelSelector: own(name) },
+      ],
+    },
+  },
+});
+const overZones = (name: string) => ({
+  topologySpreadConstraints: [
+    {
+      maxSkew: 1,
+      topologyKey: "topology.kubernetes.io/zone",
+      whenUnsatisfiable: "DoNotSchedule",
+      labelSelector: own(name),
+    },
+  ],
+});
+const HIGH = { priorityClassName: "high" };
+const PRIORITY = {
+  apiVersion: "scheduling.k8s.io/v1",
+  kind: "PriorityClass",
+  metadata: { name: "high" },
+  value: 1_000,
+};
+const CLAIM = {
+  metadata: { name: "data" },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "block",
+    resources: { requests: { storage: "1Gi" } },
+  },
+};
+const STORAGE = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "block" },
+  provisioner: "block.csi.example.com",
+  volumeBindingMode: "WaitForFirstConsumer",
+};
+
+function statefulSet(name: string, nth: number): object {
+  const like = deployment(name, REPLICAS, small(nth), apart(name));
+  return {
+    ...like,
+    kind: "StatefulSet",
+    spec: { ...like.spec, serviceName: name, volumeClaimTemplates: [CLAIM] },
+  };
+}
+
+function daemonSet(name: string): object {
+  const like = deployment(name, 0, { cpuMilli: 100, mebibytes: 100 });
+  return { ...like, kind: "DaemonSet", spec: { ...like.spec, replicas: undefined } };
+}
+
+const ESTATES: Readonly<Record<string, Estate>> = {
+  "preemption under budgets": {
+    app: (name, nth) => [
+      deployment(name, REPLICAS, large(nth), nth % 2 === 0 ? { ...HIGH, ...apart(name) } : {}),
+      budget(name),
+    ],
+    besides: [PRIORITY],
+  },
+  "important pods that wait for their zone": {
+    app: (name, nth) => [
+      deployment(name, REPLICAS, small(nth), nth % 4 === 0 ? { ...HIGH, ...overZones(name) } : {}),
+    ],
+    besides: [PRIORITY],
+  },
+  "StatefulSets with claims, DaemonSets": {
+    app: (name, nth) => [nth % 4 === 0 ? statefulSet(name, nth) : deployment(name, REPLICAS, small(nth))],
+    besides: [STORAGE, daemonSet("logs"), daemonSet("metrics")],
+  },
+  "a drain under budgets": {
+    app: (name, nth) => [deployment(name, REPLICAS, small(nth)), budget(name)],
+    failure: "drain",
+  },
+  "the Cluster Autoscaler": {
+    app: (name, nth) => [deployment(name, REPLICAS, large(nth)), budget(name)],
+    hasAutoscaler: true,
+  },
+};
+
+function scenarioOf({ app, besides = [], failure, hasAutoscaler }: Estate, nodes: number) {
+  const pool = { allocatable: { cpu: "64", memory: "256Gi" }, ...(hasAutoscaler && { min: 1, max: nodes }) };
+  const spec = {
+    horizon: "90m",
+    topology: threeCentres(nodes, pool),
+    controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } }, scheduler: { instances: ["a", "b"] } },
+    workload: { manifests: ["apps.yaml"] },
+    failures: [{ name: "lost", kind: failure ?? "power", scope: { centre: "c" }, at: "30m", for: "30m" }],
+    ...(hasAutoscaler && { autoscaling: { nodes: { provisioning: "2m" } } }),
+  };
+  const apps = Array.from({ length: nodes / 2 }, (_, nth) => app(`app-${nth}`, nth));
+  return modelOf(spec, [...besides, ...apps.flat()]);
+}
+
+console.log(`CPU s of 90 minutes on ${SIZES.join(" and ")} nodes, with ten pods a node`);
+for (const [title, estate] of Object.entries(ESTATES)) {
+  const compared = scenarioOf(estate, COMPARED_NODES);
+  const digests = [{}, { literal: true, literalScan: true }].map(
+    (options) => simulate(compared.model, compared.policy, 0, options).digest,
+  );
+  const agrees = new Set(digests).size === 1;
+  const counters: Record<string, number> = {};
+  const contenders = SIZES.map((nodes) => {
+    const { model, policy } = scenarioOf(estate, nodes);
+    const run = (): void => {
+      counters[`events on ${nodes} nodes`] = simulate(model, policy, 0).steps;
+    };
+    return [`${nodes} nodes`, () => 1e6 * cpuSeconds(run)] as const;
+  });
+  const medianUs = await interleaved(ROUNDS, Object.fromEntries(contenders));
+  measurements.push({
+    bench: "outage",
+    of: { estate: title, clock: "run" },
+    medianUs,
+    rounds: ROUNDS,
+    counters,
+    agrees,
+  });
+  const [few = 0, many = 0] = Object.values(medianUs);
+  const [fewEvents = 0, manyEvents = 0] = Object.values(counters);
+  console.log(
+    `  ${title}: ${figure(few / 1e6)} and ${figure(many / 1e6)} (${figure(many / few)}x, ` +
+      `for ${figure(manyEvents / fewEvents)}x the events)${agrees ? "" : "; RESULTS DIFFER"}`,
+  );
+  if (!agrees) process.exitCode = 1;
+}
