@@ -5,6 +5,7 @@ import type { Node } from "../api/objects.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../api/well-known.js";
 import { present } from "../assert.js";
 import { snapshotManifests } from "../first/snapshot.js";
+import { groupedBy } from "../units/lists.js";
 import { formatQuantity } from "../units/quantity.js";
 import type { FileSource } from "../workload/files.js";
 import { Problems } from "../workload/problems.js";
@@ -46,9 +47,12 @@ export function snapshotPlan(file: string, from: FileSource, folder: string, ter
 function sitesOf(nodes: readonly Node[]): object[] {
   const regionOf = ({ metadata }: Node): string => metadata.labels[LABEL_REGION] ?? "region";
   const zoneOf = ({ metadata }: Node): string => metadata.labels[LABEL_ZONE] ?? "zone";
-  return grouped(nodes, regionOf).map(([region, inRegion]) => ({
+  return [...groupedBy(nodes, regionOf)].map(([region, inRegion]) => ({
     name: region,
-    centres: grouped(inRegion, zoneOf).map(([zone, inZone]) => ({ name: zone, nodePools: poolsOf(inZone) })),
+    centres: [...groupedBy(inRegion, zoneOf)].map(([zone, inZone]) => ({
+      name: zone,
+      nodePools: poolsOf(inZone),
+    })),
   }));
 }
 
@@ -68,7 +72,7 @@ function poolsOf(nodes: readonly Node[]): object[] {
       standing(taints).map(({ key, value, effect }) => [key, value, effect]),
     ]);
   const taken = new Set<string>();
-  return grouped(nodes, kindOf).map(([, alike]) => {
+  return [...groupedBy(nodes, kindOf)].map(([, alike]) => {
     const first = present(alike[0], "a group has a node");
     const wanted = POOL_LABELS.map((label) => first.metadata.labels[label]).find(
       (name) => name !== undefined,
@@ -108,15 +112,4 @@ function commonLabels(nodes: readonly Node[]): Record<string, string> {
       ([key, value]) => !own.includes(key) && others.every((labels) => labels[key] === value),
     ),
   );
-}
-
-function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): [string, Item[]][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups];
 }

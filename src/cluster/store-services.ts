@@ -1,17 +1,17 @@
 /** Services in the store: which pods they select, and the endpoints that were found for them. */
 import type { Labels } from "../api/objects.js";
+import { SelectorIndex } from "../api/selector-index.js";
 import type { ChangeLog } from "./store-changes.js";
 import { recordAt, type StoreTables } from "./store-tables.js";
 import type { ApplyOutcome } from "./writes.js";
 
+const nobody = (): boolean => false;
+
 export class ServiceStorage {
   readonly #tables: StoreTables;
   readonly #log: ChangeLog;
-  /** Services by the labels that they select; there are no new ones once pods are made. */
-  readonly #selecting = new Map<
-    Labels,
-    { readonly namespace: string; readonly services: readonly number[] }
-  >();
+  /** Made for the first pod: there are no new services once pods are made. */
+  #selectors: SelectorIndex | undefined;
 
   constructor(tables: StoreTables, log: ChangeLog) {
     this.#tables = tables;
@@ -20,14 +20,13 @@ export class ServiceStorage {
 
   /** Ids of the services that select a pod with these labels. Pods of one template share the answer, too. */
   selecting(namespace: string, labels: Labels): readonly number[] {
-    const known = this.#selecting.get(labels);
-    if (known !== undefined && known.namespace === namespace) return known.services;
-    const selecting = this.#tables.services.filter(
-      (service) => service.namespace === namespace && service.matches?.(labels) === true,
+    this.#selectors ??= new SelectorIndex(
+      this.#tables.services.map((service) => ({
+        namespace: service.namespace,
+        matches: service.matches ?? nobody,
+      })),
     );
-    const services = selecting.map(({ id }) => id);
-    this.#selecting.set(labels, { namespace, services });
-    return services;
+    return this.#selectors.matching(namespace, labels);
   }
 
   /** `pods`: ids, ascending. */

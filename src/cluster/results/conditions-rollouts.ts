@@ -4,16 +4,26 @@ import type { CauseName, ConditionRow } from "../../metrics/conditions.js";
 import type { Micros } from "../../units/time.js";
 import { isActive } from "../controllers/pods.js";
 import type { Model, RolloutModel } from "../model.js";
+import type { PodRecord } from "../records.js";
 import type { ClusterStore } from "../store.js";
 import { latestRevision } from "../store-workloads.js";
 import { nodesOfPods } from "./waiting-owners.js";
 
-export function rolloutRows(model: Model, store: ClusterStore): ConditionRow[] {
-  return model.rollouts.flatMap((rollout, index) => rolloutRow(model, store, rollout, index));
+/** All pods that there ever were, by workload. */
+export type PodsByWorkload = ReadonlyMap<string, readonly PodRecord[]>;
+
+export function rolloutRows(model: Model, store: ClusterStore, podsOf: PodsByWorkload): ConditionRow[] {
+  return model.rollouts.flatMap((rollout, index) => rolloutRow(model, store, podsOf, rollout, index));
 }
 
 /** How far a new version got, or when it was everywhere. */
-function rolloutRow(model: Model, store: ClusterStore, rollout: RolloutModel, index: number): ConditionRow[] {
+function rolloutRow(
+  model: Model,
+  store: ClusterStore,
+  podsOf: PodsByWorkload,
+  rollout: RolloutModel,
+  index: number,
+): ConditionRow[] {
   const { atUs, kind, namespace, name, change } = rollout;
   const { horizonUs } = model;
   if (change.kind !== "template" || kind === "ReplicaSet" || atUs > horizonUs) return [];
@@ -27,7 +37,7 @@ function rolloutRow(model: Model, store: ClusterStore, rollout: RolloutModel, in
   const later = laterVersions(model, rollout, index);
   const latest = "replicaSets" in record ? latestRevision(store, record) : record.revision;
   const revision = latest - later;
-  const all = store.pods.filter((pod) => pod.workload === record.workload);
+  const all = podsOf.get(record.workload) ?? [];
   const old = all.filter(
     (pod) =>
       pod.revision < revision &&

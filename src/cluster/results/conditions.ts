@@ -1,5 +1,6 @@
 /** Gathers what was not as it should be while the run goes on, and looks at what is left of it at the end. */
 import type { ConditionRow } from "../../metrics/conditions.js";
+import { groupedBy } from "../../units/lists.js";
 import { type Micros, SECOND } from "../../units/time.js";
 import type { Model } from "../model.js";
 import type { ConditionFact, LeaderOf } from "../observer.js";
@@ -177,12 +178,18 @@ export class Conditions {
       ...waitingPodRows(this.#model, this.#store, this.#recovery, isUncontrolled),
       ...endedWaits(this.#model, this.#store),
       ...doneJobs(this.#model, this.#store),
-      ...rolloutRows(this.#model, this.#store),
-      ...unprobedRows(this.#model, this.#store),
+      ...this.#ofRollouts(),
       ...[...shares].flatMap(([service, history]) =>
         unansweredRows(this.#model, this.#store, service, history),
       ),
     ];
+  }
+
+  #ofRollouts(): ConditionRow[] {
+    const [model, store] = [this.#model, this.#store];
+    if (model.rollouts.length === 0) return [];
+    const podsOf = groupedBy(store.pods, ({ workload }) => workload);
+    return [...rolloutRows(model, store, podsOf), ...unprobedRows(model, store, podsOf)];
   }
 
   /** Whether a kubelet whose next renewal fails once is silent for longer than the grace period. */

@@ -4,21 +4,20 @@ import type { ConditionRow } from "../../metrics/conditions.js";
 import { workloadKey } from "../initial-objects.js";
 import type { Model } from "../model.js";
 import type { ClusterStore } from "../store.js";
+import type { PodsByWorkload } from "./conditions-rollouts.js";
 
 /**
  * One row for each roll-out of a workload with users whose containers have no readiness probe: its pods are Ready as soon as
  * they run (kubelet, prober_manager.go), and proxies send requests there.
  */
-export function unprobedRows(model: Model, store: ClusterStore): ConditionRow[] {
+export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWorkload): ConditionRow[] {
   return model.rollouts.flatMap(({ atUs, kind, namespace, name, change }): ConditionRow[] => {
     const object = model.objects.find(
       (one) => one.kind === kind && one.metadata.namespace === namespace && one.metadata.name === name,
     );
     if (change.kind !== "template" || object === undefined || !hasNoProbe(object)) return [];
     const workload = workloadKey(object);
-    const pods = store.pods.filter(
-      (pod) => pod.workload === workload && pod.createdUs >= atUs && pod.readyUs >= 0,
-    );
+    const pods = (podsOf.get(workload) ?? []).filter((pod) => pod.createdUs >= atUs && pod.readyUs >= 0);
     const asked = pods.filter(({ services }) => services.some((service) => hasUsers(model, store, service)));
     if (asked.length === 0) return [];
     return [
