@@ -726,6 +726,17 @@ describe("VolumeZone", () => {
 });
 
 describe("volumes around a decision", () => {
+  it("are listed by class for a user's policy, claimed or not, in the order in which they joined", () => {
+    const claimRef = { namespace: "default", name: "data", uid: "" };
+    const table = tableOf(
+      volume("b", { storageClassName: "fast" }),
+      volume("c", { storageClassName: "slow" }),
+      volume("a", { storageClassName: "fast" }),
+      volume("b", { storageClassName: "fast", claimRef }),
+    );
+    expect(table.volumesOfClass("fast").map(({ object }) => object.metadata.name)).toEqual(["b", "a"]);
+  });
+
   const ZONES = [
     { name: "a1", labels: { [ZONE]: "a", rack: "r1" } },
     { name: "b1", labels: { [ZONE]: "b", rack: "r2" } },

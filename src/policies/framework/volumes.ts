@@ -43,10 +43,9 @@ export interface StorageRoom {
 export interface VolumesView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): VolumeInfo | undefined;
-  /**
-   * Volumes of any class whose claimRef has this name. Like all lists here in the order in which they joined (upstream's order is
-   * that of a map), and valid until the next change.
-   */
+  /** For users' policies. Like all lists here in the order in which they joined; upstream's order is that of a map. */
+  volumesOfClass(storageClassName: string): readonly VolumeInfo[];
+  /** Volumes of any class whose claimRef has this name. This list and those below are valid until the next change. */
   volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[];
   /** Volumes of the class without a claimRef. With a node: all that reach it, and perhaps others. */
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[];
@@ -163,6 +162,10 @@ export class VolumeTable implements VolumesView {
 
   volume(name: string): VolumeInfo | undefined {
     return this.#volumes.get(name);
+  }
+
+  volumesOfClass(storageClassName: string): readonly VolumeInfo[] {
+    return this.#volumes.values().filter(({ object }) => object.storageClassName === storageClassName);
   }
 
   volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[] {
