@@ -6,7 +6,12 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
-import type { Decision, PodInfo } from "../../src/policies/framework/types.js";
+import type {
+  Decision,
+  PluginFactory,
+  PodInfo,
+  PostFilterResult,
+} from "../../src/policies/framework/types.js";
 import { GroupedScan } from "../../src/policies/grouped/grouped-scan.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { shelfWith } from "../../src/policies/shelf.js";
@@ -264,4 +269,41 @@ it("lets a nominated pod preempt where a like one, in whose way it stands, has j
   scheduler.nominate(nominated, 0);
   expect(scheduler.schedule(like)).toMatchObject({ preemption: { kind: "unschedulable" } });
   expect(scheduler.schedule(nominated)).toMatchObject({ preemption: { victims: [{ name: "weak" }] } });
+});
+
+it("tries anew for a user's changed copy of DefaultPreemption, which may tell like pods apart", () => {
+  const original = shelfWith().get("DefaultPreemption") as PluginFactory;
+  const sparing: PluginFactory = {
+    ...original,
+    name: "Sparing",
+    create: (args, context) => {
+      const plugin = original.create(args, context);
+      return {
+        ...plugin,
+        postFilter: (within, pod, rejections) => {
+          const open = [...rejections].filter(([node]) => node === 0 || pod.name === "urgent");
+          return plugin.postFilter?.(within, pod, new Map(open)) as PostFilterResult;
+        },
+      };
+    },
+  };
+  const cluster = new SmallCluster([
+    { name: "open", cpu: "4", pods: [{ name: "strong", cpu: "2", priority: 5 }] },
+    { name: "spared", cpu: "4", pods: [{ name: "weak", cpu: "2" }] },
+  ]);
+  const profile = defaultProfile();
+  const plugins = profile.plugins.map((one) =>
+    one.name === original.name ? { ...one, name: "Sparing" } : one,
+  );
+  const scheduler = new SchedulingFramework({ ...profile, plugins }, shelfWith([sparing]), {
+    cache: cluster.cache,
+    nominator: new Nominator(),
+    streams: new RandomStreams("small"),
+    podDisruptionBudgets: () => [],
+  });
+  const pod = cluster.pod({ cpu: "3", priority: 1 });
+  expect(scheduler.schedule(pod)).toMatchObject({ preemption: { kind: "unschedulable" } });
+  expect(scheduler.schedule({ ...pod, id: 9, name: "urgent" })).toMatchObject({
+    preemption: { victims: [{ name: "weak" }] },
+  });
 });

@@ -14,6 +14,7 @@ import type { FilterRunner, PreFilterOutcome, Search } from "./filter-runner.js"
 import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
 import { podNumber } from "./pod-number.js";
+import { hasShelvedPostFilter } from "./shortcuts.js";
 import { RejectionTally } from "./tally.js";
 import type {
   Decision,
@@ -39,11 +40,12 @@ export class PostFilterRunner {
   readonly #filters: FilterRunner;
   readonly #context: Victims;
   readonly #draws: CountedDraws;
-  /** undefined: every scan is literal. */
+  /** undefined: every scan is literal, or a plugin is a user's. */
   readonly #shortcuts: DryRunShortcuts | undefined;
 
   constructor(plugins: readonly Plugin[], filters: FilterRunner, context: Victims, draws: CountedDraws) {
-    if (context.literalScan !== true) this.#shortcuts = new DryRunShortcuts(context.cache, context.nominator);
+    if (context.literalScan !== true && plugins.every(hasShelvedPostFilter))
+      this.#shortcuts = new DryRunShortcuts(context.cache, context.nominator);
     this.#plugins = plugins;
     this.#filters = filters;
     this.#context = context;

@@ -14,6 +14,7 @@ export function shelved(factory: PluginFactory): PluginFactory {
     create: (args, context) => {
       const plugin = factory.create(args, context);
       for (const name of SHORTCUTS) if (plugin[name] !== undefined) makers.set(plugin[name], maker);
+      if (plugin.postFilter !== undefined) makers.set(plugin.postFilter, maker);
       return plugin;
     },
   };
@@ -30,4 +31,9 @@ export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin
     plugin,
     Object.fromEntries(inherited.map((name) => [name, { value: undefined }])),
   ) as Plugin;
+}
+
+/** False of a user's PostFilter: it may hand other nodes or filters on to one of the shelf, of which nothing is known. */
+export function hasShelvedPostFilter({ postFilter }: Plugin): boolean {
+  return postFilter !== undefined && makers.has(postFilter);
 }
