@@ -473,7 +473,7 @@ export interface RunOptions {
   /** Check every invariant after every event. */
   readonly checkInvariants?: boolean;
   readonly stepsMax?: number;
-  /** Quiet time is played event by event and each pass of an autoscaler is made, as a twin that the computed one is held to. */
+  /** Quiet time is played event by event, each autoscaler's pass is made and each response time computed: the twin of the fast ways. */
   readonly literal?: boolean;
   /** Each scheduling attempt asks each plugin about each node, as a twin that the scan by groups is held to. */
   readonly literalScan?: boolean;

@@ -70,7 +70,8 @@ export class JobPods {
     );
     keepIn(this.#ready, pod, pod.ready);
     keepIn(this.#newlyEnded, pod, !removed && isTerminal(pod));
-    if (!indexed) return;
+    // A snapshot's pod may say anything of its index.
+    if (!indexed || !Number.isInteger(ordinal) || ordinal < 0) return;
     const more = moreActive + (replaceFailedOnly ? moreTerminating : 0);
     this.#working[ordinal] = (this.#working[ordinal] ?? 0) + more;
     if (more < 0 && !doneIndexes.has(ordinal)) this.#pendingFrom = Math.min(this.#pendingFrom, ordinal);

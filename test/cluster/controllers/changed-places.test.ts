@@ -177,6 +177,15 @@ describe("a sync that looks at what has changed", () => {
     expect(pods.pendingIndexes(2)).toEqual([0, 1]);
   });
 
+  it.each([-3, Number.NaN])("hands out a Job's own indexes after a snapshot's pod with index %d", (index) => {
+    const life = new RandomPods(0, "Job", () => job("one", { completions: 2, completionMode: "Indexed" }));
+    const pods = new JobPods(life.store.job(0));
+    life.store.listen((change) => "pod" in change && pods.note(change.pod));
+    life.create(index, 0);
+    life.write({ type: "podStatus", pod: 0, phase: "Failed" });
+    expect(pods.pendingIndexes(2)).toEqual([0, 1]);
+  });
+
   it("finds as many pods of a ReplicaSet available as a walk does", () => {
     for (let seed = 0; seed < 5; seed++) {
       const life = new RandomPods(seed, "ReplicaSet", () => replicaSet("one", 4, { minReadySeconds: 3 }));
