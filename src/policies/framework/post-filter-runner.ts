@@ -34,6 +34,13 @@ interface Victims {
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
+const NOBODY: ListedRejections = [new Int32Array(0), []];
+
+/** A copy: the next walk uses the same buffers. */
+function listed({ rejected, rejections }: Search): ListedRejections {
+  return [rejected.slice(), [...rejections]];
+}
+
 /** Where no node takes the pod: says why, and has the PostFilter plugins make room. */
 export class PostFilterRunner {
   readonly #plugins: readonly Plugin[];
@@ -58,8 +65,7 @@ export class PostFilterRunner {
     const plugins = new Set(preFilter.kind === "ready" ? preFilter.limitedBy : preFilter.plugins);
     const walked = RejectionTally.of(search.rejections);
     for (const plugin of walked.plugins) plugins.add(plugin);
-    const areAll = search.rejected.length === this.#context.cache.nodeOrder.length;
-    const rejections = new RejectionMap(this.#rejectionsOf(search), areAll ? walked : undefined);
+    const rejections = this.#rejectionsOf(search, walked);
     return this.#outcome(pod, preFilter, rejections, plugins, search.rejected.length);
   }
 
@@ -71,7 +77,7 @@ export class PostFilterRunner {
     walk: () => Search,
     ask: (node: number) => Rejection | undefined,
   ): Decision {
-    const rejections = new RejectionMap(() => this.#rejectionsOf(walk()), tally, ask);
+    const rejections = new RejectionMap(() => listed(walk()), tally, ask);
     return this.#outcome(pod, preFilter, rejections, tally.plugins, this.#context.cache.nodeOrder.length);
   }
 
@@ -99,21 +105,27 @@ export class PostFilterRunner {
     };
   }
 
-  /** Every live node's rejection: PreFilter's own for all, or the walk's, and for nodes that PreFilter left out. */
-  #rejectionsOf(search: Search): ListedRejections {
-    const order = this.#context.cache.nodeOrder;
+  /** Every live node's rejection: PreFilter's own for all, or the walk's, and for nodes that PreFilter left out. `walked` is used up. */
+  #rejectionsOf(search: Search, walked: RejectionTally): RejectionMap {
     const { preFilter } = search;
-    if (preFilter.kind === "rejected") return this.#everywhere(preFilter.rejection);
-    if (preFilter.nodeNames === undefined) return [search.rejected.slice(), [...search.rejections]];
-    const looked = new Set(search.rejected);
-    const nodes = [...looked, ...order.filter((node) => !looked.has(node))];
-    const leftOut = leftOutBy(preFilter.limitedBy);
-    return [Int32Array.from(nodes), nodes.map((_, i) => search.rejections[i] ?? leftOut)];
+    if (preFilter.kind === "rejected") return this.#withOthers(NOBODY, walked, preFilter.rejection);
+    if (preFilter.nodeNames === undefined) return new RejectionMap(listed(search), walked);
+    return this.#withOthers(listed(search), walked, leftOutBy(preFilter.limitedBy));
   }
 
-  #everywhere(rejection: Rejection): ListedRejections {
-    const nodes = this.#context.cache.nodeOrder.slice();
-    return [nodes, new Array<Rejection>(nodes.length).fill(rejection)];
+  /** All other nodes refuse for one reason, and are listed only for who asks: a DaemonSet has as many such pods as there are nodes. */
+  #withOthers(
+    [nodes, rejections]: ListedRejections,
+    tally: RejectionTally,
+    ofOthers: Rejection,
+  ): RejectionMap {
+    const order = this.#context.cache.nodeOrder;
+    const list = (): ListedRejections => {
+      const looked = new Set(nodes);
+      const all = [...looked, ...order.filter((node) => !looked.has(node))];
+      return [Int32Array.from(all), all.map((_, i) => rejections[i] ?? ofOthers)];
+    };
+    return new RejectionMap(list, tally.add(ofOthers, order.length - nodes.length));
   }
 
   /** The first PostFilter plugin that nominates a node or fails ends the chain; the words of all are kept otherwise. */
@@ -125,7 +137,10 @@ export class PostFilterRunner {
     // Refused as a whole, the pod has no filter states that a dry run could use: removing pods does not help.
     const unresolvable =
       preFilter.kind === "rejected"
-        ? new RejectionMap(this.#everywhere({ ...preFilter.rejection, code: "UnschedulableAndUnresolvable" }))
+        ? this.#withOthers(NOBODY, new RejectionTally(), {
+            ...preFilter.rejection,
+            code: "UnschedulableAndUnresolvable",
+          })
         : undefined;
     let preemption: PreemptionResult | undefined;
     const words: string[] = [];
