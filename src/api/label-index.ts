@@ -1,3 +1,5 @@
+import { countBelow } from "../units/lists.js";
+
 /** Places in a list by label, as selectors.ts writes labels, or by any other key without "=". */
 export class LabelIndex {
   /** Each rising. */
@@ -24,12 +26,6 @@ export class LabelIndex {
   /** The label's places from this one on, rising. */
   since(label: string, from: number): readonly number[] {
     const places = this.#places.get(label) ?? [];
-    let low = 0;
-    for (let high = places.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if ((places[middle] as number) < from) low = middle + 1;
-      else high = middle;
-    }
-    return places.slice(low);
+    return places.slice(countBelow(places, from));
   }
 }

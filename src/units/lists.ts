@@ -42,3 +42,14 @@ export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) 
   }
   return groups;
 }
+
+/** How many numbers of a rising list are below `end`: where it is in the list, or belongs. */
+export function countBelow(rising: readonly number[], end: number): number {
+  let low = 0;
+  for (let high = rising.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if ((rising[middle] as number) < end) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

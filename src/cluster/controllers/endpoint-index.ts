@@ -1,6 +1,7 @@
 /** Which pods stand behind each Service, kept up to date by each change of a pod instead of found by a walk over all of them. */
 import { isTerminal } from "../../api/pods.js";
 import { avalanche } from "../../engine/digest.js";
+import { countBelow } from "../../units/lists.js";
 import type { PodRecord } from "../records.js";
 import type { ClusterStore } from "../store.js";
 import { isTerminating } from "./pods.js";
@@ -66,8 +67,8 @@ export class EndpointIndex {
       const endpoints = this.#endpoints(service);
       count(endpoints, pod.id, before, -1);
       count(endpoints, pod.id, after, 1);
-      if (before === READY) endpoints.ready.splice(placeOf(pod.id, endpoints.ready), 1);
-      if (after === READY) endpoints.ready.splice(placeOf(pod.id, endpoints.ready), 0, pod.id);
+      if (before === READY) endpoints.ready.splice(countBelow(endpoints.ready, pod.id), 1);
+      if (after === READY) endpoints.ready.splice(countBelow(endpoints.ready, pod.id), 0, pod.id);
     }
   }
 
@@ -92,16 +93,4 @@ function count(endpoints: Endpoints, pod: number, condition: number, sign: 1 | -
   const low = avalanche(4 * pod + condition) >>> 0;
   endpoints.low += sign * low;
   endpoints.high += sign * (avalanche(low ^ 0x9e3779b9) >>> 0);
-}
-
-/** Where `id` is in the ascending list, or belongs. */
-function placeOf(id: number, ascending: readonly number[]): number {
-  let low = 0;
-  let high = ascending.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((ascending[middle] as number) < id) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,4 +1,5 @@
 /** What a controller has found of each of many places, kept so that it can ask for those of one kind without a walk. */
+import { countBelow } from "../../units/lists.js";
 
 /** Whole numbers, each once, in rising order. */
 export class RisingIds {
@@ -19,14 +20,7 @@ export class RisingIds {
   }
 
   countBelow(end: number): number {
-    let low = 0;
-    let high = this.#ids.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#ids[middle] as number) < end) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBelow(this.#ids, end);
   }
 
   /** The lowest `count` of those below `end`, rising. */
