@@ -10,7 +10,7 @@ import { tableBlocks } from "../report/table.js";
 import { SECOND } from "../units/time.js";
 import { BadInput, EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
-import type { RunOptions } from "./options.js";
+import { poolOf, type RunOptions } from "./options.js";
 import { makeFolder, writeKept } from "./results-folder.js";
 import { compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
@@ -39,8 +39,8 @@ export async function runLayouts(
     const result = await compareLayouts(
       compiled.map(({ study }) => study),
       {
-        ...{ workers: options.workers, signal },
-        ...(options.heap === undefined ? {} : { workerHeapMiB: options.heap }),
+        ...poolOf(options),
+        signal,
         onProgress: (finished, total) => {
           if (options.quiet !== true) terminal.status(`layouts: ${finished} of ${total} runs`);
         },

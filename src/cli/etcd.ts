@@ -10,7 +10,7 @@ import { BadInput, EXIT, stopOnErrors } from "./exit.js";
 import { refuseOtherKind } from "./file-kind.js";
 import { recorded, userFiles } from "./files.js";
 import { interruptible } from "./interrupt.js";
-import { addWorkerOptions, positiveDuration, wholeNumber } from "./options.js";
+import { addWorkerOptions, poolOf, positiveDuration, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
 import { progressLine } from "./progress.js";
 import { folderFor, makeFolder, writeKept } from "./results-folder.js";
@@ -70,9 +70,8 @@ async function runEtcdStudy(file: string, options: Options, terminal: Terminal):
   if (options.quiet !== true) for (const line of warnings) terminal.err(line);
   return interruptible(async ({ signal, exitCode }) => {
     const result = await runEtcdExperiment(study, {
-      workers: options.workers,
+      ...poolOf(options),
       signal,
-      ...(options.heap === undefined ? {} : { workerHeapMiB: options.heap }),
       ...(options.replication === undefined ? {} : { replications: [options.replication] }),
       ...(options.quiet === true ? {} : { onProgress: progressLine(terminal, study.name) }),
     });

@@ -10,7 +10,7 @@ import { counted } from "../report/table.js";
 import { BadInput, EXIT } from "./exit.js";
 import { refuseToOverwrite, userFiles, withTexts, writeFiles } from "./files.js";
 import { nameOf } from "./names.js";
-import { addWorkerOptions } from "./options.js";
+import { addWorkerOptions, poolOf } from "./options.js";
 import type { Run } from "./program.js";
 import { progressLine } from "./progress.js";
 import type { Terminal } from "./terminal.js";
@@ -28,6 +28,7 @@ Examples:
 interface Options {
   readonly out: string;
   readonly workers: number;
+  readonly heap?: number;
 }
 
 export function addInitCommand(program: Command, run: Run): void {
@@ -61,7 +62,7 @@ async function init(paths: readonly string[], options: Options, terminal: Termin
   let onProgress: ReturnType<typeof progressLine> | undefined;
   const first = usable(
     await tried(source, scenarioPath, withTexts(from, out, source.files), {
-      workers: options.workers,
+      ...poolOf(options),
       tell,
       onNodes: () => {
         terminal.status("");

@@ -1,6 +1,7 @@
 /** Options that several commands share, read strictly. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import type { PoolOptions } from "../experiment/pool.js";
 import type { NodePoolCount } from "../scenario/compile-topology.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../units/time.js";
 
@@ -60,6 +61,11 @@ export function addWorkerOptions(command: Command): Command {
       ),
     )
     .addOption(wholeNumber("--heap <MiB>", "memory of each worker thread", 16));
+}
+
+/** `--workers` and `--heap` in the pool's words. */
+export function poolOf({ workers, heap }: Pick<StudyOptions, "workers" | "heap">): PoolOptions {
+  return { workers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
 }
 
 /** Adds what belongs to `run` and `compare`. */

@@ -1,4 +1,5 @@
 /** The proof of a plan: the answer and one node less of each pool, simulated under what may be lost. */
+
 import { dirname, join, posix, relative } from "node:path";
 import { globMatcher } from "../experiment/objectives.js";
 import { CAUSES } from "../metrics/conditions.js";
@@ -13,6 +14,7 @@ import { counted } from "../report/table.js";
 import type { Scenario } from "../scenario/schema.js";
 import { writeYaml } from "../workload/yaml.js";
 import { writeFiles } from "./files.js";
+import { poolOf } from "./options.js";
 import { runUntilDecided } from "./plan-runs.js";
 import { reportFailures } from "./run-study.js";
 import { type CompiledStudy, compileStudy, type OpenedScenario, quoted } from "./study.js";
@@ -154,11 +156,9 @@ export class Prover {
     const variant = withLoss(withCounts(scenario, counts), loss, this.#base.study.model);
     const { horizon, ...options } = this.#opened.options;
     const { study, objectives } = await compileStudy({ ...variantOf(this.#opened, variant), options });
-    const { workers, heap } = this.#opened.options;
     this.#terminal.status(`simulating ${loss === undefined ? "no loss" : `the loss of ${loss.name}`}`);
     const { result, verdicts } = await runUntilDecided(study, objectives, this.#until, {
-      workers,
-      ...(heap === undefined ? {} : { workerHeapMiB: heap }),
+      ...poolOf(options),
       signal: this.#signal,
     });
     this.#terminal.status("");

@@ -22,7 +22,7 @@ import { kindOfFile } from "./file-kind.js";
 import { userFiles, writeFiles } from "./files.js";
 import { type Interruptible, interruptible } from "./interrupt.js";
 import { nameOf } from "./names.js";
-import { addStudyOptions, wholeNumber } from "./options.js";
+import { addStudyOptions, poolOf, wholeNumber } from "./options.js";
 import { type EstateOptions, isAboutEstate, jointAnswer, planEstate } from "./plan-estate.js";
 import { runUntilDecided } from "./plan-runs.js";
 import { snapshotPlan } from "./plan-snapshot.js";
@@ -222,10 +222,9 @@ async function evaluate(
 ): Promise<RunJudgement> {
   const nodes = { pool: range.pool, count };
   const { study, objectives } = await compileStudy(opened, [nodes]);
-  const { workers, heap, quiet } = opened.options;
+  const { quiet } = opened.options;
   const { result, verdicts, undecided } = await runUntilDecided(study, objectives, until, {
-    workers,
-    ...(heap === undefined ? {} : { workerHeapMiB: heap }),
+    ...poolOf(opened.options),
     signal: interrupt.signal,
     repeatCommand: (cell) => repeatCommand(opened, cell, [nodes]),
     ...(quiet === true ? {} : { onProgress: progressLine(terminal, `${count} nodes`) }),

@@ -18,7 +18,7 @@ import { counted } from "../report/table.js";
 import { formatDuration } from "../units/time.js";
 import { BadInput, EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
-import type { RunOptions } from "./options.js";
+import { poolOf, type RunOptions } from "./options.js";
 import { progressLine } from "./progress.js";
 import { makeFolder, writeKept } from "./results-folder.js";
 import { quoted, resultsFolder } from "./study.js";
@@ -53,12 +53,11 @@ export async function runStudyFile(
   }
   const journal = openJournal(folder, head, options);
   return interruptible(async ({ signal, exitCode }) => {
-    const { workers, heap, quiet } = options;
     const { complete, warnings } = await keepingWorkers(() =>
       runVariants(plan, journal, {
-        ...{ workers, signal, studyOf: opened.studyOf, shard: shard ?? { index: 0, count: 1 } },
-        ...(heap === undefined ? {} : { workerHeapMiB: heap }),
-        ...(quiet === true ? {} : { onProgress: progressLine(terminal, plan.name) }),
+        ...poolOf(options),
+        ...{ signal, studyOf: opened.studyOf, shard: shard ?? { index: 0, count: 1 } },
+        ...(options.quiet === true ? {} : { onProgress: progressLine(terminal, plan.name) }),
       }),
     ).catch((error: unknown) => {
       journal.close();

@@ -13,7 +13,7 @@ import { findWorst, type Places, type ScheduledFailure } from "../experiment/wor
 import { failuresOf } from "../scenario/failures-schema.js";
 import { Problems } from "../workload/problems.js";
 import { BadInput, EXIT } from "./exit.js";
-import { addStudyOptions, type StudyOptions, wholeNumber } from "./options.js";
+import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
 import { compileOpened, compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
@@ -96,7 +96,7 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
           missed[index] = verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;
         },
       },
-      options,
+      poolOf(options),
     );
     if (errors[0] !== undefined) throw new Error(errors[0]);
     return missed;

@@ -1,6 +1,6 @@
 /** A first scenario is tried before it is handed over: nodes that hold the pods, promises that were kept. */
 import { simulate } from "../cluster/simulate.js";
-import { type Progress, runExperiment } from "../experiment/experiment.js";
+import { type ExperimentOptions, type Progress, runExperiment } from "../experiment/experiment.js";
 import type { SummaryRow } from "../experiment/summary.js";
 import type { PodRow } from "../metrics/replication.js";
 import { type CompileOverrides, loadScenario } from "../scenario/compile.js";
@@ -12,9 +12,7 @@ import { estateFor } from "./nodes.js";
 import { type FirstScenario, type Promised, scenarioText } from "./scenario.js";
 import type { Mistakes, Source } from "./source.js";
 
-export interface TrialOptions {
-  /** Worker threads; 0: none. */
-  readonly workers: number;
+export interface TrialOptions extends Pick<ExperimentOptions, "workers" | "workerHeapMiB"> {
   /** Hears how far the trial is. */
   readonly onProgress: (progress: Progress) => void;
   /** Called once nodes are found, before the runs that the promises are made from. */
@@ -61,8 +59,9 @@ export async function tried(
   }
   const { study, problems } = compiled(first);
   if (study === undefined) return { mistakes: problems.list().map(formatProblem) };
-  const { workers, onProgress, run = runExperiment } = options;
-  const { summary } = await run(study, { workers, onProgress });
+  const { workers, workerHeapMiB, onProgress, run = runExperiment } = options;
+  const heap = workerHeapMiB === undefined ? {} : { workerHeapMiB };
+  const { summary } = await run(study, { workers, ...heap, onProgress });
   return { ...first, promises: promisesOf(summary) };
 }
 
