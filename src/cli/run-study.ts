@@ -3,18 +3,26 @@ import { writeResult } from "../experiment/csv.js";
 import { type ExperimentResult, type FailedCell, resultOf, runExperiment } from "../experiment/experiment.js";
 import { evaluateObjectives, type Verdict } from "../experiment/objectives.js";
 import type { Cell } from "../experiment/plan.js";
-import { runCells } from "../experiment/pool.js";
+import { runCells, withEarlyWorkers } from "../experiment/pool.js";
 import { constantWarnings } from "../experiment/summary.js";
 import { studyResultOf } from "../experiment/told.js";
 import type { StudyResult } from "../report/result.js";
+import { STUDY_DEFAULTS } from "../scenario/defaults.js";
 import { SECOND } from "../units/time.js";
 import { BadInput, EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
-import type { RunOptions } from "./options.js";
+import { poolOf, type RunOptions } from "./options.js";
 import { progressLine } from "./progress.js";
 import { reportPage } from "./report-page.js";
 import { completeReplications, folderFor, makeFolder, writeKept } from "./results-folder.js";
-import { type CompiledStudy, compileStudy, openScenario, repeatCommand, resultsFolder } from "./study.js";
+import {
+  type CompiledStudy,
+  compileStudy,
+  type OpenedScenario,
+  openScenario,
+  repeatCommand,
+  resultsFolder,
+} from "./study.js";
 import { openVariant } from "./study-file.js";
 import { studyInputs } from "./study-inputs.js";
 import type { Terminal } from "./terminal.js";
@@ -22,17 +30,27 @@ import { reportLines } from "./text/report.js";
 import { VERSION } from "./version.js";
 
 /** Runs the scenario and returns the exit code. */
-export async function runStudy(
+export function runStudy(
   file: string,
   options: RunOptions,
   which: "first" | "all",
   terminal: Terminal,
 ): Promise<number> {
-  const { variant } = options;
-  const opened =
-    variant === undefined
-      ? await openScenario(file, options, which)
-      : await openVariant(file, variant, options);
+  return withEarlyWorkers(poolOf(options), async (expect) => {
+    expect(1);
+    const { variant } = options;
+    const opened =
+      variant === undefined
+        ? await openScenario(file, options, which)
+        : await openVariant(file, variant, options);
+    const replications =
+      options.replications ?? opened.parsed.scenario.spec.replications ?? STUDY_DEFAULTS.replications;
+    expect(opened.policies.length * (options.replication === undefined ? replications : 1));
+    return runOpened(opened, options, terminal);
+  });
+}
+
+async function runOpened(opened: OpenedScenario, options: RunOptions, terminal: Terminal): Promise<number> {
   const compiled = await compileStudy(opened, options.nodes);
   const study = narrowed(compiled, options);
   const inputs = studyInputs(opened, study, options);
@@ -41,8 +59,7 @@ export async function runStudy(
   if (options.quiet !== true) for (const line of compiled.warnings) terminal.err(line);
   return interruptible(async ({ signal, exitCode }) => {
     const runOptions = {
-      workers: options.workers,
-      ...(options.heap === undefined ? {} : { workerHeapMiB: options.heap }),
+      ...poolOf(options),
       signal,
       repeatCommand: (cell: Parameters<typeof repeatCommand>[1]) =>
         repeatCommand(opened, cell, options.nodes),

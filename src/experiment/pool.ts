@@ -14,7 +14,8 @@ import {
   type TaskModule,
   type WorkerStart,
 } from "./cell-messages.js";
-import { keepWorker, takeWorker } from "./idle-workers.js";
+import { endIdle, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
+import { type JobKinds, JobQueue } from "./job-queue.js";
 import { type Cell, runOrder } from "./plan.js";
 
 /** What became of a cell. `skipped`: the study was stopped before it was finished. */
@@ -53,6 +54,7 @@ export async function runCells(
     common: study,
     jobs: cells,
     order: runOrder(cells),
+    kinds: { count: study.policies.length, of: (index) => (cells[index] as Cell).policyIndex },
     endsWorkers: study.policies.some(({ file }) => file !== undefined),
     ...(options.task === undefined
       ? { task: RUN_CELL_FILE, load: () => import("./run-cell.js") }
@@ -78,6 +80,8 @@ export interface JobSet<Common, Job, Result> {
   readonly jobs: readonly Job[] | ((index: number) => Job);
   /** Indices of the jobs in the order in which they are handed out. */
   readonly order: readonly number[];
+  /** Where given, a worker keeps to few kinds, and for that may go a little ahead of the order. */
+  readonly kinds?: JobKinds;
   /** A module that exports `runCell(common, job)`: a file: URL. */
   readonly task: string;
   /** They go on to no other jobs: what a user's file imports may remember these. */
@@ -97,9 +101,30 @@ export async function runJobs<Common, Job, Result>(
     Number.isInteger(options.workers) && options.workers >= 0,
     "workers must be a whole number of at least 0",
   );
-  const queue = [...set.order];
-  if (options.workers === 0) await runInline(set, queue, options);
-  else await runInWorkers(set, queue, options);
+  if (options.workers === 0) await runInline(set, options);
+  else await runInWorkers(set, options);
+}
+
+/**
+ * Lets workers load the simulation while `work` still prepares the study that it gives to {@link runCells}. It says by `expect` how
+ * many cells there will be at least, as often as it learns more. Workers that got no cell end with it.
+ */
+export async function withEarlyWorkers<Result>(
+  { workers, workerHeapMiB }: Pick<PoolOptions, "workers" | "workerHeapMiB">,
+  work: (expect: (cells: number) => void) => Promise<Result>,
+): Promise<Result> {
+  const early: Worker[] = [];
+  try {
+    return await work((cells) => {
+      while (early.length < Math.min(workers, cells)) {
+        const worker = newWorker({ study: undefined, task: builtFile(RUN_CELL_FILE).href }, workerHeapMiB);
+        leaveIdle(worker, workerHeapMiB);
+        early.push(worker);
+      }
+    });
+  } finally {
+    await endIdle(early);
+  }
 }
 
 const RUN_CELL_FILE = "run-cell.js";
@@ -112,11 +137,10 @@ type WorkerOptions = Pick<PoolOptions, "workers" | "signal" | "workerHeapMiB">;
 
 async function runInline<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  queue: number[],
   options: WorkerOptions,
 ): Promise<void> {
   const { runCell } = await (set.load?.() ?? (import(set.task) as Promise<TaskModule<Common, Job, Result>>));
-  for (const next of queue) {
+  for (const next of set.order) {
     // A turn of the event loop between cells, so that a signal can come through.
     await new Promise((resolve) => setImmediate(resolve));
     if (options.signal?.aborted) return;
@@ -131,27 +155,28 @@ async function runInline<Common, Job, Result>(
 
 async function runInWorkers<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  queue: number[],
   options: WorkerOptions,
 ): Promise<void> {
-  const lanes = Math.min(options.workers, queue.length);
+  const lanes = Math.min(options.workers, set.order.length);
+  const queue = new JobQueue(set.order, lanes, set.kinds);
   const stops = new Set<() => void>();
   const stopAll = (): void => {
     for (const stop of stops) stop();
   };
   options.signal?.addEventListener("abort", stopAll, { once: true });
   // A lane is one worker at a time: when it dies, the lane goes on with a new one.
-  const lane = async (): Promise<void> => {
-    while (queue.length > 0 && !options.signal?.aborted) await runWorker(set, queue, options, stops);
+  const runLane = async (lane: number): Promise<void> => {
+    const take = (): number | undefined => queue.take(lane);
+    while (!queue.isEmpty && !options.signal?.aborted) await runWorker(set, take, options, stops);
   };
-  await Promise.all(Array.from({ length: lanes }, lane));
+  await Promise.all(Array.from({ length: lanes }, (_, lane) => runLane(lane)));
   options.signal?.removeEventListener("abort", stopAll);
 }
 
-/** Feeds one worker until the queue is empty, the jobs are stopped (by `stops`), or the worker has died. */
+/** Feeds one worker until there is no job to `take`, the jobs are stopped (by `stops`), or the worker has died. */
 function runWorker<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  queue: number[],
+  take: () => number | undefined,
   options: WorkerOptions,
   stops: Set<() => void>,
 ): Promise<void> {
@@ -170,7 +195,7 @@ function runWorker<Common, Job, Result>(
       resolve();
     };
     const next = (): void => {
-      const index = queue.shift();
+      const index = take();
       if (index === undefined) {
         if (set.endsWorkers !== true && keepWorker(worker, heap)) end();
         else stop();
@@ -214,10 +239,12 @@ function runWorker<Common, Job, Result>(
 
 function workerFor(start: WorkerStart<unknown>, heapMiB: number | undefined): Worker {
   const idle = takeWorker(heapMiB);
-  if (idle !== undefined) {
-    idle.postMessage(start);
-    return idle;
-  }
+  if (idle === undefined) return newWorker(start, heapMiB);
+  idle.postMessage(start);
+  return idle;
+}
+
+function newWorker(start: WorkerStart<unknown>, heapMiB: number | undefined): Worker {
   return new Worker(builtFile("worker.js"), {
     workerData: start,
     // The parent's loaders and inspectors are not the worker's business.

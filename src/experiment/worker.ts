@@ -12,6 +12,8 @@ import {
 const pool = present(parentPort, "worker.js runs in a worker thread only");
 // What the jobs are is between who gave them and the task: the worker only carries them.
 let start = workerData as WorkerStart<unknown>;
+// Now, since a worker may be started ahead of its cells. A task that cannot be loaded fails each of them, below.
+import(start.task).catch(() => undefined);
 
 pool.on("message", async (message: CellOrder<unknown> | WorkerStart<unknown>) => {
   if ("task" in message) {

@@ -2,7 +2,7 @@ import type { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { keepingWorkers } from "../../src/experiment/idle-workers.js";
 import { planCells } from "../../src/experiment/plan.js";
-import { type PoolOptions, runCells, runJobs } from "../../src/experiment/pool.js";
+import { type PoolOptions, runCells, runJobs, withEarlyWorkers } from "../../src/experiment/pool.js";
 import { studyOf, TASK } from "./study.js";
 
 interface Answer {
@@ -23,7 +23,7 @@ async function run(common: string, jobs: readonly string[], options: PoolOptions
   return answers;
 }
 
-describe("workers between sets of jobs", () => {
+describe("workers before and between sets of jobs", () => {
   let started: Worker[];
   const note = (worker: Worker) => started.push(worker);
   const living = () => started.filter(({ threadId }) => threadId >= 0).length;
@@ -67,6 +67,38 @@ describe("workers between sets of jobs", () => {
       await run("one", [job]);
       await vi.waitFor(() => expect(living()).toBe(0), 20_000);
       expect(await run("two", ["a"])).toMatchObject([{ common: "two" }]);
+    }));
+
+  it("start ahead of their cells, no more than are expected or allowed, and are the ones that run them", async () => {
+    await withEarlyWorkers({ workers: 3 }, async (expectCells) => {
+      for (const cells of [1, 1, 2, 100]) {
+        expectCells(cells);
+        await new Promise((resolve) => setImmediate(resolve));
+        expect(started).toHaveLength(Math.min(cells, 3));
+      }
+      const early = started.map(({ threadId }) => threadId);
+      const answers = await run("one", ["a", "b"]);
+      expect(answers.map(({ common }) => common)).toEqual(["one", "one"]);
+      expect(early).toEqual(expect.arrayContaining(answers.map(({ threadId }) => threadId)));
+    });
+    expect(started).toHaveLength(3);
+  });
+
+  it("that were started for a study that turns out bad end with it", async () => {
+    const work = withEarlyWorkers({ workers: 2 }, async (expectCells) => {
+      expectCells(2);
+      throw new Error("a mistake in the file");
+    });
+    await expect(work).rejects.toThrow("a mistake in the file");
+    expect(started).toHaveLength(2);
+  });
+
+  it("that die ahead of their cells cost none", () =>
+    withEarlyWorkers({ workers: 1 }, async (expectCells) => {
+      expectCells(1);
+      await vi.waitFor(() => expect(started).toHaveLength(1));
+      await started[0]?.terminate();
+      expect(await run("one", ["a"], { workers: 1 })).toMatchObject([{ common: "one" }]);
     }));
 
   it("are not taken where another heap is asked for, and end with work that fails", async () => {
