@@ -56,6 +56,10 @@ spec:
 ${more}`;
 }
 
+function budget(name: string, minAvailable: number): string {
+  return `      - { apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: ${name} }, spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } } }\n`;
+}
+
 function run(scenario: Written) {
   const { cluster } = clusterOf(studyOf(written(scenario)));
   const { nodes } = cluster.core.model.topology;
@@ -88,6 +92,12 @@ describe("Karpenter", () => {
     expect(run({ replicas: 7, more: fewer, disruption: "consolidationPolicy: WhenEmpty" })(20)).toEqual(kept);
     const annotations = 'karpenter.sh/do-not-disrupt: "true"';
     expect(run({ replicas: 7, more: fewer, annotations })(20)).toEqual(kept);
+  });
+
+  it("leaves a node alone whose pods have two budgets, whatever these allow", () => {
+    const under = (budgets: string) => run({ replicas: 7, more: budgets + fewer })(20);
+    expect(under(budget("one", 0))).toEqual({ small: 1, large: 0, pending: 0 });
+    expect(under(budget("one", 0) + budget("two", 0))).toEqual({ small: 0, large: 1, pending: 0 });
   });
 
   it("takes empty nodes away, no more at a time than its budget", () => {

@@ -75,6 +75,46 @@ describe("an autoscaler of nodes", () => {
     expect([...cluster.store.livePods].filter(({ workload }) => workload.includes("agent"))).toHaveLength(2);
   });
 
+  describe("drains through the eviction API", () => {
+    const budget = (name: string) => `---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: ${name} }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
+`;
+    /** A small pod on each of two nodes, for 20 minutes. */
+    function drained(budgets: string) {
+      const files = { "web.yaml": WEB(2).replace('cpu: "3"', "cpu: 500m") + budgets };
+      const { cluster } = clusterOf(studyOf(scenario("count: 2, min: 1, max: 2", "", ""), files));
+      const { nodes, pods } = cluster.store;
+      const marked: number[] = [];
+      for (let second = 0; second <= 20 * 60; second++) {
+        cluster.sim.run(second * 1e6);
+        const isMarked = nodes.some(({ taints }) => taints.some(({ key }) => key.startsWith("ToBeDeleted")));
+        if (isMarked && (marked.length === 0 || marked.at(-1) === second - 1)) marked.push(second);
+      }
+      const gone = pods.filter(({ workload, removed }) => removed && workload.includes("web"));
+      return {
+        nodes: nodes.filter(({ exists }) => exists).length,
+        reasons: gone.map(({ disruptionReason }) => disruptionReason),
+        firstMarkSeconds: marked.length,
+      };
+    }
+
+    it("which tells a Job's podFailurePolicy why a pod went", () => {
+      expect(drained(budget("one"))).toMatchObject({ nodes: 1, reasons: ["EvictionByEvictionAPI"] });
+    });
+
+    it("which lets no pod with two budgets go: after two minutes the node may be used again", () => {
+      // 5 s after the mark, then each 10 s: the first try that would be later than 120 s is none.
+      expect(drained(budget("one") + budget("two"))).toEqual({
+        nodes: 2,
+        reasons: [],
+        firstMarkSeconds: 135,
+      });
+    });
+  });
+
   it("waits in vain where the provider has none left, and leaves the pool alone for a while", () => {
     const { cluster, count, pending } = clusterWith("count: 1, max: 8, stock: 2", "", 4);
     cluster.sim.run(18 * MINUTE);

@@ -146,7 +146,9 @@ function candidateOf(
     if (facts.phase === "Succeeded" || facts.phase === "Failed") continue;
     if (facts.annotations[DO_NOT_DISRUPT] === "true") return [];
     if (isDaemonSetPod(facts) || facts.deleted !== undefined) continue;
-    if (!budgets.matching(pod).every((budget) => budgets.allows(budget))) return [];
+    // The eviction API lets no pod go that has two budgets, and Karpenter knows it (pkg/utils/pdb).
+    const own = budgets.matching(pod);
+    if (own.length > 1 || !own.every((budget) => budgets.allows(budget))) return [];
     moving.push(pod);
   }
   const cost = moving.reduce((sum, { shape }) => sum + 1 + shape.priority / PRIORITY_UNIT, 0);

@@ -1,15 +1,13 @@
 /**
- * Nodes on their way out: marked so that nothing new comes, drained through the disruption budgets, deleted from the API,
+ * Nodes on their way out: marked so that nothing new comes, drained through the eviction API, deleted from the API,
  * and given back to the provider. Rule: core/scaledown/actuation.
  */
 
 import type { Taint } from "../../api/objects.js";
-import { gracePeriodUs, isTerminal } from "../../api/pods.js";
+import { isTerminal } from "../../api/pods.js";
 import { type Micros, SECOND } from "../../units/time.js";
 import { firstCentreWithApi } from "../api-access.js";
-import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
 import type { NodeGroups } from "./node-groups.js";
 
 const TO_BE_DELETED: Taint = {
@@ -56,6 +54,8 @@ export const KARPENTER_WAYS: RemovalWays = {
 interface Removal {
   readonly sinceUs: Micros;
   readonly drains: boolean;
+  /** Where an eviction was refused: none is tried before this. */
+  retryUs: Micros;
 }
 
 export class NodeRemovals {
@@ -85,7 +85,7 @@ export class NodeRemovals {
     ].slice(0, this.#ways.removalsMax - this.#removals.size);
     const { sim } = this.#core;
     for (const { node, drains: own } of chosen) {
-      this.#removals.set(node, { sinceUs: sim.now, drains: own });
+      this.#removals.set(node, { sinceUs: sim.now, drains: own, retryUs: sim.now });
       this.#client.submit({ type: "nodeTaints", node, add: [this.#ways.taint], remove: [] });
       sim.after(this.#ways.markedUs, sim.kinds["node-removal"], node);
     }
@@ -96,6 +96,10 @@ export class NodeRemovals {
     const { sim, store } = this.#core;
     const removal = this.#removals.get(node);
     if (removal === undefined) return;
+    if (sim.now < removal.retryUs) {
+      sim.schedule(removal.retryUs, sim.kinds["node-removal"], node);
+      return;
+    }
     const left = [...store.node(node).pods].filter(
       (pod) => pod.owner.kind !== "DaemonSet" && !isTerminal(pod),
     );
@@ -110,31 +114,13 @@ export class NodeRemovals {
       this.#client.submit({ type: "nodeTaints", node, add: [], remove: [this.#ways.taint] });
       return;
     }
-    const refused = this.#evict(staying);
-    sim.after(refused ? RETRY_US : SECOND, sim.kinds["node-removal"], node);
-  }
-
-  /** As far as the budgets allow; true where one did not. */
-  #evict(pods: readonly PodRecord[]): boolean {
-    if (pods.length === 0) return false;
-    const budgets = disruptionBudgets(this.#core.store);
-    const allowed = budgets.map(({ disruptionsAllowed }) => disruptionsAllowed);
-    let refused = false;
-    for (const pod of pods) {
-      const own = budgets.flatMap(({ namespace, matches }, i) =>
-        namespace === pod.namespace && matches(pod.template.labels) ? [i] : [],
-      );
-      if (own.some((i) => (allowed[i] ?? 0) < 1)) refused = true;
-      else {
-        for (const i of own) allowed[i] = (allowed[i] ?? 0) - 1;
-        this.#client.submit({
-          type: "deletePod",
-          pod: pod.id,
-          gracePeriodUs: gracePeriodUs(pod.template.spec),
-        });
-      }
+    const retryUs = sim.now + RETRY_US;
+    for (const { id } of staying) {
+      this.#client.submit({ type: "evictPod", pod: id }, (outcome) => {
+        if (outcome === "conflict") removal.retryUs = retryUs;
+      });
     }
-    return refused;
+    sim.after(SECOND, sim.kinds["node-removal"], node);
   }
 
   #delete(node: number): void {
