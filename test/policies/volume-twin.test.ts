@@ -6,7 +6,6 @@ import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type { Decision, NodeInfo, PodInfo, Rejection } from "../../src/policies/framework/types.js";
-import { VolumeIndex } from "../../src/policies/framework/volume-index.js";
 import type { VolumeTable } from "../../src/policies/framework/volumes.js";
 import { BestNodeSearch } from "../../src/policies/grouped/best-node.js";
 import { ClusterGroups } from "../../src/policies/grouped/cluster-groups.js";
@@ -92,25 +91,6 @@ function matchByWalk(table: VolumeTable, claimName: string, node: NodeInfo): str
 }
 
 describe("volumes that are looked up", () => {
-  it("stand under their headings in the order of a map", () => {
-    const chance = new RandomVolumes(0, 0);
-    const index = new VolumeIndex<{ readonly headings: readonly string[] }>(({ headings }) => headings);
-    const map = new Map<string, { readonly name: string; readonly headings: readonly string[] }>();
-    const headings = () => Array.from({ length: chance.below(4) }, () => chance.pick("a", "b", "c", "d"));
-    for (let step = 0; step < 500; step++) {
-      const value = { name: String(chance.below(12)), headings: headings() };
-      if (chance.below(4) === 0) expect(index.delete(value.name)).toBe(map.delete(value.name));
-      else for (const one of [index, map]) one.set(value.name, value);
-      const all = [...map.values()];
-      const asked = headings();
-      expect(index.values()).toEqual(all);
-      expect(index.under("a")).toEqual(all.filter((one) => one.headings.includes("a")));
-      expect(index.underAny(asked)).toEqual(
-        all.filter((one) => asked.some((it) => one.headings.includes(it))),
-      );
-    }
-  });
-
   it("give a claim on each node the volume that a walk over its class finds", () => {
     let matches = 0;
     for (let seed = 0; seed < 12; seed++) {

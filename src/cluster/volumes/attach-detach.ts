@@ -6,7 +6,7 @@
  */
 import { isTerminal } from "../../api/pods.js";
 import { TAINT_OUT_OF_SERVICE } from "../../api/well-known.js";
-import { VolumeIndex } from "../../policies/framework/volume-index.js";
+import { HeadedMap } from "../../units/headed-map.js";
 import { MINUTE, type Micros } from "../../units/time.js";
 import { isTerminating } from "../controllers/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
@@ -37,7 +37,7 @@ export class AttachDetachController implements Controller {
   readonly #core: ClusterCore;
   readonly #attachable: AttachableVolumes;
   readonly #volumes: Attachment[] = [];
-  readonly #byClaim = new VolumeIndex<Attachment>(({ node }) => (node < 0 ? [] : [String(node)]));
+  readonly #byClaim = new HeadedMap<Attachment>(({ node }) => (node < 0 ? [] : [String(node)]));
   readonly #listeners: ((pod: PodRecord) => void)[] = [];
   #leading = false;
 

@@ -17,9 +17,9 @@ import type {
   VolumeObject,
 } from "../../api/objects.js";
 import { compileLabelSelector, labelOf } from "../../api/selectors.js";
+import { HeadedMap } from "../../units/headed-map.js";
 import { compileNodeSelectorTerms, labelsAskedBy } from "./node-selector.js";
 import type { NodeInfo, PodVolume } from "./types.js";
-import { VolumeIndex } from "./volume-index.js";
 import { type Pin, PlacesOfClass, pinsOf } from "./volume-places.js";
 
 /** A persistent volume with its node affinity compiled. */
@@ -71,17 +71,17 @@ const UNSEEN = "unseen";
 export class VolumeTable implements VolumesView {
   #version = 0;
   #provisioningVersion = 0;
-  readonly #claims = new VolumeIndex<PersistentVolumeClaim>(({ phase }) =>
+  readonly #claims = new HeadedMap<PersistentVolumeClaim>(({ phase }) =>
     phase === undefined ? [UNSEEN] : [],
   );
-  readonly #volumes = new VolumeIndex(headingsOf);
+  readonly #volumes = new HeadedMap(headingsOf);
   /** By class. */
   readonly #places = new Map<string, PlacesOfClass>();
   readonly #classes = new Map<string, StorageClass>();
   readonly #csiNodes = new Map<string, CSINode>();
   readonly #csiDrivers = new Map<string, CSIDriver>();
-  readonly #rooms = new VolumeIndex<StorageRoom>(({ object }) => [object.storageClassName]);
-  readonly #attachments = new VolumeIndex<VolumeAttachment>(({ nodeName }) => [nodeName]);
+  readonly #rooms = new HeadedMap<StorageRoom>(({ object }) => [object.storageClassName]);
+  readonly #attachments = new HeadedMap<VolumeAttachment>(({ nodeName }) => [nodeName]);
   /** The lowest limit by driver, and the most attachments, that any node ever had. */
   readonly #leastLimits = new Map<string, number>();
   #mostAttachments = 0;

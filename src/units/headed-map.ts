@@ -1,4 +1,4 @@
-/** Volume objects by name, and under the headings by which decisions look them up: nobody walks over all of them. */
+/** Values by name, and under the headings by which they are looked up: nobody walks over all of them. */
 
 interface Entry<T> {
   /** Its place in the order in which names joined. */
@@ -16,7 +16,7 @@ interface Listed<T> {
 const NONE: readonly never[] = [];
 
 /** A map whose lists all have its own order: that in which names joined, whatever was put in their places since. */
-export class VolumeIndex<T> {
+export class HeadedMap<T> {
   readonly #headingsOf: (value: T) => readonly string[];
   readonly #entries = new Map<string, Entry<T>>();
   readonly #lists = new Map<string, Listed<T>>();
