@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import type { StudyModel } from "../src/cluster/model.js";
 import { built, figure, median } from "./built.js";
 import { measurements } from "./report.js";
@@ -15,7 +15,9 @@ import { measurements } from "./report.js";
 const COMMAND = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));
 const SCENARIO = fileURLToPath(new URL("../scenarios/production-centre-lost/scenario.yaml", import.meta.url));
 const REPLICATIONS = 10;
-const ROUNDS = 9;
+const ROUNDS = Number(
+  parseArgs({ options: { rounds: { type: "string" } }, strict: false }).values.rounds ?? 9,
+);
 
 interface Span {
   readonly threadId: number;
@@ -27,6 +29,8 @@ const { loadScenario } = await built<typeof import("../src/scenario/compile.js")
 const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
 const { planCells } = await built<typeof import("../src/experiment/plan.js")>("experiment/plan");
 const { runCells } = await built<typeof import("../src/experiment/pool.js")>("experiment/pool");
+const { meanInterval } =
+  await built<typeof import("../src/experiment/statistics.js")>("experiment/statistics");
 const { study: flagship } = loadScenario(SCENARIO, fileSource());
 if (flagship === undefined) throw new Error("the flagship scenario compiles");
 await againstProcesses(flagship.policies.map(({ name }) => name));
@@ -54,9 +58,13 @@ async function againstProcesses(policies: readonly string[]): Promise<void> {
     agrees,
   });
   if (!agrees) process.exitCode = 1;
+  // Of logarithms: half as long and twice as long are to cancel.
+  const { low = Number.NaN, high = Number.NaN } = meanInterval(ratios.map(Math.log)) ?? {};
+  const [from, mean, to] = [low, (low + high) / 2, high].map((log) => Math.exp(log).toFixed(3));
   console.log(
     `two workers ${figure(median(threads) / 1e6)} s, two processes ${figure(median(processes) / 1e6)} s: ` +
-      `${figure(median(ratios))} times as long (${figure(Math.min(...ratios))} to ${figure(Math.max(...ratios))})${agrees ? "" : "; RESULTS DIFFER"}`,
+      `${median(ratios).toFixed(3)} times as long (median of ${ROUNDS} rounds; mean ${mean}, with 95 % from ${from} to ${to})` +
+      (agrees ? "" : "; RESULTS DIFFER"),
   );
 }
 
