@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Command } from "commander";
+import { present } from "../assert.js";
 import type { StudyModel } from "../cluster/model.js";
 import { keepingWorkers } from "../experiment/idle-workers.js";
 import { evaluateObjectives, isUntried } from "../experiment/objectives.js";
@@ -71,17 +72,14 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
   const missedBy = async (
     schedules: readonly (readonly ScheduledFailure[])[],
   ): Promise<(string | undefined)[]> => {
-    const jobs = schedules.map(
-      (failures): StudyJob => ({
-        study: withFailures(failures),
-        cell: { policyIndex: 0, replication: 0 },
-      }),
-    );
+    const studies = schedules.map(withFailures);
+    const jobs = studies.map((): StudyJob => ({ cell: { policyIndex: 0, replication: 0 } }));
     const missed: (string | undefined)[] = jobs.map(() => undefined);
     const errors: string[] = [];
-    await runJobs<null, StudyJob, StudyFigures>(
+    await runJobs<StudyModel, StudyJob, StudyFigures>(
       {
-        ...{ common: null, jobs, order: [...jobs.keys()] },
+        common: (index) => present(studies[index], "a job has its study"),
+        ...{ jobs, order: [...jobs.keys()] },
         task: options.workers === 0 ? "" : builtFile("run-study-cell.js").href,
         load: () => import("../experiment/run-study-cell.js"),
         onOutcome: (index, outcome) => {

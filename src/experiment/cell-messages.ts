@@ -4,7 +4,7 @@ import type { StudyModel } from "../cluster/model.js";
 import type { Replication } from "../metrics/replication.js";
 import type { Cell } from "./plan.js";
 
-/** Given to a worker at its start, and sent to one that goes on to other jobs. */
+/** Sent to a worker before its first job, and again where its jobs begin to have something else in common. */
 export interface WorkerStart<Study = StudyModel> {
   readonly study: Study;
   /** Where the task module is (a file: URL). */

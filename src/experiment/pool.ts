@@ -75,7 +75,8 @@ export async function runCells(
 
 /** Jobs for the pool: plain data, as is `common`, which every job is given. */
 export interface JobSet<Common, Job, Result> {
-  readonly common: Common;
+  /** A function says it for each job as that is handed out; a worker is sent a copy only where it is another object than its last. */
+  readonly common: Common | ((index: number) => Common);
   /** A function makes each job when it is handed out, so that large ones need not all be there at once. */
   readonly jobs: readonly Job[] | ((index: number) => Job);
   /** Indices of the jobs in the order in which they are handed out. */
@@ -117,7 +118,7 @@ export async function withEarlyWorkers<Result>(
   try {
     return await work((cells) => {
       while (early.length < Math.min(workers, cells)) {
-        const worker = newWorker({ study: undefined, task: builtFile(RUN_CELL_FILE).href }, workerHeapMiB);
+        const worker = newWorker(builtFile(RUN_CELL_FILE).href, workerHeapMiB);
         leaveIdle(worker, workerHeapMiB);
         early.push(worker);
       }
@@ -133,6 +134,10 @@ function orderOf<Common, Job, Result>({ jobs }: JobSet<Common, Job, Result>, ind
   return { index, cell: typeof jobs === "function" ? jobs(index) : (jobs[index] as Job) };
 }
 
+function commonOf<Common, Job, Result>({ common }: JobSet<Common, Job, Result>, index: number): Common {
+  return typeof common === "function" ? (common as (index: number) => Common)(index) : common;
+}
+
 type WorkerOptions = Pick<PoolOptions, "workers" | "signal" | "workerHeapMiB">;
 
 async function runInline<Common, Job, Result>(
@@ -144,9 +149,10 @@ async function runInline<Common, Job, Result>(
     // A turn of the event loop between cells, so that a signal can come through.
     await new Promise((resolve) => setImmediate(resolve));
     if (options.signal?.aborted) return;
+    const common = commonOf(set, next);
     const { index, cell } = orderOf(set, next);
     try {
-      set.onOutcome(index, { status: "done", result: await runCell(set.common, cell) });
+      set.onOutcome(index, { status: "done", result: await runCell(common, cell) });
     } catch (error) {
       set.onOutcome(index, { status: "failed", error: errorText(error) });
     }
@@ -183,7 +189,8 @@ function runWorker<Common, Job, Result>(
   return new Promise((resolve) => {
     const heap = options.workerHeapMiB;
     const task = set.task === RUN_CELL_FILE ? builtFile(RUN_CELL_FILE).href : set.task;
-    const worker = workerFor({ study: set.common, task }, heap);
+    const worker = takeWorker(heap) ?? newWorker(task, heap);
+    let sent: WorkerStart<Common> | undefined;
     let current: number | undefined;
     let death: string | undefined;
     const stop = (): void => {
@@ -200,6 +207,11 @@ function runWorker<Common, Job, Result>(
         if (set.endsWorkers !== true && keepWorker(worker, heap)) end();
         else stop();
         return;
+      }
+      const study = commonOf(set, index);
+      if (sent === undefined || sent.study !== study) {
+        sent = { study, task };
+        worker.postMessage(sent);
       }
       const order = orderOf(set, index);
       current = order.index;
@@ -237,16 +249,10 @@ function runWorker<Common, Job, Result>(
   });
 }
 
-function workerFor(start: WorkerStart<unknown>, heapMiB: number | undefined): Worker {
-  const idle = takeWorker(heapMiB);
-  if (idle === undefined) return newWorker(start, heapMiB);
-  idle.postMessage(start);
-  return idle;
-}
-
-function newWorker(start: WorkerStart<unknown>, heapMiB: number | undefined): Worker {
+/** It loads the task at once; what the jobs have in common comes with the first of them. */
+function newWorker(task: string, heapMiB: number | undefined): Worker {
   return new Worker(builtFile("worker.js"), {
-    workerData: start,
+    workerData: task,
     // The parent's loaders and inspectors are not the worker's business.
     execArgv: [],
     ...(heapMiB === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: heapMiB } }),

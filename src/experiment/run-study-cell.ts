@@ -6,8 +6,6 @@ import type { Cell } from "./plan.js";
 import { runCell as simulateCell } from "./run-cell.js";
 
 export interface StudyJob {
-  /** The variant, compiled. */
-  readonly study: StudyModel;
   readonly cell: Cell;
   /** A column of the time series that is wanted too. */
   readonly column?: string;
@@ -17,7 +15,8 @@ export interface StudyFigures extends Pick<Replication, "metrics" | "digest" | "
   readonly series: { readonly columns: readonly string[]; readonly values: readonly number[] };
 }
 
-export async function runCell(_: null, { study, cell, column }: StudyJob): Promise<StudyFigures> {
+/** `study`: the variant, compiled. */
+export async function runCell(study: StudyModel, { cell, column }: StudyJob): Promise<StudyFigures> {
   const { metrics, digest, steps, warnings, series } = await simulateCell(study, cell);
   const { columns } = series;
   const place = column === undefined ? -1 : columns.indexOf(column);

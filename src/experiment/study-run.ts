@@ -216,20 +216,27 @@ class Runner {
   ): Promise<void> {
     const { studyOf, signal, workers, workerHeapMiB } = this.#options;
     const warmUps = new Map<number, number>();
-    const jobOf = (index: number): StudyJob => {
-      const { variant, ...cell } = present(cells[index], "a job is a cell");
+    // Cells stand by variant, and go out in this order: a variant is compiled once, and copied once for each worker.
+    let last: { readonly variant: number; readonly study: StudyModel } | undefined;
+    const variantOf = (index: number): StudyModel => {
+      const { variant } = present(cells[index], "a job is a cell");
+      if (last?.variant === variant) return last.study;
       const study = studyOf(variant);
       const warmUpUs = this.#warmUpsUs.get(variant) ?? study.model.warmUpUs;
       warmUps.set(variant, warmUpUs);
-      const model = { ...study.model, warmUpUs };
-      return { study: { ...study, model }, cell, ...(column === undefined ? {} : { column }) };
+      last = { variant, study: { ...study, model: { ...study.model, warmUpUs } } };
+      return last.study;
+    };
+    const jobOf = (index: number): StudyJob => {
+      const { policyIndex, replication } = present(cells[index], "a job is a cell");
+      return { cell: { policyIndex, replication }, ...(column === undefined ? {} : { column }) };
     };
     const stop = new AbortController();
     const errors: unknown[] = [];
     const stopped = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
-    await runJobs<null, StudyJob, StudyFigures>(
+    await runJobs<StudyModel, StudyJob, StudyFigures>(
       {
-        common: null,
+        common: variantOf,
         jobs: jobOf,
         order: [...cells.keys()],
         task: workers === 0 ? "" : builtFile("run-study-cell.js").href,

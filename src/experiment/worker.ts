@@ -11,7 +11,7 @@ import {
 
 const pool = present(parentPort, "worker.js runs in a worker thread only");
 // What the jobs are is between who gave them and the task: the worker only carries them.
-let start = workerData as WorkerStart<unknown>;
+let start: WorkerStart<unknown> = { study: undefined, task: workerData as string };
 // Now, since a worker may be started ahead of its cells. A task that cannot be loaded fails each of them, below.
 import(start.task).catch(() => undefined);
 

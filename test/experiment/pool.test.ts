@@ -55,6 +55,23 @@ describe("the pool", () => {
     expect(steps).toEqual(["out 0", "out 1", "done 0", "done 1"]);
   });
 
+  it.each([0, 1])("copies what jobs have in common only where it changes (%i workers)", async (workers) => {
+    const [a, b] = [{ name: "a" }, { name: "b" }];
+    const commons = [a, a, a, b, b];
+    const answers: string[] = [];
+    await runJobs<object | undefined, string, { common: { name: string }; copies: number }>(
+      {
+        ...{ jobs: commons.map(() => "a job"), order: [...commons.keys()] },
+        common: (index: number) => commons[index],
+        task: new URL("./fixtures/thread-task.mjs", import.meta.url).href,
+        onOutcome: (_, outcome) =>
+          outcome.status === "done" && answers.push(`${outcome.result.common.name}${outcome.result.copies}`),
+      },
+      { workers },
+    );
+    expect(answers).toEqual(["a1", "a1", "a1", "b2", "b2"]);
+  });
+
   it("gives the same outcomes inline, with one worker and with three", async () => {
     const inline = await run(["a", "b"], 4, 0);
     expect(statuses(inline)).toBe(
