@@ -27,7 +27,7 @@ const ALL = [
   "page",
 ];
 /** Words that a bench looks for itself. */
-const OWN_WORDS = ["small"];
+const OWN_WORDS = ["small", "study"];
 const { values, positionals } = parseArgs({
   options: { json: { type: "string" }, rounds: { type: "string" } },
   allowPositionals: true,

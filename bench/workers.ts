@@ -1,9 +1,9 @@
 /**
  * The flagship on two worker threads against two processes with half of the policies each, from the command line and by the wall
- * clock; and how long workers wait between their cells.
+ * clock; and how long workers wait between their cells. With the word `study` it is run as a Study, and the processes are its two shards.
  */
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -19,6 +19,15 @@ const ROUNDS = Number(
   parseArgs({ options: { rounds: { type: "string" } }, strict: false }).values.rounds ?? 9,
 );
 
+/** The same cells twice, as words of the command line. */
+interface Contest {
+  readonly split: string;
+  readonly whole: readonly string[];
+  readonly halves: readonly (readonly string[])[];
+  /** Each cell of a results folder with its digest. */
+  cellsIn(folder: string): string[];
+}
+
 interface Span {
   readonly threadId: number;
   readonly beganMs: number;
@@ -33,25 +42,61 @@ const { meanInterval } =
   await built<typeof import("../src/experiment/statistics.js")>("experiment/statistics");
 const { study: flagship } = loadScenario(SCENARIO, fileSource());
 if (flagship === undefined) throw new Error("the flagship scenario compiles");
-await againstProcesses(flagship.policies.map(({ name }) => name));
+const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
+try {
+  const contest = process.argv.includes("study") ? byShards() : byPolicies(flagship);
+  await againstProcesses(contest, flagship.policies.length * REPLICATIONS);
+} finally {
+  rmSync(scratch, { recursive: true });
+}
 await betweenCells(flagship);
 
-async function againstProcesses(policies: readonly string[]): Promise<void> {
+function byPolicies({ policies }: StudyModel): Contest {
+  const whole = ["compare", SCENARIO];
+  const words = policies.map(({ name }) => `--policy=${name}`);
+  return {
+    split: "policies",
+    whole,
+    halves: [words.slice(0, words.length / 2), words.slice(words.length / 2)].map((own) => [
+      ...whole,
+      ...own,
+    ]),
+    cellsIn: (folder) => {
+      const manifest = JSON.parse(readFileSync(join(folder, "manifest.json"), "utf8")) as { cells: object[] };
+      return manifest.cells.map((cell) => JSON.stringify(cell));
+    },
+  };
+}
+
+function byShards(): Contest {
+  const file = join(scratch, "study.json");
+  const spec = { base: SCENARIO, primary: { metric: "availability", of: "service/shop/frontend" } };
+  const study = { apiVersion: "seatrial.dev/v1alpha1", kind: "Study", metadata: { name: "flagship" }, spec };
+  writeFileSync(file, JSON.stringify(study));
+  return {
+    split: "shards",
+    whole: ["run", file],
+    halves: ["1/2", "2/2"].map((shard) => ["run", file, `--shard=${shard}`]),
+    cellsIn: (folder) => readFileSync(join(folder, "cells.csv"), "utf8").trimEnd().split("\n").slice(1),
+  };
+}
+
+async function againstProcesses(contest: Contest, cellCount: number): Promise<void> {
   const threads: number[] = [];
   const processes: number[] = [];
-  const halves = [policies.slice(0, policies.length / 2), policies.slice(policies.length / 2)];
   const cells = new Set<string>();
+  const inProcesses = () => wallUs(contest, contest.halves, 0, cells);
   for (let round = 0; round < ROUNDS; round++) {
-    if (round % 2 === 1) processes.push(await wallUs(halves, 0, cells));
-    threads.push(await wallUs([policies], 2, cells));
-    if (round % 2 === 0) processes.push(await wallUs(halves, 0, cells));
+    if (round % 2 === 1) processes.push(await inProcesses());
+    threads.push(await wallUs(contest, [contest.whole], 2, cells));
+    if (round % 2 === 0) processes.push(await inProcesses());
   }
-  const agrees = cells.size === policies.length * REPLICATIONS;
+  const agrees = cells.size === cellCount;
   const ratios = threads.map((us, round) => us / (processes[round] as number));
   const medianUs = { "two workers": median(threads), "two processes": median(processes) };
   measurements.push({
     bench: "workers",
-    of: { replications: REPLICATIONS, clock: "wall" },
+    of: { split: contest.split, replications: REPLICATIONS, clock: "wall" },
     medianUs,
     rounds: ROUNDS,
     counters: { cells: cells.size },
@@ -68,38 +113,24 @@ async function againstProcesses(policies: readonly string[]): Promise<void> {
   );
 }
 
-/** Until a process for each share of the policies has written its results. `cells` gets each cell with its digest. */
+/** Until a process for each of the commands has written its results. `cells` gets each cell with its digest. */
 async function wallUs(
-  shares: readonly (readonly string[])[],
+  contest: Contest,
+  commands: readonly (readonly string[])[],
   workers: number,
   cells: Set<string>,
 ): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  const words = [
-    COMMAND,
-    "compare",
-    SCENARIO,
-    "--quiet",
-    `--workers=${workers}`,
-    `--replications=${REPLICATIONS}`,
-  ];
-  const run = async (policies: readonly string[], nth: number): Promise<void> => {
-    const out = join(folder, `${nth}`);
-    await promisify(execFile)(process.execPath, [
-      ...words,
-      `--out=${out}`,
-      ...policies.map((name) => `--policy=${name}`),
-    ]);
-    const manifest = JSON.parse(readFileSync(join(out, "manifest.json"), "utf8")) as { cells: object[] };
-    for (const cell of manifest.cells) cells.add(JSON.stringify(cell));
-  };
-  try {
-    const beganMs = performance.now();
-    await Promise.all(shares.map(run));
-    return 1_000 * (performance.now() - beganMs);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = mkdtempSync(join(scratch, "results-"));
+  const options = ["--quiet", `--workers=${workers}`, `--replications=${REPLICATIONS}`];
+  const outs = commands.map((_, nth) => join(folder, `${nth}`));
+  const run = (words: readonly string[], nth: number) =>
+    promisify(execFile)(process.execPath, [COMMAND, ...words, ...options, `--out=${outs[nth]}`]);
+  const beganMs = performance.now();
+  await Promise.all(commands.map(run));
+  const tookUs = 1_000 * (performance.now() - beganMs);
+  for (const out of outs) for (const cell of contest.cellsIn(out)) cells.add(cell);
+  rmSync(folder, { recursive: true });
+  return tookUs;
 }
 
 async function betweenCells(study: StudyModel): Promise<void> {
