@@ -73,7 +73,7 @@ export async function runCells(
   return outcomes;
 }
 
-/** Jobs for the pool: plain data, as is `common`, which every job is given. */
+/** Jobs for the pool: plain data, as is `common`, which a job is given besides its own. */
 export interface JobSet<Common, Job, Result> {
   /** A function says it for each job as that is handed out; a worker is sent a copy only where it is another object than its last. */
   readonly common: Common | ((index: number) => Common);
