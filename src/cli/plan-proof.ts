@@ -1,5 +1,4 @@
 /** The proof of a plan: the answer and one node less of each pool, simulated under what may be lost. */
-
 import { dirname, join, posix, relative } from "node:path";
 import { globMatcher } from "../experiment/objectives.js";
 import { CAUSES } from "../metrics/conditions.js";

@@ -19,7 +19,7 @@ export function planCells(policies: number, replications: number): Cell[] {
 
 /**
  * Indices of the cells in the order in which they are handed out: by replication, then by policy, so that a study
- * stopped early has whole replications, which can be compared between policies.
+ * stopped early has mostly whole replications, which can be compared between policies. Workers may go a little ahead (job-queue.ts).
  */
 export function runOrder(cells: readonly Cell[]): number[] {
   const key = (index: number): Cell => cells[index] as Cell;
