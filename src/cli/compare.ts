@@ -1,16 +1,10 @@
 /** `seatrial compare`: several policies on the same arrivals and the same failures. */
 import type { Command } from "commander";
-import { firstDivergence } from "../experiment/divergence.js";
-import { runLayouts } from "./compare-layouts.js";
-import { BadInput, EXIT } from "./exit.js";
-import { userFiles } from "./files.js";
-import { addRunOptions, collect, type RunOptions, wholeNumber } from "./options.js";
+import { withEarlyWorkers } from "../experiment/pool.js";
+import type { CompareOptions } from "./compare-files.js";
+import { addRunOptions, collect, poolOf, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
-import { runStudy } from "./run-study.js";
-import { layoutFiles } from "./shipped.js";
-import { compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
-import { divergenceLines } from "./text/divergence.js";
 
 const EXAMPLES = `
 Examples:
@@ -48,34 +42,14 @@ export function addCompareCommand(program: Command, run: Run): void {
     )
     .addHelpText("after", EXAMPLES)
     .action((written: string[], options: CompareOptions) =>
-      run(async (terminal) => {
-        const files = layoutFiles(written, userFiles());
-        const [file = ""] = files;
-        if (files.length > 1) return runLayouts(files, options, terminal);
-        const { firstDifference } = options;
-        return firstDifference === undefined
-          ? runStudy(file, options, "all", terminal)
-          : showDivergence(file, options, firstDifference, terminal);
-      }),
+      run((terminal) => compare(written, options, terminal)),
     );
 }
 
-interface CompareOptions extends RunOptions {
-  /** The replication in which it is looked for. */
-  readonly firstDifference?: number;
-}
-
-async function showDivergence(
-  file: string,
-  options: RunOptions,
-  replication: number,
-  terminal: Terminal,
-): Promise<number> {
-  const { study } = await compileStudy(await openScenario(file, options, "all"), options.nodes);
-  const names = study.policies.map(({ name }) => name).slice(0, 2);
-  if (names.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
-  const found = await firstDivergence(study, replication);
-  if (options.json === true) terminal.out(JSON.stringify(found ?? null, undefined, 2));
-  else terminal.out(divergenceLines(found, names).join("\n"));
-  return EXIT.fine;
+/** What reads the files is loaded only now, while the first worker loads the simulation. */
+function compare(written: string[], options: CompareOptions, terminal: Terminal): Promise<number> {
+  return withEarlyWorkers(poolOf(options), async (expect) => {
+    if (options.firstDifference === undefined) expect(1);
+    return (await import("./compare-files.js")).compareFiles(written, options, terminal, expect);
+  });
 }

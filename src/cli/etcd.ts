@@ -14,8 +14,9 @@ import { addWorkerOptions, poolOf, positiveDuration, wholeNumber } from "./optio
 import type { Run } from "./program.js";
 import { progressLine } from "./progress.js";
 import { folderFor, makeFolder, writeKept } from "./results-folder.js";
+import { quoted } from "./shell-word.js";
 import { scenarioFile } from "./shipped.js";
-import { quoted, resultsFolder } from "./study.js";
+import { resultsFolder } from "./study.js";
 import { etcdInputs } from "./study-inputs.js";
 import type { Terminal } from "./terminal.js";
 import { etcdReportLines } from "./text/etcd-report.js";

@@ -7,7 +7,7 @@ import { writeYaml } from "../workload/yaml.js";
 import { BadInput, EXIT } from "./exit.js";
 import { wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
-import { quoted } from "./study.js";
+import { quoted } from "./shell-word.js";
 import { type OpenedStudy, openStudyFile } from "./study-file.js";
 import { VERSION } from "./version.js";
 

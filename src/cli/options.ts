@@ -64,7 +64,10 @@ export function addWorkerOptions(command: Command): Command {
 }
 
 /** `--workers` and `--heap` in the pool's words. */
-export function poolOf({ workers, heap }: Pick<StudyOptions, "workers" | "heap">): PoolOptions {
+export function poolOf({
+  workers,
+  heap,
+}: Pick<StudyOptions, "workers" | "heap">): Pick<PoolOptions, "workers" | "workerHeapMiB"> {
   return { workers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
 }
 

@@ -16,7 +16,8 @@ import { writeFiles } from "./files.js";
 import { poolOf } from "./options.js";
 import { runUntilDecided } from "./plan-runs.js";
 import { reportFailures } from "./run-study.js";
-import { type CompiledStudy, compileStudy, type OpenedScenario, quoted } from "./study.js";
+import { quoted } from "./shell-word.js";
+import { type CompiledStudy, compileStudy, type OpenedScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 import type { Proof } from "./text/plan.js";
 

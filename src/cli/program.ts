@@ -1,32 +1,38 @@
 /** The command line as a whole: its commands, and how each of their ends becomes an exit code. */
 import { Command, CommanderError } from "commander";
-import { addAddressesCommand } from "./addresses.js";
-import { addBelieveCommand } from "./believe.js";
-import { addCompareCommand } from "./compare.js";
-import { addEtcdCommand } from "./etcd.js";
 import { BadInput, EXIT } from "./exit.js";
-import { addExplainCommand } from "./explain.js";
-import { addImportCommand } from "./import.js";
-import { addInitCommand } from "./init.js";
-import { addIsolationCommand } from "./isolation.js";
-import { addJobCommand } from "./job.js";
-import { addMergeCommand } from "./merge.js";
-import { addPlanCommand } from "./plan.js";
-import { addPoliciesCommand } from "./policies.js";
-import { addRunCommand } from "./run.js";
-import { addScheduleCommand } from "./schedule.js";
-import { addSchemaCommand } from "./schema.js";
-import { quoted } from "./study.js";
+import { quoted } from "./shell-word.js";
 import type { Terminal } from "./terminal.js";
-import { addUiCommand } from "./ui.js";
-import { addValidateCommand } from "./validate.js";
 import { VERSION } from "./version.js";
-import { addWorstCommand } from "./worst.js";
 
 /** Does a command's work with its exit code as the result. */
 export type Work = (terminal: Terminal) => Promise<number>;
 /** Handed to each command: runs its work. */
 export type Run = (work: Work) => Promise<void>;
+
+type AddCommand = (program: Command, run: Run) => void;
+
+/** In the order of the help. Loaded by name: all of them together are most of the product, which takes long to load. */
+const COMMANDS = new Map<string, () => Promise<AddCommand>>([
+  ["init", async () => (await import("./init.js")).addInitCommand],
+  ["ui", async () => (await import("./ui.js")).addUiCommand],
+  ["run", async () => (await import("./run.js")).addRunCommand],
+  ["compare", async () => (await import("./compare.js")).addCompareCommand],
+  ["job", async () => (await import("./job.js")).addJobCommand],
+  ["merge", async () => (await import("./merge.js")).addMergeCommand],
+  ["plan", async () => (await import("./plan.js")).addPlanCommand],
+  ["worst", async () => (await import("./worst.js")).addWorstCommand],
+  ["believe", async () => (await import("./believe.js")).addBelieveCommand],
+  ["etcd", async () => (await import("./etcd.js")).addEtcdCommand],
+  ["explain", async () => (await import("./explain.js")).addExplainCommand],
+  ["schedule", async () => (await import("./schedule.js")).addScheduleCommand],
+  ["validate", async () => (await import("./validate.js")).addValidateCommand],
+  ["import", async () => (await import("./import.js")).addImportCommand],
+  ["addresses", async () => (await import("./addresses.js")).addAddressesCommand],
+  ["isolation", async () => (await import("./isolation.js")).addIsolationCommand],
+  ["policies", async () => (await import("./policies.js")).addPoliciesCommand],
+  ["schema", async () => (await import("./schema.js")).addSchemaCommand],
+]);
 
 const EXIT_CODES = `
 Exit codes: 0 fine, 1 an objective was missed, 2 bad input (nothing is written), 3 internal error.
@@ -51,29 +57,11 @@ export async function main(words: readonly string[], terminal: Terminal): Promis
     })
     .showHelpAfterError("(--help shows what is expected)")
     .addHelpText("after", EXIT_CODES);
-  for (const add of [
-    addInitCommand,
-    addUiCommand,
-    addRunCommand,
-    addCompareCommand,
-    addJobCommand,
-    addMergeCommand,
-    addPlanCommand,
-    addWorstCommand,
-    addBelieveCommand,
-    addEtcdCommand,
-    addExplainCommand,
-    addScheduleCommand,
-    addValidateCommand,
-    addImportCommand,
-    addAddressesCommand,
-    addIsolationCommand,
-    addPoliciesCommand,
-    addSchemaCommand,
-  ]) {
-    add(program, run);
-  }
   try {
+    const named = COMMANDS.get(words[0] ?? "");
+    // Who names none gets help or a guess, which take all of them.
+    const wanted = named === undefined ? [...COMMANDS.values()] : [named];
+    for (const add of await Promise.all(wanted.map((load) => load()))) add(program, run);
     await program.parseAsync(words, { from: "user" });
     return code;
   } catch (error) {

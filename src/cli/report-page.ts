@@ -6,7 +6,7 @@ import type { ExtraFile } from "../experiment/csv.js";
 import { nodePlaces } from "../experiment/told.js";
 import type { Replication } from "../metrics/replication.js";
 import { pageChunks } from "../report/html.js";
-import { pageDataOf } from "../report/page-data.js";
+import { type PicturedRun, pageDataOf } from "../report/page-data.js";
 import type { StudyResult } from "../report/result.js";
 import { VERSION } from "./version.js";
 
@@ -14,7 +14,7 @@ export const REPORT_FILE = "report.html";
 
 export function reportPage(
   result: StudyResult,
-  runs: readonly Replication[],
+  runs: readonly (PicturedRun & Pick<Replication, "warnings">)[],
   { topology }: Model,
   warnings: readonly string[],
 ): ExtraFile {

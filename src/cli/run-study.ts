@@ -1,9 +1,10 @@
 /** What `run` and `compare` have in common: simulate, write, show, and say how it went by the exit code. */
 import { writeResult } from "../experiment/csv.js";
-import { type ExperimentResult, type FailedCell, resultOf, runExperiment } from "../experiment/experiment.js";
+import { type FailedCell, type ResultFigures, resultOf } from "../experiment/experiment.js";
 import { evaluateObjectives, type Verdict } from "../experiment/objectives.js";
-import type { Cell } from "../experiment/plan.js";
-import { runCells, withEarlyWorkers } from "../experiment/pool.js";
+import { type Cell, planCells } from "../experiment/plan.js";
+import { type ExpectCells, runCellsInto } from "../experiment/pool.js";
+import { runRenderer } from "../experiment/rendered-runs.js";
 import { constantWarnings } from "../experiment/summary.js";
 import { studyResultOf } from "../experiment/told.js";
 import type { StudyResult } from "../report/result.js";
@@ -30,24 +31,22 @@ import { reportLines } from "./text/report.js";
 import { VERSION } from "./version.js";
 
 /** Runs the scenario and returns the exit code. */
-export function runStudy(
+export async function runStudy(
   file: string,
   options: RunOptions,
   which: "first" | "all",
   terminal: Terminal,
+  expect: ExpectCells,
 ): Promise<number> {
-  return withEarlyWorkers(poolOf(options), async (expect) => {
-    expect(1);
-    const { variant } = options;
-    const opened =
-      variant === undefined
-        ? await openScenario(file, options, which)
-        : await openVariant(file, variant, options);
-    const replications =
-      options.replications ?? opened.parsed.scenario.spec.replications ?? STUDY_DEFAULTS.replications;
-    expect(opened.policies.length * (options.replication === undefined ? replications : 1));
-    return runOpened(opened, options, terminal);
-  });
+  const { variant } = options;
+  const opened =
+    variant === undefined
+      ? await openScenario(file, options, which)
+      : await openVariant(file, variant, options);
+  const replications =
+    options.replications ?? opened.parsed.scenario.spec.replications ?? STUDY_DEFAULTS.replications;
+  expect(opened.policies.length * (options.replication === undefined ? replications : 1));
+  return runOpened(opened, options, terminal);
 }
 
 async function runOpened(opened: OpenedScenario, options: RunOptions, terminal: Terminal): Promise<number> {
@@ -58,17 +57,15 @@ async function runOpened(opened: OpenedScenario, options: RunOptions, terminal: 
   makeFolder(home, terminal);
   if (options.quiet !== true) for (const line of compiled.warnings) terminal.err(line);
   return interruptible(async ({ signal, exitCode }) => {
-    const runOptions = {
+    const cells = cellsOf(study, options);
+    const progress = options.quiet === true ? undefined : progressLine(terminal, study.model.name);
+    let finished = 0;
+    const outcomes = await runCellsInto(runRenderer(), study, cells, {
       ...poolOf(options),
       signal,
-      repeatCommand: (cell: Parameters<typeof repeatCommand>[1]) =>
-        repeatCommand(opened, cell, options.nodes),
-      ...(options.quiet === true ? {} : { onProgress: progressLine(terminal, study.model.name) }),
-    };
-    const result =
-      options.replication === undefined
-        ? await runExperiment(study, runOptions)
-        : await runReplication(study, options.replication, runOptions);
+      onOutcome: () => progress?.({ finished: ++finished, total: cells.length }),
+    });
+    const result = resultOf(study, outcomes, (cell) => repeatCommand(opened, cell, options.nodes));
     terminal.status("");
     const events = study.eventsOf !== undefined;
     const folder = folderFor(home, besideOf(home, result, options));
@@ -116,27 +113,18 @@ function narrowed({ study }: CompiledStudy, { replication, events }: RunOptions)
   };
 }
 
-/** One replication under every policy, whatever its number. */
-async function runReplication(
-  study: Study,
-  replication: number,
-  options: Parameters<typeof runExperiment>[1],
-): Promise<ExperimentResult> {
-  const cells = study.policies.map((_, policyIndex): Cell => ({ policyIndex, replication }));
-  const { onProgress, repeatCommand: repeat, ...pool } = options;
-  let finished = 0;
-  const outcomes = await runCells(study, cells, {
-    ...pool,
-    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: cells.length, outcome }),
-  });
-  return resultOf(study, outcomes, repeat);
+/** All of them, or one replication under every policy, whatever its number. */
+function cellsOf({ policies, replications }: Study, { replication }: RunOptions): Cell[] {
+  return replication === undefined
+    ? planCells(policies.length, replications)
+    : policies.map((_, policyIndex) => ({ policyIndex, replication }));
 }
 
 /**
  * The folder inside `home` for what is less than the complete results there: a study that was stopped or had failures,
  * or one replication of many, unless it was sent there by name.
  */
-function besideOf(home: string, { complete }: ExperimentResult, options: RunOptions): string | undefined {
+function besideOf(home: string, { complete }: ResultFigures, options: RunOptions): string | undefined {
   const { replication, out } = options;
   if (!complete) return "stopped";
   if (replication === undefined || out !== undefined) return undefined;
@@ -144,7 +132,7 @@ function besideOf(home: string, { complete }: ExperimentResult, options: RunOpti
 }
 
 interface Shown {
-  readonly result: ExperimentResult;
+  readonly result: ResultFigures;
   readonly verdicts: readonly Verdict[];
   readonly compiled: CompiledStudy;
   readonly told: StudyResult;

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "../assert.js";
 import { keepingWorkers } from "../experiment/idle-workers.js";
+import type { ExpectCells } from "../experiment/pool.js";
 import {
   type CellLine,
   removeUnfinished,
@@ -21,7 +22,8 @@ import { interruptible } from "./interrupt.js";
 import { poolOf, type RunOptions } from "./options.js";
 import { progressLine } from "./progress.js";
 import { makeFolder, writeKept } from "./results-folder.js";
-import { quoted, resultsFolder } from "./study.js";
+import { quoted } from "./shell-word.js";
+import { resultsFolder } from "./study.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "./study-file.js";
 import { variantInputs } from "./study-inputs.js";
 import type { Terminal } from "./terminal.js";
@@ -38,11 +40,14 @@ export async function runStudyFile(
   file: string,
   options: VariantsOptions,
   terminal: Terminal,
+  expect: ExpectCells,
 ): Promise<number> {
   refuseScenarioOptions(options);
   const opened = await openStudyFile(file, options);
   const { plan } = opened;
   const { shard } = options;
+  // Whichever way it is cut, a shard that has anything to do has each policy.
+  expect(plan.policies.length);
   const head = headOf(opened, options);
   const suffix = shard === undefined ? "" : `/shard-${shard.index + 1}-of-${shard.count}`;
   const folder = resultsFolder(options, plan.name, suffix);

@@ -1,14 +1,10 @@
 /** `seatrial run`: one scenario under one policy, or a study of many variants. */
 import { type Command, InvalidArgumentError } from "commander";
+import { withEarlyWorkers } from "../experiment/pool.js";
 import type { Shard } from "../experiment/study-plan.js";
-import { BadInput } from "./exit.js";
-import { kindOfFile } from "./file-kind.js";
-import { userFiles } from "./files.js";
-import { addRunOptions, wholeNumber } from "./options.js";
+import { addRunOptions, poolOf, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
-import { runStudy } from "./run-study.js";
-import { runStudyFile, type VariantsOptions } from "./run-variants.js";
-import { scenarioFile } from "./shipped.js";
+import type { VariantsOptions } from "./run-variants.js";
 import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `
@@ -41,24 +37,19 @@ export function addRunCommand(program: Command, run: Run): void {
     .addOption(wholeNumber("--variant <n>", "of a study: this variant alone, from 0, as a scenario", 0));
   addRunOptions(command)
     .addHelpText("after", EXAMPLES)
-    .action((file: string, options: Options) => run((terminal) => runFile(file, options, terminal)));
+    .action((file: string, options: Options) => run((terminal) => start(file, options, terminal)));
 }
 
-function runFile(file: string, { policy, ...others }: Options, terminal: Terminal): Promise<number> {
+/** What reads the file is loaded only now, while the first worker loads the simulation. */
+function start(file: string, { policy, ...others }: Options, terminal: Terminal): Promise<number> {
   const options: VariantsOptions = policy === undefined ? others : { ...others, policy: [policy] };
-  const from = userFiles();
-  // The standard input can be read but once.
-  const isStudy = file !== "-" && kindOfFile(scenarioFile(file, from), from) === "Study";
-  const only = (["resume", "shard", "variant"] as const).filter((name) => options[name] !== undefined);
-  if (!isStudy && only.length > 0) {
-    throw new BadInput(only.map((name) => `--${name}: expected a file of kind Study, got "${file}"`));
-  }
-  return isStudy && options.variant === undefined
-    ? runStudyFile(file, options, terminal)
-    : runStudy(file, options, "first", terminal);
+  return withEarlyWorkers(poolOf(options), async (expect) => {
+    expect(1);
+    return (await import("./run-file.js")).runFile(file, options, terminal, expect);
+  });
 }
 
-export function shardOf(text: string): Shard {
+function shardOf(text: string): Shard {
   const [, part = "", count = ""] = /^([1-9][0-9]{0,5})\/([1-9][0-9]{0,5})$/.exec(text) ?? [];
   if (part === "" || Number(part) > Number(count)) {
     throw new InvalidArgumentError("Expected the part and their number, such as 2/8.");

@@ -10,7 +10,8 @@ import { formatDuration } from "../units/time.js";
 import { chunksOf, type FileSource, namesOf } from "../workload/files.js";
 import type { recorded } from "./files.js";
 import type { RunOptions } from "./options.js";
-import { type OpenedScenario, quoted } from "./study.js";
+import { quoted } from "./shell-word.js";
+import type { OpenedScenario } from "./study.js";
 
 /** What was asked for beside the scenario's own words. */
 export type AskedFor = Pick<RunOptions, "replication" | "events" | "nodes">;

@@ -12,6 +12,7 @@ import { refuseOtherKind } from "./file-kind.js";
 import { recorded, userFiles } from "./files.js";
 import type { RunOptions, StudyOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
+import { quoted } from "./shell-word.js";
 import { scenarioFile } from "./shipped.js";
 
 /** A scenario that was opened with a command's options. */
@@ -175,11 +176,6 @@ export function repeatCommand(
     ...["--workers", "0"],
   ];
   return words.map(quoted).join(" ");
-}
-
-/** As a POSIX shell reads it. */
-export function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /** Folder of the results where none is named. */

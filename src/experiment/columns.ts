@@ -9,7 +9,8 @@ export type TableCell = string | number | boolean | null;
 export interface Table {
   readonly file: string;
   readonly header: readonly string[];
-  readonly rows: Iterable<readonly TableCell[]>;
+  /** A text stands for whole rows that are CSV already. */
+  readonly rows: Iterable<readonly TableCell[] | string>;
 }
 
 export const METRIC_COLUMNS = ["metric", "of", "value", "unit", "censored"] as const;

@@ -3,12 +3,13 @@ import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } fro
 import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { assert } from "../assert.js";
+import type { RunFigures } from "../metrics/replication.js";
 import { SECOND } from "../units/time.js";
 import type { Table, TableCell } from "./columns.js";
-import type { ExperimentResult } from "./experiment.js";
+import type { ExperimentResult, ResultFigures } from "./experiment.js";
 import type { CellOutcome } from "./pool.js";
 import { constantWarnings } from "./summary.js";
-import { ISOLATION_FILES, tablesOf } from "./tables.js";
+import { ISOLATION_FILES, tablesOf, type WritableRun } from "./tables.js";
 
 /** Rows written at once: enough to be quick, few enough to stay small in memory. */
 const BATCH = 500;
@@ -69,7 +70,7 @@ export interface ExtraFile {
  */
 export function writeResult(
   directory: string,
-  result: ExperimentResult,
+  result: ExperimentResult<WritableRun>,
   options: WriteOptions,
   extra: readonly ExtraFile[] = [],
 ): string[] {
@@ -125,18 +126,23 @@ function isSystemError(error: unknown): error is Error {
 
 /** A table as CSV (RFC 4180, but with a plain line feed), in pieces. */
 export function* csvChunks(table: Table): Iterable<string> {
-  const { file, header, rows } = table;
-  yield stringify([header]);
-  let batch = "";
-  let count = 0;
+  yield stringify([table.header]);
+  yield* rowChunks(table);
+}
+
+/** The same without the header. */
+export function* rowChunks({ file, header, rows }: Table): Iterable<string> {
+  // Joined, not added up: a sum of texts keeps each of them, for as long as it is kept itself.
+  let batch: string[] = [];
   const place = (column: number): string => `${file}, column ${header[column]}`;
   for (const row of rows) {
-    batch += rowText(row, place);
-    if (++count % BATCH !== 0) continue;
-    yield batch;
-    batch = "";
+    const isText = typeof row === "string";
+    batch.push(isText ? row : rowText(row, place));
+    if (!isText && batch.length < BATCH) continue;
+    yield batch.join("");
+    batch = [];
   }
-  if (batch !== "") yield batch;
+  if (batch.length > 0) yield batch.join("");
 }
 
 /** Rows as CSV; `table` is named where a figure is none. */
@@ -164,7 +170,7 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
 
 /** What the run was and what became of each cell. No clock, no machine: the same run gives the same manifest. */
 function manifestOf(
-  result: ExperimentResult,
+  result: ResultFigures,
   { version, inputs }: WriteOptions,
   files: readonly string[],
 ): object {
@@ -188,7 +194,7 @@ function manifestOf(
   };
 }
 
-function cellEntry(policies: readonly string[], outcome: CellOutcome): object {
+function cellEntry(policies: readonly string[], outcome: CellOutcome<RunFigures>): object {
   const { policyIndex, replication } = outcome.cell;
   const head = { policy: policies[policyIndex], replication, status: outcome.status };
   if (outcome.status !== "done") return head;

@@ -1,6 +1,6 @@
 /** A study from its plan to its summary. */
 import type { StudyModel } from "../cluster/model.js";
-import type { Replication } from "../metrics/replication.js";
+import type { Replication, RunFigures } from "../metrics/replication.js";
 import { type Cell, planCells } from "./plan.js";
 import { type CellOutcome, type PoolOptions, runCells } from "./pool.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "./summary.js";
@@ -47,18 +47,22 @@ export interface StudyHeader {
   readonly horizonUs: number;
 }
 
-export interface ExperimentResult {
+/** `Run`: what was kept of each run. */
+export interface ExperimentResult<Run = Replication> {
   readonly study: StudyHeader;
   /** Every cell, in plan order. */
-  readonly outcomes: readonly CellOutcome[];
+  readonly outcomes: readonly CellOutcome<Run>[];
   /** What was finished, in plan order. */
-  readonly replications: readonly Replication[];
+  readonly replications: readonly Run[];
   readonly failed: readonly FailedCell[];
   /** Whether every cell was finished. */
   readonly complete: boolean;
   readonly summary: readonly SummaryRow[];
   readonly comparison: readonly ComparisonRow[];
 }
+
+/** All that sentences and pictures are made from. */
+export type ResultFigures = ExperimentResult<RunFigures>;
 
 /** Runs every policy on every replication. Cells that fail are reported in the result; they don't reject. */
 export async function runExperiment(
@@ -79,11 +83,11 @@ export async function runExperiment(
 }
 
 /** The result of outcomes in plan order. */
-export function resultOf(
+export function resultOf<Run extends RunFigures>(
   study: StudyModel,
-  outcomes: readonly CellOutcome[],
+  outcomes: readonly CellOutcome<Run>[],
   repeatCommand: (cell: NamedCell) => string = describeCell,
-): ExperimentResult {
+): ExperimentResult<Run> {
   const policies = study.policies.map((policy) => policy.name);
   const replications = outcomes.flatMap((outcome) =>
     outcome.status === "done" ? [outcome.replication] : [],

@@ -19,18 +19,18 @@ import { type JobKinds, JobQueue } from "./job-queue.js";
 import { type Cell, runOrder } from "./plan.js";
 
 /** What became of a cell. `skipped`: the study was stopped before it was finished. */
-export type CellOutcome =
-  | { readonly status: "done"; readonly cell: Cell; readonly replication: Replication }
+export type CellOutcome<Run = Replication> =
+  | { readonly status: "done"; readonly cell: Cell; readonly replication: Run }
   | { readonly status: "failed"; readonly cell: Cell; readonly error: string }
   | { readonly status: "skipped"; readonly cell: Cell };
 
-export interface PoolOptions {
+export interface PoolOptions<Run = Replication> {
   /** Worker threads; 0 runs the cells in this thread, one after the other. */
   readonly workers: number;
   /** Once aborted, no further cell is begun, and those under way in workers are given up. */
   readonly signal?: AbortSignal;
   /** Called as each cell ends, in whatever order they do. */
-  readonly onOutcome?: (outcome: CellOutcome) => void;
+  readonly onOutcome?: (outcome: CellOutcome<Run>) => void;
   /** Module that exports `runCell` (a file: URL); the simulation by default. */
   readonly task?: string;
   /** Heap of each worker in MiB; Node's default if absent. */
@@ -44,12 +44,29 @@ export type JobOutcome<Result> =
   | { readonly status: "skipped" };
 
 /** Runs every cell; the outcomes stand in the order of `cells`. Never rejects because of a cell. */
-export async function runCells(
+export function runCells(
   study: StudyModel,
   cells: readonly Cell[],
   options: PoolOptions,
 ): Promise<CellOutcome[]> {
-  const outcomes = cells.map((cell): CellOutcome => ({ status: "skipped", cell }));
+  return runCellsInto((run) => run, study, cells, options);
+}
+
+/** {@link runCells}, with what `keep` makes of each run as soon as that ends. Where it throws, the cell has failed. */
+export async function runCellsInto<Run>(
+  keep: (run: Replication, cell: Cell) => Run,
+  study: StudyModel,
+  cells: readonly Cell[],
+  options: PoolOptions<Run>,
+): Promise<CellOutcome<Run>[]> {
+  const outcomes = cells.map((cell): CellOutcome<Run> => ({ status: "skipped", cell }));
+  const kept = (run: Replication, cell: Cell): CellOutcome<Run> => {
+    try {
+      return { status: "done", cell, replication: keep(run, cell) };
+    } catch (error) {
+      return { status: "failed", cell, error: errorText(error) };
+    }
+  };
   const jobs: JobSet<StudyModel, Cell, Replication> = {
     common: study,
     jobs: cells,
@@ -61,10 +78,7 @@ export async function runCells(
       : { task: options.task }),
     onOutcome: (index, outcome) => {
       const cell = cells[index] as Cell;
-      const told: CellOutcome =
-        outcome.status === "done"
-          ? { status: "done", cell, replication: outcome.result }
-          : { ...outcome, cell };
+      const told = outcome.status === "done" ? kept(outcome.result, cell) : { ...outcome, cell };
       outcomes[index] = told;
       options.onOutcome?.(told);
     },
@@ -106,13 +120,13 @@ export async function runJobs<Common, Job, Result>(
   else await runInWorkers(set, options);
 }
 
-/**
- * Lets workers load the simulation while `work` still prepares the study that it gives to {@link runCells}. It says by `expect` how
- * many cells there will be at least, as often as it learns more. Workers that got no cell end with it.
- */
+/** Says how many cells there will be at least; it may be said again when more is known. */
+export type ExpectCells = (cells: number) => void;
+
+/** Lets workers load the simulation while `work` still prepares the study that it gives to the pool. Those that got no cell end with it. */
 export async function withEarlyWorkers<Result>(
   { workers, workerHeapMiB }: Pick<PoolOptions, "workers" | "workerHeapMiB">,
-  work: (expect: (cells: number) => void) => Promise<Result>,
+  work: (expect: ExpectCells) => Promise<Result>,
 ): Promise<Result> {
   const early: Worker[] = [];
   try {

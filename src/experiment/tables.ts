@@ -1,6 +1,6 @@
 /** The result's tables as rows of plain cells; docs/OUTPUT.md explains every column. */
 import type { LedgerSpan } from "../metrics/ledgers.js";
-import type { Replication } from "../metrics/replication.js";
+import type { PodRow, Replication, RunFigures } from "../metrics/replication.js";
 import { STAGES } from "../metrics/replication.js";
 import {
   comparisonCells,
@@ -14,37 +14,51 @@ import {
   type Table,
   type TableCell,
 } from "./columns.js";
-import type { ExperimentResult } from "./experiment.js";
+import type { ExperimentResult, ResultFigures } from "./experiment.js";
 
 /** Files that are there only where isolation was audited. */
 export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;
 
+/** A run whose rows are text already (rendered-runs.ts). */
+export interface RenderedRun extends RunFigures {
+  /** By file: its rows as CSV, in pieces. */
+  readonly csv: ReadonlyMap<string, readonly string[]>;
+  /** Where they may be drawn. */
+  readonly pods?: readonly PodRow[];
+}
+
+/** A run whose files can be written. */
+export type WritableRun = Replication | RenderedRun;
+
 /** Every CSV file of a result; `events.csv` only on request. */
-export function tablesOf(result: ExperimentResult, events: boolean): Table[] {
-  const { replications } = result;
-  const tables = [
+export function tablesOf(result: ExperimentResult<WritableRun>, events: boolean): Table[] {
+  const [first, ...others] = runTablesOf(result.replications, events);
+  return [first, summaryTable(result), comparisonTable(result), ...others];
+}
+
+/** The files in which each run has rows of its own. */
+export function runTablesOf(replications: readonly WritableRun[], events: boolean): [Table, ...Table[]] {
+  return [
     replicationsTable(replications),
-    summaryTable(result),
-    comparisonTable(result),
     failuresTable(replications),
     ledgersTable(replications),
     conditionsTable(replications),
     podsTable(replications),
     timeseriesTable(replications),
     ...isolationTables(replications),
+    ...(events ? [eventsTable(replications)] : []),
   ];
-  return events ? [...tables, eventsTable(replications)] : tables;
 }
 
-function replicationsTable(replications: readonly Replication[]): Table {
-  return {
+function replicationsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
     file: "replications.csv",
     header: ["policy", "replication", ...METRIC_COLUMNS],
-    rows: rowsOf(replications, (run) => run.metrics.map(metricCells)),
-  };
+    rowsOf: (run) => run.metrics.map(metricCells),
+  });
 }
 
-function summaryTable({ summary }: ExperimentResult): Table {
+function summaryTable({ summary }: ResultFigures): Table {
   return {
     file: "summary.csv",
     header: ["policy", ...SUMMARY_COLUMNS],
@@ -52,7 +66,7 @@ function summaryTable({ summary }: ExperimentResult): Table {
   };
 }
 
-function comparisonTable({ comparison }: ExperimentResult): Table {
+function comparisonTable({ comparison }: ResultFigures): Table {
   return {
     file: "comparison.csv",
     header: comparisonColumns("policy"),
@@ -60,8 +74,8 @@ function comparisonTable({ comparison }: ExperimentResult): Table {
   };
 }
 
-function failuresTable(replications: readonly Replication[]): Table {
-  return {
+function failuresTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
     file: "failures.csv",
     header: [
       ...["policy", "replication", "failure", "kind", "scope", "atSeconds", "endedSeconds", "workload"],
@@ -69,7 +83,7 @@ function failuresTable(replications: readonly Replication[]): Table {
       ...["rtoSeconds", "censored", "lostRequests", "preShare", "minShare"],
       ...["lostPods", "missingPods", "fullCapacitySeconds", "repairDueSeconds"],
     ],
-    rows: rowsOf(replications, (run) =>
+    rowsOf: (run) =>
       run.failures.map((row) => [
         ...[row.failure, row.kind, row.scope, seconds(row.atUs), seconds(row.endedUs), row.workload],
         ...STAGES.map((stage) => seconds(row.stages[stage])),
@@ -83,19 +97,18 @@ function failuresTable(replications: readonly Replication[]): Table {
         ...[row.capacity?.lostPods ?? null, row.capacity?.missingPods ?? null],
         ...[seconds(row.capacity?.fullUs ?? null), seconds(row.repairDueUs ?? null)],
       ]),
-    ),
-  };
+  });
 }
 
 /** One row for each stage on the way of causes; equal for every ledger, so that new stages are new rows. */
-function ledgersTable(replications: readonly Replication[]): Table {
-  return {
+function ledgersTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
     file: "ledgers.csv",
     header: [
       ...["policy", "replication", "failure", "workload", "ledger"],
       ...["stage", "fromSeconds", "toSeconds", "seconds"],
     ],
-    rows: rowsOf(replications, (run) =>
+    rowsOf: (run) =>
       run.failures.flatMap(({ failure, workload, users = [], capacity }) => {
         const rows = (ledger: string, spans: readonly LedgerSpan[]): TableCell[][] =>
           spans.map(({ stage, fromUs, toUs }) => [
@@ -104,28 +117,26 @@ function ledgersTable(replications: readonly Replication[]): Table {
           ]);
         return [...rows("users", users), ...rows("capacity", capacity?.spans ?? [])];
       }),
-    ),
-  };
+  });
 }
 
-function conditionsTable(replications: readonly Replication[]): Table {
-  return {
+function conditionsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
     file: "conditions.csv",
     header: [
       ...["policy", "replication", "of", "condition", "cause", "amount", "unit"],
       ...["fromSeconds", "untilSeconds", "detail"],
     ],
-    rows: rowsOf(replications, (run) =>
+    rowsOf: (run) =>
       (run.conditions ?? []).map((row) => [
         ...[row.of, row.condition, row.cause, derived(row.amount), row.unit],
         ...[seconds(row.fromUs), seconds(row.untilUs), row.detail],
       ]),
-    ),
-  };
+  });
 }
 
-function podsTable(replications: readonly Replication[]): Table {
-  return {
+function podsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
     file: "pods.csv",
     header: [
       ...["policy", "replication", "pod", "workload", "node", "zone"],
@@ -139,7 +150,7 @@ function podsTable(replications: readonly Replication[]): Table {
         "message",
       ],
     ],
-    rows: rowsOf(replications, (run) =>
+    rowsOf: (run) =>
       run.pods.map((row) => [
         row.pod,
         row.workload,
@@ -153,74 +164,80 @@ function podsTable(replications: readonly Replication[]): Table {
         row.attempts,
         row.message,
       ]),
-    ),
-  };
+  });
 }
 
 /** None where nothing was audited. */
-function isolationTables(replications: readonly Replication[]): Table[] {
+function isolationTables(replications: readonly WritableRun[]): Table[] {
   if (!replications.some(({ isolation }) => isolation !== undefined)) return [];
-  const rules: Table = {
+  const rules = byRuns(replications, {
     file: ISOLATION_FILES[0],
     header: [
       ...["policy", "replication", "rule", "source", "dimension", "level", "workload", "after"],
       ...["violations", "violatedSeconds", "worstPods", "fromSeconds", "untilSeconds"],
     ],
-    rows: rowsOf(replications, ({ isolation }) =>
+    rowsOf: ({ isolation }) =>
       (isolation?.rules ?? []).map((row) => [
         ...[row.rule, row.source, row.dimension, row.level, row.workload, row.after, row.violations],
         ...[seconds(row.violatedUs), row.worstPods, seconds(row.fromUs), seconds(row.untilUs)],
       ]),
-    ),
-  };
-  const blastRadius: Table = {
+  });
+  const blastRadius = byRuns(replications, {
     file: ISOLATION_FILES[1],
     header: [
       ...["policy", "replication", "workload", "over", "meanShare", "worstShare"],
       ...["worstPods", "worstPlace", "worstSeconds", "leftPods"],
     ],
-    rows: rowsOf(replications, ({ isolation }) =>
+    rowsOf: ({ isolation }) =>
       (isolation?.blastRadius ?? []).map((row) => [
         ...[row.workload, row.over, derived(row.meanShare), derived(row.worstShare)],
         ...[row.worstPods, row.worstPlace, seconds(row.worstUs), row.leftPods],
       ]),
-    ),
-  };
+  });
   return [rules, blastRadius];
 }
 
 /** Columns of all replications, in the order in which they first occur; what a replication has not stays empty. */
-function timeseriesTable(replications: readonly Replication[]): Table {
+function timeseriesTable(replications: readonly WritableRun[]): Table {
+  const file = "timeseries.csv";
   const columns = [...new Set(replications.flatMap((run) => run.series.columns))];
-  return {
-    file: "timeseries.csv",
-    header: ["policy", "replication", "timeSeconds", ...columns],
-    rows: rowsOf(replications, ({ series }) => {
+  function* rows(): Table["rows"] {
+    for (const run of replications) {
+      const { series } = run;
       const places = columns.map((column) => series.columns.indexOf(column));
-      return series.rows.map((row, index) => [
-        seconds(index * series.intervalUs),
-        ...places.map((place) => derived(row[place] ?? null)),
-      ]);
-    }),
-  };
+      // Its text knows its own columns alone.
+      if ("csv" in run && places.every((place, at) => place === at)) yield* run.csv.get(file) ?? [];
+      else {
+        yield* series.rows.map((row, index) => [
+          ...[run.policy, run.replication, seconds(index * series.intervalUs)],
+          ...places.map((place) => derived(row[place] ?? null)),
+        ]);
+      }
+    }
+  }
+  return { file, header: ["policy", "replication", "timeSeconds", ...columns], rows: rows() };
 }
 
-function eventsTable(replications: readonly Replication[]): Table {
-  return {
+function eventsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
     file: "events.csv",
     header: ["policy", "replication", "timeSeconds", "kind", "subject", "detail"],
-    rows: rowsOf(replications, (run) =>
+    rowsOf: (run) =>
       run.events.map((event) => [seconds(event.atUs), event.kind, event.subject, event.detail]),
-    ),
-  };
+  });
+}
+
+interface RunTable extends Omit<Table, "rows"> {
+  rowsOf(run: Replication): readonly (readonly TableCell[])[];
 }
 
 /** One replication's rows at a time, each led by its policy and replication. */
-function* rowsOf(
-  replications: readonly Replication[],
-  rows: (run: Replication) => readonly (readonly TableCell[])[],
-): Iterable<readonly TableCell[]> {
-  for (const run of replications) {
-    for (const row of rows(run)) yield [run.policy, run.replication, ...row];
+function byRuns(replications: readonly WritableRun[], { file, header, rowsOf }: RunTable): Table {
+  function* rows(): Table["rows"] {
+    for (const run of replications) {
+      if ("csv" in run) yield* run.csv.get(file) ?? [];
+      else for (const row of rowsOf(run)) yield [run.policy, run.replication, ...row];
+    }
   }
+  return { file, header, rows: rows() };
 }

@@ -2,7 +2,7 @@
 import type { NodePlace } from "../report/page-data.js";
 import type { StudyResult } from "../report/result.js";
 import type { Topology } from "../topology/topology.js";
-import type { ExperimentResult } from "./experiment.js";
+import type { ResultFigures } from "./experiment.js";
 import type { Verdict } from "./objectives.js";
 
 /**
@@ -10,7 +10,7 @@ import type { Verdict } from "./objectives.js";
  * nothing of others is said beside them.
  */
 export function studyResultOf(
-  result: ExperimentResult,
+  result: ResultFigures,
   verdicts: readonly Verdict[],
   question: string,
 ): StudyResult {

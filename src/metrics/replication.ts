@@ -152,3 +152,6 @@ export interface Replication {
   readonly steps: number;
   readonly warnings: readonly string[];
 }
+
+/** A run without its two long tables. */
+export type RunFigures = Omit<Replication, "pods" | "events">;

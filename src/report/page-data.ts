@@ -20,7 +20,8 @@ export interface NodePlace {
 export interface PicturedRun {
   readonly policy: string;
   readonly series: SeriesTable;
-  readonly pods: readonly PodRow[];
+  /** Only those of the first policy's first run are drawn. */
+  readonly pods?: readonly PodRow[];
 }
 
 export interface PageData {
@@ -84,7 +85,7 @@ export function pageDataOf(
   const { policies, warmUpUs, horizonUs } = result;
   const incidents = incidentsOf(result);
   const services = worstServices(result, runs);
-  const pictured = runs.find(({ policy }) => policy === policies[0]);
+  const pods = runs.find(({ policy }) => policy === policies[0])?.pods;
   return {
     policies,
     startSeconds: warmUpUs / SECOND,
@@ -100,7 +101,7 @@ export function pageDataOf(
       (["users", "capacity"] as const).flatMap((ledger) => ledgersOf(result, policy, ledger)),
     ),
     comparison: comparisonOf(result),
-    placement: pictured === undefined ? null : placementOf(pictured.pods, nodes, incidents, horizonUs),
+    placement: pods === undefined ? null : placementOf(pods, nodes, incidents, horizonUs),
   };
 }
 

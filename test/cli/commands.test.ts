@@ -281,4 +281,18 @@ describe("the command line itself", () => {
       expect(stdout).toMatch(/^Examples:$/m);
     }
   });
+
+  it("knows each command alone as it does among the others, and guesses a misspelt one", async () => {
+    const listed = (await workshop.inProcess("--help")).stdout.split("Commands:")[1] ?? "";
+    const names = [...listed.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name ?? "");
+    expect(names.length).toBeGreaterThan(15);
+    for (const name of names.filter((one) => one !== "help")) {
+      const alone = await workshop.inProcess(name, "--help");
+      expect(alone.stdout).toContain(`Usage: seatrial ${name} `);
+      expect(alone).toEqual(await workshop.inProcess("help", name));
+    }
+    const misspelt = await workshop.seatrial("compar");
+    expect(misspelt.code).toBe(2);
+    expect(misspelt.stderr).toContain("Did you mean compare?");
+  });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Cell, planCells, runOrder } from "../../src/experiment/plan.js";
-import { type CellOutcome, runCells, runJobs } from "../../src/experiment/pool.js";
+import { type CellOutcome, runCells, runCellsInto, runJobs } from "../../src/experiment/pool.js";
 import { studyOf, TASK } from "./study.js";
 
 const task = TASK;
@@ -42,6 +42,21 @@ describe("the pool", () => {
     expect(outcomes.every((outcome) => outcome.status === "done")).toBe(true);
     expect(finished).toHaveLength(6);
     expect(new Set(finished).size).toBe(6);
+  });
+
+  it.each([
+    0, 2,
+  ])("keeps what is made of a run; where that fails, one cell does (%i workers)", async (workers) => {
+    const keep = ({ policy }: { policy: string }, { replication }: Cell): string => {
+      if (replication === 1) throw new Error("no figure");
+      return `${policy} ${replication}`;
+    };
+    const outcomes = await runCellsInto(keep, studyOf(["ok"], 3), planCells(1, 3), { workers, task });
+    expect(outcomes).toMatchObject([
+      { status: "done", replication: "ok 0" },
+      { status: "failed", error: expect.stringContaining("no figure") },
+      { status: "done", replication: "ok 2" },
+    ]);
   });
 
   it("hands a worker its next cell before it deals with the last one's result", async () => {

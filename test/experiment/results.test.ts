@@ -8,9 +8,11 @@ import { derived } from "../../src/experiment/columns.js";
 import { csvChunks, writeResult } from "../../src/experiment/csv.js";
 import { type ExperimentResult, resultOf, runExperiment } from "../../src/experiment/experiment.js";
 import { evaluateObjectives, globMatcher } from "../../src/experiment/objectives.js";
-import { planCells } from "../../src/experiment/plan.js";
+import { type Cell, planCells } from "../../src/experiment/plan.js";
 import type { CellOutcome } from "../../src/experiment/pool.js";
+import { runRenderer } from "../../src/experiment/rendered-runs.js";
 import { constantWarnings, summarise } from "../../src/experiment/summary.js";
+import type { WritableRun } from "../../src/experiment/tables.js";
 import {
   type FailureRow,
   type MetricValue,
@@ -230,7 +232,7 @@ describe("the files", () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  const write = (result: ExperimentResult, events = false): Record<string, string> => {
+  const write = (result: ExperimentResult<WritableRun>, events = false): Record<string, string> => {
     const names = writeResult(folder, result, { version: "1.2.3", events });
     return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
   };
@@ -365,6 +367,46 @@ default,0,0.000042,bind,shop/web-1,web-7
     const files = write(resultWith([]));
     expect(files["pods.csv"]?.trimEnd().split("\n")).toHaveLength(1);
     expect(files["timeseries.csv"]).toBe("policy,replication,timeSeconds\n");
+  });
+
+  it("are the same where runs became text as they ended, whichever did and in any order", () => {
+    const [first, ...others] = runs() as [Replication, ...Replication[]];
+    const spread = { workload: "deployment/shop/web", over: "centre", meanShare: 1 / 3, worstShare: 0.5 };
+    const worst = { worstPods: 1, worstPlace: "production", worstUs: 7, leftPods: 1 };
+    const isolation = { rules: [], blastRadius: [{ ...spread, ...worst }], nodesUsed: 2, observedUs: 9 };
+    const all = [
+      { ...first, isolation, pods: Array.from({ length: 600 }, () => first.pods).flat() },
+      ...others,
+    ];
+    const cells = planCells(2, 2);
+    fc.assert(
+      fc.property(fc.shuffledSubarray([0, 1, 2, 3], { minLength: 1 }), fc.boolean(), (ended, events) => {
+        const filesOf = <Run extends WritableRun>(keep: (run: Replication, cell: Cell) => Run) => {
+          const outcomes = cells.map((cell): CellOutcome<Run> => ({ status: "skipped", cell }));
+          for (const index of ended) {
+            const cell = cells[index] as Cell;
+            outcomes[index] = { status: "done", cell, replication: keep(all[index] as Replication, cell) };
+          }
+          return write(resultOf(studyOf(["default", "spread"], 2), outcomes), events);
+        };
+        expect(filesOf(runRenderer())).toEqual(filesOf((run) => run));
+      }),
+      { seed: 3, numRuns: 60 },
+    );
+  });
+
+  it("leave pods as objects only in a run that the page may draw", () => {
+    const [run] = runs() as [Replication];
+    const render = runRenderer();
+    const keepsPods = (policyIndex: number, replication: number): boolean =>
+      render(run, { policyIndex, replication }).pods !== undefined;
+    expect([keepsPods(1, 0), keepsPods(0, 1), keepsPods(0, 2), keepsPods(0, 0), keepsPods(0, 3)]).toEqual([
+      false,
+      true,
+      false,
+      true,
+      false,
+    ]);
   });
 
   it("are written in pieces that join without a seam", () => {

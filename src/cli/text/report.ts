@@ -1,6 +1,6 @@
 /** Everything that `run` and `compare` print about a result. */
 import type { Model } from "../../cluster/model.js";
-import type { ExperimentResult } from "../../experiment/experiment.js";
+import type { ResultFigures } from "../../experiment/experiment.js";
 import type { Verdict } from "../../experiment/objectives.js";
 import type { StudyResult } from "../../report/result.js";
 import { counted } from "../../report/table.js";
@@ -14,7 +14,7 @@ import { stageLines } from "./stages.js";
 import { timelineLines } from "./timeline.js";
 
 export interface ReportParts {
-  readonly result: ExperimentResult;
+  readonly result: ResultFigures;
   readonly model: Model;
   readonly verdicts: readonly Verdict[];
   /** The same as the answer's functions take it. */
@@ -47,7 +47,7 @@ export function reportLines(parts: ReportParts): string[] {
     .flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
 }
 
-function headLines({ study, replications, complete, outcomes }: ExperimentResult): string[] {
+function headLines({ study, replications, complete, outcomes }: ResultFigures): string[] {
   const { name, seed, policies, warmUpUs, horizonUs } = study;
   const who = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
   const measured = formatDuration(horizonUs - warmUpUs);

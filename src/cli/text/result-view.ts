@@ -1,15 +1,15 @@
 /** A result as the texts ask for it: by policy, metric and thing. */
-import type { ExperimentResult } from "../../experiment/experiment.js";
+import type { ResultFigures } from "../../experiment/experiment.js";
 import type { ComparisonRow, SummaryRow } from "../../experiment/summary.js";
 
 export class ResultView {
-  readonly result: ExperimentResult;
+  readonly result: ResultFigures;
   readonly #rows = new Map<string, SummaryRow>();
   readonly #differences = new Map<string, ComparisonRow>();
   /** Smallest lower bound among censored values. */
   readonly #bounds = new Map<string, number>();
 
-  constructor(result: ExperimentResult) {
+  constructor(result: ResultFigures) {
     this.result = result;
     for (const row of result.summary) this.#rows.set(keyOf(row.policy, row.metric, row.of), row);
     for (const row of result.comparison) this.#differences.set(keyOf(row.policy, row.metric, row.of), row);

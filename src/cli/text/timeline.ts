@@ -1,7 +1,7 @@
 /** The run in pictures: levels over time as one line a policy, and where the faults lie. */
 import type { Model } from "../../cluster/model.js";
-import type { ExperimentResult } from "../../experiment/experiment.js";
-import type { Replication } from "../../metrics/replication.js";
+import type { ResultFigures } from "../../experiment/experiment.js";
+import type { RunFigures } from "../../metrics/replication.js";
 import { formatDuration, type Micros } from "../../units/time.js";
 import { shortest } from "./figures.js";
 import { binned, sparkline } from "./sparkline.js";
@@ -22,7 +22,7 @@ interface Picture {
 }
 
 /** One picture each of the services' availability; without services, of what is in use and what waits. */
-export function timelineLines(result: ExperimentResult, model: Model, width: number): string[] {
+export function timelineLines(result: ResultFigures, model: Model, width: number): string[] {
   const columns = [...new Set(result.replications.flatMap(({ series }) => series.columns))];
   const pictures = picturesOf(columns, result);
   if (pictures.length === 0) return [];
@@ -32,7 +32,7 @@ export function timelineLines(result: ExperimentResult, model: Model, width: num
   return [...lines, ...axisLines(model, result.replications, label, bins)];
 }
 
-function picturesOf(columns: readonly string[], result: ExperimentResult): Picture[] {
+function picturesOf(columns: readonly string[], result: ResultFigures): Picture[] {
   const services = columns.filter((column) => column.startsWith("availability/"));
   if (services.length > 0) {
     return services.slice(0, SHOWN_MAX).map((column) => ({
@@ -63,11 +63,11 @@ function picturesOf(columns: readonly string[], result: ExperimentResult): Pictu
   return pictures;
 }
 
-function valuesOf(column: string, result: ExperimentResult): number[] {
+function valuesOf(column: string, result: ResultFigures): number[] {
   return result.study.policies.flatMap((policy) => meanSeries(column, policy, result));
 }
 
-function pictureLines(picture: Picture, result: ExperimentResult, label: number, bins: number): string[] {
+function pictureLines(picture: Picture, result: ResultFigures, label: number, bins: number): string[] {
   const levels = result.study.policies.map((policy) =>
     binned(meanSeries(picture.column, policy, result), bins, picture.pick),
   );
@@ -82,7 +82,7 @@ function pictureLines(picture: Picture, result: ExperimentResult, label: number,
 }
 
 /** The column's mean over the policy's replications, interval by interval, from the end of the warm-up on. */
-function meanSeries(column: string, policy: string, { replications, study }: ExperimentResult): number[] {
+function meanSeries(column: string, policy: string, { replications, study }: ResultFigures): number[] {
   const runs = replications.filter((run) => run.policy === policy && run.series.columns.includes(column));
   const [first] = runs;
   if (first === undefined) return [];
@@ -101,12 +101,7 @@ function firstShown(warmUpUs: Micros, intervalUs: Micros): number {
 }
 
 /** The span, and below it where each scheduled fault strikes (x) and is repaired (o). */
-function axisLines(
-  model: Model,
-  replications: readonly Replication[],
-  label: number,
-  bins: number,
-): string[] {
+function axisLines(model: Model, replications: readonly RunFigures[], label: number, bins: number): string[] {
   const series = replications[0]?.series;
   if (series === undefined) return [];
   const skipped = firstShown(model.warmUpUs, series.intervalUs);
