@@ -1,6 +1,6 @@
 /**
  * Runs that become CSV as they end, while the workers go on with others. Little is then left to do after the last one, when all cores
- * but one stand still, and a pod's row is a fraction of the memory of its object.
+ * but one stand still. Pods and events are kept as text alone, in less memory than their objects take; the short tables are kept both ways.
  */
 import type { Replication } from "../metrics/replication.js";
 import { rowChunks } from "./csv.js";
