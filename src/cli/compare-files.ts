@@ -23,7 +23,7 @@ export async function compareFiles(
   const [file = ""] = files;
   if (files.length > 1) return runLayouts(files, options, terminal);
   if (options.firstDifference === undefined) return runStudy(file, options, "all", terminal, expect);
-  // It alone simulates in this thread.
+  // Only now: it brings the simulation's code along, which the other ways leave to the pool.
   const { showDivergence } = await import("./first-difference.js");
   return showDivergence(file, options, options.firstDifference, terminal);
 }
