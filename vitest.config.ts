@@ -2,11 +2,12 @@ import { defineConfig } from "vitest/config";
 
 /** Tests that start the built package: the command line, worker threads, the library by its name. */
 const BUILT = [
-  "test/browser/page.test.ts",
-  "test/cli/**/*.test.ts",
-  "test/experiment/**/*.test.ts",
+  "test/app/web/page.test.ts",
+  "test/app/cli/**/*.test.ts",
+  "test/analysis/runner/**/*.test.ts",
   "test/library/**/*.test.ts",
   "test/readme.test.ts",
+  "test/tools/fuzz/main.test.ts",
   "test/report/page.test.ts",
 ];
 

@@ -2,7 +2,7 @@
  * A cluster for benches: nodes over zones, filled to about four fifths with pods of many classes, on which pods then come and
  * go. Every cluster of the same arguments is the same.
  */
-import type { Affinity, Labels, PodSpec, Taint } from "../src/api/objects.js";
+import type { Affinity, Labels, PodSpec, Taint } from "../src/kube/api/objects.js";
 import type { Decision, PodInfo, PodShape, ProfileSpec } from "../src/policies/framework/types.js";
 import {
   compileMatchLabels,

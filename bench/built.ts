@@ -11,9 +11,9 @@ export function collectGarbage(): void {
   runInNewContext("gc")();
 }
 
-/** A module of dist, by its path in src without the ending. */
+/** A compiled module, by the path of its source file without the extension. */
 export function built<M>(path: string): Promise<M> {
-  return import(new URL(`../dist/${path}.js`, import.meta.url).href) as Promise<M>;
+  return import(new URL(`../build/${path}.js`, import.meta.url).href) as Promise<M>;
 }
 
 /** CPU seconds of this process that `work` takes. */

@@ -18,7 +18,7 @@ const { EventHeap } = await fromBuild<typeof import("../src/engine/event-heap.js
 const { RandomStreams } = await fromBuild<typeof import("../src/engine/random.js")>("random.js");
 
 function fromBuild<M>(file: string): Promise<M> {
-  return import(new URL(`../dist/engine/${file}`, import.meta.url).href) as Promise<M>;
+  return import(new URL(`../build/src/engine/${file}`, import.meta.url).href) as Promise<M>;
 }
 
 interface PlainEvent {
@@ -126,9 +126,11 @@ for (const size of [100, 1_000, 10_000, 100_000, 1_000_000]) compare(size);
 
 /** What a run did with each of its event lists, etcd's first and then the cluster's: the time of an event put in, or -1 for one taken out. */
 async function operationsOf(scenario: string, most: number): Promise<Float64Array[]> {
-  const { loadScenario } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
-  const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
-  const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
+  const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
+    "src/scenario/compile/compile",
+  );
+  const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
+  const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
   const { study } = loadScenario(fileURLToPath(new URL(scenario, import.meta.url)), fileSource());
   const [policy] = study?.policies ?? [];
   if (study === undefined || policy === undefined) throw new Error(`${scenario} compiles`);

@@ -2,9 +2,11 @@
 import { fileURLToPath } from "node:url";
 import { built, cpuSeconds, figure } from "./built.js";
 
-const { loadScenario } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
-const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
+const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
+  "src/scenario/compile/compile",
+);
+const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
+const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const file = fileURLToPath(new URL("../scenarios/production-centre-lost/scenario.yaml", import.meta.url));
 const { study } = loadScenario(file, fileSource());

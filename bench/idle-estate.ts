@@ -6,10 +6,10 @@
 import { built, cpuSeconds, figure, median } from "./built.js";
 import { deployment, modelOf, threeCentres } from "./models.js";
 
-const { Cluster } = await built<typeof import("../src/cluster/cluster.js")>("cluster/cluster");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
-const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("engine/random");
-const { shelfWith } = await built<typeof import("../src/policies/shelf.js")>("policies/shelf");
+const { Cluster } = await built<typeof import("../src/cluster/cluster.js")>("src/cluster/cluster");
+const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
+const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("src/engine/random");
+const { shelfWith } = await built<typeof import("../src/policies/registry.js")>("src/policies/registry");
 
 const ROUNDS = 5;
 const HOUR_US = 3_600_000_000;

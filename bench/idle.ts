@@ -6,17 +6,18 @@
  */
 import { built, cpuSeconds, figure, median } from "./built.js";
 
-const { BareGroup } = await built<typeof import("../src/etcd/bare/group.js")>("etcd/bare/group");
-const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("engine/random");
-const { Simulation } = await built<typeof import("../src/engine/simulation.js")>("engine/simulation");
+const { BareGroup } = await built<typeof import("../tools/bare-raft/group.js")>("tools/bare-raft/group");
+const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("src/engine/random");
+const { Simulation } = await built<typeof import("../src/engine/simulation.js")>("src/engine/simulation");
 
-const { MEASURED_COSTS } = await built<typeof import("../src/etcd/defaults.js")>("etcd/defaults");
-const { ETCD_MODEL_DEFAULTS } = await built<typeof import("../src/etcd/model.js")>("etcd/model");
-const { SequentialWriter } =
-  await built<typeof import("../src/etcd/clients/workloads.js")>("etcd/clients/workloads");
-const { EtcdWorld } = await built<typeof import("../src/etcd/world.js")>("etcd/world");
+const { MEASURED_COSTS } = await built<typeof import("../src/etcd/defaults.js")>("src/etcd/defaults");
+const { ETCD_MODEL_DEFAULTS } = await built<typeof import("../src/etcd/model.js")>("src/etcd/model");
+const { SequentialWriter } = await built<typeof import("../src/etcd/clients/workloads.js")>(
+  "src/etcd/clients/workloads",
+);
+const { EtcdWorld } = await built<typeof import("../src/etcd/world.js")>("src/etcd/world");
 
-type Model = import("../src/etcd/bare/model.js").BareGroupModel;
+type Model = import("../tools/bare-raft/model.js").BareGroupModel;
 
 const SECOND = 1_000_000;
 const HOUR = 3600 * SECOND;

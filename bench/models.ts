@@ -1,8 +1,10 @@
 /** Scenarios that benches write down themselves. */
 import { built } from "./built.js";
 
-const { compile } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
-const { parseScenario } = await built<typeof import("../src/scenario/scenario.js")>("scenario/scenario");
+const { compile } = await built<typeof import("../src/scenario/compile/compile.js")>(
+  "src/scenario/compile/compile",
+);
+const { parseScenario } = await built<typeof import("../src/scenario/scenario.js")>("src/scenario/scenario");
 
 /** The model and first policy of a scenario with this `spec`, whose workload is in `apps.yaml`. */
 export function modelOf(spec: object, apps: readonly object[]) {

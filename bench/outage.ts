@@ -6,7 +6,7 @@ import { built, cpuSeconds, figure } from "./built.js";
 import { deployment, modelOf, threeCentres } from "./models.js";
 import { interleaved, measurements } from "./report.js";
 
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
+const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const SIZES = [150, 600] as const;
 const COMPARED_NODES = 30;

@@ -4,8 +4,8 @@
  */
 import { built, cpuSeconds, figure, median } from "./built.js";
 
-const { RaftNode } = await built<typeof import("../src/raft/node.js")>("raft/node");
-const { ETCD_RAFT_DEFAULTS } = await built<typeof import("../src/raft/types.js")>("raft/types");
+const { RaftNode } = await built<typeof import("../src/raft/node.js")>("src/raft/node");
+const { ETCD_RAFT_DEFAULTS } = await built<typeof import("../src/raft/types.js")>("src/raft/types");
 
 const MEMBERS = 5;
 const ROUNDS = 100_000;

@@ -1,6 +1,6 @@
 /** A task for the pool: a cell as ever, which also says who ran it from when to when, in ms of that thread's clock. */
 import { threadId } from "node:worker_threads";
-import { runCell as run } from "../dist/experiment/run-cell.js";
+import { runCell as run } from "../dist/workers/run-cell.js";
 
 export async function runCell(study, cell) {
   const beganMs = performance.now();

@@ -3,12 +3,14 @@ import { fileURLToPath } from "node:url";
 import { built, cpuSeconds } from "./built.js";
 import { interleaved, measurements } from "./report.js";
 
-const { compile } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
+const { compile } = await built<typeof import("../src/scenario/compile/compile.js")>(
+  "src/scenario/compile/compile",
+);
 const { parseStudy, variantScenario } =
-  await built<typeof import("../src/scenario/study.js")>("scenario/study");
-const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
-const { Problems } = await built<typeof import("../src/workload/problems.js")>("workload/problems");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
+  await built<typeof import("../src/scenario/study.js")>("src/scenario/study");
+const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
+const { Problems } = await built<typeof import("../src/kube/read/problems.js")>("src/kube/read/problems");
+const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const ROUNDS = 9;
 /** Several runs a round, so that the garbage of one is not always cleared away in the other's time. */

@@ -9,9 +9,11 @@ import { fileURLToPath } from "node:url";
 import { built, cpuSeconds, figure } from "./built.js";
 import { measurements } from "./report.js";
 
-const { loadScenario } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
-const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("cluster/simulate");
+const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
+  "src/scenario/compile/compile",
+);
+const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
+const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const RUNS = [
   "../scenarios/production-centre-lost/scenario.yaml",
@@ -61,8 +63,8 @@ for (const run of RUNS) {
   });
 }
 
-/** `policies/grouped`, `cluster/scheduler`: the folder under dist. */
+/** `policies/grouped`, `cluster/scheduler`: the folder under src. */
 function partOf(url: string): string {
-  const [, path] = url.split("/dist/");
+  const [, path] = url.split("/build/src/");
   return path === undefined ? "node" : path.split("/").slice(0, -1).join("/");
 }

@@ -34,12 +34,16 @@ interface Span {
   readonly endedMs: number;
 }
 
-const { loadScenario } = await built<typeof import("../src/scenario/compile.js")>("scenario/compile");
-const { fileSource } = await built<typeof import("../src/workload/files.js")>("workload/files");
-const { planCells } = await built<typeof import("../src/experiment/plan.js")>("experiment/plan");
-const { runCells } = await built<typeof import("../src/experiment/pool.js")>("experiment/pool");
-const { meanInterval } =
-  await built<typeof import("../src/experiment/statistics.js")>("experiment/statistics");
+const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
+  "src/scenario/compile/compile",
+);
+const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
+const { planCells } =
+  await built<typeof import("../src/analysis/runner/plan.js")>("src/analysis/runner/plan");
+const { runCells } = await built<typeof import("../src/analysis/runner/pool.js")>("src/analysis/runner/pool");
+const { meanInterval } = await built<typeof import("../src/analysis/runner/statistics.js")>(
+  "src/analysis/runner/statistics",
+);
 const { study: flagship } = loadScenario(SCENARIO, fileSource());
 if (flagship === undefined) throw new Error("the flagship scenario compiles");
 const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));

@@ -16,7 +16,7 @@ export default function setup(): void {
 /** When the source last changed. Folders count too, for the files that went. */
 function changedMs(): number {
   // The shipped scenarios are a part of the page.
-  const below = ["src", "scenarios"].flatMap((folder) =>
+  const below = ["src", "tools", "scenarios"].flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((path) => join(folder, path)),
   );
   const source = ["src", "package.json", "tsconfig.json", "tsconfig.build.json", ...below];

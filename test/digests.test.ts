@@ -3,12 +3,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "../scripts/digest-cases.mjs";
 import { simulate } from "../src/cluster/simulate.js";
-import { playCell } from "../src/etcd-study/play.js";
-import { loadScenario } from "../src/scenario/compile.js";
-import { loadEtcdStudy } from "../src/scenario/etcd-study.js";
-import { fileSource } from "../src/workload/files.js";
+import { playCell } from "../src/etcd/standalone/play.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { loadScenario } from "../src/scenario/compile/compile.js";
+import { loadEtcdStudy } from "../src/scenario/etcd-study/etcd-study.js";
+import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "../tools/digests/cases.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const library = { loadScenario, loadEtcdStudy, fileSource, simulate, playCell };
@@ -56,7 +56,9 @@ describe("what simulated figures are computed with", () => {
 
   it("is free of functions whose last bit depends on the version of Node.js", () => {
     // The command line only shows figures.
-    const below = sources(join(root, "src")).filter((file) => !file.includes("/src/cli/"));
+    const below = sources(join(root, "src")).filter(
+      (file) => !file.includes("/src/app/cli/") && !file.includes("/src/report/terminal/"),
+    );
     const finds = below.flatMap((file) => {
       const code = readFileSync(file, "utf8")
         .replace(/\/\*[\s\S]*?\*\//g, "")

@@ -2,7 +2,7 @@
  * The whole cluster of one run: its parts built in order, each event wired to its handler. The one page to read for
  * who there is.
  */
-import { assert, present } from "../assert.js";
+import { assert, present } from "../base/assert.js";
 import type { RandomStreams } from "../engine/random.js";
 import { type Handlers, Simulation } from "../engine/simulation.js";
 import type { PluginFactory } from "../policies/framework/types.js";
@@ -25,32 +25,32 @@ import { type ClusterCore, Noise } from "./core.js";
 import { Elasticity } from "./elasticity.js";
 import { EtcdMembers } from "./etcd/etcd.js";
 import { EVENT_NAMES, type EventName } from "./events.js";
-import { Failures } from "./failures.js";
-import { applyInitialObjects } from "./initial-objects.js";
+import { Failures } from "./failures/failures.js";
 import { CoreAdmission } from "./isolation/core-admission.js";
 import { Descheduler } from "./isolation/descheduler.js";
 import { IsolationAudit } from "./isolation/isolation-audit.js";
 import { QuotaAdmission } from "./isolation/quota-admission.js";
 import { Kubelets } from "./kubelets/kubelet.js";
 import { LeaderElection } from "./leader-election.js";
+import { Actors } from "./manual-actions/actors.js";
+import { Etcdctl } from "./manual-actions/etcdctl.js";
+import { Kubectl } from "./manual-actions/kubectl.js";
+import { NodeUpgrades } from "./manual-actions/node-upgrades.js";
 import type { Model, PolicyModel, RunOptions } from "./model.js";
 import { NetworkState } from "./network.js";
 import { LeaseBook } from "./nodes/leases.js";
 import { NodeLifecycle } from "./nodes/node-lifecycle.js";
 import { TaintEviction } from "./nodes/taint-eviction.js";
-import { Actors } from "./people/actors.js";
-import { Etcdctl } from "./people/etcdctl.js";
-import { Kubectl } from "./people/kubectl.js";
-import { NodeUpgrades } from "./people/node-upgrades.js";
 import { DataCopies } from "./results/data-copies.js";
 import { type EtcdLoss, EtcdLosses } from "./results/etcd-losses.js";
 import { ClusterRecorder } from "./results/recorder.js";
 import { Rollouts } from "./rollouts.js";
 import { Scheduler } from "./scheduler/scheduler.js";
-import { ClusterStore } from "./store.js";
-import { Latency } from "./users/latency.js";
-import { Proxies } from "./users/proxies.js";
-import { Traffic } from "./users/traffic.js";
+import { applyInitialObjects } from "./store/initial-objects.js";
+import { ClusterStore } from "./store/store.js";
+import { Latency } from "./traffic/latency.js";
+import { Proxies } from "./traffic/proxies.js";
+import { Traffic } from "./traffic/traffic.js";
 import { AttachDetachController } from "./volumes/attach-detach.js";
 
 /** Both elections share two kinds of event; the scheduler's candidates are numbered from here, so others are fewer. */

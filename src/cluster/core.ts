@@ -2,17 +2,18 @@
  * What the parts of the cluster share, and the faces they show each other. Each part is one class with one owner;
  * cluster.ts builds them and wires events to handlers.
  */
+
+import type { Micros } from "../base/units/time.js";
+import type { Variate } from "../base/units/variate.js";
 import { type CountedDraws, type RandomStreams, uniformOf } from "../engine/random.js";
 import type { Simulation } from "../engine/simulation.js";
 import { WholeDelays } from "../engine/whole-delays.js";
-import type { Micros } from "../units/time.js";
-import type { Variate } from "../units/variate.js";
 import type { EventName } from "./events.js";
 import type { Model } from "./model.js";
 import type { Observer } from "./observer.js";
-import type { PodRecord } from "./records.js";
-import type { ClusterStore } from "./store.js";
-import type { ApiChange, ApiWrite, ApplyOutcome, NewPod } from "./writes.js";
+import type { PodRecord } from "./store/records.js";
+import type { ClusterStore } from "./store/store.js";
+import type { ApiChange, ApiWrite, ApplyOutcome, NewPod } from "./store/writes.js";
 
 /** The clock and the event list, as the parts use them. */
 export type Clock = Pick<Simulation<EventName>, "now" | "kinds" | "schedule" | "after" | "nothingBefore">;

@@ -1,5 +1,5 @@
 /** Load and autoscalers of one cluster: here only where the scenario speaks of them. */
-import type { MetricValue, Replication, SeriesTable } from "../metrics/replication.js";
+import type { MetricValue, Replication, SeriesTable } from "../base/metrics/replication.js";
 import { HorizontalController } from "./autoscaling/horizontal.js";
 import { HorizontalResults } from "./autoscaling/horizontal-results.js";
 import { Karpenter } from "./autoscaling/karpenter.js";
@@ -15,7 +15,7 @@ import { LoadProbes, type ProbedPods } from "./load/load-probes.js";
 import { LoadResults, withMore } from "./load/load-results.js";
 import { type KilledPods, MemoryShortage } from "./load/memory-shortage.js";
 import type { TrafficTotals } from "./results/recorder-users.js";
-import type { ServingPods, ShareListener, Traffic } from "./users/traffic.js";
+import type { ServingPods, ShareListener, Traffic } from "./traffic/traffic.js";
 
 /** What a part adds to the tables of a run. */
 interface Results {

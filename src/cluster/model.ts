@@ -2,21 +2,22 @@
  * What the machine runs: a scenario checked and compiled to plain, immutable, structured-cloneable data. Times are
  * whole µs, places are dense ids of the topology. Defaults and their sources stand in scenario/defaults.ts.
  */
-import type { KubernetesObject, PodTemplate } from "../api/objects.js";
-import type { AutoscalingModel } from "../autoscaling/model.js";
-import type { TopologyPolicy } from "../isolation/cores.js";
-import type { DeschedulerSettings } from "../isolation/descheduler.js";
-import type { IsolationModel } from "../isolation/model.js";
-import type { LoadModel } from "../load/model.js";
-import type { PodAddressing } from "../network/container/addresses.js";
-import type { ContainerNetwork, PathMode } from "../network/container/types.js";
-import type { DiscoveryModel } from "../network/discovery/model.js";
-import type { DoorModel } from "../network/doors/model.js";
+
+import type { Micros } from "../base/units/time.js";
+import type { Variate } from "../base/units/variate.js";
+import type { KubernetesObject, PodTemplate } from "../kube/api/objects.js";
+import type { ArrivalOrder } from "../kube/traces/generators.js";
 import type { ProfileSpec } from "../policies/framework/types.js";
 import type { Topology } from "../topology/topology.js";
-import type { Micros } from "../units/time.js";
-import type { Variate } from "../units/variate.js";
-import type { ArrivalOrder } from "../workload/generators.js";
+import type { AutoscalingModel } from "./autoscaling/rules/model.js";
+import type { PodAddressing } from "./container-network/rules/cni/addresses.js";
+import type { ContainerNetwork, PathMode } from "./container-network/rules/cni/types.js";
+import type { DiscoveryModel } from "./discovery/rules/model.js";
+import type { DoorModel } from "./entry-points/rules/model.js";
+import type { TopologyPolicy } from "./isolation/rules/cores.js";
+import type { DeschedulerSettings } from "./isolation/rules/descheduler.js";
+import type { IsolationModel } from "./isolation/rules/model.js";
+import type { LoadModel } from "./load/rules/model.js";
 
 export interface Model {
   readonly name: string;

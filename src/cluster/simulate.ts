@@ -1,8 +1,9 @@
 /** One run: simulate(model, policy, seed) → Replication. A function of its arguments and of nothing else. */
+
+import type { Replication } from "../base/metrics/replication.js";
 import { RandomStreams } from "../engine/random.js";
-import type { Replication } from "../metrics/replication.js";
 import type { PluginFactory } from "../policies/framework/types.js";
-import { shelfWith } from "../policies/shelf.js";
+import { shelfWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
 import { Invariants } from "./invariants/invariants.js";
 import { withMore } from "./load/load-results.js";

@@ -1,10 +1,10 @@
 /** The model as one policy of a comparison has it: some leave out an autoscaler, or spare capacity. */
-import type { AutoscalingModel } from "../autoscaling/model.js";
-import { Enforcement } from "../isolation/enforce.js";
-import { arrivingWorkload } from "../isolation/workloads.js";
+import type { AutoscalingModel } from "./autoscaling/rules/model.js";
+import { Enforcement } from "./isolation/rules/enforce.js";
+import { arrivingWorkload } from "./isolation/rules/workloads.js";
 import type { Model, PolicyModel } from "./model.js";
 
-/** `without` names autoscalers (autoscaling/model.ts) and workloads as `kind/namespace/name`. */
+/** `without` names autoscalers (cluster/autoscaling/rules/model.ts) and workloads as `kind/namespace/name`. */
 export function modelUnder(all: Model, { without = [] }: PolicyModel): Model {
   if (without.length === 0) return all;
   const gone = new Set(without);

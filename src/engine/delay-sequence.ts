@@ -1,5 +1,5 @@
 /** Delays that are drawn one after the other, by number. */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../base/units/time.js";
 import type { Variate } from "./variates.js";
 import { WholeDelays } from "./whole-delays.js";
 

@@ -4,9 +4,9 @@
  * Each parent has four children: half the levels of a binary heap, and the four keys share a cache line. Only the
  * keys move; kind, subject and detail stay in the slot where they were put (bench/engine.ts has the figures).
  */
-import { assert } from "../assert.js";
-import { withLength } from "../units/columns.js";
-import type { Micros } from "../units/time.js";
+import { assert } from "../base/assert.js";
+import { withLength } from "../base/units/columns.js";
+import type { Micros } from "../base/units/time.js";
 
 const INITIAL_CAPACITY = 1024;
 

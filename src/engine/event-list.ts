@@ -9,7 +9,7 @@
  * Most events are messages that arrive before any of the many timers is due. In a heap each would climb all levels and be followed down
  * all of them by another, so the earliest few stand in a sorted row before it (bench/engine.ts has the figures).
  */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../base/units/time.js";
 import { EventHeap, type IgnoredEvents, type PoppedEvent } from "./event-heap.js";
 
 export type { PoppedEvent } from "./event-heap.js";

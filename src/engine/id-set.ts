@@ -1,4 +1,4 @@
-import { clearBit, hasBit, setBit } from "../units/bits.js";
+import { clearBit, hasBit, setBit } from "../base/units/bits.js";
 
 /**
  * A set of dense ids, from 0 on: a bit each. Where ids are a million, a question costs a third of what it costs a Set, and the garbage

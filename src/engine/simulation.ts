@@ -1,8 +1,8 @@
 /**
  * The clock and the loop. Knows events as (time, kind, subject, detail) and a handler for each kind, nothing else.
  */
-import { AssertionError, assert, present } from "../assert.js";
-import { formatDuration, type Micros } from "../units/time.js";
+import { AssertionError, assert, present } from "../base/assert.js";
+import { formatDuration, type Micros } from "../base/units/time.js";
 import { EventList, type PoppedEvent } from "./event-list.js";
 
 /** What happens when an event's time has come. */

@@ -1,5 +1,5 @@
 /** A table for what does not fit into an event's numbers (a Raft message, an API request). One owner each. */
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 
 /**
  * Values by slot number. `put` returns a handle that carries the slot's generation, so that a handle kept past its

@@ -2,7 +2,7 @@
  * The special functions that variates and statistics rest on. Only `Math.exp`, `log`, `log1p`, `expm1` and `sqrt` are
  * used (V8 ships its own fdlibm port of them), so that every Node version and machine gives the same bits.
  */
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 
 const EPSILON = 1e-16;
 const SMALLEST = 1e-300;

@@ -6,12 +6,12 @@
  * Formulas: A. M. Law, Simulation Modeling and Analysis (5th ed.), chapters 6 and 8; the bounded Pareto's from
  * Harchol-Balter, Crovella and Murta (1998).
  */
-import { assert, unreachable } from "../assert.js";
-import type { Variate } from "../units/variate.js";
+import { assert, unreachable } from "../base/assert.js";
+import type { Variate } from "../base/units/variate.js";
 import { type RandomStream, uniformOf } from "./random.js";
 import { inverseLowerGamma, logGamma, normalQuantile } from "./special-functions.js";
 
-export type { Variate } from "../units/variate.js";
+export type { Variate } from "../base/units/variate.js";
 export type VariateKind = Variate["kind"];
 
 /** Largest shape of a gamma variate whose quantiles are of known accuracy. */

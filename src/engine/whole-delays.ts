@@ -2,7 +2,7 @@
  * Delays in whole µs, for what is drawn for each message and each write. A short piece of a log-normal's quantile function is nearly
  * straight: where its chord is far enough from the middle between two whole numbers, both are rounded to the same one.
  */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../base/units/time.js";
 import { normalQuantile } from "./special-functions.js";
 import { drawnUs, quantile, type Variate } from "./variates.js";
 

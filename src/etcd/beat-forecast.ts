@@ -2,7 +2,7 @@
  * Which of a leader's coming heartbeats are in time: each delay and loss of a heartbeat is drawn by its number, so it can be
  * looked up beforehand. Every round is looked at once, and none where no line can lose anything or take as long as a tick.
  */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../base/units/time.js";
 import type { EtcdModel, HostId } from "./model.js";
 import type { Beat } from "./tcp/types.js";
 

@@ -3,7 +3,7 @@
  * request handling and fsync, to the latencies of requests alone; the others follow from recorded figures. The one home of
  * these numbers: `validate:etcd` and studies of etcd both run by them.
  */
-import { MILLISECOND } from "../units/time.js";
+import { MILLISECOND } from "../base/units/time.js";
 import type { EtcdCosts } from "./model.js";
 
 export const MEASURED_COSTS: EtcdCosts = {

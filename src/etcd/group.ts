@@ -1,9 +1,9 @@
 /** A group of etcd members on a network: what can be done to it, and where its events go. */
-import { present } from "../assert.js";
+import { present } from "../base/assert.js";
+import type { Variate } from "../base/units/variate.js";
 import type { RandomStreams } from "../engine/random.js";
 import { SlotTable } from "../engine/slots.js";
 import type { Snapshot } from "../raft/types.js";
-import type { Variate } from "../units/variate.js";
 import { CLIENT_PURPOSE } from "./clients/client.js";
 import type { EtcdClock, EtcdHandlers } from "./events.js";
 import { Member } from "./member/member.js";

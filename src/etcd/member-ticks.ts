@@ -1,8 +1,8 @@
 /** The members' ticks on the event list, and what may be left out of them: quiet-time.ts in a group on a TCP network. */
-import { present } from "../assert.js";
+import { present } from "../base/assert.js";
+import type { Micros } from "../base/units/time.js";
 import type { RaftNode } from "../raft/node.js";
 import type { MemberId } from "../raft/types.js";
-import type { Micros } from "../units/time.js";
 import { BeatForecast, type BeatLines } from "./beat-forecast.js";
 import type { EtcdClock } from "./events.js";
 import type { Member } from "./member/member.js";

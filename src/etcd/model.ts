@@ -2,8 +2,8 @@
  * The wall of this room: what a group of etcd members, its network and its disks are set up with, as plain data, and the
  * numbers that etcd 3.5 itself fixes. Everything that has a time is whole µs.
  */
-import { MILLISECOND, type Micros, SECOND } from "../units/time.js";
-import type { Variate } from "../units/variate.js";
+import { MILLISECOND, type Micros, SECOND } from "../base/units/time.js";
+import type { Variate } from "../base/units/variate.js";
 
 /** A host's number: its place in {@link EtcdModel.hosts}. */
 export type HostId = number;

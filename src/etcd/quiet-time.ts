@@ -31,9 +31,10 @@
  *
  * Nothing is lost by asking too often: whatever is not certain counts as not quiet.
  */
+
+import type { Micros } from "../base/units/time.js";
 import type { RaftNode } from "../raft/node.js";
 import type { MemberId } from "../raft/types.js";
-import type { Micros } from "../units/time.js";
 
 /** With fewer rounds, passing them costs more than playing them. */
 const ROUNDS_MIN = 2;

@@ -1,6 +1,7 @@
 /** A group of etcd members as whoever studies it sees it. */
+
+import type { Micros } from "../base/units/time.js";
 import type { Message, Role } from "../raft/types.js";
-import type { Micros } from "../units/time.js";
 import type { MemberNumber } from "./model.js";
 import type { LoggedRequest, WatchEvent } from "./requests.js";
 import type { Store, StoreSnapshot } from "./store/store.js";

@@ -1,9 +1,9 @@
 /** A group of etcd members, its network and its clients on an event list of their own: what studies of etcd run. */
-import { present } from "../assert.js";
+import { present } from "../base/assert.js";
+import type { Micros } from "../base/units/time.js";
 import { RandomStreams } from "../engine/random.js";
 import { Simulation } from "../engine/simulation.js";
 import { SlotTable } from "../engine/slots.js";
-import type { Micros } from "../units/time.js";
 import { ClientHost } from "./clients/client.js";
 import { ETCD_EVENTS, type EtcdEvent } from "./events.js";
 import { EtcdGroup } from "./group.js";

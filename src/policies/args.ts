@@ -3,7 +3,7 @@
  * of a KubeSchedulerConfiguration validates and defaults them; a plugin that is created without any uses the
  * defaults below.
  */
-import type { NodeAffinity, TopologySpreadConstraint } from "../api/objects.js";
+import type { NodeAffinity, TopologySpreadConstraint } from "../kube/api/objects.js";
 
 /** A resource and its weight in a score. Weights are integers 1..100. */
 export interface ResourceSpec {

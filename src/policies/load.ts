@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
-import { decodeText, encodingOf } from "../units/text.js";
+import { decodeText, encodingOf } from "../base/units/text.js";
 import * as authoring from "./authoring.js";
 import type { PluginFactory } from "./framework/types.js";
 

@@ -1,5 +1,5 @@
 import type { ProfileSpec } from "./framework/types.js";
-import { SHELF } from "./shelf.js";
+import { SHELF } from "./registry.js";
 
 /** schedulerName of pods that name none. */
 export const DEFAULT_SCHEDULER_NAME = "default-scheduler";

@@ -3,7 +3,7 @@
  * {@link RaftInvariants} is told after every event which member stepped and looks only at what changed there;
  * {@link checkEverything} looks at all there is.
  */
-import { AssertionError } from "../assert.js";
+import { AssertionError } from "../base/assert.js";
 import type { LogView } from "./log.js";
 import { majority } from "./quorum.js";
 import type { Entry, MemberId, Role } from "./types.js";

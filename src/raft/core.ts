@@ -1,4 +1,4 @@
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 import { changeConfiguration, isJoint, membersOf, simpleConfiguration } from "./configuration.js";
 import { RaftLog } from "./log.js";
 import { Progress } from "./progress.js";

@@ -1,5 +1,5 @@
 /** Leader election (§5.2, §5.4.1) with PreVote (dissertation §9.6) and CheckQuorum. */
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 import { isVoter } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import { broadcastHeartbeat } from "./heartbeat.js";

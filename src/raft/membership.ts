@@ -1,5 +1,5 @@
 /** Configuration changes (§6; dissertation §4): into the log at the leader, into force at everybody who knows them to be committed. */
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 import { changeConfiguration, isJoint } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import { appendAsLeader, broadcastAppend, commitAndTell, sendAppend } from "./replication.js";

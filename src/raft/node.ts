@@ -27,7 +27,7 @@
  * one that cannot be made is refused when it is proposed. From later versions of the library come `stepDownOnRemoval`,
  * `checksConfigurationChanges`, `forgetLeader`, and the rule by which any snapshot that the log reaches back to will do.
  */
-import { AssertionError, assert, unreachable } from "../assert.js";
+import { AssertionError, assert, unreachable } from "../base/assert.js";
 import { RaftCore } from "./core.js";
 import { describeCore } from "./describe.js";
 import { campaign, countOwnVote, forgetLeader, tickElection, tickHeartbeat } from "./election.js";

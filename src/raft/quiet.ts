@@ -7,7 +7,7 @@
  * answer arrive within less than a tick; nothing else happens to anybody. At the beginning and at the end the leader
  * is about to tick, and no message is under way.
  */
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 import { isVoter } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import type { Progress } from "./progress.js";

@@ -1,5 +1,5 @@
 /** What a member makes of an arriving message: terms first ("rules for all servers", figure 2), then each kind by its handler. */
-import { AssertionError, unreachable } from "../assert.js";
+import { AssertionError, unreachable } from "../base/assert.js";
 import type { RaftCore } from "./core.js";
 import { handleTimeoutNow, handleVoteRequest, handleVoteResponse, isInLease } from "./election.js";
 import { handleHeartbeat } from "./heartbeat.js";

@@ -1,5 +1,5 @@
 /** Log compaction (§7): taking snapshots, and sending them to who is behind the compacted log. */
-import { assert } from "../assert.js";
+import { assert } from "../base/assert.js";
 import { membersOf } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import type { Progress } from "./progress.js";

@@ -1,5 +1,5 @@
-import { assert, fail } from "../assert.js";
-import { dropFirst } from "../units/lists.js";
+import { assert, fail } from "../base/assert.js";
+import { dropFirst } from "../base/units/lists.js";
 import type { DurableImage, Entry, MemberId, Snapshot } from "./types.js";
 
 const NO_ENTRIES: readonly Entry[] = [];

@@ -2,10 +2,10 @@
  * The answer to a study in a few sentences made from its figures: what happened, how long users went without service and
  * which stage took most of it, what never came back and why, whether the policies differ, which promise is missed.
  */
-import type { ConditionRow } from "../metrics/conditions.js";
-import { CAPACITY_STAGES, USER_STAGES } from "../metrics/ledgers.js";
-import type { FailureRow } from "../metrics/replication.js";
-import { SECOND } from "../units/time.js";
+import type { ConditionRow } from "../base/metrics/conditions.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
+import type { FailureRow } from "../base/metrics/replication.js";
+import { SECOND } from "../base/units/time.js";
 import { conditionSentences } from "./condition-sentences.js";
 import { incidentSentence, incidentsOf } from "./incidents.js";
 import { type MeanLedger, meanLedgers } from "./ledger-means.js";

@@ -1,6 +1,6 @@
 /** What was not as it should be, as sentences: each with its cause, and in how many runs. */
-import type { CauseName, ConditionRow } from "../metrics/conditions.js";
-import { formatDuration, SECOND } from "../units/time.js";
+import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
+import { formatDuration, SECOND } from "../base/units/time.js";
 import type { StudyResult } from "./result.js";
 import {
   countText,

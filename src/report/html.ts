@@ -2,8 +2,8 @@
  * A result as one HTML page that needs nothing else: the answer, figures and reasons are plain text in it; pictures are
  * drawn from data in the page by the script that comes with it. Texts from users' files stay text.
  */
-import { CAPACITY_STAGES, USER_STAGES } from "../metrics/ledgers.js";
-import { formatDuration } from "../units/time.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
+import { formatDuration } from "../base/units/time.js";
 import { answerOf } from "./answer.js";
 import type { PageData } from "./page-data.js";
 import type { StudyResult } from "./result.js";

@@ -1,5 +1,5 @@
 /** What happened, in words: the failures of a study, from their rows. */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../base/units/time.js";
 import { at } from "./condition-sentences.js";
 import type { StudyResult } from "./result.js";
 import { listText, spanText, subjectText } from "./words.js";

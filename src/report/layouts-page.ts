@@ -1,5 +1,5 @@
 /** The comparison of layouts as one HTML page: the table, and behind each cell its answer and its waterfalls. */
-import { CAPACITY_STAGES, USER_STAGES } from "../metrics/ledgers.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
 import { answerOf } from "./answer.js";
 import { escaped } from "./html.js";
 import { cellText, failuresOf, type LayoutsView, latencyText, waterfallsOf } from "./layouts.js";

@@ -1,5 +1,5 @@
 /** What the report of a comparison of layouts is made from. */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../base/units/time.js";
 import type { StudyResult } from "./result.js";
 
 export interface CommitLatencyFigure {

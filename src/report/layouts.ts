@@ -1,6 +1,6 @@
 /** Layouts × failures in words: one short text a cell, and what it is made of. */
 
-import { MILLISECOND, SECOND } from "../units/time.js";
+import { MILLISECOND, SECOND } from "../base/units/time.js";
 import type { CommitLatencyFigure, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanLedger, meanLedgers } from "./ledger-means.js";
 import type { StudyResult, SummaryFigures } from "./result.js";

@@ -1,7 +1,7 @@
 /** A ledger over the replications of a policy: the mean of what each stage took. */
-import type { LedgerSpan } from "../metrics/ledgers.js";
-import type { FailureRow } from "../metrics/replication.js";
-import type { Micros } from "../units/time.js";
+import type { LedgerSpan } from "../base/metrics/ledgers.js";
+import type { FailureRow } from "../base/metrics/replication.js";
+import type { Micros } from "../base/units/time.js";
 import type { StudyResult } from "./result.js";
 
 export type LedgerName = "users" | "capacity";

@@ -1,7 +1,7 @@
 /** What the report page draws from: plain data, sampled to what a screen can show. */
-import type { LedgerSpan } from "../metrics/ledgers.js";
-import type { PodRow, SeriesTable } from "../metrics/replication.js";
-import { type Micros, SECOND } from "../units/time.js";
+import type { LedgerSpan } from "../base/metrics/ledgers.js";
+import type { PodRow, SeriesTable } from "../base/metrics/replication.js";
+import { type Micros, SECOND } from "../base/units/time.js";
 import { incidentsOf } from "./incidents.js";
 import { type LedgerName, meanLedgers } from "./ledger-means.js";
 import { type PlacementPicture, placementOf } from "./placement-picture.js";

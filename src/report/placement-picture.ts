@@ -1,6 +1,6 @@
 /** Where pods stood over time, small enough to draw: frames, places, and how many pods of each workload stood there. */
-import type { PodRow } from "../metrics/replication.js";
-import { type Micros, SECOND } from "../units/time.js";
+import type { PodRow } from "../base/metrics/replication.js";
+import { type Micros, SECOND } from "../base/units/time.js";
 import type { Incident } from "./incidents.js";
 import type { NodePlace } from "./page-data.js";
 import { nameText } from "./words.js";

@@ -2,7 +2,7 @@
  * What the answer and the report are made from: a result's tables as plain data. Whoever has run or read a study fills
  * this in; everything after it is pure.
  */
-import type { Replication } from "../metrics/replication.js";
+import type { Replication } from "../base/metrics/replication.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export interface SummaryFigures {

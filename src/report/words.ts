@@ -1,5 +1,5 @@
 /** Figures and names as a sentence has them. */
-import { type Micros, SECOND } from "../units/time.js";
+import { type Micros, SECOND } from "../base/units/time.js";
 
 /** A span as people say it: `0.4 s`, `75 s`, `9 min 18 s`, `2 h 5 min`. */
 export function spanText(us: Micros): string {

@@ -1,8 +1,13 @@
 /** `spec.network.addresses`: the ranges of pods, Services and nodes, as written, checked and as a plan. */
 import { z } from "zod";
-import { type AddressPlan, checkPlan, NODE_MASK_DEFAULT, type UsedRange } from "../network/addresses/plan.js";
-import { type Family, readRange } from "../network/addresses/range.js";
-import type { Problems } from "../workload/problems.js";
+import {
+  type AddressPlan,
+  checkPlan,
+  NODE_MASK_DEFAULT,
+  type UsedRange,
+} from "../cluster/container-network/rules/addresses/plan.js";
+import { type Family, readRange } from "../cluster/container-network/rules/addresses/range.js";
+import type { Problems } from "../kube/read/problems.js";
 import { flag, optional } from "./fields.js";
 import { name, wholeNumber } from "./scalars.js";
 import { addProblem, type Place } from "./shape.js";

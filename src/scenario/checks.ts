@@ -1,16 +1,16 @@
 /** What a scenario file must hold beyond its shape and can be judged by the file alone. */
-import { SECOND } from "../units/time.js";
-import { closestOf, type Problems } from "../workload/problems.js";
-import type { YamlPath } from "../workload/yaml-document.js";
+import { SECOND } from "../base/units/time.js";
+import { closestOf, type Problems } from "../kube/read/problems.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
 import { ETCD_DEFAULTS, STUDY_DEFAULTS } from "./defaults.js";
-import type { FailureWritten } from "./failures-schema.js";
 import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { boundExpected, boundValue, OBJECTIVE_METRICS, objectiveMetric } from "./objectives.js";
 import { durationUs } from "./scalars.js";
 import type { ScenarioFile } from "./scenario.js";
-import type { ScenarioSpec } from "./schema.js";
+import type { FailureWritten } from "./schema/failures.js";
+import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
 
 type Report = (

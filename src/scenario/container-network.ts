@@ -1,12 +1,16 @@
 /** `spec.network.container`: a container network of the shelf or of a file, checked and compiled. */
 import { z } from "zod";
+import { MILLISECOND } from "../base/units/time.js";
+import { CONTAINER_NETWORKS } from "../cluster/container-network/rules/cni/registry.js";
+import type {
+  ContainerNetwork,
+  Convergence,
+  PathMode,
+} from "../cluster/container-network/rules/cni/types.js";
 import type { ContainerModel } from "../cluster/model.js";
-import { CONTAINER_NETWORKS } from "../network/container/shelf.js";
-import type { ContainerNetwork, Convergence, PathMode } from "../network/container/types.js";
+import { readYaml } from "../kube/read/yaml-reader.js";
 import type { Topology } from "../topology/topology.js";
-import { MILLISECOND } from "../units/time.js";
-import { readYaml } from "../workload/yaml-reader.js";
-import type { ObjectContext } from "./compile-objects.js";
+import type { ObjectContext } from "./compile/objects.js";
 import { exactlyOne, flag, oneOf, optional, withExactlyOneOf } from "./fields.js";
 import { pathBeside } from "./paths.js";
 import {

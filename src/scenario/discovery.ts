@@ -1,17 +1,17 @@
 /** `workload.calls`, `network.dns` and Services that come later: as written, checked and compiled. */
 import { z } from "zod";
-import type { KubernetesObject } from "../api/objects.js";
-import { compileMatchLabels } from "../api/selectors.js";
+import { hostVariable } from "../cluster/discovery/rules/environment.js";
+import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.js";
 import type { ContainerModel } from "../cluster/model.js";
-import { hostVariable } from "../network/discovery/environment.js";
-import type { CallModel, DiscoveryModel } from "../network/discovery/model.js";
-import type { Problems } from "../workload/problems.js";
-import type { ScenarioObjects } from "./compile-objects.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import { compileMatchLabels } from "../kube/api/selectors.js";
+import type { Problems } from "../kube/read/problems.js";
+import type { ScenarioObjects } from "./compile/objects.js";
 import { DNS_DEFAULTS } from "./defaults.js";
 import { flag, oneOf, optional } from "./fields.js";
 import { deniedFlows, flowsOf } from "./network-policies.js";
 import { duration, durationUs, namespacedName, share, shareOf, wholeNumber } from "./scalars.js";
-import type { ScenarioSpec } from "./schema.js";
+import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 import type { ServiceUsers } from "./traffic.js";
 

@@ -1,13 +1,13 @@
 /** `spec.network.doors`: how users get in, as written, checked and compiled. */
 import { z } from "zod";
-import type { KubernetesObject } from "../api/objects.js";
-import { compileMatchLabels } from "../api/selectors.js";
-import type { DoorHost, DoorModel, HealthCheck } from "../network/doors/model.js";
-import type { PassiveHealth } from "../network/doors/passive.js";
+import { MILLISECOND } from "../base/units/time.js";
+import type { DoorHost, DoorModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
+import type { PassiveHealth } from "../cluster/entry-points/rules/passive.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import { compileMatchLabels } from "../kube/api/selectors.js";
+import type { Problems } from "../kube/read/problems.js";
 import type { Topology } from "../topology/topology.js";
-import { MILLISECOND } from "../units/time.js";
-import type { Problems } from "../workload/problems.js";
-import type { ScenarioObjects } from "./compile-objects.js";
+import type { ScenarioObjects } from "./compile/objects.js";
 import { DOOR_DEFAULTS } from "./defaults.js";
 import { flag, keysGiven, oneOf, optional } from "./fields.js";
 import {

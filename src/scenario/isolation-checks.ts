@@ -1,6 +1,6 @@
 /** What the rules of `spec.isolation` must hold beyond their shape, by the file alone. */
-import type { YamlPath } from "../workload/yaml-document.js";
-import type { IsolationRuleWritten } from "./isolation-schema.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { IsolationRuleWritten } from "./schema/isolation.js";
 
 type Report = (path: YamlPath, message: string, more?: { readonly value?: unknown }) => void;
 

@@ -1,11 +1,17 @@
 /** Rules that no cluster of this shape can keep: named before anything runs, with the numbers that speak against them. */
-import { hasOwnCores, isGuaranteed } from "../api/qos.js";
-import { whyBelow } from "../api/security.js";
-import { isTolerated } from "../api/tolerations.js";
-import { collides, fieldsOf, isSame } from "../isolation/fields.js";
-import { type ComputePromise, fewestDomains, type IsolationRule, leastOf } from "../isolation/rules.js";
-import { type Domain, TOPOLOGY_KEYS } from "../isolation/words.js";
-import type { Workload } from "../isolation/workloads.js";
+
+import { collides, fieldsOf, isSame } from "../cluster/isolation/rules/fields.js";
+import {
+  type ComputePromise,
+  fewestDomains,
+  type IsolationRule,
+  leastOf,
+} from "../cluster/isolation/rules/rules.js";
+import { type Domain, TOPOLOGY_KEYS } from "../cluster/isolation/rules/words.js";
+import type { Workload } from "../cluster/isolation/rules/workloads.js";
+import { hasOwnCores, isGuaranteed } from "../kube/api/qos.js";
+import { whyBelow } from "../kube/api/security.js";
+import { isTolerated } from "../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.js";
 import type { TopologyNode } from "../topology/topology.js";
 

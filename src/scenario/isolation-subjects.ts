@@ -1,10 +1,11 @@
 /** Who a rule means: patterns over the workloads of the manifests and the pods that arrive. */
-import type { RuntimeClass } from "../api/objects.js";
-import type { Others } from "../isolation/rules.js";
-import type { Workload } from "../isolation/workloads.js";
-import type { Problems } from "../workload/problems.js";
-import type { SubjectsWritten } from "./isolation-schema.js";
+
+import type { Others } from "../cluster/isolation/rules/rules.js";
+import type { Workload } from "../cluster/isolation/rules/workloads.js";
+import type { RuntimeClass } from "../kube/api/objects.js";
+import type { Problems } from "../kube/read/problems.js";
 import { namePattern } from "./names.js";
+import type { SubjectsWritten } from "./schema/isolation.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 const NAMESPACE = "namespace/";

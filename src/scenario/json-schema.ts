@@ -1,8 +1,8 @@
 /** The formats as JSON Schemas, for editors and `seatrial schema`. */
 import { z } from "zod";
-import { etcdStudySchema } from "./etcd-study-schema.js";
-import { SCENARIO_API_VERSION, scenarioSchema } from "./schema.js";
-import { studySchema } from "./study-schema.js";
+import { etcdStudySchema } from "./etcd-study/schema.js";
+import { SCENARIO_API_VERSION, scenarioSchema } from "./schema/scenario.js";
+import { studySchema } from "./schema/study.js";
 
 /** A JSON Schema (draft 2020-12) of plain data; holds everything that one place of a file can get wrong by itself. */
 export function scenarioJsonSchema(): Readonly<Record<string, unknown>> {

@@ -1,14 +1,20 @@
 /** What NetworkPolicies of the manifests do to the flows that a scenario declares. */
-import type { KubernetesObject, Labels, NetworkPolicy, Service } from "../api/objects.js";
-import { compileMatchLabels } from "../api/selectors.js";
+
+import { MILLISECOND, type Micros } from "../base/units/time.js";
+import {
+  forbiddenBy,
+  type PolicyPeer,
+  type PolicyPod,
+  type TargetPort,
+} from "../cluster/container-network/rules/network-policies.js";
+import type { CallModel, DeniedFlow } from "../cluster/discovery/rules/model.js";
 import type { ContainerModel } from "../cluster/model.js";
-import type { CallModel, DeniedFlow } from "../network/discovery/model.js";
-import { forbiddenBy, type PolicyPeer, type PolicyPod, type TargetPort } from "../network/policies/flows.js";
-import { MILLISECOND, type Micros } from "../units/time.js";
-import type { Problems } from "../workload/problems.js";
-import type { ScenarioObjects } from "./compile-objects.js";
+import type { KubernetesObject, Labels, NetworkPolicy, Service } from "../kube/api/objects.js";
+import { compileMatchLabels } from "../kube/api/selectors.js";
+import type { Problems } from "../kube/read/problems.js";
+import type { ScenarioObjects } from "./compile/objects.js";
 import { durationUs } from "./scalars.js";
-import type { ScenarioSpec } from "./schema.js";
+import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 import type { ServiceUsers } from "./traffic.js";
 

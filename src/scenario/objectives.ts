@@ -1,6 +1,6 @@
 /** Objectives: promises about a metric of the results, held against a study's summary. */
-import { parseDuration, SECOND } from "../units/time.js";
-import type { ObjectiveWritten } from "./schema.js";
+import { parseDuration, SECOND } from "../base/units/time.js";
+import type { ObjectiveWritten } from "./schema/scenario.js";
 
 export type ObjectiveUnit = "share" | "s" | "pods" | "requests" | "money" | "times";
 

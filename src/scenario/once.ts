@@ -1,5 +1,5 @@
 /** Problems of many variants of one file. */
-import { type Problem, Problems } from "../workload/problems.js";
+import { type Problem, Problems } from "../kube/read/problems.js";
 
 /** What is wrong in several cells at one place is told once. */
 export class Once {

@@ -4,6 +4,8 @@
  * policies/args.ts.
  */
 import type { z } from "zod";
+import { readAffinity } from "../kube/read/kinds/affinity.js";
+import type { Problems } from "../kube/read/problems.js";
 import {
   DEFAULT_BALANCED_ALLOCATION_ARGS,
   DEFAULT_INTER_POD_AFFINITY_ARGS,
@@ -18,10 +20,8 @@ import {
   type ResourceSpec,
   type ScoringStrategy,
 } from "../policies/args.js";
-import { readAffinity } from "../workload/kinds/affinity.js";
-import type { Problems } from "../workload/problems.js";
 import { inTreePlugin } from "./plugin-points.js";
-import { ARGS_SCHEMAS } from "./scheduler-schema.js";
+import { ARGS_SCHEMAS } from "./schema/scheduler.js";
 import { addProblem, checkShape, type Place, placeBelow, readBelow } from "./shape.js";
 
 /** The plugin's arguments; undefined where there is nothing to hand over or something is wrong. */

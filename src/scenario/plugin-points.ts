@@ -3,8 +3,8 @@
  * (pkg/scheduler/apis/config/v1/default_plugins.go and the plugins' own interfaces).
  */
 import { DEFAULT_PLUGINS } from "../policies/profiles.js";
-import { SHELF } from "../policies/shelf.js";
-import type { ExtensionPoint } from "./scheduler-schema.js";
+import { SHELF } from "../policies/registry.js";
+import type { ExtensionPoint } from "./schema/scheduler.js";
 
 export interface InTreePlugin {
   readonly name: string;

@@ -3,11 +3,11 @@
  * as Kubernetes writes them; read into whole µs, requests a second, shares of 1 and exact quantities.
  */
 import { z } from "zod";
-import { assert, present } from "../assert.js";
+import { assert, present } from "../base/assert.js";
+import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../base/units/quantity.js";
+import { DURATION_EXPECTED, type Micros, parseDuration } from "../base/units/time.js";
+import type { Variate } from "../base/units/variate.js";
 import { logNormalOf } from "../engine/variates.js";
-import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../units/quantity.js";
-import { DURATION_EXPECTED, type Micros, parseDuration } from "../units/time.js";
-import type { Variate } from "../units/variate.js";
 import { exactlyOne, keysGiven } from "./fields.js";
 
 const DURATION_PATTERN = /^(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(us|µs|μs|ms|s|m|h|d))+)$/;

@@ -2,12 +2,12 @@
  * From a scenario file to a checked {@link Scenario}: all mistakes at once, each with file, line, column, path, value,
  * expectation and, where one is near, what was probably meant.
  */
-import type { FileSource } from "../workload/files.js";
-import { Problems } from "../workload/problems.js";
-import type { YamlDocument } from "../workload/yaml-document.js";
-import { readYaml } from "../workload/yaml-reader.js";
+import type { FileSource } from "../kube/read/files.js";
+import { Problems } from "../kube/read/problems.js";
+import type { YamlDocument } from "../kube/read/yaml-document.js";
+import { readYaml } from "../kube/read/yaml-reader.js";
 import { checkScenario } from "./checks.js";
-import { type Scenario, scenarioSchema } from "./schema.js";
+import { type Scenario, scenarioSchema } from "./schema/scenario.js";
 import { checkShape } from "./shape.js";
 
 /** A scenario and where it stands; paths in it are relative to the file's folder. */

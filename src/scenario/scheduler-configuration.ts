@@ -6,11 +6,12 @@
  * (expandMultiPointPlugins, getScoreWeights), pkg/scheduler/apis/config/validation, v1.34. One simplification: a
  * profile has one plugin order, so a plugin enabled at MultiPoint and again at one point keeps its MultiPoint place.
  */
+
+import type { Micros } from "../base/units/time.js";
+import { SECOND } from "../base/units/time.js";
+import { closestOf, type Problems, type Severity } from "../kube/read/problems.js";
 import type { ProfileSpec } from "../policies/framework/types.js";
 import { DEFAULT_SCHEDULER_NAME, UNMODELLED_PLUGINS } from "../policies/profiles.js";
-import type { Micros } from "../units/time.js";
-import { SECOND } from "../units/time.js";
-import { closestOf, type Problems, type Severity } from "../workload/problems.js";
 import { LEADER_ELECTION_DEFAULTS, SCHEDULER_DEFAULTS } from "./defaults.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { pluginArgs } from "./plugin-args.js";
@@ -23,7 +24,7 @@ import {
   type ProfileWritten,
   type SchedulerConfigurationWritten,
   schedulerConfigurationSchema,
-} from "./scheduler-schema.js";
+} from "./schema/scheduler.js";
 import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
 
 /** What a configuration says, with Kubernetes' defaults. */

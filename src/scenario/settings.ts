@@ -1,5 +1,5 @@
 /** Fields of a document set by path: what a sweep or a study does to the file that it starts from. */
-import type { YamlPath } from "../workload/yaml-document.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
 
 /** One field set. */
 export interface Setting {

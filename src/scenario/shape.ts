@@ -3,9 +3,9 @@
  * place, what was expected, and what was probably meant.
  */
 import { z } from "zod";
-import { Field, formatPath, unquotedHint } from "../workload/field.js";
-import { closestOf, Problems } from "../workload/problems.js";
-import type { YamlDocument, YamlPath } from "../workload/yaml-document.js";
+import { Field, formatPath, unquotedHint } from "../kube/read/field.js";
+import { closestOf, Problems } from "../kube/read/problems.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 
 /** A part of a document, for messages: `at` is its path from the document's root. */
 export interface Place {

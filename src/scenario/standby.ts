@@ -1,7 +1,7 @@
 /** `spec.network.standby`: centres in which a second cluster stands ready. */
 import type { ControlPlaneModel } from "../cluster/model.js";
+import type { Problems } from "../kube/read/problems.js";
 import type { Topology } from "../topology/topology.js";
-import type { Problems } from "../workload/problems.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 /** Ids of the centres. `place` is that of the list. */

@@ -3,18 +3,18 @@
  * each where the author wrote it, in the study or in the scenario.
  */
 
-import { formatPath } from "../workload/field.js";
-import type { FileSource } from "../workload/files.js";
-import { closestOf, type Problem, Problems, showValue } from "../workload/problems.js";
-import type { YamlDocument, YamlPath } from "../workload/yaml-document.js";
-import { readYaml } from "../workload/yaml-reader.js";
+import { formatPath } from "../kube/read/field.js";
+import type { FileSource } from "../kube/read/files.js";
+import { closestOf, type Problem, Problems, showValue } from "../kube/read/problems.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
+import { readYaml } from "../kube/read/yaml-reader.js";
 import { checkScenario } from "./checks.js";
 import { pathBeside } from "./paths.js";
 import { parseScenario, type ScenarioFile } from "./scenario.js";
-import { scenarioSchema } from "./schema.js";
+import { scenarioSchema } from "./schema/scenario.js";
+import { type AxisWritten, type StudyWritten, studySchema } from "./schema/study.js";
 import { type Setting, withSettings } from "./settings.js";
 import { addProblem, checkShape, findPlace, type Place } from "./shape.js";
-import { type AxisWritten, type StudyWritten, studySchema } from "./study-schema.js";
 
 /** More would be a mistake of the file rather than a study. */
 const VARIANTS_MAX = 10_000;

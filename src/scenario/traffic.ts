@@ -1,11 +1,18 @@
 /** `workload.traffic`: users of a Service by its name, or of a host and a path that the proxies' rules lead to Services. */
-import type { RouteObject, Service } from "../api/objects.js";
-import { almostMet, type RoutedShare, restOf, ruleFor, sharesOfRule } from "../network/routes/rules.js";
-import type { Problems } from "../workload/problems.js";
-import type { ScenarioObjects } from "./compile-objects.js";
-import type { ScenarioSpec } from "./schema.js";
+
+import {
+  almostMet,
+  type RoutedShare,
+  restOf,
+  ruleFor,
+  sharesOfRule,
+} from "../cluster/traffic/rules/routes.js";
+import type { RouteObject, Service } from "../kube/api/objects.js";
+import type { Problems } from "../kube/read/problems.js";
+import type { ScenarioObjects } from "./compile/objects.js";
+import type { ScenarioSpec } from "./schema/scenario.js";
+import type { WorkloadWritten } from "./schema/workload.js";
 import { addProblem, type Place, placeBelow } from "./shape.js";
-import type { WorkloadWritten } from "./workload-schema.js";
 
 /** Users of one Service, as one entry of the scenario has them. */
 export interface ServiceUsers {

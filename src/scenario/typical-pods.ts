@@ -1,7 +1,8 @@
 /** Hands the pods that usually come to the policies that ask for them (Fgd). */
-import type { PodTemplate } from "../api/objects.js";
-import { GPU_MILLI, GPU_MODEL_LABEL } from "../api/well-known.js";
+
 import type { ArrivalModel, PolicyModel } from "../cluster/model.js";
+import type { PodTemplate } from "../kube/api/objects.js";
+import { GPU_MILLI, GPU_MODEL_LABEL } from "../kube/api/well-known.js";
 import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
 import { gpuDemandOf } from "../policies/research/gpu-cards/demand.js";
 import { fgd } from "../policies/research/gpu-cards/fgd.js";

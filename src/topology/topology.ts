@@ -2,10 +2,11 @@
  * The still world: sites (regions), centres (zones), racks and nodes as dense ids, and the links between centres.
  * Plain immutable data; what is cut, dark or dead at a moment belongs to the cluster.
  */
-import type { Labels, ResourceList, Taint } from "../api/objects.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, machineLabels } from "../api/well-known.js";
-import { assert } from "../assert.js";
-import type { Variate } from "../units/variate.js";
+
+import { assert } from "../base/assert.js";
+import type { Variate } from "../base/units/variate.js";
+import type { Labels, ResourceList, Taint } from "../kube/api/objects.js";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, machineLabels } from "../kube/api/well-known.js";
 
 export { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE };
 /** Seatrial's own label: Kubernetes names no rack. */

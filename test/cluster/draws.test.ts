@@ -1,8 +1,8 @@
 /** Chance has an address: what one policy does more shifts no draw of another's. */
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
 import { Noise } from "../../src/cluster/core.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { SECOND } from "../../src/units/time.js";
 import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";
 
 describe("noise", () => {

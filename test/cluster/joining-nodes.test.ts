@@ -1,7 +1,7 @@
 /** Nodes that join while the run goes on, and pods whose gates go: the whole cluster, invariants after every event. */
 import { describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { Model, StudyModel } from "../../src/cluster/model.js";
-import { MINUTE, SECOND } from "../../src/units/time.js";
 import { clusterOf, studyOf } from "./scenarios.js";
 
 const JOINS_US = 2 * MINUTE;

@@ -1,12 +1,7 @@
 /** Nodes, kubelets and the controllers that look after nodes, over an API that can be switched off. */
-import type {
-  KubernetesObject,
-  PodTemplate,
-  ResourceList,
-  Taint,
-  Toleration,
-} from "../../src/api/objects.js";
-import { emptyPodSpec } from "../../src/api/pods.js";
+
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
+import type { Variate } from "../../src/base/units/variate.js";
 import { TokenBucket } from "../../src/cluster/api-servers/token-bucket.js";
 import { PodGc } from "../../src/cluster/controllers/pod-gc.js";
 import type { Api, ApiClient, ClusterCore, Etcd, Network, RequestOutcome } from "../../src/cluster/core.js";
@@ -18,15 +13,21 @@ import { LeaseBook } from "../../src/cluster/nodes/leases.js";
 import { NodeLifecycle } from "../../src/cluster/nodes/node-lifecycle.js";
 import { TaintEviction } from "../../src/cluster/nodes/taint-eviction.js";
 import type { Observer } from "../../src/cluster/observer.js";
-import type { PodOwner, PodRecord } from "../../src/cluster/records.js";
-import { ClusterStore } from "../../src/cluster/store.js";
+import type { PodOwner, PodRecord } from "../../src/cluster/store/records.js";
+import { ClusterStore } from "../../src/cluster/store/store.js";
+import type { ApiChange, ApiWrite } from "../../src/cluster/store/writes.js";
 import { AttachDetachController } from "../../src/cluster/volumes/attach-detach.js";
-import type { ApiChange, ApiWrite } from "../../src/cluster/writes.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { type Handler, Simulation } from "../../src/engine/simulation.js";
+import type {
+  KubernetesObject,
+  PodTemplate,
+  ResourceList,
+  Taint,
+  Toleration,
+} from "../../src/kube/api/objects.js";
+import { emptyPodSpec } from "../../src/kube/api/pods.js";
 import { layOutTopology } from "../../src/topology/topology.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/units/time.js";
-import type { Variate } from "../../src/units/variate.js";
 
 export const constant = (value: number): Variate => ({ kind: "constant", value });
 

@@ -1,8 +1,8 @@
 /** What is left out while nothing happens, beside a twin that plays every tick, heartbeat and visit: whole clusters. */
 import { describe, expect, it } from "vitest";
+import type { Variate } from "../../src/base/units/variate.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { logNormalOf } from "../../src/engine/variates.js";
-import type { Variate } from "../../src/units/variate.js";
 import { threeCentresStudy } from "./scenarios.js";
 
 const LIVES = 10;

@@ -1,9 +1,9 @@
 /** Settings and nodes that change while the run goes on: nothing before that moment, and what they are for after it. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
-import { loadScenario } from "../../src/scenario/compile.js";
-import { formatProblem } from "../../src/workload/problems.js";
-import { NO_FILES, withTexts } from "../../src/workload/texts.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
 
 const MINUTE = 60e6;
 

@@ -3,10 +3,10 @@ import { Cluster } from "../../src/cluster/cluster.js";
 import { Invariants } from "../../src/cluster/invariants/invariants.js";
 import type { StudyModel } from "../../src/cluster/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { shelfWith } from "../../src/policies/shelf.js";
-import { compile } from "../../src/scenario/compile.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { shelfWith } from "../../src/policies/registry.js";
+import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
-import { formatProblem } from "../../src/workload/problems.js";
 
 /** Compiles a scenario text; `files` are the other files it names. Throws with every problem. */
 export function studyOf(text: string, files: Readonly<Record<string, string>> = {}): StudyModel {

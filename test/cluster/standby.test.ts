@@ -1,9 +1,9 @@
 /** Two clusters: what users have of the second one while the first is gone. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/assert.js";
+import { present } from "../../src/base/assert.js";
+import { MINUTE } from "../../src/base/units/time.js";
 import type { StudyModel } from "../../src/cluster/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
-import { MINUTE } from "../../src/units/time.js";
 import { clusterOf, studyOf } from "./scenarios.js";
 
 function studyWith(failures: string, more = ""): StudyModel {

@@ -2,8 +2,9 @@
  * A cluster in small for tests of controllers: an API that applies a write a few milliseconds after its client's token
  * comes up, one watch, a scheduler that takes the emptiest node, kubelets that start and stop pods in constant time.
  */
-import type { KubernetesObject, PodSpec, PodTemplate } from "../../src/api/objects.js";
-import { emptyPodSpec } from "../../src/api/pods.js";
+
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
+import type { Variate } from "../../src/base/units/variate.js";
 import { TokenBucket } from "../../src/cluster/api-servers/token-bucket.js";
 import { DaemonSetController } from "../../src/cluster/controllers/daemon-set.js";
 import { DeploymentController } from "../../src/cluster/controllers/deployment.js";
@@ -22,8 +23,9 @@ import {
   Noise,
   type RequestOutcome,
 } from "../../src/cluster/core.js";
+import type { DiscoveryModel } from "../../src/cluster/discovery/rules/model.js";
+import type { DoorModel } from "../../src/cluster/entry-points/rules/model.js";
 import { EVENT_NAMES, type EventName } from "../../src/cluster/events.js";
-import { applyInitialObjects } from "../../src/cluster/initial-objects.js";
 import type {
   ArrivalModel,
   ContainerModel,
@@ -32,17 +34,16 @@ import type {
   TrafficModel,
 } from "../../src/cluster/model.js";
 import type { Observer } from "../../src/cluster/observer.js";
-import type { PodRecord } from "../../src/cluster/records.js";
-import { ClusterStore } from "../../src/cluster/store.js";
-import type { ApiChange, ApiWrite } from "../../src/cluster/writes.js";
+import { applyInitialObjects } from "../../src/cluster/store/initial-objects.js";
+import type { PodRecord } from "../../src/cluster/store/records.js";
+import { ClusterStore } from "../../src/cluster/store/store.js";
+import type { ApiChange, ApiWrite } from "../../src/cluster/store/writes.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { type Handler, type Handlers, Simulation } from "../../src/engine/simulation.js";
 import { SlotTable } from "../../src/engine/slots.js";
-import type { DiscoveryModel } from "../../src/network/discovery/model.js";
-import type { DoorModel } from "../../src/network/doors/model.js";
+import type { KubernetesObject, PodSpec, PodTemplate } from "../../src/kube/api/objects.js";
+import { emptyPodSpec } from "../../src/kube/api/pods.js";
 import { layOutTopology, type PlacedNodeSpec } from "../../src/topology/topology.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/units/time.js";
-import type { Variate } from "../../src/units/variate.js";
 
 export interface HarnessOptions {
   readonly seed?: string;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { AssertionError } from "../../src/assert.js";
+import { AssertionError } from "../../src/base/assert.js";
 import { eventKinds, LivelockError, Simulation, StepLimitError } from "../../src/engine/simulation.js";
 
 const KINDS = ["tick", "bell"] as const;

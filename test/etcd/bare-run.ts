@@ -1,9 +1,10 @@
 /** Plays a bare group and writes down everything that can be seen of it, and at the end everything that cannot. */
+
+import type { Micros } from "../../src/base/units/time.js";
+import type { Variate } from "../../src/base/units/variate.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { BareGroup } from "../../src/etcd/bare/group.js";
-import type { BareGroupModel } from "../../src/etcd/bare/model.js";
-import type { Micros } from "../../src/units/time.js";
-import type { Variate } from "../../src/units/variate.js";
+import { BareGroup } from "../../tools/bare-raft/group.js";
+import type { BareGroupModel } from "../../tools/bare-raft/model.js";
 
 export interface BareRun {
   readonly group: BareGroup;

@@ -1,12 +1,12 @@
 /** A group of etcd members with its quiet time left out is seen to do the same as with every event. */
 import { expect, it } from "vitest";
+import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
+import type { Variate } from "../../src/base/units/variate.js";
 import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
 import { SequentialWriter } from "../../src/etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../src/etcd/model.js";
 import { EtcdWorld } from "../../src/etcd/world.js";
-import { MILLISECOND, SECOND } from "../../src/units/time.js";
-import type { Variate } from "../../src/units/variate.js";
 
 const END = 150 * SECOND;
 

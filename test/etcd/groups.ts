@@ -1,11 +1,12 @@
 /** Groups to test with: every delay and cost is constant, so that what happens is read off by hand. */
+
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
+import type { Variate } from "../../src/base/units/variate.js";
 import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../../src/etcd/model.js";
 import type { Outcome, Request, Response } from "../../src/etcd/requests.js";
 import { EtcdWorld } from "../../src/etcd/world.js";
 import type { EtcdObserver } from "../../src/etcd/world-types.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/units/time.js";
-import type { Variate } from "../../src/units/variate.js";
 
 export const MS = MILLISECOND;
 export const S = SECOND;

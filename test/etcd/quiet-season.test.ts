@@ -1,9 +1,9 @@
 /** Months of hourly leader crashes in a moment, because quiet time is left out. The year whole is on the bench (bench/idle.ts). */
 import { expect, it } from "vitest";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { BareGroup } from "../../src/etcd/bare/group.js";
-import type { BareFault, BareGroupModel, BareOutcome } from "../../src/etcd/bare/model.js";
-import { HOUR, MINUTE, type Micros, SECOND } from "../../src/units/time.js";
+import { BareGroup } from "../../tools/bare-raft/group.js";
+import type { BareFault, BareGroupModel, BareOutcome } from "../../tools/bare-raft/model.js";
 import { paths } from "./bare-run.js";
 
 const SEASON = 91 * 24 * HOUR;

@@ -1,9 +1,9 @@
 /** Leaving quiet time out changes nothing that can be seen: random groups, played both ways. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { BareClient, BareFault, BareGroupModel } from "../../src/etcd/bare/model.js";
-import { MILLISECOND, SECOND } from "../../src/units/time.js";
-import type { Variate } from "../../src/units/variate.js";
+import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
+import type { Variate } from "../../src/base/units/variate.js";
+import type { BareClient, BareFault, BareGroupModel } from "../../tools/bare-raft/model.js";
 import { type BareRun, paths, play } from "./bare-run.js";
 
 const TICK = 100 * MILLISECOND;

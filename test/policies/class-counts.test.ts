@@ -1,12 +1,12 @@
 /** What is counted of a class of pods, against a map. */
 import { expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
+import type { NodeCounts } from "../../src/policies/fast/node-counts.js";
+import { NodeGroups } from "../../src/policies/fast/node-groups.js";
+import { NodeSieve } from "../../src/policies/fast/node-sieve.js";
+import { PodClass } from "../../src/policies/fast/pod-class.js";
+import { Slabs } from "../../src/policies/fast/slabs.js";
 import type { PodShape } from "../../src/policies/framework/types.js";
-import type { NodeCounts } from "../../src/policies/grouped/node-counts.js";
-import { NodeGroups } from "../../src/policies/grouped/node-groups.js";
-import { NodeSieve } from "../../src/policies/grouped/node-sieve.js";
-import { PodClass } from "../../src/policies/grouped/pod-class.js";
-import { Slabs } from "../../src/policies/grouped/slabs.js";
 
 const NODES = 130_000;
 

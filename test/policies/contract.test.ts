@@ -1,7 +1,8 @@
 /** What every policy on the shelf promises, checked on random clusters. A new one is in by being on the shelf. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { PodAffinityTerm, Taint, Volume, WeightedPodAffinityTerm } from "../../src/api/objects.js";
+import { fromWhole } from "../../src/base/units/quantity.js";
+import type { PodAffinityTerm, Taint, Volume, WeightedPodAffinityTerm } from "../../src/kube/api/objects.js";
 import { type CompiledNode, compileNode } from "../../src/policies/framework/node.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type {
@@ -12,9 +13,8 @@ import type {
   SchedulerView,
 } from "../../src/policies/framework/types.js";
 import { MAX_NODE_SCORE } from "../../src/policies/framework/types.js";
-import { SHELF } from "../../src/policies/shelf.js";
+import { SHELF } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { fromWhole } from "../../src/units/quantity.js";
 import { checkIncremental } from "./incremental.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
 import { affinity, type NodeText, type PodText, SmallCluster } from "./small-cluster.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { setBit } from "../../src/base/units/bits.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { CountedPlaces } from "../../src/policies/grouped/counted-places.js";
-import { setBit } from "../../src/units/bits.js";
+import { CountedPlaces } from "../../src/policies/fast/counted-places.js";
 
 const POOLS = [0, 1, 2];
 

@@ -1,15 +1,15 @@
 /** Samples of a cluster in which most nodes are full or nearly so: their ends come from counts, and are the literal scan's. */
 import { afterEach, expect, it, vi } from "vitest";
+import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import { RoomPlaces } from "../../src/policies/fast/room-places.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PodInfo } from "../../src/policies/framework/types.js";
-import { RoomPlaces } from "../../src/policies/grouped/room-places.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { fromWhole } from "../../src/units/quantity.js";
 import { type PodText, SmallCluster, selector, term } from "./small-cluster.js";
 
 const NODES = 1_500;

@@ -1,8 +1,8 @@
 /** PreFilter's states from the counts of classes are those from a walk over all pods. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { ClusterGroups } from "../../src/policies/fast/cluster-groups.js";
 import { compileNode } from "../../src/policies/framework/node.js";
-import { ClusterGroups } from "../../src/policies/grouped/cluster-groups.js";
 import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
 import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.js";
 import { NAMESPACES, nodes, pods } from "./random-clusters.js";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { compileLabelSelector } from "../../src/api/selectors.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import { compileLabelSelector } from "../../src/kube/api/selectors.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type {

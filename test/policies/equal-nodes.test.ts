@@ -1,15 +1,15 @@
 /** A cluster of many equal nodes that fills and empties: who is equally good is remembered, and the choice is the literal scan's. */
 import { describe, expect, it, vi } from "vitest";
+import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import { EqualNodes } from "../../src/policies/fast/equal-nodes.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PodInfo } from "../../src/policies/framework/types.js";
-import { EqualNodes } from "../../src/policies/grouped/equal-nodes.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { fromWhole } from "../../src/units/quantity.js";
 import { SmallCluster, selector } from "./small-cluster.js";
 
 const NODES = 400;

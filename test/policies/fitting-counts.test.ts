@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
-import { FittingCounts, PoolCounts } from "../../src/policies/grouped/fitting-counts.js";
+import { FittingCounts, PoolCounts } from "../../src/policies/fast/fitting-counts.js";
 
 type Amounts = readonly [cpu: number, memory: number];
 

@@ -3,7 +3,7 @@ import { feasibleNodesToFind } from "../../src/policies/framework/sampling.js";
 import type { Decision, PluginFactory, PodInfo } from "../../src/policies/framework/types.js";
 import { definePolicy } from "../../src/policies/policy.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { type NodeWords, Small } from "./small-framework.js";
 
 function messageOf(decision: Decision): string {

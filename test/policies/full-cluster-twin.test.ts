@@ -3,25 +3,25 @@
  * next (counts of room and of what lacks, barred nodes, trees) is used thousands of times here, and decides as the literal scan does.
  */
 import { describe, expect, it, vi } from "vitest";
-import type { Labels, Taint, TopologySpreadConstraint } from "../../src/api/objects.js";
+import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import type { Labels, Taint, TopologySpreadConstraint } from "../../src/kube/api/objects.js";
 import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../src/policies/args.js";
+import { BarredNodes, MOST_SETS } from "../../src/policies/fast/barred-nodes.js";
+import { GroupedScan } from "../../src/policies/fast/grouped-scan.js";
+import { NodeSieve } from "../../src/policies/fast/node-sieve.js";
+import { ShunnedHosts } from "../../src/policies/fast/plugins/affinity-hosts.js";
+import { SpreadExtremes } from "../../src/policies/fast/plugins/spread-extremes.js";
+import { CrowdedHosts } from "../../src/policies/fast/plugins/spread-hosts.js";
+import { RoomInOrder } from "../../src/policies/fast/room-in-order.js";
+import { TakingNodes } from "../../src/policies/fast/taking-nodes.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { Decision, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
-import { BarredNodes, MOST_SETS } from "../../src/policies/grouped/barred-nodes.js";
-import { GroupedScan } from "../../src/policies/grouped/grouped-scan.js";
-import { NodeSieve } from "../../src/policies/grouped/node-sieve.js";
-import { RoomInOrder } from "../../src/policies/grouped/room-in-order.js";
-import { TakingNodes } from "../../src/policies/grouped/taking-nodes.js";
-import { ShunnedHosts } from "../../src/policies/kubernetes/affinity-hosts.js";
-import { SpreadExtremes } from "../../src/policies/kubernetes/spread-extremes.js";
-import { CrowdedHosts } from "../../src/policies/kubernetes/spread-hosts.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { fromWhole } from "../../src/units/quantity.js";
 import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 
 const NODES = 240;

@@ -1,18 +1,18 @@
 /** The grouped scan decides what the literal one decides, whatever has happened to the cluster before. */
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import type { Labels, Taint, Volume } from "../../src/api/objects.js";
+import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import type { Labels, Taint, Volume } from "../../src/kube/api/objects.js";
+import { BestNodeSearch } from "../../src/policies/fast/best-node.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { Decision, PluginFactory, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
-import { BestNodeSearch } from "../../src/policies/grouped/best-node.js";
 import { definePolicy } from "../../src/policies/policy.js";
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { fromWhole } from "../../src/units/quantity.js";
 import { NAMESPACES, pods as podsWith } from "./random-clusters.js";
 import { type PodText, SmallCluster, selector } from "./small-cluster.js";
 import { claim, csiNode, storageClass, tableOf, volume, within } from "./small-volumes.js";

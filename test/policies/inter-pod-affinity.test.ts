@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Labels, PodAffinityTerm } from "../../src/api/objects.js";
-import { compileLabelSelector } from "../../src/api/selectors.js";
+import type { Labels, PodAffinityTerm } from "../../src/kube/api/objects.js";
+import { compileLabelSelector } from "../../src/kube/api/selectors.js";
 import type { InterPodAffinityArgs } from "../../src/policies/args.js";
 import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";

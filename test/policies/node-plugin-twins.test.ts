@@ -5,13 +5,14 @@
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { parseQuantity } from "../../src/base/units/quantity.js";
 import type {
   NodeAffinity,
   NodeSelectorRequirement,
   NodeSelectorTerm,
   Taint,
   Toleration,
-} from "../../src/api/objects.js";
+} from "../../src/kube/api/objects.js";
 import type { ScoringStrategy } from "../../src/policies/args.js";
 import type { PluginFactory } from "../../src/policies/framework/types.js";
 import { imageLocality } from "../../src/policies/kubernetes/image-locality.js";
@@ -23,7 +24,6 @@ import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-f
 import { nodeUnschedulable } from "../../src/policies/kubernetes/node-unschedulable.js";
 import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.js";
 import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
-import { parseQuantity } from "../../src/units/quantity.js";
 import {
   type Amounts,
   type ContainerWords,

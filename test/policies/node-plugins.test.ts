@@ -1,6 +1,6 @@
 /** Table tests of the plugins that look at one pod and one node, with hand-computed expectations. */
 import { describe, expect, it } from "vitest";
-import type { NodeAffinity, NodeSelectorRequirement, Taint, Toleration } from "../../src/api/objects.js";
+import type { NodeAffinity, NodeSelectorRequirement, Taint, Toleration } from "../../src/kube/api/objects.js";
 import type { NodeResourcesFitArgs, ScoringStrategy } from "../../src/policies/args.js";
 import type { PluginFactory } from "../../src/policies/framework/types.js";
 import { leastAllocatedScore, shapeScore } from "../../src/policies/kubernetes/fit-scorers.js";

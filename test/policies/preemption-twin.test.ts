@@ -1,8 +1,10 @@
 /** A full cluster whose pods preempt each other, with victims that take their time to go: the search decides what the literal scan decides. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import type { Labels } from "../../src/api/objects.js";
-import { compileMatchLabels } from "../../src/api/selectors.js";
+import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import type { Labels } from "../../src/kube/api/objects.js";
+import { compileMatchLabels } from "../../src/kube/api/selectors.js";
+import { GroupedScan } from "../../src/policies/fast/grouped-scan.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
@@ -12,11 +14,9 @@ import type {
   PodInfo,
   PostFilterResult,
 } from "../../src/policies/framework/types.js";
-import { GroupedScan } from "../../src/policies/grouped/grouped-scan.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { fromWhole } from "../../src/units/quantity.js";
 import { affinity, type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 
 const STEPS = 400;

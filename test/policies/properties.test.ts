@@ -6,7 +6,7 @@ import type { NodeDiagnosis } from "../../src/policies/framework/diagnosis.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
 import { type NodeText, type PodText, SmallCluster, verdict } from "./small-cluster.js";
 

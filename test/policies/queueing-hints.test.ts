@@ -1,6 +1,6 @@
 /** What each plugin of the default profile hopes for: isSchedulableAfter… of v1.34, one row a case. */
 import { describe, expect, it } from "vitest";
-import type { Taint } from "../../src/api/objects.js";
+import type { Taint } from "../../src/kube/api/objects.js";
 import { type CompiledNode, compileNode } from "../../src/policies/framework/node.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import type { ClusterEvent, PodInfo, QueueEvent } from "../../src/policies/framework/types.js";

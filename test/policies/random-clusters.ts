@@ -7,7 +7,7 @@ import type {
   PodAffinityTerm,
   Taint,
   TopologySpreadConstraint,
-} from "../../src/api/objects.js";
+} from "../../src/kube/api/objects.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { affinity, type NodeText, type PodText } from "./small-cluster.js";
 

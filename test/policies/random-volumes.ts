@@ -1,12 +1,13 @@
 /** Volume objects by chance, of every kind that a decision reads. */
+
+import { RandomStreams } from "../../src/engine/random.js";
 import type {
   NodeSelectorRequirement,
   NodeSelectorTerm,
   PersistentVolume,
   PersistentVolumeClaim,
   VolumeObject,
-} from "../../src/api/objects.js";
-import { RandomStreams } from "../../src/engine/random.js";
+} from "../../src/kube/api/objects.js";
 import { NO_PROVISIONER, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { selector } from "./small-cluster.js";

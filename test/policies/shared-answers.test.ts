@@ -1,12 +1,12 @@
 /** What the grouped scan has found out for one pod serves another only where it is true of that one, too. */
 import { describe, expect, it } from "vitest";
-import type { Taint } from "../../src/api/objects.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import type { Taint } from "../../src/kube/api/objects.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PluginFactory } from "../../src/policies/framework/types.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 

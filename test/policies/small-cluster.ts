@@ -1,4 +1,7 @@
 /** Small clusters written down in a few words, for tests of plugins that look at more than one node. */
+
+import { parseQuantity } from "../../src/base/units/quantity.js";
+import { RandomStreams } from "../../src/engine/random.js";
 import type {
   Affinity,
   LabelSelector,
@@ -10,8 +13,7 @@ import type {
   TopologySpreadConstraint,
   Volume,
   WeightedPodAffinityTerm,
-} from "../../src/api/objects.js";
-import { RandomStreams } from "../../src/engine/random.js";
+} from "../../src/kube/api/objects.js";
 import { SchedulerCache } from "../../src/policies/framework/cache.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
@@ -24,7 +26,6 @@ import type {
   Rejection,
   SchedulerView,
 } from "../../src/policies/framework/types.js";
-import { parseQuantity } from "../../src/units/quantity.js";
 
 /** A pod in a few words; everything else is as the API server defaults it. */
 export interface PodText {

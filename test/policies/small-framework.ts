@@ -1,4 +1,7 @@
 /** A framework over a few nodes and pods, written down in a few words. */
+
+import { parseQuantity } from "../../src/base/units/quantity.js";
+import { RandomStreams } from "../../src/engine/random.js";
 import type {
   Affinity,
   Container,
@@ -9,8 +12,7 @@ import type {
   ResourceList,
   Taint,
   Toleration,
-} from "../../src/api/objects.js";
-import { RandomStreams } from "../../src/engine/random.js";
+} from "../../src/kube/api/objects.js";
 import { SchedulerCache } from "../../src/policies/framework/cache.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
@@ -27,8 +29,7 @@ import type {
   SchedulerView,
 } from "../../src/policies/framework/types.js";
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
-import { parseQuantity } from "../../src/units/quantity.js";
+import { shelfWith } from "../../src/policies/registry.js";
 
 /** Resource name → quantity as written. */
 export type Amounts = Readonly<Record<string, string>>;

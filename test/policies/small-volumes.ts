@@ -8,7 +8,7 @@ import type {
   PersistentVolumeClaim,
   StorageClass,
   VolumeObject,
-} from "../../src/api/objects.js";
+} from "../../src/kube/api/objects.js";
 import { VolumeTable } from "../../src/policies/framework/volumes.js";
 import { BIND_COMPLETED } from "../../src/policies/kubernetes/volume-claims.js";
 

@@ -1,15 +1,15 @@
 /** The structures of the search against a look at everything. */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
+import { judgeFor } from "../../src/policies/fast/default-judge.js";
+import { kthSmallest } from "../../src/policies/fast/kth-node.js";
+import { NodeRows } from "../../src/policies/fast/node-rows.js";
+import { type Capacity, ResourceWorth } from "../../src/policies/fast/resource-worth.js";
+import { SampleSearch } from "../../src/policies/fast/sample-search.js";
+import { countFitting, mostOf, searchTree } from "../../src/policies/fast/tree-search.js";
+import { UsageTree } from "../../src/policies/fast/usage-tree.js";
+import { Winners } from "../../src/policies/fast/winners.js";
 import type { PodShape } from "../../src/policies/framework/types.js";
-import { judgeFor } from "../../src/policies/grouped/default-judge.js";
-import { kthSmallest } from "../../src/policies/grouped/kth-node.js";
-import { NodeRows } from "../../src/policies/grouped/node-rows.js";
-import { type Capacity, ResourceWorth } from "../../src/policies/grouped/resource-worth.js";
-import { SampleSearch } from "../../src/policies/grouped/sample-search.js";
-import { countFitting, mostOf, searchTree } from "../../src/policies/grouped/tree-search.js";
-import { UsageTree } from "../../src/policies/grouped/usage-tree.js";
-import { Winners } from "../../src/policies/grouped/winners.js";
 import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.js";
 
 const CPU_MAX = 64_000;

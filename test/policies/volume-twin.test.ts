@@ -1,21 +1,21 @@
 /** What is looked up of volumes, and what is said of many nodes at once, beside walks over all of both. */
 import { describe, expect, it, vi } from "vitest";
+import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import { BestNodeSearch } from "../../src/policies/fast/best-node.js";
+import { ClusterGroups } from "../../src/policies/fast/cluster-groups.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type { Decision, NodeInfo, PodInfo, Rejection } from "../../src/policies/framework/types.js";
 import type { VolumeTable } from "../../src/policies/framework/volumes.js";
-import { BestNodeSearch } from "../../src/policies/grouped/best-node.js";
-import { ClusterGroups } from "../../src/policies/grouped/cluster-groups.js";
 import { findPodVolumes, sortOut, volumeBinding } from "../../src/policies/kubernetes/volume-binding.js";
 import { classOf, findMatchingVolume, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.js";
 import { bindPodVolumes } from "../../src/policies/kubernetes/volume-controller.js";
 import { volumeRestrictions } from "../../src/policies/kubernetes/volume-restrictions.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
-import { fromWhole } from "../../src/units/quantity.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { RandomVolumes } from "./random-volumes.js";
 import { SmallCluster } from "./small-cluster.js";
 import { tableOf } from "./small-volumes.js";

@@ -1,7 +1,7 @@
 /** The volume plugins, rule by rule, as kube-scheduler v1.34.1 has them (docs/VOLUMES.md); no recording covers them. */
 import { describe, expect, it } from "vitest";
-import type { InTreeDisk, Labels, Volume, VolumeObject } from "../../src/api/objects.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import type { InTreeDisk, Labels, Volume, VolumeObject } from "../../src/kube/api/objects.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PluginFactory } from "../../src/policies/framework/types.js";
@@ -13,7 +13,7 @@ import { bindImmediateClaims, bindPodVolumes } from "../../src/policies/kubernet
 import { volumeRestrictions } from "../../src/policies/kubernetes/volume-restrictions.js";
 import { volumeZone } from "../../src/policies/kubernetes/volume-zone.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/shelf.js";
+import { shelfWith } from "../../src/policies/registry.js";
 import { type PodText, SmallCluster, verdict } from "./small-cluster.js";
 import { claim, csiNode, GIB, meta, storageClass, tableOf, volume, within } from "./small-volumes.js";
 

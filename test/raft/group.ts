@@ -2,7 +2,7 @@
  * A small host for tests: members, a network and disks, moved by hand or to rest. Messages lie in one bag until they
  * are delivered; fsyncs are instantaneous unless a member's disk is held. Each step is checked by RaftInvariants.
  */
-import { assert } from "../../src/assert.js";
+import { assert } from "../../src/base/assert.js";
 import { RaftInvariants } from "../../src/raft/checkers.js";
 import { RaftNode } from "../../src/raft/node.js";
 import type {

@@ -2,7 +2,7 @@
  * Random schedules: a group under delays, loss, repetition, reordering, cuts, slow disks, crashes in the middle of
  * writes, and restarts; every step checked; then everything is mended, and progress demanded.
  */
-import { assert } from "../../src/assert.js";
+import { assert } from "../../src/base/assert.js";
 import type { RandomStream } from "../../src/engine/random.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { checkEverything } from "../../src/raft/checkers.js";

@@ -15,7 +15,7 @@
  *   hold 1 · sync 1 [2] · crash 1 · restart 1 · cut 3 · heal   its disk answers no more; for all writes or the first two
  *   status · logs · progress 1         how things stand
  */
-import { assert } from "../../src/assert.js";
+import { assert } from "../../src/base/assert.js";
 import { describeConfiguration } from "../../src/raft/configuration.js";
 import type { RaftNode } from "../../src/raft/node.js";
 import type { ConfigurationChange, DurableImage, Effects, MemberId, Message } from "../../src/raft/types.js";

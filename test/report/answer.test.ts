@@ -1,14 +1,14 @@
 /** The answer in sentences: each said from rows whose meaning is known. */
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../src/metrics/conditions.js";
-import type { FailureRow } from "../../src/metrics/replication.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import type { FailureRow } from "../../src/base/metrics/replication.js";
+import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { answerOf } from "../../src/report/answer.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
 import { meanLedgers } from "../../src/report/ledger-means.js";
 import type { StudyResult } from "../../src/report/result.js";
 import { listText, nameText, percentText, spanText, subjectText } from "../../src/report/words.js";
-import { MINUTE, SECOND } from "../../src/units/time.js";
 
 /** A node that is lost at 3 min: users back after `rto` s, replicas after `full` s or never. */
 function failure(rto: number, full: number | null): FailureRow {

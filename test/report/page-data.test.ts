@@ -1,8 +1,8 @@
 /** What the page draws, from tables alone. */
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
 import { pageDataOf } from "../../src/report/page-data.js";
 import type { StudyResult } from "../../src/report/result.js";
-import { SECOND } from "../../src/units/time.js";
 
 /** One run of ten seconds with a constant share answered for each service. */
 function dataOf(answered: Readonly<Record<string, number>>) {

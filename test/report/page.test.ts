@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, Workshop } from "../cli/harness.js";
+import { deployment, Workshop } from "../app/cli/harness.js";
 
 /** What an author might write, and what must stay text. */
 const HOSTILE =

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { formatQuantity } from "../../src/base/units/quantity.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { Model, StudyModel } from "../../src/cluster/model.js";
+import { fileSource } from "../../src/kube/read/files.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
-import { type CompileOverrides, loadScenario } from "../../src/scenario/compile.js";
+import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
-import { formatQuantity } from "../../src/units/quantity.js";
-import { MILLISECOND, MINUTE, SECOND } from "../../src/units/time.js";
-import { fileSource } from "../../src/workload/files.js";
-import { formatProblem } from "../../src/workload/problems.js";
 import { edited, memory, messages, WEB_MANIFEST } from "./support.js";
 
 function study(

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { loadScenario } from "../../src/scenario/compile.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { OBJECTIVE_METRICS } from "../../src/scenario/objectives.js";
-import { scenarioReference } from "../../src/scenario/reference.js";
-import { formatProblem } from "../../src/workload/problems.js";
+import { scenarioReference } from "../../tools/docs/field-reference.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
 const FILE = "docs/SCENARIO.md";

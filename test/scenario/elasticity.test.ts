@@ -1,7 +1,7 @@
 /** Load and autoscalers as scenarios say them: what they compile to, and what is said of mistakes. */
 import { describe, expect, it } from "vitest";
-import { loadScenario } from "../../src/scenario/compile.js";
-import { formatProblem } from "../../src/workload/problems.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
 const text = (workload: string, rest = "", pool = "count: 4") => `

@@ -1,11 +1,11 @@
 /** docs/ETCD.md is true: its example compiles, its table of fields is the schema's, its table of studies is whole. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { shippedStudies } from "../../scripts/digest-cases.mjs";
-import { loadEtcdStudy } from "../../src/scenario/etcd-study.js";
-import { EVENT_KINDS } from "../../src/scenario/etcd-study-schema.js";
-import { etcdStudyReference } from "../../src/scenario/reference.js";
-import { formatProblem } from "../../src/workload/problems.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
+import { EVENT_KINDS } from "../../src/scenario/etcd-study/schema.js";
+import { shippedStudies } from "../../tools/digests/cases.mjs";
+import { etcdStudyReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
 
 const FILE = "docs/ETCD.md";

@@ -1,14 +1,14 @@
 /** Files of kind EtcdStudy: what is refused and where, what the sweep makes of them, what they compile to. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { shippedStudies } from "../../scripts/digest-cases.mjs";
 import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS } from "../../src/etcd/model.js";
-import type { StudyCell } from "../../src/etcd-study/model.js";
-import { loadEtcdStudy } from "../../src/scenario/etcd-study.js";
+import type { StudyCell } from "../../src/etcd/standalone/model.js";
+import { fileSource } from "../../src/kube/read/files.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { parsePath } from "../../src/scenario/settings.js";
-import { fileSource } from "../../src/workload/files.js";
-import { formatProblem } from "../../src/workload/problems.js";
+import { shippedStudies } from "../../tools/digests/cases.mjs";
 import { memory } from "./support.js";
 
 const SMALL = `apiVersion: seatrial.dev/v1alpha1

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, it } from "vitest";
-import { shippedScenarios } from "../../scripts/digest-cases.mjs";
+import { Problems } from "../../src/kube/read/problems.js";
+import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { scenarioJsonSchema } from "../../src/scenario/json-schema.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
-import { Problems } from "../../src/workload/problems.js";
-import { readYaml } from "../../src/workload/yaml-reader.js";
+import { shippedScenarios } from "../../tools/digests/cases.mjs";
 import { memory, SMALL_SCENARIO } from "./support.js";
 
 // allowUnionTypes: `seed` is text or a number; strictRequired would want `required` beside `properties`.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { loadScenario } from "../../src/scenario/compile.js";
-import { formatProblem } from "../../src/workload/problems.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { edited, memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
 
 const OTHER_MANIFEST = WEB_MANIFEST.replaceAll("name: web\n", "name: api\n");

@@ -1,7 +1,7 @@
 import { posix, win32 } from "node:path";
 import { describe, expect, it } from "vitest";
+import { namesOf } from "../../src/kube/read/files.js";
 import { pathBeside, pathInFolder } from "../../src/scenario/paths.js";
-import { namesOf } from "../../src/workload/files.js";
 
 describe("Paths of a scenario", () => {
   it.each([

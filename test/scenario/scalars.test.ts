@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
 import { mean, quantile } from "../../src/engine/variates.js";
 import {
   type DistributionSpec,
@@ -13,7 +14,6 @@ import {
   shareOf,
   variateUs,
 } from "../../src/scenario/scalars.js";
-import { SECOND } from "../../src/units/time.js";
 
 describe("distributions", () => {
   const SPECS: readonly (readonly [string, DistributionSpec, median: number, mean: number])[] = [

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { SHELF } from "../../src/policies/shelf.js";
+import { SHELF } from "../../src/policies/registry.js";
 import {
   readSchedulerConfiguration,
   type SchedulerConfiguration,
 } from "../../src/scenario/scheduler-configuration.js";
-import { SECOND } from "../../src/units/time.js";
-import { formatProblem, Problems } from "../../src/workload/problems.js";
-import { readYaml } from "../../src/workload/yaml-reader.js";
 
 const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
 const SHELF_NAMES = new Set(SHELF.map(({ name }) => name));

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { shippedScenarios } from "../../scripts/digest-cases.mjs";
 import { RandomStreams } from "../../src/engine/random.js";
-import { compile, loadScenario } from "../../src/scenario/compile.js";
+import { fileSource } from "../../src/kube/read/files.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { compile, loadScenario } from "../../src/scenario/compile/compile.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
-import { fileSource } from "../../src/workload/files.js";
-import { generateOpenbSample } from "../../src/workload/openb-sample.js";
-import { formatProblem, Problems } from "../../src/workload/problems.js";
+import { shippedScenarios } from "../../tools/digests/cases.mjs";
+import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
 
 const NAMES = shippedScenarios("./");
 const WARNED: Readonly<Record<string, readonly string[]>> = {

@@ -1,9 +1,9 @@
 /** docs/STUDIES.md is true: its example compiles, its table of fields is the schema's. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { studyReference } from "../../src/scenario/reference.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
-import { formatProblem, Problems } from "../../src/workload/problems.js";
+import { studyReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
 
 const FILE = "docs/STUDIES.md";

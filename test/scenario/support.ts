@@ -1,7 +1,12 @@
 /** A small scenario in memory, and what becomes of it when a line is changed. */
-import { type CompiledScenario, type CompileOverrides, loadScenario } from "../../src/scenario/compile.js";
-import type { FileSource } from "../../src/workload/files.js";
-import { formatProblem } from "../../src/workload/problems.js";
+
+import type { FileSource } from "../../src/kube/read/files.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import {
+  type CompiledScenario,
+  type CompileOverrides,
+  loadScenario,
+} from "../../src/scenario/compile/compile.js";
 
 export const SMALL_SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -1,8 +1,8 @@
 /** What an author hears about front doors, calls between services and the names by which they are found. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
-import { loadScenario } from "../../src/scenario/compile.js";
-import { formatProblem } from "../../src/workload/problems.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
 
 const BACK = WEB_MANIFEST.replaceAll("web", "back");

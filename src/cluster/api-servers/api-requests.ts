@@ -1,8 +1,9 @@
 /** Requests to the API, and the clients that send them at their own rate. */
+
+import type { Micros } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
-import type { Micros } from "../../units/time.js";
 import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
-import type { ApiWrite, ApplyOutcome } from "../writes.js";
+import type { ApiWrite, ApplyOutcome } from "../store/writes.js";
 import { TokenBucket } from "./token-bucket.js";
 
 export interface Request {

@@ -1,6 +1,6 @@
 /** One API server: its process, its connection to etcd, what it has in hand. */
-import { present } from "../../assert.js";
-import type { Micros } from "../../units/time.js";
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Client, Request } from "./api-requests.js";
 import { EtcdClients, RESOURCES } from "./etcd-clients.js";

@@ -2,11 +2,11 @@
  * The API servers as the rest of the cluster knows them: who is served by which, what failures do to their processes, and what
  * becomes of them when etcd goes on from an earlier state.
  */
-import { present } from "../../assert.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import { present } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Api, ApiClient, ClusterCore } from "../core.js";
-import { StoreHistory } from "../store-history.js";
-import type { ApiChange } from "../writes.js";
+import { StoreHistory } from "../store/history.js";
+import type { ApiChange } from "../store/writes.js";
 import { Client } from "./api-requests.js";
 import { Server } from "./api-server.js";
 import { AppliedLog } from "./applied-log.js";

@@ -4,7 +4,7 @@
  */
 import { IdMap } from "../../engine/id-map.js";
 import type { ClusterCore } from "../core.js";
-import type { StoreHistory } from "../store-history.js";
+import type { StoreHistory } from "../store/history.js";
 import type { Request } from "./api-requests.js";
 
 export class AppliedLog {

@@ -2,11 +2,11 @@
  * Which API server each centre uses, and what its watchers hear from it. All of a centre hear a change in one event; a
  * centre without a server hears nothing until it has found one again.
  */
-import { assert, fail } from "../../assert.js";
+import { assert, fail } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import { mean } from "../../engine/variates.js";
-import type { Micros } from "../../units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { ApiChange } from "../writes.js";
+import type { ApiChange } from "../store/writes.js";
 import type { Server } from "./api-server.js";
 import { CACHED_READ_SHARE, listsOf } from "./in-flight.js";
 import { FIRST_RELIST_SPREAD_US } from "./reconnection.js";

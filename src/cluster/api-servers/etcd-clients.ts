@@ -2,8 +2,8 @@
  * An API server's connections to etcd: one for each kind of object, which break together and come back each by itself
  * (measured: after 120 s without etcd, leases could be written 55 s after its return, and pods after 61 s).
  */
-import type { Micros } from "../../units/time.js";
-import type { ApiWrite } from "../writes.js";
+import type { Micros } from "../../base/units/time.js";
+import type { ApiWrite } from "../store/writes.js";
 import { type Draw, reconnectedUs } from "./reconnection.js";
 
 /** Kinds of object that are told apart. */

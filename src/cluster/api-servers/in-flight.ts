@@ -5,7 +5,7 @@
  *
  * Priority and fairness, which shares the two out by who asks and keeps some waiting before it refuses, is left out.
  */
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 
 /**
  * Cost of a read from the watch cache beside that of a write: a taint's read and patch together took no longer than one

@@ -2,7 +2,7 @@
  * When clients are back after the server that they talked to was away: nobody tells them, they try, each time after a
  * longer wait.
  */
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 
 /** A uniform draw for the n-th wait. */
 export type Draw = (nth: number) => number;

@@ -1,5 +1,5 @@
 /** What the results hear of an API server that refuses requests: how many, from the first one until it has had room for a while. */
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { ListQueue } from "./in-flight.js";
 

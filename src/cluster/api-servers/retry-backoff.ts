@@ -1,5 +1,5 @@
 /** Waits of a client between failed tries: 200 ms doubling to 7 s, as the kubelet's lease client has them. */
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 
 const FIRST_US = 200 * MILLISECOND;
 const MAX_US = 7 * SECOND;

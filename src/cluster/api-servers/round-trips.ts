@@ -5,11 +5,11 @@
  * etcd member, applied when Raft commits it, and answered once that member has applied it. A client that hears nothing for
  * its time limit gives up; what it asked for may still happen.
  */
-import { present } from "../../assert.js";
+import { present } from "../../base/assert.js";
+import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
-import { MILLISECOND, SECOND } from "../../units/time.js";
 import type { ClusterCore, RequestOutcome } from "../core.js";
-import type { ApiWrite } from "../writes.js";
+import type { ApiWrite } from "../store/writes.js";
 import type { Request } from "./api-requests.js";
 import type { Server } from "./api-server.js";
 import type { AppliedLog } from "./applied-log.js";

@@ -1,6 +1,6 @@
 /** client-go's flowcontrol token bucket as a reservation: who comes now may go when? */
-import type { Micros } from "../../units/time.js";
-import { SECOND } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
+import { SECOND } from "../../base/units/time.js";
 
 export class TokenBucket {
   readonly #perSecond: number;

@@ -2,11 +2,11 @@
  * Who watches the API, component by component and centre by centre. All hear a change in one event, until an API
  * server's process dies: then each tries again by itself, and hears what it missed when it gets through.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { CountedDraws } from "../../engine/random.js";
-import type { Micros } from "../../units/time.js";
 import type { Clock } from "../core.js";
-import type { ApiChange } from "../writes.js";
+import type { ApiChange } from "../store/writes.js";
 import { RelistBackoff, relistedUs } from "./reconnection.js";
 
 type Listener = (centre: number, change: ApiChange) => void;

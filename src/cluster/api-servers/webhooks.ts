@@ -5,12 +5,13 @@
  *
  * Nobody registers a webhook before its first pod is Ready: until then, and where the manifests have none, all pods pass.
  */
-import type { Webhook, WebhookConfiguration } from "../../api/objects.js";
-import { compileLabelSelector, type LabelsMatcher } from "../../api/selectors.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Webhook, WebhookConfiguration } from "../../kube/api/objects.js";
+import { compileLabelSelector, type LabelsMatcher } from "../../kube/api/selectors.js";
 import type { ClusterCore, WebhookAnswer } from "../core.js";
-import type { Answers } from "../users/answers.js";
-import type { NewPod } from "../writes.js";
+import type { NewPod } from "../store/writes.js";
+import type { Answers } from "../traffic/answers.js";
 
 /** Every namespace has a label with its name (NamespaceDefaultLabelName). */
 const NAMESPACE_NAME = "kubernetes.io/metadata.name";

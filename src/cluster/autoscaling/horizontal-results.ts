@@ -1,8 +1,8 @@
 /** Replicas over time of what autoscalers scale, and how often they changed their mind. */
-import { Level } from "../../metrics/level.js";
-import type { MetricValue, SeriesTable } from "../../metrics/replication.js";
-import { SeriesRecorder } from "../../metrics/series.js";
-import type { Micros } from "../../units/time.js";
+import { Level } from "../../base/metrics/level.js";
+import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { SeriesRecorder } from "../../base/metrics/series.js";
+import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import type { HorizontalController, Scaled } from "./horizontal.js";
 

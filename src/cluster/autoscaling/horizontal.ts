@@ -2,14 +2,20 @@
  * The HorizontalPodAutoscaler's controller: gives each pass what has reached it and writes the size that it decides.
  * Each autoscaler has its own cycle, a period after the end of its last pass.
  */
+
+import { milliValue } from "../../base/units/quantity.js";
 import type {
   CrossVersionObjectReference,
   HorizontalPodAutoscaler,
   MetricSpec,
-} from "../../api/autoscaling.js";
-import type { PodSpec } from "../../api/objects.js";
-import { sidecarsOf } from "../../api/pods.js";
-import { horizontalPass } from "../../autoscaling/horizontal/pass.js";
+} from "../../kube/api/autoscaling.js";
+import type { PodSpec } from "../../kube/api/objects.js";
+import { sidecarsOf } from "../../kube/api/pods.js";
+import type { ApiClient, ClusterCore, Controller } from "../core.js";
+import type { Load } from "../load/load.js";
+import type { PodRecord } from "../store/records.js";
+import type { MetricsServer } from "./metrics-server.js";
+import { horizontalPass } from "./rules/horizontal/pass.js";
 import {
   FORGOTTEN,
   type HorizontalMemory,
@@ -20,13 +26,8 @@ import {
   type PodMetric,
   type PodRequests,
   type ScaledPod,
-} from "../../autoscaling/horizontal/types.js";
-import type { HorizontalModel } from "../../autoscaling/model.js";
-import { milliValue } from "../../units/quantity.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { Load } from "../load/load.js";
-import type { PodRecord } from "../records.js";
-import type { MetricsServer } from "./metrics-server.js";
+} from "./rules/horizontal/types.js";
+import type { HorizontalModel } from "./rules/model.js";
 
 /** What an autoscaler scales. */
 interface Target {

@@ -2,22 +2,19 @@
  * Karpenter at work: pods without a place are gathered for a moment and get the cheapest machines that hold them; every 10 s it looks
  * for nodes that the cluster does without, and looks again before it acts.
  */
-import {
-  allowedDisruptions,
-  type Consolidation,
-  consolidate,
-} from "../../autoscaling/karpenter/consolidate.js";
-import { type MachineType, provision } from "../../autoscaling/karpenter/provision.js";
-import type { KarpenterModel } from "../../autoscaling/model.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { firstCentreWithApi } from "../api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import { type Finding, inputsOf, LastPass } from "./last-pass.js";
 import type { NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import { NodeSimulations } from "./node-simulation.js";
+import { allowedDisruptions, type Consolidation, consolidate } from "./rules/karpenter/consolidate.js";
+import { type MachineType, provision } from "./rules/karpenter/provision.js";
+import type { KarpenterModel } from "./rules/model.js";
 
 /** --batch-idle-duration and --batch-max-duration */
 const BATCH_IDLE_US: Micros = SECOND;

@@ -1,5 +1,5 @@
 /** What an autoscaler's pass found, kept for as long as another one would find the same: most of the time nothing has changed. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";

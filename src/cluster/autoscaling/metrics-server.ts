@@ -2,12 +2,13 @@
  * metrics-server: every so often it asks all kubelets what their pods use, and knows the mean since the last time. A pod
  * has no metrics before it was asked twice. What nobody says the cost of has none at all.
  */
-import type { PodMetric } from "../../autoscaling/horizontal/types.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Load } from "../load/load.js";
-import type { PodRecord } from "../records.js";
-import type { ServingPods } from "../users/traffic.js";
+import type { PodRecord } from "../store/records.js";
+import type { ServingPods } from "../traffic/traffic.js";
+import type { PodMetric } from "./rules/horizontal/types.js";
 
 interface Sample {
   readonly atUs: Micros;

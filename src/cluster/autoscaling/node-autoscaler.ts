@@ -2,27 +2,27 @@
  * The Cluster Autoscaler at work: a look every scan interval, scale-up for pods without a place, then scale-down of what
  * nobody would miss. Rule: core/static_autoscaler.go; it runs where the API can be reached, and decides on what that says.
  */
-import { present } from "../../assert.js";
-import { repeatsUntilUs } from "../../autoscaling/cluster/repetition.js";
+import { present } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { firstCentreWithApi } from "../api-access.js";
+import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
+import type { ClusterCore } from "../core.js";
+import type { NodeRecord, PodRecord } from "../store/records.js";
+import { type Finding, inputsOf, LastPass } from "./last-pass.js";
+import type { Group, NodeGroups } from "./node-groups.js";
+import type { NodeRemovals } from "./node-removals.js";
+import { NodeSimulations } from "./node-simulation.js";
+import { repeatsUntilUs } from "./rules/cluster-autoscaler/repetition.js";
 import {
   type GroupNode,
   NO_MEMORY,
   type ScaleDown,
   type ScaleDownOptions,
   scaleDown,
-} from "../../autoscaling/cluster/scale-down.js";
-import { type ScaleUp, scaleUp } from "../../autoscaling/cluster/scale-up.js";
-import type { NodeGroup } from "../../autoscaling/cluster/types.js";
-import type { NodeAutoscalerModel } from "../../autoscaling/model.js";
-import { type Micros, SECOND } from "../../units/time.js";
-import { firstCentreWithApi } from "../api-access.js";
-import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
-import type { ClusterCore } from "../core.js";
-import type { NodeRecord, PodRecord } from "../records.js";
-import { type Finding, inputsOf, LastPass } from "./last-pass.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import type { NodeRemovals } from "./node-removals.js";
-import { NodeSimulations } from "./node-simulation.js";
+} from "./rules/cluster-autoscaler/scale-down.js";
+import { type ScaleUp, scaleUp } from "./rules/cluster-autoscaler/scale-up.js";
+import type { NodeGroup } from "./rules/cluster-autoscaler/types.js";
+import type { NodeAutoscalerModel } from "./rules/model.js";
 
 /** More unready nodes than this, and than this share of all, and nothing is done (--ok-total-unready-count, --max-total-unready-percentage). */
 const UNREADY_OK = 3;

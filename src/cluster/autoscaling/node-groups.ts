@@ -2,9 +2,10 @@
  * The provider's side: machines that can be ordered and given back. An order takes its time; in a dark centre, and
  * where a pool has no more to give, nothing comes of it.
  */
-import type { NodeAutoscalingModel, NodeGroupModel } from "../../autoscaling/model.js";
-import type { Micros } from "../../units/time.js";
+
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import type { NodeAutoscalingModel, NodeGroupModel } from "./rules/model.js";
 
 /** What a provider needs of the kubelets. */
 export interface Machines {

@@ -3,9 +3,9 @@
  * and given back to the provider. Rule: core/scaledown/actuation.
  */
 
-import type { Taint } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Taint } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import { firstCentreWithApi } from "../api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { NodeGroups } from "./node-groups.js";

@@ -1,8 +1,8 @@
 /** Machines paid for over time, by pool, and what they cost. */
-import { Level } from "../../metrics/level.js";
-import type { MetricValue, SeriesTable } from "../../metrics/replication.js";
-import { SeriesRecorder } from "../../metrics/series.js";
-import { HOUR, type Micros } from "../../units/time.js";
+import { Level } from "../../base/metrics/level.js";
+import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { SeriesRecorder } from "../../base/metrics/series.js";
+import { HOUR, type Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import type { NodeGroups } from "./node-groups.js";
 

@@ -1,7 +1,5 @@
 /** The cluster as the node autoscaler sees it at one look: the API's nodes and pods, and machines on their way. */
-import { isTerminal } from "../../api/pods.js";
-import { ClusterSimulation } from "../../autoscaling/cluster/simulation.js";
-import type { NodeTemplate, PodFacts } from "../../autoscaling/cluster/types.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
 import { filtersOf } from "../../policies/framework/filters-of.js";
 import { compileNode, type NodeFacts } from "../../policies/framework/node.js";
@@ -9,9 +7,11 @@ import { ResourceTable } from "../../policies/framework/resources.js";
 import { compileShape } from "../../policies/framework/shape.js";
 import type { PodInfo, PodShape } from "../../policies/framework/types.js";
 import { defaultProfile } from "../../policies/profiles.js";
-import { shelfWith } from "../../policies/shelf.js";
+import { shelfWith } from "../../policies/registry.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord, Writable } from "../records.js";
+import type { PodRecord, Writable } from "../store/records.js";
+import { ClusterSimulation } from "./rules/cluster-autoscaler/simulation.js";
+import type { NodeTemplate, PodFacts } from "./rules/cluster-autoscaler/types.js";
 
 /** Ids of pods that stand for a DaemonSet's on machines that are not there. */
 const TEMPLATE_PODS = 1e9;

@@ -1,10 +1,11 @@
 /** What pods of each workload with a cost should request, as the VerticalPodAutoscaler would say; nobody acts on it. */
-import { type Recommendation, UsageHistory } from "../../autoscaling/vertical/recommendation.js";
-import type { MetricValue, SeriesTable } from "../../metrics/replication.js";
-import { MINUTE } from "../../units/time.js";
+
+import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { MINUTE } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { cpuRequestOf } from "../load/load-amounts.js";
 import type { MetricsServer } from "./metrics-server.js";
+import { type Recommendation, UsageHistory } from "./rules/vertical/recommendation.js";
 
 export class VerticalReport {
   readonly #core: ClusterCore;

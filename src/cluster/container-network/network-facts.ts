@@ -1,11 +1,12 @@
 /** The state of a running cluster as facts that the principles of the pods' network are held against. */
-import { addressText } from "../../network/addresses/range.js";
-import type { PacketFact, PodFact } from "../../network/principles.js";
+
 import { hasPortClash } from "../kubelets/port-clash.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import type { PodAddresses } from "./pod-addresses.js";
 import type { PodRoutes } from "./pod-routes.js";
+import { addressText } from "./rules/addresses/range.js";
+import type { PacketFact, PodFact } from "./rules/principles.js";
 
 /** 10.0.0.0: places in nodes' ranges are shown as addresses of it. */
 const BASE = 10n << 24n;

@@ -2,9 +2,9 @@
  * An address for each pod, from its sandbox's beginning to its end: containers that restart keep it. Where none is left the pod hangs in
  * ContainerCreating and its kubelet tries again and again.
  */
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 /** A kubelet comes back to a pod that failed to start after 10 s and up to half as much more (pod_workers.go). */
 const RETRY_US = 10 * SECOND;

@@ -3,12 +3,12 @@
  * networks need a minute more than their line; others send around it.
  */
 
-import { givenUpMs, usedAgainMs } from "../../network/container/convergence.js";
-import type { PathMode } from "../../network/container/types.js";
-import type { Draw } from "../../network/doors/absence.js";
-import { MILLISECOND, type Micros } from "../../units/time.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { Beliefs } from "../beliefs.js";
 import type { ClusterCore } from "../core.js";
+import type { Draw } from "../entry-points/rules/absence.js";
+import { givenUpMs, usedAgainMs } from "./rules/cni/convergence.js";
+import type { PathMode } from "./rules/cni/types.js";
 
 const ANY = -1;
 

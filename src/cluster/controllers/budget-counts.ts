@@ -1,9 +1,9 @@
 /** The pods under each PodDisruptionBudget, counted by their changes when somebody asks instead of by a walk over all of them. */
-import { isTerminal } from "../../api/pods.js";
-import { type Selecting, SelectorIndex } from "../../api/selector-index.js";
-import { compileLabelSelector } from "../../api/selectors.js";
-import type { PodDisruptionBudgetRecord, PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { type Selecting, SelectorIndex } from "../../kube/api/selector-index.js";
+import { compileLabelSelector } from "../../kube/api/selectors.js";
+import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import { isTerminating } from "./pods.js";
 
 /** How a pod counts, in bits. */

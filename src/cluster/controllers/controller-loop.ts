@@ -1,9 +1,10 @@
 /** What every controller has: a queue, a client with its own limit at the leading centre, Events, expectations. */
-import { gracePeriodUs } from "../../api/pods.js";
-import { SECOND } from "../../units/time.js";
+
+import { SECOND } from "../../base/units/time.js";
+import { gracePeriodUs } from "../../kube/api/pods.js";
 import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
-import type { PodRecord } from "../records.js";
-import type { ApiWrite, NewPod } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiWrite, NewPod } from "../store/writes.js";
 import { EventRecorder } from "./event-recorder.js";
 import { Expectations } from "./expectations.js";
 import type { QueueOptions, Sync, WorkQueue, WorkQueues } from "./work-queue.js";

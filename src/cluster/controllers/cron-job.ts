@@ -2,12 +2,13 @@
  * The CronJob controller (pkg/controller/cronjob/cronjob_controllerv2.go): starts a Job when its schedule is due. Of runs
  * that were missed, while nobody led or another run was in the way, only the last is made up for, within its deadline.
  */
-import { gracePeriodUs } from "../../api/pods.js";
-import { MILLISECOND, type Micros } from "../../units/time.js";
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { gracePeriodUs } from "../../kube/api/pods.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { CronJobModel } from "../model.js";
-import type { JobRecord } from "../records.js";
-import type { ApiChange } from "../writes.js";
+import type { JobRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 
 /** The controller wakes so long after a scheduled moment (nextScheduleDelta). */
 const DELTA_US: Micros = 100 * MILLISECOND;

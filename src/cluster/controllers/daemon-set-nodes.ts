@@ -1,8 +1,9 @@
 /** What a DaemonSet has to do on which nodes: found anew only where its pods, or what a node allows, have changed. */
-import { isTerminal } from "../../api/pods.js";
-import type { Micros } from "../../units/time.js";
-import type { DaemonSetRecord, PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+
+import type { Micros } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { DaemonSetRecord, PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import {
   maySurge,
   surplusOfSurge,

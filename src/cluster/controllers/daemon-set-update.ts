@@ -2,11 +2,12 @@
  * A DaemonSet's rolling update (pkg/controller/daemon/update.go, rollingUpdate), by the pods on each node. Without a surge
  * old pods are taken down and their nodes get new ones as if they had none; with one the new pod comes first. Pure.
  */
-import { resolveIntOrPercent } from "../../api/int-or-percent.js";
-import { isTerminal } from "../../api/pods.js";
-import { present } from "../../assert.js";
-import type { Micros } from "../../units/time.js";
-import type { DaemonSetRecord, PodRecord } from "../records.js";
+
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { DaemonSetRecord, PodRecord } from "../store/records.js";
 import type { Marks } from "./marks.js";
 import { isAvailable, isTerminating } from "./pods.js";
 

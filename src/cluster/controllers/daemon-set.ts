@@ -1,7 +1,8 @@
 /** The DaemonSet controller (pkg/controller/daemon): one pod on each node that fits, and none is moved. */
 
-import type { Toleration } from "../../api/objects.js";
-import { isTolerated } from "../../api/tolerations.js";
+import { present } from "../../base/assert.js";
+import type { Toleration } from "../../kube/api/objects.js";
+import { isTolerated } from "../../kube/api/tolerations.js";
 import {
   TAINT_DISK_PRESSURE,
   TAINT_MEMORY_PRESSURE,
@@ -10,13 +11,12 @@ import {
   TAINT_PID_PRESSURE,
   TAINT_UNREACHABLE,
   TAINT_UNSCHEDULABLE,
-} from "../../api/well-known.js";
-import { present } from "../../assert.js";
+} from "../../kube/api/well-known.js";
 import { compileRequiredNodeAffinity, type NodePredicate } from "../../policies/framework/node-selector.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { DaemonSetRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { ApiChange, NewPod } from "../writes.js";
+import type { DaemonSetRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { DaemonSetNodes, type Eligibility } from "./daemon-set-nodes.js";
 import type { UpdateStep } from "./daemon-set-update.js";

@@ -2,7 +2,7 @@
  * Whether a Deployment's roll-out gets on: its condition Progressing (pkg/controller/deployment/progress.go). Pure: what the
  * status said before and the counts of now in, the new condition out.
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 
 /** What a Deployment's status counts of its pods. */
 export interface RolloutCounts {

@@ -3,8 +3,8 @@
  * sizes in, sizes out.
  */
 
-import { resolveIntOrPercent } from "../../api/int-or-percent.js";
-import type { DeploymentRecord, ReplicaSetRecord } from "../records.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.js";
 
 /** A new size for a ReplicaSet. */
 export interface Resize {

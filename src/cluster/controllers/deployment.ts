@@ -2,11 +2,12 @@
  * The Deployment controller (pkg/controller/deployment): a ReplicaSet for each template, grown and shrunk step by
  * step. It goes by what the ReplicaSet controller reports, so each step waits for two controllers and their clients.
  */
-import { isTerminal } from "../../api/pods.js";
-import { SECOND } from "../../units/time.js";
+
+import { SECOND } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { DeploymentRecord, ReplicaSetRecord } from "../records.js";
-import type { ApiChange, ApiWrite } from "../writes.js";
+import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.js";
+import type { ApiChange, ApiWrite } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { progressAfter, type RolloutProgress } from "./deployment-progress.js";
 import {

@@ -1,9 +1,10 @@
 /** Which pods stand behind each Service, kept up to date by each change of a pod instead of found by a walk over all of them. */
-import { isTerminal } from "../../api/pods.js";
+
+import { countBelow } from "../../base/units/lists.js";
 import { avalanche } from "../../engine/digest.js";
-import { countBelow } from "../../units/lists.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import { isTerminating } from "./pods.js";
 
 /** What an EndpointSlice says of a pod; one without an address, or that has ended, is not in it. */

@@ -1,7 +1,7 @@
 /** The EndpointSlice controller (pkg/controller/endpointslice): which pods stand behind each Service. */
-import { SECOND } from "../../units/time.js";
+import { SECOND } from "../../base/units/time.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { ApiChange } from "../writes.js";
+import type { ApiChange } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { EndpointIndex } from "./endpoint-index.js";
 import type { WorkQueues } from "./work-queue.js";

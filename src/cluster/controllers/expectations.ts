@@ -2,7 +2,7 @@
  * UIDTrackingControllerExpectations of pkg/controller: while creations and deletions of an owner have not come back
  * through the watch, its pods are not counted again.
  */
-import { MINUTE, type Micros } from "../../units/time.js";
+import { MINUTE, type Micros } from "../../base/units/time.js";
 
 /** ExpectationsTimeout: what was not seen by then is not waited for. */
 const TIMEOUT_US = 5 * MINUTE;

@@ -1,6 +1,6 @@
 /** What a Job's sync asks of its pods, kept by each change of one: those that have ended stay, and would be walked over for ever. */
-import { isTerminal } from "../../api/pods.js";
-import type { JobRecord, PodRecord } from "../records.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { JobRecord, PodRecord } from "../store/records.js";
 import { isActive, isTerminating, keepIn } from "./pods.js";
 
 /** Of one Job. Who has it tells it of each change of a pod, as it is applied. */

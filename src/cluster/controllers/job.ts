@@ -1,10 +1,11 @@
 /** The Job controller (pkg/controller/job): pods until enough have succeeded, or too many failed. */
-import { isTerminal } from "../../api/pods.js";
-import { MINUTE, type Micros, SECOND } from "../../units/time.js";
+
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { JobRecord, PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { ApiChange, NewPod } from "../writes.js";
+import type { JobRecord, PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { JobPods } from "./job-pods.js";
 import { jobSurplus } from "./pod-ranking.js";

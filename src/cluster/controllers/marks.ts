@@ -1,5 +1,5 @@
 /** What a controller has found of each of many places, kept so that it can ask for those of one kind without a walk. */
-import { countBelow } from "../../units/lists.js";
+import { countBelow } from "../../base/units/lists.js";
 
 /** Whole numbers, each once, in rising order. */
 export class RisingIds {

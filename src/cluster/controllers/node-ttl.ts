@@ -4,7 +4,7 @@
  * is then tried again: most new nodes lose their not-ready taint only 0.1 to 0.3 s after they appear (measured).
  */
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { ApiChange } from "../writes.js";
+import type { ApiChange } from "../store/writes.js";
 
 export class NodeTtlController implements Controller {
   readonly name = "ttl-controller";

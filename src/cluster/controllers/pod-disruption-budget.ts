@@ -2,10 +2,10 @@
  * disruptionsAllowed of PodDisruptionBudgets (pkg/controller/disruption), computed when somebody asks instead of by
  * a controller: the scheduler's preemption, the eviction API and node autoscalers do.
  */
-import { resolveIntOrPercent } from "../../api/int-or-percent.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
 import type { DisruptionBudget } from "../../policies/framework/types.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import type { CountedBudget } from "./budget-counts.js";
 import { isTerminating } from "./pods.js";
 

@@ -3,12 +3,13 @@
  * ready and marked out of service, pods of nodes whose object has been gone for 40 s, and the oldest ended pods beyond a
  * limit. (An unbound pod goes at once when it is deleted, see the store.)
  */
-import { isTerminal } from "../../api/pods.js";
-import { TAINT_OUT_OF_SERVICE } from "../../api/well-known.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { NodeRecord, PodRecord } from "../records.js";
-import type { ApiChange, ApiWrite } from "../writes.js";
+import type { NodeRecord, PodRecord } from "../store/records.js";
+import type { ApiChange, ApiWrite } from "../store/writes.js";
 
 /** kube-controller-manager --terminated-pod-gc-threshold. */
 const TERMINATED_MAX = 12_500;

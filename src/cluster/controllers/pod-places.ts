@@ -2,9 +2,9 @@
  * The pods of StatefulSets and DaemonSets by their places (ordinals, nodes), with the counts of a status and the places where
  * something has changed: kept by each change of a pod, so that a sync looks at those alone.
  */
-import type { Micros } from "../../units/time.js";
-import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { Micros } from "../../base/units/time.js";
+import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import { isTerminating, keepIn } from "./pods.js";
 import { RipeningPods } from "./ripening-pods.js";
 

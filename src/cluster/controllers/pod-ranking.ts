@@ -2,10 +2,11 @@
  * Which of an owner's pods go first when there are too many: ReplicaSets go by controller.ActivePodsWithRanks, Jobs by
  * controller.ActivePods (pkg/controller/controller_utils.go).
  */
-import { podDeletionCost } from "../../api/pods.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { podDeletionCost } from "../../kube/api/pods.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 const NANOS_PER_MICRO = 1_000;
 interface Ranked {

@@ -1,8 +1,8 @@
 /** What controllers ask of pods (pkg/controller, pkg/api/v1/pod). */
-import { isTerminal } from "../../api/pods.js";
 
-import { type Micros, SECOND } from "../../units/time.js";
-import type { PodRecord } from "../records.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { PodRecord } from "../store/records.js";
 
 export function isTerminating(pod: PodRecord): boolean {
   return pod.deletingUs >= 0;

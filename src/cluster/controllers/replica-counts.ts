@@ -1,7 +1,7 @@
 /** How many active pods each ReplicaSet has, and how many of them are Ready: kept by each change of a pod, not counted anew. */
-import type { Micros } from "../../units/time.js";
-import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { Micros } from "../../base/units/time.js";
+import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import { isActive } from "./pods.js";
 import { RipeningPods } from "./ripening-pods.js";
 

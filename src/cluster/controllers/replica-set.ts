@@ -1,9 +1,9 @@
 /** The ReplicaSet controller (pkg/controller/replicaset): as many active pods as the spec says. */
 
 import type { ClusterCore, Controller } from "../core.js";
-import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { ApiChange, NewPod } from "../writes.js";
+import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { replicaSetSurplus } from "./pod-ranking.js";
 import { isActive, isAvailable } from "./pods.js";

@@ -1,6 +1,6 @@
 /** Pods that are Ready but not yet available: the only ones of which time alone changes what a controller thinks. */
-import type { Micros } from "../../units/time.js";
-import type { PodRecord } from "../records.js";
+import type { Micros } from "../../base/units/time.js";
+import type { PodRecord } from "../store/records.js";
 import { isAvailable, keepIn } from "./pods.js";
 
 /** Those of one owner. */

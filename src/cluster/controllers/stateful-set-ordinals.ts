@@ -1,10 +1,11 @@
 /** What a StatefulSet does next (updateStatefulSet), by marks on its ordinals that are set anew only where a pod has changed. */
-import { resolveIntOrPercent } from "../../api/int-or-percent.js";
-import type { IntOrPercent } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
-import { present } from "../../assert.js";
-import type { Micros } from "../../units/time.js";
-import type { PodRecord, StatefulSetRecord } from "../records.js";
+
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import type { IntOrPercent } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { PodRecord, StatefulSetRecord } from "../store/records.js";
 import { Marks } from "./marks.js";
 import type { PodPlaces } from "./pod-places.js";
 import { isAvailable, isTerminating } from "./pods.js";

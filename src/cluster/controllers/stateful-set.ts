@@ -3,11 +3,11 @@
  * gone from the API. A missing pod whose ordinal an update has not reached comes from the old template only where a
  * partition, or no strategy's details at all, says so (newVersionedStatefulSetPod).
  */
-import { present } from "../../assert.js";
+import { present } from "../../base/assert.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { StatefulSetRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { ApiChange, NewPod } from "../writes.js";
+import type { StatefulSetRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { PodPlaces } from "./pod-places.js";
 import { StatefulSetOrdinals } from "./stateful-set-ordinals.js";

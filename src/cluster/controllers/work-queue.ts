@@ -3,10 +3,10 @@
  * again later where its sync failed. A controller has so many workers; each has one key in hand until its requests are
  * answered, the waits of the client's rate limit included. One host for all controllers owns the events.
  */
-import { assert, fail } from "../../assert.js";
+import { assert, fail } from "../../base/assert.js";
+import { dropFirst } from "../../base/units/lists.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
-import { dropFirst } from "../../units/lists.js";
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
 import type { ClusterCore } from "../core.js";
 
 /** workqueue.DefaultControllerRateLimiter: 5 ms doubling to 1000 s. */

@@ -2,14 +2,14 @@
  * What a pod has to ask others for before it can answer: a fault of a service, or of the DNS by which it is found, travels up
  * the calls to the users.
  */
-import { assert } from "../../assert.js";
-import { heldShare, nameKnownAfterUs } from "../../network/discovery/answers.js";
-import { hasVariables } from "../../network/discovery/environment.js";
-import type { CallModel, DiscoveryModel, FoundBy } from "../../network/discovery/model.js";
-import type { Micros } from "../../units/time.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { ConditionFact } from "../observer.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
+import { heldShare, nameKnownAfterUs } from "./rules/answers.js";
+import { hasVariables } from "./rules/environment.js";
+import type { CallModel, DiscoveryModel, FoundBy } from "./rules/model.js";
 
 /** Nodes' own requests, which no policy forbids. */
 const NODE = "node";

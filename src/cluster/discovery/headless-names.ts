@@ -2,10 +2,11 @@
  * Headless Services: no proxy stands before their pods. Clients have the pods' addresses from DNS, and ask those of before for as long as some
  * cache has them.
  */
-import { CACHE_US, staleShare } from "../../network/discovery/answers.js";
-import type { Micros } from "../../units/time.js";
+
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { BelievedEndpoints } from "../users/traffic.js";
+import type { BelievedEndpoints } from "../traffic/traffic.js";
+import { CACHE_US, staleShare } from "./rules/answers.js";
 
 /** Steps in which clients learn of a change. */
 const STEPS = 20;

@@ -1,8 +1,8 @@
 /** Disks of etcd's members that take longer for each sync of their log. */
-import { assert, present } from "../../assert.js";
+import { assert, present } from "../../base/assert.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { scaled } from "../../engine/variates.js";
 import type { EtcdGroup } from "../../etcd/group.js";
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
 import type { Model } from "../model.js";
 
 /** A sync takes all that has come meanwhile, so that more writes than one in so long would make no difference. */

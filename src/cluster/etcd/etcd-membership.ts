@@ -1,10 +1,11 @@
 /** Who belongs to the cluster's etcd, and how people change that: members added, promoted, removed, or one that goes on alone. */
+
+import type { Micros } from "../../base/units/time.js";
 import type { EtcdGroup } from "../../etcd/group.js";
 import type { MemberAddRequest, MemberPromoteRequest, MemberRemoveRequest } from "../../etcd/requests.js";
 import type { Backup } from "../../etcd/world-types.js";
 import { membersOf } from "../../raft/configuration.js";
 import type { Configuration } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import type { ApiServers } from "../api-servers/api-servers.js";
 import type { ClusterCore } from "../core.js";
 

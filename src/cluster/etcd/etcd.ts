@@ -5,7 +5,8 @@
  * heard at its moment. While all there is are ticks and heartbeats of a group that agrees, nobody is woken, and the members
  * stay behind; whoever touches them first brings them up to now, and the quiet time is computed (`etcd/quiet-time.ts`).
  */
-import { present } from "../../assert.js";
+import { present } from "../../base/assert.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { type Guest, Simulation } from "../../engine/simulation.js";
 import { mean } from "../../engine/variates.js";
 import { ETCD_EVENTS, type EtcdEvent } from "../../etcd/events.js";
@@ -14,7 +15,6 @@ import { type PathModel, raftId } from "../../etcd/model.js";
 import { TcpNetwork } from "../../etcd/tcp/tcp.js";
 import type { RaftNode } from "../../raft/node.js";
 import { NONE } from "../../raft/types.js";
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
 import type { ClusterCore, Etcd } from "../core.js";
 import type { NetworkState } from "../network.js";
 import { RENEWALS, SlowDisks } from "./etcd-disks.js";

@@ -1,8 +1,9 @@
 /** What must hold for the control plane after every event: who may write, who hears what, how fast nodes are given up. */
-import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../api/well-known.js";
-import { assert } from "../../assert.js";
-import { type Micros, SECOND } from "../../units/time.js";
-import type { ApiChange } from "../writes.js";
+
+import { assert } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
+import type { ApiChange } from "../store/writes.js";
 import type { Watched } from "./invariants.js";
 
 /** An acknowledgement that was on its way when a majority was lost still commits. */

@@ -1,5 +1,5 @@
 /** What must hold of load and autoscalers: every request is accounted for, sizes stay within their limits. */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { HorizontalController, Scaled } from "../autoscaling/horizontal.js";
 import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { Load } from "../load/load.js";

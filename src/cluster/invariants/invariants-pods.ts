@@ -1,16 +1,17 @@
 /** What must hold for pods after every event: where they are bound, when they may go, who may call them Ready. */
-import { resolveIntOrPercent } from "../../api/int-or-percent.js";
-import type { Taint } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
-import { compileLabelSelector } from "../../api/selectors.js";
-import { isTolerated, toleratesTaint } from "../../api/tolerations.js";
-import { TAINT_OUT_OF_SERVICE } from "../../api/well-known.js";
-import { assert } from "../../assert.js";
-import { MINUTE, type Micros, SECOND } from "../../units/time.js";
+
+import { assert } from "../../base/assert.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import type { Taint } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { compileLabelSelector } from "../../kube/api/selectors.js";
+import { isTolerated, toleratesTaint } from "../../kube/api/tolerations.js";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import { isActive } from "../controllers/pods.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 import { AttachableVolumes } from "../volumes/attachable.js";
-import type { ApiChange } from "../writes.js";
 import type { Watched } from "./invariants.js";
 import { isSomebodyWoken } from "./invariants-control.js";
 

@@ -1,6 +1,6 @@
 /** What must hold of users' requests, whatever stands before the pods. */
-import { assert } from "../../assert.js";
-import type { PodRecord } from "../records.js";
+import { assert } from "../../base/assert.js";
+import type { PodRecord } from "../store/records.js";
 import type { Watched } from "./invariants.js";
 
 /** Sums of shares are of real numbers. */

@@ -2,23 +2,24 @@
  * What must hold after every event of every run, whatever fails (docs/MODEL.md). On in tests; a
  * violation is a bug in Seatrial.
  */
-import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../api/well-known.js";
-import { assert } from "../../assert.js";
-import { brokenPrinciples, PRINCIPLES } from "../../network/principles.js";
+
+import { assert } from "../../base/assert.js";
+import type { Quantity } from "../../base/units/quantity.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
 import { podRequestsOf, type Requests } from "../../policies/framework/pod-requests.js";
 import { RaftInvariants } from "../../raft/checkers.js";
 import type { RaftNode } from "../../raft/node.js";
-import type { Quantity } from "../../units/quantity.js";
-import { type Micros, SECOND } from "../../units/time.js";
 import { type PodNetwork, packetFacts, podFacts } from "../container-network/network-facts.js";
+import { brokenPrinciples, PRINCIPLES } from "../container-network/rules/principles.js";
 import type { Api, Network } from "../core.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
 import type { LeaderElection } from "../leader-election.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { Traffic } from "../users/traffic.js";
-import type { ApiChange } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange } from "../store/writes.js";
+import type { Traffic } from "../traffic/traffic.js";
 import { ControlRules } from "./invariants-control.js";
 import { ElasticityRules, type WatchedElasticity } from "./invariants-elasticity.js";
 import { PodRules, STALE_US } from "./invariants-pods.js";

@@ -1,9 +1,10 @@
 /** Kubelets that give pods cores of their own: who gets which, and who is refused. */
-import { exclusiveCores } from "../../api/qos.js";
-import { type Assignment, NodeCores, type TopologyPolicy } from "../../isolation/cores.js";
-import { milliValue } from "../../units/quantity.js";
+
+import { milliValue } from "../../base/units/quantity.js";
+import { exclusiveCores } from "../../kube/api/qos.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
+import { type Assignment, NodeCores, type TopologyPolicy } from "./rules/cores.js";
 
 export class CoreAdmission {
   readonly #model: Model;

@@ -2,13 +2,14 @@
  * Hosts the descheduler: a pod of its own that looks at the API once in a while and asks for evictions. Those that a budget
  * refuses wait for its next round.
  */
-import { isTerminal } from "../../api/pods.js";
-import { deschedule, type RunningPod } from "../../isolation/descheduler.js";
-import type { MetricValue, Replication } from "../../metrics/replication.js";
+
+import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { NodeInfo } from "../../policies/framework/types.js";
 import { firstCentreWithApi } from "../api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { DeschedulerModel } from "../model.js";
+import { deschedule, type RunningPod } from "./rules/descheduler.js";
 
 export class Descheduler {
   readonly #core: ClusterCore;

@@ -2,22 +2,23 @@
  * Hosts the audit of isolation: tells it what the API's objects and the failures do, notes when rules break and hold
  * again, and hands the tables over at the end. It changes nothing, and is there only where something is to be audited.
  */
-import type { KubernetesObject, PodTemplate } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
-import { isSandbox } from "../../api/runtime-classes.js";
-import { Audit } from "../../isolation/audit/audit.js";
-import type { Carried } from "../../isolation/audit/carried.js";
-import type { Check, PodKind } from "../../isolation/audit/check.js";
-import { BreachLedger, WorstLedger } from "../../isolation/ledger.js";
-import { DOMAINS } from "../../isolation/words.js";
-import { arrivingWorkload, podSpecOf, workloadsOf } from "../../isolation/workloads.js";
-import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../metrics/isolation.js";
-import type { Replication } from "../../metrics/replication.js";
+
+import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import type { KubernetesObject, PodTemplate } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { isSandbox } from "../../kube/api/runtime-classes.js";
 import type { ClusterCore } from "../core.js";
-import { nodesOf } from "../failure-targets.js";
-import type { PodRecord } from "../records.js";
-import type { ApiChange, ScalableKind } from "../writes.js";
+import { nodesOf } from "../failures/failure-targets.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange, ScalableKind } from "../store/writes.js";
 import { isolationMetrics } from "./isolation-metrics.js";
+import { Audit } from "./rules/audit/audit.js";
+import type { Carried } from "./rules/audit/carried.js";
+import type { Check, PodKind } from "./rules/audit/check.js";
+import { BreachLedger, WorstLedger } from "./rules/ledger.js";
+import { DOMAINS } from "./rules/words.js";
+import { arrivingWorkload, podSpecOf, workloadsOf } from "./rules/workloads.js";
 
 /** The fullest place of one kind, when it was looked at. */
 interface Fullest {

@@ -1,8 +1,9 @@
 /** The audit's tables as figures that objectives can bound. */
-import type { IsolationRule } from "../../isolation/rules.js";
-import type { IsolationTables } from "../../metrics/isolation.js";
-import type { MetricValue } from "../../metrics/replication.js";
-import { SECOND } from "../../units/time.js";
+
+import type { IsolationTables } from "../../base/metrics/isolation.js";
+import type { MetricValue } from "../../base/metrics/replication.js";
+import { SECOND } from "../../base/units/time.js";
+import type { IsolationRule } from "./rules/rules.js";
 
 export function isolationMetrics(
   { rules, blastRadius, nodesUsed, observedUs }: IsolationTables,

@@ -3,13 +3,13 @@
  * those that are there (plugin/pkg/admission/resourcequota).
  */
 
-import type { KubernetesObject } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
 import { IdSet } from "../../engine/id-set.js";
-import { Quotas } from "../../workload/quotas.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { ApiChange, NewPod } from "../writes.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { Quotas } from "../../kube/read/quotas.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange, NewPod } from "../store/writes.js";
 
 export class QuotaAdmission {
   readonly #quotas: Quotas;

@@ -3,8 +3,9 @@
  * `run` and `doProbe`, prober_manager.go `UpdatePodStatus`). Everything is known when the container starts, so nothing
  * has to be asked tick by tick. Times are µs; those of the run stand on its clock.
  */
-import type { Container, Probe } from "../../api/objects.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Container, Probe } from "../../kube/api/objects.js";
 
 export interface ContainerStart {
   /** The kubelet began to look after the pod: liveness and startup probes tick from then on, whatever starts meanwhile. */

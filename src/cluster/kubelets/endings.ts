@@ -3,9 +3,10 @@
  * grace period is over (kuberuntime_container.go, killContainer). Sidecars have their turn when all others have ended, the last one
  * first (kuberuntime_termination_order.go). Times in µs from the moment at which the pod is told to stop.
  */
-import type { Container } from "../../api/objects.js";
-import { preStopSeconds } from "../../api/pods.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Container } from "../../kube/api/objects.js";
+import { preStopSeconds } from "../../kube/api/pods.js";
 
 /** What a container gets after its preStop hook, however long that took (minimumGracePeriodInSeconds). */
 const GRACE_MIN_US = 2 * SECOND;

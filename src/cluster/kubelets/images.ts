@@ -2,10 +2,11 @@
  * Images where their registry is one that can be lost: it stands in a centre, and a node pulls from it what it does not have,
  * one image after the other (KubeletConfiguration serializeImagePulls). What was pulled stays on the node's disk.
  */
-import type { Container } from "../../api/objects.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Container } from "../../kube/api/objects.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 /** ImagePullBackOff: first wait and longest (kubelet.go, MaxImageBackOff). */
 const BACKOFF_FIRST_US = 10 * SECOND;

@@ -2,10 +2,11 @@
  * Steps of a pod's start before its own containers (kuberuntime_manager.go, computeInitContainerActions): each init container runs to
  * its end; a sidecar among them stays, and the next step begins when it has started. The kubelet sees either with its next look.
  */
-import type { Container } from "../../api/objects.js";
-import { isSidecar } from "../../api/pods.js";
-import type { Micros } from "../../units/time.js";
-import type { Variate } from "../../units/variate.js";
+
+import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
+import type { Container } from "../../kube/api/objects.js";
+import { isSidecar } from "../../kube/api/pods.js";
 import type { KubeletModel } from "../model.js";
 import { containerVerdict, startupVerdict } from "./container-probes.js";
 

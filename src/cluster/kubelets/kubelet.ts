@@ -2,15 +2,15 @@
  * The kubelets of all nodes: they see what is bound to them, run it (pod-workers.ts), and say that they live
  * (leases.ts). A node off the network goes on inside; a node without power has forgotten everything.
  */
-import { assert, unreachable } from "../../assert.js";
+import { assert, unreachable } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { quantile } from "../../engine/variates.js";
-import { type Micros, SECOND } from "../../units/time.js";
 import { PodAddresses } from "../container-network/pod-addresses.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { LeaseBook } from "../nodes/leases.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 import type { AttachDetachController } from "../volumes/attach-detach.js";
-import type { ApiChange } from "../writes.js";
 import { PodWorkers } from "./pod-workers.js";
 
 /** A registration that failed is tried again, after 7 s at the latest (kubelet_node_status.go). */

@@ -3,13 +3,14 @@
  * eviction_manager.go: synchronize and Admit). The condition outlasts the shortage, so that a node that has just evicted a pod
  * does not get it back at once.
  */
-import { qosClassOf } from "../../api/qos.js";
-import { isTolerated } from "../../api/tolerations.js";
-import { CRITICAL_PRIORITY } from "../../api/well-known.js";
-import { MINUTE, type Micros } from "../../units/time.js";
+
+import { MINUTE, type Micros } from "../../base/units/time.js";
+import { qosClassOf } from "../../kube/api/qos.js";
+import { isTolerated } from "../../kube/api/tolerations.js";
+import { CRITICAL_PRIORITY } from "../../kube/api/well-known.js";
 import type { ClusterCore } from "../core.js";
 import { MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 /** KubeletConfiguration evictionPressureTransitionPeriod. */
 const TRANSITION_US: Micros = 5 * MINUTE;

@@ -4,16 +4,16 @@
  * predecessor's, may send a pod too many; that one fails here (OutOfcpu, OutOfpods) and is replaced.
  */
 
-import type { PodSpec } from "../../api/objects.js";
+import { milliValue, wholeValue } from "../../base/units/quantity.js";
 import { IdSet } from "../../engine/id-set.js";
+import type { PodSpec } from "../../kube/api/objects.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import { UsedPorts } from "../../policies/framework/ports.js";
 import { isCountedResource } from "../../policies/framework/resources.js";
 import { hostPortsOf } from "../../policies/framework/shape.js";
 import type { HostPort } from "../../policies/framework/types.js";
 import type { Topology } from "../../topology/topology.js";
-import { milliValue, wholeValue } from "../../units/quantity.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 interface Ask {
   /** By place in the list of resources. */

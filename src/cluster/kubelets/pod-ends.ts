@@ -1,8 +1,9 @@
 /** How a pod's containers end: by themselves, stopped by a probe or with their pod; and what is free again then. */
-import { gracePeriodUs, sidecarsOf } from "../../api/pods.js";
-import type { Micros } from "../../units/time.js";
+
+import type { Micros } from "../../base/units/time.js";
+import { gracePeriodUs, sidecarsOf } from "../../kube/api/pods.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import { endingUs, sidecarsEndingUs } from "./endings.js";
 import type { PodParts } from "./pod-parts.js";
 import { backOff, type PodWorker, ranWell } from "./pod-worker.js";

@@ -1,6 +1,6 @@
 /** How a pod's containers start, stage by stage, and what the kubelet sees of them while they run. */
-import type { Micros } from "../../units/time.js";
-import type { Variate } from "../../units/variate.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
 import type { ClusterCore } from "../core.js";
 import { probeVerdict } from "./container-probes.js";
 import { initStep } from "./init-steps.js";

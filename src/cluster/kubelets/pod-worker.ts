@@ -1,6 +1,6 @@
 /** What a kubelet knows of one pod that it runs: how far its containers are, and what comes next. */
-import { MINUTE, type Micros, SECOND } from "../../units/time.js";
-import type { PodRecord } from "../records.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import type { PodRecord } from "../store/records.js";
 import type { Verdict } from "./container-probes.js";
 import type { PodStatus } from "./status-manager.js";
 

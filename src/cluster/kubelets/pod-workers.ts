@@ -2,13 +2,14 @@
  * What kubelets do with their pods when something happens: start them (pod-starts.ts), stop them (pod-ends.ts), and tell
  * the API what became of them. The containers' truth is here; the store knows only what has been written.
  */
-import type { PodPhase } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
-import { CRITICAL_PRIORITY } from "../../api/well-known.js";
-import type { Micros } from "../../units/time.js";
+
+import type { Micros } from "../../base/units/time.js";
+import type { PodPhase } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { CRITICAL_PRIORITY } from "../../kube/api/well-known.js";
 import type { PodAddresses } from "../container-network/pod-addresses.js";
 import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import type { AttachDetachController } from "../volumes/attach-detach.js";
 import { Images } from "./images.js";
 import { MemoryPressure } from "./memory-pressure.js";

@@ -1,6 +1,6 @@
 /** Containers of one pod that want the same port. */
-import { sidecarsOf } from "../../api/pods.js";
-import type { PodRecord } from "../records.js";
+import { sidecarsOf } from "../../kube/api/pods.js";
+import type { PodRecord } from "../store/records.js";
 
 /** Containers and sidecars of a pod share its address, so that each port is there once (init containers have ended before). */
 export function hasPortClash({ template }: PodRecord): boolean {

@@ -3,13 +3,14 @@
  * somebody else changed there (the NotReady mark of a node that was silent), or what could not be written, is put right
  * by the next comparison of all pods, each 10 s (syncBatch).
  */
-import type { PodPhase } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import type { PodPhase } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
-import type { ApiWrite } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiWrite } from "../store/writes.js";
 
 /** syncPeriod. */
 const COMPARE_US = 10 * SECOND;

@@ -1,11 +1,12 @@
 /** The pods that kubelets run, by id and node, with what their start and their end share: timers, draws, and who answers. */
+
+import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
 import { IdMap } from "../../engine/id-map.js";
 import type { CountedDraws } from "../../engine/random.js";
 import { drawnUs } from "../../engine/variates.js";
-import type { Micros } from "../../units/time.js";
-import type { Variate } from "../../units/variate.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import { PodWorker } from "./pod-worker.js";
 import type { PodStatus } from "./status-manager.js";
 

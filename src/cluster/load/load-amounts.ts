@@ -1,8 +1,9 @@
 /** CPU and memory that pods of one template request and may use, in cores and bytes; asked once a template. */
-import type { Container, PodSpec } from "../../api/objects.js";
-import { sidecarsOf } from "../../api/pods.js";
+
+import { milliValue, wholeValue } from "../../base/units/quantity.js";
+import type { Container, PodSpec } from "../../kube/api/objects.js";
+import { sidecarsOf } from "../../kube/api/pods.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { milliValue, wholeValue } from "../../units/quantity.js";
 
 /** More than any machine has. */
 export const CPU_LIMITLESS = 1e6;

@@ -1,13 +1,13 @@
 /** What pods can take: the CPU that their limits and their node leave them, and the queue that each of them has. */
 
-import { capacityOf, coresUsed, memoryUsed, type RequestCost } from "../../load/cost.js";
-import { QueueCurve, type QueueState } from "../../load/queue.js";
-import type { Responses } from "../../load/responses.js";
-import { milliValue } from "../../units/quantity.js";
-import type { Micros } from "../../units/time.js";
+import { milliValue } from "../../base/units/quantity.js";
+import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import { CPU_LIMITLESS, cpuLimitOf, cpuRequestOf } from "./load-amounts.js";
+import { capacityOf, coresUsed, memoryUsed, type RequestCost } from "./rules/cost.js";
+import { QueueCurve, type QueueState } from "./rules/queue.js";
+import type { Responses } from "./rules/responses.js";
 
 /** A pod's requests of one service. */
 export interface Part {

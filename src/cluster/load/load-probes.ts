@@ -3,14 +3,15 @@
  * timeout or finds the queue full. So an overload can take pods out of service, or restart them, and leave more to the
  * others. What probes make of a container that starts is the kubelet's.
  */
-import type { Container, Probe } from "../../api/objects.js";
-import { afterProbe, type ProbeRule, type ProbeState, WELL } from "../../load/probes.js";
-import { responseTime } from "../../load/queue.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Container, Probe } from "../../kube/api/objects.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import type { Load } from "./load.js";
 import type { PodLoad } from "./load-pods.js";
+import { afterProbe, type ProbeRule, type ProbeState, WELL } from "./rules/probes.js";
+import { responseTime } from "./rules/queue.js";
 
 /** What a kubelet does about the verdicts. */
 export interface ProbedPods {

@@ -1,7 +1,7 @@
 /** What a run says of load: series over time, and metrics since the warm-up. */
-import type { MetricValue, Replication, SeriesTable } from "../../metrics/replication.js";
-import { SeriesRecorder } from "../../metrics/series.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import type { MetricValue, Replication, SeriesTable } from "../../base/metrics/replication.js";
+import { SeriesRecorder } from "../../base/metrics/series.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import type { Load } from "./load.js";
 import type { LoadProbes } from "./load-probes.js";

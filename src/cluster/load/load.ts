@@ -2,19 +2,20 @@
  * Requests that cost something: once a step they are dealt out to the endpoints that the proxies believe in, wait there
  * in the pods' queues, and are answered, refused, too late or lost. A fluid, so a step costs the same whatever comes.
  */
-import { Attempts } from "../../load/attempts.js";
-import { type Demand, demandAt } from "../../load/demand.js";
-import { ResponseTimes } from "../../load/histogram.js";
-import { type LoadModel, PLAIN_USERS, type UsersModel } from "../../load/model.js";
-import type { QueueState } from "../../load/queue.js";
-import { Responses } from "../../load/responses.js";
-import { lostInAll } from "../../network/doors/passive.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { AsksNext } from "../doors/door.js";
-import type { PodRecord } from "../records.js";
-import { KEPT, type ServingPods, type ShareListener, type Traffic } from "../users/traffic.js";
+import type { AsksNext } from "../entry-points/door.js";
+import { lostInAll } from "../entry-points/rules/passive.js";
+import type { PodRecord } from "../store/records.js";
+import { KEPT, type ServingPods, type ShareListener, type Traffic } from "../traffic/traffic.js";
 import { type Part, type PodLoad, PodLoads } from "./load-pods.js";
+import { Attempts } from "./rules/attempts.js";
+import { type Demand, demandAt } from "./rules/demand.js";
+import { ResponseTimes } from "./rules/histogram.js";
+import { type LoadModel, PLAIN_USERS, type UsersModel } from "./rules/model.js";
+import type { QueueState } from "./rules/queue.js";
+import { Responses } from "./rules/responses.js";
 
 /** Where the users of each centre get in, and what becomes of those who meet a dead pod. */
 export type UserEntry = Pick<Traffic, "entriesOf" | "asksNext" | "answers">;

@@ -2,17 +2,18 @@
  * Pods that use too much memory, where a scenario says what they use: the kernel kills containers above their limit and, on a node
  * that has nothing left, those with the highest score; every 10 s the kubelet looks and evicts one pod where little is left.
  */
-import { qosClassOf } from "../../api/qos.js";
-import type { RequestCost } from "../../load/cost.js";
-import { EVICTION_HARD_BYTES, evictionOrder, type MemoryUser, oomVictim } from "../../load/node-memory.js";
-import type { MetricValue, SeriesTable } from "../../metrics/replication.js";
-import { wholeValue } from "../../units/quantity.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { wholeValue } from "../../base/units/quantity.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { qosClassOf } from "../../kube/api/qos.js";
 import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../records.js";
-import type { ServingPods } from "../users/traffic.js";
+import type { PodRecord } from "../store/records.js";
+import type { ServingPods } from "../traffic/traffic.js";
 import type { Load } from "./load.js";
 import { memoryLimitOf, memoryRequestOf } from "./load-amounts.js";
+import type { RequestCost } from "./rules/cost.js";
+import { EVICTION_HARD_BYTES, evictionOrder, type MemoryUser, oomVictim } from "./rules/node-memory.js";
 
 /** The eviction manager's rhythm (pkg/kubelet, evictionMonitoringPeriod). */
 const MONITORING_US: Micros = 10 * SECOND;

@@ -2,7 +2,7 @@
  * The queue of a zone's nodes that await their NoExecute taint, and the token bucket that lets them through
  * (pkg/controller/nodelifecycle/scheduler: RateLimitedTimedQueue).
  */
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 
 /** A bucket of one token, so that "has a token" and "is full" are the same and one moment says all. */
 export class EvictionBucket {

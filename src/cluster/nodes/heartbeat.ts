@@ -5,7 +5,7 @@
  * Intervals come in pairs, the second as much shorter than their mean as the first is longer: each is drawn evenly from
  * its range, and two last as long as any two. So a look costs the same after a month as after a minute.
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 
 export interface HeartbeatRules {
   /** Time of the first attempt of the run. */

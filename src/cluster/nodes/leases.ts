@@ -12,9 +12,9 @@
  * A lease carries its node's time, and counts only where that is later than what the controller has seen before (tryUpdateNodeHealth):
  * on a node whose clock was set back not until it has caught up.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { CountedDraws } from "../../engine/random.js";
-import { MINUTE, type Micros } from "../../units/time.js";
 import { retryWaitUs } from "../api-servers/retry-backoff.js";
 import type { ClusterCore } from "../core.js";
 import { Heartbeat, type HeartbeatRules, type Pin } from "./heartbeat.js";

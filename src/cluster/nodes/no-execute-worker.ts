@@ -3,9 +3,9 @@
  * and taints as many nodes as their buckets have tokens. Its ticks are computed, not simulated, while it has nothing
  * to do.
  */
-import { MILLISECOND, type Micros } from "../../units/time.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { NodeReady } from "../records.js";
+import type { NodeReady } from "../store/records.js";
 import type { EvictionQueue } from "./eviction-queue.js";
 import { NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE } from "./node-taints.js";
 import type { TaintPatcher } from "./taint-patcher.js";

@@ -5,7 +5,7 @@
  * What fails is logged and forgotten ("TODO: Add nodeName back to the queue", release 1.36): the taints stay wrong until the
  * next update of the Node, which is its kubelet's next status report where nothing else changes.
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { LeaseBook } from "./leases.js";
 import { noScheduleDifference, type SeenNode } from "./node-taints.js";

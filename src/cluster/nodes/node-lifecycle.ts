@@ -5,12 +5,13 @@
  * A monitor pass visits every node in a new order, eight at a time; the next pass begins `nodeMonitorPeriod` after
  * the last one's end. Whatever it writes waits in this controller's own client, with its Events between.
  */
-import type { Taint } from "../../api/objects.js";
-import { MILLISECOND, type Micros } from "../../units/time.js";
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { Taint } from "../../kube/api/objects.js";
 import { EventRecorder } from "../controllers/event-recorder.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { NodeReady, PodRecord } from "../records.js";
-import type { ApiChange } from "../writes.js";
+import type { NodeReady, PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 import type { LeaseBook } from "./leases.js";
 import { NoExecuteWorker } from "./no-execute-worker.js";
 import { NoScheduleWorkers } from "./no-schedule-workers.js";

@@ -3,7 +3,7 @@
  * node that is well and renews on time changes nothing but the moment of that look, and what it would have found follows
  * from the moments of the passes; so it is left out until somebody looks again.
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { LeaseBook } from "./leases.js";
 
 export class NodeProbes {

@@ -1,12 +1,12 @@
 /** The taints that the node lifecycle controller puts on nodes (k8s.io/api/core/v1 well-known taints). */
-import type { Taint, TaintEffect } from "../../api/objects.js";
+import type { Taint, TaintEffect } from "../../kube/api/objects.js";
 import {
   TAINT_MEMORY_PRESSURE,
   TAINT_NOT_READY,
   TAINT_UNREACHABLE,
   TAINT_UNSCHEDULABLE,
-} from "../../api/well-known.js";
-import type { NodeReady } from "../records.js";
+} from "../../kube/api/well-known.js";
+import type { NodeReady } from "../store/records.js";
 
 export const NOT_READY_NO_EXECUTE: Taint = taint(TAINT_NOT_READY, "NoExecute");
 export const UNREACHABLE_NO_EXECUTE: Taint = taint(TAINT_UNREACHABLE, "NoExecute");

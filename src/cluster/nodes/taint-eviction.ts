@@ -3,14 +3,15 @@
  * not tolerate, or tolerate only for a while. Time counts from when this controller sees the taint. An eviction is
  * three requests (read, DisruptionTarget, delete) of its own client; it asks no PodDisruptionBudget.
  */
-import type { Taint, Toleration } from "../../api/objects.js";
-import { gracePeriodUs } from "../../api/pods.js";
-import { toleratesTaint } from "../../api/tolerations.js";
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
+
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
+import type { Taint, Toleration } from "../../kube/api/objects.js";
+import { gracePeriodUs } from "../../kube/api/pods.js";
+import { toleratesTaint } from "../../kube/api/tolerations.js";
 import { EventRecorder } from "../controllers/event-recorder.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { PodRecord } from "../records.js";
-import type { ApiChange } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 
 /** deletePodHandler: tries of one eviction, and the pause between them. */
 const TRIES = 5;

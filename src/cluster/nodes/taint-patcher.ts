@@ -4,9 +4,10 @@
  * changed it since, and on a conflict try again with a fresh read. Its own workers are the ones that get in each
  * other's way: a node's condition, its NoSchedule and its NoExecute taint are written within milliseconds.
  */
-import type { Taint } from "../../api/objects.js";
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
-import { MILLISECOND, type Micros } from "../../units/time.js";
+import type { Taint } from "../../kube/api/objects.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 
 /** UpdateTaintBackoff: five tries, 100 ms and up to as much again apart. */

@@ -3,11 +3,11 @@
  * (pkg/controller/nodelifecycle: ComputeZoneState, setLimiterInZone, handleDisruption).
  */
 
-import { LABEL_EXCLUDE_DISRUPTION } from "../../api/well-known.js";
+import type { Micros } from "../../base/units/time.js";
+import { LABEL_EXCLUDE_DISRUPTION } from "../../kube/api/well-known.js";
 import { LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.js";
-import type { Micros } from "../../units/time.js";
 import type { ControllerManagerModel } from "../model.js";
-import type { NodeReady } from "../records.js";
+import type { NodeReady } from "../store/records.js";
 import { EvictionQueue } from "./eviction-queue.js";
 
 export type ZoneState = "Initial" | "Normal" | "PartialDisruption" | "FullDisruption";

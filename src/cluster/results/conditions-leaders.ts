@@ -1,8 +1,8 @@
 /** Why nobody leads etcd, the controller manager or the scheduler, from the failures that there are. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { Micros } from "../../units/time.js";
-import { FAILURE_KINDS } from "../failure-kinds.js";
-import { centresOf } from "../failure-targets.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { Micros } from "../../base/units/time.js";
+import { FAILURE_KINDS } from "../failures/failure-kinds.js";
+import { centresOf } from "../failures/failure-targets.js";
 import type { Model } from "../model.js";
 import type { LeaderOf } from "../observer.js";
 import type { PresentFailure } from "./recovery.js";

@@ -1,11 +1,12 @@
 /** Pods that wait when the run ends: for a node, or on a lost one for what should take their place; and why. */
-import { isTerminal } from "../../api/pods.js";
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { Micros } from "../../units/time.js";
+
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { Micros } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { Model } from "../model.js";
 import { zoneState } from "../nodes/zone-disruption.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import type { RecoveryTracker } from "./recovery.js";
 import { nodesOfPods, waitsForOldPod } from "./waiting-owners.js";
 

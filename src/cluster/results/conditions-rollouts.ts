@@ -1,12 +1,13 @@
 /** Roll-outs of a new version: how far each got, and what keeps it from its end. */
-import { isTerminal } from "../../api/pods.js";
-import type { CauseName, ConditionRow } from "../../metrics/conditions.js";
-import type { Micros } from "../../units/time.js";
+
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
+import type { Micros } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import { isActive } from "../controllers/pods.js";
 import type { Model, RolloutModel } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import { latestRevision } from "../store-workloads.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import { latestRevision } from "../store/workloads.js";
 import { nodesOfPods } from "./waiting-owners.js";
 
 /** All pods that there ever were, by workload. */

@@ -1,8 +1,8 @@
 /** Users of a service who were not answered at first, or are not at the end of the run: since when, and how many. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import { formatDuration, type Micros } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { formatDuration, type Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
-import type { ClusterStore } from "../store.js";
+import type { ClusterStore } from "../store/store.js";
 import { laterServicesOf } from "./later-services.js";
 import type { ShareHistory } from "./recovery-time.js";
 

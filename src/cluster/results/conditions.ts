@@ -1,11 +1,11 @@
 /** Gathers what was not as it should be while the run goes on, and looks at what is left of it at the end. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import { groupedBy } from "../../units/lists.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import type { ConditionFact, LeaderOf } from "../observer.js";
-import type { NodeReady } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { NodeReady } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import { leaderlessRow, lostProcessRows, whyIdle, whyLeaderless } from "./conditions-leaders.js";
 import { waitingPodRows } from "./conditions-pods.js";
 import { rolloutRows } from "./conditions-rollouts.js";

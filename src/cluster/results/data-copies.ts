@@ -3,9 +3,9 @@
  * (the recovery point), and for how long nothing could be written. Writes come at a constant rate, so that the state between
  * two changes of the network is arithmetic.
  */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { MetricValue, Replication } from "../../metrics/replication.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DataModel } from "../model.js";
 

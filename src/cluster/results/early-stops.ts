@@ -3,11 +3,11 @@
  * get their signal at the same moment at which the endpoints begin to change, and nobody waits for the proxies
  * (kubernetes.io, Pod termination flow).
  */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 
 /** Fewer lost requests are not worth a word. */
 const REQUESTS_MIN = 1;

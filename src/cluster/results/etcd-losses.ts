@@ -1,7 +1,7 @@
 /** Acknowledged writes that etcd has really lost, because it went on from a backup or from one member's copy. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { MetricValue, Replication } from "../../metrics/replication.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 
 export interface EtcdLoss {
   /** When it went on. */

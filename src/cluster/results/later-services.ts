@@ -1,7 +1,8 @@
 /** Services that are made while the run goes on, and who has to wait for them. */
-import type { DiscoveryModel, FoundBy } from "../../network/discovery/model.js";
-import type { Micros } from "../../units/time.js";
-import type { ClusterStore } from "../store.js";
+
+import type { Micros } from "../../base/units/time.js";
+import type { DiscoveryModel, FoundBy } from "../discovery/rules/model.js";
+import type { ClusterStore } from "../store/store.js";
 
 interface LaterService {
   /** NAMESPACE/NAME */

@@ -2,8 +2,8 @@
  * For how long nobody did the work of a controller manager or scheduler, and why. What follows from an etcd that nobody leads is told
  * with that.
  */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { Micros } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { Micros } from "../../base/units/time.js";
 import type { LeaderOf } from "../observer.js";
 import { TOLD_MIN_US } from "./waiting-owners.js";
 

@@ -1,8 +1,8 @@
 /** Runs of CronJobs that were due and never began. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { Micros } from "../../units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
-import type { ClusterStore } from "../store.js";
+import type { ClusterStore } from "../store/store.js";
 import { TOLD_MIN_US } from "./waiting-owners.js";
 
 /** `wasIdle`: whether no controller manager worked at that moment. */

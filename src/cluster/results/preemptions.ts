@@ -1,7 +1,7 @@
 /** Pods that schedulers deleted to make room for more important ones, and for whose. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 
 /** One row for each workload that lost some. */
 export function preemptionRows({ pods }: Pick<ClusterStore, "pods">): ConditionRow[] {

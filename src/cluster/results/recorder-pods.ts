@@ -1,12 +1,13 @@
 /** What became of each pod, and how long pods waited for a node and to be Ready. */
-import { isTerminal } from "../../api/pods.js";
-import { Quantiles } from "../../metrics/quantiles.js";
-import type { MetricValue, PodRow } from "../../metrics/replication.js";
-import { Tally } from "../../metrics/tally.js";
-import { type Micros, SECOND } from "../../units/time.js";
+
+import { Quantiles } from "../../base/metrics/quantiles.js";
+import type { MetricValue, PodRow } from "../../base/metrics/replication.js";
+import { Tally } from "../../base/metrics/tally.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 
 /** With a greater share of the pods unplaced a mean says nothing of what they wait. */
 const OPEN_SHARE_OF_MEAN = 0.1;

@@ -1,12 +1,12 @@
 /** The run's transitions in their order: as numbers in its digest, and in words in its table of events where one is wanted. */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import type { EventRow } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
 import { RunDigest } from "../../engine/digest.js";
-import type { EventRow } from "../../metrics/replication.js";
-import type { Micros } from "../../units/time.js";
 import type { Model } from "../model.js";
 import type { LeaderOf, PodTransition } from "../observer.js";
-import type { NodeReady, PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { NodeReady, PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 
 /** Kinds of transitions as the digest numbers them. Appended to, never reordered: digests would change. */
 const TRANSITIONS = [

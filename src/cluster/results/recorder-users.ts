@@ -1,7 +1,7 @@
 /** How the users of each service were answered: the share over time, by service and by the workloads behind it, and the totals. */
-import type { MetricValue } from "../../metrics/replication.js";
-import type { Micros } from "../../units/time.js";
-import type { ClusterStore } from "../store.js";
+import type { MetricValue } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
+import type { ClusterStore } from "../store/store.js";
 import { mergeHistories, type ShareHistory } from "./recovery-time.js";
 
 /** What the recorder asks of whoever knows the users: totals over the time after the warm-up. */

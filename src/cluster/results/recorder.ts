@@ -3,19 +3,20 @@
  * together as the tables of one replication. It watches the store for what the API holds and is told the rest as an
  * {@link Observer}.
  */
-import type { Taint } from "../../api/objects.js";
-import { isTerminal } from "../../api/pods.js";
-import { unreachable } from "../../assert.js";
+
+import { unreachable } from "../../base/assert.js";
+import type { MetricValue, Replication, StageName } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
-import type { MetricValue, Replication, StageName } from "../../metrics/replication.js";
-import type { Micros } from "../../units/time.js";
-import type { EntryWay } from "../doors/door.js";
+import type { Taint } from "../../kube/api/objects.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import type { EntryWay } from "../entry-points/door.js";
 import type { FailureTarget, Model } from "../model.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition } from "../observer.js";
-import type { NodeReady, PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
-import type { ShareCause } from "../users/traffic.js";
-import type { ApiChange } from "../writes.js";
+import type { NodeReady, PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiChange } from "../store/writes.js";
+import type { ShareCause } from "../traffic/traffic.js";
 import { Conditions } from "./conditions.js";
 import { EarlyStops } from "./early-stops.js";
 import { PodOutcomes } from "./recorder-pods.js";

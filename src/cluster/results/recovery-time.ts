@@ -1,6 +1,6 @@
 /** How long users were without service after a fault, from the share of their requests that was answered. */
-import { type FailureRow, type MetricValue, STAGES } from "../../metrics/replication.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import { type FailureRow, type MetricValue, STAGES } from "../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model.js";
 
 /** A workload's level before a fault is its mean over this time. */

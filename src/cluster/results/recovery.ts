@@ -2,14 +2,19 @@
  * What a failure did to each workload: when each stage of the recovery was reached, how long users were without
  * service, how many requests were lost. Fed with the store's changes and with each service's success share.
  */
-import type { LedgerSpan, Milestone, UserStage } from "../../metrics/ledgers.js";
-import { type FailureRow, STAGES, type StageName, type StruckFailure } from "../../metrics/replication.js";
-import { MINUTE, type Micros, SECOND } from "../../units/time.js";
+import type { LedgerSpan, Milestone, UserStage } from "../../base/metrics/ledgers.js";
+import {
+  type FailureRow,
+  STAGES,
+  type StageName,
+  type StruckFailure,
+} from "../../base/metrics/replication.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { isActive } from "../controllers/pods.js";
-import { FAILURE_KINDS } from "../failure-kinds.js";
-import { controlCentresOf, nameOf, nodesOf } from "../failure-targets.js";
+import { FAILURE_KINDS } from "../failures/failure-kinds.js";
+import { controlCentresOf, nameOf, nodesOf } from "../failures/failure-targets.js";
 import type { FailureModel, FailureTarget, Model } from "../model.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import { gracePeriodsOf } from "./grace-periods.js";
 import { recoveryOf, type ShareHistory } from "./recovery-time.js";
 import type { FaultTimes } from "./user-trails.js";

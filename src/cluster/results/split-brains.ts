@@ -1,7 +1,7 @@
 /** Pods of one name whose containers run in two places: the old one goes on, on a node that nobody reaches, and its place is taken. */
-import type { ConditionRow } from "../../metrics/conditions.js";
-import type { Micros } from "../../units/time.js";
-import type { PodRecord } from "../records.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { Micros } from "../../base/units/time.js";
+import type { PodRecord } from "../store/records.js";
 import { TOLD_MIN_US } from "./waiting-owners.js";
 
 interface Double {

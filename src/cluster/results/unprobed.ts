@@ -1,9 +1,10 @@
 /** New versions whose pods get requests before they answer, since nothing asks them whether they are ready. */
-import type { KubernetesObject } from "../../api/objects.js";
-import type { ConditionRow } from "../../metrics/conditions.js";
-import { workloadKey } from "../initial-objects.js";
+
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Model } from "../model.js";
-import type { ClusterStore } from "../store.js";
+import { workloadKey } from "../store/initial-objects.js";
+import type { ClusterStore } from "../store/store.js";
 import type { PodsByWorkload } from "./conditions-rollouts.js";
 
 /**

@@ -1,15 +1,15 @@
 /** Levels of the whole cluster over time: pods pending and ready, nodes ready, what is allocated of each resource. */
 
-import type { PodSpec } from "../../api/objects.js";
+import { Level } from "../../base/metrics/level.js";
+import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { SeriesRecorder } from "../../base/metrics/series.js";
+import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
+import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
-import { Level } from "../../metrics/level.js";
-import type { MetricValue, SeriesTable } from "../../metrics/replication.js";
-import { SeriesRecorder } from "../../metrics/series.js";
+import type { PodSpec } from "../../kube/api/objects.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { milliValue, type Quantity, wholeValue } from "../../units/quantity.js";
-import type { Micros } from "../../units/time.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 const FIXED_COLUMNS = ["podsPending", "podsReady", "nodesReady"] as const;
 const PENDING = 0;

@@ -8,11 +8,11 @@ import {
   type Milestone,
   spansUpTo,
   type UserStage,
-} from "../../metrics/ledgers.js";
-import type { Micros } from "../../units/time.js";
-import type { EntryWay } from "../doors/door.js";
-import type { ClusterStore } from "../store.js";
-import type { ShareCause } from "../users/traffic.js";
+} from "../../base/metrics/ledgers.js";
+import type { Micros } from "../../base/units/time.js";
+import type { EntryWay } from "../entry-points/door.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ShareCause } from "../traffic/traffic.js";
 
 /** Absolute times; undefined: not on this way. */
 interface Trail {

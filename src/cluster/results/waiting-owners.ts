@@ -1,10 +1,11 @@
 /** Owners that have to wait for an old pod on a lost node: for its successor, or for their own last word. */
-import { isTerminal } from "../../api/pods.js";
-import type { ConditionRow } from "../../metrics/conditions.js";
-import { SECOND } from "../../units/time.js";
+
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { SECOND } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import type { Model } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 
 /** A volume or an ordinary end keeps others waiting for less than this; who waits longer wants to know why. */
 export const TOLD_MIN_US = 60 * SECOND;

@@ -1,8 +1,8 @@
 /** What one workload lost to one occurrence of a failure, and how it comes back to all its replicas. */
-import { type CapacityStage, type Milestone, spansUpTo } from "../../metrics/ledgers.js";
-import type { CapacityLoss, StageName } from "../../metrics/replication.js";
-import type { Micros } from "../../units/time.js";
-import type { PodRecord } from "../records.js";
+import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/ledgers.js";
+import type { CapacityLoss, StageName } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
+import type { PodRecord } from "../store/records.js";
 
 /** A milestone on a pod's way; all times here are in µs after the fault. */
 type Way = Milestone<CapacityStage>[];

@@ -2,9 +2,10 @@
  * What the leading scheduler knows: the API's objects as far as its watches have told, with the pods that it has promised a
  * node itself, in the form that the framework decides on. The loop that decides is scheduler.ts.
  */
-import { isTerminal } from "../../api/pods.js";
-import { assert, present } from "../../assert.js";
+
+import { assert, present } from "../../base/assert.js";
 import { IdMap } from "../../engine/id-map.js";
+import { isTerminal } from "../../kube/api/pods.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
 import { SchedulingFramework } from "../../policies/framework/framework.js";
 import { type CompiledNode, compileNode } from "../../policies/framework/node.js";
@@ -17,8 +18,8 @@ import { ensureClaims, type VolumeTable } from "../../policies/framework/volumes
 import { bindImmediateClaims } from "../../policies/kubernetes/volume-controller.js";
 import type { ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ApiChange } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 import { PodShapes } from "./pod-shapes.js";
 import { SchedulingQueue } from "./scheduling-queue.js";
 

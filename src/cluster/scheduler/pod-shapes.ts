@@ -1,14 +1,15 @@
 /** What a scheduler sees of a pod's template, compiled once for all pods that look the same to it. */
-import type { PodSpec } from "../../api/objects.js";
-import { allOf, compileMatchLabels } from "../../api/selectors.js";
-import { present } from "../../assert.js";
+
+import { present } from "../../base/assert.js";
+import type { PodSpec } from "../../kube/api/objects.js";
+import { allOf, compileMatchLabels } from "../../kube/api/selectors.js";
 import type { PodGroups } from "../../policies/framework/pod-groups.js";
 import type { ResourceTable } from "../../policies/framework/resources.js";
 import { compileShape } from "../../policies/framework/shape.js";
 import type { LabelPredicate, PodShape } from "../../policies/framework/types.js";
 import type { Topology } from "../../topology/topology.js";
-import type { PodRecord } from "../records.js";
-import type { ClusterStore } from "../store.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 
 export class PodShapes {
   readonly #store: ClusterStore;

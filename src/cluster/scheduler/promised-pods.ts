@@ -1,5 +1,5 @@
 /** Pods that have a node and wait for leave to be bound (kube-scheduler's waiting pods: Permit said Wait). */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { WaitingPod } from "./scheduling-queue.js";
 
 export interface PromisedPod {

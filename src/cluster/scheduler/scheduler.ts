@@ -5,19 +5,20 @@
  * cycles go on. An unschedulable pod's status patch is sent inside the cycle and waits in the same limit, so that
  * one such pod stalls the loop behind the binds queued before it (measured, docs/MODEL.md §11).
  */
-import type { Taint } from "../../api/objects.js";
-import { gracePeriodUs } from "../../api/pods.js";
-import { present } from "../../assert.js";
+
+import { present } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
+import type { Taint } from "../../kube/api/objects.js";
+import { gracePeriodUs } from "../../kube/api/pods.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
 import type { Decision, DisruptionBudget, PluginFactory, PodInfo } from "../../policies/framework/types.js";
 import { VolumeTable } from "../../policies/framework/volumes.js";
 import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.js";
-import { type Micros, SECOND } from "../../units/time.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model.js";
-import type { PodRecord } from "../records.js";
-import type { ApiChange } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 import { KnownCluster, type SchedulerSetup } from "./known-cluster.js";
 import { type PromisedPod, PromisedPods } from "./promised-pods.js";
 import { attemptCostUs } from "./scheduling-cost.js";

@@ -6,11 +6,11 @@
  * for, then in back-off for what is left of 1 s × 2^(refusals−1), at most 10 s. While the active queue is empty a pod
  * in back-off is taken at once (SchedulerPopFromBackoffQ), but never one that waits after an error.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
 import type { ClusterEvent, PodInfo, QueuedPod, QueueEvent } from "../../policies/framework/types.js";
-import { type Micros, SECOND } from "../../units/time.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 import { Heap } from "./heap.js";
 
 export interface QueueLimits {

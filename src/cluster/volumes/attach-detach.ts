@@ -4,14 +4,15 @@
  * does: from one that is not ready the volume is detached by force 6 minutes after its last pod was told to go, and at once
  * where the node is marked out of service.
  */
-import { isTerminal } from "../../api/pods.js";
-import { TAINT_OUT_OF_SERVICE } from "../../api/well-known.js";
-import { HeadedMap } from "../../units/headed-map.js";
-import { MINUTE, type Micros } from "../../units/time.js";
+
+import { HeadedMap } from "../../base/units/headed-map.js";
+import { MINUTE, type Micros } from "../../base/units/time.js";
+import { isTerminal } from "../../kube/api/pods.js";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import { isTerminating } from "../controllers/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { PodRecord } from "../records.js";
-import type { ApiChange } from "../writes.js";
+import type { PodRecord } from "../store/records.js";
+import type { ApiChange } from "../store/writes.js";
 import { AttachableVolumes } from "./attachable.js";
 
 /** reconcilerMaxWaitForUnmountDuration. */

@@ -1,7 +1,7 @@
 /** Which volumes of a pod are attached to one node at a time: those that have to leave a dead node before the pod can start elsewhere. */
-import type { AccessMode, ClaimSpec, KubernetesObject, StorageClass } from "../../api/objects.js";
+import type { AccessMode, ClaimSpec, KubernetesObject, StorageClass } from "../../kube/api/objects.js";
 import { claimNameOf, podVolumesOf, VolumeTable } from "../../policies/framework/volumes.js";
-import type { PodRecord } from "../records.js";
+import type { PodRecord } from "../store/records.js";
 
 /**
  * Provisioners whose volumes are mounted over the network or lie on the node's own disk: their CSIDriver says

@@ -1,5 +1,5 @@
 /** What a client did and what became of it: the history that every check and every measured figure is made of. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { EtcdModel, HostId, MemberNumber } from "../model.js";
 import type { Request, Response } from "../requests.js";
 import type { CallResult } from "./client.js";

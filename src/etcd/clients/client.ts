@@ -3,9 +3,9 @@
  * one is kept and used again (the last used first), and where none is free one is dialled and the request goes out with
  * the end of the handshake. A call that runs out of time takes its connection with it, so its answer is never seen.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
-import type { Micros } from "../../units/time.js";
 import type { EtcdClock } from "../events.js";
 import type { HostId } from "../model.js";
 import type {

@@ -3,8 +3,8 @@
  * operation is recorded (see client-record.ts). A workload starts when it is made, or at `startUs`, and ends with `stop()`;
  * what is in flight then still ends and is recorded.
  */
-import { assert } from "../../assert.js";
-import type { Micros } from "../../units/time.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { Request } from "../requests.js";
 import type { CallResult, ClientHost, Sleeper } from "./client.js";
 import {

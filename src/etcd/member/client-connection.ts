@@ -1,5 +1,5 @@
 /** One connection of a client at a member: requests one after the other, and the watches opened on it. */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import {
   type ClientMessage,
   type Outcome,

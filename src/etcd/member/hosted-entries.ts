@@ -3,8 +3,9 @@
  * (Kubernetes' objects): positive whole numbers, in the log as negative ones. Whoever proposes has a time limit of its own, so
  * nothing is kept of what was proposed but what waits for a leader.
  */
+
+import type { Micros } from "../../base/units/time.js";
 import { NONE } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import { requestTimeoutUs } from "../model.js";
 import type { GroupContext } from "./process-types.js";
 import type { Server } from "./server.js";

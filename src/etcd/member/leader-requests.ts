@@ -2,8 +2,9 @@
  * What the leader alone can answer and a follower passes on: how long leases live, and whether a learner may be promoted.
  * Also the leader's look at leases whose time is up.
  */
+
+import type { Micros } from "../../base/units/time.js";
 import { NONE } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import { CLIENT_PURPOSE } from "../clients/client.js";
 import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.js";
 import {

@@ -1,5 +1,5 @@
 /** A member: its disk, which outlives its processes, and the process that runs now, if one does. */
-import { assert, present } from "../../assert.js";
+import { assert, present } from "../../base/assert.js";
 import { Inbox } from "../../engine/paused-process.js";
 import { quantile } from "../../engine/variates.js";
 import { changeConfiguration, membersOf, simpleConfiguration } from "../../raft/configuration.js";

@@ -1,8 +1,9 @@
 /** What one process of a member needs of the group around it. */
+
+import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
 import type { RandomStreams } from "../../engine/random.js";
 import type { ConfigurationChange, Snapshot } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
-import type { Variate } from "../../units/variate.js";
 import type { EtcdClock } from "../events.js";
 import type { EtcdModel, HostId, MemberNumber } from "../model.js";
 import type { LoggedRequest } from "../requests.js";

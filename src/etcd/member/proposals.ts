@@ -2,9 +2,10 @@
  * A process' requests that go through the log, from the client to the entry applied. Without a known leader they are held
  * and proposed later; what is sent towards a dead leader is lost, and ends with the request timeout.
  */
+
+import type { Micros } from "../../base/units/time.js";
 import type { ConfigurationChange } from "../../raft/types.js";
 import { NONE } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.js";
 import type { LoggedRequest, Outcome } from "../requests.js";
 import * as errors from "./api-errors.js";

@@ -2,7 +2,7 @@
  * Linearizable reads at one process: one ReadIndex round at a time, for all reads that wait when it begins. Who comes
  * later waits for the next round (etcd's linearizableReadLoop).
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import { ETCD_LIMITS } from "../model.js";
 
 /** Why a read was not served; etcd's own words are the server's. */

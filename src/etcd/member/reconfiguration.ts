@@ -2,7 +2,7 @@
  * Whether a change of members is let through: etcd's strict reconfiguration check, which refuses what would leave fewer
  * than a quorum of started or connected members (server/etcdserver/api/membership and server.go of 3.5).
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { MemberNumber } from "../model.js";
 import type { PeerTransport } from "../peers/types.js";
 

@@ -2,10 +2,11 @@
  * A process' face to clients: takes requests, has them go through the log, asks for a read index or answers at once. What
  * takes more than a few lines has a file of its own.
  */
+
+import type { Micros } from "../../base/units/time.js";
 import type { CountedDraws } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import { NONE } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import type { LoggedRequest, Outcome, RangeRequest, Request, Response, TxnRequest } from "../requests.js";
 import { NO_SPACE } from "../store/store-errors.js";
 import type { Socket, SocketOwner } from "../tcp/types.js";

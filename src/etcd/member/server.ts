@@ -3,6 +3,7 @@
  * the process; what lives on is on the member's disk (member.ts).
  */
 
+import type { Micros } from "../../base/units/time.js";
 import { DelaySequence } from "../../engine/delay-sequence.js";
 import type { Inbox } from "../../engine/paused-process.js";
 import { membersOf } from "../../raft/configuration.js";
@@ -18,7 +19,6 @@ import {
   type Role,
   type Snapshot,
 } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import { ETCD_LIMITS, type MemberNumber, raftId, requestTimeoutUs } from "../model.js";
 import type { PeerTransport, PeerUpcalls } from "../peers/types.js";
 import { Store, type StoreSnapshot } from "../store/store.js";

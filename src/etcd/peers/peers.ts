@@ -3,9 +3,9 @@
  * dialled by the one who reads it; without a stream messages go by requests of their own (peer.go, stream.go, pipeline.go,
  * snapshot_sender.go at v3.5.30).
  */
-import { assert, unreachable } from "../../assert.js";
+import { assert, unreachable } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { InstallSnapshot, Message } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import { ETCD_LIMITS, type EtcdModel, type HostId, type MemberNumber } from "../model.js";
 import type { Beat, Network, Socket, SocketOwner } from "../tcp/types.js";
 import { Pipeline, POST_KEPT_US, PostServer, SnapshotPost } from "./pipeline.js";

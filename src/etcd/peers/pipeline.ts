@@ -1,6 +1,7 @@
 /** Messages by requests of their own: what a member falls back on without a stream, and how it sends a database. */
+
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { InstallSnapshot, Message } from "../../raft/types.js";
-import { type Micros, SECOND } from "../../units/time.js";
 import type { HostId, MemberNumber } from "../model.js";
 import type { Beat, Socket, SocketOwner } from "../tcp/types.js";
 import {

@@ -1,6 +1,7 @@
 /** The long-lived streams between two members: the writer at the one who sends, the reader, who dials, at the other. */
+
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import type { Message } from "../../raft/types.js";
-import { MILLISECOND, type Micros, SECOND } from "../../units/time.js";
 import { ETCD_LIMITS, type HostId, type MemberNumber } from "../model.js";
 import type { Beat, CloseReason, Redialler, Socket } from "../tcp/types.js";
 import {

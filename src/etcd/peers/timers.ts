@@ -1,6 +1,7 @@
 /** Delayed actions of the members' transports: the owner of "peer-timer". */
+
+import type { Micros } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
-import type { Micros } from "../../units/time.js";
 import type { EtcdClock, EtcdHandlers } from "../events.js";
 
 /** One for a whole group; wire its `handlers` into the simulation that `clock` is of. Whoever puts an action in checks when it runs that it is still wanted. */

@@ -1,6 +1,7 @@
 /** How a member's raft loop talks to the other members: the face of etcd's rafthttp. */
+
+import type { Micros } from "../../base/units/time.js";
 import type { Message } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import type { HostId, MemberNumber } from "../model.js";
 import type { Beat } from "../tcp/types.js";
 

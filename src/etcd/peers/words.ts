@@ -1,6 +1,7 @@
 /** What the parts of a member's transport say to each other over connections, and what they share. */
+
+import type { Micros } from "../../base/units/time.js";
 import type { Message } from "../../raft/types.js";
-import type { Micros } from "../../units/time.js";
 import type { HostId, MemberNumber } from "../model.js";
 import type { Beat, Network, Redialler, Socket, SocketOwner } from "../tcp/types.js";
 import type { PeerUpcalls } from "./types.js";

@@ -1,5 +1,5 @@
 /** How large the database file (bbolt) is, and what a request is charged against its quota. */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { DeleteRangeRequest, PutRequest, RangeRequest, Request } from "../requests.js";
 
 /** A page, and the file of a member that has stored nothing yet. */

@@ -3,7 +3,7 @@
  * changes have an order, and each key changes at most once. Every change since the last compaction is kept, so that the
  * past can be read and watched. A deletion leaves a tombstone: a {@link KeyValue} of version 0.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { Key, KeyValue, WatchEvent } from "../requests.js";
 import { type BackendSize, revisionBytes } from "./backend-size.js";
 import { COMPACTED, FUTURE_REVISION, type Refusal } from "./store-errors.js";

@@ -4,8 +4,8 @@
  * its term): not in the log, so a new leader gives every lease its full time again. Checkpoints of the remaining time
  * are off in 3.5 unless asked for, and not modelled.
  */
-import { assert, present } from "../../assert.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import { assert, present } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { type EtcdModel, requestTimeoutUs } from "../model.js";
 import type { Key } from "../requests.js";
 import { LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TTL_TOO_LARGE, type Refusal } from "./store-errors.js";

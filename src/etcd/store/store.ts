@@ -3,9 +3,9 @@
  * (etcd 3.5: server/etcdserver/apply.go). Members that applied the same entries hold the same; what a member knows for
  * itself (when leases end, how large its database file is) is not part of it. No clock: times are handed in.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import { RunDigest } from "../../engine/digest.js";
-import type { Micros } from "../../units/time.js";
 import { isReadOnlyTxn } from "../member/request-checks.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../model.js";
 import type {

@@ -6,8 +6,8 @@
  *
  * Deliveries to different watches come in the order in which the watches were made, where etcd's order is a map's.
  */
-import { assert } from "../../assert.js";
-import { MILLISECOND, MINUTE, type Micros } from "../../units/time.js";
+import { assert } from "../../base/assert.js";
+import { MILLISECOND, MINUTE, type Micros } from "../../base/units/time.js";
 import { isInRange } from "../member/request-checks.js";
 import type { Key, Outcome, WatchEvent, WatchRequest } from "../requests.js";
 

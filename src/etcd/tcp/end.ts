@@ -8,8 +8,8 @@
  * or lost an item costs one event, its arrival; acknowledgements are times kept beside the items, and are looked at when
  * something goes wrong. Rules: RFC 6298 (retransmission), Linux' tcp_input.c and tcp_timer.c.
  */
-import { assert } from "../../assert.js";
-import type { Micros } from "../../units/time.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { HostId } from "../model.js";
 import { ACCEPT, type Dial, type EndEvents, EndState, EndTimer, FIN, PULSE, type Segment } from "./kernel.js";
 import type { TcpPath } from "./path.js";

@@ -2,8 +2,8 @@
  * How connections come about: a first packet (SYN), tried again after waits that double, its answer, and the last packet,
  * with which the dialled process gets its end. A host on which nobody takes dials refuses.
  */
-import { assert, present } from "../../assert.js";
-import { type Micros, SECOND } from "../../units/time.js";
+import { assert, present } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { HostId } from "../model.js";
 import type { Connections } from "./connections.js";
 import type { EndHost, TcpEnd } from "./end.js";

@@ -2,7 +2,7 @@
  * Keep-alive: who has heard nothing for long asks whether the other end is still there, and gives up when no answer comes.
  * Nothing is simulated while a probe would be answered as a matter of course.
  */
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { EndHost, TcpEnd } from "./end.js";
 import { EndState, EndTimer } from "./kernel.js";
 import { kernelTimerUs } from "./path.js";

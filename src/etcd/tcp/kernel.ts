@@ -1,5 +1,5 @@
 /** What the kernel's side of a connection is made of: states and timers of an end, segments, dials. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { Beat } from "./types.js";
 
 /** What an end is to its own kernel. */

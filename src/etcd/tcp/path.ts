@@ -1,8 +1,9 @@
 /** One direction between two hosts, as the kernel of either sees it: whether it carries, how long a packet takes, which are lost. */
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { DelaySequence } from "../../engine/delay-sequence.js";
 import type { CountedDraws, RandomStreams } from "../../engine/random.js";
 import { drawnUs, mean, quantile, upperBound, variance } from "../../engine/variates.js";
-import { MILLISECOND, type Micros } from "../../units/time.js";
 import type { HostId, PathModel } from "../model.js";
 import type { Beat } from "./types.js";
 

@@ -1,5 +1,5 @@
 /** Small packets at a fixed period that keep a link alive: computed while nothing is wrong with the connection, else sent. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import { EndTimer, PULSE, type Segment } from "./kernel.js";
 import type { TcpPath } from "./path.js";
 import type { EndTimers } from "./timers.js";

@@ -2,8 +2,9 @@
  * Dials of a host that refuses them, again and again: nothing comes of one until somebody listens there, so they cost no
  * events until then. What would be under way at that moment is computed from the number of the dial.
  */
+
+import type { Micros } from "../../base/units/time.js";
 import type { CountedDraws, RandomStreams } from "../../engine/random.js";
-import type { Micros } from "../../units/time.js";
 import type { HostId } from "../model.js";
 import type { EndHost } from "./end.js";
 import type { DialRequest, DialTimes, Handshakes } from "./handshake.js";

@@ -1,5 +1,5 @@
 /** When what is unacknowledged is sent again: the one timer of RFC 6298, as Linux' tcp_timer.c and tcp_output.c set it. */
-import { type Micros, SECOND } from "../../units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { EndTimer } from "./kernel.js";
 import { kernelTimerUs, retransmissionTimeoutUs, type TcpPath } from "./path.js";
 import type { EndTimers } from "./timers.js";

@@ -2,7 +2,7 @@
  * What an end was handed and does not know to have arrived, in order. A segment knows when its acknowledgement is back, so
  * acknowledgements cost no events: they are looked at when somebody asks.
  */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import { NOTHING, type Segment } from "./kernel.js";
 import type { Beat } from "./types.js";
 import { packetsOf } from "./window.js";

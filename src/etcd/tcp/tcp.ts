@@ -3,9 +3,9 @@
  * resets, dials with a limit, keep-alive. An item on a connection that nothing is wrong with is one event, its arrival.
  * Here is what happens to hosts and to the lines between them, and which connections hear of it.
  */
-import { assert, present } from "../../assert.js";
+import { assert, present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { RandomStreams } from "../../engine/random.js";
-import type { Micros } from "../../units/time.js";
 import type { EtcdClock, EtcdHandlers } from "../events.js";
 import type { EtcdModel, HostId, PathModel } from "../model.js";
 import { Connections } from "./connections.js";

@@ -1,5 +1,5 @@
 /** The timers of one end. They are stamped, not cancelled: an event that has not its timer's last stamp is let go by. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { EndEvents } from "./kernel.js";
 
 /** Timers are named as in `EndTimer`. */

@@ -1,5 +1,5 @@
 /** TCP as the room's other files see it. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { HostId, PathModel } from "../model.js";
 
 /** Why a connection is over, as seen by one end. */

@@ -1,5 +1,5 @@
 /** How much a sender may have on its way: slow start, counted in rounds of one round trip each instead of acknowledgements. */
-import type { Micros } from "../../units/time.js";
+import type { Micros } from "../../base/units/time.js";
 
 /** Bytes in one packet: an Ethernet frame's 1500 less the headers with time stamps. */
 const SEGMENT_BYTES = 1448;

@@ -3,9 +3,9 @@
  * dense node id, private to this file.
  */
 
-import type { Labels } from "../../api/objects.js";
-import { assert } from "../../assert.js";
-import { withLength } from "../../units/columns.js";
+import { assert } from "../../base/assert.js";
+import { withLength } from "../../base/units/columns.js";
+import type { Labels } from "../../kube/api/objects.js";
 import { ImageStates } from "./images.js";
 import { ListedNodes } from "./listed-nodes.js";
 import type { CompiledNode } from "./node.js";

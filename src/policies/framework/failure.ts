@@ -1,5 +1,5 @@
 /** Why no node was found: the rejections by node, and kube-scheduler's text (framework.FitError). */
-import { sortTexts } from "../../units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import { RejectionTally } from "./tally.js";
 import type { Rejection } from "./types.js";
 

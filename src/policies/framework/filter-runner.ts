@@ -1,6 +1,6 @@
 /** PreFilter and Filter of one profile, with nominated pods counted as kube-scheduler counts them. */
-import { assert } from "../../assert.js";
-import { ClusterGroups } from "../grouped/cluster-groups.js";
+import { assert } from "../../base/assert.js";
+import { ClusterGroups } from "../fast/cluster-groups.js";
 import type { BaseView, SchedulerCache } from "./cache.js";
 import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";

@@ -1,5 +1,5 @@
 /** The filters of a profile by themselves, for those who ask what fits without scheduling anything. */
-import { present } from "../../assert.js";
+import { present } from "../../base/assert.js";
 import type { SchedulerCache } from "./cache.js";
 import { FilterRunner } from "./filter-runner.js";
 import { Nominator } from "./nominator.js";

@@ -3,10 +3,10 @@
  * of the host, as pkg/scheduler/schedule_one.go of v1.34 with parallelism 1. It decides and changes nothing but its
  * own rotating start index and the plugins' memory (Reserve); binding, nominating and evicting are the caller's.
  */
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
-import { GroupedScan, SEARCH_FROM_NODES } from "../grouped/grouped-scan.js";
-import type { Sample } from "../grouped/sample-window.js";
+import { GroupedScan, SEARCH_FROM_NODES } from "../fast/grouped-scan.js";
+import type { Sample } from "../fast/sample-window.js";
 import type { SchedulerCache } from "./cache.js";
 import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
 import { leftOutBy } from "./failure.js";

@@ -1,6 +1,6 @@
-import type { Labels } from "../../api/objects.js";
-import { labelOf } from "../../api/selectors.js";
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import type { Labels } from "../../kube/api/objects.js";
+import { labelOf } from "../../kube/api/selectors.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
 /**

@@ -1,4 +1,4 @@
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import { UsedPorts } from "./ports.js";
 import type { HostPort, PodInfo, PodShape } from "./types.js";
 

@@ -2,8 +2,13 @@
  * Node selectors and node affinity compiled to predicates (k8s.io/component-helpers/scheduling/corev1/nodeaffinity).
  */
 
-import type { Labels, NodeAffinity, NodeSelectorRequirement, NodeSelectorTerm } from "../../api/objects.js";
-import { compileMatchLabels, labelOf } from "../../api/selectors.js";
+import type {
+  Labels,
+  NodeAffinity,
+  NodeSelectorRequirement,
+  NodeSelectorTerm,
+} from "../../kube/api/objects.js";
+import { compileMatchLabels, labelOf } from "../../kube/api/selectors.js";
 import type { NodeInfo } from "./types.js";
 
 export type NodePredicate = (node: NodeInfo) => boolean;

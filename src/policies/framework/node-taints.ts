@@ -1,5 +1,5 @@
 /** When an update of a node is an event of its taints. */
-import type { Taint } from "../../api/objects.js";
+import type { Taint } from "../../kube/api/objects.js";
 import type { NodeInfo } from "./types.js";
 
 /**

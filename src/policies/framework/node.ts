@@ -1,5 +1,5 @@
-import type { Node } from "../../api/objects.js";
-import { milliValue, wholeValue } from "../../units/quantity.js";
+import { milliValue, wholeValue } from "../../base/units/quantity.js";
+import type { Node } from "../../kube/api/objects.js";
 import type { ResourceTable } from "./resources.js";
 import { isCountedResource } from "./resources.js";
 import type { NodeInfo } from "./types.js";

@@ -1,5 +1,5 @@
 /** A view that shadows another, for dry runs: only the nodes it touches are copied, and their lists of pods only for who reads them. */
-import type { Labels } from "../../api/objects.js";
+import type { Labels } from "../../kube/api/objects.js";
 import type { BaseView } from "./cache.js";
 import type { NodePods } from "./node-pods.js";
 import type { HostPort, NodeInfo, OverlayView, PodInfo, ResourceIds } from "./types.js";

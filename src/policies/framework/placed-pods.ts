@@ -2,8 +2,8 @@
  * Which pods are on which node, in one column: among a million pods each object on the way from a node to its pods is a
  * wait for memory. The lists that plugins read are made when one asks, and hold until the node's pods change.
  */
-import { assert } from "../../assert.js";
-import { withLength } from "../../units/columns.js";
+import { assert } from "../../base/assert.js";
+import { withLength } from "../../base/units/columns.js";
 import { NodePods } from "./node-pods.js";
 import { UsedPorts } from "./ports.js";
 import type { PodInfo } from "./types.js";

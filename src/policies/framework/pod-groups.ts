@@ -1,5 +1,5 @@
 /** Which PodGroup a pod belongs to, by its label, as scheduler-plugins has it (util.PodGroupLabel). */
-import type { KubernetesObject, Labels } from "../../api/objects.js";
+import type { KubernetesObject, Labels } from "../../kube/api/objects.js";
 import type { PodGroupInfo } from "./types.js";
 
 const LABEL = "scheduling.x-k8s.io/pod-group";

@@ -2,8 +2,9 @@
  * What a pod asks for (k8s.io/component-helpers/resource.PodRequests): exact sums and maxima over containers, init
  * steps and sidecars, pod-level amounts, overhead. Amounts are in nano-units until they are rounded up at the end.
  */
-import type { Container, PodSpec } from "../../api/objects.js";
-import { fromMilli, fromWhole, milliValue, type Quantity, wholeValue } from "../../units/quantity.js";
+
+import { fromMilli, fromWhole, milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
+import type { Container, PodSpec } from "../../kube/api/objects.js";
 
 /** Amounts by resource name. */
 export type Requests = ReadonlyMap<string, Quantity>;

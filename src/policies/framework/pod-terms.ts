@@ -5,8 +5,8 @@ import type {
   Labels,
   PodAffinityTerm,
   TopologySpreadConstraint,
-} from "../../api/objects.js";
-import { compileLabelSelector, isEmptySelector, labelOf, neededLabels } from "../../api/selectors.js";
+} from "../../kube/api/objects.js";
+import { compileLabelSelector, isEmptySelector, labelOf, neededLabels } from "../../kube/api/selectors.js";
 import type { AffinityTerm, SpreadConstraint } from "./types.js";
 
 /** Whose terms they are. */

@@ -1,6 +1,6 @@
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { CountedDraws } from "../../engine/random.js";
-import { DryRunShortcuts, NO_SHORTCUTS, type Shortcuts } from "../grouped/dry-run-shortcuts.js";
+import { DryRunShortcuts, NO_SHORTCUTS, type Shortcuts } from "../fast/dry-run-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import {
   failureText,

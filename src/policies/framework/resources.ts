@@ -1,4 +1,4 @@
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { ResourceIds } from "./types.js";
 import { CPU, EPHEMERAL_STORAGE, MEMORY } from "./types.js";
 

@@ -1,5 +1,5 @@
-import { withLength } from "../../units/columns.js";
-import { orEmpty } from "../../units/lists.js";
+import { withLength } from "../../base/units/columns.js";
+import { orEmpty } from "../../base/units/lists.js";
 import { ShapeMemory } from "./shape-memory.js";
 import { CPU, MEMORY, type PodShape } from "./types.js";
 

@@ -1,7 +1,7 @@
-import type { Labels, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../api/objects.js";
-import { sidecarsOf } from "../../api/pods.js";
-import { orEmpty } from "../../units/lists.js";
-import { milliValue } from "../../units/quantity.js";
+import { orEmpty } from "../../base/units/lists.js";
+import { milliValue } from "../../base/units/quantity.js";
+import type { Labels, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../kube/api/objects.js";
+import { sidecarsOf } from "../../kube/api/pods.js";
 import {
   compilePreferredNodeAffinity,
   compileRequiredNodeAffinity,

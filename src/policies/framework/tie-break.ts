@@ -1,5 +1,5 @@
 import type { CountedDraws } from "../../engine/random.js";
-import type { EquallyGood } from "../grouped/winners.js";
+import type { EquallyGood } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import { podNumber } from "./pod-number.js";
 import type { PodInfo, ProfileSpec } from "./types.js";

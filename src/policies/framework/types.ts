@@ -3,6 +3,8 @@
  * semantics are those of kube-scheduler v1.34 (k8s.io/kube-scheduler/framework); nothing here knows about clocks,
  * queues or API servers.
  */
+
+import type { RandomStreams } from "../../engine/random.js";
 import type {
   ContainerImage,
   InTreeDisk,
@@ -10,15 +12,14 @@ import type {
   Taint,
   Toleration,
   TopologySpreadConstraint,
-} from "../../api/objects.js";
-import type { RandomStreams } from "../../engine/random.js";
-import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
-import type { NodeCounts } from "../grouped/node-counts.js";
-import type { PodClass } from "../grouped/pod-class.js";
-import type { WorthTerms } from "../grouped/resource-worth.js";
-import type { Lacking } from "../grouped/room-counts.js";
-import type { Deduction } from "../grouped/winners.js";
+} from "../../kube/api/objects.js";
+import type { ClusterGroups } from "../fast/cluster-groups.js";
+import type { FeasibleNodes } from "../fast/feasible-nodes.js";
+import type { NodeCounts } from "../fast/node-counts.js";
+import type { PodClass } from "../fast/pod-class.js";
+import type { WorthTerms } from "../fast/resource-worth.js";
+import type { Lacking } from "../fast/room-counts.js";
+import type { Deduction } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import type { RejectionTally } from "./tally.js";
 import type { VolumesView } from "./volumes.js";

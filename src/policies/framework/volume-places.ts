@@ -1,5 +1,5 @@
 /** What a persistent volume's node affinity says of the nodes that it reaches, without a look at any. */
-import type { NodeSelectorTerm } from "../../api/objects.js";
+import type { NodeSelectorTerm } from "../../kube/api/objects.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 
 /** A label that a node may have. */

@@ -2,6 +2,8 @@
  * The volume objects that decisions look at: claims, volumes, storage classes, and what CSI drivers say of nodes. One
  * table may serve several caches (one a leader), as the API server's objects do.
  */
+
+import { HeadedMap } from "../../base/units/headed-map.js";
 import type {
   ClaimTemplate,
   CSIDriver,
@@ -15,9 +17,8 @@ import type {
   StorageClass,
   VolumeAttachment,
   VolumeObject,
-} from "../../api/objects.js";
-import { compileLabelSelector, labelOf } from "../../api/selectors.js";
-import { HeadedMap } from "../../units/headed-map.js";
+} from "../../kube/api/objects.js";
+import { compileLabelSelector, labelOf } from "../../kube/api/selectors.js";
 import { compileNodeSelectorTerms, labelsAskedBy } from "./node-selector.js";
 import type { NodeInfo, PodVolume } from "./types.js";
 import { type Pin, PlacesOfClass, pinsOf } from "./volume-places.js";

@@ -1,5 +1,5 @@
-import type { Labels } from "../../api/objects.js";
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
+import type { Labels } from "../../kube/api/objects.js";
 import type {
   AffinityTerm,
   NodeInfo,

@@ -1,4 +1,4 @@
-import type { Labels } from "../../api/objects.js";
+import type { Labels } from "../../kube/api/objects.js";
 import type { AffinityTerm, PodShape, SchedulerView } from "../framework/types.js";
 import type { TopologyDomains } from "./topology-domains.js";
 

@@ -1,3 +1,5 @@
+import type { ClusterGroups } from "../fast/cluster-groups.js";
+import type { FeasibleNodes } from "../fast/feasible-nodes.js";
 import type {
   GroupedRule,
   NodeInfo,
@@ -7,8 +9,6 @@ import type {
   SchedulerView,
 } from "../framework/types.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
-import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 
 const MEBIBYTE = 1024 * 1024;
 /** Below this, images do not matter (imagelocality.minThreshold). */

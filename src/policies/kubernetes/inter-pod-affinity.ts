@@ -1,4 +1,5 @@
 import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, type InterPodAffinityArgs } from "../args.js";
+import { AffinityGroups } from "../fast/plugins/affinity-groups.js";
 import { SKIP } from "../framework/skip.js";
 import type {
   AffinityTerm,
@@ -15,7 +16,6 @@ import {
   filterAffinity,
   updateAffinity,
 } from "./affinity-filter.js";
-import { AffinityGroups } from "./affinity-groups.js";
 import { PodRecords } from "./affinity-records.js";
 import {
   type AffinityScoreState,

@@ -1,9 +1,9 @@
 import { argsOr, DEFAULT_BALANCED_ALLOCATION_ARGS } from "../args.js";
+import { BalanceGroups } from "../fast/plugins/resource-groups.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, SchedulerView } from "../framework/types.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
 import { type ScoredResource, scoredResources } from "./allocation.js";
-import { BalanceGroups } from "./resource-groups.js";
 
 const NAME = "NodeResourcesBalancedAllocation";
 

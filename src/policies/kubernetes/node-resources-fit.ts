@@ -1,4 +1,5 @@
 import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS, type NodeResourcesFitArgs } from "../args.js";
+import { FitGroups } from "../fast/plugins/resource-groups.js";
 import { isExtendedResource } from "../framework/resources.js";
 import type {
   EventNode,
@@ -13,7 +14,6 @@ import { CPU, MEMORY } from "../framework/types.js";
 import { type ScoredResource, scoredResources } from "./allocation.js";
 import { scorerOf } from "./fit-scorers.js";
 import { type FitState, insufficient, MOST_MEMORABLE, TOO_MANY_PODS } from "./fit-state.js";
-import { FitGroups } from "./resource-groups.js";
 
 const NAME = "NodeResourcesFit";
 

@@ -1,6 +1,6 @@
-import type { Taint } from "../../api/objects.js";
-import { isTolerated } from "../../api/tolerations.js";
-import { TAINT_UNSCHEDULABLE } from "../../api/well-known.js";
+import type { Taint } from "../../kube/api/objects.js";
+import { isTolerated } from "../../kube/api/tolerations.js";
+import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
 import type { PluginFactory, Rejection } from "../framework/types.js";
 
 const TAINT: Taint = { key: TAINT_UNSCHEDULABLE, value: "", effect: "NoSchedule" };

@@ -1,11 +1,11 @@
-import { driverOf, handleOf } from "../../api/migrated-volumes.js";
-import type { InTreeDisk, PersistentVolumeClaim } from "../../api/objects.js";
+import { driverOf, handleOf } from "../../kube/api/migrated-volumes.js";
+import type { InTreeDisk, PersistentVolumeClaim } from "../../kube/api/objects.js";
+import type { ClusterGroups } from "../fast/cluster-groups.js";
+import { type NodesApart, withVolumeRule } from "../fast/plugins/volume-groups.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
-import type { ClusterGroups } from "../grouped/cluster-groups.js";
 import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.js";
-import { type NodesApart, withVolumeRule } from "./volume-groups.js";
 import { VolumeNodes } from "./volume-nodes.js";
 
 const NAME = "NodeVolumeLimits";

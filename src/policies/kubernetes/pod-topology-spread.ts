@@ -1,9 +1,9 @@
 import { argsOr, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS, type PodTopologySpreadArgs } from "../args.js";
+import { SpreadGroups } from "../fast/plugins/spread-groups.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory } from "../framework/types.js";
 import { SpreadTasks } from "./spread-constraints.js";
 import { cloneHard, countHard, filterHard, type SpreadState, updateHard } from "./spread-filter.js";
-import { SpreadGroups } from "./spread-groups.js";
 import { mayRebalance } from "./spread-hint.js";
 import { countSoft, normalizeSoft, type SpreadScoreState, scoreSoft } from "./spread-score.js";
 import { TopologyDomains } from "./topology-domains.js";

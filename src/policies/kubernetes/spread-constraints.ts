@@ -1,5 +1,5 @@
-import type { Taint, Toleration } from "../../api/objects.js";
-import { isTolerated } from "../../api/tolerations.js";
+import type { Taint, Toleration } from "../../kube/api/objects.js";
+import { isTolerated } from "../../kube/api/tolerations.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../topology/topology.js";
 import type { PodTopologySpreadArgs } from "../args.js";
 import { ShapeMemory } from "../framework/shape-memory.js";

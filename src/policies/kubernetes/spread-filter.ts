@@ -1,4 +1,4 @@
-import { assert } from "../../assert.js";
+import { assert } from "../../base/assert.js";
 import type { PodInfo, Rejection, SchedulerView } from "../framework/types.js";
 import {
   type CountedConstraint,

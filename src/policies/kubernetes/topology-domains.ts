@@ -1,4 +1,4 @@
-import { labelOf } from "../../api/selectors.js";
+import { labelOf } from "../../kube/api/selectors.js";
 import type { NodeInfo } from "../framework/types.js";
 
 /**

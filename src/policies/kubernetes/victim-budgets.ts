@@ -1,4 +1,4 @@
-import { SelectorIndex } from "../../api/selector-index.js";
+import { SelectorIndex } from "../../kube/api/selector-index.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { DisruptionBudget, PodInfo, PodShape } from "../framework/types.js";
 

@@ -1,8 +1,9 @@
-import type { PersistentVolumeClaim, StorageClass } from "../../api/objects.js";
+import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/objects.js";
+import { apartForClaims } from "../fast/plugins/volume-binding-groups.js";
+import { withVolumeRule } from "../fast/plugins/volume-groups.js";
 import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
-import { apartForClaims } from "./volume-binding-groups.js";
 import {
   claimsOf,
   classOf,
@@ -16,7 +17,6 @@ import {
   volumesKeptFor,
   whyNotOwned,
 } from "./volume-claims.js";
-import { withVolumeRule } from "./volume-groups.js";
 import { VerdictsByClaims } from "./volume-verdicts.js";
 
 const NAME = "VolumeBinding";

@@ -1,6 +1,6 @@
 /** Claims of a pod as the volume plugins look them up, and which persistent volume would suit one. */
-import type { PersistentVolume, PersistentVolumeClaim } from "../../api/objects.js";
-import { compileLabelSelector } from "../../api/selectors.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../kube/api/objects.js";
+import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { NodeInfo, PodInfo, PodVolume } from "../framework/types.js";
 import { claimNameOf, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
 

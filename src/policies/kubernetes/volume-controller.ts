@@ -3,16 +3,17 @@
  * and after it those that the scheduler asks for in Reserve and PreBind, with the provisioner's part. Upstream the API
  * writes and the wait for the provisioner (at most bindTimeoutSeconds, 600) lie between.
  */
-import { driverOf } from "../../api/migrated-volumes.js";
+
+import { assert } from "../../base/assert.js";
+import { driverOf } from "../../kube/api/migrated-volumes.js";
 import type {
   NodeSelectorTerm,
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
-} from "../../api/objects.js";
-import { labelOf } from "../../api/selectors.js";
-import { LABEL_ZONE } from "../../api/well-known.js";
-import { assert } from "../../assert.js";
+} from "../../kube/api/objects.js";
+import { labelOf } from "../../kube/api/selectors.js";
+import { LABEL_ZONE } from "../../kube/api/well-known.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
 import type { VolumeInfo, VolumesView, VolumeTable } from "../framework/volumes.js";
 import { findPodVolumes, sortOut } from "./volume-binding.js";

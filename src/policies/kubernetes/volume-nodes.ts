@@ -1,10 +1,10 @@
 /** The lists of live nodes by which the volume plugins say whom no sample of a group stands for. Kept from the first such pod on. */
-import { labelOf } from "../../api/selectors.js";
+import { labelOf } from "../../kube/api/selectors.js";
+import { NodeCounts } from "../fast/node-counts.js";
+import { Slabs } from "../fast/slabs.js";
 import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
 import type { Pin } from "../framework/volume-places.js";
-import { NodeCounts } from "../grouped/node-counts.js";
-import { Slabs } from "../grouped/slabs.js";
 
 /** A label with fewer nodes to a value than this makes no groups that are worth having. */
 const NODES_A_VALUE = 4;

@@ -1,4 +1,4 @@
-import type { InTreeDisk } from "../../api/objects.js";
+import type { InTreeDisk } from "../../kube/api/objects.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import { followPods } from "../framework/follow-pods.js";
 import { SKIP } from "../framework/skip.js";

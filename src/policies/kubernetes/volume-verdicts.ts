@@ -2,10 +2,11 @@
  * What VolumeBinding has said of each node to claims that ask for the same. With volumes on the nodes' own disks no node stands for
  * another, but few have changed since the last such pod.
  */
+
+import type { Recall } from "../fast/plugins/volume-groups.js";
 import type { Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
 import { classOf, type PodClaims, SELECTED_NODE } from "./volume-claims.js";
-import type { Recall } from "./volume-groups.js";
 import type { VolumeNodes } from "./volume-nodes.js";
 
 /** Where claims are of more kinds than this, all is forgotten now and then. */

@@ -1,6 +1,6 @@
-import type { PersistentVolume } from "../../api/objects.js";
-import { labelOf } from "../../api/selectors.js";
-import { LABEL_REGION, LABEL_REGION_BETA, LABEL_ZONE, LABEL_ZONE_BETA } from "../../api/well-known.js";
+import type { PersistentVolume } from "../../kube/api/objects.js";
+import { labelOf } from "../../kube/api/selectors.js";
+import { LABEL_REGION, LABEL_REGION_BETA, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
 import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";

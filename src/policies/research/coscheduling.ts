@@ -1,4 +1,4 @@
-import { present } from "../../assert.js";
+import { present } from "../../base/assert.js";
 import { followPods } from "../framework/follow-pods.js";
 import type { PluginFactory, PodInfo, QueuedPod } from "../framework/types.js";
 

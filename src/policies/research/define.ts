@@ -1,9 +1,10 @@
 /** How policies of the research shelf are made: as a user's own, and with a rule for many nodes at once. */
+
+import type { ClusterGroups } from "../fast/cluster-groups.js";
+import type { FeasibleNodes } from "../fast/feasible-nodes.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import { normalize } from "../framework/normalize.js";
 import type { GroupedRule, Plugin, PluginContext, PluginFactory, PodInfo } from "../framework/types.js";
-import type { ClusterGroups } from "../grouped/cluster-groups.js";
-import type { FeasibleNodes } from "../grouped/feasible-nodes.js";
 import { definePolicy, type PolicyDefinition, type PolicyRules } from "../policy.js";
 
 export interface ResearchRules extends PolicyRules {

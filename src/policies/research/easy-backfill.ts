@@ -1,4 +1,4 @@
-import { present } from "../../assert.js";
+import { present } from "../../base/assert.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { PluginFactory, PodInfo, QueuedPod, Rejection, SchedulerView } from "../framework/types.js";
 

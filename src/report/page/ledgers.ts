@@ -1,6 +1,6 @@
 /** Each recovery as a waterfall: a bar a stage, beginning where the one before ended. */
 import * as Plot from "@observablehq/plot";
-import { CAPACITY_STAGES, USER_STAGES } from "../../metrics/ledgers.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/ledgers.js";
 import type { LedgerPicture, PageData } from "../page-data.js";
 import { colourOf, element, TRANSPARENT } from "./colours.js";
 import { timeText, timeTicks } from "./time.js";

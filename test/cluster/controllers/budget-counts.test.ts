@@ -1,12 +1,12 @@
 /** The pods under each disruption budget as they are counted, beside a walk over all pods. */
 import { expect, it } from "vitest";
-import type { KubernetesObject, LabelSelector } from "../../../src/api/objects.js";
-import { isTerminal } from "../../../src/api/pods.js";
-import { compileLabelSelector } from "../../../src/api/selectors.js";
+import { SECOND } from "../../../src/base/units/time.js";
 import { isTerminating } from "../../../src/cluster/controllers/pods.js";
-import type { PodRecord } from "../../../src/cluster/records.js";
+import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { SECOND } from "../../../src/units/time.js";
+import type { KubernetesObject, LabelSelector } from "../../../src/kube/api/objects.js";
+import { isTerminal } from "../../../src/kube/api/pods.js";
+import { compileLabelSelector } from "../../../src/kube/api/selectors.js";
 import { deployment, Harness, metadata, statefulSet } from "../workload-harness.js";
 
 const SELECTORS: readonly (LabelSelector | undefined)[] = [

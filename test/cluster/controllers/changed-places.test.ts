@@ -1,14 +1,14 @@
 /** Controllers that look only at what has changed do what they would after a walk over all pods. */
 import { describe, expect, it } from "vitest";
-import { isTerminal } from "../../../src/api/pods.js";
+import type { Micros } from "../../../src/base/units/time.js";
 import { DaemonSetNodes, type Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
 import { JobPods } from "../../../src/cluster/controllers/job-pods.js";
 import { PodPlaces } from "../../../src/cluster/controllers/pod-places.js";
 import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
 import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
 import { type Action, StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
-import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/records.js";
-import type { Micros } from "../../../src/units/time.js";
+import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
+import { isTerminal } from "../../../src/kube/api/pods.js";
 import { daemonSet, job, replicaSet, statefulSet } from "../workload-harness.js";
 import { daemonSetByWalk } from "./daemon-set-walk.js";
 import { PLACES, RandomPods } from "./random-pods.js";

@@ -1,6 +1,6 @@
 /** A DaemonSet's sync as upstream writes it, by a walk over all nodes and pods: the twin of `DaemonSetNodes`. */
-import { resolveIntOrPercent } from "../../../src/api/int-or-percent.js";
-import { isTerminal } from "../../../src/api/pods.js";
+
+import type { Micros } from "../../../src/base/units/time.js";
 import type { Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
 import {
   maySurge,
@@ -9,8 +9,9 @@ import {
   type UpdateStep,
 } from "../../../src/cluster/controllers/daemon-set-update.js";
 import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
-import type { DaemonSetRecord, PodRecord } from "../../../src/cluster/records.js";
-import type { Micros } from "../../../src/units/time.js";
+import type { DaemonSetRecord, PodRecord } from "../../../src/cluster/store/records.js";
+import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
+import { isTerminal } from "../../../src/kube/api/pods.js";
 
 /** In the order of their oldest pods. */
 type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;

@@ -1,7 +1,7 @@
 /** The condition Progressing: when a roll-out counts as failed, and what becomes of it when somebody undoes it. */
 import { describe, expect, it } from "vitest";
+import { MINUTE } from "../../../src/base/units/time.js";
 import { progressAfter, type RolloutCounts } from "../../../src/cluster/controllers/deployment-progress.js";
-import { MINUTE } from "../../../src/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
 const counts = (updated: number, replicas: number, ready = replicas, available = ready): RolloutCounts => {

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { IntOrPercent } from "../../../src/api/objects.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { scaledSizes, shrinkOld } from "../../../src/cluster/controllers/deployment-sizes.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
-import type { DeploymentRecord, ReplicaSetRecord } from "../../../src/cluster/records.js";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/units/time.js";
+import type { DeploymentRecord, ReplicaSetRecord } from "../../../src/cluster/store/records.js";
+import type { IntOrPercent } from "../../../src/kube/api/objects.js";
 import { deployment, Harness, metadata, podTemplate, replicaSet } from "../workload-harness.js";
 
 function record(change: Partial<DeploymentRecord>): DeploymentRecord {

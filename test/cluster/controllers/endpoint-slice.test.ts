@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { KubernetesObject } from "../../../src/api/objects.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { disruptionBudgets } from "../../../src/cluster/controllers/pod-disruption-budget.js";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
+import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { deployment, Harness, metadata, service, statefulSet } from "../workload-harness.js";
 
 const OBJECTS = [service("web"), deployment("web", 3), deployment("other", 2)];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { Harness, job, podTemplate } from "../workload-harness.js";
 
 const ENDLESS = podTemplate("report", { restartPolicy: "Never" });

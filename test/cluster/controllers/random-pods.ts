@@ -1,11 +1,12 @@
 /** One workload's pods in a store, to which anything happens that the API allows, restores included. */
-import type { KubernetesObject } from "../../../src/api/objects.js";
-import type { PodController, PodRecord } from "../../../src/cluster/records.js";
-import type { ClusterStore } from "../../../src/cluster/store.js";
-import { StoreHistory } from "../../../src/cluster/store-history.js";
-import type { ApiWrite } from "../../../src/cluster/writes.js";
+
+import { type Micros, SECOND } from "../../../src/base/units/time.js";
+import { StoreHistory } from "../../../src/cluster/store/history.js";
+import type { PodController, PodRecord } from "../../../src/cluster/store/records.js";
+import type { ClusterStore } from "../../../src/cluster/store/store.js";
+import type { ApiWrite } from "../../../src/cluster/store/writes.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { type Micros, SECOND } from "../../../src/units/time.js";
+import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { Harness, podTemplate } from "../workload-harness.js";
 
 /** Nodes, and ordinals. */

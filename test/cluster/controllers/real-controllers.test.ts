@@ -1,10 +1,10 @@
 /** What the controllers of a real control plane do with workloads, and what ours do. real/record.ts has the stories told anew. */
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { disruptionBudgets, mayEvict } from "../../../src/cluster/controllers/pod-disruption-budget.js";
-import type { PodRecord } from "../../../src/cluster/records.js";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
-import { manifestOf } from "../../workload/api-server/cases.js";
-import { objectsOf } from "../../workload/helpers.js";
+import type { PodRecord } from "../../../src/cluster/store/records.js";
+import { manifestOf } from "../../kube/api-server/cases.js";
+import { objectsOf } from "../../kube/helpers.js";
 import { Harness } from "../workload-harness.js";
 import { answerOf, readBudgetCases } from "./real/budgets.js";
 import { type PodChange, readStories, type Stage, type Step, type Story, tell } from "./real/stories.js";

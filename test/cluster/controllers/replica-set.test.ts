@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { jobSurplus, replicaSetSurplus } from "../../../src/cluster/controllers/pod-ranking.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
-import type { PodRecord } from "../../../src/cluster/records.js";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/units/time.js";
+import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { Harness, podTemplate, replicaSet } from "../workload-harness.js";
 
 function active(harness: Harness): PodRecord[] {

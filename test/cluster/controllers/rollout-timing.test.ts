@@ -1,7 +1,7 @@
 /** As measured of a real control plane (docs/MODEL.md §9): waves, the controllers' 20 requests a second, roll-outs of 30 replicas. */
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
 import { deployment, Harness, type HarnessOptions } from "../workload-harness.js";
 
 // About what was measured of single steps (10 to 35 ms a request in pairs; reactions of 20 to 50 ms).

@@ -1,11 +1,12 @@
 /** A StatefulSet's sync as upstream writes it, by a walk over all ordinals: the twin of `StatefulSetOrdinals`. */
-import { resolveIntOrPercent } from "../../../src/api/int-or-percent.js";
-import type { IntOrPercent } from "../../../src/api/objects.js";
-import { isTerminal } from "../../../src/api/pods.js";
+
+import type { Micros } from "../../../src/base/units/time.js";
 import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
 import type { Action } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
-import type { PodRecord, StatefulSetRecord } from "../../../src/cluster/records.js";
-import type { Micros } from "../../../src/units/time.js";
+import type { PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
+import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
+import type { IntOrPercent } from "../../../src/kube/api/objects.js";
+import { isTerminal } from "../../../src/kube/api/pods.js";
 
 const WAIT: Action = { kind: "wait" };
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/units/time.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { Harness, statefulSet } from "../workload-harness.js";
 
 function alive(harness: Harness) {

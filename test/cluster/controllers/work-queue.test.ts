@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { EventRecorder } from "../../../src/cluster/controllers/event-recorder.js";
 import { Expectations } from "../../../src/cluster/controllers/expectations.js";
 import type { RequestOutcome } from "../../../src/cluster/core.js";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/units/time.js";
 import { constant, Harness } from "../workload-harness.js";
 
 type Done = (ok: boolean) => void;

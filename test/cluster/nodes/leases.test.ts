@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
 import { retryWaitUs } from "../../../src/cluster/api-servers/retry-backoff.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { SECOND } from "../../../src/units/time.js";
 import { NodeHarness } from "../node-harness.js";
 
 const RENEW_US = 10 * SECOND;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { constant, NodeHarness, tolerations } from "../node-harness.js";
 
 const UNREACHABLE_SCHEDULE = "node.kubernetes.io/unreachable:NoSchedule";

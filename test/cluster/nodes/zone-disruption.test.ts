@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
 import { EvictionBucket, EvictionQueue } from "../../../src/cluster/nodes/eviction-queue.js";
 import { disruptionChange, type ZoneState, zoneState } from "../../../src/cluster/nodes/zone-disruption.js";
-import { SECOND } from "../../../src/units/time.js";
 
 describe("the state of a zone", () => {
   it.each([

@@ -1,6 +1,6 @@
 /** Policies that say who is next and who has to wait, in whole clusters with every invariant after every event. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
 interface PodWords {

@@ -1,17 +1,17 @@
 /** The scheduler under an API whose every answer the test gives: what it assumes must follow what really happened. */
 import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
 import type { Api, ClusterCore, RequestOutcome } from "../../../src/cluster/core.js";
 import { Noise } from "../../../src/cluster/core.js";
 import { EVENT_NAMES, type EventName } from "../../../src/cluster/events.js";
-import { applyInitialObjects } from "../../../src/cluster/initial-objects.js";
 import type { Observer } from "../../../src/cluster/observer.js";
 import { Scheduler } from "../../../src/cluster/scheduler/scheduler.js";
-import { ClusterStore } from "../../../src/cluster/store.js";
-import type { ApiChange, ApiWrite } from "../../../src/cluster/writes.js";
+import { applyInitialObjects } from "../../../src/cluster/store/initial-objects.js";
+import { ClusterStore } from "../../../src/cluster/store/store.js";
+import type { ApiChange, ApiWrite } from "../../../src/cluster/store/writes.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { type Handlers, Simulation } from "../../../src/engine/simulation.js";
-import { shelfWith } from "../../../src/policies/shelf.js";
-import { SECOND } from "../../../src/units/time.js";
+import { shelfWith } from "../../../src/policies/registry.js";
 import { studyOf } from "../scenarios.js";
 
 interface Sent {

@@ -1,9 +1,9 @@
 /** The modelled cost of an attempt against the thresholds of kube-scheduler's performance tests, 5,000 nodes each. */
 import { describe, expect, it } from "vitest";
+import { parseDuration } from "../../../src/base/units/time.js";
 import { attemptCostUs } from "../../../src/cluster/scheduler/scheduling-cost.js";
 import type { Decision, PodShape } from "../../../src/policies/framework/types.js";
 import { SCHEDULER_DEFAULTS } from "../../../src/scenario/defaults.js";
-import { parseDuration } from "../../../src/units/time.js";
 
 const NODES = 5000;
 /** 50 − 5000/125 = 10 %. */

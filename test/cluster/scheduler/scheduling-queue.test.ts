@@ -1,14 +1,14 @@
 /** The scheduling queue: its constants one by one, and beside a slow, literal twin under random scripts. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { PodRecord } from "../../../src/cluster/records.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import {
   type QueueRules,
   SchedulingQueue,
   type WaitingPod,
 } from "../../../src/cluster/scheduler/scheduling-queue.js";
+import type { PodRecord } from "../../../src/cluster/store/records.js";
 import type { ClusterEvent, PodInfo, QueueEvent } from "../../../src/policies/framework/types.js";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/units/time.js";
 
 const LIMITS = {
   backoffInitialUs: SECOND,

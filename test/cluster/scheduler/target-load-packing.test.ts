@@ -1,6 +1,6 @@
 /** Packing by what pods really use, in a whole cluster with a metrics-server. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/units/time.js";
+import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
 const deployment = (name: string, replicas: number, cpu: string) => `

@@ -1,8 +1,8 @@
 /** Block volumes that follow their pods, by hand from pkg/controller/volume/attachdetach. Attaching takes 2 s, detaching 1 s. */
 import { describe, expect, it } from "vitest";
-import type { KubernetesObject, PodSpec } from "../../../src/api/objects.js";
+import { SECOND } from "../../../src/base/units/time.js";
 import { AttachableVolumes } from "../../../src/cluster/volumes/attachable.js";
-import { SECOND } from "../../../src/units/time.js";
+import type { KubernetesObject, PodSpec } from "../../../src/kube/api/objects.js";
 import { NodeHarness } from "../node-harness.js";
 
 const meta = (name: string, namespace = "") => ({

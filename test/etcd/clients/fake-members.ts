@@ -2,6 +2,8 @@
  * A network with one delay and members that obey a script: what the clients are tested with, so that a failure here is
  * theirs alone.
  */
+
+import type { Micros } from "../../../src/base/units/time.js";
 import { Simulation } from "../../../src/engine/simulation.js";
 import { SlotTable } from "../../../src/engine/slots.js";
 import { ClientHost } from "../../../src/etcd/clients/client.js";
@@ -9,7 +11,6 @@ import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.js";
 import type { HostId } from "../../../src/etcd/model.js";
 import type { ClientMessage, Outcome, Request, Response, WatchResponse } from "../../../src/etcd/requests.js";
 import type { CloseReason, Network, Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
-import type { Micros } from "../../../src/units/time.js";
 
 export const DELAY_US: Micros = 1000;
 

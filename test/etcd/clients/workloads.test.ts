@@ -1,9 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { type ClientRecord, History, outcomeClass } from "../../../src/etcd/clients/client-record.js";
-import { LeaseHolder } from "../../../src/etcd/clients/lease-holder.js";
-import { MixedClient } from "../../../src/etcd/clients/mixed-client.js";
-import { Watcher } from "../../../src/etcd/clients/watcher.js";
 import {
   ConcurrentWriters,
   LatencyProbe,
@@ -12,6 +9,9 @@ import {
   SequentialReader,
 } from "../../../src/etcd/clients/workloads.js";
 import type { ErrorCode, Request } from "../../../src/etcd/requests.js";
+import { LeaseHolder } from "../../../tools/fuzz/clients/lease-holder.js";
+import { MixedClient } from "../../../tools/fuzz/clients/mixed-client.js";
+import { Watcher } from "../../../tools/fuzz/clients/watcher.js";
 import { type Behaviour, DELAY_US, FakeWorld, obliging, plainOutcome } from "./fake-members.js";
 
 const SECOND = 1_000_000;

@@ -1,7 +1,7 @@
 /** Linearizable reads by rounds (etcd 3.5: linearizableReadLoop), with an answer to a round where the test gives one. */
 import { describe, expect, it } from "vitest";
+import { MILLISECOND as MS, SECOND as S } from "../../../src/base/units/time.js";
 import { ReadLoop } from "../../../src/etcd/member/read-loop.js";
-import { MILLISECOND as MS, SECOND as S } from "../../../src/units/time.js";
 
 const TIMEOUT_US = 7 * S;
 

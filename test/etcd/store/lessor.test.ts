@@ -1,9 +1,9 @@
 /** Leases: their times, who knows them, and what goes with them. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { HOUR, MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { LEASE_REVOKE_RATE, Lessor, minLeaseTtl } from "../../../src/etcd/store/lessor.js";
 import { Store } from "../../../src/etcd/store/store.js";
-import { HOUR, MILLISECOND, SECOND } from "../../../src/units/time.js";
 
 const TIMERS = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND };
 const MODEL = { ...TIMERS, quotaBytes: 0 };

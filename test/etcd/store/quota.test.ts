@@ -1,8 +1,8 @@
 /** The size of a member's database, its quota and the alarm. */
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import type { LoggedRequest, Outcome } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
 import { NO_SPACE } from "./naive-store.js";
 
 const MEBIBYTE = 1024 * 1024;

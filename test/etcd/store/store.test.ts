@@ -1,10 +1,10 @@
 /** The key space and its requests, against an obvious twin and as cases. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { isReadOnlyTxn, isSerializableTxn, refusalOf } from "../../../src/etcd/member/request-checks.js";
 import type { KeyValue, LoggedRequest, Outcome, Request } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
 import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE } from "./naive-store.js";
 
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };

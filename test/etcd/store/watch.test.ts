@@ -1,11 +1,11 @@
 /** Watches: everything of a range from a revision on, once, in order, whole revisions. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { refusalOf } from "../../../src/etcd/member/request-checks.js";
 import type { LoggedRequest, WatchEvent, WatchRequest } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
 import { type WatchDelivery, WatchHub } from "../../../src/etcd/store/watch.js";
-import { MILLISECOND, SECOND } from "../../../src/units/time.js";
 import { anyRequest, NaiveStore } from "./naive-store.js";
 
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };

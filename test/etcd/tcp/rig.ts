@@ -1,4 +1,6 @@
 /** Hosts, lines and processes that write down what they hear, for the tests of connections. */
+
+import type { Variate } from "../../../src/base/units/variate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { Simulation } from "../../../src/engine/simulation.js";
 import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.js";
@@ -6,7 +8,6 @@ import type { HostModel, PathModel } from "../../../src/etcd/model.js";
 import { PeerTimers } from "../../../src/etcd/peers/timers.js";
 import { TcpNetwork } from "../../../src/etcd/tcp/tcp.js";
 import type { CloseReason, Listener, Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
-import type { Variate } from "../../../src/units/variate.js";
 
 export const MS = 1000;
 

@@ -1,5 +1,5 @@
 /** The policies that FGD was compared with (Weng et al., USENIX ATC'23), as published, with their choice of card. */
-import { GPU_MILLI_PER_GPU } from "../../../api/well-known.js";
+import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import { type GpuNode, holdingOf, leastFreeCards } from "./cards.js";
 import type { GpuDemand } from "./demand.js";
 import { defineGpuPolicy } from "./gpu-policy.js";

@@ -2,7 +2,7 @@
  * Which card of a node holds which pod. Kubernetes counts GPUs of a node as one amount; a share of a GPU has to fit on a
  * single card. Pods that somebody else placed are put on cards by the same rule when they are first seen.
  */
-import { GPU_MILLI, GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../api/well-known.js";
+import { GPU_MILLI, GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../kube/api/well-known.js";
 import type { NodeInfo, PodInfo, SchedulerView } from "../../framework/types.js";
 import { CPU } from "../../framework/types.js";
 import type { GpuDemand, GpuDemands } from "./demand.js";

@@ -1,5 +1,5 @@
 /** What a pod wants of GPUs, read off its request for thousandths of a GPU. */
-import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../../api/well-known.js";
+import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import type { PodShape, ResourceIds } from "../../framework/types.js";
 import { CPU } from "../../framework/types.js";
 

@@ -1,4 +1,4 @@
-import { GPU_MILLI_PER_GPU } from "../../../api/well-known.js";
+import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import { type GpuNode, leastFreeCards } from "./cards.js";
 import type { GpuDemand } from "./demand.js";
 import { Fragmentation, type GpuFree } from "./fragmentation.js";

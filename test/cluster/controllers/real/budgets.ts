@@ -1,6 +1,6 @@
 /** Cases of budgets.txt: a disruption budget over the pods of a Deployment, some of which are not ready. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { type Manifest, manifestOf } from "../../../workload/api-server/cases.js";
+import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
 
 const FILE = new URL("budgets.txt", import.meta.url);
 

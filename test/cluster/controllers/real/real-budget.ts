@@ -1,5 +1,5 @@
 /** A disruption budget on a real control plane, and whom its eviction API would let go. */
-import { manifestOf } from "../../../workload/api-server/cases.js";
+import { manifestOf } from "../../../kube/api-server/cases.js";
 import { answerOf, type BudgetCase } from "./budgets.js";
 import { type Nodes, send } from "./player.js";
 

@@ -1,5 +1,5 @@
 /** A workload on a real control plane. */
-import type { Manifest } from "../../../workload/api-server/cases.js";
+import type { Manifest } from "../../../kube/api-server/cases.js";
 import { type Nodes, send } from "./player.js";
 import type { PodChange, Stage, Step } from "./stories.js";
 

@@ -1,6 +1,6 @@
 /** Stories of workloads: what is done to them, and the rounds in which their controllers make and delete pods. */
 import { readFileSync } from "node:fs";
-import { type Manifest, manifestOf } from "../../../workload/api-server/cases.js";
+import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
 
 export const STORIES = new URL("stories.txt", import.meta.url);
 

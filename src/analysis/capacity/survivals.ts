@@ -1,0 +1,36 @@
+/** What may be lost while everything has to keep running. */
+import type { Node } from "../../kube/api/objects.js";
+import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
+
+/** Any one node, rack, centre or site. */
+export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite"] as const;
+export type Survival = (typeof SURVIVALS)[number];
+
+export interface Loss {
+  /** `centre north`, `rack north-r1`, `node north-web-0`, `site metro` */
+  readonly name: string;
+  readonly scope: "node" | "rack" | "centre" | "site";
+  readonly of: string;
+  /** Names of the nodes that lose their power. */
+  readonly nodes: readonly string[];
+}
+
+const LABELS = { anyRack: LABEL_RACK, anyCentre: LABEL_ZONE, anySite: LABEL_REGION } as const;
+const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
+
+/** Every single loss, the widest kinds first; what all nodes share cannot be survived and is left in all the same. */
+export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): Loss[] {
+  const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));
+  return kinds.flatMap((kind) => {
+    const scope = SCOPES[kind];
+    const groups = new Map<string, string[]>();
+    for (const { metadata } of nodes) {
+      const of = kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]];
+      if (of === undefined) continue;
+      const group = groups.get(of);
+      if (group === undefined) groups.set(of, [metadata.name]);
+      else group.push(metadata.name);
+    }
+    return Array.from(groups, ([of, names]): Loss => ({ name: `${scope} ${of}`, scope, of, nodes: names }));
+  });
+}

@@ -1,0 +1,90 @@
+/** A scenario with other nodes and one loss in place of its failures: what a plan's proofs play. */
+import type { PlanWritten, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { Counts } from "./estate.js";
+import type { Loss } from "./survivals.js";
+
+type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
+
+/** With so many nodes in the pools; machine types of `spec.plan` take the place of what the pools say. */
+export function withCounts(scenario: Scenario, counts: Counts): Scenario {
+  const { spec } = scenario;
+  const centreOf = (centre: Centre): Centre => {
+    const pools = (centre.nodePools ?? []).map((pool) => {
+      const key = `${centre.name}/${pool.name}`;
+      const machine = machineOf(spec.plan, key);
+      const count = counts[key] ?? pool.count;
+      return { ...pool, count, ...(machine === undefined ? {} : { allocatable: machine.allocatable }) };
+    });
+    const known = new Set(pools.map(({ name }) => name));
+    const added = Object.entries(counts).flatMap(([key, count]) => {
+      const [where, name = ""] = key.split("/");
+      const machine = machineOf(spec.plan, key);
+      if (where !== centre.name || known.has(name) || machine === undefined) return [];
+      return [{ name, count, allocatable: machine.allocatable }];
+    });
+    return { ...centre, nodePools: [...pools, ...added] };
+  };
+  const sites = (spec.topology?.sites ?? []).map((site) => ({
+    ...site,
+    centres: site.centres.map(centreOf),
+  }));
+  return { ...scenario, spec: { ...spec, topology: { ...spec.topology, sites } } };
+}
+
+export function machineOf(plan: PlanWritten | undefined, pool: string) {
+  return plan?.machines?.[plan.pools?.[pool]?.machine ?? ""];
+}
+
+/** How long after the loss a run has to go on: unreachable after 50 s, evicted 300 s later, and time to start. */
+const AFTER_US = 12 * 60_000_000;
+
+/** The loss alone, of the power, a while after the warm-up; `undefined`: nothing fails. Times in µs. */
+export function withLoss(
+  scenario: Scenario,
+  loss: Loss | undefined,
+  { warmUpUs, horizonUs }: { readonly warmUpUs: number; readonly horizonUs: number },
+): Scenario {
+  const { spec } = scenario;
+  const atUs = warmUpUs + 120_000_000;
+  const horizon = loss === undefined ? horizonUs : Math.max(horizonUs, atUs + AFTER_US);
+  const scope = loss === undefined ? {} : { [loss.scope]: loss.of };
+  const failures =
+    loss === undefined ? [] : [{ name: "loss", kind: "power" as const, scope, at: `${atUs / 1_000_000}s` }];
+  const objectives = spec.objectives ?? [{ metric: "podsPendingAtEnd", atMost: 0 }];
+  return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, failures, objectives } };
+}
+
+const PATHS: ReadonlySet<string> = new Set(["job", "pods", "nodes", "file", "configuration"]);
+
+/** The scenario with its paths as they are from another folder; `moved` turns one path. */
+export function withPaths(scenario: Scenario, moved: (path: string) => string): Scenario {
+  const { workload, policies, controlPlane } = scenario.spec;
+  const turned = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(turned);
+    if (typeof value !== "object" || value === null) return value;
+    return Object.fromEntries(
+      Object.entries(value).map(([key, inner]) => [
+        key,
+        PATHS.has(key) && typeof inner === "string" ? moved(inner) : turned(inner),
+      ]),
+    );
+  };
+  const spec = {
+    ...scenario.spec,
+    ...(workload === undefined
+      ? {}
+      : {
+          workload: {
+            ...workload,
+            manifests: (workload.manifests ?? []).map(moved),
+            arrivals: turned(workload.arrivals ?? []),
+            traces: turned(workload.traces ?? []),
+          },
+        }),
+    ...(policies === undefined ? {} : { policies: turned(policies) }),
+    ...(controlPlane?.scheduler === undefined
+      ? {}
+      : { controlPlane: { ...controlPlane, scheduler: turned(controlPlane.scheduler) } }),
+  };
+  return { ...scenario, spec } as Scenario;
+}

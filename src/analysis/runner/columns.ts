@@ -1,0 +1,75 @@
+/** What tables are made of, and the columns that every kind of study writes alike: metrics, their summary, comparisons. */
+import type { MetricValue } from "../../base/metrics/replication.js";
+import { SECOND } from "../../base/units/time.js";
+import type { ComparisonRow, SummaryRow } from "./summary.js";
+
+/** A cell of a table; null is written as nothing. */
+export type TableCell = string | number | boolean | null;
+
+export interface Table {
+  readonly file: string;
+  readonly header: readonly string[];
+  /** A text stands for whole rows that are CSV already. */
+  readonly rows: Iterable<readonly TableCell[] | string>;
+}
+
+export const METRIC_COLUMNS = ["metric", "of", "value", "unit", "censored"] as const;
+
+export function metricCells(one: MetricValue): TableCell[] {
+  const value = one.untouched === true ? null : one.value;
+  return [one.metric, one.of, value, one.unit, one.censored === true];
+}
+
+export const SUMMARY_COLUMNS = [
+  ...["metric", "of", "unit", "n", "censored", "mean", "sd", "ci95Low", "ci95High"],
+  ...["min", "p50", "p95", "max", "zeroFailureUpper95"],
+  ...["p50Low", "p50High", "p95Low", "p95High"],
+] as const;
+
+export function summaryCells(row: SummaryRow): TableCell[] {
+  return [
+    ...[row.metric, row.of, row.unit, row.n, row.censored],
+    ...[row.mean, row.sd, row.ci95Low, row.ci95High].map(derived),
+    ...[row.min, row.p50, row.p95, row.max, row.zeroFailureUpper95].map(derived),
+    ...[row.p50Interval, row.p95Interval].flatMap(({ low, high }) => [low, high].map(derived)),
+  ];
+}
+
+/** `compared`: what is compared with the baseline, a policy or a cell. */
+export function comparisonColumns(compared: string): string[] {
+  return [
+    ...["metric", "of", "unit", "baseline", compared, "n", "censored"],
+    ...["meanDifference", "ci95Low", "ci95High", "significant"],
+    ...["effectSize", "pValue", "pCorrected", "significantCorrected", "note"],
+    "detectableDifference",
+  ];
+}
+
+export function comparisonCells(row: ComparisonRow): TableCell[] {
+  const { metric, of, unit, baseline, policy, difference } = row;
+  return [
+    ...[metric, of, unit, baseline, policy, difference.n, difference.censored],
+    ...[difference.mean, difference.ci95Low, difference.ci95High].map(derived),
+    difference.significant,
+    ...[difference.effectSize, difference.pValue, row.pCorrected].map(derived),
+    row.significantCorrected,
+    difference.constant ? CONSTANT : null,
+    derived(difference.detectable),
+  ];
+}
+
+/** Why such a row is not called significant. */
+const CONSTANT = "the same difference in every replication: no evidence beyond these inputs";
+
+/** µs as seconds: exact to the µs. */
+export function seconds(us: number | null): number | null {
+  return us === null ? null : us / SECOND;
+}
+
+/** A computed figure, to nine significant digits: what lies beyond them is rounding, not knowledge. */
+export function derived(value: number | null): number | null {
+  if (value === null) return null;
+  const isShort = Number.isInteger(value) && Math.abs(value) < 1e9;
+  // The sum makes 0 of -0, as the text does.
+  return isShort ? value + 0 : Number(value.toPrecision(9));
+}

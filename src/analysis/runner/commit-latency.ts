@@ -1,0 +1,73 @@
+/**
+ * What a layout costs while all is well: how long a write to etcd takes, asked at the member of each centre by a client
+ * beside it. Played on the model that is held to a real etcd.
+ */
+
+import { quantileSorted } from "../../base/metrics/quantiles.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
+import type { Model } from "../../cluster/model.js";
+import { targetOf } from "../../etcd/clients/client-record.js";
+import { LatencyProbe } from "../../etcd/clients/workloads.js";
+import { MEASURED_COSTS } from "../../etcd/defaults.js";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/model.js";
+import { EtcdWorld } from "../../etcd/world.js";
+import { linkBetween } from "../../topology/topology.js";
+
+const WRITES = 200;
+const PAUSE_US = 10 * MILLISECOND;
+const TIMEOUT_US = 5 * SECOND;
+/** A first leader is there, and its followers are up to date. */
+const SETTLED_US = 10 * SECOND;
+
+export interface CommitLatency {
+  readonly centre: string;
+  readonly medianUs: Micros;
+}
+
+/** One for each centre with a member, in the members' order; the first one leads. */
+export function commitLatencies({ topology, controlPlane, seed }: Model): CommitLatency[] {
+  const { members, heartbeatIntervalUs, electionTimeoutUs, preVote } = controlPlane.etcd;
+  // Nobody asks a learner.
+  const voters = members.filter(({ isLearner }) => isLearner !== true);
+  const centres = [...new Set(voters.map(({ centre }) => centre))];
+  const places = [...members.map(({ centre }) => centre), ...centres];
+  const nameOf = (centre: number): string => topology.centres[centre]?.name ?? "";
+  const path = (from: number, to: number): PathModel =>
+    from === to ? { oneWayUs: topology.withinCentreUs, loss: 0 } : linkBetween(topology, from, to);
+  const model: EtcdModel = {
+    ...ETCD_MODEL_DEFAULTS,
+    hosts: places.map((centre, host) => ({
+      name: members[host]?.name ?? `clients-${nameOf(centre)}`,
+      centre: nameOf(centre),
+    })),
+    paths: places.map((from) => places.map((to) => path(from, to))),
+    members: members.map(({ name, isLearner }, host) => ({ name, host, ...(isLearner && { isLearner }) })),
+    heartbeatUs: heartbeatIntervalUs,
+    electionUs: electionTimeoutUs,
+    preVote,
+    tickPhase: "together",
+    costs: MEASURED_COSTS,
+  };
+  const world = new EtcdWorld(model, `${seed}/commit-latency`);
+  world.group.start();
+  const run = (us: Micros): void => void world.run(world.simulation.now + us);
+  const lead = (): void => {
+    run(SETTLED_US);
+    const leader = world.group.leader();
+    if (leader === undefined || leader === 0) return;
+    const client = world.clientHost(members.length);
+    client.call(targetOf(model, leader).host, { type: "moveLeader", target: 0 }, TIMEOUT_US, () => undefined);
+    run(SETTLED_US);
+  };
+  lead();
+  return centres.map((centre, nth) => {
+    const member = members.findIndex((one) => one.centre === centre);
+    const probe = new LatencyProbe(world.clientHost(members.length + nth), {
+      ...{ client: `probe-${nth}`, target: targetOf(model, member), op: "put" },
+      ...{ count: WRITES, pauseUs: PAUSE_US, timeoutUs: TIMEOUT_US },
+    });
+    while (!probe.isFinished) run(SECOND);
+    const answered = probe.latenciesUs.filter((us) => us >= 0).sort((a, b) => a - b);
+    return { centre: nameOf(centre), medianUs: quantileSorted(answered, 0.5) ?? TIMEOUT_US };
+  });
+}

@@ -1,0 +1,138 @@
+/** Where two policies first part: the same pods on the same nodes up to one decision, and how each came to its own. */
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { Cluster } from "../../cluster/cluster.js";
+import type { Model, PolicyModel, StudyModel } from "../../cluster/model.js";
+import type { PodRecord } from "../../cluster/store/records.js";
+import { modelUnder } from "../../cluster/under-policy.js";
+import { RandomStreams } from "../../engine/random.js";
+import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
+import { loadPolicy } from "../../policies/load.js";
+import { shelfWith } from "../../policies/registry.js";
+
+export interface NodeScore {
+  readonly node: string;
+  /** The sum of weight × normalised score. */
+  readonly total: number;
+  readonly scores: readonly ScoreDetail[];
+}
+
+/** One policy's side of the decision. */
+export interface Side {
+  readonly policy: string;
+  /** undefined: the pod found none, in the whole run. */
+  readonly node: string | undefined;
+  readonly atUs: Micros | undefined;
+  /** Nodes that would take the pod, best first, those that are equal in node order. */
+  readonly nodes: readonly NodeScore[];
+  /** The others, with the plugin that refuses them. */
+  readonly refused: Readonly<Record<string, string>>;
+}
+
+export interface Divergence {
+  /** `namespace/name` */
+  readonly pod: string;
+  /** Decisions before it, all the same. */
+  readonly same: number;
+  readonly sides: readonly [Side, Side];
+}
+
+/** Plays one replication under the study's first two policies; undefined: they never part. */
+export async function firstDivergence(
+  study: StudyModel,
+  replication: number,
+): Promise<Divergence | undefined> {
+  const policies = study.policies.slice(0, 2);
+  const runs = await Promise.all(
+    policies.map(async (policy) => new PolicyRun(study, policy, replication, await shelfOf(policy))),
+  );
+  const [first, second] = [present(runs[0], "two policies"), present(runs[1], "two policies")];
+  const [before, after] = [first.placements(), second.placements()];
+  const differs = (index: number): boolean =>
+    before[index]?.pod !== after[index]?.pod || before[index]?.node !== after[index]?.node;
+  let same = 0;
+  while (same < Math.max(before.length, after.length) && !differs(same)) same++;
+  const pod = (before[same] ?? after[same])?.pod;
+  if (pod === undefined) return undefined;
+  const sideOf = (run: PolicyRun, placements: readonly Placement[]): Side => {
+    const own = placements.findIndex((placement, index) => index >= same && placement.pod === pod);
+    const { node, atUs } = placements[own] ?? {};
+    return { policy: run.policy.name, node, atUs, ...run.look(pod, atUs) };
+  };
+  return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
+}
+
+async function shelfOf({ file }: PolicyModel): Promise<ReturnType<typeof shelfWith>> {
+  return shelfWith(file === undefined ? [] : [await loadPolicy(file)]);
+}
+
+/** A pod that found a node. */
+interface Placement {
+  readonly pod: string;
+  readonly node: string;
+  readonly atUs: Micros;
+}
+
+/** One replication under one policy, played as often as it is looked at. */
+class PolicyRun {
+  readonly policy: PolicyModel;
+  readonly #model: Model;
+  readonly #replication: number;
+  readonly #shelf: ReturnType<typeof shelfWith>;
+
+  constructor(
+    { model }: StudyModel,
+    policy: PolicyModel,
+    replication: number,
+    shelf: ReturnType<typeof shelfWith>,
+  ) {
+    this.policy = policy;
+    this.#model = modelUnder(model, policy);
+    this.#replication = replication;
+    this.#shelf = shelf;
+  }
+
+  /** In the order in which the scheduler decided. */
+  placements(): Placement[] {
+    const placements: Placement[] = [];
+    const cluster = this.#cluster();
+    cluster.scheduler.onPlaced = (pod, node) => {
+      placements.push({ pod: keyOf(pod), node: this.#nameOf(node), atUs: cluster.sim.now });
+    };
+    cluster.start();
+    cluster.sim.run(this.#model.horizonUs);
+    return placements;
+  }
+
+  /** What the scheduler saw at the pod's last attempt up to a moment (undefined: the horizon). */
+  look(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
+    const cluster = this.#cluster();
+    let seen: Diagnosis | undefined;
+    cluster.scheduler.onAttempt = (pod, diagnose) => {
+      if (keyOf(pod) === wanted) seen = diagnose();
+    };
+    cluster.start();
+    cluster.sim.run(untilUs ?? this.#model.horizonUs);
+    const nodes: NodeScore[] = [];
+    const refused: Record<string, string> = {};
+    for (const answer of seen?.nodes ?? []) {
+      const node = this.#nameOf(answer.node);
+      if (answer.kind === "rejected") refused[node] = answer.rejection.plugin;
+      else nodes.push({ node, total: answer.total, scores: answer.scores });
+    }
+    return { nodes: nodes.sort((a, b) => b.total - a.total), refused };
+  }
+
+  #cluster(): Cluster {
+    const streams = new RandomStreams(`${this.#model.seed}/${this.#replication}`);
+    return new Cluster(this.#model, this.policy, this.#shelf, streams, {});
+  }
+
+  #nameOf(node: number): string {
+    return present(this.#model.topology.nodes[node], "a placement is on a node").name;
+  }
+}
+
+function keyOf({ namespace, name }: PodRecord): string {
+  return `${namespace}/${name}`;
+}

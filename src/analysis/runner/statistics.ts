@@ -1,0 +1,277 @@
+/**
+ * Statistics over replications. A censored value (the run ended before the thing happened) is a lower bound; it is
+ * never averaged: where there is one, there is no mean, and quantiles take it as larger than every observed value.
+ */
+import { deviation, max, mean, min } from "d3-array";
+import { assert } from "../../base/assert.js";
+import { quantileSorted } from "../../base/metrics/quantiles.js";
+import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
+
+/** Level of all intervals. */
+export const CONFIDENCE = 0.95;
+
+/** One replication's value. */
+export interface Observation {
+  readonly value: number;
+  readonly censored: boolean;
+}
+
+/** Figures of one metric over replications; null where a figure is not defined. */
+export interface Figures {
+  /** Observed values. */
+  readonly n: number;
+  /** Censored values, not among `n`. */
+  readonly censored: number;
+  readonly mean: number | null;
+  /** Of the sample (n − 1 below). */
+  readonly sd: number | null;
+  readonly ci95Low: number | null;
+  readonly ci95High: number | null;
+  readonly min: number | null;
+  readonly p50: number | null;
+  readonly p95: number | null;
+  readonly max: number | null;
+  /** 95 % intervals of the two quantiles; an end is null where so few values cannot say it. */
+  readonly p50Interval: QuantileInterval;
+  readonly p95Interval: QuantileInterval;
+}
+
+export interface QuantileInterval {
+  readonly low: number | null;
+  readonly high: number | null;
+}
+
+/** Figures of a metric's values. With censored ones, only quantiles that lie among the observed are defined. */
+export function figuresOf(observations: readonly Observation[]): Figures {
+  const observed = observations.filter((one) => !one.censored).map((one) => one.value);
+  const censored = observations.length - observed.length;
+  const sorted = Float64Array.from(observations, (one) =>
+    one.censored ? Number.POSITIVE_INFINITY : one.value,
+  ).sort();
+  const whole = censored === 0 ? observed : [];
+  const interval = meanInterval(whole);
+  return {
+    n: observed.length,
+    censored,
+    mean: mean(whole) ?? null,
+    sd: deviation(whole) ?? null,
+    ci95Low: interval?.low ?? null,
+    ci95High: interval?.high ?? null,
+    min: min(observed) ?? null,
+    p50: finiteQuantile(sorted, 0.5),
+    p95: finiteQuantile(sorted, 0.95),
+    max: max(whole) ?? null,
+    p50Interval: quantileInterval(sorted, 0.5),
+    p95Interval: quantileInterval(sorted, 0.95),
+  };
+}
+
+/**
+ * Interval of a quantile by two of the ordered values, whatever their distribution (David and Nagaraja, Order Statistics,
+ * section 7.1). With fewer than six values there is none for the median, with fewer than 72 no upper end for the 95th percentile.
+ */
+function quantileInterval(sorted: Float64Array, p: number): QuantileInterval {
+  const n = sorted.length;
+  const sure = (1 + CONFIDENCE) / 2;
+  /** Probability that at least so many of the values lie below the quantile. */
+  const below = (count: number): number => (count === 0 ? 1 : incompleteBeta(count, n - count + 1, p));
+  // The last rank that is surely below, and the first that is surely above.
+  const low = lastWhere(n, (rank) => below(rank) >= sure);
+  const high = lastWhere(n, (rank) => 1 - below(rank) < sure) + 1;
+  const finite = (value: number | undefined): number | null =>
+    value !== undefined && Number.isFinite(value) ? value : null;
+  return { low: low === 0 ? null : finite(sorted[low - 1]), high: finite(sorted[high - 1]) };
+}
+
+/** The last of 1 to `last` for which `holds`, if it holds up to some number and not beyond; 0: none. */
+function lastWhere(last: number, holds: (rank: number) => boolean): number {
+  let [low, high] = [0, last + 1];
+  while (high - low > 1) {
+    const middle = (low + high) >> 1;
+    if (holds(middle)) low = middle;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Null where a censored value has a say in it. */
+function finiteQuantile(sorted: Float64Array, p: number): number | null {
+  const value = quantileSorted(sorted, p);
+  return value !== undefined && Number.isFinite(value) ? value : null;
+}
+
+export interface Interval {
+  readonly low: number;
+  readonly high: number;
+}
+
+/** Student's interval for the mean, at {@link CONFIDENCE}; undefined with fewer than two values. */
+export function meanInterval(values: readonly number[]): Interval | undefined {
+  const n = values.length;
+  const middle = mean(values);
+  const spread = deviation(values);
+  if (middle === undefined || spread === undefined) return undefined;
+  const half = studentQuantile(n - 1, (1 + CONFIDENCE) / 2) * (spread / Math.sqrt(n));
+  return { low: middle - half, high: middle + half };
+}
+
+/** Differences between two policies on the same replications. */
+export interface Difference {
+  /** Pairs of observed values. */
+  readonly n: number;
+  /** Pairs in which either value is censored. */
+  readonly censored: number;
+  /** Other minus baseline; null where a pair is censored, or there is none. */
+  readonly mean: number | null;
+  readonly ci95Low: number | null;
+  readonly ci95High: number | null;
+  /** Whether the interval leaves out 0; null without an interval, and where the difference is {@link constant}. */
+  readonly significant: boolean | null;
+  /**
+   * Whether all pairs differ by the same amount, not 0: true of these inputs, but without a spread there is nothing to
+   * judge by whether others would differ.
+   */
+  readonly constant: boolean;
+  /** Mean difference in standard deviations of the two policies' values (root of the mean variance); null without any. */
+  readonly effectSize: number | null;
+  /** Probability of a difference at least as large if there were none (paired t, two-sided); null where untested. */
+  readonly pValue: number | null;
+  /** The smallest difference that so many pairs find in four of five studies; null without a spread. */
+  readonly detectable: number | null;
+}
+
+/** Differences below this share of the values compared are rounding. */
+const ROUNDING = 1e-12;
+
+/** The paired-t comparison (Law, ch. 10.2.1) of two policies' values by replication; unpaired values are left out. */
+export function pairedDifference(
+  baseline: ReadonlyMap<number, Observation>,
+  other: ReadonlyMap<number, Observation>,
+): Difference {
+  const differences: number[] = [];
+  const [before, after]: [number[], number[]] = [[], []];
+  let censored = 0;
+  for (const [replication, value] of other) {
+    const base = baseline.get(replication);
+    if (base === undefined) continue;
+    if (base.censored || value.censored) censored++;
+    else {
+      before.push(base.value);
+      after.push(value.value);
+      differences.push(value.value - base.value);
+    }
+  }
+  const whole = censored === 0 ? differences : [];
+  const interval = meanInterval(whole);
+  const rounding = ROUNDING * Math.max(0, ...before.map(Math.abs), ...after.map(Math.abs));
+  const isSame = whole.every((one) => Math.abs(one) <= rounding);
+  const hasSpread = (max(whole) ?? 0) - (min(whole) ?? 0) > rounding;
+  const constant = interval !== undefined && !isSame && !hasSpread;
+  return {
+    n: differences.length,
+    censored,
+    mean: mean(whole) ?? null,
+    ci95Low: interval?.low ?? null,
+    ci95High: interval?.high ?? null,
+    significant:
+      interval === undefined || constant ? null : !isSame && (interval.low > 0 || interval.high < 0),
+    constant,
+    effectSize: interval === undefined ? null : effectSize(before, after),
+    pValue: interval === undefined || !hasSpread ? null : pairedProbability(whole),
+    detectable:
+      interval === undefined || !hasSpread ? null : powerOf(whole.length, (interval.high - interval.low) / 2),
+  };
+}
+
+/**
+ * The smallest true difference that a paired comparison of `n` values finds with a probability of 0.8, from half the width of
+ * its interval; null with fewer than two. The quantiles of Student's t stand for those of the noncentral one; the
+ * probability is then within five points of 0.8 from four values on (test/tools/validation/statistics.test.ts).
+ */
+export function powerOf(n: number, halfWidth: number): number | null {
+  if (n < 2 || halfWidth === 0) return null;
+  const found = studentQuantile(n - 1, (1 + CONFIDENCE) / 2);
+  return (halfWidth * (found + studentQuantile(n - 1, POWER))) / found;
+}
+const POWER = 0.8;
+
+/** Cohen's d of two samples of equal size, with the root of their mean variance (Cohen, 1988, 2.3); null without spread. */
+function effectSize(before: readonly number[], after: readonly number[]): number | null {
+  const [a, b] = [deviation(before) ?? 0, deviation(after) ?? 0];
+  const spread = Math.sqrt((a * a + b * b) / 2);
+  const difference = (mean(after) ?? 0) - (mean(before) ?? 0);
+  const rounding = ROUNDING * Math.max(...before.map(Math.abs), ...after.map(Math.abs));
+  return spread > rounding ? difference / spread : null;
+}
+
+/** Two-sided probability of Student's t for a mean of 0; the differences are not all equal. */
+function pairedProbability(differences: readonly number[]): number {
+  const n = differences.length;
+  const t = ((mean(differences) ?? 0) * Math.sqrt(n)) / (deviation(differences) ?? 1);
+  return incompleteBeta((n - 1) / 2, 0.5, (n - 1) / (n - 1 + t * t));
+}
+
+/**
+ * Holm's correction (Scandinavian Journal of Statistics 6, 1979) of probabilities tested together: with those below 0.05
+ * called different, all of them are right in 95 of 100 studies, whatever their dependence. Null, untested, stays null.
+ */
+export function holmCorrected(probabilities: readonly (number | null)[]): (number | null)[] {
+  const tested = probabilities.flatMap((p, index) => (p === null ? [] : [{ p, index }]));
+  tested.sort((a, b) => a.p - b.p || a.index - b.index);
+  const corrected: (number | null)[] = probabilities.map(() => null);
+  let least = 0;
+  for (const [rank, { p, index }] of tested.entries()) {
+    least = Math.max(least, Math.min(1, p * (tested.length - rank)));
+    corrected[index] = least;
+  }
+  return corrected;
+}
+
+/**
+ * Upper end of the one-sided 95 % interval for the probability of what did not happen in n independent trials: the p
+ * with (1 − p)^n = 0.05 (Clopper and Pearson, Biometrika 26, 1934). About 3/n: the rule of three.
+ */
+export function zeroFailureUpper95(n: number): number {
+  assert(Number.isInteger(n) && n > 0, "the zero-failure bound needs at least one trial");
+  return -Math.expm1(Math.log(1 - CONFIDENCE) / n);
+}
+
+/** Student's t: the probability of a value below `t`, by the incomplete beta function (Abramowitz, Stegun 26.7.1). */
+export function studentProbability(degrees: number, t: number): number {
+  const tail = incompleteBeta(degrees / 2, 0.5, degrees / (degrees + t * t)) / 2;
+  return t < 0 ? tail : 1 - tail;
+}
+
+/**
+ * Inverse of {@link studentProbability} for 0 < p < 1: Cornish and Fisher's expansion about the normal quantile
+ * (Abramowitz, Stegun 26.7.5) as a first guess, then bisection on the probability, to the last bits.
+ */
+export function studentQuantile(degrees: number, p: number): number {
+  assert(degrees >= 1 && p > 0 && p < 1, "Student's t needs at least one degree of freedom and 0 < p < 1");
+  if (p === 0.5) return 0;
+  if (p < 0.5) return -studentQuantile(degrees, 1 - p);
+  const key = `${degrees} ${p}`;
+  const quantile = knownQuantiles.get(key) ?? bisectedQuantile(degrees, p);
+  knownQuantiles.set(key, quantile);
+  return quantile;
+}
+
+/** The rows of a summary ask for the same few, after the last run, while all other cores wait. */
+const knownQuantiles = new Map<string, number>();
+
+function bisectedQuantile(degrees: number, p: number): number {
+  const z = normalQuantile(p);
+  let low = 0;
+  let high = 2 * (z + (z * z * z + z) / (4 * degrees)) + 1;
+  while (studentProbability(degrees, high) < p) {
+    low = high;
+    high *= 2;
+  }
+  for (let i = 0; i < 100; i++) {
+    const middle = (low + high) / 2;
+    if (middle === low || middle === high) break;
+    if (studentProbability(degrees, middle) < p) low = middle;
+    else high = middle;
+  }
+  return high;
+}

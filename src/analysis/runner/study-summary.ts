@@ -1,0 +1,190 @@
+/**
+ * The figures of a study of variants: of each variant and policy, and against two neighbours: the same variant under the
+ * first policy, and the first variant under the same policy.
+ */
+import type { MetricValue } from "../../base/metrics/replication.js";
+import { differenceProbability } from "./sign-flips.js";
+import { CONFIDENCE, holmCorrected } from "./statistics.js";
+import type { MetricName, StudyPlan } from "./study-plan.js";
+import { placesOf } from "./study-plan.js";
+import {
+  type Column,
+  type ComparisonRow,
+  collect,
+  comparisonRow,
+  type MeasuredRun,
+  type SummaryRow,
+  summaryRow,
+} from "./summary.js";
+
+export interface VariantRow extends SummaryRow {
+  readonly variant: number;
+}
+
+export interface VariantComparison extends ComparisonRow {
+  readonly variant: number;
+  /** Of the other side; `baseline` is its policy. */
+  readonly baselineVariant: number;
+}
+
+/** One value of one axis against the first, all else as in the first variant. */
+export interface TornadoRow {
+  readonly policy: string;
+  readonly axis: number;
+  readonly value: number;
+  readonly comparison: VariantComparison;
+}
+
+export interface StudySummary {
+  readonly rows: readonly VariantRow[];
+  /** All metrics, corrected for the number of rows. */
+  readonly comparison: readonly VariantComparison[];
+  /** The primary metric alone, tested by flipping signs and corrected for its own rows. */
+  readonly primary: readonly VariantComparison[];
+  /** Of the primary metric and those asked for beside it: by policy, the axis first that moves the primary most. */
+  readonly tornado: readonly TornadoRow[];
+}
+
+export interface VariantRun {
+  readonly policy: string;
+  readonly replication: number;
+  readonly metrics: readonly MetricValue[];
+}
+
+/** Takes the variants one after the other, so that no more than two are in memory. */
+export class StudySummariser {
+  readonly #plan: StudyPlan;
+  readonly #rows: VariantRow[] = [];
+  readonly #compared: Omit<VariantComparison, "pCorrected" | "significantCorrected">[] = [];
+  /** By place among the compared rows. */
+  readonly #primaryProbabilities = new Map<number, number>();
+  #first: readonly Column[] = [];
+
+  constructor(plan: StudyPlan) {
+    this.#plan = plan;
+  }
+
+  /** All runs of one variant; variants in order. */
+  add(variant: number, runs: readonly VariantRun[]): void {
+    const columns = collect(runs satisfies readonly MeasuredRun[]);
+    if (variant === 0) this.#first = columns;
+    const { policies } = this.#plan;
+    for (const policy of policies) {
+      for (const column of columns) {
+        const values = column.byPolicy.get(policy);
+        if (values !== undefined)
+          this.#rows.push({ variant, ...summaryRow(policy, column, [...values.values()]) });
+      }
+    }
+    const [baseline = "", ...others] = policies;
+    for (const column of columns) {
+      for (const policy of others) this.#compare(column, baseline, policy, variant, variant);
+      if (variant === 0) continue;
+      const first = this.#first.find(({ metric, of }) => metric === column.metric && of === column.of);
+      for (const policy of policies) this.#compareWithFirst(column, first, policy, variant);
+    }
+  }
+
+  finish(): StudySummary {
+    const plan = this.#plan;
+    const comparison = corrected(this.#compared);
+    const primary = corrected(
+      this.#compared.flatMap((row, index) => {
+        if (!isOf(plan.primary, row)) return [];
+        const pValue = this.#primaryProbabilities.get(index);
+        if (pValue === undefined) return [row];
+        return [{ ...row, difference: { ...row.difference, pValue, significant: pValue < 1 - CONFIDENCE } }];
+      }),
+    );
+    return { rows: this.#rows, comparison, primary, tornado: tornadoOf(plan, primary, comparison) };
+  }
+
+  #compareWithFirst(column: Column, first: Column | undefined, policy: string, variant: number): void {
+    const [here, there] = [column.byPolicy.get(policy), first?.byPolicy.get(policy)];
+    if (here === undefined || there === undefined) return;
+    const byPolicy = new Map([
+      ["", there],
+      [policy, here],
+    ]);
+    this.#compare({ ...column, byPolicy }, "", policy, variant, 0);
+  }
+
+  #compare(column: Column, baseline: string, policy: string, variant: number, baselineVariant: number): void {
+    for (const row of comparisonRow(column, baseline, policy)) {
+      const { pValue, constant } = row.difference;
+      const isTested = isOf(this.#plan.primary, row) && pValue !== null && !constant;
+      if (isTested) {
+        const flipped = differenceProbability(differencesOf(column, baseline, policy), pValue);
+        this.#primaryProbabilities.set(this.#compared.length, flipped);
+      }
+      this.#compared.push({
+        ...row,
+        baseline: baselineVariant === variant ? baseline : policy,
+        ...{ variant, baselineVariant },
+      });
+    }
+  }
+}
+
+/** Policy minus baseline, pair by pair. */
+function differencesOf({ byPolicy }: Column, baseline: string, policy: string): number[] {
+  const before = byPolicy.get(baseline);
+  return [...(byPolicy.get(policy) ?? [])].flatMap(([replication, { value }]) => {
+    const base = before?.get(replication);
+    return base === undefined ? [] : [value - base.value];
+  });
+}
+
+export function isOf({ metric, of }: MetricName, row: MetricName): boolean {
+  return row.metric === metric && row.of === of;
+}
+
+/** Who looks through a table for a difference looks at each of its rows. */
+function corrected(
+  rows: readonly Omit<VariantComparison, "pCorrected" | "significantCorrected">[],
+): VariantComparison[] {
+  const probabilities = holmCorrected(rows.map(({ difference }) => difference.pValue));
+  return rows.map((row, index) => {
+    const pCorrected = probabilities[index] ?? null;
+    const { significant } = row.difference;
+    return {
+      ...row,
+      pCorrected,
+      significantCorrected: pCorrected === null ? significant : pCorrected < 1 - CONFIDENCE,
+    };
+  });
+}
+
+function tornadoOf(
+  plan: StudyPlan,
+  primary: readonly VariantComparison[],
+  all: readonly VariantComparison[],
+): TornadoRow[] {
+  const places = placesOf(plan);
+  const rows = [...primary, ...plan.also.flatMap((name) => all.filter((row) => isOf(name, row)))].flatMap(
+    (comparison): TornadoRow[] => {
+      const { variant, baselineVariant, policy } = comparison;
+      if (variant === baselineVariant) return [];
+      const changed = (places[variant] ?? []).flatMap((value, axis) =>
+        value === 0 ? [] : [{ axis, value }],
+      );
+      const [only, more] = changed;
+      return only === undefined || more !== undefined ? [] : [{ policy, ...only, comparison }];
+    },
+  );
+  const swing = (policy: string, axis: number): number => {
+    const means = rows
+      .filter((row) => row.policy === policy && row.axis === axis && isOf(plan.primary, row.comparison))
+      .map(({ comparison }) => comparison.difference.mean ?? 0);
+    return Math.max(0, ...means) - Math.min(0, ...means);
+  };
+  return plan.policies.flatMap((policy) => {
+    const swings = plan.axes.map((_, axis) => ({ axis, swing: swing(policy, axis) }));
+    swings.sort((a, b) => b.swing - a.swing || a.axis - b.axis);
+    return swings.flatMap(({ axis }) => {
+      const own = rows.filter((row) => row.policy === policy && row.axis === axis);
+      // Stable: within a value the primary metric first.
+      return own.sort((a, b) => a.value - b.value);
+    });
+  });
+}

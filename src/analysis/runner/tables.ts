@@ -1,0 +1,243 @@
+/** The result's tables as rows of plain cells; docs/OUTPUT.md explains every column. */
+import type { LedgerSpan } from "../../base/metrics/ledgers.js";
+import type { PodRow, Replication, RunFigures } from "../../base/metrics/replication.js";
+import { STAGES } from "../../base/metrics/replication.js";
+import {
+  comparisonCells,
+  comparisonColumns,
+  derived,
+  METRIC_COLUMNS,
+  metricCells,
+  SUMMARY_COLUMNS,
+  seconds,
+  summaryCells,
+  type Table,
+  type TableCell,
+} from "./columns.js";
+import type { ExperimentResult, ResultFigures } from "./experiment.js";
+
+/** Files that are there only where isolation was audited. */
+export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;
+
+/** A run whose rows are text already (rendered-runs.ts). */
+export interface RenderedRun extends RunFigures {
+  /** By file: its rows as CSV, in pieces. */
+  readonly csv: ReadonlyMap<string, readonly string[]>;
+  /** Where they may be drawn. */
+  readonly pods?: readonly PodRow[];
+}
+
+/** A run whose files can be written. */
+export type WritableRun = Replication | RenderedRun;
+
+/** Every CSV file of a result; `events.csv` only on request. */
+export function tablesOf(result: ExperimentResult<WritableRun>, events: boolean): Table[] {
+  const [first, ...others] = runTablesOf(result.replications, events);
+  return [first, summaryTable(result), comparisonTable(result), ...others];
+}
+
+/** The files in which each run has rows of its own. */
+export function runTablesOf(replications: readonly WritableRun[], events: boolean): [Table, ...Table[]] {
+  return [
+    replicationsTable(replications),
+    failuresTable(replications),
+    ledgersTable(replications),
+    conditionsTable(replications),
+    podsTable(replications),
+    timeseriesTable(replications),
+    ...isolationTables(replications),
+    ...(events ? [eventsTable(replications)] : []),
+  ];
+}
+
+function replicationsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "replications.csv",
+    header: ["policy", "replication", ...METRIC_COLUMNS],
+    rowsOf: (run) => run.metrics.map(metricCells),
+  });
+}
+
+function summaryTable({ summary }: ResultFigures): Table {
+  return {
+    file: "summary.csv",
+    header: ["policy", ...SUMMARY_COLUMNS],
+    rows: summary.map((row) => [row.policy, ...summaryCells(row)]),
+  };
+}
+
+function comparisonTable({ comparison }: ResultFigures): Table {
+  return {
+    file: "comparison.csv",
+    header: comparisonColumns("policy"),
+    rows: comparison.map(comparisonCells),
+  };
+}
+
+function failuresTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "failures.csv",
+    header: [
+      ...["policy", "replication", "failure", "kind", "scope", "atSeconds", "endedSeconds", "workload"],
+      ...STAGES.map((stage) => `${stage}Seconds`),
+      ...["rtoSeconds", "censored", "lostRequests", "preShare", "minShare"],
+      ...["lostPods", "missingPods", "fullCapacitySeconds", "repairDueSeconds"],
+    ],
+    rowsOf: (run) =>
+      run.failures.map((row) => [
+        ...[row.failure, row.kind, row.scope, seconds(row.atUs), seconds(row.endedUs), row.workload],
+        ...STAGES.map((stage) => seconds(row.stages[stage])),
+        ...[
+          seconds(row.rtoUs),
+          row.censored,
+          derived(row.lostRequests),
+          derived(row.preShare),
+          derived(row.minShare),
+        ],
+        ...[row.capacity?.lostPods ?? null, row.capacity?.missingPods ?? null],
+        ...[seconds(row.capacity?.fullUs ?? null), seconds(row.repairDueUs ?? null)],
+      ]),
+  });
+}
+
+/** One row for each stage on the way of causes; equal for every ledger, so that new stages are new rows. */
+function ledgersTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "ledgers.csv",
+    header: [
+      ...["policy", "replication", "failure", "workload", "ledger"],
+      ...["stage", "fromSeconds", "toSeconds", "seconds"],
+    ],
+    rowsOf: (run) =>
+      run.failures.flatMap(({ failure, workload, users = [], capacity }) => {
+        const rows = (ledger: string, spans: readonly LedgerSpan[]): TableCell[][] =>
+          spans.map(({ stage, fromUs, toUs }) => [
+            ...[failure, workload, ledger, stage],
+            ...[fromUs, toUs, toUs - fromUs].map(seconds),
+          ]);
+        return [...rows("users", users), ...rows("capacity", capacity?.spans ?? [])];
+      }),
+  });
+}
+
+function conditionsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "conditions.csv",
+    header: [
+      ...["policy", "replication", "of", "condition", "cause", "amount", "unit"],
+      ...["fromSeconds", "untilSeconds", "detail"],
+    ],
+    rowsOf: (run) =>
+      (run.conditions ?? []).map((row) => [
+        ...[row.of, row.condition, row.cause, derived(row.amount), row.unit],
+        ...[seconds(row.fromUs), seconds(row.untilUs), row.detail],
+      ]),
+  });
+}
+
+function podsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "pods.csv",
+    header: [
+      ...["policy", "replication", "pod", "workload", "node", "zone"],
+      ...[
+        "createdSeconds",
+        "scheduledSeconds",
+        "readySeconds",
+        "endedSeconds",
+        "outcome",
+        "attempts",
+        "message",
+      ],
+    ],
+    rowsOf: (run) =>
+      run.pods.map((row) => [
+        row.pod,
+        row.workload,
+        row.node,
+        row.zone,
+        seconds(row.createdUs),
+        seconds(row.scheduledUs),
+        seconds(row.readyUs),
+        seconds(row.endedUs),
+        row.outcome,
+        row.attempts,
+        row.message,
+      ]),
+  });
+}
+
+/** None where nothing was audited. */
+function isolationTables(replications: readonly WritableRun[]): Table[] {
+  if (!replications.some(({ isolation }) => isolation !== undefined)) return [];
+  const rules = byRuns(replications, {
+    file: ISOLATION_FILES[0],
+    header: [
+      ...["policy", "replication", "rule", "source", "dimension", "level", "workload", "after"],
+      ...["violations", "violatedSeconds", "worstPods", "fromSeconds", "untilSeconds"],
+    ],
+    rowsOf: ({ isolation }) =>
+      (isolation?.rules ?? []).map((row) => [
+        ...[row.rule, row.source, row.dimension, row.level, row.workload, row.after, row.violations],
+        ...[seconds(row.violatedUs), row.worstPods, seconds(row.fromUs), seconds(row.untilUs)],
+      ]),
+  });
+  const blastRadius = byRuns(replications, {
+    file: ISOLATION_FILES[1],
+    header: [
+      ...["policy", "replication", "workload", "over", "meanShare", "worstShare"],
+      ...["worstPods", "worstPlace", "worstSeconds", "leftPods"],
+    ],
+    rowsOf: ({ isolation }) =>
+      (isolation?.blastRadius ?? []).map((row) => [
+        ...[row.workload, row.over, derived(row.meanShare), derived(row.worstShare)],
+        ...[row.worstPods, row.worstPlace, seconds(row.worstUs), row.leftPods],
+      ]),
+  });
+  return [rules, blastRadius];
+}
+
+/** Columns of all replications, in the order in which they first occur; what a replication has not stays empty. */
+function timeseriesTable(replications: readonly WritableRun[]): Table {
+  const file = "timeseries.csv";
+  const columns = [...new Set(replications.flatMap((run) => run.series.columns))];
+  function* rows(): Table["rows"] {
+    for (const run of replications) {
+      const { series } = run;
+      const places = columns.map((column) => series.columns.indexOf(column));
+      // Its text knows its own columns alone.
+      if ("csv" in run && places.every((place, at) => place === at)) yield* run.csv.get(file) ?? [];
+      else {
+        yield* series.rows.map((row, index) => [
+          ...[run.policy, run.replication, seconds(index * series.intervalUs)],
+          ...places.map((place) => derived(row[place] ?? null)),
+        ]);
+      }
+    }
+  }
+  return { file, header: ["policy", "replication", "timeSeconds", ...columns], rows: rows() };
+}
+
+function eventsTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "events.csv",
+    header: ["policy", "replication", "timeSeconds", "kind", "subject", "detail"],
+    rowsOf: (run) =>
+      run.events.map((event) => [seconds(event.atUs), event.kind, event.subject, event.detail]),
+  });
+}
+
+interface RunTable extends Omit<Table, "rows"> {
+  rowsOf(run: Replication): readonly (readonly TableCell[])[];
+}
+
+/** One replication's rows at a time, each led by its policy and replication. */
+function byRuns(replications: readonly WritableRun[], { file, header, rowsOf }: RunTable): Table {
+  function* rows(): Table["rows"] {
+    for (const run of replications) {
+      if ("csv" in run) yield* run.csv.get(file) ?? [];
+      else for (const row of rowsOf(run)) yield [run.policy, run.replication, ...row];
+    }
+  }
+  return { file, header, rows: rows() };
+}

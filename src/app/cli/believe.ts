@@ -1,0 +1,78 @@
+/** `seatrial believe`: one node over time, as kubelet, node controller, scheduler, proxies and users see it. */
+import type { Command } from "commander";
+import { present } from "../../base/assert.js";
+import { nodeSights } from "../../cluster/node-sights.js";
+import { closestOf } from "../../kube/read/problems.js";
+import { loadPolicy } from "../../policies/load.js";
+import { shelfWith } from "../../policies/registry.js";
+import { beliefLines } from "../../report/terminal/beliefs.js";
+import { BadInput, EXIT } from "./exit.js";
+import { wholeNumber } from "./options.js";
+import type { Run } from "./program.js";
+import { compileStudy, openScenario } from "./study.js";
+import type { Terminal } from "./terminal.js";
+
+const EXAMPLES = `
+Examples:
+  seatrial believe production-centre-lost production-web-0
+  seatrial believe scenario.yaml local-dr-web-3 --replication 2 --json`;
+
+interface Options {
+  readonly policy?: string;
+  readonly seed?: string;
+  readonly replication: number;
+  readonly json?: boolean;
+  readonly quiet?: boolean;
+}
+
+export function addBelieveCommand(program: Command, run: Run): void {
+  program
+    .command("believe")
+    .summary("one node over time, as each part of the cluster sees it")
+    .description(
+      "Plays one replication and prints how kubelet, node controller, scheduler, proxies and users see a node, each from what has reached it: a line for each change.",
+    )
+    .argument("<file>", "scenario file, a folder with one, or the name of a shipped one")
+    .argument("<node>", "the node's name")
+    .option("--policy <policy>", "as in seatrial run (default: the scenario's first)")
+    .option("--seed <text>", "root of all randomness, in place of the scenario's")
+    .addOption(wholeNumber("--replication <n>", "this replication, from 0", 0).default(0))
+    .option("--json", "the same as JSON")
+    .option("--quiet", "no warnings; only errors")
+    .addHelpText("after", EXAMPLES)
+    .action((file: string, node: string, options: Options) =>
+      run((terminal) => believe(file, node, options, terminal)),
+    );
+}
+
+async function believe(file: string, name: string, options: Options, terminal: Terminal): Promise<number> {
+  const { policy: asked, seed, replication, json, quiet } = options;
+  const opened = await openScenario(
+    file,
+    {
+      ...{ workers: 0 },
+      ...(asked === undefined ? {} : { policy: [asked] }),
+      ...(seed === undefined ? {} : { seed }),
+    },
+    "first",
+  );
+  const { study, warnings } = await compileStudy(opened);
+  const { nodes } = study.model.topology;
+  const node = nodes.findIndex((one) => one.name === name);
+  if (node < 0) {
+    const closest = closestOf(
+      name,
+      nodes.map((one) => one.name),
+    );
+    const guess = closest === undefined ? "" : `; did you mean ${closest}?`;
+    throw new BadInput([`${file}: expected a node of the scenario, got "${name}"${guess}`]);
+  }
+  if (quiet !== true) for (const line of warnings) terminal.err(line);
+  const policy = present(study.policies[0], "a study has a policy");
+  const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  const rows = nodeSights(study.model, policy, node, replication, shelfWith(own));
+  terminal.out(
+    json === true ? JSON.stringify({ node: name, rows }, undefined, 2) : beliefLines(rows).join("\n"),
+  );
+  return EXIT.fine;
+}

@@ -1,0 +1,23 @@
+/** `seatrial compare --first-difference`: the first pod that two policies place differently, and why. */
+import { firstDivergence } from "../../analysis/runner/divergence.js";
+import { divergenceLines } from "../../report/terminal/divergence.js";
+import { BadInput, EXIT } from "./exit.js";
+import type { RunOptions } from "./options.js";
+import { compileStudy, openScenario } from "./study.js";
+import type { Terminal } from "./terminal.js";
+
+/** Looks in one replication of the first two policies, and returns the exit code. */
+export async function showDivergence(
+  file: string,
+  options: RunOptions,
+  replication: number,
+  terminal: Terminal,
+): Promise<number> {
+  const { study } = await compileStudy(await openScenario(file, options, "all"), options.nodes);
+  const names = study.policies.map(({ name }) => name).slice(0, 2);
+  if (names.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
+  const found = await firstDivergence(study, replication);
+  if (options.json === true) terminal.out(JSON.stringify(found ?? null, undefined, 2));
+  else terminal.out(divergenceLines(found, names).join("\n"));
+  return EXIT.fine;
+}

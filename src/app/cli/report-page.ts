@@ -1,0 +1,29 @@
+/** `report.html`: from a study's result to the page that lies beside its tables. */
+import { readFileSync } from "node:fs";
+import type { ExtraFile } from "../../analysis/runner/csv.js";
+import { nodePlaces } from "../../analysis/runner/told.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import { builtFile } from "../../base/package-files.js";
+import type { Model } from "../../cluster/model.js";
+import { pageChunks } from "../../report/html.js";
+import { type PicturedRun, pageDataOf } from "../../report/page-data.js";
+import type { StudyResult } from "../../report/result.js";
+import { VERSION } from "./version.js";
+
+export const REPORT_FILE = "report.html";
+
+export function reportPage(
+  result: StudyResult,
+  runs: readonly (PicturedRun & Pick<Replication, "warnings">)[],
+  { topology }: Model,
+  warnings: readonly string[],
+): ExtraFile {
+  const data = pageDataOf(result, runs, nodePlaces(topology));
+  const all = [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])];
+  const parts = { result, data, warnings: all, version: VERSION, script: drawingScript() };
+  return { file: REPORT_FILE, chunks: pageChunks(parts) };
+}
+
+function drawingScript(): string {
+  return readFileSync(builtFile("report/page.js"), "utf8");
+}

@@ -1,0 +1,55 @@
+/** The scenarios that come with the package, found by name from wherever a command runs. */
+import { isAbsolute, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { packageFile } from "../../base/package-files.js";
+import { type FileSource, fileSource } from "../../kube/read/files.js";
+import { closestOf } from "../../kube/read/problems.js";
+import { BadInput } from "./exit.js";
+
+const FOLDER = fileURLToPath(packageFile("scenarios"));
+
+/** Names of the shipped scenarios and studies, in bytewise order. */
+export function shippedScenarios(): string[] {
+  const found = fileSource(FOLDER).list("") ?? [];
+  return found
+    .filter((name) => name.endsWith("/"))
+    .map((name) => name.slice(0, -1))
+    .filter((name) => fileSource(FOLDER).list(name)?.includes("scenario.yaml"))
+    .sort((a, b) => (a < b ? -1 : 1));
+}
+
+/** The files that a user means: a folder without a scenario.yaml stands for all the files in it, a shipped one by its name. */
+export function layoutFiles(written: readonly string[], from: FileSource): string[] {
+  return written.flatMap((name) => {
+    const folder = [name, `${FOLDER}/${name}`].find((path) => from.list(path) !== undefined);
+    const names = folder === undefined ? [] : (from.list(folder) ?? []);
+    if (folder === undefined || names.includes("scenario.yaml")) return [name];
+    const files = names.filter((one) => /\.ya?ml$/.test(one)).sort((a, b) => (a < b ? -1 : 1));
+    return files.length === 0 ? [name] : files.map((one) => `${folder.replace(/[/\\]+$/, "")}/${one}`);
+  });
+}
+
+/**
+ * The file that a user means: a file; a folder with a scenario.yaml; else a shipped scenario, by its name or as the pages
+ * write it (`scenarios/NAME/scenario.yaml`). What looks like a path stays as it is, for its reader to complain about.
+ */
+export function scenarioFile(written: string, from: FileSource): string {
+  if (from.list(written) !== undefined) {
+    const inside = `${written.replace(/[/\\]+$/, "")}/scenario.yaml`;
+    return from.readFile(inside) === undefined ? written : inside;
+  }
+  if (from.readFile(written) !== undefined) return written;
+  const names = shippedScenarios();
+  const name = written.replaceAll("\\", "/").replace(/^(?:\.\/)?scenarios\/|\/(?:scenario\.yaml)?$/g, "");
+  if (names.includes(name)) {
+    const path = `${FOLDER}/${name}/scenario.yaml`;
+    const near = relative(".", path);
+    return near.startsWith("..") || isAbsolute(near) ? path : near;
+  }
+  if (/[/\\.]/.test(written)) return written;
+  const suggestion = closestOf(written, names);
+  const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
+  throw new BadInput([
+    `${written}: expected a scenario's file, or the name of one that comes with Seatrial (${names.join(", ")})${hint}`,
+  ]);
+}

@@ -1,0 +1,231 @@
+/** From the file of a study to its plan and its compiled variants; every mistake of every variant stops it first. */
+import { extname } from "node:path";
+import type { NarrowEnough, StudyPlan } from "../../analysis/runner/study-plan.js";
+import { parseDuration, SECOND } from "../../base/units/time.js";
+import type { StudyModel } from "../../cluster/model.js";
+import type { FileSource } from "../../kube/read/files.js";
+import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import { Once } from "../../scenario/once.js";
+import { pathBeside } from "../../scenario/paths.js";
+import { questionOf } from "../../scenario/question.js";
+import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
+import { addProblem } from "../../scenario/shape.js";
+import { atStudy, parseStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
+import { BadInput, stopOnErrors } from "./exit.js";
+import { recorded, userFiles } from "./files.js";
+import type { StudyOptions } from "./options.js";
+import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
+import { scenarioFile } from "./shipped.js";
+import { compileOpened, type OpenedScenario } from "./study.js";
+
+export interface OpenedStudy {
+  readonly study: StudyFile;
+  readonly plan: StudyPlan;
+  /** A variant, compiled anew unless it was the last one asked for. */
+  readonly studyOf: (variant: number) => StudyModel;
+  readonly policies: readonly ChosenPolicy[];
+  readonly files: ReturnType<typeof recorded>;
+  readonly warnings: readonly string[];
+}
+
+/** Reads a study with everything that it names, and compiles every variant once. */
+export async function openStudyFile(written: string, options: StudyOptions): Promise<OpenedStudy> {
+  const files = recorded(userFiles());
+  const { from } = files;
+  const { problems, study, policies, first } = await checkStudy(scenarioFile(written, from), options, from);
+  stopOnErrors(problems);
+  if (study === undefined || first === undefined) {
+    throw new BadInput([`${written}: expected a study that compiles`]);
+  }
+  const own = optionsOf(study, options);
+  let last = { variant: 0, model: first };
+  return {
+    study,
+    plan: planOf(study, first, options, questionOf(from.readFile(study.file) ?? "")),
+    studyOf: (variant) => {
+      if (last.variant === variant) return last.model;
+      const wrong = new Problems();
+      const model = compileVariant(study, variant, policies, own, from, wrong);
+      stopOnErrors(wrong);
+      // It compiled a moment ago: a file has changed since.
+      if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
+      last = { variant, model };
+      return model;
+    },
+    ...{ policies, files },
+    warnings: problems.list().map(formatProblem),
+  };
+}
+
+/** Everything that can be wrong with a study before it runs; `first` is its first variant. */
+export async function checkStudy(
+  file: string,
+  options: StudyOptions,
+  from: FileSource,
+): Promise<ReadStudy & { readonly first?: StudyModel }> {
+  const read = await readStudy(file, from);
+  const { study, policies, problems } = read;
+  if (study === undefined) return read;
+  const own = optionsOf(study, options);
+  const once = new Once(problems);
+  let first: StudyModel | undefined;
+  for (const variant of study.variants.keys()) {
+    const wrong = new Problems();
+    const compiled = compileVariant(study, variant, policies, own, from, wrong);
+    if (variant === 0) first = compiled;
+    for (const problem of wrong.list()) once.add(problem);
+  }
+  if (first === undefined) return read;
+  await checkPolicyFiles(first, problems);
+  return { ...read, first };
+}
+
+/** One variant as a scenario of its own, for a closer look at it. */
+export async function openVariant(
+  written: string,
+  variant: number,
+  options: StudyOptions,
+): Promise<OpenedScenario> {
+  const { from, read } = recorded(userFiles());
+  const { problems, study, policies } = await readStudy(scenarioFile(written, from), from);
+  if (study === undefined) throw new BadInput(problems.list().map(formatProblem));
+  const settings = study.variants[variant];
+  if (settings === undefined) {
+    throw new BadInput([`--variant: expected one from 0 to ${study.variants.length - 1}, got ${variant}`]);
+  }
+  const varied = variantScenario(study, settings, problems);
+  stopOnErrors(problems);
+  if (varied === undefined) throw new BadInput([`${written}: expected a variant that compiles`]);
+  // Its results are not the study's, nor those of the base.
+  const metadata = { name: `${study.written.metadata.name}-variant-${variant}` };
+  const parsed = { ...varied, scenario: { ...varied.scenario, metadata } };
+  const chosen = options.policy?.map((name) => {
+    const policy = policies.find((each) => each.name === name || each.argument === name);
+    if (policy !== undefined) return policy;
+    const names = policies.map((each) => each.name);
+    throw new BadInput([`--policy: expected one of the study's (${names.join(", ")}), got "${name}"`]);
+  });
+  const question = questionOf(from.readFile(study.file) ?? "");
+  const own = optionsOf(study, options);
+  return {
+    ...{ file: written, parsed, question, policies: chosen ?? policies, options: own, from, read },
+    hashes: new Map(),
+    variantOf: { file: study.file, variant },
+  };
+}
+
+interface ReadStudy {
+  readonly problems: Problems;
+  readonly study?: StudyFile;
+  readonly policies: readonly ChosenPolicy[];
+}
+
+async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
+  const problems = new Problems();
+  const study = parseStudy(file, from, problems);
+  if (study === undefined) return { problems, policies: [] };
+  const { base, document, written } = study;
+  const own = policyNames(base);
+  const policies: ChosenPolicy[] = [];
+  for (const [index, name] of (written.spec.policies ?? own).entries()) {
+    // A path is relative to the study.
+    const isPath = !own.includes(name) && extname(name) !== "";
+    const wrong = new Problems();
+    const [policy] = await choosePolicies([isPath ? pathBeside(file, name) : name], base, from, wrong);
+    const place = { document, at: ["spec", "policies", index] };
+    for (const { message } of wrong.list()) addProblem(place, [], { message }, problems);
+    if (policy === undefined) continue;
+    if (policies.some((each) => each.name === policy.name)) {
+      addProblem(place, [], { message: "expected each policy once", value: policy.name }, problems);
+    } else policies.push(policy);
+  }
+  // Variants have mistakes of their own, which are shown with these.
+  return { problems, study, policies };
+}
+
+function compileVariant(
+  study: StudyFile,
+  variant: number,
+  policies: readonly ChosenPolicy[],
+  options: StudyOptions,
+  from: FileSource,
+  problems: Problems,
+): StudyModel | undefined {
+  const settings = study.variants[variant];
+  if (settings === undefined) return undefined;
+  const parsed = variantScenario(study, settings, problems);
+  if (parsed === undefined) return undefined;
+  const wrong = new Problems();
+  const compiled = compileOpened({ parsed, policies, options, from }, [], wrong);
+  for (const problem of wrong.list()) problems.add(atStudy(study, settings.settings, problem));
+  return wrong.hasErrors ? undefined : compiled?.study;
+}
+
+/** What the study says in place of its scenario, and the command in place of both. */
+function optionsOf({ written }: StudyFile, options: StudyOptions): StudyOptions {
+  const { seed, warmUp } = written.spec;
+  const warmUpUs = typeof warmUp === "string" ? parseDuration(warmUp) : undefined;
+  return {
+    ...(seed === undefined ? {} : { seed: String(seed) }),
+    ...(warmUpUs === undefined ? {} : { warmUp: warmUpUs }),
+    ...options,
+  };
+}
+
+function planOf(
+  { written, axes }: StudyFile,
+  { model, policies }: StudyModel,
+  options: StudyOptions,
+  question: string,
+): StudyPlan {
+  const { primary, also = [], design = "factorial", replications, until, warmUp } = written.spec;
+  const most = until === undefined ? replications : until.replications;
+  const fallback =
+    until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
+  const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
+  return {
+    ...{ name: written.metadata.name, question, seed: model.seed, design },
+    axes: axes.map(({ name, values }) => ({ name, values: values.map(({ text }) => text) })),
+    policies: policies.map(({ name }) => name),
+    primary: nameOf(primary),
+    also: also.map(nameOf),
+    replications: options.replications ?? most ?? fallback,
+    ...(until === undefined ? {} : { until: narrowEnough(until.halfWidth) }),
+    ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
+  };
+}
+
+/** `5%` of the mean, `2s`, or a number in the metric's unit. */
+export function narrowEnough(written: string | number): NarrowEnough {
+  if (typeof written === "number") return { halfWidth: written, unit: "metric" };
+  if (written.endsWith("%")) return { halfWidth: Number(written.slice(0, -1)) / 100, unit: "mean" };
+  return { halfWidth: (parseDuration(written) ?? 0) / SECOND, unit: "metric" };
+}
+
+/** More are read by nobody. */
+const NAMES_SHOWN = 12;
+
+/** The names, of many those of the same metric, or the metrics alone. */
+function namesLike(name: string, known: readonly string[]): string {
+  const metricOf = (one: string): string => one.split(" of ")[0] ?? one;
+  const alike = known.filter((one) => metricOf(one) === metricOf(name));
+  const many = alike.length > 0 ? alike : [...new Set(known.map(metricOf))];
+  const told = known.length <= NAMES_SHOWN ? known : many;
+  const more = told.length - NAMES_SHOWN;
+  return `${told.slice(0, NAMES_SHOWN).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}
+
+/** The study's mistake that only a run can show: a name that its results don't have. */
+export function unknownName(
+  { study }: OpenedStudy,
+  at: readonly string[],
+  name: string,
+  known: readonly string[],
+): BadInput {
+  const problems = new Problems();
+  const place = { document: study.document, at: ["spec", ...at] };
+  const suggestion = closestOf(name, known);
+  const message = `expected one that the results have: ${namesLike(name, [...new Set(known)])}`;
+  addProblem(place, [], { message, value: name, suggestion }, problems);
+  return new BadInput(problems.list().map(formatProblem));
+}

@@ -1,0 +1,83 @@
+/** What can be changed by hand on the page, and how it is said. */
+import { timeText } from "../../report/page/time.js";
+
+export type Change =
+  | {
+      readonly kind: "fail";
+      readonly failure: "power" | "isolate" | "drain" | "cut";
+      /** As a failure's `scope` has it. */
+      readonly scope: Readonly<Record<string, string | readonly string[]>>;
+      readonly atSeconds: number;
+      /** null: for good. */
+      readonly forSeconds: number | null;
+      /** What the scenario has fail at later moments is left out. */
+      readonly isLast: boolean;
+    }
+  | {
+      readonly kind: "scale";
+      readonly workload: "deployment" | "statefulSet";
+      /** namespace/name */
+      readonly name: string;
+      readonly replicas: number;
+      readonly atSeconds: number;
+    }
+  /** Nodes that join, like one that is there. */
+  | { readonly kind: "nodes"; readonly like: string; readonly count: number; readonly atSeconds: number }
+  /** The scheduler restarts with another policy. */
+  | { readonly kind: "policy"; readonly policy: string; readonly atSeconds: number }
+  /** More policies to compare with; no matter of any moment. */
+  | { readonly kind: "compare"; readonly policies: readonly string[]; readonly atSeconds: null }
+  | {
+      readonly kind: "timer";
+      readonly timer: TimerName;
+      readonly seconds: number;
+      /** null: from the start of the run. */
+      readonly atSeconds: number | null;
+    };
+
+/** Timers that decide how fast a loss is answered. */
+export const TIMERS = {
+  nodeMonitorGracePeriod: {
+    text: "A silent node counts as lost after",
+    path: ["spec", "controlPlane", "controllerManager", "nodeMonitorGracePeriod"],
+    isDuration: true,
+    changesLater: true,
+  },
+  defaultUnreachableTolerationSeconds: {
+    text: "Pods stay on a lost node for",
+    path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
+    isDuration: false,
+    /** Pods keep what they were created with. */
+    changesLater: false,
+  },
+} as const;
+
+export type TimerName = keyof typeof TIMERS;
+
+/** The change in a few words. */
+export function changeText(change: Change): string {
+  switch (change.kind) {
+    case "fail": {
+      const [[what, which] = ["", ""]] = Object.entries(change.scope);
+      const name =
+        what === "between" ? `line ${[which].flat().join(" – ")}` : `${what} ${[which].flat().join(" ")}`;
+      const span = change.forSeconds === null ? "for good" : `for ${timeText(change.forSeconds)}`;
+      const deed = { power: "loses its power", isolate: "is cut off", drain: "is drained", cut: "is cut" };
+      return `${name} ${deed[change.failure]} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; nothing else fails later" : ""}`;
+    }
+    case "scale":
+      return `${change.name} has ${change.replicas} replicas from ${timeText(change.atSeconds)} on`;
+    case "nodes": {
+      const { count, like, atSeconds } = change;
+      return `${count} more ${count === 1 ? "node" : "nodes"} like ${like} from ${timeText(atSeconds)} on`;
+    }
+    case "policy":
+      return `pods are placed by ${change.policy} from ${timeText(change.atSeconds)} on`;
+    case "compare":
+      return `compared: ${change.policies.join(", ")}`;
+    case "timer": {
+      const since = change.atSeconds === null ? "" : ` from ${timeText(change.atSeconds)} on`;
+      return `${TIMERS[change.timer].text.toLowerCase()} ${change.seconds} s${since}`;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+/** The simulator as a Web Worker: reads files, runs scenarios, and lends the same script to the workers of its pool. */
+
+import { errorText } from "../../analysis/runner/cell-messages.js";
+import { runCell } from "../../analysis/runner/run-cell.js";
+import type { StudyModel } from "../../cluster/model.js";
+import { believeNode, explainMoment } from "./looks.js";
+import type { EngineReply, EngineRequest } from "./messages.js";
+import { openFiles } from "./open.js";
+import { runFolder } from "./run.js";
+import { type PoolMessage, setWorkerScript } from "./shims/pool.js";
+
+/** The first message of the page: this script, for more workers. */
+export interface ScriptMessage {
+  readonly kind: "script";
+  readonly script: Blob;
+}
+
+/** A worker's own side; the library of the page's types has the window's. */
+interface WorkerScope {
+  postMessage(message: unknown): void;
+  onmessage: ((event: MessageEvent<ScriptMessage | PoolMessage | EngineRequest>) => void) | null;
+}
+
+const scope = self as unknown as WorkerScope;
+const reply = (message: EngineReply): void => scope.postMessage(message);
+let study: StudyModel | undefined;
+
+scope.onmessage = async ({ data }) => {
+  switch (data.kind) {
+    case "script":
+      return setWorkerScript(data.script);
+    case "study":
+      study = data.study;
+      return;
+    case "cell":
+      return scope.postMessage(await answerCell(data.index, data.cell));
+    default:
+      return reply(await answer(data));
+  }
+};
+
+async function answerCell(index: number, cell: Parameters<typeof runCell>[1]) {
+  try {
+    if (study === undefined) throw new Error("a cell came before its study");
+    return { index, replication: await runCell(study, cell) };
+  } catch (error) {
+    return { index, error: errorText(error) };
+  }
+}
+
+/** More workers than this do not help a study of some replications. */
+const WORKERS_MAX = 8;
+
+async function answer(request: EngineRequest): Promise<EngineReply> {
+  try {
+    return await answerOf(request);
+  } catch (error) {
+    const line = limitReached(error);
+    return line === undefined
+      ? { kind: "broken", error: errorText(error) }
+      : { kind: "mistakes", lines: [line] };
+  }
+}
+
+function answerOf(request: EngineRequest): EngineReply | Promise<EngineReply> {
+  const options = { workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1), tell: reply };
+  switch (request.kind) {
+    case "open":
+      return openFiles(request.files, options);
+    case "run":
+      return runFolder(request, options);
+    case "explain":
+      return explainMoment(request);
+    case "believe":
+      return believeNode(request);
+  }
+}
+
+/** Files can be more than a browser's tab holds; that is nobody's bug. */
+function limitReached(error: unknown): string | undefined {
+  if (!(error instanceof RangeError)) return undefined;
+  return /call stack/i.test(error.message)
+    ? "The files are nested too deeply to be read."
+    : "The files are too large for a page. The command line reads larger ones: npx seatrial init";
+}

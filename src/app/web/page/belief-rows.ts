@@ -1,0 +1,68 @@
+/** Beliefs over time: a row for each who has one, with its words at the moment shown and the whole run as a strip. */
+import { colourOf, element } from "../../../report/page/colours.js";
+import { timeText } from "../../../report/page/time.js";
+import { type Lane, textAt } from "../beliefs.js";
+
+interface Row {
+  readonly lane: Lane;
+  /** Each text has a colour; the first is grey. */
+  readonly texts: readonly string[];
+  readonly words: HTMLElement;
+  readonly key: HTMLElement;
+}
+
+export class BeliefRows {
+  readonly root = element("div", "beliefs");
+  readonly #endSeconds: number;
+  #rows: readonly Row[] = [];
+
+  constructor(endSeconds: number) {
+    this.#endSeconds = endSeconds;
+  }
+
+  set(lanes: readonly Lane[]): void {
+    this.#rows = lanes.map((lane) => ({
+      lane,
+      texts: [...new Set(lane.spans.map(({ text }) => text))],
+      words: element("span"),
+      key: element("span", "key"),
+    }));
+    this.root.replaceChildren(
+      ...this.#rows.flatMap((row) => {
+        const now = element("span", "now");
+        now.append(row.key, row.words);
+        return [element("span", "who", row.lane.who), now, this.#strip(row)];
+      }),
+    );
+  }
+
+  show(seconds: number): void {
+    this.root.style.setProperty("--at", String(seconds / this.#endSeconds));
+    for (const { lane, texts, words, key } of this.#rows) {
+      const text = textAt(lane, seconds);
+      if (words.textContent === text) continue;
+      words.textContent = text;
+      key.style.background = colour(texts.indexOf(text));
+    }
+  }
+
+  #strip({ lane, texts }: Row): HTMLElement {
+    const strip = element("div", "strip");
+    strip.append(
+      ...lane.spans.map(({ from, text }, nth) => {
+        const to = lane.spans[nth + 1]?.from ?? this.#endSeconds;
+        const span = element("span");
+        span.title = `${timeText(from)}: ${text}`;
+        span.style.left = `${(100 * (nth === 0 ? 0 : from)) / this.#endSeconds}%`;
+        span.style.right = `${100 - (100 * to) / this.#endSeconds}%`;
+        span.style.background = colour(texts.indexOf(text));
+        return span;
+      }),
+    );
+    return strip;
+  }
+}
+
+function colour(index: number): string {
+  return index === 0 ? "var(--lost)" : colourOf(index);
+}

@@ -1,0 +1,53 @@
+/** How the scenario is run: by which policies, how long, how often with other draws. */
+import { element } from "../../../report/page/colours.js";
+import type { Change } from "../changes.js";
+import type { RunChoice } from "../messages.js";
+import { pressed } from "./hand.js";
+import type { ShownRun } from "./result.js";
+
+/** `onRun` gets the choice, and a change where policies are compared that the scenario does not list yet. */
+export function runOptions(
+  { ran }: ShownRun,
+  choice: RunChoice,
+  onRun: (choice: RunChoice, changes: readonly Change[]) => void,
+): HTMLElement {
+  const { changeable, policies } = ran;
+  const policy = element("select");
+  policy.setAttribute("aria-label", "Policy");
+  policy.append(...policies.map((name) => new Option(name)));
+  if (policies.length > 1) policy.append(new Option("all, side by side", "*"));
+  policy.value = choice.policy === "" ? (policies[0] ?? "") : choice.policy;
+  const other = element("select");
+  other.setAttribute("aria-label", "Compared with");
+  const others = changeable.policies.filter((name) => !policies.includes(name));
+  other.append(new Option("nothing else", ""), ...others.map((name) => new Option(name)));
+  const horizon = field("Length of the run", choice.horizon);
+  const runs = field("Runs with other draws", choice.runs);
+  const row = element("div", "controls");
+  row.append(
+    ...["Policy ", policy, " compared with ", other, " until ", horizon, " runs ", runs],
+    pressed("Run again", () => {
+      const chosen = { horizon: horizon.value.trim(), runs: runs.value.trim() };
+      if (other.value === "") return onRun({ policy: policy.value, ...chosen }, []);
+      const listed = changeable.arePoliciesWritten ? [other.value] : [...policies, other.value];
+      onRun({ policy: "*", ...chosen }, [{ kind: "compare", policies: listed, atSeconds: null }]);
+    }),
+  );
+  const root = element("section");
+  root.append(
+    element("h2", "", "Run it otherwise"),
+    element("p", "note", "All runs of all policies share this machine’s cores; Stop ends them at once."),
+    row,
+  );
+  return root;
+}
+
+function field(name: string, value: string): HTMLInputElement {
+  const input = element("input");
+  input.type = "text";
+  input.size = 8;
+  input.placeholder = "as written";
+  input.value = value;
+  input.setAttribute("aria-label", name);
+  return input;
+}

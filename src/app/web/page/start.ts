@@ -1,0 +1,103 @@
+/** Where files come in: dropped anywhere on the page, chosen, pasted, or one of the shipped scenarios. */
+
+import type { TextFile } from "../../../kube/read/texts.js";
+import { element } from "../../../report/page/colours.js";
+import { questionOf } from "../../../scenario/question.js";
+import type { Folder, GivenFile } from "../messages.js";
+import { chosenFiles, droppedFiles, pastedFile, Refused } from "./given.js";
+import { pressed } from "./hand.js";
+
+export interface StartOptions {
+  /** All files below scenarios/. */
+  readonly shipped: readonly TextFile[];
+  readonly onFiles: (files: readonly GivenFile[]) => void;
+  readonly onScenario: (folder: Folder) => void;
+  readonly onRefused: (line: string) => void;
+}
+
+export function startSection({ shipped, onFiles, onScenario, onRefused }: StartOptions): HTMLElement {
+  const take = (reading: Promise<readonly GivenFile[]>): void => {
+    reading.then(onFiles, (error: unknown) =>
+      onRefused(error instanceof Refused ? error.message : `The files could not be read (${String(error)}).`),
+    );
+  };
+  const root = element("section", "drop");
+  root.append(
+    element("h2", "", "Drop your files here"),
+    element(
+      "p",
+      "",
+      "A folder of Kubernetes manifests, what kubectl get -o yaml shows of your cluster, or a scenario. They stay on this machine: the page sends nothing.",
+    ),
+  );
+  const pickers = element("div", "controls");
+  for (const [text, isFolder] of [
+    ["Choose files", false],
+    ["Choose a folder", true],
+  ] as const) {
+    const input = element("input");
+    input.type = "file";
+    input.multiple = true;
+    input.webkitdirectory = isFolder;
+    input.hidden = true;
+    input.addEventListener("change", () => {
+      if (input.files !== null && input.files.length > 0) take(chosenFiles(input.files));
+      input.value = "";
+    });
+    pickers.append(
+      pressed(text, () => input.click()),
+      input,
+    );
+  }
+  const text = element("textarea");
+  text.setAttribute("aria-label", "YAML or JSON");
+  const paste = element("details");
+  paste.append(
+    element("summary", "", "Paste"),
+    text,
+    pressed("Use this text", () => onFiles([pastedFile(text.value)])),
+  );
+  root.append(pickers, paste, shippedChoice(shipped, onScenario));
+  acceptDrops(take);
+  return root;
+}
+
+function shippedChoice(shipped: readonly TextFile[], onScenario: StartOptions["onScenario"]): HTMLElement {
+  const choice = element("select");
+  choice.setAttribute("aria-label", "Shipped scenario");
+  for (const { path, text } of shipped) {
+    const [, name] = /^([^/]+)\/scenario\.yaml$/.exec(path) ?? [];
+    if (name !== undefined && /^kind: Scenario$/m.test(text))
+      choice.append(new Option(`${name}: ${questionOf(text)}`, path));
+  }
+  const isFirst = "node-failure-defaults/scenario.yaml";
+  choice.value = isFirst;
+  const row = element("div", "controls");
+  row.append(
+    element("span", "", "Or look at one that comes with Seatrial:"),
+    choice,
+    pressed("Run it", () => onScenario({ path: choice.value, files: shipped })),
+  );
+  return row;
+}
+
+function acceptDrops(take: (reading: Promise<readonly GivenFile[]>) => void): void {
+  document.addEventListener("dragover", (event) => {
+    event.preventDefault();
+    document.body.classList.add("over");
+  });
+  document.addEventListener("dragleave", (event) => {
+    if (event.relatedTarget === null) document.body.classList.remove("over");
+  });
+  document.addEventListener("drop", (event) => {
+    event.preventDefault();
+    document.body.classList.remove("over");
+    if (event.dataTransfer !== null && event.dataTransfer.items.length > 0)
+      take(droppedFiles(event.dataTransfer));
+  });
+  document.addEventListener("paste", (event) => {
+    const isTyped = event.target instanceof HTMLTextAreaElement || event.target instanceof HTMLInputElement;
+    const text = event.clipboardData?.getData("text/plain") ?? "";
+    if (!isTyped && text.trim() !== "") take(Promise.resolve([pastedFile(text)]));
+  });
+}

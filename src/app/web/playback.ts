@@ -1,0 +1,339 @@
+/** One run as it can be played: what becomes of pods and nodes, in order, and the state at any moment. Times in seconds. */
+
+import type { Replication } from "../../base/metrics/replication.js";
+import { SECOND } from "../../base/units/time.js";
+import type { FailureTarget, Model } from "../../cluster/model.js";
+import type { NodePlace } from "../../report/page-data.js";
+
+/** What the API says of a pod. */
+export const POD = { gone: 0, waiting: 1, starting: 2, ready: 3, notReady: 4, ending: 5 } as const;
+/** What the API says of a node. */
+export const NODE = { ready: 0, notReady: 1, unknown: 2, absent: 3 } as const;
+
+/** What can be pointed at. */
+export interface Thing {
+  readonly kind: "centre" | "rack" | "node" | "line";
+  readonly name: string;
+}
+
+export interface Playback {
+  readonly endSeconds: number;
+  readonly nodes: readonly NodePlace[];
+  /** Kind and name, by index; those with most pods first. */
+  readonly workloads: readonly string[];
+  readonly pods: {
+    readonly names: readonly string[];
+    readonly workload: Uint16Array;
+    /** The scheduler's last complaint; "": none. */
+    readonly complaint: readonly string[];
+  };
+  readonly podSteps: {
+    readonly at: Float64Array;
+    readonly pod: Uint32Array;
+    readonly state: Uint8Array;
+    /** -1: none. */
+    readonly node: Int32Array;
+  };
+  readonly nodeSteps: {
+    readonly at: Float64Array;
+    readonly node: Uint32Array;
+    readonly state: Uint8Array;
+  };
+  readonly failures: readonly PlayedFailure[];
+  /** All that happened, besides what becomes of pods. */
+  readonly events: readonly PlayedEvent[];
+}
+
+export interface PlayedEvent {
+  readonly at: number;
+  readonly kind: string;
+  readonly subject: string;
+  readonly detail: string;
+}
+
+export interface PlayedFailure {
+  readonly name: string;
+  readonly kind: string;
+  readonly from: number;
+  /** Infinity: not repaired. */
+  readonly to: number;
+  readonly nodes: readonly number[];
+  /** Pairs of centres, each in bytewise order. */
+  readonly lines: readonly string[];
+}
+
+/** From a run whose timeline was kept. */
+export function playbackOf(run: Replication, model: Model, nodes: readonly NodePlace[]): Playback {
+  const nodeIds = new Map(nodes.map(({ name }, index) => [name, index]));
+  const workloads = byPods(run.pods.map(({ workload }) => workload));
+  const workloadIds = new Map(workloads.map((name, index) => [name, index]));
+  const lives = new Lives(run);
+  const podSteps = { at: [] as number[], pod: [] as number[], state: [] as number[], node: [] as number[] };
+  const nodeSteps = { at: [] as number[], node: [] as number[], state: [] as number[] };
+  const complaint = run.pods.map(({ message, scheduledUs }) => (scheduledUs === null ? message : ""));
+  const states = new Uint8Array(run.pods.length);
+  const events: PlayedEvent[] = [];
+  const move = (at: number, pod: number, state: number, node: number): void => {
+    states[pod] = state;
+    podSteps.at.push(at);
+    podSteps.pod.push(pod);
+    podSteps.state.push(state);
+    podSteps.node.push(node);
+  };
+  // What a snapshot brings along is there before the first event.
+  for (const row of lives.initial) {
+    const { node, scheduledUs, readyUs, endedUs } = run.pods[row] ?? {};
+    if (endedUs === 0) continue;
+    if (scheduledUs !== 0) move(0, row, POD.waiting, -1);
+    else move(0, row, readyUs === 0 ? POD.ready : POD.starting, nodeIds.get(node ?? "") ?? -1);
+  }
+  for (const { id, joinsAtUs } of model.topology.nodes) {
+    if (joinsAtUs === undefined) continue;
+    nodeSteps.at.push(0);
+    nodeSteps.node.push(id);
+    nodeSteps.state.push(NODE.absent);
+  }
+  for (const { atUs, kind, subject, detail } of run.events) {
+    const at = atUs / SECOND;
+    if (!kind.startsWith("Pod/")) {
+      events.push({ at, kind, subject, detail });
+      const node = nodeIds.get(subject);
+      const state = kind === "Node/removed" ? NODE.absent : kind === "Node/Ready" ? READY[detail] : undefined;
+      if (state !== undefined && node !== undefined) {
+        nodeSteps.at.push(at);
+        nodeSteps.node.push(node);
+        nodeSteps.state.push(state);
+      }
+      continue;
+    }
+    const pod = kind === "Pod/created" ? lives.begin(subject) : lives.current(subject);
+    if (pod === undefined) continue;
+    if (kind === "Pod/unschedulable") complaint[pod] = detail;
+    const state = POD_STATES[kind];
+    // Who was told to go stays on the way out, whatever its probes say.
+    if (state === undefined || (states[pod] === POD.ending && state !== POD.gone)) continue;
+    move(at, pod, state, nodeIds.get(detail) ?? -1);
+  }
+  return {
+    endSeconds: model.horizonUs / SECOND,
+    nodes,
+    workloads,
+    pods: {
+      names: run.pods.map(({ pod }) => pod),
+      workload: Uint16Array.from(run.pods, ({ workload }) => workloadIds.get(workload) ?? 0),
+      complaint,
+    },
+    podSteps: {
+      at: Float64Array.from(podSteps.at),
+      pod: Uint32Array.from(podSteps.pod),
+      state: Uint8Array.from(podSteps.state),
+      node: Int32Array.from(podSteps.node),
+    },
+    nodeSteps: {
+      at: Float64Array.from(nodeSteps.at),
+      node: Uint32Array.from(nodeSteps.node),
+      state: Uint8Array.from(nodeSteps.state),
+    },
+    failures: failuresOf(run, model, events, nodeIds),
+    events,
+  };
+}
+
+const READY: Readonly<Record<string, number>> = {
+  ...{ True: NODE.ready, False: NODE.notReady, Unknown: NODE.unknown },
+};
+
+/** Each name once, the most frequent first. */
+function byPods(names: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return [...counts].sort((a, b) => b[1] - a[1]).map(([name]) => name);
+}
+
+const POD_STATES: Readonly<Record<string, number>> = {
+  "Pod/created": POD.waiting,
+  "Pod/bound": POD.starting,
+  "Pod/ready": POD.ready,
+  "Pod/notReady": POD.notReady,
+  "Pod/deleting": POD.ending,
+  "Pod/succeeded": POD.gone,
+  "Pod/failed": POD.gone,
+  "Pod/removed": POD.gone,
+};
+
+/** Pods by name: a StatefulSet's next pod is called as the one before, and is another row. */
+class Lives {
+  /** Rows of pods that were there from the start. */
+  readonly initial: readonly number[];
+  readonly #rows = new Map<string, number[]>();
+  /** By name: which of its rows lives; -1: none yet. */
+  readonly #current = new Map<string, number>();
+
+  constructor({ pods, events }: Replication) {
+    pods.forEach(({ pod }, row) => {
+      const rows = this.#rows.get(pod);
+      if (rows === undefined) this.#rows.set(pod, [row]);
+      else rows.push(row);
+    });
+    const created = new Map<string, number>();
+    for (const { kind, subject } of events)
+      if (kind === "Pod/created") created.set(subject, (created.get(subject) ?? 0) + 1);
+    const initial: number[] = [];
+    for (const [name, rows] of this.#rows) {
+      const isThere = rows.length > (created.get(name) ?? 0);
+      this.#current.set(name, isThere ? 0 : -1);
+      if (isThere) initial.push(rows[0] ?? 0);
+    }
+    this.initial = initial;
+  }
+
+  begin(name: string): number | undefined {
+    const life = (this.#current.get(name) ?? -1) + 1;
+    this.#current.set(name, life);
+    return this.#rows.get(name)?.[life];
+  }
+
+  current(name: string): number | undefined {
+    return this.#rows.get(name)?.[this.#current.get(name) ?? -1];
+  }
+}
+
+function failuresOf(
+  run: Replication,
+  { topology, failures }: Model,
+  events: readonly PlayedEvent[],
+  nodeIds: ReadonlyMap<string, number>,
+): PlayedFailure[] {
+  const { centres, nodes } = topology;
+  const nodesOf = (target: FailureTarget, name: string, at: number): number[] => {
+    switch (target.kind) {
+      case "node":
+        return [target.node];
+      case "rack":
+        return nodes.filter(({ rack }) => rack === target.rack).map(({ id }) => id);
+      case "centre":
+        return nodes.filter(({ centre }) => centre === target.centre).map(({ id }) => id);
+      case "site":
+        return nodes.filter(({ centre }) => centres[centre]?.site === target.site).map(({ id }) => id);
+      case "nodeOf": {
+        // Which node that was is known once it struck.
+        const row = run.failures.find(
+          ({ failure, atUs }) => failure.startsWith(name) && atUs / SECOND === at,
+        );
+        return (row?.scope ?? "")
+          .split(" ")
+          .flatMap((scope) => nodeIds.get(scope.replace(/^node\//, "")) ?? []);
+      }
+      default:
+        return [];
+    }
+  };
+  return events.flatMap(({ at, kind, subject, detail }) => {
+    const failure = failures.find(({ name }) => name === subject);
+    if (kind !== "Failure/begin" || failure === undefined) return [];
+    const end = events.find(
+      (one) => one.kind === "Failure/end" && one.subject === subject && one.detail === detail,
+    );
+    const lines = failure.targets.flatMap((target) =>
+      target.kind === "link"
+        ? [lineName(centres[target.from]?.name ?? "", centres[target.to]?.name ?? "")]
+        : [],
+    );
+    return [
+      {
+        name: subject,
+        kind: failure.kind,
+        from: at,
+        to: end?.at ?? Number.POSITIVE_INFINITY,
+        nodes: [...new Set(failure.targets.flatMap((target) => nodesOf(target, subject, at)))],
+        lines: [...new Set(lines)],
+      },
+    ];
+  });
+}
+
+/** The same whichever way it is looked at. */
+export function lineName(a: string, b: string): string {
+  return a < b ? `${a} – ${b}` : `${b} – ${a}`;
+}
+
+/** The state at one moment, moved along in either direction. */
+export class Stage {
+  readonly #playback: Playback;
+  readonly #podNode: Int32Array;
+  #podStep = 0;
+  #nodeStep = 0;
+  #now = -1;
+  /** By pod, by {@link POD}. */
+  readonly podState: Uint8Array;
+  /** By node, by {@link NODE}. */
+  readonly nodeState: Uint8Array;
+  /** By node: its pods that are not gone. */
+  readonly podsOn: number[][];
+  waiting = 0;
+
+  constructor(playback: Playback) {
+    this.#playback = playback;
+    const pods = playback.pods.names.length;
+    this.#podNode = new Int32Array(pods).fill(-1);
+    this.podState = new Uint8Array(pods);
+    this.nodeState = new Uint8Array(playback.nodes.length);
+    this.podsOn = playback.nodes.map(() => []);
+  }
+
+  /** Goes to a moment; returns the nodes that look different now. */
+  moveTo(seconds: number): Set<number> {
+    const changed = new Set<number>();
+    if (seconds < this.#now) this.#reset(changed);
+    const { podSteps, nodeSteps, failures } = this.#playback;
+    for (; (podSteps.at[this.#podStep] ?? Number.POSITIVE_INFINITY) <= seconds; this.#podStep++) {
+      const step = this.#podStep;
+      this.#movePod(podSteps.pod[step] ?? 0, podSteps.state[step] ?? 0, podSteps.node[step] ?? -1, changed);
+    }
+    for (; (nodeSteps.at[this.#nodeStep] ?? Number.POSITIVE_INFINITY) <= seconds; this.#nodeStep++) {
+      const node = nodeSteps.node[this.#nodeStep] ?? 0;
+      this.nodeState[node] = nodeSteps.state[this.#nodeStep] ?? 0;
+      changed.add(node);
+    }
+    for (const { from, to, nodes } of failures) {
+      const isStruck = from <= seconds && seconds < to;
+      const wasStruck = from <= this.#now && this.#now < to;
+      if (isStruck !== wasStruck) for (const node of nodes) changed.add(node);
+    }
+    this.#now = seconds;
+    return changed;
+  }
+
+  #reset(changed: Set<number>): void {
+    this.#podStep = 0;
+    this.#nodeStep = 0;
+    this.#now = -1;
+    this.waiting = 0;
+    this.#podNode.fill(-1);
+    this.podState.fill(0);
+    this.nodeState.fill(0);
+    this.podsOn.forEach((pods, node) => {
+      pods.length = 0;
+      changed.add(node);
+    });
+  }
+
+  #movePod(pod: number, state: number, node: number, changed: Set<number>): void {
+    if (this.podState[pod] === POD.waiting) this.waiting--;
+    if (state === POD.waiting) this.waiting++;
+    this.podState[pod] = state;
+    const before = this.#podNode[pod] ?? -1;
+    const now = state === POD.gone ? -1 : node < 0 ? before : node;
+    if (before >= 0) changed.add(before);
+    if (before === now) return;
+    if (before >= 0) {
+      const pods = this.podsOn[before] ?? [];
+      pods.splice(pods.indexOf(pod), 1);
+    }
+    if (now >= 0) {
+      this.podsOn[now]?.push(pod);
+      changed.add(now);
+    }
+    this.#podNode[pod] = now;
+  }
+}

@@ -1,0 +1,11 @@
+/** In place of policies/load.ts: a page loads no programs from files. */
+import type { PluginFactory } from "../../../policies/framework/types.js";
+
+export class PolicyFileError extends Error {
+  override readonly name = "PolicyFileError";
+}
+
+export function loadPolicy(file: string): Promise<PluginFactory> {
+  const message = `policy file ${file}: a policy that is a program runs on the command line only (npx seatrial run)`;
+  return Promise.reject(new PolicyFileError(message));
+}

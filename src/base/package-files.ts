@@ -1,0 +1,27 @@
+/** Locates files that ship with the package. The caller may run from a bundle, from compiled modules or from source. */
+import { existsSync } from "node:fs";
+import { assert } from "./assert.js";
+
+const PACKAGE_ROOT = findPackageRoot();
+
+/** `path` is relative to the folder that holds package.json. */
+export function packageFile(path: string): URL {
+  return new URL(path, PACKAGE_ROOT);
+}
+
+/** A file that `npm run build` writes. `path` is relative to `dist`. */
+export function builtFile(path: string): URL {
+  const file = packageFile(`dist/${path}`);
+  assert(existsSync(file), `${file.pathname} is missing: the package is not built (npm run build)`);
+  return file;
+}
+
+function findPackageRoot(): URL {
+  let folder = new URL(".", import.meta.url);
+  while (!existsSync(new URL("package.json", folder))) {
+    const parent = new URL("..", folder);
+    assert(parent.href !== folder.href, `no package.json above ${import.meta.url}`);
+    folder = parent;
+  }
+  return folder;
+}

@@ -1,0 +1,366 @@
+/**
+ * The Cluster Autoscaler's scale-down: which nodes nobody would miss, for how long already, and which of them may go
+ * now. Rule: core/scaledown/{eligibility,planner,unneeded,unremovable} of the autoscaler for Kubernetes 1.36.
+ */
+
+import { milliValue } from "../../../../base/units/quantity.js";
+import type { DisruptionBudget, PodInfo } from "../../../../policies/framework/types.js";
+import { machineOf, podRequestOf } from "./amounts.js";
+import {
+  type BlockingReason,
+  drainabilityOf,
+  isDaemonSetPod,
+  isLongTerminating,
+  RemainingBudgets,
+} from "./drainability.js";
+import { type ClusterLimits, Quota } from "./quota.js";
+import type { ClusterSimulation } from "./simulation.js";
+import type { FactsOf, NodeGroup, NodeTemplate } from "./types.js";
+
+export interface ScaleDownOptions {
+  /** --scale-down-utilization-threshold; exactly so much is still little. */
+  readonly utilizationThreshold: number;
+  /** --ignore-daemonsets-utilization */
+  readonly ignoreDaemonSets: boolean;
+  /** --scale-down-unneeded-time and --scale-down-unready-time */
+  readonly unneededTimeUs: number;
+  readonly unreadyTimeUs: number;
+  /** --unremovable-node-recheck-timeout */
+  readonly recheckUs: number;
+  /** --max-scale-down-parallelism */
+  readonly parallelism: number;
+}
+
+const MINUTE_US = 60_000_000;
+
+export const SCALE_DOWN_DEFAULTS: ScaleDownOptions = {
+  utilizationThreshold: 0.5,
+  ignoreDaemonSets: false,
+  unneededTimeUs: 10 * MINUTE_US,
+  unreadyTimeUs: 20 * MINUTE_US,
+  recheckUs: 5 * MINUTE_US,
+  parallelism: 10,
+};
+
+/** An existing node of a group. */
+export interface GroupNode {
+  /** Its id in the simulation. */
+  readonly node: number;
+  readonly group: NodeGroup;
+  readonly machine: Pick<NodeTemplate, "facts" | "capacity">;
+  readonly ready: boolean;
+  /** Annotation cluster-autoscaler.kubernetes.io/scale-down-disabled. */
+  readonly disabled: boolean;
+}
+
+export type UnremovableReason =
+  | "RecentlyUnremovable"
+  | "ScaleDownDisabledAnnotation"
+  | "NotUnderutilized"
+  | "BlockedByPod"
+  | "NoPlaceToMovePods";
+
+export interface Unremovable {
+  readonly reason: UnremovableReason;
+  readonly pod?: PodInfo;
+  readonly podReason?: BlockingReason;
+}
+
+export type KeptReason =
+  | "NotUnneededLongEnough"
+  | "NotUnreadyLongEnough"
+  | "NodeGroupMinSizeReached"
+  | "MinimalResourceLimitExceeded"
+  | "BlockedByOnCompletionPod";
+
+/** What the autoscaler remembers of nodes, by id; lost when it restarts. */
+export interface ScaleDownMemory {
+  /** Since when a node has been unneeded without a break. */
+  readonly unneededSinceUs: ReadonlyMap<number, number>;
+  /** Until when a node that could not go is not tried again. */
+  readonly unremovableUntilUs: ReadonlyMap<number, number>;
+  /** When the last pass was; undefined before the first. */
+  readonly lastPassUs?: number;
+  /** Where pods found a place in the last pass: tried first in the next. */
+  readonly hints: ReadonlyMap<PodInfo, number>;
+}
+
+export const NO_MEMORY: ScaleDownMemory = {
+  unneededSinceUs: new Map(),
+  unremovableUntilUs: new Map(),
+  hints: new Map(),
+};
+
+export interface ScaleDownFacts {
+  readonly nowUs: number;
+  readonly simulation: ClusterSimulation;
+  /** Nodes of groups, in the autoscaler's order. */
+  readonly nodes: readonly GroupNode[];
+  readonly factsOf: FactsOf;
+  readonly budgets: readonly DisruptionBudget[];
+  readonly options: ScaleDownOptions;
+  /** Nodes that are going: they are no candidates and take no pods, and their groups count without them. */
+  readonly deleting: ReadonlySet<number>;
+  /** What the cluster must keep (--cores-total, --memory-total), and all machines there are. */
+  readonly minimum?: { readonly limits: ClusterLimits; readonly machines: readonly GroupNode["machine"][] };
+}
+
+export interface ScaleDown {
+  /** In the order in which they were examined. */
+  readonly candidates: readonly GroupNode[];
+  /** Node → the higher of the shares of CPU and memory that are requested; absent where nobody looked. */
+  readonly utilization: ReadonlyMap<number, number>;
+  readonly unneeded: readonly GroupNode[];
+  readonly unremovable: ReadonlyMap<number, Unremovable>;
+  /** May go now: without pods to move, and with; those that break no budget first. */
+  readonly deleteEmpty: readonly GroupNode[];
+  readonly deleteDrain: readonly GroupNode[];
+  /** Unneeded nodes that stay for now. */
+  readonly kept: ReadonlyMap<number, KeptReason>;
+  readonly memory: ScaleDownMemory;
+}
+
+/** A node that could go, and the pods that would have to. */
+interface Removable {
+  readonly node: GroupNode;
+  readonly moving: readonly PodInfo[];
+  readonly waitsForPods: boolean;
+  /** Its pods cannot all be evicted at once. */
+  readonly risky: boolean;
+}
+
+/** Decides; the simulation is as before afterwards. */
+export function scaleDown(facts: ScaleDownFacts, memory: ScaleDownMemory): ScaleDown {
+  const mark = facts.simulation.fork();
+  const pass = new Pass(facts, memory);
+  const candidates = pass.candidates();
+  pass.examine(candidates);
+  facts.simulation.revert(mark);
+  return { candidates, ...pass.conclude() };
+}
+
+class Pass {
+  readonly #facts: ScaleDownFacts;
+  readonly #memory: ScaleDownMemory;
+  readonly #budgets: RemainingBudgets;
+  readonly #noBudgets = new RemainingBudgets([]);
+  readonly #utilization = new Map<number, number>();
+  readonly #unremovable = new Map<number, Unremovable>();
+  readonly #until = new Map<number, number>();
+  readonly #removable: Removable[] = [];
+  readonly #hints = new Map<PodInfo, number>();
+  /** Order in which pods came to nodes within this pass. */
+  readonly #moved = new Map<PodInfo, number>();
+  readonly #gone = new Set<number>();
+
+  constructor(facts: ScaleDownFacts, memory: ScaleDownMemory) {
+    this.#facts = facts;
+    this.#memory = memory;
+    this.#budgets = new RemainingBudgets(facts.budgets);
+    for (const [node, untilUs] of memory.unremovableUntilUs) {
+      if (untilUs > facts.nowUs) this.#until.set(node, untilUs);
+    }
+  }
+
+  /** Nodes of groups above their minimum: empty ones first, then those unneeded last time, else as listed. */
+  candidates(): GroupNode[] {
+    const { nodes, deleting } = this.#facts;
+    const rankOf = ({ node }: GroupNode) => {
+      const empty = this.#emptiness(node);
+      return (empty === undefined ? 4 : empty * 2) + (this.#memory.unneededSinceUs.has(node) ? 0 : 1);
+    };
+    return nodes
+      .filter(({ node, group }) => !deleting.has(node) && group.targetSize > group.minSize)
+      .map((node) => ({ node, rank: rankOf(node) }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ node }) => node);
+  }
+
+  /** 0: nothing would have to move; 1: the same, but the node waits for a pod to end; undefined: not empty. */
+  #emptiness(node: number): 0 | 1 | undefined {
+    const { simulation, factsOf, nowUs } = this.#facts;
+    let waits: 0 | 1 = 0;
+    for (const pod of simulation.cache.podsOn(node)) {
+      const facts = factsOf(pod);
+      const owned =
+        facts.owner?.exists === false ? { ...facts, owner: { ...facts.owner, exists: true } } : facts;
+      const { kind } = drainabilityOf(pod, owned, this.#noBudgets, nowUs);
+      if (kind === "move" || kind === "blocked") return undefined;
+      if (kind === "onCompletion") waits = 1;
+    }
+    return waits;
+  }
+
+  examine(candidates: readonly GroupNode[]): void {
+    const eligible = candidates.filter((candidate) => {
+      const reason = this.#reasonToKeep(candidate);
+      if (reason !== undefined) this.#unremovable.set(candidate.node, { reason });
+      return reason === undefined;
+    });
+    const limit = this.#limit();
+    for (const candidate of eligible) {
+      if (this.#removable.length >= limit) break;
+      const found = this.#simulateRemoval(candidate);
+      if ("reason" in found) {
+        this.#unremovable.set(candidate.node, found);
+        this.#until.set(candidate.node, this.#facts.nowUs + this.#facts.options.recheckUs);
+      } else this.#removable.push(found);
+    }
+  }
+
+  /** How many unneeded nodes are worth finding: some more than can be deleted soon. */
+  #limit(): number {
+    const { nowUs, options } = this.#facts;
+    const { parallelism, unneededTimeUs } = options;
+    const { lastPassUs, unneededSinceUs } = this.#memory;
+    const intervalUs = Math.max(
+      1,
+      Math.min(unneededTimeUs, nowUs - (lastPassUs ?? Number.NEGATIVE_INFINITY)),
+    );
+    const most = parallelism * Math.floor(unneededTimeUs / intervalUs) + parallelism;
+    return Math.min(most, unneededSinceUs.size + 2 * parallelism);
+  }
+
+  #reasonToKeep(candidate: GroupNode): UnremovableReason | undefined {
+    if (this.#until.has(candidate.node)) return "RecentlyUnremovable";
+    if (candidate.disabled) return "ScaleDownDisabledAnnotation";
+    const utilization = this.#utilizationOf(candidate);
+    this.#utilization.set(candidate.node, utilization);
+    return utilization > this.#facts.options.utilizationThreshold ? "NotUnderutilized" : undefined;
+  }
+
+  #utilizationOf({ node, machine }: GroupNode): number {
+    const { simulation, factsOf, options, nowUs } = this.#facts;
+    const share = (name: "cpu" | "memory") => {
+      let requested = 0;
+      let ignored = 0;
+      for (const pod of simulation.cache.podsOn(node)) {
+        const facts = factsOf(pod);
+        if (options.ignoreDaemonSets && isDaemonSetPod(facts)) ignored += podRequestOf(pod, name);
+        else if (!isLongTerminating(facts, nowUs)) requested += podRequestOf(pod, name);
+      }
+      return requested / (milliValue(machine.facts.allocatable[name] ?? 0n) - ignored);
+    };
+    return Math.max(share("cpu"), share("memory"));
+  }
+
+  /** A success stays: the node is gone and its pods take room elsewhere for all later candidates. */
+  #simulateRemoval(candidate: GroupNode): Removable | Unremovable {
+    const { simulation, factsOf, nowUs } = this.#facts;
+    const moving: PodInfo[] = [];
+    let waitsForPods = false;
+    const pods = this.#podsOn(candidate.node);
+    for (const pod of pods) {
+      const found = drainabilityOf(pod, factsOf(pod), this.#budgets, nowUs);
+      if (found.kind === "blocked") return { reason: "BlockedByPod", pod, podReason: found.reason };
+      if (found.kind === "move") moving.push(pod);
+      if (found.kind === "onCompletion") waitsForPods = true;
+    }
+    const mark = simulation.fork();
+    for (const pod of pods) simulation.unplace(pod, candidate.node);
+    if (!this.#findPlaces(candidate.node, moving)) {
+      simulation.revert(mark);
+      return { reason: "NoPlaceToMovePods" };
+    }
+    simulation.removeNode(candidate.node, candidate.machine.facts);
+    this.#gone.add(candidate.node);
+    const risky = !this.#budgets.allowsTogether(moving);
+    this.#budgets.take(moving);
+    return { node: candidate, moving, waitsForPods, risky };
+  }
+
+  /** In order of arrival, those that this pass moved here last. */
+  #podsOn(node: number): PodInfo[] {
+    const rankOf = (pod: PodInfo) => this.#moved.get(pod) ?? -1;
+    return [...this.#facts.simulation.cache.podsOn(node)].sort(
+      (a, b) => rankOf(a) - rankOf(b) || a.id - b.id,
+    );
+  }
+
+  #findPlaces(from: number, pods: readonly PodInfo[]): boolean {
+    const { simulation, deleting } = this.#facts;
+    const isDestination = (node: number) => node !== from && !deleting.has(node) && !this.#gone.has(node);
+    for (const pod of pods) {
+      const hint = this.#memory.hints.get(pod) ?? this.#hints.get(pod);
+      const known = hint !== undefined && simulation.cache.nodePosition(hint) >= 0 && isDestination(hint);
+      const node =
+        known && simulation.schedule(pod, hint) === undefined
+          ? hint
+          : simulation.scheduleAnywhere(pod, isDestination);
+      if (node < 0) return false;
+      this.#hints.set(pod, node);
+      this.#moved.set(pod, this.#moved.size);
+    }
+    return true;
+  }
+
+  conclude(): Omit<ScaleDown, "candidates"> {
+    const { nowUs } = this.#facts;
+    const since = new Map(
+      this.#removable.map(({ node: { node } }) => [node, this.#memory.unneededSinceUs.get(node) ?? nowUs]),
+    );
+    const kept = new Map<number, KeptReason>();
+    const leaving = this.#leaving(since, kept);
+    return {
+      utilization: this.#utilization,
+      unneeded: this.#removable.map(({ node }) => node),
+      unremovable: this.#unremovable,
+      deleteEmpty: leaving.filter(({ moving }) => moving.length === 0).map(({ node }) => node),
+      deleteDrain: leaving
+        .filter(({ moving }) => moving.length > 0)
+        .sort((a, b) => Number(a.risky) - Number(b.risky))
+        .map(({ node }) => node),
+      kept,
+      memory: {
+        unneededSinceUs: since,
+        unremovableUntilUs: this.#until,
+        lastPassUs: nowUs,
+        hints: this.#hints,
+      },
+    };
+  }
+
+  /** Those unneeded for long enough, as far as their groups and the cluster can spare them; empty ones first. */
+  #leaving(since: ReadonlyMap<number, number>, kept: Map<number, KeptReason>): Removable[] {
+    const { nowUs, options, nodes, deleting } = this.#facts;
+    const sizes = new Map<string, number>();
+    for (const { node, group } of nodes) {
+      const size = sizes.get(group.name) ?? group.targetSize;
+      sizes.set(group.name, deleting.has(node) ? size - 1 : size);
+    }
+    const spare = this.#spare();
+    const emptyFirst = this.#removable.toSorted(
+      (a, b) => Math.min(1, a.moving.length) - Math.min(1, b.moving.length),
+    );
+    return emptyFirst.filter(({ node: { node, group, ready, machine }, waitsForPods }) => {
+      const sinceUs = since.get(node) ?? nowUs;
+      const size = sizes.get(group.name) ?? 0;
+      const keep = (reason: KeptReason) => {
+        kept.set(node, reason);
+        return false;
+      };
+      if (nowUs <= sinceUs + (ready ? options.unneededTimeUs : options.unreadyTimeUs)) {
+        return keep(ready ? "NotUnneededLongEnough" : "NotUnreadyLongEnough");
+      }
+      if (size <= group.minSize) return keep("NodeGroupMinSizeReached");
+      if (spare !== undefined && spare.exceededBy(machine).length > 0)
+        return keep("MinimalResourceLimitExceeded");
+      spare?.consume(machine, 1);
+      sizes.set(group.name, size - 1);
+      return waitsForPods ? keep("BlockedByOnCompletionPod") : true;
+    });
+  }
+
+  /** What the cluster has above its minimum. */
+  #spare(): Quota | undefined {
+    const { minimum } = this.#facts;
+    if (minimum === undefined) return undefined;
+    const total = minimum.machines.map(machineOf);
+    const sum = (key: "cores" | "bytes") => total.reduce((all, one) => all + one[key], 0);
+    const { cores = 0, bytes = 0 } = minimum.limits;
+    return new Quota(
+      { cores: Math.max(0, sum("cores") - cores), bytes: Math.max(0, sum("bytes") - bytes) },
+      [],
+    );
+  }
+}

@@ -1,0 +1,96 @@
+/** Tenants: what some workloads have together, of what there is. */
+
+import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.js";
+import type { PodSpec, ResourceList } from "../../../../kube/api/objects.js";
+import { podRequestsOf, roundedAmount } from "../../../../policies/framework/pod-requests.js";
+import type { Bound } from "../rules.js";
+import type { About, Check, PodKind, Ruling } from "./check.js";
+
+/** What nodes that exist and are up have of some resources; cpu in thousandths. */
+export class Capacity {
+  readonly #nodes: readonly ResourceList[];
+  readonly #counts: boolean[];
+  readonly #totals = new Map<string, number>();
+
+  constructor(nodes: readonly ResourceList[], counts: readonly boolean[]) {
+    this.#nodes = nodes;
+    this.#counts = [...counts];
+  }
+
+  of(resource: string): number {
+    let total = this.#totals.get(resource);
+    if (total === undefined) {
+      total = this.#nodes.reduce((sum, allocatable, node) => {
+        return this.#counts[node] === true ? sum + amountOf(resource, allocatable[resource] ?? 0n) : sum;
+      }, 0);
+      this.#totals.set(resource, total);
+    }
+    return total;
+  }
+
+  /** Whether that changes anything. */
+  set(node: number, counts: boolean): boolean {
+    if (this.#counts[node] === counts) return false;
+    this.#counts[node] = counts;
+    for (const [resource, total] of this.#totals) {
+      const amount = amountOf(resource, this.#nodes[node]?.[resource] ?? 0n);
+      this.#totals.set(resource, total + (counts ? amount : -amount));
+    }
+    return true;
+  }
+}
+
+export class ShareCheck implements Check {
+  readonly ruling: Ruling;
+  readonly about: About;
+  readonly #of: readonly string[];
+  readonly #bounds: readonly Bound[];
+  readonly #capacity: Capacity;
+  /** By role: what a pod asks for, in the order of the bounds. */
+  readonly #requests: number[][] = [];
+  readonly #used: number[];
+  #pods = 0;
+
+  constructor(ruling: Ruling, of: readonly string[], bounds: readonly Bound[], capacity: Capacity) {
+    this.ruling = ruling;
+    this.about = { workloads: of };
+    this.#of = of;
+    this.#bounds = bounds;
+    this.#capacity = capacity;
+    this.#used = bounds.map(() => 0);
+  }
+
+  roleOf({ workload, spec }: PodKind): number {
+    if (!this.#of.includes(workload)) return 0;
+    return this.#requests.push(this.#requestsOf(spec));
+  }
+
+  move(role: number, _: number, delta: 1 | -1): void {
+    const requests = this.#requests[role - 1] ?? [];
+    this.#pods += delta;
+    for (let i = 0; i < requests.length; i++) {
+      this.#used[i] = (this.#used[i] as number) + delta * (requests[i] as number);
+    }
+  }
+
+  /** Pods too many, were all of them alike. */
+  get extent(): number {
+    let extent = 0;
+    this.#bounds.forEach(({ resource, amount, share }, i) => {
+      const used = this.#used[i] as number;
+      const most = share === undefined ? amountOf(resource, amount) : share * this.#capacity.of(resource);
+      if (used > most) extent = Math.max(extent, Math.ceil((this.#pods * (used - most)) / used));
+    });
+    return extent;
+  }
+
+  #requestsOf(spec: PodSpec): number[] {
+    const { effective } = podRequestsOf(spec);
+    return this.#bounds.map(({ resource }) => (resource === "pods" ? 1 : roundedAmount(effective, resource)));
+  }
+}
+
+/** As the scheduler counts. */
+function amountOf(resource: string, quantity: Quantity): number {
+  return resource === "cpu" ? milliValue(quantity) : wholeValue(quantity);
+}

@@ -1,0 +1,129 @@
+/** Puts rules into force: the same objects and nodes, with the fields by which Kubernetes keeps the rules. */
+import type {
+  KubernetesObject,
+  PodTemplate,
+  PriorityClass,
+  ResourceQuota,
+  Taint,
+} from "../../../kube/api/objects.js";
+import { isSandbox } from "../../../kube/api/runtime-classes.js";
+import { compileNodeSelectorTerms, type NodePredicate } from "../../../policies/framework/node-selector.js";
+import type { TopologyNode } from "../../../topology/topology.js";
+import { fieldsOf, type PodFields, taintOf, withFields } from "./fields.js";
+import type { IsolationRule } from "./rules.js";
+import { Homes, type Workload, workloadsOf } from "./workloads.js";
+
+/** Pods that arrive one by one are made from a template of their own. */
+export interface Arriving {
+  readonly workload: Workload;
+  readonly template: PodTemplate;
+}
+
+export class Enforcement {
+  /** Who has a kernel of its own is known before others are kept off it. */
+  readonly #rules: readonly IsolationRule[];
+  readonly #fields = new Map<string, readonly PodFields[]>();
+  /** Claims of which one pod at a time may write to the volume. */
+  readonly #claims = new Set<string>();
+  readonly #homes: Homes;
+  readonly #taints: readonly { readonly taint: Taint; readonly on: NodePredicate }[];
+
+  constructor(rules: readonly IsolationRule[], objects: readonly KubernetesObject[]) {
+    const isClass = ({ demand }: IsolationRule): boolean => demand.kind === "runtimeClass";
+    this.#homes = new Homes(objects);
+    this.#rules = [...rules.filter(isClass), ...rules.filter((rule) => !isClass(rule))];
+    for (const workload of workloadsOf(objects)) {
+      const fields = this.#fieldsFor(workload);
+      if (fields.length > 0) this.#fields.set(workload.key, fields);
+      if (!this.#rules.some((rule) => isWriterRule(rule) && rule.of.includes(workload.key))) continue;
+      for (const { claimName } of workload.spec.volumes) {
+        if (claimName !== undefined) this.#claims.add(`${workload.namespace}/${claimName}`);
+      }
+    }
+    this.#taints = rules.flatMap((rule) =>
+      rule.demand.kind === "exclusive" ? [{ taint: taintOf(rule), on: matching(rule.demand.where) }] : [],
+    );
+  }
+
+  /** An object that no rule concerns is returned as it is. */
+  object(object: KubernetesObject): KubernetesObject {
+    if (object.kind === "PersistentVolumeClaim") {
+      const { namespace, name } = object.metadata;
+      if (!this.#claims.has(`${namespace}/${name}`)) return object;
+      return { ...object, spec: { ...object.spec, accessModes: ["ReadWriteOncePod"] } };
+    }
+    const fields = this.#fields.get(this.#homes.of(object));
+    if (fields === undefined) return object;
+    if (object.kind === "Pod") return { ...object, spec: fields.reduce(withFields, object.spec) };
+    return "template" in object ? { ...object, template: joined(object.template, fields) } : object;
+  }
+
+  /** Objects that the rules need besides: priority classes, and the quotas of tenants. */
+  added(): (PriorityClass | ResourceQuota)[] {
+    const classes = [...this.#fields.values()]
+      .flat()
+      .flatMap(({ priorityClass }) => (priorityClass === undefined ? [] : [priorityClass]));
+    return [...new Map(classes.map((one) => [one.metadata.name, one])).values(), ...this.#quotas()];
+  }
+
+  #quotas(): ResourceQuota[] {
+    return this.#rules.flatMap(({ name, level, demand }) => {
+      if (demand.kind !== "atMost" || level === "preferred") return [];
+      const hard = demand.amounts.map(({ resource, amount }) => {
+        return [resource === "pods" ? resource : `requests.${resource}`, amount] as const;
+      });
+      return [
+        {
+          kind: "ResourceQuota" as const,
+          metadata: {
+            name: `isolation-${name}`,
+            namespace: demand.namespace,
+            uid: "",
+            labels: {},
+            annotations: {},
+            ownerReferences: [],
+          },
+          hard: Object.fromEntries(hard),
+          scopes: [],
+        },
+      ];
+    });
+  }
+
+  template({ workload, template }: Arriving): PodTemplate {
+    const fields = this.#fieldsFor(workload);
+    return fields.length === 0 ? template : joined(template, fields);
+  }
+
+  node(node: TopologyNode): TopologyNode {
+    const added = this.#taints.filter(({ on }) => on({ ...node, images: [] })).map(({ taint }) => taint);
+    return added.length === 0 ? node : { ...node, taints: [...node.taints, ...added] };
+  }
+
+  #fieldsFor(workload: Workload): PodFields[] {
+    let { sandboxed } = workload;
+    return this.#rules
+      .filter(({ of }) => of.includes(workload.key))
+      .map((rule) => {
+        const { demand, level } = rule;
+        if (demand.kind === "runtimeClass" && level === "required")
+          sandboxed = isSandbox(demand.runtimeClass);
+        return fieldsOf(rule, { ...workload, sandboxed });
+      });
+  }
+}
+
+function isWriterRule({ demand, level }: IsolationRule): boolean {
+  return demand.kind === "writer" && level === "required";
+}
+
+function joined(template: PodTemplate, fields: readonly PodFields[]): PodTemplate {
+  return { ...template, spec: fields.reduce(withFields, template.spec) };
+}
+
+/** Nodes on which all requirements hold. */
+export function matching(
+  matchExpressions: Parameters<typeof compileNodeSelectorTerms>[0][number]["matchExpressions"],
+): NodePredicate {
+  return compileNodeSelectorTerms([{ matchExpressions, matchFields: [] }]);
+}

@@ -1,0 +1,480 @@
+/**
+ * What is applied at time 0: the model's objects become records of the store. Controllers look at everything when
+ * they start, so workloads need no events; pods go through the store's operations like any other. A snapshot's
+ * ReplicaSets and pods find their owners by owner reference and stay where they were.
+ */
+
+import { assert, present, unreachable } from "../../base/assert.js";
+import { type Micros, parseDuration, SECOND } from "../../base/units/time.js";
+import type {
+  DaemonSet,
+  Deployment,
+  Job,
+  KubernetesObject,
+  ObjectMeta,
+  Pod,
+  PodTemplate,
+  ReplicaSet,
+  ReplicationController,
+  Service,
+  StatefulSet,
+} from "../../kube/api/objects.js";
+import { countedSpec, gracePeriodUs } from "../../kube/api/pods.js";
+import { compileMatchLabels } from "../../kube/api/selectors.js";
+import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
+import { DAEMON_HOST_NETWORK_TOLERATION, DAEMON_TOLERATIONS } from "../controllers/daemon-set.js";
+import { isActive } from "../controllers/pods.js";
+import type { Model } from "../model.js";
+import { hasTaint, MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
+import type { ReplicaSetRecord, Writable } from "./records.js";
+import { EMPTY_REPLICA_SET_STATUS } from "./records.js";
+import type { ClusterStore } from "./store.js";
+import type { StoreTables } from "./tables.js";
+
+/** On a Job or Pod (or its template): how long its containers run, e.g. `4m`. Without: for ever. */
+export const DURATION_ANNOTATION = "seatrial.dev/duration";
+/** Written by the Deployment controller on its ReplicaSets. */
+const REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
+const UNSCHEDULABLE_TAINT = {
+  key: TAINT_UNSCHEDULABLE,
+  value: "",
+  effect: "NoSchedule",
+} as const;
+
+/** Fills an empty store: nodes of the topology, then the model's objects, in an order in which owners come first. */
+export function applyInitialObjects(store: ClusterStore, model: Model): void {
+  assert(store.nodes.length === 0 && store.pods.length === 0, "initial objects go into an empty store");
+  new InitialObjects(store, model).apply();
+}
+
+class InitialObjects {
+  readonly #store: ClusterStore;
+  readonly #tables: StoreTables;
+  readonly #model: Model;
+  /** `Kind/namespace/name` → id. */
+  readonly #ids = new Map<string, number>();
+  readonly #nodeIds: ReadonlyMap<string, number>;
+
+  constructor(store: ClusterStore, model: Model) {
+    this.#store = store;
+    this.#tables = store.tablesToFill();
+    this.#model = model;
+    this.#nodeIds = new Map(model.topology.nodes.map(({ name, id }) => [name, id]));
+  }
+
+  apply(): void {
+    this.#nodes();
+    const { objects } = this.#model;
+    // Services first: a pod's services are found when it is made. Then owners before what they own.
+    for (const object of objects) if (object.kind === "Service") this.#service(object);
+    for (const object of objects) this.#workload(object);
+    const replicaSets = objects.filter((object) => object.kind === "ReplicaSet");
+    // Where no revision is written, the ReplicaSet with most pods is taken for the newest.
+    replicaSets.sort((a, b) => writtenRevision(a) - writtenRevision(b) || a.replicas - b.replicas);
+    for (const object of replicaSets) this.#replicaSet(object);
+    const revisionOf = (replicaSet: number): number => this.#store.replicaSet(replicaSet).revision;
+    for (const deployment of this.#tables.deployments) {
+      deployment.replicaSets = deployment.replicaSets.toSorted((a, b) => revisionOf(a) - revisionOf(b));
+    }
+    for (const object of objects) if (object.kind === "Pod") this.#pod(object);
+    this.#adoptStatuses();
+    this.#adoptJobCounts(objects);
+    this.#adoptEndpoints();
+  }
+
+  #nodes(): void {
+    // A node without a range for its pods has no container network, and is not Ready.
+    const rangesFor = this.#model.network.podAddresses?.nodes ?? Infinity;
+    for (const { id, taints, unschedulable, joinsAtUs } of this.#model.topology.nodes) {
+      const cordoned = unschedulable && taints.every(({ key }) => key !== UNSCHEDULABLE_TAINT.key);
+      this.#tables.nodes.push({
+        id,
+        exists: joinsAtUs === undefined,
+        ready: joinsAtUs !== undefined ? "Unknown" : id < rangesFor ? "True" : "False",
+        // The node lifecycle controller keeps this taint beside spec.unschedulable.
+        taints: cordoned ? [...taints, UNSCHEDULABLE_TAINT] : taints,
+        ownTaints: taints,
+        unschedulable,
+        memoryPressure: joinsAtUs === undefined && hasTaint(taints, MEMORY_PRESSURE_NO_SCHEDULE),
+        pods: new Set(),
+      });
+    }
+  }
+
+  #service({ metadata, selector, type, routing, headless }: Service): void {
+    // Without a selector endpoints are managed by hand; an ExternalName has none.
+    const selects = selector !== undefined && Object.keys(selector).length > 0 && type !== "ExternalName";
+    this.#tables.services.push({
+      id: this.#tables.services.length,
+      namespace: metadata.namespace,
+      name: metadata.name,
+      matches: selects ? compileMatchLabels(selector) : undefined,
+      endpoints: [],
+      routing,
+      headless,
+    });
+  }
+
+  #workload(object: KubernetesObject): void {
+    const tables = this.#tables;
+    switch (object.kind) {
+      case "Deployment":
+        this.#remember(object, tables.deployments.length);
+        tables.deployments.push(deploymentRecord(object, tables.deployments.length));
+        return;
+      case "ReplicationController":
+        this.#addReplicaSet(object, -1, workloadKey(object), 1);
+        return;
+      case "StatefulSet":
+        this.#remember(object, tables.statefulSets.length);
+        tables.statefulSets.push({
+          id: tables.statefulSets.length,
+          ...named(object),
+          template: object.template,
+          revision: 1,
+          replicas: object.replicas,
+          parallel: object.podManagementPolicy === "Parallel",
+          onDelete: object.updateStrategy === "OnDelete",
+          partition: object.partition,
+          maxUnavailable: this.#model.controlPlane.controllerManager.maxUnavailableStatefulSet
+            ? object.maxUnavailable
+            : undefined,
+          minReadySeconds: object.minReadySeconds,
+          status: { currentRevision: 1, currentReplicas: 0 },
+          pods: new Set(),
+        });
+        return;
+      case "DaemonSet":
+        this.#remember(object, tables.daemonSets.length);
+        tables.daemonSets.push({
+          id: tables.daemonSets.length,
+          ...named(object),
+          template: daemonTemplate(object.template),
+          revision: 1,
+          onDelete: object.updateStrategy === "OnDelete",
+          maxSurge: object.maxSurge,
+          maxUnavailable: object.maxUnavailable,
+          minReadySeconds: object.minReadySeconds,
+          pods: new Set(),
+        });
+        return;
+      case "Job":
+        this.#remember(object, tables.jobs.length);
+        tables.jobs.push({
+          id: tables.jobs.length,
+          ...named(object),
+          template: jobTemplate(object),
+          parallelism: object.parallelism,
+          completions: object.completions ?? -1,
+          indexed: object.completionMode === "Indexed",
+          doneIndexes: new Set(object.status.completedIndexes),
+          backoffLimit: object.backoffLimit,
+          replaceFailedOnly: object.podReplacementPolicy === "Failed",
+          ...(object.onDisruption && { onDisruption: object.onDisruption }),
+          suspended: object.suspend,
+          startedUs: -1,
+          activeDeadlineUs: (object.activeDeadlineSeconds ?? Number.POSITIVE_INFINITY) * SECOND,
+          durationUs: durationOf(object.metadata, object.template),
+          pods: new Set(),
+          succeeded: 0,
+          failed: 0,
+          finished: object.status.finished ?? "",
+        });
+        return;
+      case "PodDisruptionBudget":
+        tables.podDisruptionBudgets.push({
+          id: tables.podDisruptionBudgets.length,
+          namespace: object.metadata.namespace,
+          name: object.metadata.name,
+          selector: object.selector,
+          minAvailable: object.minAvailable,
+          maxUnavailable: object.maxUnavailable,
+          ...(object.unhealthyPodEvictionPolicy && {
+            unhealthyPodEvictionPolicy: object.unhealthyPodEvictionPolicy,
+          }),
+        });
+        return;
+      case "ReplicaSet":
+      case "Pod":
+      case "Service":
+      case "PriorityClass":
+      case "LimitRange":
+      case "ResourceQuota":
+      case "RuntimeClass":
+      case "PodGroup":
+      case "Node":
+      case "Namespace":
+      case "NetworkPolicy":
+      case "Ingress":
+      case "HTTPRoute":
+      case "MutatingWebhookConfiguration":
+      case "ValidatingWebhookConfiguration":
+      case "PersistentVolumeClaim":
+      case "PersistentVolume":
+      case "StorageClass":
+      case "CSINode":
+      case "CSIDriver":
+      case "CSIStorageCapacity":
+      case "VolumeAttachment":
+      case "HorizontalPodAutoscaler":
+      case "CronJob":
+        return;
+      default:
+        unreachable(object);
+    }
+  }
+
+  #replicaSet(object: ReplicaSet): void {
+    const owner = this.#controllerOf(object.metadata);
+    const id = owner?.kind === "Deployment" ? owner.id : undefined;
+    if (id === undefined) {
+      this.#addReplicaSet(object, -1, workloadKey(object), 1);
+      return;
+    }
+    const deployment = present(this.#tables.deployments[id], "an owner that was found");
+    const written = writtenRevision(object);
+    const taken = deployment.replicaSets.map((replicaSet) => this.#store.replicaSet(replicaSet).revision);
+    const revision = written > 0 && !taken.includes(written) ? written : Math.max(0, ...taken) + 1;
+    const record = this.#addReplicaSet(object, id, deployment.workload, revision);
+    record.desiredReplicas = deployment.replicas;
+    deployment.replicaSets = [...deployment.replicaSets, record.id];
+    // The newest ReplicaSet is that of the Deployment's present template.
+    deployment.revision = Math.max(revision, taken.length === 0 ? 0 : deployment.revision);
+  }
+
+  #addReplicaSet(
+    object: ReplicaSet | ReplicationController,
+    deployment: number,
+    workload: string,
+    revision: number,
+  ): Writable<ReplicaSetRecord> {
+    const record: Writable<ReplicaSetRecord> = {
+      id: this.#tables.replicaSets.length,
+      ...named(object),
+      workload,
+      deployment,
+      template: object.template,
+      revision,
+      minReadySeconds: object.minReadySeconds,
+      replicas: object.replicas,
+      desiredReplicas: -1,
+      status: EMPTY_REPLICA_SET_STATUS,
+      pods: new Set(),
+    };
+    this.#remember(object, record.id);
+    this.#tables.replicaSets.push(record);
+    return record;
+  }
+
+  #pod(pod: Pod): void {
+    const { metadata, status } = pod;
+    const spec = countedSpec(pod);
+    const template: PodTemplate = { labels: metadata.labels, annotations: metadata.annotations, spec };
+    const node = spec.nodeName === undefined ? -1 : this.#nodeNamed(spec.nodeName);
+    const store = this.#store;
+    const made = store.apply(
+      {
+        type: "createPod",
+        pod: { ...this.#ownership(pod, node), template, durationUs: durationOf(metadata, template) },
+      },
+      0,
+    );
+    const record = store.lastCreated;
+    if (made !== "ok" || record === undefined) return;
+    // A pod with spec.nodeName is bound from the start and meets no scheduler.
+    if (node >= 0) store.apply({ type: "bindPod", pod: record.id, node }, 0);
+    if (status.phase !== "Pending" && (node >= 0 || status.phase !== "Running")) {
+      const { phase, ready } = status;
+      store.apply({ type: "podStatus", pod: record.id, phase, ready: ready && phase === "Running" }, 0);
+    }
+    if (metadata.deletionTimestamp !== undefined) {
+      store.apply({ type: "deletePod", pod: record.id, gracePeriodUs: gracePeriodUs(spec) }, 0);
+    }
+  }
+
+  /** Who owns the pod, and the names that follow from it. */
+  #ownership(pod: Pod, node: number) {
+    const { metadata } = pod;
+    const named = { namespace: metadata.namespace, name: metadata.name };
+    const owner = this.#controllerOf(metadata);
+    const free = { ...named, incarnation: 0, revision: 0, onlyNode: -1 };
+    const store = this.#store;
+    switch (owner?.kind) {
+      case "ReplicaSet":
+      case "ReplicationController": {
+        const { workload, revision } = store.replicaSet(owner.id);
+        const controller = { kind: "ReplicaSet", id: owner.id } as const;
+        return { ...free, workload, revision, owner: controller, ordinal: store.numberPod(controller) };
+      }
+      case "StatefulSet": {
+        const { workload, revision } = store.statefulSet(owner.id);
+        const controller = { kind: "StatefulSet", id: owner.id } as const;
+        const ordinal = Number(/-(\d+)$/.exec(metadata.name)?.[1] ?? 0);
+        const incarnation = store.numberPod(controller, ordinal);
+        return { ...free, workload, revision, owner: controller, ordinal, incarnation };
+      }
+      case "DaemonSet": {
+        const { workload, revision } = store.daemonSet(owner.id);
+        if (node < 0) break;
+        const controller = { kind: "DaemonSet", id: owner.id } as const;
+        const place = { ordinal: node, onlyNode: node, incarnation: store.numberPod(controller, node) };
+        return { ...free, workload, revision, owner: controller, ...place };
+      }
+      case "Job": {
+        const { workload, indexed } = store.job(owner.id);
+        const controller = { kind: "Job", id: owner.id } as const;
+        if (indexed) {
+          const ordinal = Number(metadata.annotations["batch.kubernetes.io/job-completion-index"] ?? 0);
+          const incarnation = store.numberPod(controller, ordinal);
+          return { ...free, workload, owner: controller, ordinal, incarnation };
+        }
+        return { ...free, workload, owner: controller, ordinal: store.numberPod(controller) };
+      }
+      default:
+        break;
+    }
+    return { ...free, workload: workloadKey(pod), owner: { kind: "None" } as const, ordinal: 0 };
+  }
+
+  /** ReplicaSets that came with their pods know of them; a Deployment goes by that from its first sync on. */
+  #adoptStatuses(): void {
+    for (const replicaSet of this.#tables.replicaSets) {
+      let replicas = 0;
+      let readyReplicas = 0;
+      for (const { id } of replicaSet.pods) {
+        const pod = present(this.#tables.pods[id], "an owner's pod is in the store");
+        if (!isActive(pod)) continue;
+        replicas++;
+        if (pod.ready) {
+          readyReplicas++;
+          // It has been ready for long.
+          pod.readyChangedUs = 0 - replicaSet.minReadySeconds * SECOND;
+        }
+      }
+      if (replicas === 0) continue;
+      const observedReplicas = replicaSet.replicas;
+      replicaSet.status = { replicas, readyReplicas, availableReplicas: readyReplicas, observedReplicas };
+    }
+  }
+
+  /** Pods that a Job has counted may be gone; those that are there have been counted when they were applied. */
+  #adoptJobCounts(objects: readonly KubernetesObject[]): void {
+    for (const object of objects) {
+      if (object.kind !== "Job") continue;
+      const { namespace, name } = object.metadata;
+      const id = this.#ids.get(`Job/${namespace}/${name}`);
+      const job = id === undefined ? undefined : this.#tables.jobs[id];
+      if (job === undefined) continue;
+      job.succeeded = Math.max(job.succeeded, object.status.succeeded);
+      job.failed = Math.max(job.failed, object.status.failed);
+    }
+  }
+
+  /** The EndpointSlices of a snapshot's ready pods are there already. */
+  #adoptEndpoints(): void {
+    const ready = new Map<number, number[]>();
+    for (const pod of this.#store.livePods) {
+      if (!pod.ready || pod.node < 0 || pod.deletingUs >= 0) continue;
+      for (const service of pod.services) {
+        const pods = ready.get(service);
+        if (pods === undefined) ready.set(service, [pod.id]);
+        else pods.push(pod.id);
+      }
+    }
+    for (const { id: service } of this.#store.services) {
+      const pods = ready.get(service);
+      if (pods !== undefined) this.#store.apply({ type: "endpoints", service, pods }, 0);
+    }
+  }
+
+  #controllerOf({ namespace, ownerReferences }: ObjectMeta): { kind: string; id: number } | undefined {
+    for (const { kind, name, controller } of ownerReferences) {
+      if (!controller) continue;
+      const id = this.#ids.get(`${kind}/${namespace}/${name}`);
+      if (id !== undefined) return { kind, id };
+    }
+    return undefined;
+  }
+
+  #remember({ kind, metadata }: KubernetesObject, id: number): void {
+    this.#ids.set(`${kind}/${metadata.namespace}/${metadata.name}`, id);
+  }
+
+  #nodeNamed(name: string): number {
+    return this.#nodeIds.get(name) ?? -1;
+  }
+}
+
+/** What results and draws are named after: `deployment/shop/web`. */
+export function workloadKey({ kind, metadata }: KubernetesObject): string {
+  return `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
+}
+
+/** The Deployment's revision that a ReplicaSet says it belongs to; 0: it says none. */
+function writtenRevision({ metadata }: ReplicaSet): number {
+  const revision = Number(metadata.annotations[REVISION_ANNOTATION]);
+  return Number.isSafeInteger(revision) && revision > 0 ? revision : 0;
+}
+
+/** How long the containers of a pod run: its annotation's word, else for ever. */
+function durationOf(metadata: ObjectMeta, template: PodTemplate): Micros {
+  const written = template.annotations[DURATION_ANNOTATION] ?? metadata.annotations[DURATION_ANNOTATION];
+  return (written === undefined ? undefined : parseDuration(written)) ?? Number.POSITIVE_INFINITY;
+}
+
+/** The highest int32 stands for none (util.HasProgressDeadline). */
+const NO_DEADLINE = 2_147_483_647;
+
+function deploymentRecord(object: Deployment, id: number) {
+  const { strategy } = object;
+  const rolling = strategy.type === "RollingUpdate";
+  return {
+    id,
+    ...named(object),
+    template: object.template,
+    revision: 1,
+    replicas: object.replicas,
+    recreate: !rolling,
+    maxSurge: rolling ? strategy.maxSurge : { absolute: 0 },
+    maxUnavailable: rolling ? strategy.maxUnavailable : { absolute: 0 },
+    minReadySeconds: object.minReadySeconds,
+    paused: object.paused,
+    previousRevision: 0,
+    progressDeadlineUs:
+      object.progressDeadlineSeconds === NO_DEADLINE
+        ? Number.POSITIVE_INFINITY
+        : object.progressDeadlineSeconds * SECOND,
+    progress: undefined,
+    replicaSets: [],
+  };
+}
+
+/** With the labels that services and spread constraints may go by. */
+function jobTemplate({ metadata: { name }, template }: Job): PodTemplate {
+  return {
+    ...template,
+    labels: { ...template.labels, "job-name": name, "batch.kubernetes.io/job-name": name },
+  };
+}
+
+/** The template with the tolerations that the DaemonSet controller gives each pod. */
+function daemonTemplate(template: PodTemplate): PodTemplate {
+  const { spec } = template;
+  const host = spec.hostNetwork ? [DAEMON_HOST_NETWORK_TOLERATION] : [];
+  const tolerations = [...spec.tolerations];
+  for (const given of [...DAEMON_TOLERATIONS, ...host]) {
+    // One for a while gives way to the endless one (AddOrUpdateTolerationInPodSpec, MatchToleration).
+    const own = tolerations.findIndex(
+      ({ key, effect, operator, value }) =>
+        key === given.key && effect === given.effect && operator === given.operator && value === given.value,
+    );
+    if (own < 0) tolerations.push(given);
+    else tolerations[own] = given;
+  }
+  return { ...template, spec: { ...spec, tolerations } };
+}
+
+function named(object: Deployment | ReplicaSet | ReplicationController | StatefulSet | DaemonSet | Job) {
+  const { namespace, name } = object.metadata;
+  return { namespace, name, workload: workloadKey(object) };
+}

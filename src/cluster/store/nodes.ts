@@ -1,0 +1,97 @@
+/** Node objects in the store: how they come and go, their conditions, their taints, and the version that each write raises. */
+import type { Taint } from "../../kube/api/objects.js";
+import { TAINT_NOT_READY } from "../../kube/api/well-known.js";
+import { hasTaint } from "../nodes/node-taints.js";
+import type { ChangeLog } from "./changes.js";
+import type { NodeReady, NodeRecord, Writable } from "./records.js";
+import { recordAt, type StoreTables } from "./tables.js";
+import type { ApplyOutcome } from "./writes.js";
+
+const NOT_READY_NO_SCHEDULE: Taint = {
+  key: TAINT_NOT_READY,
+  value: "",
+  effect: "NoSchedule",
+};
+
+export class NodeStorage {
+  readonly #tables: StoreTables;
+  readonly #log: ChangeLog;
+  /** Grows with each write to a Node, as its resourceVersion does; undefined: not written yet. */
+  readonly versions: number[] = [];
+
+  constructor(tables: StoreTables, log: ChangeLog) {
+    this.#tables = tables;
+    this.#log = log;
+  }
+
+  /** Admission (TaintNodesByCondition) taints every new Node. */
+  create(id: number): ApplyOutcome {
+    const node = this.#node(id);
+    if (node.exists) return "conflict";
+    node.exists = true;
+    node.ready = "True";
+    node.taints = [...node.taints, NOT_READY_NO_SCHEDULE];
+    this.touch(id);
+    this.#log.append({ type: "nodeAdded", node: id });
+    this.#log.append({ type: "nodeReady", node: id, ready: "True" });
+    return "ok";
+  }
+
+  /** Should it come again, it begins as it first did. */
+  delete(id: number): ApplyOutcome {
+    const node = this.#node(id);
+    if (!node.exists) return "notFound";
+    node.exists = false;
+    node.ready = "Unknown";
+    node.memoryPressure = false;
+    node.taints = node.ownTaints;
+    this.touch(id);
+    this.#log.append({ type: "nodeRemoved", node: id });
+    return "ok";
+  }
+
+  /** kubectl cordon and uncordon. */
+  setUnschedulable(id: number, unschedulable: boolean): ApplyOutcome {
+    const node = this.#node(id);
+    if (node.unschedulable === unschedulable) return "ok";
+    node.unschedulable = unschedulable;
+    this.touch(id);
+    this.#log.append({ type: "nodeTaints", node: id });
+    return "ok";
+  }
+
+  /** Ready and MemoryPressure; without `memoryPressure` that one stays as it is, unless all are Unknown. */
+  setConditions(id: number, ready: NodeReady, memoryPressure: boolean | undefined): ApplyOutcome {
+    const node = this.#node(id);
+    const pressureBefore = node.memoryPressure;
+    node.memoryPressure = ready !== "Unknown" && (memoryPressure ?? pressureBefore);
+    const isReadySame = node.ready === ready;
+    if (isReadySame && node.memoryPressure === pressureBefore) return "ok";
+    node.ready = ready;
+    this.touch(id);
+    this.#log.append(isReadySame ? { type: "nodeTaints", node: id } : { type: "nodeReady", node: id, ready });
+    return "ok";
+  }
+
+  changeTaints(id: number, add: readonly Taint[], remove: readonly Taint[]): ApplyOutcome {
+    const node = this.#node(id);
+    if (!node.exists) return "notFound";
+    const kept = node.taints.filter((taint) => !hasTaint(remove, taint));
+    const added = add.filter((taint) => !hasTaint(kept, taint));
+    if (kept.length === node.taints.length && added.length === 0) return "ok";
+    node.taints = [...kept, ...added];
+    this.touch(id);
+    this.#log.append({ type: "nodeTaints", node: id });
+    return "ok";
+  }
+
+  /** A write that changes the version, and nothing else by itself. */
+  touch(id: number): ApplyOutcome {
+    this.versions[id] = (this.versions[id] ?? 0) + 1;
+    return "ok";
+  }
+
+  #node(id: number): Writable<NodeRecord> {
+    return recordAt(this.#tables.nodes, id, "node");
+  }
+}

@@ -1,0 +1,124 @@
+/** The cluster at one moment of a run as `kubectl get` would show it: what questions about placement start from. */
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { RandomStreams } from "../../engine/random.js";
+import type {
+  KubernetesObject,
+  Node,
+  ObjectMeta,
+  OwnerReference,
+  Pod,
+  ReplicaSet,
+} from "../../kube/api/objects.js";
+import type { PluginFactory } from "../../policies/framework/types.js";
+import { shelfWith } from "../../policies/registry.js";
+import type { TopologyNode } from "../../topology/topology.js";
+import { Cluster } from "../cluster.js";
+import type { Model, PolicyModel } from "../model.js";
+import { specOf } from "../scheduler/pod-shapes.js";
+import { modelUnder } from "../under-policy.js";
+import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.js";
+
+/** Plays one replication up to `atUs`, and returns the nodes, pods, ReplicaSets and volumes of that moment, and all else as it was applied. */
+export function objectsAt(
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+  atUs: Micros,
+  shelf: ReadonlyMap<string, PluginFactory> = shelfWith(),
+): KubernetesObject[] {
+  const own = modelUnder(model, policy);
+  const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), {});
+  cluster.start();
+  cluster.sim.run(atUs);
+  const { store, scheduler } = cluster;
+  const { nodes } = own.topology;
+  const volumes = scheduler.volumes.objects;
+  const remade = new Set<string>([...volumes.map(({ kind }) => kind), "Node", "Pod", "ReplicaSet"]);
+  return [
+    ...nodes.flatMap((node) => (store.node(node.id).exists ? [nodeObject(node, store.node(node.id))] : [])),
+    ...own.objects.filter(({ kind }) => !remade.has(kind)),
+    ...volumes,
+    ...store.replicaSets.filter(({ replicas, pods }) => replicas > 0 || pods.size > 0).map(replicaSetObject),
+    ...Array.from(store.livePods, (pod) => podObject(pod, cluster)),
+  ];
+}
+
+function metaOf(name: string, namespace: string, uid: string): ObjectMeta {
+  return { name, namespace, uid, labels: {}, annotations: {}, ownerReferences: [] };
+}
+
+function nodeObject({ name, labels, allocatable }: TopologyNode, record: NodeRecord): Node {
+  return {
+    kind: "Node",
+    metadata: { ...metaOf(name, "", name), labels },
+    unschedulable: record.unschedulable,
+    taints: record.taints,
+    allocatable,
+    images: [],
+    ready: record.ready === "True",
+  };
+}
+
+function replicaSetObject(record: ReplicaSetRecord): ReplicaSet {
+  const { id, name, namespace, template, replicas, minReadySeconds } = record;
+  return {
+    kind: "ReplicaSet",
+    metadata: { ...metaOf(name, namespace, `replicaset/${id}`), labels: template.labels },
+    replicas,
+    selector: { matchLabels: template.labels, matchExpressions: [] },
+    template,
+    minReadySeconds,
+  };
+}
+
+function podObject(pod: PodRecord, { store, core }: Cluster): Pod {
+  const { id, name, namespace, template, node, phase, ready, nominatedNode, disruptionReason } = pod;
+  const { topology } = core.model;
+  const nameOf = (place: number): string => topology.nodes[place]?.name ?? "";
+  return {
+    kind: "Pod",
+    metadata: {
+      ...metaOf(name, namespace, `pod/${id}`),
+      labels: template.labels,
+      annotations: template.annotations,
+      ownerReferences: ownersOf(pod, store),
+      ...(pod.deletingUs < 0 ? {} : { deletionTimestamp: momentText(pod.deletingUs) }),
+    },
+    spec: { ...specOf(pod, topology), ...(node < 0 ? {} : { nodeName: nameOf(node) }) },
+    status: {
+      phase,
+      ready,
+      ...(pod.boundUs < 0 ? {} : { startTime: momentText(pod.boundUs) }),
+      ...(nominatedNode < 0 ? {} : { nominatedNodeName: nameOf(nominatedNode) }),
+      ...(disruptionReason === "" ? {} : { disruptionReason }),
+    },
+  };
+}
+
+function ownersOf({ owner }: PodRecord, store: Cluster["store"]): OwnerReference[] {
+  if (owner.kind === "None") return [];
+  const tables = {
+    ...{ ReplicaSet: store.replicaSets, StatefulSet: store.statefulSets },
+    ...{ DaemonSet: store.daemonSets, Job: store.jobs },
+  };
+  const apiVersion = owner.kind === "Job" ? "batch/v1" : "apps/v1";
+  const name = tables[owner.kind][owner.id]?.name ?? "";
+  return [
+    { apiVersion, kind: owner.kind, name, uid: `${owner.kind.toLowerCase()}/${owner.id}`, controller: true },
+  ];
+}
+
+/** RFC 3339, from a first of January on; only which one was earlier counts, so that all months have 28 days. */
+function momentText(us: Micros): string {
+  const seconds = Math.floor(us / SECOND);
+  const days = Math.floor(seconds / 86_400);
+  const [month, day] = [(Math.floor(days / 28) % 12) + 1, (days % 28) + 1];
+  const date = [2000 + Math.floor(days / 336), month, day].map(twoDigits).join("-");
+  const time = [Math.floor(seconds / 3600) % 24, Math.floor(seconds / 60) % 60, seconds % 60].map(twoDigits);
+  return `${date}T${time.join(":")}.${String(us % SECOND).padStart(6, "0")}Z`;
+}
+
+function twoDigits(value: number): string {
+  return String(value).padStart(2, "0");
+}

@@ -1,0 +1,214 @@
+/**
+ * What etcd holds: the API objects of the simulated cluster and the only way to change them, `apply`. An operation is
+ * applied when Raft has committed it, in the order of the log; it succeeds or is refused as the API server would
+ * refuse it. Every change gets a revision, and watchers see changes in that order.
+ *
+ * Here stand what everybody may read and which write goes where; what a write does to an object says the file of its kind:
+ * `store-pods.ts`, `store-nodes.ts`, `store-workloads.ts`, `store-services.ts`.
+ */
+import { assert, unreachable } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { BudgetCounts } from "../controllers/budget-counts.js";
+import { mayEvict } from "../controllers/pod-disruption-budget.js";
+import { ChangeLog } from "./changes.js";
+import { NodeStorage } from "./nodes.js";
+import { PodStorage } from "./pods.js";
+import type {
+  DaemonSetRecord,
+  DeploymentRecord,
+  JobRecord,
+  NodeRecord,
+  PodController,
+  PodDisruptionBudgetRecord,
+  PodRecord,
+  ReplicaSetRecord,
+  ServiceRecord,
+  StatefulSetRecord,
+} from "./records.js";
+import { restoreObjects } from "./restore.js";
+import { ServiceStorage } from "./services.js";
+import { recordAt, StoreTables } from "./tables.js";
+import { WorkloadStorage } from "./workloads.js";
+import type { ApiChange, ApiWrite, ApplyOutcome, ChangeListener, NewPod } from "./writes.js";
+
+export class ClusterStore {
+  readonly #tables = new StoreTables();
+  readonly #log = new ChangeLog();
+  readonly #services = new ServiceStorage(this.#tables, this.#log);
+  readonly #workloads = new WorkloadStorage(this.#tables, this.#log);
+  readonly #nodes = new NodeStorage(this.#tables, this.#log);
+  readonly #pods = new PodStorage(this.#tables, this.#log, this.#services, this.#workloads);
+  /** By owner, then by place: see {@link numberPod}. */
+  readonly #podNumbers = new Map<string, number[]>();
+  #budgetCounts: BudgetCounts | undefined;
+
+  readonly pods: readonly PodRecord[] = this.#tables.pods;
+  readonly nodes: readonly NodeRecord[] = this.#tables.nodes;
+  readonly services: readonly ServiceRecord[] = this.#tables.services;
+  readonly replicaSets: readonly ReplicaSetRecord[] = this.#tables.replicaSets;
+  readonly deployments: readonly DeploymentRecord[] = this.#tables.deployments;
+  readonly statefulSets: readonly StatefulSetRecord[] = this.#tables.statefulSets;
+  readonly daemonSets: readonly DaemonSetRecord[] = this.#tables.daemonSets;
+  readonly jobs: readonly JobRecord[] = this.#tables.jobs;
+  readonly podDisruptionBudgets: readonly PodDisruptionBudgetRecord[] = this.#tables.podDisruptionBudgets;
+  /** Every change in order; its index + 1 is its revision. */
+  readonly changes: readonly ApiChange[] = this.#log.changes;
+  /** Pods that exist (not removed), in order of creation. */
+  readonly livePods: ReadonlySet<PodRecord> = this.#pods.live;
+
+  get revision(): number {
+    return this.changes.length;
+  }
+
+  /** The pods under {@link podDisruptionBudgets}. Asked for once the store is filled. */
+  get budgetCounts(): BudgetCounts {
+    this.#budgetCounts ??= new BudgetCounts(this);
+    return this.#budgetCounts;
+  }
+
+  /** The pod made last, for the caller of `createPod`. */
+  get lastCreated(): PodRecord | undefined {
+    return this.pods.at(-1);
+  }
+
+  /** The tables themselves, for who fills them at time 0. Once somebody listens, changes come by `apply` alone. */
+  tablesToFill(): StoreTables {
+    assert(this.#log.listeners.length === 0, "nobody listens yet to a store that is being filled");
+    return this.#tables;
+  }
+
+  listen(listener: ChangeListener): void {
+    this.#log.listeners.push(listener);
+  }
+
+  /** From now on the API server makes only pods that `admits` lets pass. */
+  admitPods(admits: (pod: NewPod) => boolean): void {
+    this.#pods.admits = admits;
+  }
+
+  /**
+   * The next number, from 0, for a pod of this owner, or for one in a certain place of it (an ordinal, a node). Names and
+   * draws go by it. It counts when it is asked for, not when the pod is made, so that no two attempts have one name.
+   */
+  numberPod({ kind, id }: PodController, place = 0): number {
+    const key = `${kind}/${id}`;
+    let next = this.#podNumbers.get(key);
+    if (next === undefined) {
+      next = [];
+      this.#podNumbers.set(key, next);
+    }
+    const number = next[place] ?? 0;
+    next[place] = number + 1;
+    return number;
+  }
+
+  /** Applies a committed operation at time `now`; refused operations change nothing. */
+  apply(operation: ApiWrite, now: Micros): ApplyOutcome {
+    switch (operation.type) {
+      case "createPod":
+        return this.#pods.create(operation.pod, now);
+      case "bindPod":
+        return this.#pods.bind(operation.pod, operation.node, now);
+      case "podUnschedulable":
+        return this.#pods.setUnschedulable(operation.pod, operation.message, operation.nominatedNode);
+      case "removeGates":
+        return this.#pods.removeGates(operation.pod);
+      case "podStatus":
+        return this.#pods.setStatus(operation, now);
+      case "disruptionTarget":
+        return this.#pods.setDisruption(operation.pod, operation.reason);
+      case "evictPod": {
+        const pod = this.pods[operation.pod];
+        if (pod?.removed === false && !mayEvict(this, pod)) return "conflict";
+        return this.#pods.evict(operation.pod, now);
+      }
+      case "deletePod":
+        return this.#pods.delete(operation.pod, operation.gracePeriodUs, now);
+      case "removePod":
+        return this.#pods.remove(operation.pod, now);
+      case "createNode":
+        return this.#nodes.create(operation.node);
+      case "deleteNode":
+        return this.#nodes.delete(operation.node);
+      case "touchNode":
+        return this.#nodes.touch(operation.node);
+      case "nodeUnschedulable":
+        return this.#nodes.setUnschedulable(operation.node, operation.unschedulable);
+      case "nodeReady":
+        return this.#nodes.setConditions(operation.node, operation.ready, operation.memoryPressure);
+      case "nodeTaints":
+        if (operation.ifVersion !== undefined && operation.ifVersion !== this.nodeVersion(operation.node))
+          return "conflict";
+        return this.#nodes.changeTaints(operation.node, operation.add, operation.remove);
+      case "endpoints":
+        return this.#services.setEndpoints(operation.service, operation.pods);
+      case "createReplicaSet":
+        return this.#workloads.createReplicaSet(operation.deployment, operation.replicas);
+      case "scaleReplicaSet":
+        return this.#workloads.scaleReplicaSet(operation.replicaSet, operation.replicas, operation.desired);
+      case "replicaSetStatus":
+        return this.#workloads.setReplicaSetStatus(operation.replicaSet, operation.status);
+      case "statefulSetStatus":
+        return this.#workloads.setStatefulSetStatus(operation.statefulSet, operation.status);
+      case "resumeJob":
+        return this.#workloads.resumeJob(operation.job);
+      case "jobStarted":
+        return this.#workloads.startJob(operation.job, now);
+      case "jobFinished":
+        return this.#workloads.finishJob(operation.job, operation.outcome);
+      case "scale":
+        return this.#workloads.scale(operation.kind, operation.id, operation.replicas);
+      case "newRevision":
+        return this.#workloads.newRevision(operation.kind, operation.id);
+      case "undoRollout":
+        return this.#workloads.undoRollout(operation.deployment, operation.from);
+      case "noop": {
+        const { progress } = operation;
+        return progress === undefined ? "ok" : this.#workloads.setProgress(progress.deployment, progress.is);
+      }
+      default:
+        return unreachable(operation);
+    }
+  }
+
+  /** The objects are again those of an earlier state of this store. `lit`: nodes that run now. */
+  restore(before: ClusterStore, lit: ReadonlySet<number>, now: Micros): void {
+    const parts = {
+      tables: this.#tables,
+      log: this.#log,
+      services: this.#services,
+      nodes: this.#nodes,
+      pods: this.#pods,
+    };
+    restoreObjects(before.#tables, parts, lit, now);
+  }
+
+  pod(id: number): PodRecord {
+    return recordAt(this.pods, id, "pod");
+  }
+  node(id: number): NodeRecord {
+    return recordAt(this.nodes, id, "node");
+  }
+  /** Grows with each change of the Node's condition or taints, as its resourceVersion does. */
+  nodeVersion(id: number): number {
+    return this.#nodes.versions[id] ?? 0;
+  }
+  service(id: number): ServiceRecord {
+    return recordAt(this.services, id, "service");
+  }
+  replicaSet(id: number): ReplicaSetRecord {
+    return recordAt(this.replicaSets, id, "ReplicaSet");
+  }
+  deployment(id: number): DeploymentRecord {
+    return recordAt(this.deployments, id, "Deployment");
+  }
+  statefulSet(id: number): StatefulSetRecord {
+    return recordAt(this.statefulSets, id, "StatefulSet");
+  }
+  daemonSet(id: number): DaemonSetRecord {
+    return recordAt(this.daemonSets, id, "DaemonSet");
+  }
+  job(id: number): JobRecord {
+    return recordAt(this.jobs, id, "Job");
+  }
+}

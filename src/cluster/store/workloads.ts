@@ -1,0 +1,236 @@
+/**
+ * Workload objects in the store: their sizes, revisions and statuses, the ReplicaSets that Deployments make, and what each
+ * keeps of the pods that it owns.
+ */
+
+import { unreachable } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
+import type { RolloutProgress } from "../controllers/deployment-progress.js";
+import type { ChangeLog } from "./changes.js";
+import {
+  type DaemonSetRecord,
+  type DeploymentRecord,
+  EMPTY_REPLICA_SET_STATUS,
+  type JobRecord,
+  type PodOwner,
+  type PodRecord,
+  type ReplicaSetRecord,
+  type ReplicaSetStatus,
+  type StatefulSetRecord,
+  type StatefulSetStatus,
+  type Writable,
+} from "./records.js";
+import { recordAt, type StoreTables } from "./tables.js";
+import type { ApplyOutcome, ScalableKind } from "./writes.js";
+
+export class WorkloadStorage {
+  readonly #tables: StoreTables;
+  readonly #log: ChangeLog;
+
+  constructor(tables: StoreTables, log: ChangeLog) {
+    this.#tables = tables;
+    this.#log = log;
+  }
+
+  scale(kind: ScalableKind, id: number, replicas: number): ApplyOutcome {
+    switch (kind) {
+      case "Deployment":
+        this.#deployment(id).replicas = replicas;
+        break;
+      case "StatefulSet":
+        this.#statefulSet(id).replicas = replicas;
+        break;
+      case "ReplicaSet":
+        this.#replicaSet(id).replicas = replicas;
+        this.#log.append({ type: "replicaSet", replicaSet: id });
+        return "ok";
+      case "DaemonSet":
+        return "conflict";
+      default:
+        return unreachable(kind);
+    }
+    this.#log.append({ type: "workload", kind, id });
+    return "ok";
+  }
+
+  /** Its template changes. */
+  newRevision(kind: ScalableKind, id: number): ApplyOutcome {
+    switch (kind) {
+      case "Deployment": {
+        const deployment = this.#deployment(id);
+        deployment.previousRevision = deployment.revision;
+        deployment.revision = latestRevision(this.#tables, deployment) + 1;
+        break;
+      }
+      case "StatefulSet":
+        this.#statefulSet(id).revision++;
+        break;
+      case "DaemonSet":
+        this.#daemonSet(id).revision++;
+        break;
+      case "ReplicaSet":
+        // A ReplicaSet's template change touches no pod that exists.
+        return "ok";
+      default:
+        return unreachable(kind);
+    }
+    this.#log.append({ type: "workload", kind, id });
+    return "ok";
+  }
+
+  /** The ReplicaSet of before is the new one again (kubectl, rollback.go). */
+  undoRollout(id: number, from: number): ApplyOutcome {
+    const deployment = this.#deployment(id);
+    const { revision, previousRevision } = deployment;
+    if (revision !== from) return "conflict";
+    if (!this.#hasReplicaSet(deployment, previousRevision)) return "notFound";
+    deployment.revision = previousRevision;
+    deployment.previousRevision = revision;
+    this.#log.append({ type: "workload", kind: "Deployment", id });
+    return "ok";
+  }
+
+  setProgress(deployment: number, progress: RolloutProgress | undefined): ApplyOutcome {
+    this.#deployment(deployment).progress = progress;
+    return "ok";
+  }
+
+  /** The one of the Deployment's present template. */
+  createReplicaSet(deploymentId: number, replicas: number): ApplyOutcome {
+    const deployment = this.#deployment(deploymentId);
+    const { namespace, name, workload, template, revision, minReadySeconds } = deployment;
+    if (this.#hasReplicaSet(deployment, revision)) return "conflict";
+    const id = this.#tables.replicaSets.length;
+    this.#tables.replicaSets.push({
+      id,
+      namespace,
+      name: `${name}-${revision}`,
+      workload,
+      deployment: deploymentId,
+      // Field by field: see docs/SPEED.md, "Compiling".
+      template: {
+        labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
+        annotations: template.annotations,
+        spec: template.spec,
+      },
+      revision,
+      minReadySeconds,
+      replicas,
+      desiredReplicas: deployment.replicas,
+      status: EMPTY_REPLICA_SET_STATUS,
+      pods: new Set(),
+    });
+    deployment.replicaSets = [...deployment.replicaSets, id];
+    this.#log.append({ type: "replicaSet", replicaSet: id });
+    return "ok";
+  }
+
+  /** `desired`: the Deployment's size, as an annotation; undefined: that stays. */
+  scaleReplicaSet(id: number, replicas: number, desired: number | undefined): ApplyOutcome {
+    const replicaSet = this.#replicaSet(id);
+    const desiredReplicas = desired ?? replicaSet.desiredReplicas;
+    if (replicaSet.replicas === replicas && replicaSet.desiredReplicas === desiredReplicas) return "ok";
+    replicaSet.replicas = replicas;
+    replicaSet.desiredReplicas = desiredReplicas;
+    this.#log.append({ type: "replicaSet", replicaSet: id });
+    return "ok";
+  }
+
+  setReplicaSetStatus(id: number, status: ReplicaSetStatus): ApplyOutcome {
+    this.#replicaSet(id).status = status;
+    this.#log.append({ type: "replicaSet", replicaSet: id });
+    return "ok";
+  }
+
+  setStatefulSetStatus(id: number, status: StatefulSetStatus): ApplyOutcome {
+    this.#statefulSet(id).status = status;
+    return "ok";
+  }
+
+  resumeJob(id: number): ApplyOutcome {
+    this.#job(id).suspended = false;
+    this.#log.append({ type: "workload", kind: "Job", id });
+    return "ok";
+  }
+
+  startJob(id: number, now: Micros): ApplyOutcome {
+    this.#job(id).startedUs = now;
+    return "ok";
+  }
+
+  finishJob(id: number, outcome: "Complete" | "Failed"): ApplyOutcome {
+    this.#job(id).finished = outcome;
+    this.#log.append({ type: "workload", kind: "Job", id });
+    return "ok";
+  }
+
+  /** The pods of an owner that are not removed; undefined: nobody owns them. */
+  podsOf(owner: PodOwner): Set<PodRecord> | undefined {
+    switch (owner.kind) {
+      case "ReplicaSet":
+        return this.#replicaSet(owner.id).pods;
+      case "StatefulSet":
+        return this.#statefulSet(owner.id).pods;
+      case "DaemonSet":
+        return this.#daemonSet(owner.id).pods;
+      case "Job":
+        return this.#job(owner.id).pods;
+      case "None":
+        return undefined;
+      default:
+        return unreachable(owner);
+    }
+  }
+
+  /** A Job counts its pods as they end; one that goes without having ended has failed (job controller, isPodFailed). */
+  countEnded(pod: PodRecord): void {
+    if (pod.owner.kind !== "Job") return;
+    const job = this.#job(pod.owner.id);
+    if (pod.phase !== "Succeeded") countFailure(job, pod);
+    else if (!job.indexed) job.succeeded++;
+    else if (!job.doneIndexes.has(pod.ordinal)) {
+      // A second pod of one number adds nothing.
+      job.succeeded++;
+      job.doneIndexes.add(pod.ordinal);
+    }
+  }
+
+  #hasReplicaSet({ replicaSets }: DeploymentRecord, revision: number): boolean {
+    return replicaSets.some((id) => this.#replicaSet(id).revision === revision);
+  }
+
+  #replicaSet(id: number): Writable<ReplicaSetRecord> {
+    return recordAt(this.#tables.replicaSets, id, "ReplicaSet");
+  }
+  #deployment(id: number): Writable<DeploymentRecord> {
+    return recordAt(this.#tables.deployments, id, "Deployment");
+  }
+  #statefulSet(id: number): Writable<StatefulSetRecord> {
+    return recordAt(this.#tables.statefulSets, id, "StatefulSet");
+  }
+  #daemonSet(id: number): Writable<DaemonSetRecord> {
+    return recordAt(this.#tables.daemonSets, id, "DaemonSet");
+  }
+  #job(id: number): Writable<JobRecord> {
+    return recordAt(this.#tables.jobs, id, "Job");
+  }
+}
+
+/** The highest number that a template of the Deployment ever had; its present one may be older, after an undo. */
+export function latestRevision(
+  tables: { readonly replicaSets: readonly ReplicaSetRecord[] },
+  { revision, replicaSets }: DeploymentRecord,
+): number {
+  return replicaSets.reduce(
+    (latest, id) => Math.max(latest, recordAt(tables.replicaSets, id, "ReplicaSet").revision),
+    revision,
+  );
+}
+
+/** By the Job's podFailurePolicy (pkg/controller/job/pod_failure_policy.go). */
+function countFailure(job: Writable<JobRecord>, pod: PodRecord): void {
+  const rule = pod.disruptionReason === "" ? undefined : job.onDisruption;
+  if (rule !== "Ignore") job.failed++;
+  if (rule === "FailJob") job.failedByRule = true;
+}

@@ -1,0 +1,117 @@
+/** LimitRanges and ResourceQuotas (pkg/apis/core/validation, ValidateLimitRange and ValidateResourceQuotaSpec). */
+import { fromWhole } from "../../../base/units/quantity.js";
+import type { Field } from "../field.js";
+import { closestOf } from "../problems.js";
+import { QUALIFIED_NAME } from "./names.js";
+import { amountOf, isResource, isWholeAmount } from "./resources.js";
+import { expectOnce, givenIn, itemsOf, type Rules, textOf } from "./rule.js";
+
+const LIMIT_TYPES = ["Container", "Pod", "PersistentVolumeClaim"];
+const AMOUNTS = ["min", "defaultRequest", "default", "max"] as const;
+type Amount = (typeof AMOUNTS)[number];
+
+/** What a quota can bound in its own words; all else has a domain, or counts objects. */
+const QUOTAS = [
+  ..."cpu memory storage ephemeral-storage pods services replicationcontrollers resourcequotas secrets configmaps".split(
+    " ",
+  ),
+  ..."persistentvolumeclaims services.nodeports services.loadbalancers".split(" "),
+  ..."cpu memory storage ephemeral-storage".split(" ").map((name) => `requests.${name}`),
+  ..."cpu memory ephemeral-storage".split(" ").map((name) => `limits.${name}`),
+];
+/** What is counted and not measured. */
+const COUNTED =
+  /^(pods|services.*|replicationcontrollers|resourcequotas|secrets|configmaps|persistentvolumeclaims|count\/.*)$/;
+const OPPOSITES = [
+  ["BestEffort", "NotBestEffort"],
+  ["Terminating", "NotTerminating"],
+] as const;
+const SCOPES = [...OPPOSITES.flat(), "PriorityClass", "CrossNamespacePodAffinity", "VolumeAttributesClass"];
+
+export const LIMIT_RULES: Rules = {
+  LimitRangeSpec: (spec) =>
+    expectOnce(
+      itemsOf(spec.at("limits")).map((item) => item.at("type")),
+      "type",
+    ),
+  LimitRangeItem: checkItem,
+  ResourceQuotaSpec: (spec) => {
+    for (const [name, field] of spec.at("hard").entries()) checkBound(name, field);
+    checkScopes(spec);
+  },
+};
+
+function checkItem(item: Field): void {
+  const type = textOf(item.at("type"));
+  if (type !== "" && !LIMIT_TYPES.includes(type) && !type.includes("/"))
+    item.at("type").problem("expected Container, Pod or PersistentVolumeClaim", {
+      suggestion: closestOf(type, LIMIT_TYPES),
+    });
+  if (type === "Pod") {
+    for (const name of ["default", "defaultRequest"]) {
+      if (item.at(name).present) item.at(name).problem("expected none for the type Pod", { hideValue: true });
+    }
+  }
+  if (
+    type === "PersistentVolumeClaim" &&
+    !item.in("min", "storage").present &&
+    !item.in("max", "storage").present
+  )
+    item.problem("expected a min or max of storage for claims", { hideValue: true });
+  for (const amount of AMOUNTS) {
+    for (const [name, field] of item.at(amount).entries()) {
+      if (!isResource(name) && name !== "storage")
+        field.problem(`expected a resource such as cpu, memory or nvidia.com/gpu, got "${name}"`, {
+          hideValue: true,
+        });
+    }
+  }
+  for (const name of new Set(AMOUNTS.flatMap((amount) => givenIn(item.at(amount))))) checkOrder(item, name);
+  for (const [, ratio] of item.at("maxLimitRequestRatio").entries()) {
+    if ((amountOf(ratio) ?? ONE) < ONE) ratio.problem("expected a ratio of at least 1");
+  }
+}
+
+const ONE = fromWhole(1);
+
+/** min ≤ defaultRequest ≤ default ≤ max, with the defaults that a container gets where one is not given. */
+function checkOrder(item: Field, name: string): void {
+  const given = (amount: Amount): bigint | undefined => amountOf(item.at(amount).at(name));
+  const limit = given("default") ?? given("max");
+  const amounts: Readonly<Record<Amount, bigint | undefined>> = {
+    min: given("min"),
+    defaultRequest: given("defaultRequest") ?? limit ?? given("min"),
+    default: limit,
+    max: given("max"),
+  };
+  let below: Amount | undefined;
+  for (const amount of AMOUNTS) {
+    const [value, least] = [amounts[amount], below === undefined ? undefined : amounts[below]];
+    if (value === undefined) continue;
+    if (below !== undefined && least !== undefined && least > value) {
+      const field = item.at(given(amount) === undefined ? below : amount).at(name);
+      field.problem(`expected min, defaultRequest, default and max of ${name} in ascending order`);
+      return;
+    }
+    below = amount;
+  }
+}
+
+function checkBound(name: string, field: Field): void {
+  if (!QUOTAS.includes(name) && !(name.includes("/") && QUALIFIED_NAME.fits(name))) {
+    const message = `expected something that a quota can bound, such as pods or requests.cpu, got "${name}"`;
+    field.problem(message, { suggestion: closestOf(name, QUOTAS), hideValue: true });
+  } else if (COUNTED.test(name) && !isWholeAmount(field)) field.problem("expected a whole number");
+}
+
+function checkScopes(spec: Field): void {
+  const scopes = spec.at("scopes");
+  const given = itemsOf(scopes).map((scope) => scope.oneOf(SCOPES));
+  for (const [one, other] of OPPOSITES) {
+    if (given.includes(one) && given.includes(other))
+      scopes.problem(`expected either ${one} or ${other}`, { hideValue: true });
+  }
+  const measured = givenIn(spec.at("hard")).find((name) => name !== "pods");
+  if (given.includes("BestEffort") && measured !== undefined)
+    spec.at("hard").at(measured).problem("expected pods alone in a quota for BestEffort pods");
+}

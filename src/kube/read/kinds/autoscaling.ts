@@ -1,0 +1,201 @@
+/**
+ * HorizontalPodAutoscaler, autoscaling/v2 and v1: defaults of pkg/apis/autoscaling/v2/defaults.go, limits of
+ * pkg/apis/autoscaling/validation.
+ */
+
+import { milliValue } from "../../../base/units/quantity.js";
+import type {
+  AverageValueTarget,
+  CrossVersionObjectReference,
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerSpec,
+  MetricIdentifier,
+  MetricSpec,
+  ScalingBehavior,
+  ScalingPolicy,
+  ScalingRules,
+  UtilizationTarget,
+  ValueTarget,
+} from "../../api/autoscaling.js";
+import type { Field } from "../field.js";
+import { readLabelSelector, readMetadata } from "./metadata.js";
+
+/** Without any metric, and without a target in autoscaling/v1. */
+const DEFAULT_CPU_PERCENT = 80;
+/** What the API server takes for a window and for a policy's period, seconds. */
+const WINDOW = { min: 0, max: 3600 } as const;
+const PERIOD = { min: 1, max: 1800 } as const;
+
+const DEFAULT_UP: readonly ScalingPolicy[] = [
+  { type: "Pods", value: 4, periodSeconds: 15 },
+  { type: "Percent", value: 100, periodSeconds: 15 },
+];
+const DEFAULT_DOWN: readonly ScalingPolicy[] = [{ type: "Percent", value: 100, periodSeconds: 15 }];
+
+export function readHorizontalPodAutoscaler(
+  object: Field,
+  { scaleToZero = false }: { readonly scaleToZero?: boolean },
+): HorizontalPodAutoscaler {
+  const field = object.at("spec");
+  field.requireMapping("a spec with scaleTargetRef and maxReplicas");
+  const spec = readHorizontalPodAutoscalerSpec(field, { scaleToZero });
+  // validateMetrics: with no pods left there is nothing else to see by that some are needed.
+  if (spec.minReplicas === 0 && !spec.metrics.some(({ type }) => type === "Object" || type === "External")) {
+    field
+      .at("metrics")
+      .problem("must specify at least one Object or External metric to support scaling to zero replicas");
+  }
+  return { kind: "HorizontalPodAutoscaler", metadata: readMetadata(object, "namespaced"), spec };
+}
+
+/** `scaleToZero`: the feature gate HPAScaleToZero, off by default, without which minReplicas is at least 1. */
+export function readHorizontalPodAutoscalerSpec(
+  spec: Field,
+  { scaleToZero }: { readonly scaleToZero: boolean },
+): HorizontalPodAutoscalerSpec {
+  const minReplicas = readMinReplicas(spec.at("minReplicas"), scaleToZero);
+  const maxReplicas = spec.at("maxReplicas").integer({ min: 1 });
+  if (maxReplicas < minReplicas) {
+    spec.at("maxReplicas").problem(`expected at least minReplicas, which is ${minReplicas}`);
+  }
+  const behavior = readBehavior(spec.at("behavior"));
+  return {
+    scaleTargetRef: readReference(spec.at("scaleTargetRef")),
+    minReplicas,
+    maxReplicas,
+    metrics: readMetrics(spec),
+    ...(behavior === undefined ? {} : { behavior }),
+  };
+}
+
+/** In the words of validateHorizontalPodAutoscalerSpec. A warning, so that a snapshot of a cluster with the gate can be read. */
+function readMinReplicas(field: Field, scaleToZero: boolean): number {
+  const minReplicas = field.integerOr(1, { min: 0 });
+  if (minReplicas > 0 || scaleToZero) return minReplicas;
+  const message = "must be greater than or equal to 1 without the feature gate HPAScaleToZero (taken as 1)";
+  field.problem(message, { severity: "warning" });
+  return 1;
+}
+
+function readReference(reference: Field): CrossVersionObjectReference {
+  reference.requireMapping("a reference with kind and name");
+  return {
+    apiVersion: reference.at("apiVersion").stringOr(""),
+    kind: reference.present ? reference.at("kind").string() : "",
+    name: reference.present ? reference.at("name").string() : "",
+  };
+}
+
+function readMetrics(spec: Field): readonly MetricSpec[] {
+  const metrics = spec
+    .at("metrics")
+    .list()
+    .map(readMetric)
+    .filter((metric) => metric !== undefined);
+  if (spec.at("metrics").list().length > 0) return metrics;
+  const percent = spec.at("targetCPUUtilizationPercentage").integerOr(DEFAULT_CPU_PERCENT, { min: 1 });
+  return [{ type: "Resource", resource: "cpu", target: { type: "Utilization", percent } }];
+}
+
+const SOURCES = {
+  Resource: "resource",
+  ContainerResource: "containerResource",
+  Pods: "pods",
+  Object: "object",
+  External: "external",
+} as const;
+
+/** Undefined where the metric has a mistake, which is recorded. */
+function readMetric(metric: Field): MetricSpec | undefined {
+  const type = metric.at("type").oneOf(Object.keys(SOURCES) as (keyof typeof SOURCES)[]);
+  const source = metric.at(SOURCES[type]);
+  if (!source.requireMapping(`the source of a metric of type ${type}`)) return undefined;
+  const target = source.at("target");
+  if (!target.requireMapping("the target of the metric")) return undefined;
+  switch (type) {
+    case "Resource": {
+      const wanted = readTarget(target, ["Utilization", "AverageValue"]);
+      return wanted && { type, resource: source.at("name").string(), target: wanted };
+    }
+    case "ContainerResource": {
+      const wanted = readTarget(target, ["Utilization", "AverageValue"]);
+      const container = source.at("container").string();
+      return wanted && { type, resource: source.at("name").string(), container, target: wanted };
+    }
+    case "Pods": {
+      const wanted = readTarget(target, ["AverageValue"]);
+      return wanted && { type, metric: readIdentifier(source.at("metric")), target: wanted };
+    }
+    case "Object": {
+      const wanted = readTarget(target, ["Value", "AverageValue"]);
+      const describedObject = readReference(source.at("describedObject"));
+      return wanted && { type, describedObject, metric: readIdentifier(source.at("metric")), target: wanted };
+    }
+    case "External": {
+      const wanted = readTarget(target, ["Value", "AverageValue"]);
+      return wanted && { type, metric: readIdentifier(source.at("metric")), target: wanted };
+    }
+  }
+}
+
+function readIdentifier(metric: Field): MetricIdentifier {
+  metric.requireMapping("the name of the metric");
+  const selector = readLabelSelector(metric.at("selector"));
+  const name = metric.present ? metric.at("name").string() : "";
+  return selector === undefined ? { name } : { name, selector };
+}
+
+type Target = UtilizationTarget | AverageValueTarget | ValueTarget;
+
+function readTarget<Type extends Target["type"]>(
+  target: Field,
+  types: readonly Type[],
+): Extract<Target, { readonly type: Type }> | undefined {
+  const type: Target["type"] = target.at("type").oneOf(types);
+  const read = readTargetValue(target, type);
+  return read as Extract<Target, { readonly type: Type }> | undefined;
+}
+
+function readTargetValue(target: Field, type: Target["type"]): Target | undefined {
+  if (type === "Utilization") {
+    return { type, percent: target.at("averageUtilization").integer({ min: 1 }) };
+  }
+  const field = target.at(type === "Value" ? "value" : "averageValue");
+  const quantity = field.quantity();
+  if (quantity === undefined) return undefined;
+  if (quantity === 0n) {
+    field.problem("expected a quantity above 0");
+    return undefined;
+  }
+  return { type, milli: milliValue(quantity) };
+}
+
+/** An empty one is completed, an absent one is not: the controller treats them differently. */
+function readBehavior(behavior: Field): ScalingBehavior | undefined {
+  if (!behavior.checkMapping()) return undefined;
+  return {
+    scaleUp: { stabilizationWindowSeconds: 0, ...readRules(behavior.at("scaleUp"), DEFAULT_UP) },
+    scaleDown: readRules(behavior.at("scaleDown"), DEFAULT_DOWN),
+  };
+}
+
+function readRules(rules: Field, defaults: readonly ScalingPolicy[]): ScalingRules {
+  rules.checkMapping();
+  const window = rules.at("stabilizationWindowSeconds").optionalInteger(WINDOW);
+  const tolerance = rules.at("tolerance").present ? rules.at("tolerance").quantity() : undefined;
+  const policies = rules.at("policies").list().map(readPolicy);
+  return {
+    ...(window === undefined ? {} : { stabilizationWindowSeconds: window }),
+    selectPolicy: rules.at("selectPolicy").oneOf(["Max", "Min", "Disabled"], "Max"),
+    policies: policies.length === 0 ? defaults : policies,
+    ...(tolerance === undefined ? {} : { tolerance: milliValue(tolerance) / 1000 }),
+  };
+}
+
+function readPolicy(policy: Field): ScalingPolicy {
+  return {
+    type: policy.at("type").oneOf(["Pods", "Percent"]),
+    value: policy.at("value").integer({ min: 1 }),
+    periodSeconds: policy.at("periodSeconds").integer(PERIOD),
+  };
+}

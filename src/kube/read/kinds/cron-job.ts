@@ -1,0 +1,52 @@
+/** CronJob: defaults of pkg/apis/batch/v1/defaults.go. */
+
+import { parseDuration } from "../../../base/units/time.js";
+import type { CronJob } from "../../api/objects.js";
+import { CRON_EXPECTED, parseCron } from "../cron.js";
+import type { Field } from "../field.js";
+import { isKnownZone, ZONES_EXPECTED } from "../time-zones.js";
+import { readMetadata } from "./metadata.js";
+import { readJobSpec } from "./workloads.js";
+
+/** As on Jobs and pods: how long the containers work. */
+const DURATION = "seatrial.dev/duration";
+
+function annotationsOf(object: Field): readonly Field[] {
+  const job = object.in("spec", "jobTemplate");
+  return [object, job, job.in("spec", "template")].map((owner) => owner.in("metadata", "annotations"));
+}
+
+/** Whether the object, the Job or the pod that it describes has the annotation. */
+export function saysHowLong(object: Field): boolean {
+  return annotationsOf(object).some((annotations) => annotations.at(DURATION).present);
+}
+
+export function readCronJob(object: Field): CronJob {
+  const spec = object.at("spec");
+  spec.requireMapping("a spec");
+  const schedule = spec.at("schedule");
+  const written = schedule.string();
+  if (schedule.present && parseCron(written) === undefined) schedule.problem(`expected ${CRON_EXPECTED}`);
+  const zone = spec.at("timeZone");
+  const timeZone = zone.stringOr("Etc/UTC");
+  if (zone.present && !isKnownZone(timeZone))
+    zone.problem(`expected a time zone that is known here: ${ZONES_EXPECTED}`);
+  for (const annotations of annotationsOf(object)) {
+    const field = annotations.at(DURATION);
+    if (field.present && parseDuration(field.string()) === undefined)
+      field.problem('expected a duration such as "4m"');
+  }
+  const metadata = readMetadata(object, "namespaced");
+  const ofJob = spec.in("jobTemplate", "metadata", "annotations").stringMap();
+  const deadline = spec.at("startingDeadlineSeconds").optionalInteger({ min: 0 });
+  return {
+    kind: "CronJob",
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...ofJob } },
+    schedule: written,
+    timeZone,
+    concurrencyPolicy: spec.at("concurrencyPolicy").oneOf(["Allow", "Forbid", "Replace"], "Allow"),
+    ...(deadline === undefined ? {} : { startingDeadlineSeconds: deadline }),
+    suspend: spec.at("suspend").booleanOr(false),
+    jobTemplate: readJobSpec(spec.in("jobTemplate", "spec")),
+  };
+}

@@ -1,0 +1,168 @@
+/**
+ * LimitRanges as the LimitRanger admission plugin applies them to pods (plugin/pkg/admission/limitranger): defaults for
+ * containers that do not say, then the bounds.
+ */
+
+import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
+import type { Container, KubernetesObject, LimitRange, PodSpec, ResourceList } from "../api/objects.js";
+import { podLevelResources } from "./kinds/resources.js";
+
+/** The LimitRanges of a number of objects, by namespace. */
+export class LimitRanges {
+  readonly #ranges = new Map<string, LimitRange[]>();
+
+  constructor(objects: Iterable<KubernetesObject>) {
+    for (const object of objects) {
+      if (object.kind !== "LimitRange") continue;
+      const { namespace } = object.metadata;
+      this.#ranges.set(namespace, [...(this.#ranges.get(namespace) ?? []), object]);
+    }
+  }
+
+  /** The spec with defaults where a container names no request or limit; what is given stays. */
+  admit(spec: PodSpec, namespace: string): PodSpec {
+    const items = this.#itemsOf(namespace, "Container");
+    if (items.length === 0) return spec;
+    const admitted = (container: Container): Container => {
+      let { requests, limits } = container.resources;
+      for (const item of items) {
+        limits = { ...item.default, ...limits };
+        requests = { ...item.defaultRequest, ...requests };
+      }
+      return { ...container, resources: { requests, limits } };
+    };
+    const containers = spec.containers.map(admitted);
+    const initContainers = spec.initContainers.map(admitted);
+    const { resources } = spec;
+    return {
+      ...spec,
+      containers,
+      initContainers,
+      // Missing requests of the pod as a whole are filled in again, from what its containers have now.
+      ...(resources && { resources: podLevelResources(resources, containers, initContainers) }),
+    };
+  }
+
+  /** Why the API server refuses the pod, each reason in its words. */
+  refusals(spec: PodSpec, namespace: string): string[] {
+    const containers = [...spec.initContainers, ...spec.containers];
+    const outsideOfBounds = [
+      ...this.#itemsOf(namespace, "Container").flatMap((item) =>
+        containers.flatMap(({ resources }) => outside(item, resources.requests, resources.limits)),
+      ),
+      ...this.#itemsOf(namespace, "Pod").flatMap((item) =>
+        outside(item, amountsOf(spec, "requests"), amountsOf(spec, "limits")),
+      ),
+    ];
+    if (outsideOfBounds.length > 0) return outsideOfBounds;
+    // Validation comes after admission: a request above the limit that the range gave, which its author does not see.
+    return [...containers.flatMap(({ resources }) => aboveLimit(resources)), ...belowContainers(spec)];
+  }
+
+  #itemsOf(namespace: string, type: string): readonly LimitRange["limits"][number][] {
+    return (this.#ranges.get(namespace) ?? []).flatMap(({ limits }) =>
+      limits.filter((item) => item.type === type),
+    );
+  }
+}
+
+/** Of a pod that says what it requests as a whole. */
+function belowContainers(spec: PodSpec): string[] {
+  const together = sumOf(spec, "requests");
+  return Object.entries(spec.resources?.requests ?? {}).flatMap(([name, request]) => {
+    const sum = together[name] ?? 0n;
+    return sum <= request
+      ? []
+      : [
+          `the pod's request of ${formatQuantity(request)} ${name} must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`,
+        ];
+  });
+}
+
+function aboveLimit({ requests, limits }: Container["resources"]): string[] {
+  return Object.entries(requests).flatMap(([name, request]) => {
+    const limit = limits[name];
+    return limit === undefined || request <= limit
+      ? []
+      : [
+          `the request of ${formatQuantity(request)} must be less than or equal to ${name} limit of ${formatQuantity(limit)}`,
+        ];
+  });
+}
+
+function outside(
+  { type, min, max, maxLimitRequestRatio }: LimitRange["limits"][number],
+  requests: ResourceList,
+  limits: ResourceList,
+): string[] {
+  const found: string[] = [];
+  const text = formatQuantity;
+  for (const [name, bound] of Object.entries(min)) {
+    const [request, limit] = [requests[name], limits[name]];
+    if (request === undefined)
+      found.push(`minimum ${name} usage per ${type} is ${text(bound)}. No request is specified`);
+    else if (request < bound)
+      found.push(`minimum ${name} usage per ${type} is ${text(bound)}, but request is ${text(request)}`);
+    else if (limit !== undefined && limit < bound) {
+      found.push(`minimum ${name} usage per ${type} is ${text(bound)}, but limit is ${text(limit)}`);
+    }
+  }
+  for (const [name, bound] of Object.entries(max)) {
+    const [request, limit] = [requests[name], limits[name]];
+    if (limit === undefined)
+      found.push(`maximum ${name} usage per ${type} is ${text(bound)}. No limit is specified`);
+    else if (limit > bound)
+      found.push(`maximum ${name} usage per ${type} is ${text(bound)}, but limit is ${text(limit)}`);
+    else if (request !== undefined && request > bound) {
+      found.push(`maximum ${name} usage per ${type} is ${text(bound)}, but request is ${text(request)}`);
+    }
+  }
+  for (const [name, ratio] of Object.entries(maxLimitRequestRatio)) {
+    const [request, limit] = [requests[name], limits[name]];
+    const missing = (request ?? 0n) === 0n ? "request" : (limit ?? 0n) === 0n ? "limit" : undefined;
+    if (missing !== undefined || request === undefined || limit === undefined) {
+      found.push(
+        `${name} max limit to request ratio per ${type} is ${text(ratio)}, but no ${missing} is specified or ${missing} is 0`,
+      );
+    } else if (limit * UNIT > ratio * request) {
+      found.push(
+        `${name} max limit to request ratio per ${type} is ${text(ratio)}, but provided ratio is ${(Number(limit) / Number(request)).toFixed(6)}`,
+      );
+    }
+  }
+  return found;
+}
+
+/** A quantity of 1. */
+const UNIT = 1_000_000_000n;
+
+/** What a pod says of itself as a whole, else what its containers say together. */
+export function amountsOf(spec: PodSpec, which: "requests" | "limits"): ResourceList {
+  return { ...sumOf(spec, which), ...spec.resources?.[which] };
+}
+
+/** Of a pod as a whole: regular containers and sidecars together, or an init step where that is more. */
+export function sumOf(
+  { containers, initContainers }: PodSpec,
+  which: "requests" | "limits",
+): Record<string, Quantity> {
+  const sum: Record<string, Quantity> = {};
+  const steps: ResourceList[] = [];
+  for (const { resources, restartPolicy } of initContainers) {
+    if (restartPolicy === "Always") add(sum, resources[which]);
+    else {
+      const during = { ...resources[which] };
+      add(during, sum);
+      steps.push(during);
+    }
+  }
+  for (const { resources } of containers) add(sum, resources[which]);
+  for (const step of steps) {
+    for (const [name, amount] of Object.entries(step)) if (amount > (sum[name] ?? 0n)) sum[name] = amount;
+  }
+  return sum;
+}
+
+function add(sum: Record<string, Quantity>, amounts: ResourceList): void {
+  for (const [name, amount] of Object.entries(amounts)) sum[name] = (sum[name] ?? 0n) + amount;
+}

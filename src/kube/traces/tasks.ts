@@ -1,0 +1,107 @@
+/** The table of tasks that imported traces become: written while the trace is read, and played by a scenario. */
+
+import { fromMilli, fromWhole } from "../../base/units/quantity.js";
+import { SECOND } from "../../base/units/time.js";
+import type { PodTemplate } from "../api/objects.js";
+import { emptyPodSpec } from "../api/pods.js";
+import type { Problems } from "../read/problems.js";
+import { RowProblems, type TraceTask } from "./format.js";
+import type { ArrivalClassSpec, ArrivalOrder, ArrivalSpec } from "./generators.js";
+import { LineCutter } from "./lines.js";
+
+const COLUMNS = ["at_seconds", "seconds", "pods", "cpu_milli", "memory_mib", "priority"] as const;
+
+export const TASKS_HEADER = `${COLUMNS.join(",")}\n`;
+
+/** Exact to the millisecond. */
+export function taskLine({ atSeconds, seconds, pods, cpuMilli, memoryMib, priority }: TraceTask): string {
+  const span = seconds === undefined ? "" : rounded(seconds);
+  return `${rounded(atSeconds)},${span},${pods},${cpuMilli},${memoryMib},${priority}\n`;
+}
+
+function rounded(seconds: number): number {
+  return Math.round(seconds * 1000) / 1000;
+}
+
+/** The tasks in order of arrival, those at one moment as the table has them. Mistakes go to `problems`. */
+export function readTasks(chunks: Iterable<Uint8Array>, file: string, problems: Problems): TraceTask[] {
+  const tasks: TraceTask[] = [];
+  const rows = new RowProblems();
+  let isFirst = true;
+  const cutter = new LineCutter((line) => {
+    rows.nextLine();
+    if (line === "") return;
+    if (isFirst) {
+      isFirst = false;
+      if (`${line}\n` !== TASKS_HEADER) rows.bad("", `expected the header ${COLUMNS.join(",")}`, line);
+      return;
+    }
+    const task = taskOf(line.split(","), rows);
+    if (task !== undefined) tasks.push(task);
+  });
+  rows.begin(file);
+  for (const chunk of chunks) cutter.take(chunk);
+  cutter.end();
+  for (const problem of rows.kept) problems.add(problem);
+  if (rows.count > rows.kept.length) {
+    problems.addFileError(file, `${rows.count - rows.kept.length} more rows are not as expected`);
+  }
+  if (tasks.length === 0 && rows.count === 0)
+    problems.addFileError(file, "expected at least one task below the header");
+  return tasks.sort((a, b) => a.atSeconds - b.atSeconds);
+}
+
+function taskOf(cells: readonly string[], rows: RowProblems): TraceTask | undefined {
+  const [at, span, count, cpu, memory, rank] = cells;
+  const atSeconds = rows.number(at, "at_seconds", 0);
+  const seconds = rows.number(span, "seconds", 0, Number.POSITIVE_INFINITY);
+  const pods = rows.number(count, "pods", 1);
+  const cpuMilli = rows.number(cpu, "cpu_milli", 0);
+  const memoryMib = rows.number(memory, "memory_mib", 0);
+  const priority = rows.number(rank, "priority", Number.NEGATIVE_INFINITY, 0);
+  if (atSeconds === undefined || seconds === undefined || pods === undefined) return undefined;
+  if (cpuMilli === undefined || memoryMib === undefined || priority === undefined) return undefined;
+  const ends = Number.isFinite(seconds) ? seconds : undefined;
+  return { atSeconds, seconds: ends, pods, cpuMilli, memoryMib, priority };
+}
+
+/** The tasks' pods as one arrival sequence, a class each; pods that are alike share their template. */
+export function taskArrivals(
+  name: string,
+  tasks: readonly TraceTask[],
+  order: "recorded" | "shuffled" | "resampled",
+): ArrivalSpec {
+  const templates = new Map<string, PodTemplate>();
+  const atUs: number[] = [];
+  const classes: ArrivalClassSpec[] = [];
+  for (const [index, task] of tasks.entries()) {
+    const key = `${task.cpuMilli}/${task.memoryMib}/${task.priority}`;
+    const template = templates.get(key) ?? templateOf(task);
+    templates.set(key, template);
+    const span = task.seconds === undefined ? undefined : Math.round(task.seconds * SECOND);
+    const one: ArrivalClassSpec = {
+      ...{ name: `task-${index}`, weight: 1, namespace: "default", template },
+      ...(span === undefined ? {} : { durationUs: { kind: "constant", value: span } }),
+    };
+    for (let pod = 0; pod < task.pods; pod++) {
+      atUs.push(Math.round(task.atSeconds * SECOND));
+      classes.push(one);
+    }
+  }
+  const orders = { recorded: "sequence", shuffled: { kind: "shuffled" }, resampled: "resampled" } as const;
+  return {
+    name,
+    process: { kind: "times", atUs },
+    startUs: 0,
+    endUs: (atUs.at(-1) ?? 0) + 1,
+    order: orders[order] satisfies ArrivalOrder,
+    classes,
+  };
+}
+
+function templateOf({ cpuMilli, memoryMib, priority }: TraceTask): PodTemplate {
+  const amounts = { cpu: fromMilli(cpuMilli), memory: fromWhole(memoryMib) << 20n };
+  const container = { name: "main", image: "", resources: { requests: amounts, limits: amounts }, ports: [] };
+  const spec = { ...emptyPodSpec([container]), restartPolicy: "Never" as const, priority };
+  return { labels: {}, annotations: {}, spec };
+}

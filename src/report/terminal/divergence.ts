@@ -1,0 +1,55 @@
+/** The first decision that two policies take differently, with the scores behind each. */
+import type { Divergence, NodeScore, Side } from "../../analysis/runner/divergence.js";
+import { counted, tableLines } from "../../base/text-table.js";
+import { formatDuration, MILLISECOND } from "../../base/units/time.js";
+
+/** Best nodes of each policy that are shown. */
+const NODES_SHOWN = 3;
+
+export function divergenceLines(found: Divergence | undefined, policies: readonly string[]): string[] {
+  if (found === undefined) return [`${policies.join(" and ")} place every pod on the same node.`];
+  const { pod, same, sides } = found;
+  const before =
+    same === 0
+      ? "The first decision"
+      : `After ${counted(same, "placement")} that ${same === 1 ? "is" : "are"} the same, one`;
+  return [
+    `${before} differs: ${pod}`,
+    ...sides.map((side) => `  ${side.policy}: ${outcomeText(side)}`),
+    "",
+    ...scoreTable(sides),
+  ];
+}
+
+function outcomeText({ node, atUs, nodes }: Side): string {
+  if (node === undefined) return "finds no node for it";
+  const at = atUs === undefined ? "" : ` at ${formatDuration(Math.round(atUs / MILLISECOND) * MILLISECOND)}`;
+  const [best] = nodes;
+  const equal = nodes.filter(({ total }) => total === best?.total).length;
+  return `${node}${at}${equal > 1 ? `, drawn among ${equal} equally good ones` : ""}`;
+}
+
+/** Both policies' best nodes, and both choices, with what each policy gives them. */
+function scoreTable(sides: Divergence["sides"]): string[] {
+  const names = [
+    ...new Set([
+      ...sides.flatMap(({ node }) => node ?? []),
+      ...sides.flatMap(({ nodes }) => nodes.slice(0, NODES_SHOWN).map(({ node }) => node)),
+    ]),
+  ];
+  const rows = names.map((name) => [
+    name,
+    ...sides.map(({ nodes, refused }) => {
+      const found = nodes.find(({ node }) => node === name);
+      return found === undefined ? `refused by ${refused[name] ?? "PreFilter"}` : scoreText(found);
+    }),
+  ]);
+  return tableLines({ header: ["score of", ...sides.map(({ policy }) => policy)], rows });
+}
+
+function scoreText({ total, scores }: NodeScore): string {
+  const parts = scores
+    .filter(({ weight, normalized }) => weight * normalized !== 0)
+    .map(({ plugin, weight, normalized }) => `${plugin} ${weight * normalized}`);
+  return parts.length === 0 ? String(total) : `${total} (${parts.join(", ")})`;
+}

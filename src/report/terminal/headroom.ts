@@ -1,0 +1,26 @@
+/** Room for more pods as people read it. */
+import { bindingConstraints } from "../../analysis/snapshot/binding.js";
+import type { Headroom } from "../../analysis/snapshot/headroom.js";
+import { counted, listLines } from "../../base/text-table.js";
+
+/** Nodes named one by one. */
+const NODES_SHOWN = 20;
+
+export function headroomText(headrooms: readonly Headroom[]): string {
+  return headrooms.map(one).join("\n\n");
+}
+
+function one({ pod, more, limited, nodes, message }: Headroom): string {
+  const shown = [...nodes].slice(0, NODES_SHOWN);
+  const left = nodes.size - shown.length;
+  const [binding] = message === undefined ? [] : bindingConstraints([{ message }]);
+  return [
+    `${limited ? "at least " : ""}${more} more like ${pod} ${more === 1 ? "fits" : "fit"} on ${counted(nodes.size, "node")}`,
+    ...(shown.length === 0
+      ? []
+      : ["", ...listLines([["NODE", "MORE"], ...shown.map(([node, count]) => [node, String(count)])])]),
+    ...(left > 0 ? [`… and ${counted(left, "more node")}`] : []),
+    ...(message === undefined ? [] : ["", `The next is pending: ${message}`]),
+    ...(binding === undefined ? [] : [`  What binds: ${binding.text}.`]),
+  ].join("\n");
+}

@@ -1,0 +1,174 @@
+/** Placements as kubectl would list pods, what is left over and why, and how full the zones are. */
+import type { Share, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
+import type { HeldPod } from "../../analysis/snapshot/what-if.js";
+import { counted, listLines } from "../../base/text-table.js";
+
+export interface PlacementRow {
+  readonly namespace: string;
+  readonly name: string;
+  readonly priority: number;
+  /** undefined: it found none. */
+  readonly node: string | undefined;
+  readonly zone: string | undefined;
+  /** The node that it had to leave. */
+  readonly from: string | undefined;
+  readonly origin: "pending" | "added" | "moved" | "evicted";
+  readonly outcome: "placed" | "pending" | "gated" | "otherScheduler";
+  /** Pods that were evicted for it. */
+  readonly evicted: readonly string[];
+  readonly message: string | undefined;
+}
+
+export interface PlacementReport {
+  readonly rows: readonly PlacementRow[];
+  readonly evicted: ReadonlyMap<string, string>;
+  readonly lost: ReadonlyMap<string, string>;
+  /** Pods that a drain cannot evict. */
+  readonly held: ReadonlyMap<string, HeldPod>;
+  /** Pods of dead nodes that nobody makes again. */
+  readonly stranded: ReadonlyMap<string, string>;
+  /** What binds pending pods, by their message. */
+  readonly causes: ReadonlyMap<string, readonly string[]>;
+  readonly before: readonly ZoneUtilisation[];
+  readonly after: readonly ZoneUtilisation[];
+}
+
+const NONE = "<none>";
+/** With more pods than this it is also told how many went to each node. */
+const ROWS_TO_COUNT = 20;
+
+export function placementText(report: PlacementReport): string {
+  const { rows, lost, before, after } = report;
+  const placed = rows.filter(({ node }) => node !== undefined);
+  const left = rows.filter(({ node }) => node === undefined);
+  const blocks: string[][] = [];
+  if (placed.length > 0) blocks.push(placedLines(placed));
+  if (placed.length > ROWS_TO_COUNT) blocks.push(countLines(placed));
+  if (left.length > 0) blocks.push(leftLines(left, report.causes));
+  if (report.held.size > 0) blocks.push(heldLines(report.held));
+  if (report.stranded.size > 0) blocks.push(strandedLines(report.stranded));
+  if (lost.size > 0) blocks.push(lostLines(lost));
+  blocks.push([summaryLine(report)], utilisationLines(before, after));
+  return blocks.map((lines) => lines.join("\n")).join("\n\n");
+}
+
+function placedLines(rows: readonly PlacementRow[]): string[] {
+  const hasFrom = rows.some(({ from }) => from !== undefined);
+  const hasEvicted = rows.some(({ evicted }) => evicted.length > 0);
+  return listLines([
+    [
+      "NAMESPACE",
+      "NAME",
+      "PRIORITY",
+      "NODE",
+      "ZONE",
+      ...(hasFrom ? ["FROM"] : []),
+      ...(hasEvicted ? ["EVICTED"] : []),
+    ],
+    ...rows.map(({ namespace, name, priority, node = NONE, zone = NONE, from, evicted }) => [
+      namespace,
+      name,
+      String(priority),
+      node,
+      zone,
+      ...(hasFrom ? [from ?? NONE] : []),
+      ...(hasEvicted ? [evicted.length === 0 ? NONE : evicted.join(", ")] : []),
+    ]),
+  ]);
+}
+
+function countLines(rows: readonly PlacementRow[]): string[] {
+  const counts = new Map<string, number>();
+  for (const { node = NONE } of rows) counts.set(node, (counts.get(node) ?? 0) + 1);
+  const ordered = [...counts].sort(([a], [b]) => (a < b ? -1 : 1));
+  return listLines([["NODE", "PLACED"], ...ordered.map(([node, count]) => [node, String(count)])]);
+}
+
+/** Pods that wait for the same reason together. */
+function leftLines(rows: readonly PlacementRow[], causes: ReadonlyMap<string, readonly string[]>): string[] {
+  const byMessage = new Map<string, PlacementRow[]>();
+  for (const row of rows) {
+    const group = byMessage.get(row.message ?? "");
+    if (group === undefined) byMessage.set(row.message ?? "", [row]);
+    else group.push(row);
+  }
+  return [...byMessage].flatMap(([message, group], index) => [
+    ...(index === 0 ? [] : [""]),
+    `${STATUS[group[0]?.outcome ?? "pending"]}: ${message}`,
+    ...(causes.get(message) ?? []).map((cause) => `  What binds: ${cause}.`),
+    ...group.map(
+      ({ namespace, name, from }) => `  ${namespace}/${name}${from === undefined ? "" : ` (from ${from})`}`,
+    ),
+  ]);
+}
+
+const STATUS: Readonly<Record<PlacementRow["outcome"], string>> = {
+  placed: "Placed",
+  pending: "Pending",
+  gated: "Gated",
+  otherScheduler: "Left alone",
+};
+
+function heldLines(held: ReadonlyMap<string, HeldPod>): string[] {
+  return [
+    "Never evicted: kubectl drain is refused again and again",
+    ...Array.from(held, ([pod, { node, reason }]) => `  ${pod} (on ${node}): ${reason}`),
+  ];
+}
+
+function strandedLines(stranded: ReadonlyMap<string, string>): string[] {
+  return [
+    "Wait for their dead node, to come back or to be deleted (a StatefulSet makes no second pod meanwhile):",
+    ...Array.from(stranded, ([pod, node]) => `  ${pod} (on ${node})`),
+  ];
+}
+
+function lostLines(lost: ReadonlyMap<string, string>): string[] {
+  return [
+    "Gone for good, no controller makes them again:",
+    ...Array.from(lost, ([pod, node]) => `  ${pod} (from ${node})`),
+  ];
+}
+
+function summaryLine({ rows, evicted, lost, held, stranded }: PlacementReport): string {
+  const of = (outcome: PlacementRow["outcome"]): number =>
+    rows.filter((row) => row.outcome === outcome).length;
+  const parts = [`${of("placed")} placed`, `${of("pending")} pending`];
+  if (of("gated") > 0) parts.push(`${of("gated")} gated`);
+  if (of("otherScheduler") > 0) parts.push(`${of("otherScheduler")} for another scheduler`);
+  if (evicted.size > 0) parts.push(`${evicted.size} evicted`);
+  if (held.size > 0) parts.push(`${held.size} never evicted`);
+  if (stranded.size > 0) parts.push(`${stranded.size} waiting for a dead node`);
+  if (lost.size > 0) parts.push(`${lost.size} gone for good`);
+  return `${counted(rows.length, "pod")}: ${parts.join(", ")}`;
+}
+
+/** Requested of allocatable, `before → after` where that differs. */
+function utilisationLines(before: readonly ZoneUtilisation[], after: readonly ZoneUtilisation[]): string[] {
+  const zones = [...new Set([...before, ...after].map(({ zone }) => zone))].sort();
+  const names = [...new Set([...before, ...after].flatMap(({ resources }) => [...resources.keys()]))];
+  const at = (list: readonly ZoneUtilisation[], zone: string) => list.find((one) => one.zone === zone);
+  return listLines([
+    ["ZONE", "NODES", "PODS", ...names.map((name) => name.toUpperCase())],
+    ...zones.map((zone) => {
+      const [was, is] = [at(before, zone), at(after, zone)];
+      return [
+        zone,
+        arrow(String(was?.nodes ?? 0), String(is?.nodes ?? 0)),
+        arrow(String(was?.pods.requested ?? 0), String(is?.pods.requested ?? 0)),
+        ...names.map((name) =>
+          arrow(shareText(was?.resources.get(name)), shareText(is?.resources.get(name))),
+        ),
+      ];
+    }),
+  ]);
+}
+
+function arrow(before: string, after: string): string {
+  return before === after ? after : `${before} → ${after}`;
+}
+
+function shareText(share: Share | undefined): string {
+  if (share === undefined || share.allocatable === 0) return "–";
+  return `${((100 * share.requested) / share.allocatable).toFixed(1)} %`;
+}

@@ -1,0 +1,80 @@
+/** Everything that `run` and `compare` print about a result. */
+
+import type { ResultFigures } from "../../analysis/runner/experiment.js";
+import type { Verdict } from "../../analysis/runner/objectives.js";
+import { REPORT_FILE } from "../../app/cli/report-page.js";
+import { counted } from "../../base/text-table.js";
+import { formatDuration } from "../../base/units/time.js";
+import type { Model } from "../../cluster/model.js";
+import type { StudyResult } from "../result.js";
+import { answerBlocks } from "./answer.js";
+import { answerLines, differenceLines } from "./answers.js";
+import { isolationLines } from "./isolation.js";
+import { ResultView } from "./result-view.js";
+import { stageLines } from "./stages.js";
+import { timelineLines } from "./timeline.js";
+
+export interface ReportParts {
+  readonly result: ResultFigures;
+  readonly model: Model;
+  readonly verdicts: readonly Verdict[];
+  /** The same as the answer's functions take it. */
+  readonly told: StudyResult;
+  /** Stages, differences and pictures too. */
+  readonly details: boolean;
+  readonly folder: string;
+  readonly files: readonly string[];
+  readonly width: number;
+}
+
+export function reportLines(parts: ReportParts): string[] {
+  const { result, model, verdicts, told, details, folder, files, width } = parts;
+  const view = new ResultView(result);
+  const answer = result.replications.length === 0 ? [] : answerBlocks(told, view, width);
+  const sections =
+    result.replications.length === 0 || !details
+      ? []
+      : [
+          answerLines(view, width),
+          differenceLines(view, width),
+          stageLines(view, width),
+          timelineLines(result, model, width),
+          verdictLines(verdicts, result.study.policies),
+        ];
+  const isolation = result.replications.length === 0 ? [] : isolationLines(view, width, details);
+  const all = [headLines(result), ...answer, isolation, ...sections, fileLines(folder, files, details)];
+  return all
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
+}
+
+function headLines({ study, replications, complete, outcomes }: ResultFigures): string[] {
+  const { name, seed, policies, warmUpUs, horizonUs } = study;
+  const who = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
+  const measured = formatDuration(horizonUs - warmUpUs);
+  const warmUp = warmUpUs === 0 ? "" : ` after ${formatDuration(warmUpUs)} of warm-up`;
+  const head = `${name}: ${who}, ${counted(study.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"`;
+  return [
+    head,
+    ...(complete ? [] : [`Incomplete: ${replications.length} of ${outcomes.length} runs were finished.`]),
+  ];
+}
+
+/** Missed ones first: they are what the reader must act on. */
+function verdictLines(verdicts: readonly Verdict[], policies: readonly string[]): string[] {
+  if (verdicts.length === 0) return [];
+  const missed = verdicts.filter(({ met }) => !met);
+  const lines = [...missed, ...verdicts.filter(({ met }) => met)].map(({ met, judged, policy, detail }) => {
+    const who = policies.length === 1 ? "" : `${policy}: `;
+    return `  ${met ? "met   " : judged === false ? "–     " : "MISSED"}  ${who}${detail}`;
+  });
+  return ["Objectives", ...lines];
+}
+
+function fileLines(folder: string, files: readonly string[], details: boolean): string[] {
+  if (files.length === 0) return [];
+  if (details) return [`Written to ${folder}: ${files.join(", ")}`];
+  const more = "--details prints stages and differences";
+  if (!files.includes(REPORT_FILE)) return [`Tables: ${folder}`, `${more}.`];
+  return [`To look at: ${folder}/${REPORT_FILE}`, `Its tables lie beside it; ${more}.`];
+}

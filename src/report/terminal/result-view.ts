@@ -1,0 +1,79 @@
+/** A result as the texts ask for it: by policy, metric and thing. */
+import type { ResultFigures } from "../../analysis/runner/experiment.js";
+import type { ComparisonRow, SummaryRow } from "../../analysis/runner/summary.js";
+
+export class ResultView {
+  readonly result: ResultFigures;
+  readonly #rows = new Map<string, SummaryRow>();
+  readonly #differences = new Map<string, ComparisonRow>();
+  /** Smallest lower bound among censored values. */
+  readonly #bounds = new Map<string, number>();
+
+  constructor(result: ResultFigures) {
+    this.result = result;
+    for (const row of result.summary) this.#rows.set(keyOf(row.policy, row.metric, row.of), row);
+    for (const row of result.comparison) this.#differences.set(keyOf(row.policy, row.metric, row.of), row);
+    for (const { policy, metrics } of result.replications) {
+      for (const { metric, of, value, censored } of metrics) {
+        if (censored !== true) continue;
+        const key = keyOf(policy, metric, of);
+        this.#bounds.set(key, Math.min(value, this.#bounds.get(key) ?? Number.POSITIVE_INFINITY));
+      }
+    }
+  }
+
+  get policies(): readonly string[] {
+    return this.result.study.policies;
+  }
+
+  row(policy: string, metric: string, of: string): SummaryRow | undefined {
+    return this.#rows.get(keyOf(policy, metric, of));
+  }
+
+  bound(policy: string, metric: string, of: string): number | undefined {
+    return this.#bounds.get(keyOf(policy, metric, of));
+  }
+
+  difference(policy: string, metric: string, of: string): ComparisonRow | undefined {
+    return this.#differences.get(keyOf(policy, metric, of));
+  }
+
+  /** Replications of the policy that were finished. */
+  finished(policy: string): number {
+    return this.result.replications.filter((run) => run.policy === policy).length;
+  }
+
+  /** What the metric was measured of, under any policy, in order of first appearance. */
+  subjects(metric: string): string[] {
+    return [...new Set(this.result.summary.filter((row) => row.metric === metric).map(({ of }) => of))];
+  }
+
+  /** What the metric was measured of, by the longest mean under any policy; one that was never seen is the longest. */
+  slowestFirst(metric: string): string[] {
+    const longest = (of: string): number =>
+      Math.max(
+        ...this.policies.map((policy) => {
+          const row = this.row(policy, metric, of);
+          if (row === undefined || row.n + row.censored === 0) return -1;
+          return row.mean ?? Number.POSITIVE_INFINITY;
+        }),
+      );
+    return this.subjects(metric)
+      .map((of) => ({ of, time: longest(of) }))
+      .filter(({ time }) => time >= 0)
+      .sort((a, b) => (a.time === b.time ? 0 : b.time - a.time))
+      .map(({ of }) => of);
+  }
+
+  /** Whether the metric differs from 0 anywhere. */
+  happened(metric: string, of: string): boolean {
+    return this.policies.some((policy) => {
+      const row = this.row(policy, metric, of);
+      return row !== undefined && (row.mean !== 0 || row.censored > 0);
+    });
+  }
+}
+
+function keyOf(policy: string, metric: string, of: string): string {
+  return `${policy}\n${metric}\n${of}`;
+}

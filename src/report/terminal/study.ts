@@ -1,0 +1,179 @@
+/** What `run` prints about a study: the declared metric by variant and policy, and what moves it most. */
+import type { StudyPlan } from "../../analysis/runner/study-plan.js";
+import { labelsOf } from "../../analysis/runner/study-plan.js";
+import type { StudyResults } from "../../analysis/runner/study-results.js";
+import { isOf, type VariantComparison, type VariantRow } from "../../analysis/runner/study-summary.js";
+import { counted, tableBlocks } from "../../base/text-table.js";
+import { listText } from "../words.js";
+import { differenceText, figureText, NONE, SIGNIFICANT, shortest } from "./figures.js";
+
+/** More rows are for the files. */
+const ROWS_MAX = 40;
+
+export function studyLines(plan: StudyPlan, results: StudyResults, folder: string, width: number): string[] {
+  const { summary, files } = results;
+  const tornado = plan.axes.length === 0 ? [] : tornadoLines(plan, results, width);
+  const sections = [
+    [...headLines(plan, results), ...extremesLines(plan, results)],
+    primaryLines(plan, results, width),
+    tornado,
+    powerLines(summary.primary, summary.rows, plan),
+    [`${counted(files.length, "file")} in ${folder}: ${files.join(", ")}`],
+  ];
+  return sections
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
+}
+
+function headLines(plan: StudyPlan, { cells }: StudyResults): string[] {
+  const variants = new Set(cells.map(({ variant }) => variant)).size;
+  const counts = [
+    counted(variants, "variant"),
+    counted(plan.policies.length, "policy", "policies"),
+    counted(cells.length, "run"),
+  ];
+  return [...(plan.question === "" ? [] : [plan.question]), `${plan.name}: ${counts.join(", ")}`];
+}
+
+/** Where the declared metric is lowest and where highest; those that look alike are named together. */
+function extremesLines(plan: StudyPlan, { summary }: StudyResults): string[] {
+  const rows = summary.rows.filter((row) => isOf(plan.primary, row));
+  const labels = labelsOf(plan);
+  const nameOf = ({ variant, policy }: VariantRow): string =>
+    [...(labels[variant] ?? []), ...(plan.policies.length > 1 ? [policy] : [])].join(" ");
+  const known = rows.filter(({ mean }) => mean !== null).sort((a, b) => (a.mean ?? 0) - (b.mean ?? 0));
+  const unknown = rows.filter(({ mean, censored }) => mean === null && censored > 0);
+  const [lowest, highest] = [known[0], known.at(-1)];
+  if (lowest === undefined || highest === undefined || labels.length < 2) return [];
+  const with_ = (row: VariantRow): string => {
+    const text = figureText(row, undefined);
+    const alike = known.filter((one) => figureText(one, undefined) === text).map(nameOf);
+    return `with ${someOf(alike)} (${text})`;
+  };
+  const never =
+    unknown.length === 0 ? "" : `; not known by the end of any run with ${someOf(unknown.map(nameOf))}`;
+  const { metric, of } = plan.primary;
+  if (figureText(lowest, undefined) === figureText(highest, undefined)) return [];
+  return [`${metric} of ${of} is lowest ${with_(lowest)}, highest ${with_(highest)}${never}.`];
+}
+
+const NAMED_MAX = 4;
+
+function someOf(names: readonly string[]): string {
+  if (names.length <= NAMED_MAX) return listText(names);
+  return `${names.slice(0, NAMED_MAX).join(", ")} and ${names.length - NAMED_MAX} more`;
+}
+
+function primaryLines(plan: StudyPlan, { summary }: StudyResults, width: number): string[] {
+  const labels = labelsOf(plan);
+  const { primary, also } = plan;
+  const own = summary.rows.filter((row) => isOf(primary, row));
+  const [baseline] = plan.policies;
+  const differences = new Map(
+    summary.primary.map((row) => [
+      `${row.variant}/${row.policy}/${row.baselineVariant !== row.variant}`,
+      row,
+    ]),
+  );
+  const difference = (row: VariantRow, isToVariant: boolean): string => {
+    const found = differences.get(`${row.variant}/${row.policy}/${isToVariant}`);
+    return found === undefined ? NONE : correctedText(found);
+  };
+  const others = new Map(
+    summary.rows.map((row) => [`${row.variant}/${row.policy}/${row.metric}/${row.of}`, row]),
+  );
+  const hasVariants = labels.length > 1;
+  const hasPolicies = plan.policies.length > 1;
+  const widths = plan.axes.map(({ name, values }) =>
+    Math.max(name.length, ...values.map((text) => text.length)),
+  );
+  const padded = (cells: readonly string[]): string =>
+    cells.map((cell, index) => cell.padEnd(widths[index] ?? 0)).join("  ");
+  const rows = own.slice(0, ROWS_MAX).map((row) => [
+    padded([...(labels[row.variant] ?? []), ...(hasPolicies || !hasVariants ? [row.policy] : [])]),
+    String(row.n + row.censored),
+    figureText(row, undefined),
+    ...(hasVariants ? [difference(row, true)] : []),
+    ...(hasPolicies ? [difference(row, false)] : []),
+    ...also.map(({ metric, of }) => {
+      const found = others.get(`${row.variant}/${row.policy}/${metric}/${of}`);
+      return found === undefined ? NONE : figureText(found, undefined);
+    }),
+  ]);
+  const header = [
+    padded([...plan.axes.map(({ name }) => name), ...(hasPolicies || !hasVariants ? ["policy"] : [])]),
+    "runs",
+    `${primary.metric} of ${primary.of}`,
+    ...(hasVariants ? ["to the first variant"] : []),
+    ...(hasPolicies ? [`to ${baseline}`] : []),
+    ...also.map(({ metric, of }) => `${metric} of ${of}`),
+  ];
+  const lines = tableBlocks({ header, rows }, width).flat();
+  if (own.length > ROWS_MAX) lines.push(`… ${own.length - ROWS_MAX} more in summary.csv`);
+  const compared = summary.primary.length;
+  if (compared > 0) {
+    const together = compared === 1 ? "" : `, in all ${compared} comparisons together`;
+    lines.push(`${SIGNIFICANT} differs, with 95 % confidence${together}`);
+  }
+  return lines;
+}
+
+/** The star is for what differs even when all comparisons of the primary metric are looked at together. */
+function correctedText({ difference, significantCorrected, unit }: VariantComparison): string {
+  return differenceText({ ...difference, significant: significantCorrected }, unit).trimEnd();
+}
+
+function tornadoLines(plan: StudyPlan, { summary }: StudyResults, width: number): string[] {
+  const metrics = [plan.primary, ...plan.also];
+  const labels = labelsOf(plan);
+  const rows = plan.policies.flatMap((policy) => {
+    const own = summary.tornado.filter((row) => row.policy === policy);
+    const steps = [...new Set(own.map(({ comparison }) => comparison.variant))];
+    return steps.map((variant) => {
+      const cells = own.filter(({ comparison }) => comparison.variant === variant);
+      const axis = cells[0]?.axis ?? 0;
+      const from = `${plan.axes[axis]?.name} ${labels[0]?.[axis]} → ${labels[variant]?.[axis]}`;
+      return [
+        plan.policies.length > 1 ? `${from}  ${policy}` : from,
+        ...metrics.map((name) => {
+          const cell = cells.find(({ comparison }) => isOf(name, comparison));
+          return cell === undefined
+            ? NONE
+            : differenceText(cell.comparison.difference, cell.comparison.unit).trimEnd();
+        }),
+      ];
+    });
+  });
+  if (rows.length < 2) return [];
+  const header = ["alone, the strongest first", ...metrics.map(({ metric, of }) => `${metric} of ${of}`)];
+  return tableBlocks({ header, rows: rows.slice(0, ROWS_MAX) }, width).flat();
+}
+
+/** What the study could not have seen. */
+function powerLines(
+  primary: readonly VariantComparison[],
+  rows: readonly VariantRow[],
+  plan: StudyPlan,
+): string[] {
+  const worst = primary
+    .map(({ difference, unit }) => ({ ...difference, unit }))
+    .filter(({ detectable }) => detectable !== null)
+    .sort((a, b) => (b.detectable ?? 0) - (a.detectable ?? 0))[0];
+  const mean = rows.find((row) => isOf(plan.primary, row))?.mean;
+  if (worst?.detectable == null) return [];
+  const { detectable, unit, n } = worst;
+  const share = mean
+    ? ` (${shortest(Number(((100 * detectable) / Math.abs(mean)).toPrecision(2)))} % of the first mean)`
+    : "";
+  const size = figureText({ ...emptyRow, mean: Number(detectable.toPrecision(2)), unit }, undefined);
+  return [
+    `${counted(n, "replication")} find a difference of ${size}${share} in four of five studies, smaller ones less often.`,
+  ];
+}
+
+const emptyRow = {
+  ...{ policy: "", metric: "", of: "", n: 1, censored: 0, sd: null, ci95Low: null, ci95High: null },
+  ...{ min: null, p50: null, p95: null, max: null, zeroFailureUpper95: null },
+  p50Interval: { low: null, high: null },
+  p95Interval: { low: null, high: null },
+};

@@ -1,0 +1,154 @@
+/** What can be judged of a scenario only when it has been compiled: schedulers asked for, subjects of objectives. */
+
+import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
+import { DOMAINS } from "../../cluster/isolation/rules/words.js";
+import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
+import type { Model, StudyModel } from "../../cluster/model.js";
+import type { Problems } from "../../kube/read/problems.js";
+import { namePattern } from "../names.js";
+import { objectiveMetric } from "../objectives.js";
+import type { ScenarioFile } from "../scenario.js";
+import type { Scenario } from "../schema/scenario.js";
+import { addProblem, addUnknown, type Place } from "../shape.js";
+
+/** A pod whose scheduler no profile serves waits for ever, in Kubernetes and here: worth a word. */
+export function checkSchedulerNames(
+  model: Model | undefined,
+  policies: StudyModel["policies"],
+  place: Place,
+  problems: Problems,
+): void {
+  if (model === undefined) return;
+  const asked = new Map<string, string>();
+  for (const object of model.objects) {
+    const spec =
+      object.kind === "Pod" ? object.spec : "template" in object ? object.template.spec : undefined;
+    if (spec === undefined || asked.has(spec.schedulerName)) continue;
+    asked.set(spec.schedulerName, `${object.kind} ${object.metadata.namespace}/${object.metadata.name}`);
+  }
+  for (const { name, classes } of model.arrivals) {
+    for (const { template } of classes) {
+      if (!asked.has(template.spec.schedulerName)) asked.set(template.spec.schedulerName, `arrivals ${name}`);
+    }
+  }
+  for (const [index, policy] of policies.entries()) {
+    for (const [schedulerName, who] of asked) {
+      if (policy.profiles.some((profile) => profile.schedulerName === schedulerName)) continue;
+      const message = `${who} asks for the scheduler "${schedulerName}", for which policy ${policy.name} has no profile: it stays pending`;
+      addProblem(place, ["policies", index], { message, severity: "warning" }, problems);
+    }
+  }
+}
+
+/** Policies that leave out what is not there anyway. */
+export function checkWithout(
+  { scenario }: ScenarioFile,
+  model: Model | undefined,
+  place: Place,
+  problems: Problems,
+): void {
+  if (model === undefined) return;
+  const workloads = model.objects.map(
+    ({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
+  );
+  const rules = (model.isolation?.rules ?? []).map(({ name }) => `isolation/${name}`);
+  const repair = model.descheduler === undefined ? [] : ["descheduler"];
+  const known = [
+    ...AUTOSCALERS,
+    ...repair,
+    ...workloads,
+    ...(model.isolation === undefined ? [] : ["isolation", ...rules]),
+  ];
+  for (const [index, policy] of (scenario.spec.policies ?? []).entries()) {
+    const { without = [] } = typeof policy === "string" ? {} : policy;
+    for (const [nth, value] of without.entries()) {
+      if (known.includes(value)) continue;
+      const what = "an autoscaler, a workload of the manifests or a rule of isolation";
+      addUnknown(place, ["policies", index, "without", nth], { what, value, known }, problems);
+    }
+  }
+}
+
+/** A roll-out that the author has given a pace which the cluster does not keep. */
+export function checkFeatureGates(model: Model | undefined, place: Place, problems: Problems): void {
+  if (model === undefined || model.controlPlane.controllerManager.maxUnavailableStatefulSet === true) return;
+  for (const { kind, namespace, name, change } of model.rollouts) {
+    if (kind !== "StatefulSet" || change.kind !== "template") continue;
+    const isMeant = model.objects.some(
+      (object) =>
+        object.kind === "StatefulSet" &&
+        object.metadata.namespace === namespace &&
+        object.metadata.name === name &&
+        !("absolute" in object.maxUnavailable && object.maxUnavailable.absolute <= 1),
+    );
+    if (!isMeant) continue;
+    const message = `${namespace}/${name} is updated one pod at a time: its maxUnavailable needs controlPlane.featureGates.MaxUnavailableStatefulSet, which is off in Kubernetes 1.36`;
+    addProblem(place, ["workload", "rollouts"], { message, severity: "warning" }, problems);
+  }
+}
+
+/** Objectives of things that are not there. */
+export function checkObjectives(
+  { scenario }: ScenarioFile,
+  model: Model | undefined,
+  place: Place,
+  problems: Problems,
+): void {
+  if (model === undefined) return;
+  for (const [index, { metric, of = "cluster" }] of (scenario.spec.objectives ?? []).entries()) {
+    const isPriced = model.autoscaling?.nodes?.groups.some(({ price }) => price > 0) === true;
+    if (metric === "cost" && !isPriced) {
+      const message = "expected a node pool with a price, without which nothing costs anything";
+      addProblem(place, ["objectives", index, "metric"], { message }, problems);
+    }
+    if (of === "cluster" || objectiveMetric(metric) === undefined) continue;
+    const [known, what] = subjectsOf(of, scenario, model);
+    const shape = namePattern(of);
+    // Nothing is known where a manifest cannot be read, which is said elsewhere.
+    if (known.some((name) => shape.test(name)) || (known.length === 0 && problems.hasErrors)) continue;
+    addUnknown(place, ["objectives", index, "of"], { what, value: of, known }, problems);
+  }
+}
+
+/** Names of results of the same kind as `of`, and what they are names of. */
+function subjectsOf(
+  of: string,
+  { spec }: Scenario,
+  model: Model,
+): readonly [names: readonly string[], what: string] {
+  const kind = of.split("/")[0];
+  if (kind === "service") {
+    const written = (spec.workload?.traffic ?? []).flatMap(({ service = [] }) => service);
+    const byHost = model.traffic.map(({ namespace, service }) => `${namespace}/${service}`);
+    const named = written.map((service) => (service.includes("/") ? service : `default/${service}`));
+    const services = [...new Set([...named, ...byHost])];
+    const centres = model.topology.centres.map(({ name }) => name);
+    // What is known of the users of one centre alone has its name behind the Service's.
+    const homes = services.flatMap((service) => centres.map((centre) => `service/${service}/${centre}`));
+    const isOfHome = of.split("/").length > 3;
+    return [isOfHome ? homes : services.map((service) => `service/${service}`), "a Service with traffic"];
+  }
+  if (kind === "resource") {
+    const resources = new Set(model.topology.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)));
+    return [[...resources].map((name) => `resource/${name}`), "a resource of the nodes"];
+  }
+  if (kind === "isolation") {
+    const rules = model.isolation?.rules ?? [];
+    return [rules.map(({ name }) => `isolation/${name}`), "a rule of spec.isolation"];
+  }
+  if (DOMAINS.some((domain) => domain === kind)) {
+    const workloads = workloadsOf(model.objects).filter(({ replicas = 0 }) => replicas > 0);
+    return [workloads.map(({ key }) => `${kind}/${key}`), "a workload of the manifests"];
+  }
+  const names = model.objects.map(
+    ({ kind: own, metadata }) => `${own.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
+  );
+  return [names.filter((name) => name.startsWith(`${kind}/`)), `a ${kind} of the manifests`];
+}
+
+export function checkPool({ scenario }: ScenarioFile, pool: string, place: Place, problems: Problems): void {
+  const known = (scenario.spec.topology?.sites ?? []).flatMap((site) =>
+    site.centres.flatMap((centre) => (centre.nodePools ?? []).map(({ name }) => `${centre.name}/${name}`)),
+  );
+  if (!known.includes(pool)) addUnknown(place, [], { what: "a node pool", value: pool, known }, problems);
+}

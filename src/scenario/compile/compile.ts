@@ -1,0 +1,278 @@
+/** From a checked scenario to what the machine runs: one model, the policies to compare, and the promises to keep. */
+
+import type { Micros } from "../../base/units/time.js";
+import { hostsOf } from "../../cluster/entry-points/rules/model.js";
+import type { Model, RunOptions, StudyModel } from "../../cluster/model.js";
+import type { FileSource } from "../../kube/read/files.js";
+import { type Problem, Problems } from "../../kube/read/problems.js";
+import { defaultProfile } from "../../policies/profiles.js";
+import { SHELF } from "../../policies/registry.js";
+import { CONTROLLER_MANAGER_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";
+import { compileDiscovery } from "../discovery.js";
+import { compileObjectives, ISOLATION_METRICS, LATENCY_METRICS, type Objective } from "../objectives.js";
+import { durationUs } from "../scalars.js";
+import { parseScenario, type ScenarioFile } from "../scenario.js";
+import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
+import { compileDescheduler } from "../schema/descheduler.js";
+import { type Place, placeBelow } from "../shape.js";
+import { checkStandby } from "../standby.js";
+import { usersOfServices } from "../traffic.js";
+import { withTypicalPods } from "../typical-pods.js";
+import { compileActors, type PolicyLookup } from "./actors.js";
+import { compileAutoscaling } from "./autoscaling.js";
+import {
+  checkFeatureGates,
+  checkObjectives,
+  checkPool,
+  checkSchedulerNames,
+  checkWithout,
+} from "./checks.js";
+import {
+  compileControlPlane,
+  compileKubelet,
+  compileMetrics,
+  compileNetwork,
+  defaultTolerations,
+} from "./control-plane.js";
+import { compileCronJobs } from "./cron.js";
+import { compileData } from "./data.js";
+import { compileFailures } from "./failures.js";
+import { compileInitContainers } from "./init-containers.js";
+import { compileIsolation, type Isolated } from "./isolation.js";
+import { compileLoad } from "./load.js";
+import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
+import {
+  compilePolicies,
+  DEFAULT_POLICY,
+  loadSchedulerConfiguration,
+  type PolicyContext,
+  policyNamed,
+} from "./policies.js";
+import { compileWay } from "./request-path.js";
+import { compileTopology, type NodePoolCount } from "./topology.js";
+import { compileRollouts, compileTraces, compileTraffic } from "./workload.js";
+
+/** What a command may say instead of the file. */
+export interface CompileOverrides {
+  readonly seed?: string;
+  readonly replications?: number;
+  readonly horizonUs?: Micros;
+  readonly warmUpUs?: Micros;
+  readonly nodePoolCount?: NodePoolCount;
+  /** The same for several pools; of one that is named twice the last counts. */
+  readonly nodePoolCounts?: readonly NodePoolCount[];
+  /** Folder with the files that the scenario's traces name. */
+  readonly tracesFolder?: string;
+  /** Names of plugins that a user's own policy files put on the shelf. */
+  readonly ownPlugins?: readonly string[];
+  readonly options?: RunOptions;
+}
+
+/** What `plan` searches: the node count of a pool, `<centre>/<pool>`. */
+export interface PlanRange {
+  readonly pool: string;
+  readonly min: number;
+  readonly max: number;
+}
+
+export interface CompiledScenario {
+  /** Undefined where a problem is an error. */
+  readonly study?: StudyModel;
+  readonly objectives: readonly Objective[];
+  readonly plan?: PlanRange;
+  /** Errors and warnings of this step. */
+  readonly problems: Problems;
+}
+
+/** Compiles a parsed scenario; files that it names are read through `from`. */
+export function compile(
+  parsed: ScenarioFile,
+  from: FileSource,
+  overrides: CompileOverrides = {},
+): CompiledScenario {
+  const { file, document, scenario } = parsed;
+  const { spec } = scenario;
+  const problems = new Problems();
+  const place: Place = { document, at: ["spec"] };
+  const shelf = new Set([...SHELF.map(({ name }) => name), ...(overrides.ownPlugins ?? [])]);
+  const policyContext: PolicyContext = { file, from, shelf, problems };
+  const own = ownConfiguration(parsed, policyContext);
+  const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], own, place, policyContext);
+  const policyOf: PolicyLookup = (name, at) => policyNamed(name, policies, own, at, policyContext);
+  const model = compileModel(parsed, own, overrides, { file, from, place, problems }, policyOf);
+  checkSchedulerNames(model, policies, place, problems);
+  const objectives = compileObjectives(spec.objectives ?? []);
+  checkObjectives(parsed, model, place, problems);
+  checkWithout(parsed, model, place, problems);
+  checkFeatureGates(model, place, problems);
+  const { pool, min, max } = spec.plan ?? {};
+  if (pool !== undefined) checkPool(parsed, pool, placeBelow(place, "plan", "pool"), problems);
+  const plan =
+    pool === undefined || min === undefined || max === undefined ? {} : { plan: { pool, min, max } };
+  if (problems.hasErrors || model === undefined) return { objectives, ...plan, problems };
+  const replications = overrides.replications ?? spec.replications ?? STUDY_DEFAULTS.replications;
+  const study = {
+    model,
+    policies: withTypicalPods(policies, model.arrivals),
+    replications,
+    options: overrides.options ?? {},
+  };
+  return { study, objectives, ...plan, problems };
+}
+
+/** `parseScenario` and `compile` in one, with the problems of both. Where the scenario itself is wrong, the manifests
+ * it names are still looked at, so that one pass shows everything. */
+export function loadScenario(
+  file: string,
+  from: FileSource,
+  overrides: CompileOverrides = {},
+): CompiledScenario & { readonly scenario?: ScenarioFile } {
+  const parsed = parseScenario(file, from);
+  const problems = new Problems();
+  for (const problem of parsed.problems.list()) problems.add(problem);
+  if (parsed.scenario === undefined) {
+    for (const problem of manifestProblems(parsed.document, file, from)) problems.add(problem);
+    return { objectives: [], problems };
+  }
+  const compiled = compile(parsed.scenario, from, overrides);
+  for (const problem of compiled.problems.list()) problems.add(problem);
+  return { ...compiled, problems, scenario: parsed.scenario };
+}
+
+function manifestProblems(
+  document: ScenarioFile["document"] | undefined,
+  file: string,
+  from: FileSource,
+): readonly Problem[] {
+  if (document === undefined) return [];
+  const problems = new Problems();
+  let manifests = document.data;
+  for (const step of ["spec", "workload", "manifests"]) {
+    if (typeof manifests !== "object" || manifests === null) return [];
+    manifests = (manifests as Readonly<Record<string, unknown>>)[step];
+  }
+  if (!Array.isArray(manifests) || !manifests.every((path) => typeof path === "string" && path !== ""))
+    return [];
+  compileObjects(manifests, [], { file, from, place: { document, at: ["spec"] }, problems });
+  return problems.list();
+}
+
+function ownConfiguration(
+  { document, scenario }: ScenarioFile,
+  context: PolicyContext,
+): SchedulerConfiguration {
+  const fallback = defaultSchedulerConfiguration(defaultProfile());
+  const written = scenario.spec.controlPlane?.scheduler?.configuration;
+  if (written === undefined) return fallback;
+  const place = { document, at: ["spec", "controlPlane", "scheduler", "configuration"] };
+  return loadSchedulerConfiguration(written, place, context) ?? fallback;
+}
+
+function compileModel(
+  { scenario }: ScenarioFile,
+  own: SchedulerConfiguration,
+  overrides: CompileOverrides,
+  outer: ObjectContext,
+  policyOf: PolicyLookup,
+): Model | undefined {
+  const { metadata, spec } = scenario;
+  const context = {
+    ...outer,
+    defaultTolerationSeconds: defaultTolerations(spec.controlPlane?.apiServer ?? {}),
+    admissionPlugins: spec.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],
+    scaleToZero: spec.controlPlane?.featureGates?.HPAScaleToZero ?? CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
+  };
+  const { place, problems } = context;
+  const { workload = {} } = spec;
+  const horizonUs = overrides.horizonUs ?? durationUs(spec.horizon);
+  const applied = compileObjects(workload.manifests ?? [], workload.objects ?? [], context);
+  const { users, missing } = usersOfServices(spec, applied, place, problems);
+  const read = missing.length === 0 ? applied : { ...applied, objects: [...applied.objects, ...missing] };
+  const { objects, nodes } = read;
+  const traces = compileTraces(workload.traces ?? [], overrides.tracesFolder, horizonUs, context);
+  const arrivals = compileArrivals(workload.arrivals ?? [], objects, horizonUs, context);
+  const rollouts = compileRollouts(workload.rollouts ?? [], read, place, problems);
+  const allNodes = [...nodes, ...traces.nodes];
+  const { nodePoolCount, nodePoolCounts = [] } = overrides;
+  const counts = nodePoolCount === undefined ? nodePoolCounts : [...nodePoolCounts, nodePoolCount];
+  const topology = compileTopology(spec.topology ?? {}, allNodes, counts, place, problems);
+  if (topology === undefined) return undefined;
+  const traffic = compileTraffic(users, read, topology, place, problems);
+  const load = compileLoad(workload, users, traffic, read, context);
+  const { jobs, cronJobs } = compileCronJobs(objects, spec.startsAt ?? STUDY_DEFAULTS.startsAt, horizonUs);
+  const autoscaling = compileAutoscaling(spec, load, read, topology, context);
+  const network = compileWay(spec, topology, read, context);
+  const discovery = compileDiscovery(spec, read, place, problems, users, network.container);
+  const isolated = isolate(
+    spec,
+    read,
+    {
+      objects: jobs.length === 0 ? objects : [...objects, ...jobs],
+      arrivals: [...arrivals, ...traces.arrivals],
+      topology,
+    },
+    context,
+  );
+  const { standby = [] } = network;
+  const controlPlane = compileControlPlane(spec.controlPlane ?? {}, topology, own, place, problems, standby);
+  checkStandby(standby, topology, controlPlane, place, problems);
+  const estate = {
+    ...{ topology, controlPlane, read, doors: hostsOf(network.doors) },
+    policyOf: (name: string, at: Place) => {
+      const policy = policyOf(name, at);
+      return policy && withTypicalPods([policy], isolated.arrivals)[0];
+    },
+  };
+  return {
+    name: metadata.name,
+    seed: overrides.seed ?? String(spec.seed ?? STUDY_DEFAULTS.seed),
+    warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? STUDY_DEFAULTS.warmUp), horizonUs),
+    horizonUs,
+    ...isolated,
+    controlPlane,
+    kubelet: {
+      ...compileKubelet(spec.kubelet ?? {}, topology, place, problems),
+      ...compileInitContainers(workload.initContainers ?? [], read, jobs, context),
+    },
+    network: { ...compileNetwork(spec.network ?? {}), ...network },
+    rollouts,
+    traffic,
+    failures: compileFailures(spec.failures ?? [], estate, place, problems),
+    actors: compileActors(spec.actors ?? [], estate, place, problems),
+    metrics: {
+      ...compileMetrics(spec.metrics ?? {}),
+      ...(asksForLatency(spec) ? { latency: true } : {}),
+    },
+    ...(spec.descheduler === undefined ? {} : { descheduler: compileDescheduler(spec.descheduler) }),
+    ...(cronJobs.length === 0 ? {} : { cronJobs }),
+    ...(discovery === undefined ? {} : { discovery }),
+    ...(spec.data === undefined
+      ? {}
+      : { data: compileData(spec.data, topology, read, placeBelow(place, "data"), problems) }),
+    ...(load === undefined ? {} : { load }),
+    ...(autoscaling === undefined ? {} : { autoscaling }),
+  };
+}
+
+/** Without rules, and without an objective about them, everything stays as it is. */
+function isolate(
+  { isolation, objectives = [], kubelet }: ScenarioFile["scenario"]["spec"],
+  { complete }: ScenarioObjects,
+  plain: Isolated,
+  { place, problems }: ObjectContext,
+): Isolated & Pick<Model, "isolation"> {
+  const measured = objectives.some(({ metric }) => ISOLATION_METRICS.includes(metric));
+  if (isolation === undefined && !measured) return plain;
+  const coreManager = kubelet?.cpuManagerPolicy === "static";
+  return compileIsolation(
+    isolation ?? [],
+    plain,
+    { complete, coreManager },
+    placeBelow(place, "isolation"),
+    problems,
+  );
+}
+
+function asksForLatency({ metrics, objectives = [] }: ScenarioFile["scenario"]["spec"]): boolean {
+  return metrics?.latency === true || objectives.some(({ metric }) => LATENCY_METRICS.includes(metric));
+}

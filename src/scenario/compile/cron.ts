@@ -1,0 +1,58 @@
+/** CronJobs as what they will make: one suspended Job for each time that they are due within the run. */
+
+import { MINUTE, type Micros } from "../../base/units/time.js";
+import type { CronJobModel } from "../../cluster/model.js";
+import type { CronJob, Job, KubernetesObject } from "../../kube/api/objects.js";
+import { cronMinutesIn, parseCron } from "../../kube/read/cron.js";
+
+export interface CompiledCronJobs {
+  readonly jobs: readonly Job[];
+  readonly cronJobs: readonly CronJobModel[];
+}
+
+/** `startsAt`: date and time of the run's beginning, RFC 3339. */
+export function compileCronJobs(
+  objects: readonly KubernetesObject[],
+  startsAt: string,
+  horizonUs: Micros,
+): CompiledCronJobs {
+  const from = Date.parse(startsAt) / 60_000;
+  const found = objects
+    .filter((object) => object.kind === "CronJob")
+    .map((object) => runsOf(object, from, horizonUs));
+  return { jobs: found.flatMap(({ jobs }) => jobs), cronJobs: found.map(({ cronJob }) => cronJob) };
+}
+
+function runsOf(object: CronJob, from: number, horizonUs: Micros): { jobs: Job[]; cronJob: CronJobModel } {
+  const { metadata, schedule, timeZone, concurrencyPolicy, startingDeadlineSeconds, suspend, jobTemplate } =
+    object;
+  const parsed = parseCron(schedule);
+  const to = from + horizonUs / MINUTE;
+  const due = parsed === undefined || suspend ? [] : cronMinutesIn(parsed, timeZone, from, to);
+  const owner = {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    name: metadata.name,
+    uid: metadata.uid,
+    controller: true,
+  };
+  const jobs = due.map((minute): Job => {
+    // As the controller names them: by the minute since 1970.
+    const name = `${metadata.name}-${Math.floor(minute)}`;
+    const own = { ...metadata, name, ownerReferences: [owner] };
+    return { kind: "Job", metadata: own, ...jobTemplate, suspend: true, status: { succeeded: 0, failed: 0 } };
+  });
+  return {
+    jobs,
+    cronJob: {
+      namespace: metadata.namespace,
+      name: metadata.name,
+      concurrencyPolicy,
+      startingDeadlineUs: (startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1e6,
+      runs: due.map((minute, i) => ({
+        atUs: Math.round((minute - from) * MINUTE),
+        job: jobs[i]?.metadata.name ?? "",
+      })),
+    },
+  };
+}

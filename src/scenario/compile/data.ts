@@ -1,0 +1,75 @@
+/** `spec.data` of a scenario: centres and workloads looked up. */
+import type { DataModel } from "../../cluster/model.js";
+import type { Problems } from "../../kube/read/problems.js";
+import type { Topology } from "../../topology/topology.js";
+import { durationUs, fullReference, ratePerSecond } from "../scalars.js";
+import type { DataWritten } from "../schema/data.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import type { ScenarioObjects } from "./objects.js";
+
+/** `place` is the scenario's document at `spec.data`. */
+export function compileData(
+  written: readonly DataWritten[],
+  topology: Topology,
+  { objects, complete }: ScenarioObjects,
+  place: Place,
+  problems: Problems,
+): DataModel[] {
+  const known = objects.map(
+    ({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
+  );
+  return written.flatMap(({ of: name, copies, writes }, index): DataModel[] => {
+    const at = placeBelow(place, index);
+    const writesPerSecond = ratePerSecond(writes);
+    if (copies === undefined) return [{ of: name, writesPerSecond }];
+    const of = fullReference(name);
+    if (!known.includes(of) && complete)
+      addUnknown(at, ["of"], { what: "a workload of the manifests", value: name, known }, problems);
+    const isList = Array.isArray(copies);
+    const all = [copies].flat().map((copy, nth) => {
+      const place = isList ? placeBelow(at, "copies", nth) : placeBelow(at, "copies");
+      return { copy, place, from: centreOf(copy, "from", topology, place, problems) };
+    });
+    const from = all[0]?.from ?? 0;
+    for (const { copy, place, from: own } of all) {
+      if (own !== from)
+        addProblem(
+          place,
+          ["from"],
+          { message: "expected one source for all copies", value: copy.from },
+          problems,
+        );
+      if (copy.from === copy.to)
+        addProblem(place, ["to"], { message: "expected another centre", value: copy.to }, problems);
+    }
+    return [
+      {
+        ...{ of, writesPerSecond },
+        source: {
+          centre: from,
+          copies: all.map(({ copy, place }) => ({
+            ...{ centre: centreOf(copy, "to", topology, place, problems), mode: copy.mode },
+            lagUs: copy.mode === "async" ? durationUs(copy.lag ?? "1s") : 0,
+            timeoutUs: copy.mode === "semiSync" ? durationUs(copy.timeout ?? "10s") : 0,
+          })),
+        },
+      },
+    ];
+  });
+}
+
+type CopyWritten = Exclude<NonNullable<DataWritten["copies"]>, readonly unknown[]>;
+
+function centreOf(
+  copy: CopyWritten,
+  key: "from" | "to",
+  { centres }: Topology,
+  place: Place,
+  problems: Problems,
+): number {
+  const found = centres.find((centre) => centre.name === copy[key]);
+  if (found !== undefined) return found.id;
+  const known = centres.map((centre) => centre.name);
+  addUnknown(place, [key], { what: "a centre", value: copy[key], known }, problems);
+  return 0;
+}

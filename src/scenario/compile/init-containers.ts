@@ -1,0 +1,57 @@
+/** How long init containers work, by workload and container; undefined where the scenario says nothing of it. */
+
+import type { Variate } from "../../base/units/variate.js";
+import { podSpecOf } from "../../cluster/isolation/rules/workloads.js";
+import type { KubeletModel } from "../../cluster/model.js";
+import type { Job, KubernetesObject } from "../../kube/api/objects.js";
+import { isSidecar } from "../../kube/api/pods.js";
+import { variateUs } from "../scalars.js";
+import type { InitContainerWritten } from "../schema/load.js";
+import { addUnknown, placeBelow } from "../shape.js";
+import { type ObjectContext, type ScenarioObjects, workloadKey, workloadsNamed } from "./objects.js";
+
+/** `jobs`: the runs of the CronJobs. */
+export function compileInitContainers(
+  written: readonly InitContainerWritten[],
+  read: ScenarioObjects,
+  jobs: readonly Job[],
+  { place, problems }: ObjectContext,
+): Pick<KubeletModel, "initContainers"> {
+  if (written.length === 0) return {};
+  const durations = new Map<string, Variate>();
+  for (const [index, { of, container, duration }] of written.entries()) {
+    const at = placeBelow(place, "workload", "initContainers", index);
+    const workloads = workloadsNamed(of, read, at, problems);
+    const steps = workloads.flatMap((workload) =>
+      initContainersOf(workload).flatMap((name) =>
+        [workload, ...runsOf(workload, jobs)].map((run) => ({ name, key: `${workloadKey(run)}/${name}` })),
+      ),
+    );
+    const meant = steps.filter(({ name }) => container === undefined || name === container);
+    if (meant.length === 0 && workloads.length > 0) {
+      const what = "an init container that ends by itself";
+      const known = [...new Set(steps.map(({ name }) => name))];
+      addUnknown(
+        at,
+        container === undefined ? ["of"] : ["container"],
+        { what, value: container ?? of, known },
+        problems,
+      );
+    }
+    for (const { key } of meant) durations.set(key, variateUs(duration));
+  }
+  return { initContainers: durations };
+}
+
+function initContainersOf(object: KubernetesObject): string[] {
+  const spec = object.kind === "CronJob" ? object.jobTemplate.template.spec : podSpecOf(object);
+  return (spec?.initContainers ?? []).filter((container) => !isSidecar(container)).map(({ name }) => name);
+}
+
+function runsOf({ kind, metadata }: KubernetesObject, jobs: readonly Job[]): readonly Job[] {
+  if (kind !== "CronJob") return [];
+  return jobs.filter(
+    ({ metadata: { namespace, ownerReferences } }) =>
+      namespace === metadata.namespace && ownerReferences.some(({ name }) => name === metadata.name),
+  );
+}

@@ -1,0 +1,149 @@
+/** What a scenario says of load, with its names resolved; undefined where it says nothing. */
+
+import { wholeValue } from "../../base/units/quantity.js";
+import { SECOND } from "../../base/units/time.js";
+import type { RequestCost } from "../../cluster/load/rules/cost.js";
+import type { Demand, DemandStep } from "../../cluster/load/rules/demand.js";
+import type { LoadModel, UsersModel } from "../../cluster/load/rules/model.js";
+import type { TrafficModel } from "../../cluster/model.js";
+import { readCsv } from "../../kube/read/csv.js";
+import { pathBeside } from "../paths.js";
+import { durationUs, quantityOf } from "../scalars.js";
+import type { RequestCostWritten, ShapeWritten } from "../schema/load.js";
+import type { WorkloadWritten } from "../schema/workload.js";
+import { addProblem, type Place, placeBelow } from "../shape.js";
+import { type ServiceUsers, saysMore } from "../traffic.js";
+import { type ObjectContext, type ScenarioObjects, workloadKey, workloadsNamed } from "./objects.js";
+
+/** Queues are looked at so often. */
+const STEP_US = SECOND;
+
+/** `traffic`: what was compiled of `users`, by the services' names. */
+export function compileLoad(
+  written: WorkloadWritten,
+  users: readonly ServiceUsers[],
+  traffic: readonly TrafficModel[],
+  read: ScenarioObjects,
+  context: ObjectContext,
+): LoadModel | undefined {
+  const { load = [] } = written;
+  const said = users.filter((one) => saysMore(one));
+  if (load.length === 0 && said.length === 0) return undefined;
+  const place = placeBelow(context.place, "workload");
+  const costs = new Map<string, RequestCost>();
+  for (const [index, one] of load.entries()) {
+    const at = placeBelow(place, "load", index);
+    const cost = costOf(one, at, context);
+    for (const found of workloadsNamed(one.of, read, at, context.problems)) {
+      costs.set(workloadKey(found), cost);
+    }
+  }
+  const models = new Map<string, UsersModel>();
+  for (const { service: name, written: entry, index, share } of said) {
+    const compiled = traffic.find(({ namespace, service }) => `${namespace}/${service}` === name);
+    const rate = (compiled?.ratePerSecond.reduce((sum, one) => sum + one, 0) ?? 0) / share;
+    const at = placeBelow(place, "traffic", index, "shape");
+    models.set(name, {
+      demand: demandOf(entry.shape ?? {}, rate, at, context),
+      ...(entry.shape?.bursts === undefined
+        ? {}
+        : {
+            bursts: {
+              everyUs: durationUs(entry.shape.bursts.every),
+              forUs: durationUs(entry.shape.bursts.for),
+              times: entry.shape.bursts.times,
+            },
+          }),
+      timeoutUs: entry.timeout === undefined ? Number.POSITIVE_INFINITY : durationUs(entry.timeout),
+      retries: entry.retries ?? 0,
+    });
+  }
+  return { stepUs: STEP_US, costs, users: models };
+}
+
+function costOf(written: RequestCostWritten, place: Place, { problems }: ObjectContext): RequestCost {
+  const { concurrency = 64, queue, memory = "0", memoryPerRequest = "0" } = written;
+  const cpuUs = durationUs(written.cpu);
+  const serviceUs = written.serviceTime === undefined ? cpuUs : durationUs(written.serviceTime);
+  if (serviceUs < cpuUs || serviceUs === 0) {
+    const message =
+      serviceUs === 0
+        ? "expected a serviceTime above 0, as a request without one costs nothing"
+        : `expected at least the CPU time of a request, ${written.cpu}`;
+    addProblem(place, ["serviceTime"], { message, value: written.serviceTime }, problems);
+  }
+  return {
+    cpuUs,
+    serviceUs,
+    concurrency,
+    queue: queue ?? Number.POSITIVE_INFINITY,
+    memoryBytes: wholeValue(quantityOf(memory)),
+    memoryPerRequestBytes: wholeValue(quantityOf(memoryPerRequest)),
+  };
+}
+
+function demandOf(shape: ShapeWritten, ratePerSecond: number, place: Place, context: ObjectContext): Demand {
+  const { daily, steps, series } = shape;
+  const written = (steps ?? []).map(({ at, times }) => ({ atUs: durationUs(at), times }));
+  checkOrder(written, placeBelow(place, "steps"), context);
+  const recorded =
+    series === undefined ? [] : readSeries(series, ratePerSecond, placeBelow(place, "series"), context);
+  if (steps !== undefined && series !== undefined) {
+    addProblem(place, ["series"], { message: "expected either steps or series, not both" }, context.problems);
+  }
+  const all = series === undefined ? written : recorded;
+  return {
+    ...(daily === undefined ? {} : { daily: { peak: daily.peak, atUs: durationUs(daily.at) } }),
+    ...(all.length === 0 ? {} : { steps: all }),
+  };
+}
+
+function checkOrder(steps: readonly DemandStep[], place: Place, { problems }: ObjectContext): void {
+  steps.forEach(({ atUs }, index) => {
+    const before = steps[index - 1];
+    if (before !== undefined && before.atUs >= atUs) {
+      addProblem(
+        place,
+        [index, "at"],
+        { message: "expected a moment after that of the step before" },
+        problems,
+      );
+    }
+  });
+}
+
+/** Requests a second as multiples of the written rate. */
+function readSeries(
+  path: string,
+  ratePerSecond: number,
+  place: Place,
+  { file, from, problems }: ObjectContext,
+): DemandStep[] {
+  const text = from.readFile(pathBeside(file, path));
+  if (text === undefined) {
+    addProblem(place, [], { message: "expected a file that can be read", value: path }, problems);
+    return [];
+  }
+  if (ratePerSecond <= 0) {
+    const message = "expected a rate above 0 in `from`, to say how the requests divide over their places";
+    addProblem(place, [], { message }, problems);
+    return [];
+  }
+  const steps: DemandStep[] = [];
+  for (const row of readCsv(text, path, ["seconds", "requests"], problems)) {
+    const atUs = amountOf(row, "seconds") * SECOND;
+    const requests = amountOf(row, "requests");
+    if (!row.ok) continue;
+    if (atUs <= (steps.at(-1)?.atUs ?? -1))
+      row.problem("seconds", "expected a moment after that of the row before");
+    else steps.push({ atUs, times: requests / ratePerSecond });
+  }
+  return steps;
+}
+
+function amountOf(row: ReturnType<typeof readCsv>[number], column: string): number {
+  const text = row.optionalText(column).trim();
+  if (/^[0-9]+(\.[0-9]+)?$/.test(text)) return Number(text);
+  row.problem(column, "expected a number of at least 0");
+  return 0;
+}

@@ -1,0 +1,308 @@
+/** Traces, roll-outs and traffic of a scenario, with their references to objects and centres resolved. */
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { ArrivalModel, RolloutModel, TrafficModel } from "../../cluster/model.js";
+import type { KubernetesObject, Node, Service } from "../../kube/api/objects.js";
+import { GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
+import type { Problems } from "../../kube/read/problems.js";
+import {
+  expectedArrivals,
+  type OpenbArrivals,
+  type OpenbNode,
+  openbArrivals,
+  openbNodeObjects,
+  readOpenbNodes,
+  readOpenbPods,
+} from "../../kube/traces/openb.js";
+import { readTasks, taskArrivals } from "../../kube/traces/tasks.js";
+import type { Topology } from "../../topology/topology.js";
+import { pathBeside, pathInFolder } from "../paths.js";
+import { durationUs, ratePerSecond, shareOf } from "../scalars.js";
+import type { WorkloadWritten } from "../schema/workload.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { type ServiceUsers, saysMore } from "../traffic.js";
+import type { ObjectContext, ScenarioObjects } from "./objects.js";
+
+export interface CompiledTraces {
+  readonly nodes: readonly Node[];
+  readonly arrivals: readonly ArrivalModel[];
+}
+
+/** `folder`: where the trace files are instead of beside the scenario, under the same names. */
+export function compileTraces(
+  written: NonNullable<WorkloadWritten["traces"]>,
+  folder: string | undefined,
+  horizonUs: Micros,
+  context: ObjectContext,
+): CompiledTraces {
+  const { file, place, problems } = context;
+  const nodes: Node[] = [];
+  const arrivals: ArrivalModel[] = [];
+  const add = (arriving: ArrivalModel, at: Place): void => {
+    warnOfLatePods(arriving, horizonUs, at, problems);
+    arrivals.push({ ...arriving, endUs: Math.min(arriving.endUs, horizonUs) });
+  };
+  const pathOf = (path: string): string =>
+    folder === undefined ? pathBeside(file, path) : pathInFolder(folder, path);
+  const missing = (at: Place, path: string): void => {
+    const where = folder === undefined ? "" : ` in ${folder}`;
+    addProblem(at, [], { message: `expected a file that can be read${where}`, value: path }, problems);
+  };
+  for (const [index, { openb, tasks }] of written.entries()) {
+    const at = placeBelow(place, "workload", "traces", index);
+    if (openb !== undefined) {
+      const below = placeBelow(at, "openb");
+      const compiled = compileOpenb(
+        `openb-${index}`,
+        openb,
+        { pathOf, missing, horizonUs, place: below },
+        context,
+      );
+      nodes.push(...(compiled?.nodes ?? []));
+      if (compiled?.arriving !== undefined) add(compiled.arriving, below);
+    }
+    if (tasks !== undefined) {
+      const path = pathOf(tasks.file);
+      const chunks = chunksIn(path, context.from);
+      if (chunks === undefined) {
+        missing(placeBelow(at, "tasks", "file"), tasks.file);
+        continue;
+      }
+      const listed = readTasks(chunks, path, problems).slice(0, tasks.limit);
+      if (listed.length > 0)
+        add(taskArrivals(`tasks-${index}`, listed, tasks.order ?? "recorded"), placeBelow(at, "tasks"));
+    }
+  }
+  return { nodes, arrivals };
+}
+
+function chunksIn(path: string, from: ObjectContext["from"]): Iterable<Uint8Array> | undefined {
+  const chunks = from.readChunks?.(path);
+  if (chunks !== undefined) return chunks;
+  const text = from.readFile(path);
+  return text === undefined ? undefined : [new TextEncoder().encode(text)];
+}
+
+interface TraceFiles {
+  readonly pathOf: (path: string) => string;
+  /** Records that the file written at a place is not there. */
+  readonly missing: (at: Place, path: string) => void;
+  readonly horizonUs: Micros;
+  /** Of the trace. */
+  readonly place: Place;
+}
+
+type OpenbWritten = NonNullable<NonNullable<WorkloadWritten["traces"]>[number]["openb"]>;
+
+function compileOpenb(
+  name: string,
+  openb: OpenbWritten,
+  { pathOf, missing, horizonUs, place }: TraceFiles,
+  { from, problems }: ObjectContext,
+): { readonly nodes: readonly Node[]; readonly arriving?: ArrivalModel } | undefined {
+  const read = (key: "nodes" | "pods"): readonly [text: string, path: string] | undefined => {
+    const path = pathOf(openb[key]);
+    const text = from.readFile(path);
+    if (text !== undefined) return [text, path];
+    missing(placeBelow(place, key), openb[key]);
+    return undefined;
+  };
+  const nodeList = read("nodes");
+  const podList = read("pods");
+  if (nodeList === undefined || podList === undefined) return undefined;
+  const listed = readOpenbNodes(...nodeList, problems);
+  const nodes = openbNodeObjects(listed);
+  const pods = readOpenbPods(...podList, problems).slice(0, openb.limit);
+  // That there are none is told already.
+  if (pods.length === 0) return { nodes };
+  const spacingUs = openb.spacing === undefined ? undefined : durationUs(openb.spacing);
+  const how = arrivalsOf(spacingUs, openb, listed);
+  const arriving = openbArrivals(name, pods, how);
+  if (how.kind === "shuffled") {
+    const last = expectedArrivals(pods, how.gpuMilliTotal) * how.spacingUs;
+    if (last > horizonUs) {
+      const message = `the horizon ends before all pods have arrived; the last one is expected at ${Math.ceil(last / SECOND)}s`;
+      addProblem(place, [], { message, severity: "warning" }, problems);
+    }
+  }
+  const isShuffled = how.kind === "lifetimes" && openb.shuffled === true;
+  return { nodes, arriving: isShuffled ? { ...arriving, order: { kind: "shuffled" } } : arriving };
+}
+
+function arrivalsOf(
+  spacingUs: Micros | undefined,
+  { shuffled, load }: OpenbWritten,
+  nodes: readonly OpenbNode[],
+): OpenbArrivals {
+  if (spacingUs === undefined) return { kind: "lifetimes" };
+  if (shuffled !== true) return { kind: "arrivalsOnly", spacingUs };
+  const gpuMilli = nodes.reduce((sum, { gpus }) => sum + gpus * GPU_MILLI_PER_GPU, 0);
+  return { kind: "shuffled", spacingUs, ...(load === undefined ? {} : { gpuMilliTotal: load * gpuMilli }) };
+}
+
+function warnOfLatePods(arriving: ArrivalModel, horizonUs: Micros, at: Place, problems: Problems): void {
+  if (arriving.process.kind !== "times") return;
+  const { atUs } = arriving.process;
+  const late = atUs.filter((moment) => moment >= horizonUs).length;
+  if (late === 0) return;
+  const lastSeconds = Math.ceil((atUs.at(-1) ?? 0) / SECOND);
+  const message = `${late} of ${atUs.length} pods arrive after the horizon and are left out; the last comes at ${lastSeconds}s`;
+  addProblem(at, [], { message, severity: "warning" }, problems);
+}
+
+const ROLLOUT_KINDS = {
+  deployment: "Deployment",
+  statefulSet: "StatefulSet",
+  daemonSet: "DaemonSet",
+  replicaSet: "ReplicaSet",
+} as const;
+
+/** `place` is the scenario's document at `spec`. */
+export function compileRollouts(
+  written: NonNullable<WorkloadWritten["rollouts"]>,
+  { objects, complete }: ScenarioObjects,
+  place: Place,
+  problems: Problems,
+): RolloutModel[] {
+  return written.flatMap((rollout, index) => {
+    const at = placeBelow(place, "workload", "rollouts", index);
+    const key = (["deployment", "statefulSet", "daemonSet", "replicaSet"] as const).find(
+      (candidate) => rollout[candidate] !== undefined,
+    );
+    if (key === undefined) return [];
+    const kind = ROLLOUT_KINDS[key];
+    const found = findObject(rollout[key] ?? "", kind, { objects, complete }, placeBelow(at, key), problems);
+    if (found === undefined) return [];
+    if (kind === "DaemonSet" && rollout.change !== "template") {
+      addProblem(at, ["change"], { message: "expected template: a DaemonSet has no replicas" }, problems);
+    }
+    const { namespace, name } = found.metadata;
+    // Refused where Services that come later are compiled.
+    if (rollout.change === "create") return [];
+    const change =
+      rollout.change === "template"
+        ? ({ kind: "template" } as const)
+        : ({ kind: "scale", replicas: rollout.change.replicas } as const);
+    return [{ atUs: durationUs(rollout.at), kind, namespace, name, change }];
+  });
+}
+
+/** `place` is the scenario's document at `spec`. */
+export function compileTraffic(
+  users: readonly ServiceUsers[],
+  { objects, complete }: ScenarioObjects,
+  topology: Topology,
+  place: Place,
+  problems: Problems,
+): TrafficModel[] {
+  const first = new Map<string, ServiceUsers>();
+  const compiled = new Map<string, TrafficModel>();
+  for (const one of users) {
+    const { written, index, service } = one;
+    const { from, kept, host } = written;
+    const at = placeBelow(place, "workload", "traffic", index);
+    const rates = ratesByCentre(from, topology, placeBelow(at, "from"), problems).map(
+      (rate) => rate * one.share,
+    );
+    const reference = written.service ?? service;
+    const found = findObject(
+      reference,
+      "Service",
+      { objects, complete },
+      placeBelow(at, "service"),
+      problems,
+    );
+    if (found === undefined) continue;
+    const { namespace, name } = found.metadata;
+    const before = first.get(service);
+    const sum = compiled.get(service);
+    if (before !== undefined && sum !== undefined) {
+      if (isAlike(before, one)) {
+        const ratePerSecond = sum.ratePerSecond.map((rate, centre) => rate + (rates[centre] ?? 0));
+        compiled.set(service, { ...sum, ratePerSecond });
+      } else {
+        const message = "expected the traffic of each service once";
+        addProblem(at, [host === undefined ? "service" : "host"], { message, value: reference }, problems);
+      }
+      continue;
+    }
+    first.set(service, one);
+    if (host === undefined && found.kind === "Service" && found.selector === undefined) {
+      const message = "this Service selects no pods: nobody will answer";
+      addProblem(at, ["service"], { message, severity: "warning" }, problems);
+    }
+    if (found.kind === "Service") warnOfAddresses(found, placeBelow(at, "service"), problems);
+    compiled.set(service, {
+      namespace,
+      service: name,
+      ratePerSecond: rates,
+      ...(kept === undefined ? {} : { kept: shareOf(kept) }),
+    });
+  }
+  return [...compiled.values()];
+}
+
+/** Requests by host and path are added up where they come to one Service, unless their users differ. */
+function isAlike(one: ServiceUsers, other: ServiceUsers): boolean {
+  return (
+    one.written.host !== undefined &&
+    other.written.host !== undefined &&
+    one.written.kept === other.written.kept &&
+    !saysMore(one) &&
+    !saysMore(other)
+  );
+}
+
+/** What the proxies of a Service don't do, and what is simulated as if they did. */
+function warnOfAddresses(service: Service, place: Place, problems: Problems): void {
+  const warn = (message: string) => addProblem(place, [], { message, severity: "warning" }, problems);
+  if (service.publishNotReadyAddresses) {
+    warn(
+      "publishNotReadyAddresses: clients would also be sent to pods that are not Ready; here they are not",
+    );
+  }
+}
+
+/** By centre id; a site's rate is split evenly over its centres. */
+function ratesByCentre(
+  from: Readonly<Record<string, string>>,
+  { centres, sites }: Topology,
+  place: Place,
+  problems: Problems,
+): number[] {
+  const rates = centres.map(() => 0);
+  for (const [name, written] of Object.entries(from)) {
+    const site = sites.find((candidate) => candidate.name === name);
+    const centre = centres.find((candidate) => candidate.name === name);
+    const entering =
+      centre === undefined ? centres.filter((candidate) => candidate.site === site?.id) : [centre];
+    if (entering.length === 0) {
+      const known = [...centres, ...sites].map((candidate) => candidate.name);
+      addUnknown(place, [name], { what: "a centre or site", value: name, known }, problems);
+    }
+    for (const { id } of entering) rates[id] = (rates[id] ?? 0) + ratePerSecond(written) / entering.length;
+  }
+  return rates;
+}
+
+/** The object that `namespace/name` (or a name in `default`) means. */
+function findObject(
+  reference: string,
+  kind: KubernetesObject["kind"],
+  { objects, complete }: ScenarioObjects,
+  place: Place,
+  problems: Problems,
+): KubernetesObject | undefined {
+  const [namespace, name] = reference.includes("/") ? reference.split("/") : ["default", reference];
+  const found = objects.find(
+    (object) =>
+      object.kind === kind && object.metadata.name === name && object.metadata.namespace === namespace,
+  );
+  if (found !== undefined) return found;
+  const known = objects
+    .filter((object) => object.kind === kind)
+    .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  if (complete)
+    addUnknown(place, [], { what: `a ${kind} of the manifests`, value: reference, known }, problems);
+  return undefined;
+}

@@ -1,0 +1,27 @@
+/** A running cluster's objects as the manifests of a scenario. */
+import { renderSnapshot, type Snapshot } from "../../kube/read/snapshot.js";
+import { assumedStorage } from "../../kube/read/storage.js";
+import type { TextFile } from "../../kube/read/texts.js";
+import { writeYaml } from "../../kube/read/yaml.js";
+
+/** Below `manifests/`: the snapshot's objects, and the storage that its claims had and that it does not show. */
+export function snapshotManifests(
+  snapshot: Snapshot,
+  owned: boolean,
+  warn: (line: string) => void,
+): TextFile[] {
+  const files = renderSnapshot(snapshot, { owned });
+  const storage = assumedStorage(snapshot.objects);
+  if (storage.length > 0) {
+    const path = "assumed-storage.yaml";
+    const names = storage.map(
+      ({ kind, metadata }) => `${String(kind)} ${(metadata as { name: string }).name}`,
+    );
+    warn(
+      `warning: the snapshot has no ${names.join(", no ")}; manifests/${path} has some in their place (kubectl get storageclasses,pv,pvc has the real ones)`,
+    );
+    const head = "# Assumed: the snapshot has claims, but not what they are made of.\n";
+    files.push({ path, text: head + storage.map(writeYaml).join("---\n") });
+  }
+  return files.map(({ path, text }) => ({ path: `manifests/${path}`, text }));
+}

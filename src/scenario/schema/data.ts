@@ -1,0 +1,34 @@
+/** Data that must survive, as it is written: who takes the writes, where the copy is, and how it is kept. */
+import { z } from "zod";
+import { oneOf, optional } from "../fields.js";
+import { duration, name, positiveDuration, positiveRate } from "../scalars.js";
+
+const copies = z.strictObject({
+  from: name.describe("The centre that takes the writes."),
+  to: name.describe("The centre with the copy."),
+  mode: oneOf(["sync", "semiSync", "async"]).describe(
+    "sync: a write is acknowledged when the copy has it, and waits where the copy is not reached. semiSync: it waits for `timeout`, then the source goes on alone. async: it is acknowledged at once.",
+  ),
+  lag: optional(duration, "async: the copy is so far behind.", "1s"),
+  timeout: optional(positiveDuration, "semiSync: MySQL's rpl_semi_sync_source_timeout.", "10s"),
+});
+
+export const dataItem = z
+  .strictObject({
+    of: z
+      .string()
+      .min(1)
+      .describe(
+        "`etcd`, whose members are its copies, or kind/namespace/name of the workload whose data it is.",
+      ),
+    copies: optional(
+      z.union([copies, z.array(copies).min(1)], { error: "expected {from, to, mode}, or a list of them" }),
+      "One copy or several, of the same source. Not for etcd.",
+    ),
+    writes: positiveRate.describe("Acknowledged writes."),
+  })
+  .refine(({ of, copies: written }) => (of === "etcd") === (written === undefined), {
+    error: "expected copies for all data but etcd's",
+  });
+
+export type DataWritten = z.infer<typeof dataItem>;

@@ -1,0 +1,123 @@
+/** Failures as they are written: what is struck, how, and when. */
+import { z } from "zod";
+import { exactlyOne, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
+import {
+  distribution,
+  duration,
+  name,
+  positiveDuration,
+  positiveNumber,
+  share,
+  wholeNumber,
+  workloadReference,
+} from "../scalars.js";
+import { linkEnds } from "./topology.js";
+
+/** Things that a scope names one by one. */
+const one = {
+  node: name.describe("A node.").optional(),
+  rack: name.describe("A rack, <centre>-r<ordinal from 1>.").optional(),
+  centre: name.describe("A centre.").optional(),
+  site: name.describe("A site.").optional(),
+  nodeOf: workloadReference
+    .describe(
+      "The node where this runs when it is struck: kind/namespace/name of a workload (of several pods the oldest counts), or pod/namespace/name.",
+    )
+    .optional(),
+  link: z
+    .strictObject({ from: linkEnds.from, to: linkEnds.to })
+    .describe("One direction between centres.")
+    .optional(),
+  between: linkEnds.between.optional(),
+  etcdMember: name.describe("etcd-<centre>-<ordinal from 0>.").optional(),
+  apiServer: name.describe("kube-apiserver-<centre>-<ordinal from 0>.").optional(),
+  controllerManager: name.describe("The controller manager of a centre.").optional(),
+  scheduler: name.describe("The scheduler of a centre.").optional(),
+  containersOf: workloadReference
+    .describe(
+      "Containers in all pods of a workload, or in pod/namespace/name; their kubelets start them again.",
+    )
+    .optional(),
+  sandboxesOf: workloadReference
+    .describe("The same with the pods' sandboxes: they begin anew, with another address.")
+    .optional(),
+  door: name
+    .describe(
+      "A host of a front door: <door>-<centre>-<ordinal from 0> or <door>-<node>; of kind dns: the door.",
+    )
+    .optional(),
+};
+
+const scope = exactlyOne({
+  ...one,
+  all: z.array(exactlyOne(one)).min(1).describe("Several things at the same moment.").optional(),
+  eachNode: trueOnly.describe("Each node by itself.").optional(),
+  eachRack: trueOnly.describe("Each rack by itself.").optional(),
+  eachCentre: trueOnly.describe("Each centre by itself.").optional(),
+  eachLink: trueOnly.describe("Each pair of centres by itself, both directions at once.").optional(),
+  eachEtcdMember: trueOnly.describe("Each etcd member by itself.").optional(),
+  eachApiServer: trueOnly.describe("Each API server by itself.").optional(),
+});
+
+export const failure = withExactlyOneOf(
+  z.strictObject({
+    name: optional(name, "Unique; default: <kind>-<target>."),
+    kind: oneOf([
+      "power",
+      "isolate",
+      "crash",
+      "terminate",
+      "pause",
+      "cut",
+      "slow",
+      "loseApi",
+      "notReady",
+      "shutdown",
+      "drain",
+      "clock",
+      "certificate",
+    ]).describe(
+      "power: everything in a node, rack, centre or site stops at once. isolate: it is cut off from the rest and goes on inside. crash: a process is killed (on a node: the node stops). terminate: it is asked to end (SIGTERM); a scheduler gives its lease back. pause: it is stopped where it stands and goes on later (SIGSTOP). cut: a link drops everything. slow: a link takes `latency` times as long and loses a share of `loss` more; the disk of an etcd member takes `latency` times as long for each sync. loseApi: kubelets reach no API server any more, everybody else does, and users reach the pods. notReady: kubelets say that their nodes are not ready, as when the container runtime hangs; what runs goes on. shutdown: nodes are switched off in order, within kubelet.shutdownGracePeriod. drain: nodes are emptied as by kubectl drain; `for`: until they are uncordoned. clock: nodes' clocks are set `back` or run at another `rate`, until they are put right. certificate: one expires, and is renewed with the repair: that of kubelets, controller managers and schedulers as clients, of API servers as servers, of etcd's members among themselves.",
+    ),
+    scope: scope.describe("What is struck."),
+    at: optional(
+      z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
+      "When it strikes.",
+    ),
+    every: optional(positiveDuration, "It strikes again and again, this far apart, with `count`."),
+    count: optional(wholeNumber(1, 10_000), "How often, with `every`."),
+    start: optional(duration, "First strike, with `every`; default: after one interval."),
+    latency: optional(positiveNumber(), "With slow: so many times as long.", 1),
+    loss: optional(share, "With slow: so much of what is sent is lost besides.", 0),
+    back: optional(positiveDuration, "With clock: by so much."),
+    rate: optional(positiveNumber(), "With clock: they run so many times as fast as they should.", 1),
+    timeToFailure: optional(
+      z.union([distribution, z.literal("published")], {
+        error: 'expected a distribution of durations, or "published"',
+      }),
+      "Drawn time until it strikes, counted from `notBefore` and from each repair. published: as often, and for as long, as nodes, racks, centres and lines between them were seen to fail.",
+    ),
+    notBefore: optional(duration, "With timeToFailure: the first one is counted from this moment.", "0s"),
+    for: optional(distribution, "Repaired after this."),
+    timeToRepair: optional(distribution, "The same as `for`. Neither: never repaired."),
+  }),
+  ["at", "every", "timeToFailure"],
+)
+  .refine((value) => (value.every === undefined) === (value.count === undefined), {
+    error: "expected every and count together",
+  })
+  .refine((value) => value.for === undefined || value.timeToRepair === undefined, {
+    error: "expected at most one of for and timeToRepair",
+  })
+  .meta({
+    dependentRequired: { every: ["count"], count: ["every"] },
+    not: { required: ["for", "timeToRepair"] },
+  });
+
+export type FailureWritten = z.infer<typeof failure>;
+/** Failures that a program has written as an author would; throws where it has not. */
+export function failuresOf(data: readonly unknown[]): FailureWritten[] {
+  return data.map((one) => failure.parse(one));
+}
+
+export type ScopeWritten = z.infer<typeof scope>;

@@ -1,0 +1,140 @@
+/**
+ * `plan` with its proof against simulating every combination of nodes under every loss, over random small estates.
+ * `SEATRIAL_CASES=50` plays more of them, as `npm run nightly` does.
+ */
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { PlanEstate } from "../../../src/analysis/capacity/estate.js";
+import { strandedPods } from "../../../src/analysis/capacity/stranded.js";
+import type { Loss, Survival } from "../../../src/analysis/capacity/survivals.js";
+import { withCounts, withLoss } from "../../../src/analysis/capacity/variant.js";
+import { runExperiment } from "../../../src/analysis/runner/experiment.js";
+import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
+import type { StudyModel } from "../../../src/cluster/model.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { fileSource } from "../../../src/kube/read/files.js";
+import { compile } from "../../../src/scenario/compile/compile.js";
+import { parseScenario, type ScenarioFile } from "../../../src/scenario/scenario.js";
+import { Workshop } from "../../app/cli/harness.js";
+
+const CASES = Number(process.env.SEATRIAL_CASES ?? 5);
+const NODES_MAX = 3;
+
+const shop = new Workshop();
+afterAll(() => shop.remove());
+
+interface Estate {
+  readonly text: string;
+  readonly prices: readonly number[];
+  readonly survive: readonly Survival[];
+}
+
+/** One to three centres with a pool each, one or two Deployments, one kind of loss or none. */
+function estateOf(seed: number): Estate {
+  const draws = new RandomStreams("plan against brute force").counted("estates");
+  let drawn = 0;
+  const below = (count: number): number => Math.floor(draws.uniform(seed, drawn++) * count);
+  const pick = <Item>(items: readonly Item[]): Item => items[below(items.length)] as Item;
+  const survive = pick<readonly Survival[]>([[], ["anyNode"], ["anyCentre"]]);
+  const machines = Array.from({ length: 1 + below(3) }, () => pick(["2", "3", "4"]));
+  const prices = machines.map(() => pick([1, 1.5, 2]));
+  const centres = machines.map(
+    (cpu, index) =>
+      `{ name: c${index}, nodePools: [{ name: p, count: 1, allocatable: { cpu: "${cpu}", memory: 16Gi } }] }`,
+  );
+  const deployments = Array.from({ length: 1 + below(2) }, (_, index) => {
+    const spread = `topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: w${index} } } }], `;
+    const containers = `containers: [{ name: c, image: i, resources: { requests: { cpu: ${pick(["500m", '"1"', "1500m"])} } } }]`;
+    const template = `{ metadata: { labels: { app: w${index} } }, spec: { ${below(5) < 2 ? spread : ""}${containers} } }`;
+    return `      - { apiVersion: apps/v1, kind: Deployment, metadata: { name: w${index} }, spec: { replicas: ${1 + below(4)}, selector: { matchLabels: { app: w${index} } }, template: ${template} } }`;
+  });
+  const pools = prices.map((price, index) => `c${index}/p: { min: 0, max: ${NODES_MAX}, price: ${price} }`);
+  const text = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: small }
+spec:
+  horizon: 3m
+  replications: 1
+  topology: { sites: [{ name: s, centres: [${centres.join(", ")}] }] }
+  workload:
+    objects:
+${deployments.join("\n")}
+  plan: { survive: [${survive}], pools: { ${pools.join(", ")} } }
+`;
+  return { text, prices, survive };
+}
+
+/** The least cost at which every loss leaves all pods running and somebody in charge; null: none of the combinations. */
+async function leastCost(parsed: ScenarioFile, { prices, survive }: Estate): Promise<number | null> {
+  const costOf = (counts: readonly number[]): number =>
+    counts.reduce((sum, count, index) => sum + count * (prices[index] ?? 0), 0);
+  const named = (counts: readonly number[]) =>
+    Object.fromEntries(counts.map((count, index) => [`c${index}/p`, count]));
+  let all: number[][] = [[]];
+  for (const _ of prices)
+    all = all.flatMap((counts) => Array.from({ length: NODES_MAX + 1 }, (_, count) => [...counts, count]));
+  all.sort((a, b) => costOf(a) - costOf(b));
+  const base = compiled(parsed).study;
+  const profiles = base.policies[0]?.profiles ?? [];
+  const estate = new PlanEstate(base.model, { profiles, survive });
+  for (const counts of all) {
+    if (costOf(counts) === 0) continue;
+    const scenario = withCounts(parsed.scenario, named(counts));
+    if (await outlives({ ...parsed, scenario }, [undefined, ...estate.losses(named(counts))], base))
+      return costOf(counts);
+  }
+  return null;
+}
+
+async function outlives(
+  parsed: ScenarioFile,
+  losses: readonly (Loss | undefined)[],
+  { model }: StudyModel,
+): Promise<boolean> {
+  for (const loss of losses) {
+    const scenario = withLoss(parsed.scenario, loss, model);
+    const { study, objectives } = compiled({ ...parsed, scenario });
+    const { replications, summary } = await runExperiment(study, { workers: 0 });
+    const isSound = replications.every(
+      (run) =>
+        strandedPods(run).size === 0 &&
+        !run.conditions?.some(({ condition, untilUs }) => condition === "noLeader" && untilUs === null),
+    );
+    const verdicts = evaluateObjectives(objectives, [study.policies[0]?.name ?? ""], summary);
+    if (!isSound || verdicts.some(({ met }) => !met)) return false;
+  }
+  return true;
+}
+
+function compiled(parsed: ScenarioFile) {
+  const { study, objectives } = compile(parsed, fileSource());
+  if (study === undefined) throw new Error("the case compiles");
+  return { study, objectives };
+}
+
+interface Printed {
+  readonly plan: { readonly search: { readonly counts: object | null; readonly cost: number } };
+  readonly proofs: readonly { readonly met: boolean; readonly replay?: string }[];
+}
+
+describe("a plan proven by simulation", () => {
+  it.each([...Array(CASES).keys()])("costs what brute force finds: estate %i", async (seed) => {
+    const estate = estateOf(seed);
+    const file = shop.write(`estate-${seed}.yaml`, estate.text);
+    const out = `plan-${seed}`;
+    const { stdout } = await shop.inProcess("plan", file, "--json", "--workers", "0", "--out", out);
+    const { plan, proofs } = JSON.parse(stdout) as Printed;
+    const { scenario } = parseScenario(join(shop.folder, file), fileSource());
+    if (scenario === undefined) throw new Error("the case is a scenario");
+    const found = plan.search.counts === null ? null : plan.search.cost;
+    expect(found, estate.text).toBe(await leastCost(scenario, estate));
+    // Each counter-example shows by itself what is wrong with it.
+    const replay = proofs
+      .find(({ met }) => !met)
+      ?.replay?.split(" ")
+      .slice(2);
+    if (replay === undefined) return;
+    const again = await shop.inProcess(...replay, "--workers", "0", "--out", `again-${seed}`);
+    expect(again.code, again.stdout).toBe(1);
+  });
+});

@@ -1,0 +1,148 @@
+/** What is proposed for a pending pod is what people do about it, and holds for all that wait for the same. */
+import { describe, expect, it } from "vitest";
+import { describeChanges } from "../../../src/analysis/snapshot/change-text.js";
+import { Explainer, type Explanation } from "../../../src/analysis/snapshot/explain.js";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
+
+const ZONE = "topology.kubernetes.io/zone";
+const HOSTNAME = "kubernetes.io/hostname";
+const CONTROL_PLANE = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
+const DEAD = [
+  { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" },
+  { key: "node.kubernetes.io/unreachable", effect: "NoExecute" },
+];
+
+const spread = (topologyKey: string, more: Json = {}): Json => ({
+  topologySpreadConstraints: [
+    {
+      maxSkew: 1,
+      topologyKey,
+      whenUnsatisfiable: "DoNotSchedule",
+      labelSelector: { matchLabels: { app: "web" } },
+      ...more,
+    },
+  ],
+});
+
+/** Replicas of one ReplicaSet; a node each, or none. */
+function replicas(nodes: readonly (string | undefined)[], spec: Json): Json[] {
+  const owner = { kind: "ReplicaSet", name: "web" };
+  return nodes.map((node, index) =>
+    podJson(`web-${index}`, { ...(node === undefined ? {} : { node }), owner, labels: { app: "web" }, spec }),
+  );
+}
+
+function explained(items: readonly Json[]): Explanation {
+  const [first] = new Explainer(clusterOf(objectsOf(items))).explainPending();
+  if (first === undefined) throw new Error("a pod is pending");
+  return first;
+}
+
+/** Suggestions in words, with how many pods they place where that is not all. */
+function remedies({ suggestions }: Explanation): string[] {
+  return suggestions.map(({ changes, places }) => {
+    const partly =
+      places === undefined || places.pods === places.of ? "" : ` (${places.pods} of ${places.of})`;
+    return `${describeChanges(changes)}${partly}`;
+  });
+}
+
+describe("a spread that counts a domain which takes no pod", () => {
+  const workers = ["w-1", "w-2", "w-3"];
+
+  it("is mended by nodeTaintsPolicy: Honor first, and names the tainted node", () => {
+    const found = explained([
+      nodeJson("cp-1", { taints: [CONTROL_PLANE] }),
+      ...workers.map((name) => nodeJson(name)),
+      ...replicas([...workers, undefined, undefined, undefined, undefined], spread(HOSTNAME)),
+    ]);
+    expect(found.verdict.kind).toBe("untilRuleChanges");
+    expect(found.causes).toEqual([
+      `cp-1 counts as a domain of ${HOSTNAME} with 0 of these pods but cannot take any (node cp-1 has the taint ${CONTROL_PLANE.key}), so that no other may have more than 1`,
+    ]);
+    const said = remedies(found);
+    expect(said[0]).toBe(`nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
+    // Seven over four nodes need 2/2/2 and one on the tainted one, which maxSkew 2 leaves pending.
+    expect(said).toContain(`maxSkew 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
+    expect(said).toContain("4 more nodes like w-1");
+    expect(said.join()).not.toContain("gone from node");
+  });
+
+  it("is never mended by a pod bound to a dead node", () => {
+    const found = explained([
+      nodeJson("a", { zone: "a" }),
+      nodeJson("b", { zone: "b" }),
+      nodeJson("c", { zone: "c", taints: DEAD }),
+      ...replicas(["a", "b", undefined], spread(ZONE)),
+    ]);
+    expect(found.suggestions.flatMap(({ nodes }) => nodes)).toContain("a");
+    const said = remedies(found).join("\n");
+    expect(said).toContain("nodeTaintsPolicy: Honor");
+    expect(said).toContain("node c healthy again");
+    expect(said).not.toContain("a toleration for node.kubernetes.io");
+  });
+});
+
+describe("a spread over domains that are not there", () => {
+  it("asks for a node in another zone where minDomains counts too few", () => {
+    const found = explained([
+      nodeJson("a-1", { zone: "a" }),
+      nodeJson("a-2", { zone: "a" }),
+      ...replicas(["a-1", undefined], spread(ZONE, { minDomains: 2 })),
+    ]);
+    expect(found.causes).toEqual([
+      `minDomains asks for 2 domains of ${ZONE}, there is 1 (a): a node in another is needed`,
+    ]);
+    expect(remedies(found)).toContain(`one more node like a-1 in another domain (${ZONE}=another)`);
+  });
+
+  it("asks for the label where no node has it", () => {
+    const found = explained([
+      nodeJson("n-1"),
+      nodeJson("n-2"),
+      ...replicas([undefined, undefined], spread(ZONE)),
+    ]);
+    expect(found.causes).toEqual([`no node has the label ${ZONE}, over which the pod is to be spread`]);
+    expect(remedies(found)).toContain(`the label ${ZONE} on every node that lacks it`);
+  });
+});
+
+describe("room", () => {
+  it("comes together when running pods move, each checked where it goes", () => {
+    const gpus = (count: string) => ({ requests: { "example.com/gpu": count } });
+    const node = (name: string) => nodeJson(name, { more: { "example.com/gpu": "4" } });
+    const found = explained([
+      ...["g-1", "g-2", "g-3"].map(node),
+      podJson("one", { node: "g-1", ...gpus("1") }),
+      podJson("two", { node: "g-1", ...gpus("2") }),
+      podJson("pair", { node: "g-2", ...gpus("2") }),
+      podJson("three", { node: "g-3", ...gpus("3") }),
+      podJson("train", gpus("4")),
+    ]);
+    // One goes to g-3, so that the pair can go to g-1, and g-2 is free.
+    expect(remedies(found)).toContain(
+      "pod default/one moved from node g-1 to g-3, and pod default/pair moved from node g-2 to g-1",
+    );
+    expect(found.causes).toEqual([
+      "4 example.com/gpu free on these 3 nodes, but at most 2 in one piece; the pod asks for 4",
+    ]);
+  });
+
+  it("is made for a DaemonSet's pod by a priority, as its node alone can take it", () => {
+    const pin = { key: "metadata.name", operator: "In", values: ["n-1"] };
+    const required = { nodeSelectorTerms: [{ matchFields: [pin] }] };
+    const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
+    const found = explained([
+      nodeJson("n-1", { pods: "1" }),
+      nodeJson("n-2"),
+      podJson("web", { node: "n-1" }),
+      podJson("agent-n-1", { owner: { kind: "DaemonSet", name: "agent" }, spec: { affinity } }),
+    ]);
+    const [critical] = found.suggestions.filter(({ evicts }) => evicts !== undefined);
+    expect(critical).toMatchObject({
+      changes: [{ kind: "setPriority", priorityClassName: "system-node-critical", priority: 2_000_001_000 }],
+      evicts: ["default/web"],
+      nodes: ["n-1"],
+    });
+  });
+});

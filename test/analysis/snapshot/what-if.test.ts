@@ -1,0 +1,157 @@
+/** Nodes that die stay listed, a drain asks the budgets, claims are as controllers make them, and room is counted. */
+import { describe, expect, it } from "vitest";
+import { headroomFor } from "../../../src/analysis/snapshot/headroom.js";
+import { type PlayedOut, playOut } from "../../../src/analysis/snapshot/play-out.js";
+import { type Aftermath, type Doings, whatIf } from "../../../src/analysis/snapshot/what-if.js";
+import { Problems } from "../../../src/kube/read/problems.js";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
+
+const ZONE = "topology.kubernetes.io/zone";
+
+function played(items: readonly Json[], doings: Doings): PlayedOut & Pick<Aftermath, "stranded"> {
+  const aftermath = whatIf(objectsOf(items), doings, new Problems());
+  const cluster = clusterOf(aftermath.objects, { volumes: aftermath.volumes });
+  return { ...playOut(cluster, aftermath), stranded: aftermath.stranded };
+}
+
+/** `name: node`, or the kind of outcome. */
+function outcomes({ placements }: PlayedOut): string[] {
+  return placements.map(
+    ({ pod, outcome }) => `${pod} ${outcome.kind === "placed" ? outcome.node : outcome.kind}`,
+  );
+}
+
+const running = (pod: Json): Json => ({
+  ...pod,
+  status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+});
+
+describe("a centre that is lost", () => {
+  const spec = {
+    topologySpreadConstraints: [
+      {
+        maxSkew: 1,
+        topologyKey: ZONE,
+        whenUnsatisfiable: "DoNotSchedule",
+        labelSelector: { matchLabels: { app: "web" } },
+      },
+    ],
+  };
+  const owner = { kind: "ReplicaSet", name: "web" };
+  const items = [
+    ...["a", "b", "c"].map((zone) => nodeJson(zone, { zone })),
+    ...["a", "b", "c"].map((node) => podJson(`web-${node}`, { node, owner, labels: { app: "web" }, spec })),
+    podJson("db-0", { node: "c", owner: { kind: "StatefulSet", name: "db" } }),
+  ];
+
+  it("counts in a spread as long as its nodes are listed, so that the pod waits", () => {
+    const result = played(items, { withoutZones: ["c"] });
+    expect(outcomes(result)).toEqual(["default/web-c pending"]);
+    expect([...result.stranded]).toEqual([["default/db-0", "c"]]);
+  });
+
+  it("does not once its Node objects are deleted", () => {
+    const result = played(items, { withoutZones: ["c"], nodesDeleted: true });
+    expect(outcomes(result).sort()).toEqual([
+      expect.stringMatching(/^default\/db-0 [ab]$/),
+      expect.stringMatching(/^default\/web-c [ab]$/),
+    ]);
+  });
+});
+
+describe("a drain", () => {
+  const owner = { kind: "ReplicaSet", name: "web" };
+  const budget = (minAvailable: number, allowed?: number): Json => ({
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: { name: "web" },
+    spec: { minAvailable, selector: { matchLabels: { app: "web" } } },
+    ...(allowed === undefined ? {} : { status: { disruptionsAllowed: allowed } }),
+  });
+  const web = (name: string, node: string) => running(podJson(name, { node, owner, labels: { app: "web" } }));
+
+  it("never ends where a budget allows no disruption", () => {
+    const items = [nodeJson("d-1"), nodeJson("d-2"), web("web-0", "d-1"), budget(1, 0)];
+    const { held, placements } = played(items, { drain: ["d-1"] });
+    expect(placements).toEqual([]);
+    expect(held.get("default/web-0")).toEqual({
+      node: "d-1",
+      reason:
+        "budget default/web (minAvailable 1) allows no disruption, 1 of the 1 pods that it wants are healthy",
+    });
+  });
+
+  it("goes on pod by pod as replacements run", () => {
+    const items = [nodeJson("d-1"), nodeJson("d-2"), web("web-0", "d-1"), web("web-1", "d-1"), budget(1)];
+    const result = played(items, { drain: ["d-1"] });
+    expect(outcomes(result)).toEqual(["default/web-0 d-2", "default/web-1 d-2"]);
+    expect(result.held.size).toBe(0);
+  });
+
+  it("stops where a replacement finds no room", () => {
+    const small = nodeJson("d-2", { pods: "1" });
+    const items = [nodeJson("d-1"), small, ...["0", "1", "2"].map((n) => web(`web-${n}`, "d-1")), budget(2)];
+    const result = played(items, { drain: ["d-1"] });
+    // The first replacement runs on d-2, the second is pending: the third must stay.
+    expect(outcomes(result)).toEqual(["default/web-0 d-2", "default/web-1 pending"]);
+    expect([...result.held.keys()]).toEqual(["default/web-2"]);
+  });
+});
+
+describe("a StatefulSet's claims", () => {
+  const set: Json = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata: { name: "db" },
+    spec: {
+      selector: { matchLabels: { app: "db" } },
+      template: { metadata: { labels: { app: "db" } }, spec: { containers: [{ name: "c", image: "i" }] } },
+      volumeClaimTemplates: [
+        {
+          metadata: { name: "data" },
+          spec: {
+            accessModes: ["ReadWriteOnce"],
+            storageClassName: "fast",
+            resources: { requests: { storage: "1Gi" } },
+          },
+        },
+      ],
+    },
+  };
+  const fast: Json = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: "fast" },
+    provisioner: "csi.example.com",
+  };
+
+  it("are provisioned at once with an immediate class, and wait without any class", () => {
+    const nodes = [nodeJson("n-1")];
+    expect(outcomes(played(nodes, { add: objectsOf([set, fast]) }))).toEqual(["default/db-0 n-1"]);
+    expect(outcomes(played(nodes, { add: objectsOf([set]) }))).toEqual(["default/db-0 pending"]);
+  });
+});
+
+describe("how many more fit", () => {
+  it("counts by node until one is refused, and leaves the cluster as it is", () => {
+    const taints = [{ key: "dedicated", effect: "NoSchedule" }];
+    const items = [
+      nodeJson("n-1", { cpu: "1" }),
+      nodeJson("n-2", { cpu: "500m" }),
+      nodeJson("n-3", { taints }),
+      podJson("used", { node: "n-1", cpu: "300m" }),
+    ];
+    const cluster = clusterOf(objectsOf(items));
+    const [pod] = objectsOf([podJson("small", { cpu: "150m" })]);
+    if (pod?.kind !== "Pod") throw new Error("a pod");
+    // 700m and 500m hold four and three pods of 150m.
+    expect(headroomFor(cluster, pod)).toMatchObject({
+      more: 7,
+      nodes: new Map([
+        ["n-1", 4],
+        ["n-2", 3],
+      ]),
+    });
+    expect(cluster.podCount).toBe(1);
+  });
+});

@@ -1,0 +1,101 @@
+/** A change at a moment leaves everything before it as it was, and beliefs follow the truth. */
+import { describe, expect, it } from "vitest";
+import { nodePlaces } from "../../../src/analysis/runner/told.js";
+import { lanesOf, lanesOfSights, textAt } from "../../../src/app/web/beliefs.js";
+import { partsAt } from "../../../src/app/web/branch.js";
+import { changedScenario } from "../../../src/app/web/changed-scenario.js";
+import type { Change } from "../../../src/app/web/changes.js";
+import { playbackOf } from "../../../src/app/web/playback.js";
+import { nodeSights } from "../../../src/cluster/node-sights.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+
+const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: branch }
+spec:
+  horizon: 12m
+  topology:
+    sites:
+      - name: here
+        centres:
+          - { name: a, nodePools: [{ name: web, count: 2, allocatable: { cpu: "4", memory: 8Gi } }] }
+          - { name: b, nodePools: [{ name: web, count: 2, allocatable: { cpu: "4", memory: 8Gi } }] }
+          - { name: c, nodePools: [{ name: web, count: 2, allocatable: { cpu: "4", memory: 8Gi } }] }
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: web }
+        spec:
+          replicas: 8
+          selector: { matchLabels: { app: web } }
+          template:
+            metadata: { labels: { app: web } }
+            spec: { containers: [{ name: web, image: web, resources: { requests: { cpu: "1" } } }] }
+      - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
+    traffic: [{ service: default/web, from: { here: 10/s } }]
+`;
+
+function played(changes: readonly Change[]) {
+  const text = changedScenario(SCENARIO, changes);
+  const { study, problems } = loadScenario("s.yaml", withTexts(NO_FILES, "", [{ path: "s.yaml", text }]));
+  const [policy] = study?.policies ?? [];
+  if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
+  const { model } = study;
+  const run = simulate(model, policy, 0, { events: true });
+  return { model, policy, playback: playbackOf(run, model, nodePlaces(model.topology)) };
+}
+
+const POWER = { kind: "fail", failure: "power", forSeconds: 120, isLast: false } as const;
+
+describe("a run with a change by hand", () => {
+  const before = played([]);
+
+  it.each<[string, Change]>([
+    ["a failure", { ...POWER, scope: { centre: "b" }, atSeconds: 200 }],
+    [
+      "a scaled workload",
+      { kind: "scale", workload: "deployment", name: "default/web", replicas: 9, atSeconds: 200 },
+    ],
+    ["nodes that join", { kind: "nodes", like: "b-web-0", count: 2, atSeconds: 200 }],
+    ["another policy", { kind: "policy", policy: "BestFit", atSeconds: 200 }],
+    ["a timer", { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: 200 }],
+  ])("is the one before up to the moment of the change, event by event: %s", (_, change) => {
+    const parts = partsAt(before.playback, played([change]).playback);
+    expect(parts).toBeGreaterThanOrEqual(200);
+    expect(parts).toBeLessThan(201);
+  });
+
+  it("never parts from itself", () => {
+    expect(partsAt(before.playback, played([]).playback)).toBeUndefined();
+  });
+});
+
+describe("beliefs about a thing", () => {
+  const { model, policy, playback } = played([{ ...POWER, scope: { centre: "b" }, atSeconds: 200 }]);
+  const inside = playback.nodes.flatMap(({ centre }, id) => (centre === "b" ? [id] : []));
+
+  it("lag behind the truth: a centre without power is Ready for a while, and lost for a while when it is back", () => {
+    const [truth, control] = lanesOf(playback, { kind: "centre", name: "b" }, inside);
+    if (truth === undefined || control === undefined) throw new Error("there are two lanes");
+    const at = (seconds: number) => [textAt(truth, seconds), textAt(control, seconds)];
+    expect(at(199)).toEqual(["works", "Ready"]);
+    expect(at(210)).toEqual(["no power", "Ready"]);
+    expect(at(300)).toEqual(["no power", "Unknown"]);
+    expect(at(321)).toEqual(["works", "Unknown"]);
+    expect(at(719)).toEqual(["works", "Ready"]);
+    expect(lanesOf(playback, { kind: "line", name: "a – b" }, [])).toEqual([
+      { who: "in truth", spans: [{ from: 0, text: "carries" }] },
+    ]);
+  });
+
+  it("are those of each part of the cluster where a node is asked about", () => {
+    const lanes = lanesOfSights(nodeSights(model, policy, inside[0] ?? -1, 0));
+    const at = (seconds: number) =>
+      Object.fromEntries(lanes.map((lane) => [lane.who, textAt(lane, seconds)]));
+    expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "takes pods" });
+    expect(at(300)).toMatchObject({ kubelet: "off", "node controller": "Unknown, evicts" });
+  });
+});

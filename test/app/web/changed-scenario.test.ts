@@ -1,0 +1,137 @@
+/** Changes made by hand go into a scenario's text, and nothing else of it changes. */
+import { readdirSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { changedScenario } from "../../../src/app/web/changed-scenario.js";
+import type { Change } from "../../../src/app/web/changes.js";
+import { Problems } from "../../../src/kube/read/problems.js";
+import { readYaml } from "../../../src/kube/read/yaml-reader.js";
+
+const SCENARIOS = fileURLToPath(new URL("../../../scenarios/", import.meta.url));
+
+const CHANGES: readonly Change[] = [
+  {
+    kind: "fail",
+    failure: "cut",
+    scope: { between: ["a", "b"] },
+    atSeconds: 90,
+    forSeconds: 60,
+    isLast: false,
+  },
+  {
+    kind: "fail",
+    failure: "power",
+    scope: { node: "a-web-0" },
+    atSeconds: 95,
+    forSeconds: null,
+    isLast: false,
+  },
+  { kind: "scale", workload: "deployment", name: "shop/web", replicas: 3, atSeconds: 100 },
+  { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: null },
+  { kind: "timer", timer: "defaultUnreachableTolerationSeconds", seconds: 30, atSeconds: null },
+  { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 60, atSeconds: 110 },
+  { kind: "policy", policy: "BestFit", atSeconds: 120 },
+  { kind: "nodes", like: "a-web-0", count: 3, atSeconds: 130 },
+  { kind: "compare", policies: ["default", "WorstFit"], atSeconds: null },
+];
+
+interface Written {
+  readonly spec: Readonly<Record<string, unknown>> & {
+    readonly failures?: readonly unknown[];
+    readonly actors?: readonly unknown[];
+    readonly policies?: readonly unknown[];
+    readonly topology?: Readonly<Record<string, unknown>> & { readonly joining?: readonly unknown[] };
+    readonly workload?: Readonly<Record<string, unknown>> & { readonly rollouts?: readonly unknown[] };
+    readonly controlPlane?: Readonly<Record<string, object>>;
+  };
+}
+
+function read(text: string): Written {
+  const problems = new Problems();
+  const [document] = readYaml(text, "scenario.yaml", problems);
+  expect(problems.list()).toEqual([]);
+  return document?.data as Written;
+}
+
+/** The same on the data. */
+function changed({ spec, ...others }: Written) {
+  const { failures = [], workload = {}, controlPlane = {}, actors = [], topology = {}, policies = [] } = spec;
+  const rollout = { at: "100s", deployment: "shop/web", change: { replicas: 3 } };
+  return {
+    ...others,
+    spec: {
+      ...spec,
+      failures: [
+        ...failures,
+        { name: "by-hand-1", kind: "cut", scope: { between: ["a", "b"] }, at: "90s", for: "60s" },
+        { name: "by-hand-2", kind: "power", scope: { node: "a-web-0" }, at: "95s" },
+      ],
+      actors: [
+        ...actors,
+        { name: "by-hand-3", at: "110s", do: [{ reconfigure: { nodeMonitorGracePeriod: "60s" } }] },
+        { name: "by-hand-4", at: "120s", do: [{ reconfigure: { policy: "BestFit" } }] },
+      ],
+      topology: {
+        ...topology,
+        joining: [...(topology.joining ?? []), { name: "by-hand-5", at: "130s", count: 3, like: "a-web-0" }],
+      },
+      policies: [...policies, "default", "WorstFit"],
+      workload: { ...workload, rollouts: [...(workload.rollouts ?? []), rollout] },
+      controlPlane: {
+        ...controlPlane,
+        controllerManager: { ...controlPlane.controllerManager, nodeMonitorGracePeriod: "20s" },
+        apiServer: { ...controlPlane.apiServer, defaultUnreachableTolerationSeconds: 30 },
+      },
+    },
+  };
+}
+
+describe("a scenario that is changed by hand", () => {
+  const shipped = readdirSync(SCENARIOS, { recursive: true, encoding: "utf8" }).filter((path) =>
+    path.endsWith("scenario.yaml"),
+  );
+
+  it.each(shipped)("keeps all else: %s", (path) => {
+    const text = readFileSync(SCENARIOS + path, "utf8");
+    const after = changedScenario(text, CHANGES);
+    expect(read(after)).toEqual(changed(read(text)));
+    const comments = (one: string): string[] => [...one.matchAll(/#.*$/gm)].map(([comment]) => comment);
+    expect(comments(after)).toEqual(comments(text));
+  });
+
+  it("keeps words, numbers and lists that YAML reads in ways of its own", () => {
+    const text = `spec:
+  old: &old
+    - { name: yes, at: 0777, share: 1e-5, text: "0x1F", size: 1_000 }
+  failures: *old
+  workload: null
+`;
+    const before = read(text);
+    expect(read(changedScenario(text, CHANGES))).toEqual(changed({ spec: { ...before.spec, workload: {} } }));
+  });
+
+  it("leaves out what would fail later, where it is to be the last failure", () => {
+    const text = `spec:
+  failures:
+    - { name: early, at: 1m } # stays
+    - &late { name: late, at: [5m, 9m] }
+    - { name: both, at: [1m, 9m] }
+    - { name: drawn, timeToFailure: 5m }
+    - *late
+`;
+    const [cut] = CHANGES;
+    if (cut?.kind !== "fail") throw new Error("the first is a failure");
+    const after = changedScenario(text, [{ ...cut, isLast: true }]);
+    const names = read(after).spec.failures?.map((failure) => (failure as { name: string }).name);
+    expect(names).toEqual(["early", "both", "drawn", "by-hand-1"]);
+    expect(after).toContain("# stays");
+  });
+
+  it("gives each failure a name of its own, also when it is changed again", () => {
+    const [cut] = CHANGES;
+    if (cut === undefined) throw new Error("there is a change");
+    const twice = changedScenario(changedScenario("spec: {}\n", [cut]), [cut]);
+    const names = read(twice).spec.failures?.map((failure) => (failure as { name: string }).name);
+    expect(names).toEqual(["by-hand-1", "by-hand-2"]);
+  });
+});

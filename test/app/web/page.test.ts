@@ -1,0 +1,179 @@
+/** seatrial.html in a real browser, opened from disk with the network off: the same runs as everywhere else. */
+import { existsSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { fileSource } from "../../../src/kube/read/files.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.mjs";
+import { deployment, ROOT, Workshop } from "../cli/harness.js";
+
+const browserFile = (process.env.PATH ?? "")
+  .split(delimiter)
+  .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)))
+  .find((file) => existsSync(file));
+if (browserFile === undefined) console.warn("seatrial.html is not opened: no Chromium on the PATH");
+
+/** `npm run nightly` takes them all. */
+const SCENARIOS = process.env.SEATRIAL_SCENARIOS === "all" ? shippedScenarios(ROOT) : ["late-service"];
+/** A busy machine takes its time. */
+const TIMEOUT_MS = 150_000;
+const PAGE = `file://${join(ROOT, "dist/seatrial.html")}`;
+
+const expected = JSON.parse(readFileSync(join(ROOT, "test/digests.json"), "utf8")) as Record<
+  string,
+  { digest: string }
+>;
+
+describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_MS }, () => {
+  const workshop = new Workshop();
+  let browser: Browser;
+  let context: BrowserContext;
+  let page: Page;
+  let wrong: string[];
+
+  beforeAll(async () => {
+    browser = await chromium.launch({ executablePath: browserFile ?? "" });
+  });
+  afterAll(async () => {
+    await browser.close();
+    workshop.remove();
+  });
+  beforeEach(async () => {
+    context = await browser.newContext({ offline: true, viewport: { width: 390, height: 800 } });
+    page = await context.newPage();
+    page.setDefaultTimeout(TIMEOUT_MS);
+    wrong = [];
+    page.on("pageerror", (error) => wrong.push(String(error)));
+    page.on("console", (message) => wrong.push(message.text()));
+    page.on("request", (request) => {
+      if (!/^(?:file|blob):/.test(request.url())) wrong.push(`request ${request.url()}`);
+    });
+  });
+  afterEach(async () => {
+    expect(wrong).toEqual([]);
+    await context.close();
+  });
+
+  /** The digest by policy, once the run is over. */
+  async function digests(): Promise<Record<string, string>> {
+    await page.waitForSelector("code[data-policy], .mistakes", { timeout: 300_000 });
+    expect(await page.locator(".mistakes").allTextContents()).toEqual([]);
+    return page.evaluate(
+      "Object.fromEntries([...document.querySelectorAll('code[data-policy]')].map((one) => [one.dataset.policy, one.textContent]))",
+    );
+  }
+
+  it.each(SCENARIOS)("runs %s as the command line does, to the same digests", async (scenario) => {
+    const { study } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
+    const seconds = study === undefined ? 0 : shortHorizonUs(study.model) / 1e6;
+    await page.goto(`${PAGE}#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`);
+    const policies = Object.entries(expected).filter(([run]) => run.startsWith(`${scenario}/`));
+    expect(await digests()).toEqual(
+      Object.fromEntries(policies.map(([run, { digest }]) => [run.slice(scenario.length + 1), digest])),
+    );
+  }, 600_000);
+
+  it("makes a scenario of manifests, and a change by hand becomes a file that repeats it on the command line", async () => {
+    await page.goto(`${PAGE}#runs=1`);
+    await page.setInputFiles("input[type=file] >> nth=0", [
+      given("web.yaml", `${deployment(3)}---\n${SERVICE}`),
+    ]);
+    const before = await digests();
+    await page.selectOption("select[aria-label='What fails']", "centre/zone-b");
+    await page.click("text=Turn its power off");
+    await page.waitForSelector("text=With your change");
+    expect(await page.textContent(".sameness")).toMatch(/^Both runs are the same until \d+m\d*s?\. /);
+    const after = await digests();
+    expect(after).not.toEqual(before);
+    const [download] = await Promise.all([
+      page.waitForEvent("download"),
+      page.click("text=Save with its files"),
+    ]);
+    for (const [path, text] of unzipped(readFileSync(await download.path())))
+      workshop.write(`saved/${path}`, text);
+    expect(workshop.list("saved")).toEqual(["scenario.yaml", "web.yaml"]);
+    const run = ["run", "saved/scenario.yaml", "--replication", "0", "--workers", "0", "--out", "out"];
+    const { code, stderr } = await workshop.inProcess(...run);
+    expect({ code, stderr }).toMatchObject({ stderr: "" });
+    const { cells } = JSON.parse(workshop.read("out/manifest.json")) as { cells: { digest: string }[] };
+    expect(cells[0]?.digest).toBe(after.default);
+  });
+
+  it("says why pods wait, and what each part of the cluster takes a node for, as the command line does", async () => {
+    await page.goto(`${PAGE}#runs=1`);
+    const text =
+      FULL + deployment(9).replace(/^/gm, "        ").replace("        apiVersion", "      - apiVersion");
+    await page.setInputFiles("input[type=file] >> nth=0", [given("full.yaml", text)]);
+    await digests();
+    await page.selectOption("select[aria-label='What fails']", "node/b-web-0");
+    await page.waitForSelector(".beliefs .who >> text=node controller");
+    await page.locator("input[type=range]").focus();
+    await page.keyboard.press("PageDown");
+    await page.click("text=Why?");
+    const told = await page.textContent("pre:visible");
+    const command = (await page.textContent("text=npx seatrial explain")) ?? "";
+    workshop.write("full.yaml", text);
+    const words = command.slice(command.indexOf("explain")).split(" ");
+    const { code, stdout } = await workshop.inProcess(...words, "--quiet");
+    expect({ code, stdout }).toEqual({ code: 0, stdout: `${told}\n` });
+    expect(told).toMatch(/^default\/web-\S+: pending/);
+    const who = await page.locator(".beliefs .who").allTextContents();
+    const seen = await workshop.inProcess("believe", "full.yaml", "b-web-0");
+    for (const one of who.slice(1)) expect(seen.stdout.split("\n")[0]).toContain(one);
+    expect(who.length).toBe(6);
+  });
+
+  it("names all mistakes with their lines, keeps texts texts, and refuses what is nested too deeply", async () => {
+    await page.goto(PAGE);
+    const hostile = "<img src=x onerror='window.ran = 1'>";
+    const text = deployment(3).replace("replicas: 3", `replicas: "${hostile}"`);
+    const told = async (name: string, content: string): Promise<string> => {
+      await page.setInputFiles("input[type=file] >> nth=0", [given(name, content)]);
+      await page.waitForSelector(".mistakes");
+      return (await page.textContent(".mistakes")) ?? "";
+    };
+    const line = text.split("\n").findIndex((one) => one.includes(hostile)) + 1;
+    const first = await told("web.yaml", text);
+    expect(first).toContain(`web.yaml:${line}:`);
+    expect(first).toContain(hostile);
+    expect(await page.evaluate("window.ran")).toBeUndefined();
+    await page.reload();
+    expect(await told("deep.yaml", `a: ${"[".repeat(10_000)}`)).toMatch(/nested/);
+  });
+});
+
+/** Room for eight pods of one cpu. */
+const FULL = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: full }
+spec:
+  horizon: 6m
+  topology:
+    sites:
+      - name: here
+        centres:
+          - { name: a, nodePools: [{ name: web, count: 2, allocatable: { cpu: "2", memory: 8Gi } }] }
+          - { name: b, nodePools: [{ name: web, count: 2, allocatable: { cpu: "2", memory: 8Gi } }] }
+  workload:
+    objects:
+`;
+
+const SERVICE =
+  "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
+
+function given(name: string, text: string) {
+  return { name, mimeType: "text/plain", buffer: Buffer.from(text) };
+}
+
+/** The files of an archive without compression, by its local headers. */
+function unzipped(zip: Buffer): [path: string, text: string][] {
+  const files: [string, string][] = [];
+  for (let at = 0; zip.readUInt32LE(at) === 0x04034b50; ) {
+    const [size, name] = [zip.readUInt32LE(at + 18), zip.readUInt16LE(at + 26)];
+    const start = at + 30 + name;
+    files.push([zip.toString("utf8", at + 30, start), zip.toString("utf8", start, start + size)]);
+    at = start + size;
+  }
+  return files;
+}

@@ -1,0 +1,202 @@
+/** Checks the rules of the architecture page against the import statements and the code of `src`. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { localImports, parse, ROOT, SOURCES, type SourceFile } from "./sources.js";
+
+const RANDOM = ["engine/random.ts", "engine/variates.ts"];
+const OBJECTS = ["base", "kube/api", "topology"];
+
+/** Components whose `rules` folder is pure: it knows neither the event queue nor the rest of the cluster. */
+const RULES = [
+  "autoscaling",
+  "container-network",
+  "discovery",
+  "entry-points",
+  "isolation",
+  "load",
+  "traffic",
+].map((component) => `cluster/${component}/rules`);
+const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
+
+/**
+ * The folders and files that each layer may import besides its own. A file belongs to the layer with the longest
+ * matching path, so a sub-folder can have stricter rules than its parent.
+ */
+const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
+  base: [],
+  engine: ["base"],
+  raft: ["base"],
+  topology: ["base", "kube/api"],
+  "kube/api": ["base"],
+  "kube/read": OBJECTS,
+  "kube/traces": [...OBJECTS, ...RANDOM, "kube/read"],
+  policies: [...OBJECTS, ...RANDOM],
+  etcd: ["base", "engine", "raft"],
+  "etcd/standalone": ["base", "engine", "raft", "etcd"],
+  cluster: MODEL,
+  ...Object.fromEntries(RULES.map((folder) => [folder, [...OBJECTS, ...RULES, "policies/framework"]])),
+  scenario: [
+    ...OBJECTS,
+    ...RANDOM,
+    ...RULES,
+    "kube",
+    "policies",
+    "cluster/model.ts",
+    "etcd/model.ts",
+    "etcd/defaults.ts",
+    "etcd/standalone/model.ts",
+  ],
+  "scenario/init": [...MODEL, "scenario", "analysis/runner"],
+  analysis: [...MODEL, "scenario", "analysis", "report"],
+  "analysis/snapshot": [...OBJECTS, ...RANDOM, "kube", "policies", "cluster/controllers/daemon-set.ts"],
+  report: ["base"],
+  "report/terminal": [...MODEL, "scenario", "analysis", "report", "app/cli/report-page.ts"],
+  "app/web": [...MODEL, "scenario", "analysis", "report"],
+  "app/cli": [...MODEL, "scenario", "analysis", "report"],
+  "index.ts": [...MODEL, "scenario", "analysis", "report"],
+};
+
+/** The files and folders that may import each dependency and each module of Node.js. */
+const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
+  seedrandom: ["engine/random.ts"],
+  "d3-array": ["analysis/runner/statistics.ts"],
+  "csv-stringify": ["analysis/runner/csv.ts"],
+  "csv-stringify/sync": ["analysis/runner/csv.ts"],
+  "node:worker_threads": [
+    "analysis/runner/pool.ts",
+    "analysis/runner/idle-workers.ts",
+    "analysis/runner/worker.ts",
+  ],
+  "node:fs": [
+    "app/cli",
+    "analysis/runner/csv.ts",
+    "analysis/runner/study-files.ts",
+    "base/package-files.ts",
+    "kube/read/files.ts",
+    "policies/load.ts",
+  ],
+  "node:path": [
+    "app/cli",
+    "analysis/runner/csv.ts",
+    "analysis/runner/study-files.ts",
+    "kube/read/files.ts",
+    "kube/read/texts.ts",
+    "policies/load.ts",
+    "report/terminal",
+    "scenario/init",
+    "scenario/paths.ts",
+  ],
+  "node:child_process": ["app/cli"],
+  "node:url": ["app/cli"],
+  "node:os": ["app/cli"],
+  "node:util": ["app/cli", "analysis/runner/cell-messages.ts"],
+  "node:crypto": ["app/cli"],
+  "node:zlib": ["app/cli"],
+  "node:stream": ["app/cli"],
+  commander: ["app/cli"],
+  yaml: ["kube/read/yaml.ts"],
+  zod: ["scenario"],
+  jiti: ["policies/load.ts"],
+  // Bundled into the report page, so it is not a dependency of the package.
+  "@observablehq/plot": ["report/page"],
+  "ipaddr.js": ["cluster/container-network/rules/addresses/range.ts"],
+};
+
+/** Names that would make a run depend on more than its model, policy and seed, each with the files that are exempt. */
+const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
+  [/\bMath\.random\b/],
+  [/\bDate\.now\b/],
+  [/\bnew Date\(/],
+  [/\bperformance\.now\b/],
+  [/\blocaleCompare\b/],
+  [/\btoLocale[A-Z]\w*\(/],
+  [/\bIntl\./],
+  // An arrival process is also called `process`; its fields are allowed.
+  [/\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/],
+  [/\brandomUUID\b/],
+  [/\brandomBytes\b/],
+  [/\bgetRandomValues\b/],
+  [/\bsetTimeout\b/],
+  [/\bsetInterval\b/],
+  // The pool yields between two runs in the main thread, so that signals are handled.
+  [/\bsetImmediate\b/, "analysis/runner/pool.ts"],
+];
+
+describe("the architecture", () => {
+  it("assigns every source file to a layer", () => {
+    expect(SOURCES.filter((file) => layerOf(file.path) === undefined).map((file) => file.path)).toEqual([]);
+  });
+
+  it("lets each layer import only what its rule allows", () => {
+    expect(SOURCES.flatMap(forbiddenImports)).toEqual([]);
+  });
+
+  it("imports each dependency and each module of Node.js only in the listed files", () => {
+    const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
+      dependencies: Record<string, string>;
+    };
+    expect(Object.keys(manifest.dependencies).filter((name) => !(name in IMPORTERS))).toEqual([]);
+    const violations = SOURCES.flatMap((file) =>
+      file.imports
+        .filter((name) => !name.startsWith("."))
+        .filter((name) => !IMPORTERS[name]?.some((importer) => isWithin(file.path, importer)))
+        .map((name) => `${file.path} imports ${name}`),
+    );
+    expect(violations).toEqual([]);
+  });
+
+  it("uses no wall clock, environment, locale or unseeded randomness below the CLI", () => {
+    const violations = SOURCES.filter((file) => !isWithin(file.path, "app/cli")).flatMap((file) =>
+      BANNED.filter(([name, ...exempt]) => name.test(file.code) && !exempt.includes(file.path)).map(
+        ([name]) => `${file.path}: ${name.source}`,
+      ),
+    );
+    expect(violations).toEqual([]);
+  });
+
+  it("has no `any` and no suppressed type error", () => {
+    const anyTypes = [/:\s*any\b/, /\bas any\b/, /<any>/];
+    const suppression = /@ts-(?:ignore|nocheck|expect-error)/;
+    const violations = SOURCES.flatMap((file) => [
+      ...anyTypes.filter((type) => type.test(file.code)).map((type) => `${file.path}: ${type.source}`),
+      ...(suppression.test(file.text) ? [`${file.path}: ${suppression.source}`] : []),
+    ]);
+    expect(violations).toEqual([]);
+  });
+});
+
+describe("the checks themselves", () => {
+  it("find every form of import and ignore comments", () => {
+    const sample = parse(
+      "x/y.ts",
+      'import a from "yaml";\nimport "../side.js";\nexport { b } from "../z.js";\n// Date.now\nDate.now();',
+    );
+    expect(sample.imports).toEqual(["yaml", "../side.js", "../z.js"]);
+    expect(sample.code.match(/Date\.now/g)).toHaveLength(1);
+  });
+
+  it("reject a pure rule that imports its own component, and a parent that imports a higher sub-folder", () => {
+    expect(forbiddenImports(parse("cluster/load/rules/x.ts", 'import "../load.js";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("etcd/x.ts", 'import "./standalone/model.js";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("cluster/load/x.ts", 'import "./rules/queue.js";'))).toEqual([]);
+  });
+});
+
+function forbiddenImports(file: SourceFile): string[] {
+  const layer = layerOf(file.path);
+  const allowed = MAY_IMPORT[layer ?? ""] ?? [];
+  return localImports(file)
+    .filter((target) => layerOf(target) !== layer && !allowed.some((path) => isWithin(target, path)))
+    .map((target) => `${file.path} imports ${target}`);
+}
+
+function layerOf(path: string): string | undefined {
+  return Object.keys(MAY_IMPORT)
+    .filter((layer) => isWithin(path, layer))
+    .sort((a, b) => b.length - a.length)[0];
+}
+
+function isWithin(path: string, fileOrFolder: string): boolean {
+  return path === fileOrFolder || path.startsWith(`${fileOrFolder}/`);
+}

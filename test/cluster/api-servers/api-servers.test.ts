@@ -1,0 +1,126 @@
+/** API servers that go and come back, and links that heal, against what real ones were measured to do (docs/MODEL.md, sections 2 and 4). */
+import { describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { clusterOf, studyOf, threeCentresStudy } from "../scenarios.js";
+
+function oneServer(failures: string, arrivals = "98s") {
+  return studyOf(
+    `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: one-server }
+spec:
+  seed: "api"
+  warmUp: 10s
+  horizon: 5m
+  topology:
+    sites:
+      - name: metro
+        centres:
+          - { name: alpha, nodePools: [{ name: web, count: 2, allocatable: { cpu: "8", memory: 32Gi, pods: 110 } }] }
+  controlPlane: { etcd: { members: { alpha: 1 } }, apiServers: { alpha: 1 } }
+  workload:
+    arrivals: [{ name: late, pods: pod.yaml, process: { times: [${arrivals}] } }]
+  failures:
+${failures}
+`,
+    {
+      "pod.yaml": `
+apiVersion: v1
+kind: Pod
+metadata: { name: small, namespace: test }
+spec: { containers: [{ name: small, image: small, resources: { requests: { cpu: 10m } } }] }
+`,
+    },
+  );
+}
+
+describe("an API server that is killed and started again", () => {
+  it("takes writes once it runs: 5 s down, both leaders keep their lease; watches come later", () => {
+    const study = oneServer(
+      "    - { kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 5s }",
+    );
+    const { cluster } = clusterOf(study);
+    cluster.sim.run(90 * SECOND);
+    expect(cluster.api.writable(0)).toBe(false);
+    cluster.sim.run(97 * SECOND);
+    expect(cluster.api.writable(0)).toBe(true);
+    cluster.sim.run(study.model.horizonUs);
+    const { events } = cluster.recorder.finish("default", 0, "test", 0, []);
+    const leaders = events.filter((event) => event.kind === "Leader" && event.atUs > 90 * SECOND);
+    expect(leaders).toEqual([]);
+    // Measured: bound 16.3 s after the start, the scheduler's watch being in reflector back-off until then.
+    const pod = cluster.store.pods.find((one) => one.workload === "arrival/late");
+    expect(pod?.createdUs).toBeLessThan(99 * SECOND);
+    expect(pod?.boundUs).toBeGreaterThan(102 * SECOND);
+    expect(pod?.boundUs).toBeLessThan(119 * SECOND);
+  });
+
+  it("leaves no client waiting for an answer that its kernel has refused", () => {
+    const study = oneServer(
+      "    - { kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 1s }",
+      Array.from({ length: 40 }, (_, i) => `${89_990 + i}ms`).join(", "),
+    );
+    const { cluster } = clusterOf(study);
+    cluster.sim.run(96 * SECOND);
+    // Tried again each second, and served from about 92.4 s on; without the reset some would wait for 10 s.
+    expect(cluster.store.pods.filter((one) => one.workload === "arrival/late")).toHaveLength(40);
+  });
+
+  it("stays down when it is killed again while it starts", () => {
+    const study = oneServer(`
+    - { name: first, kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 10s }
+    - { name: second, kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 100500ms, for: 1m }`);
+    const { cluster } = clusterOf(study);
+    for (let at = 90; at < 160; at += 5) {
+      cluster.sim.run(at * SECOND);
+      expect(cluster.api.attached(0), `at ${at} s`).toBe(-1);
+    }
+    cluster.sim.run(3 * MINUTE);
+    expect(cluster.api.writable(0)).toBe(true);
+  });
+});
+
+describe("a link that heals after a long cut", () => {
+  it("carries again within half a minute, however long the cut was (measured: 9 to 16 s after 100 and 150 s)", () => {
+    for (const minutes of [2, 20, 60]) {
+      const study = threeCentresStudy(
+        `    - { kind: isolate, scope: { centre: remote-dr }, at: 2m, for: ${minutes}m }`,
+        { horizon: `${minutes + 10}m`, nodes: 1, replicas: 1 },
+      );
+      const { cluster } = clusterOf(study, 0, false);
+      const healed = (2 + minutes) * MINUTE;
+      cluster.sim.run(healed - 1);
+      expect(cluster.network.connected(2, 0)).toBe(false);
+      cluster.sim.run(healed + 27 * SECOND);
+      expect(cluster.network.connected(2, 0), `after ${minutes} min`).toBe(true);
+    }
+  });
+});
+
+describe("an API server whose etcd member has lost its leader alone", () => {
+  const failure = "    - { kind: cut, scope: { between: [production, local-dr] }, at: 3m, for: 5m }";
+  const lostNodes = (etcdMembers: "all" | "ownCentre"): number => {
+    const study = threeCentresStudy(failure, { horizon: "10m" });
+    const { controlPlane } = study.model;
+    const apiServers = { ...controlPlane.apiServers, etcdMembers };
+    const { cluster } = clusterOf({
+      ...study,
+      model: { ...study.model, controlPlane: { ...controlPlane, apiServers } },
+    });
+    cluster.sim.run(3 * MINUTE + 5 * SECOND);
+    expect(cluster.etcd.leader()).toBe(0);
+    expect(cluster.api.writable(1)).toBe(false);
+    cluster.sim.run(5 * MINUTE);
+    expect(cluster.api.writable(1)).toBe(etcdMembers === "all");
+    return cluster.store.nodes.filter(({ ready }) => ready !== "True").length;
+  };
+
+  it("asks a member that still has one after its request has failed, so that its nodes stay Ready", () => {
+    expect(lostNodes("all")).toBe(0);
+  });
+
+  it("has no other to ask where it knows its own alone", () => {
+    expect(lostNodes("ownCentre")).toBe(4);
+  });
+});

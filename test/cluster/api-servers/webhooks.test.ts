@@ -1,0 +1,109 @@
+/** Admission webhooks whose pods are gone: who gets no new pods, and for how long. */
+import { describe, expect, it } from "vitest";
+import { MINUTE } from "../../../src/base/units/time.js";
+import { clusterOf, studyOf } from "../scenarios.js";
+
+interface Setup {
+  readonly policy?: string;
+  readonly more?: string;
+  readonly failures?: string;
+  readonly actors?: string;
+}
+
+/** A webhook of three pods that is asked about all pods, and a Deployment that is scaled from 1 to 2 at 6 min. */
+function cluster({ policy = "Fail", more = "", failures = "", actors = "" }: Setup) {
+  const deployment = (name: string, replicas: number) => `
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ${name}, namespace: ${name} }
+spec:
+  replicas: ${replicas}
+  selector: { matchLabels: { app: ${name} } }
+  template: { metadata: { labels: { app: ${name} } }, spec: { terminationGracePeriodSeconds: 1, containers: [{ name: c, image: i, resources: { requests: { cpu: "1" } } }] } }
+`;
+  const study = studyOf(
+    `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: webhooks }
+spec:
+  horizon: 30m
+  topology: { sites: [{ name: m, centres: [{ name: dc, nodePools: [{ name: w, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }] }] }
+  workload: { manifests: [all.yaml] }
+  actors:
+    - { name: growth, at: 6m, do: [{ scale: { of: deployment/shop/shop, replicas: 2 } }] }
+${actors}
+  failures: [${failures}]`,
+    {
+      "all.yaml": [
+        deployment("guard", 1),
+        deployment("shop", 1),
+        "apiVersion: v1\nkind: Service\nmetadata: { name: guard, namespace: guard }\nspec: { selector: { app: guard }, ports: [{ port: 443 }] }",
+        `apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: { name: guard }
+webhooks:
+  - name: guard.example.com
+    clientConfig: { service: { namespace: guard, name: guard } }
+    rules: [{ operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods] }]
+    failurePolicy: ${policy}
+    sideEffects: None
+    admissionReviewVersions: [v1]
+    ${more}`,
+      ].join("\n---\n"),
+    },
+  );
+  const { cluster: own } = clusterOf(study);
+  const ready = (minutes: number): readonly [guard: number, shop: number] => {
+    own.sim.run(minutes * MINUTE);
+    const pods = [...own.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);
+    const count = (name: string) => pods.filter(({ namespace }) => namespace === name).length;
+    return [count("guard"), count("shop")];
+  };
+  const refused = () =>
+    (own.recorder.finish("", 0, "", 0, []).conditions ?? []).filter(
+      ({ condition }) => condition === "refused",
+    );
+  return { ready, refused };
+}
+
+const NOT_ITSELF =
+  "namespaceSelector: { matchExpressions: [{ key: kubernetes.io/metadata.name, operator: NotIn, values: [guard] }] }";
+const GONE =
+  "    - { name: slip, at: 5m, do: [{ deletePods: { of: deployment/guard/guard, force: true } }] }";
+
+describe("an admission webhook", () => {
+  it("that is asked about its own pods keeps them from coming back, and with them everybody's", () => {
+    const { ready, refused } = cluster({ actors: GONE });
+    expect(ready(4.9)).toEqual([1, 1]);
+    expect(ready(20)).toEqual([0, 1]);
+    const rows = refused().map(({ of, untilUs, detail }) => [of, untilUs, detail]);
+    expect(rows.sort()).toEqual([
+      ["deployment/guard/guard", null, "guard.example.com"],
+      ["deployment/shop/shop", null, "guard.example.com"],
+    ]);
+  });
+
+  it("that leaves its own namespace out is back by itself, and others have their pods with their next try", () => {
+    const { ready, refused } = cluster({ more: NOT_ITSELF, actors: GONE });
+    expect(ready(4.9)).toEqual([1, 1]);
+    expect(ready(10)).toEqual([1, 2]);
+    expect(refused().every(({ untilUs }) => untilUs !== null)).toBe(true);
+  });
+
+  it("with failurePolicy Ignore keeps nobody out", () => {
+    const { ready, refused } = cluster({ policy: "Ignore", actors: GONE });
+    expect(ready(8)).toEqual([1, 2]);
+    expect(refused()).toEqual([]);
+  });
+
+  it("on a node that fell silent costs each try its time, until its endpoint is gone and a new pod answers", () => {
+    const failures = "{ kind: power, scope: { nodeOf: deployment/guard/guard }, at: 355s }";
+    const { ready, refused } = cluster({ more: `timeoutSeconds: 5\n    ${NOT_ITSELF}`, failures });
+    expect(ready(14)).toEqual([1, 2]);
+    // 5 s for each try and a pause that doubles, over the 40 to 56 s in which the dead pod is an endpoint.
+    const row = refused().find(({ of }) => of === "deployment/shop/shop");
+    expect(row?.amount).toBeGreaterThan(5);
+    expect(row?.amount).toBeLessThan(25);
+  });
+});

@@ -1,0 +1,207 @@
+/** Load and node autoscalers that use again what they found, beside twins that compute each step and make each pass: whole clusters. */
+import { describe, expect, it } from "vitest";
+import type { Replication } from "../../../src/base/metrics/replication.js";
+import type { StudyModel } from "../../../src/cluster/model.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { studyOf } from "../scenarios.js";
+
+const LIVES = Number(process.env.SEATRIAL_TWIN_LIVES ?? 8);
+
+/** The choices of one life. */
+function chanceOf(kind: string, life: number) {
+  const draws = new RandomStreams(`elasticity-twin/${kind}`).stream(String(life));
+  return {
+    below: (bound: number): number => draws.below(bound),
+    pick: <T>(...values: readonly T[]): T => values[draws.below(values.length)] as T,
+  };
+}
+
+type Chance = ReturnType<typeof chanceOf>;
+
+function scenarioOf(spec: object): StudyModel {
+  const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "twin" } };
+  return studyOf(
+    JSON.stringify({ ...head, spec: { controlPlane: { etcd: { members: { a: 1 } } }, ...spec } }),
+  );
+}
+
+function deployment(name: string, namespace: string, replicas: number, resources: object, more: object = {}) {
+  const labels = { app: name };
+  const spec = { containers: [{ name, image: name, resources }], ...more };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, namespace },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+}
+
+function failuresOf({ below, pick }: Chance, minutes: number): object[] {
+  return Array.from({ length: below(3) }, () => ({
+    kind: pick("power", "isolate"),
+    scope: pick<object>({ centre: "b" }, { node: "a-web-0" }, { node: "b-web-1" }),
+    at: `${60 + below(minutes * 30)}s`,
+    for: `${10 + below(minutes * 30)}s`,
+  }));
+}
+
+/** Plays a life both ways. */
+function playedAlike({ model, policies: [policy] }: StudyModel, life: number): Replication {
+  if (policy === undefined) throw new Error("a study has a policy");
+  const quick = simulate(model, policy, life, { events: true });
+  const literal = simulate(model, policy, life, { events: true, literal: true });
+  expect({ ...quick, steps: 0 }, `life ${life}`).toEqual({ ...literal, steps: 0 });
+  return quick;
+}
+
+/** Pods with and without limits share small nodes, and two Services with users of different patience share pods. */
+function loadedLife(chance: Chance): StudyModel {
+  const { below, pick } = chance;
+  const nodePools = (cpu: string) => [{ name: "web", count: 2, allocatable: { cpu, memory: "16Gi" } }];
+  const limits = () => pick<object>({}, { limits: { cpu: "1" } }, { limits: { cpu: "1500m" } });
+  const services = { web: "web", also: "web", api: "api" };
+  return scenarioOf({
+    horizon: "6m",
+    topology: {
+      sites: [
+        {
+          name: "metro",
+          centres: [
+            { name: "a", nodePools: nodePools("2") },
+            { name: "b", nodePools: nodePools(pick("2", "3")) },
+          ],
+        },
+      ],
+    },
+    failures: failuresOf(chance, 6),
+    workload: {
+      objects: [
+        ...["web", "api"].map((name) =>
+          deployment(name, "default", 2 + below(4), { requests: { cpu: "500m" }, ...limits() }),
+        ),
+        ...Object.entries(services).map(([name, app]) => ({
+          apiVersion: "v1",
+          kind: "Service",
+          metadata: { name },
+          spec: { selector: { app }, ports: [{ port: 80 }] },
+        })),
+      ],
+      traffic: Object.keys(services).map((service) => ({
+        service,
+        from: { a: `${5 + below(100)}/s`, b: "5/s" },
+        shape: pick<object>(
+          {},
+          { daily: { peak: 3, at: "3m" } },
+          {
+            steps: [
+              { at: "2m", times: 4 },
+              { at: "4m", times: 0.5 },
+            ],
+          },
+        ),
+        timeout: pick("100ms", "1s", "5s"),
+        retries: below(2),
+      })),
+      load: [
+        { of: "deployment/default/*", cpu: "20ms", serviceTime: pick("20ms", "90ms"), queue: pick(5, 50) },
+      ],
+    },
+  });
+}
+
+/** Long quiet stretches in which only the clock moves: pods that cannot go or find no place, orders that never arrive. */
+function scaledLife(chance: Chance, nodes: object): StudyModel {
+  const { below, pick } = chance;
+  const pool = (name: string, cpu: string) => ({
+    name,
+    count: 2 + below(2),
+    min: below(2),
+    max: 3 + below(4),
+    stock: pick(3, 9),
+    price: 1 + below(3),
+    allocatable: { cpu, memory: "16Gi" },
+  });
+  const centres = ["a", "b"].map((name) => ({ name, nodePools: [pool("web", pick("2", "4", "8"))] }));
+  const apps = [
+    ["web", "default"],
+    ["api", "default"],
+    ["dns", "kube-system"],
+  ] as const;
+  const apart = (app: string) => {
+    const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app } } };
+    return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+  };
+  const spread = (app: string) => {
+    const rule = {
+      maxSkew: 1,
+      topologyKey: "topology.kubernetes.io/zone",
+      whenUnsatisfiable: "DoNotSchedule",
+    };
+    return { topologySpreadConstraints: [{ ...rule, labelSelector: { matchLabels: { app } } }] };
+  };
+  return scenarioOf({
+    horizon: "50m",
+    topology: { sites: [{ name: "metro", centres }] },
+    autoscaling: { nodes: { provisioning: pick("30s", "2m"), ...nodes } },
+    failures: failuresOf(chance, 50),
+    workload: {
+      objects: [
+        ...apps.map(([name, namespace]) =>
+          deployment(
+            name,
+            namespace,
+            1 + below(4),
+            { requests: { cpu: pick("200m", "900m", "1900m") } },
+            pick<object>({}, apart(name), spread(name)),
+          ),
+        ),
+        {
+          apiVersion: "policy/v1",
+          kind: "PodDisruptionBudget",
+          metadata: { name: "web" },
+          spec: { maxUnavailable: pick(0, 1, 3), selector: { matchLabels: { app: "web" } } },
+        },
+      ],
+      rollouts: Array.from({ length: 1 + below(4) }, () => ({
+        at: `${60 + below(1_800)}s`,
+        deployment: pick("default/web", "default/api"),
+        change: { replicas: pick(0, 1, 3, 8, 14) },
+      })),
+    },
+  });
+}
+
+describe("what is used again", () => {
+  it("response times are those of each pod's own queue in each step", () => {
+    for (let life = 0; life < LIVES; life++) {
+      const { metrics } = playedAlike(loadedLife(chanceOf("load", life)), life);
+      expect(metrics.some(({ metric }) => metric === "responseTimeP99")).toBe(true);
+    }
+  });
+
+  it.each([
+    [
+      "the Cluster Autoscaler",
+      ({ pick }: Chance) => ({
+        scanInterval: "30s",
+        scaleDown: { unneededTime: pick("1m", "10m"), delayAfterAdd: pick("1m", "10m") },
+      }),
+    ],
+    [
+      "Karpenter",
+      ({ pick }: Chance) => ({
+        by: "karpenter",
+        disruption: { budget: "50%", consolidateAfter: pick("0s", "7m") },
+      }),
+    ],
+  ])("%s does the same at the same microsecond as when it makes each pass", (name, nodesOf) => {
+    let scalings = 0;
+    for (let life = 0; life < LIVES; life++) {
+      const chance = chanceOf(name, life);
+      const { metrics } = playedAlike(scaledLife(chance, nodesOf(chance)), life);
+      scalings += metrics.find(({ metric }) => metric === "nodeScalings")?.value ?? 0;
+    }
+    expect(scalings, "nodes came and went often enough to tell").toBeGreaterThan(2 * LIVES);
+  });
+});

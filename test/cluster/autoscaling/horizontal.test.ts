@@ -1,0 +1,187 @@
+/** What holds after every pass of the HorizontalPodAutoscaler, over random lives. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
+import {
+  FORGOTTEN,
+  type HorizontalMemory,
+  type HorizontalStatus,
+  NO_STATUS,
+  type PodMetric,
+} from "../../../src/cluster/autoscaling/rules/horizontal/types.js";
+import type { HorizontalPodAutoscalerSpec } from "../../../src/kube/api/autoscaling.js";
+
+const SECOND = 1e6;
+const FLAGS = {
+  downscaleStabilizationUs: 300 * SECOND,
+  tolerance: 0.1,
+  cpuInitializationPeriodUs: 300 * SECOND,
+  initialReadinessDelayUs: 30 * SECOND,
+  scaleToZero: false,
+};
+const REQUESTS = { containers: [{ name: "app", requests: { cpu: 1_000 } }] };
+
+const policies = fc.array(
+  fc.record({
+    type: fc.constantFrom("Pods" as const, "Percent" as const),
+    value: fc.integer({ min: 1, max: 200 }),
+    periodSeconds: fc.integer({ min: 1, max: 300 }),
+  }),
+  { minLength: 1, maxLength: 3 },
+);
+const rules = fc.record({
+  stabilizationWindowSeconds: fc.integer({ min: 0, max: 600 }),
+  selectPolicy: fc.constantFrom("Max" as const, "Min" as const, "Disabled" as const),
+  policies,
+});
+const spec = fc
+  .record({
+    minReplicas: fc.integer({ min: 1, max: 10 }),
+    more: fc.integer({ min: 0, max: 50 }),
+    percent: fc.integer({ min: 10, max: 150 }),
+    behavior: fc.option(fc.record({ scaleUp: rules, scaleDown: rules }), { nil: undefined }),
+  })
+  .map(
+    ({ minReplicas, more, percent, behavior }): HorizontalPodAutoscalerSpec => ({
+      scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
+      minReplicas,
+      maxReplicas: minReplicas + more,
+      metrics: [{ type: "Resource", resource: "cpu", target: { type: "Utilization", percent } }],
+      ...(behavior === undefined ? {} : { behavior }),
+    }),
+  );
+
+/** Passes 15 s apart; the load is cores in all, spread over the pods. Returns the sizes after each; `look` sees what it knew. */
+function live(
+  own: HorizontalPodAutoscalerSpec,
+  first: number,
+  loads: readonly number[],
+  look: (before: number, after: number, memory: HorizontalMemory, nowUs: number) => void = () => {},
+): number[] {
+  let replicas = first;
+  let memory: HorizontalMemory = FORGOTTEN;
+  let status: HorizontalStatus = NO_STATUS;
+  return loads.map((cores, pass) => {
+    const nowUs = (1_000 + 15 * pass) * SECOND;
+    const ready = { status: true, sinceUs: 10 * SECOND };
+    const pods = Array.from({ length: replicas }, (_, i) => {
+      return {
+        name: String(i),
+        phase: "Running" as const,
+        deleting: false,
+        startedAtUs: 0,
+        ready,
+        requests: REQUESTS,
+      };
+    });
+    const milli = Math.round((cores * 1_000) / Math.max(1, replicas));
+    const usage = new Map<string, PodMetric>(
+      pods.map(({ name }) => [name, { milli, atUs: nowUs, windowUs: 0 }]),
+    );
+    const metrics = {
+      resource: () => (usage.size === 0 ? undefined : usage),
+      pods: () => undefined,
+      object: () => undefined,
+      external: () => undefined,
+    };
+    const found = horizontalPass(
+      {
+        nowUs,
+        spec: own,
+        flags: FLAGS,
+        specReplicas: replicas,
+        statusReplicas: replicas,
+        pods,
+        metrics,
+        ambiguousSelector: false,
+      },
+      memory,
+      status,
+    );
+    expect(found.rescaled).toBe(found.desired !== replicas);
+    ({ memory, status } = found);
+    look(replicas, found.desired, memory, nowUs);
+    replicas = found.desired;
+    return replicas;
+  });
+}
+
+const loads = fc.array(fc.integer({ min: 0, max: 80 }), { minLength: 1, maxLength: 60 });
+
+describe("a HorizontalPodAutoscaler", () => {
+  it("keeps the size between its minimum and its maximum from the first pass on", () => {
+    fc.assert(
+      fc.property(spec, fc.integer({ min: 1, max: 100 }), loads, (own, first, cores) => {
+        for (const size of live(own, first, cores)) {
+          expect(size).toBeGreaterThanOrEqual(own.minReplicas);
+          expect(size).toBeLessThanOrEqual(own.maxReplicas);
+        }
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("goes below the highest recommendation of its window only where a limit forces it", () => {
+    fc.assert(
+      fc.property(spec, fc.integer({ min: 1, max: 60 }), loads, ({ behavior: _, ...plain }, first, cores) => {
+        live(plain, first, cores, (before, after, { recommendations }, nowUs) => {
+          const recent = recommendations.filter(({ atUs }) => nowUs - atUs <= 300 * SECOND);
+          const highest = Math.max(0, ...recent.map(({ replicas }) => replicas));
+          // At most twice as many at a time, or 4.
+          const most = Math.min(plain.maxReplicas, Math.max(4, 2 * before));
+          expect(after).toBeGreaterThanOrEqual(Math.min(highest, most));
+        });
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("leaves 0 at 0, whatever its minimum", () => {
+    fc.assert(
+      fc.property(spec, loads, (own, cores) => {
+        expect(new Set(live(own, 0, cores))).toEqual(new Set([0]));
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it("remembers no more than the windows need", () => {
+    const own = fc.sample(spec, 1)[0];
+    if (own === undefined) throw new Error("a sample was drawn");
+    let memory: HorizontalMemory = FORGOTTEN;
+    const { behavior: _, ...plain } = own;
+    for (let pass = 0; pass < 200; pass++) {
+      const ready = { status: true, sinceUs: 0 };
+      const pod = {
+        name: "0",
+        phase: "Running" as const,
+        deleting: false,
+        startedAtUs: 0,
+        ready,
+        requests: REQUESTS,
+      };
+      const nowUs = (1_000 + 15 * pass) * SECOND;
+      const usage = new Map([["0", { milli: 1_000, atUs: nowUs, windowUs: 0 }]]);
+      const metrics = {
+        resource: () => usage,
+        pods: () => undefined,
+        object: () => undefined,
+        external: () => undefined,
+      };
+      const size = own.minReplicas;
+      const facts = {
+        nowUs,
+        spec: plain,
+        flags: FLAGS,
+        specReplicas: size,
+        statusReplicas: size,
+        pods: [pod],
+        metrics,
+        ambiguousSelector: false,
+      };
+      memory = horizontalPass(facts, memory, NO_STATUS).memory;
+    }
+    // 300 s of passes 15 s apart, both ends included, and one more.
+    expect(memory.recommendations.length).toBeLessThanOrEqual(22);
+  });
+});

@@ -1,0 +1,123 @@
+/** Nodes that are ordered when pods find no place, and given back when nobody would miss them. */
+import { describe, expect, it } from "vitest";
+import { clusterOf, studyOf } from "../scenarios.js";
+
+const MINUTE = 60e6;
+
+const scenario = (nodes: string, autoscaling: string, more: string) => `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: nodes }
+spec:
+  seed: test
+  horizon: 40m
+  topology:
+    sites: [{ name: metro, centres: [{ name: one, nodePools: [{ name: web, ${nodes}, allocatable: { cpu: "4", memory: 16Gi } }] }] }]
+  autoscaling: { nodes: { provisioning: 2m, ${autoscaling} } }
+  workload:
+    manifests: [web.yaml]
+${more}`;
+
+const WEB = (replicas: number) => `
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  replicas: ${replicas}
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec: { containers: [{ name: web, image: web, resources: { requests: { cpu: "3" } } }] }
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: agent }
+spec:
+  selector: { matchLabels: { app: agent } }
+  template:
+    metadata: { labels: { app: agent } }
+    spec: { containers: [{ name: agent, image: agent, resources: { requests: { cpu: 100m } } }] }
+`;
+
+function clusterWith(nodes: string, autoscaling: string, replicas: number, more = "") {
+  const study = studyOf(scenario(nodes, autoscaling, more), { "web.yaml": WEB(replicas) });
+  const { cluster } = clusterOf(study);
+  const count = () => cluster.store.nodes.filter(({ exists }) => exists).length;
+  const pending = () =>
+    [...cluster.store.livePods].filter(({ node, workload }) => node < 0 && workload.includes("web")).length;
+  return { cluster, count, pending };
+}
+
+describe("an autoscaler of nodes", () => {
+  it("orders what pending pods need, which come after their provisioning, with room for the DaemonSets' pods", () => {
+    // 4 cores less 100m hold one pod of 3 cores: 5 pods need 5 nodes.
+    const { cluster, count, pending } = clusterWith("count: 1, max: 8", "", 5);
+    cluster.sim.run(1.5 * MINUTE);
+    expect([count(), pending()]).toEqual([1, 4]);
+    cluster.sim.run(4 * MINUTE);
+    expect([count(), pending()]).toEqual([5, 0]);
+  });
+
+  it("stays within the pool's limit", () => {
+    const { cluster, count, pending } = clusterWith("count: 1, max: 3", "", 5);
+    cluster.sim.run(10 * MINUTE);
+    expect([count(), pending()]).toEqual([3, 2]);
+  });
+
+  it("gives back what has been unneeded for ten minutes, down to the minimum, and pods move before", () => {
+    const less = "    rollouts: [{ at: 5m, deployment: default/web, change: { replicas: 1 } }]\n";
+    const { cluster, count, pending } = clusterWith("count: 4, min: 2, max: 4", "", 4, less);
+    cluster.sim.run(14 * MINUTE);
+    expect(count()).toBe(4);
+    cluster.sim.run(20 * MINUTE);
+    expect([count(), pending()]).toEqual([2, 0]);
+    // Nothing is left of the agents of nodes that went.
+    expect([...cluster.store.livePods].filter(({ workload }) => workload.includes("agent"))).toHaveLength(2);
+  });
+
+  describe("drains through the eviction API", () => {
+    const budget = (name: string) => `---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: ${name} }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
+`;
+    /** A small pod on each of two nodes, for 20 minutes. */
+    function drained(budgets: string) {
+      const files = { "web.yaml": WEB(2).replace('cpu: "3"', "cpu: 500m") + budgets };
+      const { cluster } = clusterOf(studyOf(scenario("count: 2, min: 1, max: 2", "", ""), files));
+      const { nodes, pods } = cluster.store;
+      const marked: number[] = [];
+      for (let second = 0; second <= 20 * 60; second++) {
+        cluster.sim.run(second * 1e6);
+        const isMarked = nodes.some(({ taints }) => taints.some(({ key }) => key.startsWith("ToBeDeleted")));
+        if (isMarked && (marked.length === 0 || marked.at(-1) === second - 1)) marked.push(second);
+      }
+      const gone = pods.filter(({ workload, removed }) => removed && workload.includes("web"));
+      return {
+        nodes: nodes.filter(({ exists }) => exists).length,
+        reasons: gone.map(({ disruptionReason }) => disruptionReason),
+        firstMarkSeconds: marked.length,
+      };
+    }
+
+    it("which tells a Job's podFailurePolicy why a pod went", () => {
+      expect(drained(budget("one"))).toMatchObject({ nodes: 1, reasons: ["EvictionByEvictionAPI"] });
+    });
+
+    it("which lets no pod with two budgets go: after two minutes the node may be used again", () => {
+      // 5 s after the mark, then each 10 s: the first try that would be later than 120 s is none.
+      expect(drained(budget("one") + budget("two"))).toEqual({
+        nodes: 2,
+        reasons: [],
+        firstMarkSeconds: 135,
+      });
+    });
+  });
+
+  it("waits in vain where the provider has none left, and leaves the pool alone for a while", () => {
+    const { cluster, count, pending } = clusterWith("count: 1, max: 8, stock: 2", "", 4);
+    cluster.sim.run(18 * MINUTE);
+    expect([count(), pending()]).toEqual([2, 2]);
+  });
+});

@@ -1,0 +1,92 @@
+/** Passes of the scale-down that are said to repeat one another do, while the clock passes all that pods and nodes wait for. */
+import { describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { NodeSimulations } from "../../../src/cluster/autoscaling/node-simulation.js";
+import { repeatsUntilUs } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/repetition.js";
+import {
+  type GroupNode,
+  NO_MEMORY,
+  SCALE_DOWN_DEFAULTS,
+  type ScaleDown,
+  scaleDown,
+} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
+import type { PodFacts } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { PodInfo } from "../../../src/policies/framework/types.js";
+import { clusterOf, studyOf } from "../scenarios.js";
+
+const deployment = (namespace: string, replicas: number, cpu: string) => `
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: app, namespace: ${namespace} }
+        spec:
+          replicas: ${replicas}
+          selector: { matchLabels: { app: app } }
+          template:
+            metadata: { labels: { app: app } }
+            spec: { containers: [{ name: app, image: app, resources: { requests: { cpu: ${cpu} } } }] }`;
+
+const SCENARIO = `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: still }
+spec:
+  horizon: 2m
+  topology:
+    sites: [{ name: metro, centres: [{ name: one, nodePools: [{ name: web, count: 6, allocatable: { cpu: "4", memory: 16Gi } }] }] }]
+  workload:
+    objects:${deployment("default", 8, "1100m")}${deployment("kube-system", 3, "100m")}
+`;
+
+describe("a pass of the scale-down over a cluster that stands still", () => {
+  it("repeats for as long as it says", () => {
+    const { cluster } = clusterOf(studyOf(SCENARIO));
+    cluster.sim.run(MINUTE);
+    const simulations = new NodeSimulations(cluster.core, false);
+    const group = { name: "web", minSize: 0, maxSize: 6, targetSize: 6, template: simulations.templateOf(0) };
+    let passes = 0;
+    let repeated = 0;
+    for (let life = 0; life < 10; life++) {
+      const draws = new RandomStreams("repetition").stream(String(life));
+      // Half of them on the very moment of a pass.
+      const moment = (): number => draws.below(120) * 30 * SECOND;
+      const nodes = cluster.store.nodes.map(({ id }): GroupNode => {
+        return {
+          node: id,
+          group,
+          machine: simulations.templateOf(id),
+          ready: draws.below(4) > 0,
+          disabled: false,
+        };
+      });
+      const drawn = cluster.store.pods.map((pod): PodFacts => {
+        const facts = { ...simulations.podFacts(simulations.infoOf(pod)), createdAtUs: -moment() };
+        return draws.below(3) > 0 ? facts : { ...facts, deleted: { atUs: 0, gracePeriodUs: moment() } };
+      });
+      const factsOf = (pod: PodInfo): PodFacts => drawn[pod.id] ?? simulations.podFacts(pod);
+      let memory = { ...NO_MEMORY, lastPassUs: 0 };
+      let said: { found: ScaleDown; untilUs: number } | undefined;
+      for (let nowUs = MINUTE; nowUs < 80 * MINUTE; nowUs += MINUTE, passes++) {
+        const simulation = simulations.look([], new Set());
+        const options = SCALE_DOWN_DEFAULTS;
+        const facts = {
+          nowUs,
+          simulation,
+          nodes,
+          factsOf,
+          budgets: [],
+          options,
+          deleting: new Set<number>(),
+        };
+        const found = scaleDown(facts, memory);
+        if (said !== undefined && nowUs < said.untilUs) {
+          const expected = { ...said.found, memory: { ...said.found.memory, lastPassUs: nowUs } };
+          expect(found, `life ${life} at ${nowUs}`).toEqual(expected);
+          repeated++;
+        } else said = { found, untilUs: repeatsUntilUs(facts, memory, found) };
+        memory = { ...found.memory, lastPassUs: nowUs };
+      }
+    }
+    expect(repeated, "passes repeated often enough to tell").toBeGreaterThan(passes / 3);
+  });
+});

@@ -1,0 +1,152 @@
+/** Ranges of addresses as a scenario's author meets them: refused, warned about, or silently taken. */
+import { describe, expect, it } from "vitest";
+import { addressUse } from "../../../src/cluster/container-network/rules/addresses/needs.js";
+import { capacityOf } from "../../../src/cluster/container-network/rules/addresses/plan.js";
+import { readRange } from "../../../src/cluster/container-network/rules/addresses/range.js";
+import { Problems } from "../../../src/kube/read/problems.js";
+import { type AddressesWritten, compileAddresses } from "../../../src/scenario/addresses.js";
+
+function judge(written: AddressesWritten) {
+  const problems = new Problems();
+  const document = { file: "scenario.yaml", positionOf: () => ({ line: 1, column: 1 }) };
+  const plan = compileAddresses(written, { document, at: [] }, problems);
+  return { plan, problems: problems.list() };
+}
+const verdict = (written: AddressesWritten) => {
+  const severities = judge(written).problems.map(({ severity }) => severity);
+  return severities.includes("error") ? "refuse" : severities.length > 0 ? "warn" : "accept";
+};
+
+describe("a range for pods, Services and nodes", () => {
+  // A row: the range (as wide as the use allows), then the verdicts for pods, Services and nodes.
+  it.each([
+    ["10.20.0.0/16", "accept", "accept", "accept"],
+    ["172.20.0.0/16", "accept", "accept", "accept"],
+    ["192.168.0.0/16", "accept", "accept", "accept"],
+    ["100.64.0.0/12", "warn", "warn", "warn"],
+    ["8.8.0.0/16", "warn", "warn", "accept"],
+    ["130.10.0.0/16", "warn", "warn", "accept"],
+    ["200.10.0.0/16", "warn", "warn", "accept"],
+    ["0.0.0.0/12", "refuse", "refuse", "refuse"],
+    ["127.0.0.0/16", "refuse", "refuse", "refuse"],
+    ["169.254.0.0/16", "refuse", "refuse", "refuse"],
+    ["192.0.2.0/24", "warn", "warn", "warn"],
+    ["198.51.100.0/24", "warn", "warn", "warn"],
+    ["203.0.113.0/24", "warn", "warn", "warn"],
+    ["198.18.0.0/15", "warn", "warn", "warn"],
+    ["224.0.0.0/16", "refuse", "refuse", "refuse"],
+    ["239.255.0.0/16", "refuse", "refuse", "refuse"],
+    ["240.0.0.0/16", "refuse", "refuse", "refuse"],
+    ["255.255.255.0/24", "refuse", "refuse", "refuse"],
+    ["fd00:10:244::/56", "accept", "refuse", "accept"], // too wide for Services: at least /64
+    ["fd00:10:96::/112", "refuse", "accept", "accept"], // no room for a node's /64
+    ["fe80::/64", "refuse", "refuse", "refuse"],
+    ["ff00::/64", "refuse", "refuse", "refuse"],
+    ["::1/128", "refuse", "refuse", "refuse"],
+    ["::/128", "refuse", "refuse", "refuse"],
+    ["2600:1f00::/64", "warn", "warn", "accept"],
+  ] as const)("%s", (range, pods, services, nodes) => {
+    expect([verdict({ pods: range }), verdict({ services: range }), verdict({ nodes: range })]).toEqual([
+      pods,
+      services,
+      nodes,
+    ]);
+  });
+
+  it("is judged by its worst part, which the message names", () => {
+    expect(judge({ nodes: "192.0.0.0/4" }).problems.map(({ message }) => message)).toContain(
+      "192.0.2.0/24 is reserved for documentation: real networks filter it",
+    );
+    expect(judge({ pods: "224.0.0.0/16" }).problems[0]?.message).toBe(
+      "224.0.0.0/4 is class D, multicast: no pod can have such an address",
+    );
+  });
+});
+
+describe("the text of a range", () => {
+  it.each([
+    ["10.244.3.0/16", "expected the first address of the range: the bits after /16 are not zero"],
+    ["10.244.0.0", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
+    ["10.244.0.0/33", "expected a prefix length of at most 32 for an IPv4 range"],
+    ["010.244.0.0/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
+    ["10.244/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
+    ["10.256.0.0/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
+  ])("%s is refused", (text, problem) => {
+    expect(readRange(text)).toMatchObject({ problem });
+  });
+
+  it("with host bits suggests the range that was meant", () => {
+    expect(readRange("10.244.3.0/16")).toMatchObject({ suggestion: "10.244.0.0/16" });
+    expect(readRange("fd00::1/64")).toMatchObject({ suggestion: "fd00::/64" });
+  });
+});
+
+describe("ranges beside each other", () => {
+  const peer = (ranges: string, routed?: boolean) => ({
+    peers: [{ name: "north", ranges, ...(routed === undefined ? {} : { routed }) }],
+  });
+  it.each([
+    ["pods and Services", { pods: "10.96.0.0/14", services: "10.96.0.0/12" }, "refuse"],
+    ["Services inside the pods' range", { pods: "10.0.0.0/8", services: "10.96.0.0/12" }, "refuse"],
+    ["pods and nodes", { pods: "192.168.0.0/16", nodes: "192.168.10.0/24" }, "refuse"],
+    ["Services and nodes", { services: "10.96.0.0/16", nodes: "10.0.0.0/8" }, "refuse"],
+    ["virtual addresses and pods", { pods: "10.244.0.0/16", virtual: "10.244.7.0/24" }, "refuse"],
+    ["neighbours", { pods: "10.244.0.0/16", services: "10.245.0.0/16", nodes: "10.243.0.0/16" }, "accept"],
+    ["a peer with routes", { pods: "10.244.0.0/16", ...peer("10.244.0.0/16") }, "refuse"],
+    ["a peer without routes", { pods: "10.244.0.0/16", ...peer("10.244.0.0/16", false) }, "warn"],
+    ["a peer elsewhere", { pods: "10.244.0.0/16", ...peer("10.245.0.0/16") }, "accept"],
+    ["Docker's bridge", { nodes: "172.16.0.0/12" }, "warn"],
+    ["two networks of nodes", { nodes: ["10.1.0.0/16", "10.1.2.0/24"] }, "accept"],
+    ["IPv6 pods and Services", { pods: "fd00:1::/48", services: "fd00:1::/112" }, "refuse"],
+  ] as const)("%s: %#", (_, written, expected) => {
+    expect(verdict(written as AddressesWritten)).toBe(expected);
+  });
+
+  it("of two families come in one order, one of each", () => {
+    const dual = { pods: ["10.244.0.0/16", "fd00:244::/56"] };
+    expect(verdict({ ...dual, services: ["10.96.0.0/16", "fd00:96::/112"] })).toBe("accept");
+    expect(verdict({ ...dual, services: "10.96.0.0/16" })).toBe("accept");
+    expect(verdict({ ...dual, services: ["fd00:96::/112", "10.96.0.0/16"] })).toBe("refuse");
+    expect(verdict({ pods: ["10.244.0.0/16", "10.245.0.0/16"] })).toBe("refuse");
+    expect(verdict({ pods: "10.244.0.0/16", services: "fd00:96::/112" })).toBe("refuse");
+  });
+});
+
+describe("how much fits", () => {
+  const nodesOf = (pods: string, nodeMask?: number) =>
+    capacityOf(judge({ pods, ...(nodeMask === undefined ? {} : { nodeMask }) }).plan).nodes;
+
+  it("a /16 with a /24 a node holds 256 nodes, a /14 1024, a /12 4096", () => {
+    expect([nodesOf("10.244.0.0/16"), nodesOf("10.244.0.0/14"), nodesOf("10.240.0.0/12")]).toEqual([
+      256, 1024, 4096,
+    ]);
+    expect(nodesOf("10.244.0.0/16", 25)).toBe(512);
+  });
+
+  it("a node's range narrower than the whole is refused, and IPv6 ranges of over 2^16 nodes", () => {
+    expect(verdict({ pods: "10.244.0.0/24", nodeMask: 23 })).toBe("refuse");
+    expect(verdict({ pods: "fd00:10::/47" })).toBe("refuse");
+    expect(verdict({ pods: "fd00:10::/48" })).toBe("accept");
+  });
+
+  it("keeps a band of Service addresses for those chosen by hand", () => {
+    const bandOf = (services: string) => capacityOf(judge({ services }).plan).servicesStatic;
+    // min(max(16, size / 16), 256)
+    expect([
+      bandOf("10.96.0.0/28"),
+      bandOf("10.96.0.0/24"),
+      bandOf("10.96.0.0/20"),
+      bandOf("10.96.0.0/16"),
+    ]).toEqual([0, 16, 255, 256]);
+  });
+
+  it("shows first what is fullest", () => {
+    const capacity = capacityOf(judge({ pods: "10.244.0.0/16", services: "10.96.0.0/24" }).plan);
+    const rows = addressUse(capacity, { nodes: 200, podsPerNode: 110, services: 240 });
+    expect(rows).toEqual([
+      { what: "Services", fits: 254, used: 240 },
+      { what: "nodes", fits: 256, used: 200 },
+      { what: "pods a node", fits: 253, used: 110 },
+    ]);
+  });
+});

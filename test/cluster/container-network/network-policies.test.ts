@@ -1,0 +1,103 @@
+/** NetworkPolicies of manifests against the flows that a scenario declares. */
+import { describe, expect, it } from "vitest";
+import { formatProblem } from "../../../src/kube/read/problems.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "../../scenario/support.js";
+
+const BACK = WEB_MANIFEST.replaceAll("web", "back");
+const DNS = WEB_MANIFEST.replaceAll("name: web", "name: kube-dns\n  namespace: kube-system")
+  .replaceAll("app: web", "app: dns")
+  .replace("- name: kube-dns\n  namespace: kube-system", "- name: dns")
+  .replace("port: 80", "port: 53, protocol: UDP");
+
+/** What becomes of users → web → back (by name), under these policies. */
+function judge(specs: readonly string[], plugin = "calico") {
+  const policies = specs.map(
+    (spec, nth) =>
+      `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: p${nth} }\nspec: ${spec}\n`,
+  );
+  const text = SMALL_SCENARIO.replace(
+    "  workload:\n",
+    `  network: { container: { plugin: ${plugin} } }\n  workload:\n    calls: [{ from: deployment/default/web, to: back }]\n`,
+  );
+  const { study, problems } = loadScenario(
+    "small.yaml",
+    memory({ "small.yaml": text, "web.yaml": [WEB_MANIFEST, BACK, DNS, ...policies].join("---\n") }),
+  );
+  const denied = (study?.model.discovery?.denied ?? []).map(
+    ({ from, to }) => `${from.split("/")[2] ?? "users"} > ${to.split("/")[2]}`,
+  );
+  return { denied, messages: problems.list().map(formatProblem) };
+}
+
+const FROM_WEB = "from: [{ podSelector: { matchLabels: { app: web } } }]";
+
+describe("a NetworkPolicy", () => {
+  it.each([
+    ["selects nobody on the way", ["{ podSelector: { matchLabels: { app: other } } }"], []],
+    ["denies all that comes in", ["{ podSelector: {} }"], ["users > web", "web > back"]],
+    [
+      "lets users in by any block",
+      [
+        "{ podSelector: { matchLabels: { app: web } }, ingress: [{ from: [{ ipBlock: { cidr: 0.0.0.0/0 } }] }] }",
+      ],
+      [],
+    ],
+    [
+      "lets the caller in",
+      [`{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB} }] }`],
+      [],
+    ],
+    [
+      "lets the caller in by another port",
+      [`{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB}, ports: [{ port: 81 }] }] }`],
+      ["web > back"],
+    ],
+    [
+      "lets in by a range of ports",
+      [
+        `{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB}, ports: [{ port: 79, endPort: 81 }] }] }`,
+      ],
+      [],
+    ],
+    [
+      "lets out to the service, and forgets DNS",
+      [
+        "{ podSelector: { matchLabels: { app: web } }, policyTypes: [Egress], egress: [{ to: [{ podSelector: {} }] }] }",
+      ],
+      ["web > kube-dns"],
+    ],
+    [
+      "adds up with others: what one allows is allowed",
+      [
+        "{ podSelector: { matchLabels: { app: back } } }",
+        `{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB} }] }`,
+      ],
+      [],
+    ],
+    [
+      "lets in from a namespace by its name",
+      [
+        "{ podSelector: { matchLabels: { app: back } }, ingress: [{ from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: default } } }] }] }",
+      ],
+      [],
+    ],
+  ])("%s", (_, specs, expected) => {
+    expect(judge(specs).denied).toEqual(expected);
+  });
+
+  it("is said to mean nothing under a network that has none, and who is kept out under others", () => {
+    const spec = "{ podSelector: { matchLabels: { app: back } } }";
+    expect(judge([spec], "flannel")).toEqual({
+      denied: [],
+      messages: [
+        expect.stringContaining("flannel has no NetworkPolicy: the NetworkPolicy of the manifests forbid"),
+      ],
+    });
+    expect(judge([spec]).messages).toEqual([
+      expect.stringContaining(
+        "default/p0 keeps deployment/default/web from deployment/default/back: these requests are lost",
+      ),
+    ]);
+  });
+});

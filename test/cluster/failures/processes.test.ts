@@ -1,0 +1,146 @@
+/** Control-plane processes that are paused, asked to end, or overtaken. */
+import { describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import type { Cluster } from "../../../src/cluster/cluster.js";
+import { clusterOf, threeCentresStudy } from "../scenarios.js";
+
+const AT = 3 * MINUTE;
+
+function struck(failure: string): Cluster {
+  return clusterOf(threeCentresStudy(`    - { ${failure}, at: 3m }`, { horizon: "6m" })).cluster;
+}
+
+/** Pods made within 300 ms of the deletion of one pod of the Deployment, by force, at `atUs`. */
+function replacementsAt(cluster: Cluster, atUs: number): number {
+  cluster.sim.run(atUs);
+  const [victim] = [...cluster.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);
+  if (victim === undefined) throw new Error("a pod runs");
+  const before = cluster.store.pods.length;
+  cluster.api.client("test", () => 1, 0, 0).submit({ type: "deletePod", pod: victim.id, gracePeriodUs: 0 });
+  cluster.sim.run(atUs + 0.3 * SECOND);
+  return cluster.store.pods.length - before;
+}
+
+describe("a paused controller manager", () => {
+  it("goes on as if nothing had been when its lease still holds", () => {
+    const cluster = struck("kind: pause, scope: { controllerManager: production }, for: 6s");
+    cluster.sim.run(AT + 3 * SECOND);
+    expect(replacementsAt(cluster, AT + 4 * SECOND)).toBe(0);
+    cluster.sim.run(AT + MINUTE);
+    expect(cluster.controllerElection.leaders()).toEqual([0]);
+    expect([...cluster.store.livePods].filter((pod) => pod.ready)).toHaveLength(9);
+  });
+
+  it("works on for 10 s beside the one that overtook it, so that deleted pods are replaced twice (measured)", () => {
+    const cluster = struck("kind: pause, scope: { controllerManager: production }, for: 30s");
+    cluster.sim.run(AT + 29 * SECOND);
+    expect(cluster.controllerElection.leaders()).toEqual([1]);
+    const during = [32, 34, 36, 38].map((second) => replacementsAt(cluster, AT + second * SECOND));
+    expect(during.filter((count) => count >= 2).length).toBeGreaterThanOrEqual(2);
+    expect(replacementsAt(cluster, AT + 42 * SECOND)).toBe(1);
+    cluster.sim.run(AT + MINUTE);
+    expect([...cluster.store.livePods].filter((pod) => pod.ready)).toHaveLength(9);
+  });
+});
+
+describe("a controller manager that waited for the lease while the API was away", () => {
+  it("lists everything as soon as it leads: its informers start only then", () => {
+    const servers = ["production", "local-dr", "remote-dr"].map(
+      (centre) => `{ apiServer: kube-apiserver-${centre}-0 }`,
+    );
+    const cluster = struck(`kind: crash, scope: { all: [${servers}] }, for: 60s`);
+    let second = 60;
+    while (cluster.controllerElection.leaders().length === 0) cluster.sim.run(AT + ++second * SECOND);
+    expect(second).toBeLessThan(70);
+    expect(cluster.controllerElection.leaders()).toEqual([1]);
+    expect(replacementsAt(cluster, AT + (second + 1) * SECOND)).toBe(1);
+  });
+});
+
+describe("a process that is asked to end", () => {
+  it.each([
+    ["scheduler", 0, 4.5],
+    ["controllerManager", 13, 24],
+  ] as const)("%s: the next one leads after %d to %d s (measured)", (process, least, most) => {
+    const cluster = struck(`kind: terminate, scope: { ${process}: production }`);
+    const election = process === "scheduler" ? cluster.schedulerElection : cluster.controllerElection;
+    cluster.sim.run(AT + least * SECOND);
+    expect(election.leaders()).toEqual([]);
+    cluster.sim.run(AT + most * SECOND);
+    expect(election.leaders()).toEqual([1]);
+  });
+});
+
+describe("etcd members that stand still", () => {
+  it("one leader: another is elected, and it follows when it wakes", () => {
+    const cluster = struck("kind: pause, scope: { etcdMember: etcd-production-0 }, for: 30s");
+    cluster.sim.run(AT);
+    expect(cluster.etcd.leader()).toBe(0);
+    cluster.sim.run(AT + 10 * SECOND);
+    expect(cluster.api.writable(1)).toBe(true);
+    cluster.sim.run(AT + MINUTE);
+    expect(cluster.etcd.leader()).not.toBe(0);
+    expect(cluster.api.writable(0)).toBe(true);
+  });
+});
+
+describe("a node that its kubelet calls not ready", () => {
+  it("keeps its pods in service until they are evicted, and is Ready again at once", () => {
+    const cluster = struck("kind: notReady, scope: { centre: remote-dr }, for: 20s");
+    const remote = cluster.store.nodes.filter(
+      ({ id }) => cluster.core.model.topology.nodes[id]?.centre === 2,
+    );
+    cluster.sim.run(AT + 15 * SECOND);
+    expect(remote.map(({ ready }) => ready)).toEqual(remote.map(() => "False"));
+    expect(remote.flatMap(({ pods }) => [...pods]).every((pod) => pod.ready)).toBe(true);
+    cluster.sim.run(AT + 21 * SECOND);
+    expect(remote.map(({ ready }) => ready)).toEqual(remote.map(() => "True"));
+  });
+});
+
+describe("an API server that stands still", () => {
+  it("keeps its clients waiting for 45 s; then they use another one", () => {
+    const cluster = struck("kind: pause, scope: { apiServer: kube-apiserver-local-dr-0 }, for: 90s");
+    cluster.sim.run(AT + 44 * SECOND);
+    expect([cluster.api.writable(1), cluster.api.attached(1)]).toEqual([false, 1]);
+    cluster.sim.run(AT + 46 * SECOND);
+    expect(cluster.api.writable(1)).toBe(true);
+    expect(cluster.api.attached(1)).not.toBe(1);
+    cluster.sim.run(AT + 2 * MINUTE);
+    expect(cluster.store.nodes.every(({ ready }) => ready === "True")).toBe(true);
+  });
+
+  it("answers late what it was asked, when it goes on soon", () => {
+    const cluster = struck("kind: pause, scope: { apiServer: kube-apiserver-local-dr-0 }, for: 4s");
+    cluster.sim.run(AT + SECOND);
+    const outcomes: [number, string][] = [];
+    const client = cluster.api.client("test", () => 1, 0, 0);
+    client.submit({ type: "touchNode", node: 0 }, (outcome) => outcomes.push([cluster.sim.now, outcome]));
+    cluster.sim.run(AT + 3.9 * SECOND);
+    expect(outcomes).toEqual([]);
+    cluster.sim.run(AT + 5 * SECOND);
+    expect(outcomes.map(([, outcome]) => outcome)).toEqual(["ok"]);
+  });
+});
+
+describe("an API server with etcd members of its own (stacked)", () => {
+  const AFTER_LOSS = { all: true, ownCentre: false };
+  it.each([
+    ["all", "its centre goes on with another one within half a minute"],
+    ["ownCentre", "its centre writes nothing until the member is back"],
+  ] as const)("loses them; clients: %s: %s", (clients, _) => {
+    const failure = "    - { kind: crash, scope: { etcdMember: etcd-remote-dr-0 }, at: 3m, for: 1m }";
+    const study = threeCentresStudy(failure, { horizon: "6m" });
+    const { controlPlane } = study.model;
+    const apiServers = { ...controlPlane.apiServers, etcdMembers: "ownCentre", clients } as const;
+    const model = { ...study.model, controlPlane: { ...controlPlane, apiServers } };
+    const { cluster } = clusterOf({ ...study, model });
+    cluster.sim.run(AT + 11 * SECOND);
+    expect(cluster.api.writable(2)).toBe(false);
+    expect(cluster.api.writable(0)).toBe(true);
+    cluster.sim.run(AT + 29 * SECOND);
+    expect(cluster.api.writable(2)).toBe(AFTER_LOSS[clients]);
+    cluster.sim.run(AT + 2 * MINUTE);
+    expect(cluster.api.writable(2)).toBe(true);
+  });
+});

@@ -1,0 +1,56 @@
+/** Disks of etcd members that take longer for each sync. */
+import { describe, expect, it } from "vitest";
+import { MINUTE } from "../../../src/base/units/time.js";
+import { clusterOf, studyOf } from "../scenarios.js";
+
+function cluster(failures: string) {
+  const study = studyOf(`
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: slow }
+spec:
+  horizon: 10m
+  topology: { sites: [{ name: m, centres: [{ name: a }, { name: b }, { name: c }] }] }
+  controlPlane: { etcd: { fsync: 1ms } }
+  failures: [${failures}]`);
+  const { cluster } = clusterOf(study);
+  return {
+    leaderAt: (minutes: number): number => {
+      cluster.sim.run(minutes * MINUTE);
+      return cluster.etcd.leader();
+    },
+    rows: () => cluster.recorder.finish("", 0, "", 0, []).conditions ?? [],
+  };
+}
+
+const slow = (member: string, latency: number, more = "") =>
+  `{ kind: slow, scope: { etcdMember: etcd-${member}-0 }, latency: ${latency}, at: 2m, for: 3m${more} }`;
+
+describe("a slow disk of etcd's leader", () => {
+  it("costs it its place when a sync takes longer than the others wait, and not before", () => {
+    const bearable = cluster(slow("a", 300));
+    expect([bearable.leaderAt(1.9), bearable.leaderAt(4)]).toEqual([0, 0]);
+    const unbearable = cluster(slow("a", 4000));
+    expect(unbearable.leaderAt(1.9)).toBe(0);
+    expect(unbearable.leaderAt(4)).toBeGreaterThan(0);
+  });
+
+  it("adds up where two failures overlap", () => {
+    const { leaderAt } = cluster([slow("a", 70), slow("a", 70, ", name: other")].join(", "));
+    expect(leaderAt(1.9)).toBe(0);
+    expect(leaderAt(4)).toBeGreaterThan(0);
+  });
+
+  it("leaves nobody to lead where all are slow, for that reason, until the repair", () => {
+    const own = cluster(
+      "{ kind: slow, scope: { all: [{ etcdMember: etcd-a-0 }, { etcdMember: etcd-b-0 }, { etcdMember: etcd-c-0 }] }, latency: 60000, at: 2m, for: 3m }",
+    );
+    expect(own.leaderAt(4)).toBe(-1);
+    expect(own.leaderAt(9)).toBeGreaterThanOrEqual(0);
+    expect(own.rows()).toMatchObject([{ of: "etcd", condition: "noLeader", cause: "slowDisk" }]);
+  });
+
+  it("is refused with a loss of packets", () => {
+    expect(() => cluster(slow("a", 3, ", loss: 0.1"))).toThrow(/expected latency alone/);
+  });
+});

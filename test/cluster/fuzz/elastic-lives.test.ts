@@ -1,0 +1,137 @@
+/** Random lives with load and autoscalers: every invariant after every event, whatever fails and however users come. */
+import { describe, expect, it } from "vitest";
+import type { StudyModel } from "../../../src/cluster/model.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { clusterOf, studyOf } from "../scenarios.js";
+
+const LIVES = Number(process.env.SWARM_LIVES ?? 200) / 5;
+
+const FAILURES = [
+  "kind: power, scope: { centre: beta }",
+  "kind: power, scope: { node: alpha-web-0 }",
+  "kind: isolate, scope: { node: beta-web-1 }",
+  "kind: isolate, scope: { centre: beta }",
+  "kind: cut, scope: { between: [alpha, beta] }",
+  "kind: crash, scope: { controllerManager: alpha }",
+  "kind: notReady, scope: { node: alpha-web-1 }",
+] as const;
+
+function elasticLife(seed: number): StudyModel {
+  const draws = new RandomStreams("elastic-lives").stream(String(seed));
+  const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
+  const min = 1 + draws.below(3);
+  const most = min + draws.below(12);
+  const pool = (name: string): string =>
+    `{ name: ${name}, nodePools: [{ name: web, count: 2, min: ${draws.below(3)}, max: ${2 + draws.below(5)}, price: 0.${1 + draws.below(9)}, allocatable: { cpu: "4", memory: 4Gi } }] }`;
+  const failures = Array.from({ length: draws.below(4) }, () => {
+    const at = 120 + draws.below(600);
+    return `    - { ${pick(FAILURES)}, at: ${at}s, for: ${10 + draws.below(600)}s }`;
+  });
+  const by = pick([
+    "scanInterval: 10s, scaleDown: { unneededTime: 2m, delayAfterAdd: 2m }",
+    "by: karpenter, disruption: { budget: 50% }",
+  ]);
+  const shape = pick([
+    "steps: [{ at: 3m, times: 3 }, { at: 12m, times: 0.2 }]",
+    "bursts: { every: 4m, for: 90s, times: 5 }",
+    "daily: { peak: 4, at: 10m }",
+    "steps: [{ at: 4m, times: 0 }, { at: 10m, times: 4 }]",
+  ]);
+  const behavior = pick([
+    "",
+    "behavior: { scaleDown: { stabilizationWindowSeconds: 30, policies: [{ type: Pods, value: 2, periodSeconds: 60 }] } }",
+  ]);
+  // Every third may have no replicas, and is seen by who waits.
+  const isZero = draws.below(3) === 0;
+  const metrics = isZero
+    ? 'metrics: [{ type: External, external: { metric: { name: waiting }, target: { type: AverageValue, averageValue: "20" } } }]'
+    : "";
+  return studyOf(
+    `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: elastic-${seed} }
+spec:
+  seed: "elastic-${seed}"
+  horizon: 25m
+  topology: { sites: [{ name: metro, centres: [${pool("alpha")}, ${pool("beta")}] }] }
+  controlPlane: { etcd: { members: { alpha: 3 } }, apiServers: { alpha: 1 }, featureGates: { HPAScaleToZero: ${isZero} } }
+  workload:
+    manifests: [objects.yaml]
+    traffic:
+      - { service: web, from: { alpha: ${min * (10 + draws.below(25))}/s, beta: 5/s }, shape: { ${shape} }, timeout: ${pick(["1s", "5s"])}, retries: ${draws.below(4)} }
+    load: [{ of: deployment/default/web, cpu: 20ms, ${pick(["queue: 50, ", ""])}memory: ${pick(["200Mi", "1100Mi"])}, memoryPerRequest: ${pick(["0", "2Mi"])} }]
+  autoscaling: { horizontal: { downscaleStabilization: 1m }, metrics: [{ name: waiting, is: waiting, service: default/web }], nodes: { provisioning: { logNormal: { median: 60s, p99: 5m } }, ${by} } }
+  failures:${failures.length === 0 ? " []" : `\n${failures.join("\n")}`}
+`,
+    { "objects.yaml": objects(min, isZero ? 0 : min, most, `${behavior}\n  ${metrics}`) },
+  );
+}
+
+const objects = (replicas: number, min: number, max: number, more: string): string => `
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  replicas: ${replicas}
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec:
+      terminationGracePeriodSeconds: 5
+      containers:
+        - name: web
+          image: web
+          resources: { requests: { cpu: "1", memory: 256Mi }, limits: { cpu: "1", memory: 3Gi } }
+          readinessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }
+          livenessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 10, timeoutSeconds: 3 }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: web }
+spec: { selector: { app: web }, ports: [{ port: 80 }] }
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: { name: web }
+spec:
+  scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }
+  minReplicas: ${min}
+  maxReplicas: ${max}
+  ${more}
+`;
+
+describe("lives with autoscalers", () => {
+  it(
+    `keep every invariant after every event: ${LIVES} of them`,
+    () => {
+      let scalings = 0;
+      let ordered = 0;
+      let emptied = 0;
+      let short = 0;
+      for (let seed = 0; seed < LIVES; seed++) {
+        try {
+          const study = elasticLife(seed);
+          const { cluster } = clusterOf(study);
+          cluster.elasticity.horizontal?.onScaling((_, __, to) => {
+            scalings++;
+            if (to === 0) emptied++;
+          });
+          const { store } = cluster;
+          store.listen((change) => {
+            if (change.type === "nodeTaints" && store.node(change.node).memoryPressure) short++;
+          });
+          cluster.elasticity.groups?.onSize(() => ordered++);
+          cluster.sim.run(study.model.horizonUs);
+        } catch (cause) {
+          throw new Error(`life ${seed}: elasticLife(${seed})`, { cause });
+        }
+      }
+      expect(scalings).toBeGreaterThan(LIVES);
+      expect(ordered).toBeGreaterThan(LIVES);
+      expect(emptied).toBeGreaterThan(0);
+      expect(short).toBeGreaterThan(0);
+    },
+    LIVES * 5_000,
+  );
+});

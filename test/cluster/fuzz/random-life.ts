@@ -1,0 +1,294 @@
+/** Random small clusters with random failures, for the swarm. A life is a function of its seed. */
+import type { FailureModel, StudyModel } from "../../../src/cluster/model.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { studyOf } from "../scenarios.js";
+import { randomWay } from "./random-way.js";
+
+/** Every failure has struck and been repaired by then; what is left of the run is for healing. */
+export const FAILURES_END_MINUTES = 8;
+export const HORIZON_MINUTES = 14;
+
+/** The kinds of failure that the swarm throws, by kind and target. */
+export const FAILURE_KINDS = [
+  "power/node",
+  "power/rack",
+  "power/centre",
+  "power/site",
+  "isolate/node",
+  "isolate/rack",
+  "isolate/centre",
+  "isolate/site",
+  "cut/link",
+  "cut/between",
+  "slow/between",
+  "crash/etcdMember",
+  "crash/apiServer",
+  "crash/controllerManager",
+  "crash/scheduler",
+  "terminate/scheduler",
+  "pause/etcdMember",
+  "pause/apiServer",
+  "pause/controllerManager",
+  "pause/scheduler",
+  "loseApi/node",
+  "loseApi/centre",
+  "notReady/node",
+  "shutdown/node",
+  "drain/node",
+  "clock/node",
+] as const;
+
+/** Thrown besides the others, by draws of its own. */
+export const SLOW_DISK = "slow/etcdMember";
+const CERTIFICATE_SHARE = 0.25;
+const SLOW_DISK_SHARE = 0.3;
+
+/** In half of the lives pods have them, by draws of their own. */
+const STEPS =
+  "initContainers: [{ name: fetch, image: fetch }, { name: proxy, image: proxy, restartPolicy: Always }]";
+
+/** Which of {@link FAILURE_KINDS} a compiled failure is. */
+export function kindOf(failure: FailureModel): string {
+  const [first] = failure.targets;
+  if (first?.kind === "podsOf") return `crash/${first.workload.endsWith("/coredns") ? "dns" : first.what}`;
+  const target = first?.kind ?? "none";
+  return `${failure.kind}/${(failure.kind === "cut" || failure.kind === "slow") && failure.targets.length > 1 ? "between" : target}`;
+}
+
+/** The study of one seed. */
+export function randomLife(seed: number): StudyModel {
+  const draws = new RandomStreams("swarm").stream(String(seed));
+  const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
+  const centres = ["alpha", "beta", "gamma"];
+  const nodesPerCentre = 1 + draws.below(3);
+  const cpus = pick([2, 4, 8]);
+  const members = pick([
+    { alpha: 1, beta: 1, gamma: 1 },
+    { alpha: 2, beta: 2, gamma: 1 },
+    { alpha: 3 },
+    { alpha: 1 },
+  ]);
+  const apiServers = pick([{ alpha: 1, beta: 1, gamma: 1 }, { alpha: 2, beta: 1 }, { alpha: 1 }]);
+  const instances = pick([["alpha", "beta"], ["alpha"], ["gamma", "alpha", "beta"]]);
+  const memberNames = Object.entries(members).flatMap(([centre, count]) =>
+    Array.from({ length: count }, (_, i) => `etcd-${centre}-${i}`),
+  );
+  const serverNames = Object.entries(apiServers).flatMap(([centre, count]) =>
+    Array.from({ length: count }, (_, i) => `kube-apiserver-${centre}-${i}`),
+  );
+  const failures = Array.from({ length: 3 + draws.below(4) }, () => {
+    const [kind = "", target = ""] = pick(FAILURE_KINDS).split("/");
+    const centre = pick(centres);
+    const other = pick(centres.filter((name) => name !== centre));
+    const scopes: Readonly<Record<string, string>> = {
+      node: `node: ${centre}-web-${draws.below(nodesPerCentre)}`,
+      rack: `rack: ${centre}-r1`,
+      centre: `centre: ${centre}`,
+      site: `site: ${pick(["metro", "away"])}`,
+      link: `link: { from: ${centre}, to: ${other} }`,
+      between: `between: [${centre}, ${other}]`,
+      etcdMember: `etcdMember: ${pick(memberNames)}`,
+      apiServer: `apiServer: ${pick(serverNames)}`,
+      controllerManager: `controllerManager: ${pick(instances)}`,
+      scheduler: `scheduler: ${pick(instances)}`,
+    };
+    const at = 60 + draws.below(240);
+    const length = 5 + draws.below(60 * FAILURES_END_MINUTES - at - 5);
+    const how = kind === "slow" ? `, latency: ${1 + draws.below(20)}, loss: 0.${draws.below(6)}` : "";
+    const back = kind === "clock" ? `, back: ${1 + draws.below(300)}s` : "";
+    return `    - { kind: ${kind}, scope: { ${scopes[target]} }, at: ${at}s, for: ${length}s${how}${back} }`;
+  });
+  const diskDraws = new RandomStreams("swarm-disks").stream(String(seed));
+  if (diskDraws.uniform() < SLOW_DISK_SHARE) {
+    const member = memberNames[diskDraws.below(memberNames.length)];
+    const times = 10 ** (1 + diskDraws.below(4));
+    failures.push(
+      `    - { kind: slow, scope: { etcdMember: ${member} }, latency: ${times}, at: ${60 + diskDraws.below(240)}s, for: ${5 + diskDraws.below(175)}s }`,
+    );
+  }
+  const certificates = new RandomStreams("swarm-certificates").stream(String(seed));
+  if (certificates.uniform() < CERTIFICATE_SHARE) {
+    const scope = [
+      `eachEtcdMember: true`,
+      `eachApiServer: true`,
+      `controllerManager: ${instances[0]}`,
+      `scheduler: ${instances[0]}`,
+      `rack: alpha-r1`,
+    ][certificates.below(5)];
+    failures.push(
+      `    - { kind: certificate, scope: { ${scope} }, at: ${30 + certificates.below(150)}s, for: ${5 + certificates.below(290)}s }`,
+    );
+  }
+  const way = randomWay(seed);
+  failures.push(...way.failures);
+  const toleration = pick([5, 30]);
+  const steps = new RandomStreams("swarm-steps").stream(String(seed)).uniform() < 0.5 ? STEPS : "";
+  const actors = [pick(ACTORS), pick(ACTORS)].map(
+    (deed, nth) =>
+      `    - { name: person-${nth}, ${deed(`${pick(centres)}-web-${draws.below(nodesPerCentre)}`)} }`,
+  );
+  return studyOf(
+    `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: swarm-${seed} }
+spec:
+  seed: "swarm-${seed}"
+  replications: 1
+  warmUp: 30s
+  horizon: ${HORIZON_MINUTES}m
+  topology:
+    sites:
+      - name: metro
+        centres:
+${["alpha", "beta"].map((name) => pool(name, nodesPerCentre, cpus)).join("\n")}
+      - name: away
+        centres:
+${pool("gamma", nodesPerCentre, cpus)}
+    links:
+      - { between: [alpha, beta], oneWay: { logNormal: { median: 1ms, p99: 3ms } }, loss: ${pick(["0", "0.001"])} }
+  controlPlane:
+    etcd: { members: ${JSON.stringify(members)}, tickPhase: ${pick(["together", "drawn"])}, preVote: ${pick(["true", "false"])} }
+    apiServers: ${JSON.stringify(apiServers)}
+    controllerManager: { instances: ${JSON.stringify(instances)}, nodeMonitorGracePeriod: ${pick(["20s", "50s"])} }
+    scheduler: { instances: ${JSON.stringify(instances)} }
+${way.network}  kubelet: { shutdownGracePeriod: ${pick(["0s", "20s"])} }
+  workload:
+    manifests: [objects.yaml]
+    arrivals:
+      - { name: batch, job: batch.yaml, process: { poisson: ${2 + draws.below(8)}/min }, duration: { exponential: { mean: 40s } }, end: ${FAILURES_END_MINUTES}m }
+    traffic: [{ service: shop/web, from: { metro: 50/s, away: 10/s } }]
+    rollouts: [{ at: ${120 + draws.below(120)}s, deployment: shop/web, change: ${pick(["template", "{ replicas: 5 }", "{ replicas: 1 }"])} }]
+${way.calls}  failures:
+${failures.join("\n")}
+  actors:
+${actors.join("\n")}
+`,
+    {
+      "objects.yaml": objects(1 + draws.below(2 * nodesPerCentre), cpus, toleration, steps) + way.objects,
+      "batch.yaml": batch(steps),
+    },
+  );
+}
+
+/** What people do while things fail; all of it is undone before the healing. */
+const ACTORS: readonly ((node: string) => string)[] = [
+  (node) => `at: 150s, do: [{ cordon: { node: ${node} } }, { wait: 60s }, { uncordon: { node: ${node} } }]`,
+  () => "when: { podTerminatingFor: 60s }, do: [{ deletePods: { force: true } }]",
+  () => "at: 200s, do: [{ scale: { of: deployment/shop/web, replicas: 3 } }]",
+  () => "at: 130s, do: [{ deletePods: { of: statefulset/shop/db } }]",
+];
+
+function pool(name: string, count: number, cpus: number): string {
+  return `          - { name: ${name}, racks: 1, nodePools: [{ name: web, count: ${count}, allocatable: { cpu: "${cpus}", memory: 8Gi, pods: 12 } }] }`;
+}
+
+function objects(replicas: number, cpus: number, toleration: number, steps: string): string {
+  const tolerations = ["not-ready", "unreachable"]
+    .map(
+      (key) =>
+        `{ key: node.kubernetes.io/${key}, operator: Exists, effect: NoExecute, tolerationSeconds: ${toleration} }`,
+    )
+    .join(", ");
+  return `
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: { name: block }
+provisioner: ebs.csi.aws.com
+volumeBindingMode: WaitForFirstConsumer
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: { name: high }
+value: 1000
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web, namespace: shop }
+spec:
+  replicas: ${replicas}
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec:
+      priorityClassName: high
+      tolerations: [${tolerations}]
+      terminationGracePeriodSeconds: 5
+      ${steps}
+      containers: [{ name: web, image: web, resources: { requests: { cpu: ${cpus * 300}m, memory: 256Mi } } }]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: db, namespace: shop }
+spec:
+  replicas: 2
+  serviceName: db
+  selector: { matchLabels: { app: db } }
+  template:
+    metadata: { labels: { app: db } }
+    spec:
+      tolerations: [${tolerations}]
+      ${steps}
+      containers: [{ name: db, image: db, volumeMounts: [{ name: data, mountPath: /data }], resources: { requests: { cpu: 100m, memory: 256Mi } } }]
+  volumeClaimTemplates:
+    - { metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], storageClassName: block, resources: { requests: { storage: 1Gi } } } }
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: agent, namespace: shop }
+spec:
+  selector: { matchLabels: { app: agent } }
+  template:
+    metadata: { labels: { app: agent } }
+    spec:
+      containers: [{ name: agent, image: agent, ports: [{ containerPort: 9100, hostPort: 9100 }], resources: { requests: { cpu: 50m, memory: 64Mi } } }]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: edge, namespace: shop }
+spec:
+  replicas: 2
+  selector: { matchLabels: { app: edge } }
+  template:
+    metadata: { labels: { app: edge }, annotations: { seatrial.dev/duration: 20s } }
+    spec:
+      tolerations: [${tolerations}]
+      terminationGracePeriodSeconds: 5
+      ${steps}
+      containers: [{ name: edge, image: edge, ports: [{ containerPort: 80, hostPort: 8080 }], resources: { requests: { cpu: 20m, memory: 16Mi } } }]
+---
+apiVersion: v1
+kind: Service
+metadata: { name: web, namespace: shop }
+spec: { selector: { app: web }, ports: [{ port: 80 }] }
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: { name: guard }
+webhooks:
+  - name: guard.example.com
+    clientConfig: { service: { namespace: shop, name: web } }
+    rules: [{ operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods] }]
+    objectSelector: { matchLabels: { app: edge } }
+    timeoutSeconds: 5
+    sideEffects: None
+    admissionReviewVersions: [v1]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: web, namespace: shop }
+spec: { minAvailable: 1, selector: { matchLabels: { app: web } } }
+`;
+}
+
+const batch = (steps: string): string => `
+apiVersion: batch/v1
+kind: Job
+metadata: { name: batch, namespace: shop }
+spec:
+  template:
+    spec:
+      restartPolicy: Never
+      ${steps}
+      containers: [{ name: batch, image: batch, resources: { requests: { cpu: 500m, memory: 256Mi } } }]
+`;

@@ -1,0 +1,97 @@
+/** For every other life of the swarm: the way of its users' requests, and what fails on it. By draws of its own. */
+
+import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+
+/** What fails, as `kindOf` names it; what runs in pods is started again by itself. */
+export const WAY_FAILURES = ["crash/door", "crash/containers", "crash/sandboxes", "crash/dns"] as const;
+
+export interface RandomWay {
+  /** Lines of the scenario, each with its own indentation. */
+  readonly network: string;
+  readonly calls: string;
+  readonly failures: readonly string[];
+  readonly objects: string;
+}
+
+const NOTHING: RandomWay = { network: "", calls: "", failures: [], objects: "" };
+
+export function randomWay(seed: number): RandomWay {
+  const draws = new RandomStreams("swarm-way").stream(String(seed));
+  if (draws.below(2) === 0) return NOTHING;
+  const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
+  const [name, hasHost] = pick(DOORS);
+  const inner = pick(["", "    - { name: inner, kind: ingress, workload: deployment/shop/proxy }\n"]);
+  const failures = [pick(WAY_FAILURES), pick(WAY_FAILURES)].flatMap((kind): string[] => {
+    const at = 60 + draws.below(240);
+    const host = name.includes("kind: dns") ? "way" : `way-${pick(["alpha", "beta"])}-0`;
+    const scope = {
+      "crash/door": `door: ${host}`,
+      "crash/containers": "containersOf: deployment/shop/web",
+      "crash/sandboxes": "sandboxesOf: deployment/shop/web",
+      "crash/dns": "containersOf: deployment/kube-system/coredns",
+    }[kind];
+    if (kind === "crash/door" && !hasHost) return [];
+    const repair = kind === "crash/door" ? `, for: ${5 + draws.below(150)}s` : "";
+    return [`    - { kind: crash, scope: { ${scope} }, at: ${at}s${repair} }`];
+  });
+  return {
+    network: `  network:
+    addresses: { pods: 10.244.0.0/16 }
+    container: { plugin: ${pick(CONTAINER_NETWORKS).name} }
+    proxy: { mode: ${pick(["iptables", "ipvs", "nftables"])} }
+    dns: { nodeLocal: ${pick(["true", "false"])} }
+    doors:
+    - { name: way, ${name} }
+${inner}`,
+    calls: `    calls: [{ from: deployment/shop/web, to: shop/db, share: 50%, by: ${pick(["dns", "environment"])}, retries: ${draws.below(3)} }]\n`,
+    failures,
+    objects: OBJECTS,
+  };
+}
+
+/** The rest of a door, and whether it has hosts that can be killed. */
+const DOORS = [
+  ["kind: dns, ttl: 20s", true],
+  ["kind: vrrp, in: [alpha, beta]", true],
+  ["kind: vrrp, in: [alpha, beta], preempt: false, check: {}", true],
+  ["kind: bgp, in: [alpha, beta], hold: 30s", true],
+  ["kind: bgp, in: [alpha, beta], bfd: {}, paths: nearest", true],
+  ["kind: balancer, in: [alpha, beta], to: [alpha, beta, gamma]", true],
+  ["kind: nginx, in: [alpha, beta], connectTimeout: 1s", true],
+  ["kind: nodePort", false],
+] as const;
+
+const TEMPLATE = (app: string): string => `
+  replicas: 2
+  selector: { matchLabels: { app: ${app} } }
+  template:
+    metadata: { labels: { app: ${app} } }
+    spec:
+      containers: [{ name: ${app}, image: ${app}, resources: { requests: { cpu: 20m, memory: 16Mi } } }]
+`;
+
+const OBJECTS = `---
+apiVersion: v1
+kind: Service
+metadata: { name: db, namespace: shop }
+spec: { selector: { app: db }, ports: [{ port: 5432 }] }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: kube-dns, namespace: kube-system }
+spec: { selector: { app: coredns }, ports: [{ port: 53, protocol: UDP }] }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: coredns, namespace: kube-system }
+spec:${TEMPLATE("coredns")}---
+apiVersion: v1
+kind: Service
+metadata: { name: proxy, namespace: shop }
+spec: { selector: { app: proxy }, ports: [{ port: 80 }] }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: proxy, namespace: shop }
+spec:${TEMPLATE("proxy")}`;

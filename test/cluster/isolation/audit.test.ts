@@ -1,0 +1,118 @@
+import { describe, expect, it } from "vitest";
+import type { IsolationAudit } from "../../../src/cluster/isolation/isolation-audit.js";
+import type { StudyModel } from "../../../src/cluster/model.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { modelUnder } from "../../../src/cluster/under-policy.js";
+import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
+import { LiteralChecker } from "./literal.js";
+import { randomIsolation } from "./random-rules.js";
+
+const LIVES = 6;
+
+function studyOfSeed(seed: number, ideal: boolean): StudyModel {
+  const [scenario, objects] = randomIsolation(seed, { ideal });
+  return studyOf(scenario, { "objects.yaml": objects });
+}
+
+/** The same with the rules audited, and the scheduler not told of them. */
+function unbound({ model, policies, ...study }: StudyModel): StudyModel {
+  const [policy] = policies;
+  if (policy === undefined) throw new Error("a study has a policy");
+  return { ...study, policies, model: modelUnder(model, { ...policy, without: ["isolation"] }) };
+}
+
+function auditOf(isolation: IsolationAudit | undefined) {
+  if (isolation === undefined) throw new Error("a cluster with rules is audited");
+  return isolation.audit;
+}
+
+describe("the audit", () => {
+  it("agrees with its slow twin after every event of random clusters with random failures", () => {
+    const seen = new Set<string>();
+    for (let seed = 2; seed < 2 + LIVES; seed++) {
+      const whole = studyOfSeed(seed, false);
+      const study = seed % 2 === 0 ? whole : unbound(whole);
+      const { cluster } = clusterOf(study, 0, false);
+      const { checks } = auditOf(cluster.isolation);
+      const rules = new Map(study.model.isolation?.rules.map((rule) => [rule.name, rule]));
+      const twin = new LiteralChecker(cluster, study.model);
+      let revision = -1;
+      let lit = "";
+      cluster.sim.observe(() => {
+        const up = cluster.store.nodes.map(({ id }) => (cluster.network.nodeOnNetwork(id) ? 1 : 0)).join("");
+        const state = `${up} ${twin.changes}`;
+        if (revision === cluster.store.revision && state === lit) return;
+        revision = cluster.store.revision;
+        lit = state;
+        twin.look();
+        for (const { ruling, extent } of checks) {
+          const rule = rules.get(ruling.rule);
+          const isOwn = ruling.rule.startsWith("topologySpreadConstraints/");
+          if (rule === undefined && !isOwn) continue;
+          const expected = rule ? twin.extent(rule, ruling.workload) : twin.manifestExtent(ruling.workload);
+          if (expected > 0) seen.add(rule?.demand.kind ?? "manifest");
+          if (extent !== expected) {
+            expect({ seed, at: cluster.sim.now, ruling, extent }).toEqual({ extent: expected });
+          }
+        }
+      });
+      cluster.sim.run(study.model.horizonUs);
+    }
+    expect([...seen].sort(), "kinds of rule that were broken at some time").toEqual([
+      ...["apart", "apartFrom", "atMost", "compute", "exclusive", "kernel", "manifest", "only"],
+      ...["runtimeClass", "spread", "survivors", "writer"],
+    ]);
+  });
+
+  it("accepts what binding accepts: no pod makes a required rule worse by the node it gets", () => {
+    let bindings = 0;
+    for (let seed = 100; seed < 100 + 2 * LIVES; seed++) {
+      const study = studyOfSeed(seed, true);
+      const { cluster } = clusterOf(study, 0, false);
+      const { checks } = auditOf(cluster.isolation);
+      const required = checks.filter(({ ruling }) => ruling.level === "required");
+      let before = required.map(({ extent }) => extent);
+      cluster.store.listen((change) => {
+        const now = required.map(({ extent }) => extent);
+        if (change.type === "podBound") {
+          bindings++;
+          required.forEach(({ ruling }, i) => {
+            const worse = (now[i] ?? 0) - (before[i] ?? 0);
+            expect(worse, `seed ${seed}, ${change.pod.name}, ${JSON.stringify(ruling)}`).toBeLessThanOrEqual(
+              0,
+            );
+          });
+        }
+        before = now;
+      });
+      cluster.sim.run(study.model.horizonUs);
+    }
+    expect(bindings).toBeGreaterThan(200);
+  });
+});
+
+describe("a descheduler in the cluster", () => {
+  it("mends the skew that a lost centre leaves behind, at the price of restarts", () => {
+    const failures = "    - { kind: power, scope: { centre: remote-dr }, at: 2m, for: 5m }";
+    const [scenario = "", manifests = ""] = threeCentres(failures, { horizon: "16m" }).split("---FILE---\n");
+    // Taints count, so that the dark centre does not hold its pods' successors up.
+    const hard = manifests.replace("ScheduleAnyway", "DoNotSchedule, nodeTaintsPolicy: Honor");
+    const run = (more: string) => {
+      const { model, policies } = studyOf(scenario.replace("  workload:\n", `${more}  workload:\n`), {
+        "web.yaml": hard,
+      });
+      const [policy] = policies;
+      if (policy === undefined) throw new Error("a study has a policy");
+      const { isolation, metrics } = simulate(model, policy, 0);
+      const skew = isolation?.rules.find(
+        ({ rule, level }) => rule.endsWith("topology.kubernetes.io/zone") && level === "required",
+      );
+      return { skew, evictions: metrics.find(({ metric }) => metric === "descheduled")?.value };
+    };
+    const [without, mended] = [run(""), run("  descheduler: { every: 2m }\n")];
+    expect(without).toMatchObject({ skew: { untilUs: null }, evictions: undefined });
+    expect(mended.skew?.untilUs).toBeGreaterThan(0);
+    expect(mended.skew?.violatedUs).toBeLessThan(without.skew?.violatedUs ?? 0);
+    expect(mended.evictions).toBeGreaterThanOrEqual(2);
+  });
+});

@@ -1,0 +1,300 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { gunzipSync } from "node:zlib";
+import { afterAll, describe, expect, it } from "vitest";
+import { parse, parseAllDocuments } from "yaml";
+import type { IsolationRow } from "../../../src/base/metrics/isolation.js";
+import { MINUTE } from "../../../src/base/units/time.js";
+import { fieldsOf, withFields } from "../../../src/cluster/isolation/rules/fields.js";
+import { changed, changesOf } from "../../../src/cluster/isolation/rules/manifests.js";
+import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
+import { DIMENSIONS, DOMAINS, TOPOLOGY_KEYS } from "../../../src/cluster/isolation/rules/words.js";
+import { workloadsOf } from "../../../src/cluster/isolation/rules/workloads.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import type { PodSpec, TopologySpreadConstraint } from "../../../src/kube/api/objects.js";
+import { fileSource } from "../../../src/kube/read/files.js";
+import { readManifests } from "../../../src/kube/read/manifests.js";
+import { Problems } from "../../../src/kube/read/problems.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { formatDifference } from "../../../tools/validation/decisions/differences.js";
+import { readRecording } from "../../../tools/validation/decisions/recording.js";
+import { replayStepwise } from "../../../tools/validation/decisions/replay.js";
+import { ROOT, Workshop } from "../../app/cli/harness.js";
+import { studyOf } from "../scenarios.js";
+import { randomIsolation } from "./random-rules.js";
+
+/** Two zones of two nodes each; `places` has a node for each pod of shop/web, which wants to be spread over zones. */
+function cluster(places: readonly string[]): string {
+  const items = [
+    ...["a", "b"].flatMap((zone) =>
+      [1, 2].map((nth) => ({
+        apiVersion: "v1",
+        kind: "Node",
+        metadata: {
+          name: `${zone}${nth}`,
+          labels: {
+            "kubernetes.io/hostname": `${zone}${nth}`,
+            "topology.kubernetes.io/zone": zone,
+            "topology.kubernetes.io/region": "metro",
+          },
+        },
+        status: { allocatable: { cpu: "8", memory: "16Gi", pods: "110" } },
+      })),
+    ),
+    ...places.map((nodeName, nth) => ({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: {
+        name: `web-5d9c7-${nth}`,
+        namespace: "shop",
+        labels: { app: "web", "pod-template-hash": "5d9c7" },
+        ownerReferences: [
+          { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web-5d9c7", uid: "1", controller: true },
+        ],
+      },
+      spec: {
+        nodeName,
+        containers: [{ name: "web", image: "web:1" }],
+        topologySpreadConstraints: [
+          {
+            maxSkew: 1,
+            topologyKey: "topology.kubernetes.io/zone",
+            whenUnsatisfiable: "DoNotSchedule",
+            labelSelector: { matchLabels: { app: "web" } },
+          },
+        ],
+      },
+      status: { phase: "Running" },
+    })),
+  ];
+  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
+}
+
+const RULES = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: rules }
+spec:
+  horizon: 1m
+  isolation:
+    - { name: alone, of: deployment/shop/web, apart: node, level: preferred }
+    - { name: left, of: deployment/shop/web, over: centre, survivors: 1/3 }
+`;
+
+describe("seatrial isolation check", () => {
+  const workshop = new Workshop();
+  afterAll(() => workshop.remove());
+
+  it("finds what drifted after scheduling, who stands wrong, and what one loss would take", async () => {
+    workshop.write("cluster.json", cluster(["a1", "a2", "a2", "b1"]));
+    const { code, stdout } = await workshop.inProcess("isolation", "check", "--snapshot", "cluster.json");
+    expect(code).toBe(1);
+    expect(stdout).toContain("1 rule broken, 0 preferences not met, 0 kept");
+    expect(stdout).toMatch(
+      /deployment\/shop\/web +centre +topologySpreadConstraints\/topology.kubernetes.io\/zone +1 pod +shop\/web-5d9c7-0, shop\/web-5d9c7-1, shop\/web-5d9c7-2/,
+    );
+    expect(stdout).toMatch(/deployment\/shop\/web +4 +100 % metro +75 % a +– +50 % a2/);
+  });
+
+  it("holds a snapshot to a scenario's rules, too", async () => {
+    workshop.write("cluster.json", cluster(["a1", "a2", "b1", "b1"]));
+    workshop.write("rules.yaml", RULES);
+    const words = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "rules.yaml", "--json"];
+    const { code, stdout } = await workshop.inProcess(...words);
+    expect(code).toBe(0);
+    const { findings } = JSON.parse(stdout) as {
+      findings: { ruling: { rule: string }; extent: number; pods: string[] }[];
+    };
+    expect(findings.map(({ ruling, extent, pods }) => [ruling.rule, extent, pods])).toEqual([
+      ["alone", 2, ["shop/web-5d9c7-2", "shop/web-5d9c7-3"]],
+      ["left", 0, []],
+      ["topologySpreadConstraints/topology.kubernetes.io/zone", 0, []],
+    ]);
+  });
+
+  it("names a snapshot without nodes, and a file without rules", async () => {
+    workshop.write("cluster.json", cluster(["a1"]));
+    workshop.write("bare.yaml", RULES.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, ""));
+    const words = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "bare.yaml"];
+    const { code, stderr } = await workshop.inProcess(...words);
+    expect({ code, stderr }).toEqual({
+      code: 2,
+      stderr: expect.stringContaining("expected a scenario with spec.isolation"),
+    });
+  });
+});
+
+type Plain = Record<string, unknown>;
+
+describe("seatrial isolation export", () => {
+  const workshop = new Workshop();
+  afterAll(() => workshop.remove());
+
+  async function exported(...options: string[]): Promise<string> {
+    const words = ["isolation", "export", "scenario.yaml", ...options];
+    const { code, stdout, stderr } = await workshop.inProcess(...words);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+    return stdout;
+  }
+
+  it("writes manifests with which a scenario without rules places and moves every pod as one with them", async () => {
+    // Seeds without exclusive nodes, whose taints no manifest has.
+    for (const seed of [2]) {
+      const [scenario, objects] = randomIsolation(seed, { ideal: true });
+      workshop.write("scenario.yaml", scenario);
+      workshop.write("objects.yaml", objects);
+      const manifests = await exported("--manifests");
+      const withRules = studyOf(scenario, { "objects.yaml": objects });
+      const without = scenario.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, "");
+      expect(without).not.toContain("isolation:");
+      const plain = studyOf(without, { "objects.yaml": manifests });
+      const [policy] = withRules.policies;
+      if (policy === undefined) throw new Error("a study has a policy");
+      const [own, ruled] = [plain, withRules].map(({ model }) =>
+        simulate({ ...model, horizonUs: 4 * MINUTE }, policy, 0),
+      );
+      expect(own?.pods.filter(({ node }) => node !== "").length).toBeGreaterThan(10);
+      expect(own?.digest).toBe(ruled?.digest);
+    }
+  });
+
+  it("writes the same as JSON patches of a kustomize component", async () => {
+    const [scenario, objects] = randomIsolation(2, { ideal: false });
+    workshop.write("scenario.yaml", scenario);
+    workshop.write("objects.yaml", objects);
+    const component = parse(await exported()) as {
+      kind: string;
+      patches: { target: Plain; patch: string }[];
+    };
+    expect(component.kind).toBe("Component");
+    const documents = parseAllDocuments(objects).map((document) => document.toJS() as Plain);
+    for (const { target, patch } of component.patches) {
+      const object = documents.find(
+        ({ kind, metadata }) =>
+          kind === target.kind &&
+          (metadata as Plain).name === target.name &&
+          (metadata as Plain).namespace === target.namespace,
+      );
+      for (const operation of parse(patch) as { op: string; path: string; value: unknown }[]) {
+        expect(operation.op).toBe("add");
+        add(object, operation.path.slice(1).split("/"), operation.value);
+      }
+    }
+    const whole = parseAllDocuments(await exported("--manifests")).map((document) => document.toJS());
+    expect(documents).toEqual(whole);
+  });
+
+  it("tells the taints of exclusive nodes, and says racks in the user's words", async () => {
+    const [scenario, objects] = randomIsolation(4, { ideal: false });
+    workshop.write("scenario.yaml", scenario);
+    workshop.write("objects.yaml", objects);
+    const words = ["isolation", "export", "scenario.yaml", "--rack-label", "example.com/row"];
+    const { stdout, stderr } = await workshop.inProcess(...words);
+    expect(stderr).toContain(
+      "kubectl taint nodes -l 'kubernetes.io/hostname in (alpha-web-0, beta-web-0, gamma-web-0)' isolation.seatrial.dev/own:NoSchedule",
+    );
+    expect(stdout).not.toContain("topology.seatrial.dev/rack");
+  });
+});
+
+/** RFC 6902, as far as it is used. */
+function add(target: unknown, path: readonly string[], value: unknown): void {
+  const [step = "", ...rest] = path;
+  const inside = target as Plain;
+  if (rest.length > 0) add(inside[step], rest, value);
+  else if (Array.isArray(target)) target.push(value);
+  else inside[step] = value;
+}
+
+const GOLDEN = fileURLToPath(new URL("../../../../shared/golden/kube-scheduler-1.34/", import.meta.url));
+const there = existsSync(GOLDEN);
+if (!there) console.warn(`skipped: no recorded decisions at ${GOLDEN}`);
+
+describe.skipIf(!there)("recorded pods whose constraints come from rules", () => {
+  /** The constraint as a rule; undefined where it says what no rule does. */
+  function ruleOf(constraint: TopologySpreadConstraint, of: string): IsolationRule | undefined {
+    const { topologyKey, maxSkew: skew, minDomains, nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
+    const over = DOMAINS.find((domain) => TOPOLOGY_KEYS[domain] === topologyKey);
+    const usual = nodeAffinityPolicy === "Honor" && nodeTaintsPolicy === "Ignore";
+    if (over === undefined || minDomains !== undefined || !usual || constraint.matchLabelKeys.length > 0) {
+      return undefined;
+    }
+    const level = constraint.whenUnsatisfiable === "DoNotSchedule" ? "required" : "preferred";
+    return { name: "recorded", dimension: over, level, of: [of], demand: { kind: "spread", over, skew } };
+  }
+
+  it.each(["13-spread-hard", "14-spread-soft"])("are placed as kube-scheduler placed them in %s", (name) => {
+    const data = JSON.parse(gunzipSync(readFileSync(join(GOLDEN, `${name}.json.gz`))).toString("utf8"));
+    let ruled = 0;
+    for (const item of data.pods.items as { metadata: Plain; spec: Plain }[]) {
+      const document = {
+        file: name,
+        data: { apiVersion: "v1", kind: "Pod", ...item },
+        positionOf: () => ({ line: 1, column: 1 }),
+      };
+      const [pod] = readManifests([document], new Problems());
+      if (pod?.kind !== "Pod" || pod.spec.topologySpreadConstraints.length === 0) continue;
+      const [workload] = workloadsOf([pod]);
+      if (workload === undefined) continue;
+      const bare: PodSpec = { ...pod.spec, topologySpreadConstraints: [] };
+      const spec = pod.spec.topologySpreadConstraints.reduce<PodSpec>((before, constraint) => {
+        const rule = ruleOf(constraint, workload.key);
+        const { labelSelector: selector } = constraint;
+        if (rule === undefined || selector === undefined) return withFields(before, { spread: [constraint] });
+        ruled++;
+        return withFields(before, fieldsOf(rule, { ...workload, selector }));
+      }, bare);
+      const { topologySpreadConstraints: _, ...written } = item.spec;
+      item.spec = changed(written, changesOf(bare, spec));
+    }
+    expect(ruled).toBeGreaterThan(30);
+    const replayed = replayStepwise(readRecording(new TextEncoder().encode(JSON.stringify(data))));
+    expect(replayed.all.map(formatDifference)).toEqual([]);
+  });
+});
+
+const { study } = loadScenario("scenarios/isolation-eight-ways/scenario.yaml", fileSource());
+const rows = new Map<string, readonly IsolationRow[]>(
+  (study?.policies ?? []).map((policy) => {
+    const { isolation } = simulate(study?.model ?? expect.fail(), policy, 0);
+    return [policy.name, (isolation?.rules ?? []).filter(({ source }) => source === "scenario")];
+  }),
+);
+
+describe("isolation-eight-ways", () => {
+  it("has a rule of each dimension, and four policies", () => {
+    expect(study?.model.isolation?.rules.map(({ dimension }) => dimension)).toEqual(DIMENSIONS);
+    expect([...rows.keys()]).toEqual(["default", "default-unruled", "packed", "packed-unruled"]);
+  });
+
+  it.each(DIMENSIONS)("%s: kept by one policy, broken by another or by a failure", (dimension) => {
+    const of = (policy: string) => (rows.get(policy) ?? []).filter((row) => row.dimension === dimension);
+    // Until something fails.
+    const keeps = [...rows.keys()].filter((policy) =>
+      of(policy).every(({ after, violations }) => after !== "" || violations === 0),
+    );
+    const broken = [...rows.values()]
+      .flat()
+      .filter((row) => row.dimension === dimension && row.violations > 0);
+    expect(keeps).toContain("default");
+    expect(broken.length).toBeGreaterThan(0);
+    for (const { violatedUs, worstPods, fromUs } of broken) {
+      expect(violatedUs).toBeGreaterThan(0);
+      expect(worstPods).toBeGreaterThan(0);
+      expect(fromUs).toBeGreaterThanOrEqual(study?.model.warmUpUs ?? 0);
+    }
+  });
+
+  it("is set side by side by compare: rules kept, pods that wait, nodes in use", async () => {
+    const workshop = new Workshop();
+    const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
+    const words = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
+    const { stdout } = await workshop.inProcess(...words, "--out", "out");
+    const table = stdout.slice(stdout.indexOf("\nIsolation "));
+    expect(table).toMatch(/^\nIsolation +default +default-unruled +packed +packed-unruled\n/);
+    expect(table).toMatch(/\none-a-rack, broken for +kept +kept +kept +120 s\n/);
+    expect(table).toMatch(/\nPods pending, mean( +[\d.]+){4}\nNodes used, mean( +[\d.]+){4}\n/);
+    expect(workshop.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
+    workshop.remove();
+  });
+});

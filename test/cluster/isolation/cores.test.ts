@@ -1,0 +1,99 @@
+import { describe, expect, it } from "vitest";
+import { parseQuantity } from "../../../src/base/units/quantity.js";
+import {
+  NodeCores,
+  type TakenCores,
+  type TopologyPolicy,
+} from "../../../src/cluster/isolation/rules/cores.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { Container } from "../../../src/kube/api/objects.js";
+import { emptyPodSpec } from "../../../src/kube/api/pods.js";
+import { hasOwnCores, qosClassOf } from "../../../src/kube/api/qos.js";
+
+function container(requests: Record<string, string>, limits: Record<string, string>): Container {
+  const amounts = (list: Record<string, string>) =>
+    Object.fromEntries(Object.entries(list).map(([name, text]) => [name, parseQuantity(text) ?? 0n]));
+  return {
+    name: "main",
+    image: "",
+    ports: [],
+    resources: { requests: amounts(requests), limits: amounts(limits) },
+  };
+}
+
+describe("quality of service", () => {
+  const whole = { cpu: "2", memory: "1Gi" };
+  it.each([
+    ["BestEffort", {}, {}, false],
+    ["Burstable", { cpu: "1" }, {}, false],
+    ["Burstable", whole, { cpu: "2" }, false],
+    ["Guaranteed", whole, whole, true],
+    ["Guaranteed", { ...whole, cpu: "1500m" }, { ...whole, cpu: "1500m" }, false],
+  ])("%s: requests %o, limits %o", (qos, requests, limits, own) => {
+    const spec = emptyPodSpec([container(requests, limits)]);
+    expect([qosClassOf(spec), hasOwnCores(spec)]).toEqual([qos, own]);
+  });
+});
+
+describe("cores by NUMA node", () => {
+  /** Two NUMA nodes of four cores, of which the first pods took so many. */
+  function machine(...before: readonly number[]): NodeCores {
+    const cores = new NodeCores(8, 2);
+    for (const count of before) cores.admit([count], "best-effort");
+    return cores;
+  }
+
+  it.each<[TopologyPolicy, readonly number[], number, string]>([
+    ["single-numa-node", [3, 3], 2, "refused"],
+    ["restricted", [3, 3], 2, "refused"],
+    ["best-effort", [3, 3], 2, "scattered"],
+    ["none", [3, 3], 2, "scattered"],
+    // Without hints the fullest node is used up first, though the other has room for all.
+    ["none", [3], 2, "scattered"],
+    ["best-effort", [3], 2, "together"],
+    // More than one node has: two are as few as can be, but not one.
+    ["restricted", [], 6, "together"],
+    ["single-numa-node", [], 6, "refused"],
+    ["best-effort", [3, 3], 3, "refused"],
+  ])("%s, after %o: %i cores are %s", (policy, before, wanted, expected) => {
+    const assignment = machine(...before).admit([wanted], policy);
+    const found = assignment === undefined ? "refused" : assignment.scattered ? "scattered" : "together";
+    expect(found).toBe(expected);
+  });
+
+  it("gives exactly what is asked for, never a core twice, and all of them again", () => {
+    const draws = new RandomStreams("cores").stream("0");
+    for (const policy of ["none", "best-effort", "restricted", "single-numa-node"] as const) {
+      const [numaNodes, each] = [3, 5];
+      const cores = new NodeCores(numaNodes * each, numaNodes);
+      const used = [0, 0, 0];
+      const held: TakenCores[] = [];
+      for (let turn = 0; turn < 120; turn++) {
+        const wanted = 1 + draws.below(7);
+        const free = used.map((count) => each - count);
+        const assignment = cores.admit([wanted], policy);
+        const most = Math.max(...free);
+        if (policy === "single-numa-node") expect(assignment !== undefined).toBe(wanted <= most);
+        else if (policy !== "restricted") {
+          expect(assignment !== undefined).toBe(wanted <= free.reduce((sum, count) => sum + count, 0));
+        }
+        for (const taken of assignment?.taken ?? []) {
+          expect(taken.reduce((sum, count) => sum + count, 0)).toBe(wanted);
+          taken.forEach((count, node) => {
+            used[node] = (used[node] ?? 0) + count;
+          });
+          held.push(taken);
+        }
+        for (const count of used) expect(count).toBeLessThanOrEqual(each);
+        if (assignment === undefined || draws.below(3) === 0) {
+          const [gone] = held.splice(draws.below(Math.max(1, held.length)), 1);
+          if (gone === undefined) continue;
+          cores.release(gone);
+          gone.forEach((count, node) => {
+            used[node] = (used[node] ?? 0) - count;
+          });
+        }
+      }
+    }
+  });
+});

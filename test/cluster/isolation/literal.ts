@@ -1,0 +1,196 @@
+/** The audit's slow twin: looks at every pod again for every question, and knows the rules from their sentences alone. */
+import type { Cluster } from "../../../src/cluster/cluster.js";
+import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
+import type { Model } from "../../../src/cluster/model.js";
+import type { PodRecord } from "../../../src/cluster/store/records.js";
+
+const LABELS = {
+  site: "topology.kubernetes.io/region",
+  centre: "topology.kubernetes.io/zone",
+  rack: "topology.seatrial.dev/rack",
+  node: "kubernetes.io/hostname",
+} as const;
+
+export class LiteralChecker {
+  readonly #cluster: Cluster;
+  readonly #model: Model;
+  readonly #complete = new Set<string>();
+  /** Pods whose containers run, whatever the API believes. */
+  #running: PodRecord[] = [];
+
+  /** Grows with what it is told besides the API's changes. */
+  changes = 0;
+
+  constructor(cluster: Cluster, model: Model) {
+    this.#cluster = cluster;
+    this.#model = model;
+    const { onRuns } = cluster.recorder;
+    cluster.recorder.onRuns = (pod, delta) => {
+      onRuns?.(pod, delta);
+      this.#running = delta > 0 ? [...this.#running, pod] : this.#running.filter((one) => one !== pod);
+      this.changes++;
+    };
+  }
+
+  /** Pods that have a node and will stay there. */
+  #pods(): PodRecord[] {
+    return [...this.#cluster.store.livePods].filter(
+      ({ node, deletingUs, phase }) =>
+        node >= 0 && deletingUs < 0 && phase !== "Succeeded" && phase !== "Failed",
+    );
+  }
+
+  #domain(node: number, over: keyof typeof LABELS): string | undefined {
+    return this.#model.topology.nodes[node]?.labels[LABELS[over]];
+  }
+
+  #isUp(node: number): boolean {
+    const centre = this.#model.topology.nodes[node]?.centre ?? -1;
+    return this.#cluster.network.nodeOnNetwork(node) && this.#cluster.network.centreLit(centre);
+  }
+
+  #asked(workload: string): number {
+    const { deployments, statefulSets } = this.#cluster.store;
+    return [...deployments, ...statefulSets].find((one) => one.workload === workload)?.replicas ?? 0;
+  }
+
+  /** To be called after every event: which workloads have had all their pods. */
+  look(): void {
+    const running = this.#pods().filter(({ node }) => this.#isUp(node));
+    const { deployments, statefulSets } = this.#cluster.store;
+    for (const { workload, replicas } of [...deployments, ...statefulSets]) {
+      const own = running.filter((pod) => pod.workload === workload).length;
+      if (replicas > 0 && own >= replicas) this.#complete.add(workload);
+    }
+  }
+
+  /** The same of the one spread constraint that a Deployment's manifest has. */
+  manifestExtent(workload: string): number {
+    const deployment = this.#cluster.store.deployments.find((one) => one.workload === workload);
+    const { spec } = deployment?.template ?? {};
+    const [constraint] = spec?.topologySpreadConstraints ?? [];
+    if (spec === undefined || constraint === undefined) throw new Error(`${workload} has a constraint`);
+    const counts = new Map<string, number>();
+    for (const { id, exists, taints } of this.#cluster.store.nodes) {
+      const zone = this.#domain(id, "centre") ?? "";
+      const welcome = taints.every(
+        ({ key, effect }) =>
+          effect === "PreferNoSchedule" ||
+          spec.tolerations.some((one) => one.key === key && (one.effect === "" || one.effect === effect)),
+      );
+      if (!exists || (constraint.nodeTaintsPolicy === "Honor" && !welcome)) continue;
+      const own = this.#pods().filter((pod) => pod.node === id && pod.workload === workload).length;
+      counts.set(zone, (counts.get(zone) ?? 0) + own);
+    }
+    const sorted = [...counts.values()].sort((a, b) => a - b);
+    return Math.max(0, (sorted.at(-1) ?? 0) - (sorted[0] ?? 0) - constraint.maxSkew);
+  }
+
+  /** Pods that stand wrong under the rule, or would be missing. */
+  extent({ demand, of }: IsolationRule, workload: string): number {
+    const pods = this.#pods();
+    const own = pods.filter((pod) => pod.workload === workload);
+    switch (demand.kind) {
+      case "spread": {
+        const counts = new Map<string, number>();
+        for (const { id, exists } of this.#cluster.store.nodes) {
+          const domain = this.#domain(id, demand.over);
+          if (exists && domain !== undefined) counts.set(domain, 0);
+        }
+        for (const { node } of own) {
+          const domain = this.#domain(node, demand.over);
+          if (domain !== undefined && counts.has(domain)) counts.set(domain, (counts.get(domain) ?? 0) + 1);
+        }
+        const sorted = [...counts.values()].sort((a, b) => a - b);
+        return Math.max(0, (sorted.at(-1) ?? 0) - (sorted[0] ?? 0) - demand.skew);
+      }
+      case "survivors": {
+        if (!this.#complete.has(workload)) return 0;
+        const up = own.filter(({ node }) => this.#isUp(node));
+        const domains = new Set(up.map(({ node }) => this.#domain(node, demand.over)));
+        domains.delete(undefined);
+        const least =
+          "pods" in demand.least
+            ? demand.least.pods
+            : Math.ceil(demand.least.share * this.#asked(workload) - 1e-9);
+        const left = [...domains].map(
+          (domain) => up.filter(({ node }) => this.#domain(node, demand.over) !== domain).length,
+        );
+        return Math.max(0, least - Math.min(up.length, ...left));
+      }
+      case "apart":
+        return own.filter(({ id, node }) =>
+          own.some(
+            (other) =>
+              other.id !== id && this.#domain(other.node, demand.in) === this.#domain(node, demand.in),
+          ),
+        ).length;
+      case "apartFrom": {
+        const others = pods.filter((pod) =>
+          demand.others.some(
+            ({ namespaces, selector }) =>
+              namespaces.includes(pod.namespace) &&
+              Object.entries(selector.matchLabels).every(
+                ([key, value]) => pod.template.labels[key] === value,
+              ),
+          ),
+        );
+        const near = (node: number): boolean =>
+          others.some((other) => this.#domain(other.node, demand.in) === this.#domain(node, demand.in));
+        return own.filter(({ node }) => near(node)).length;
+      }
+      case "only":
+      case "exclusive": {
+        const inside = ({ node }: PodRecord): boolean => {
+          const labels = this.#model.topology.nodes[node]?.labels ?? {};
+          return demand.where.every(({ key, values }) => values.includes(labels[key] ?? ""));
+        };
+        if (demand.kind === "only") return own.filter((pod) => !inside(pod)).length;
+        const owners = pods.filter((pod) => of.includes(pod.workload));
+        const foreign = pods.filter((pod) => !of.includes(pod.workload) && pod.owner.kind !== "DaemonSet");
+        return owners.filter((pod) => !inside(pod)).length + foreign.filter(inside).length;
+      }
+      case "kernel": {
+        const shares = ({ template }: PodRecord): boolean => template.spec.runtimeClassName !== "kata";
+        const others = pods.filter(
+          (pod) => shares(pod) && demand.others.some(({ namespaces }) => namespaces.includes(pod.namespace)),
+        );
+        return own.filter((pod) => shares(pod) && others.some(({ node }) => node === pod.node)).length;
+      }
+      case "atMost": {
+        const tenants = pods.filter((pod) => of.includes(pod.workload));
+        const milli = (cpu = 0n): number => Number(cpu) / 1e6;
+        const used = tenants.reduce(
+          (sum, { template }) =>
+            sum +
+            template.spec.containers.reduce((all, { resources }) => all + milli(resources.requests.cpu), 0),
+          0,
+        );
+        const nodes = this.#cluster.store.nodes.filter(({ id, exists }) => exists && this.#isUp(id));
+        const there = nodes.reduce(
+          (sum, { id }) => sum + milli(this.#model.topology.nodes[id]?.allocatable.cpu),
+          0,
+        );
+        const tooMany = demand.amounts.map(({ resource, share = 0, amount }) => {
+          if (resource === "pods") return tenants.length - Number(amount) / 1e9;
+          return used <= share * there ? 0 : Math.ceil((tenants.length * (used - share * there)) / used);
+        });
+        return Math.max(0, ...tooMany);
+      }
+      case "compute":
+        return own.filter(({ template }) =>
+          template.spec.containers.some(({ resources: { requests, limits } }) =>
+            (["cpu", "memory"] as const).some(
+              (name) => requests[name] === undefined || requests[name] !== limits[name],
+            ),
+          ),
+        ).length;
+      case "runtimeClass":
+        return own.filter(({ template }) => template.spec.runtimeClassName !== "kata").length;
+      case "writer":
+        return Math.max(0, this.#running.filter((pod) => pod.workload === workload).length - 1);
+      default:
+        throw new Error(`no literal reading of ${demand.kind}`);
+    }
+  }
+}

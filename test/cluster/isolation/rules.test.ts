@@ -1,0 +1,399 @@
+import { describe, expect, it } from "vitest";
+import { Homes } from "../../../src/cluster/isolation/rules/workloads.js";
+import type { StudyModel } from "../../../src/cluster/model.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { modelUnder } from "../../../src/cluster/under-policy.js";
+import type { KubernetesObject } from "../../../src/kube/api/objects.js";
+import { formatProblem } from "../../../src/kube/read/problems.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { edited, memory, messages, WEB_MANIFEST } from "../../scenario/support.js";
+
+/** The small scenario (three nodes in production's two racks, two in local-dr) with these rules. */
+function withRules(...rules: readonly string[]) {
+  return edited(
+    "  failures:\n",
+    `  isolation:\n${rules.map((rule) => `    - ${rule}\n`).join("")}  failures:\n`,
+  );
+}
+
+const WEB = "of: deployment/default/web";
+
+function modelOf(compiled: ReturnType<typeof withRules>): StudyModel["model"] {
+  if (compiled.study === undefined) throw new Error(messages(compiled).join("\n"));
+  return compiled.study.model;
+}
+
+function specOf(model: StudyModel["model"]) {
+  const web = model.objects.find(({ kind }) => kind === "Deployment");
+  if (web?.kind !== "Deployment") throw new Error("web is there");
+  return web.template.spec;
+}
+
+describe("spec.isolation", () => {
+  it("names all mistakes at once, each with its place and what was expected", () => {
+    const found = messages(
+      withRules(
+        `{ name: a, ${WEB}, over: center }`,
+        "{ name: b, of: deployment/default/wbe, apart: rack }",
+        `{ name: c, ${WEB}, over: centre, survivors: 3/2 }`,
+        `{ name: d, ${WEB} }`,
+      ),
+    );
+    expect(found).toEqual([
+      expect.stringMatching(
+        /^scenario.yaml:29:.*spec.isolation\[0\].over: expected site, centre, rack or node, got "center"; did you mean "centre"\?$/,
+      ),
+      expect.stringMatching(
+        /^scenario.yaml:31:.*spec.isolation\[2\].survivors: expected less than all.*got "3\/2"$/,
+      ),
+      expect.stringMatching(/^scenario.yaml:32:.*spec.isolation\[3\]: expected exactly one of over, apart/),
+    ]);
+    expect(
+      messages(
+        withRules(
+          "{ name: b, of: deployment/default/wbe, apart: rack }",
+          `{ name: b, ${WEB}, only: { centre: produktion }, weight: 3 }`,
+          `{ name: c, ${WEB}, apart: rack, survivors: 1 }`,
+        ),
+      ),
+    ).toEqual([
+      expect.stringContaining(
+        'spec.isolation[1].name: expected each rule to have a name of its own, got "b"',
+      ),
+      expect.stringContaining("spec.isolation[1].weight: expected level: preferred beside a weight, got 3"),
+      expect.stringContaining("spec.isolation[2].survivors: expected `over` beside survivors"),
+    ]);
+    expect(
+      messages(
+        withRules(
+          "{ name: b, of: deployment/default/wbe, apart: rack }",
+          `{ name: c, ${WEB}, only: { centre: produktion } }`,
+          `{ name: d, ${WEB}, apartFrom: namespace/default }`,
+        ),
+      ),
+    ).toEqual([
+      expect.stringMatching(
+        /isolation\[0\].of: expected a workload.*did you mean "deployment\/default\/web"\?/,
+      ),
+      expect.stringMatching(/isolation\[1\].only.centre: expected a centre.*did you mean "production"\?/),
+      expect.stringMatching(/isolation\[2\].of: deployment\/default\/web cannot stand apart from itself/),
+    ]);
+  });
+
+  it.each([
+    [`{ name: a, ${WEB}, apart: site }`, "2 pods of deployment/default/web cannot stand apart in 1 site"],
+    [
+      `{ name: a, ${WEB}, over: site, survivors: 1/2 }`,
+      "2 pods of deployment/default/web over 1 site: the loss of one leaves 0, and 1 are asked for",
+    ],
+    [
+      `{ name: a, ${WEB}, over: centre, survivors: 2 }`,
+      "2 pods of deployment/default/web: 2 cannot be left when one centre with some is lost",
+    ],
+    [`{ name: a, ${WEB}, only: { centre: local-dr, rack: production-r1 } }`, "no node is left for"],
+  ])("names the contradiction in %s", (rule, message) => {
+    expect(messages(withRules(rule))).toEqual([expect.stringContaining(`spec.isolation[0]: ${message}`)]);
+  });
+
+  it("sees that one rule takes the nodes that another one needs, and that nodes without racks hold any number", () => {
+    const racks = `{ name: racks, ${WEB}, over: rack }`;
+    expect(messages(withRules(racks, `{ name: half, ${WEB}, over: centre, survivors: 1/2 }`))).toEqual([
+      expect.stringContaining("2 pods of deployment/default/web over 1 centre: the loss of one leaves 0"),
+    ]);
+    const many = edited("  failures:\n", `  isolation: [{ name: a, ${WEB}, apart: rack }]\n  failures:\n`, {
+      "web.yaml": WEB_MANIFEST.replace("replicas: 2", "replicas: 4"),
+    });
+    expect(messages(many)).toEqual([]);
+  });
+
+  it("lets a preferred rule ask for what cannot be", () => {
+    const model = modelOf(withRules(`{ name: a, ${WEB}, apart: site, level: preferred }`));
+    expect(specOf(model).affinity?.podAntiAffinity).toMatchObject({
+      required: [],
+      preferred: [{ weight: 100 }],
+    });
+  });
+
+  it("becomes the fields by which kube-scheduler keeps the rules", () => {
+    const spec = specOf(
+      modelOf(
+        withRules(
+          `{ name: a, ${WEB}, over: centre, survivors: 1/2 }`,
+          `{ name: b, ${WEB}, apart: rack }`,
+          `{ name: c, ${WEB}, only: { site: metro } }`,
+          `{ name: d, ${WEB}, over: node, level: preferred, weight: 20 }`,
+        ),
+      ),
+    );
+    const labelSelector = { matchLabels: { app: "web" }, matchExpressions: [] };
+    expect(spec.topologySpreadConstraints).toMatchObject([
+      {
+        maxSkew: 1,
+        minDomains: 2,
+        topologyKey: "topology.kubernetes.io/zone",
+        whenUnsatisfiable: "DoNotSchedule",
+        labelSelector,
+      },
+    ]);
+    expect(spec.affinity).toMatchObject({
+      nodeAffinity: {
+        required: [
+          { matchExpressions: [{ key: "topology.kubernetes.io/region", operator: "In", values: ["metro"] }] },
+        ],
+      },
+      podAntiAffinity: {
+        required: [{ topologyKey: "topology.seatrial.dev/rack", labelSelector }],
+        preferred: [
+          { weight: 20, podAffinityTerm: { topologyKey: "kubernetes.io/hostname", labelSelector } },
+        ],
+      },
+    });
+  });
+
+  it("keeps others off exclusive nodes by a taint that the owners tolerate", () => {
+    const model = modelOf(withRules(`{ name: own, ${WEB}, exclusive: { centre: local-dr } }`));
+    const taint = { key: "isolation.seatrial.dev/own", effect: "NoSchedule" };
+    for (const { centre, taints } of model.topology.nodes) {
+      expect(taints).toEqual(centre === 1 ? [expect.objectContaining(taint)] : []);
+    }
+    expect(specOf(model).tolerations).toContainEqual(
+      expect.objectContaining({ ...taint, operator: "Exists" }),
+    );
+  });
+
+  it("is left out by policies that say so, as a whole or one rule", () => {
+    const model = modelOf(withRules(`{ name: a, ${WEB}, apart: rack }`, `{ name: b, ${WEB}, over: centre }`));
+    const plain = modelOf(edited("", ""));
+    const under = (...without: string[]) => specOf(modelUnder(model, { name: "x", profiles: [], without }));
+    expect(under("isolation")).toEqual(specOf(plain));
+    expect(under("isolation/a")).toMatchObject({ topologySpreadConstraints: [{ maxSkew: 1 }] });
+    expect(under("isolation/a").affinity).toBeUndefined();
+  });
+});
+
+interface Setting {
+  readonly rules: readonly string[];
+  readonly more?: string;
+  readonly rollout?: string;
+  readonly horizon?: string;
+}
+
+/** Two nodes of four cores with two NUMA nodes each, and these manifests. */
+function load({ rules, more = "", rollout = "", horizon = "5m" }: Setting, ...manifests: readonly string[]) {
+  const scenario = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: dimensions }
+spec:
+  warmUp: 0s
+  horizon: ${horizon}
+  topology:
+    sites: [{ name: here, centres: [{ name: one, nodePools: [{ name: web, count: 2, numaNodes: 2, allocatable: { cpu: "4", memory: 8Gi } }] }] }]
+  controlPlane: { mode: ideal }
+${more}
+  workload: { manifests: [objects.yaml], rollouts: [${rollout}] }
+  isolation:${rules.length === 0 ? " []" : rules.map((rule) => `\n    - ${rule}`).join("")}
+  policies: [default, { name: unruled, without: [isolation] }]
+`;
+  return loadScenario(
+    "scenario.yaml",
+    memory({ "scenario.yaml": scenario, "objects.yaml": manifests.join("---\n") }),
+  );
+}
+
+function deployment(name: string, replicas: number, container: string, spec = ""): string {
+  return `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ${name}, namespace: shop }
+spec:
+  replicas: ${replicas}
+  selector: { matchLabels: { app: ${name} } }
+  template:
+    metadata: { labels: { app: ${name} } }
+    spec:
+${spec}
+      containers: [{ name: main, image: main, ${container} }]
+`;
+}
+
+const cpu = (cores: number) => `resources: { requests: { cpu: "${cores}", memory: 64Mi } }`;
+
+/** By policy: seconds in which the rule was broken, the most pods, and pods that had a node. */
+function outcome(compiled: ReturnType<typeof load>, rule: string) {
+  const { study, problems } = compiled;
+  if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
+  return study.policies.map((policy) => {
+    const { metrics, pods } = simulate(study.model, policy, 0);
+    const of = (metric: string) =>
+      metrics.find((one) => one.metric === metric && one.of === `isolation/${rule}`)?.value;
+    return [of("violationWorst"), pods.filter(({ node }) => node !== "").length];
+  });
+}
+
+describe("tenants", () => {
+  it("get no more pods than their quota while the run goes on", () => {
+    const compiled = load(
+      {
+        rules: ["{ name: share, of: namespace/shop, atMost: { cpu: 50% } }"],
+      },
+      deployment("web", 6, cpu(1)),
+    );
+    expect(outcome(compiled, "share")).toEqual([
+      [0, 4],
+      [2, 6],
+    ]);
+  });
+
+  it("have nobody evicted where their rule says so", () => {
+    const classes = `apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: { name: high }
+value: 1000
+`;
+    // They come when both nodes are full.
+    const rollout = "{ at: 1m, deployment: shop/late, change: { replicas: 2 } }";
+    const compiled = load(
+      { rules: ["{ name: polite, of: deployment/shop/late, preempts: nobody }"], rollout },
+      classes,
+      deployment("early", 8, cpu(1)),
+      deployment("late", 0, cpu(1), "      priorityClassName: high"),
+    );
+    const [ruled, unruled] = outcome(compiled, "polite");
+    expect([ruled, unruled]).toEqual([
+      [0, 8],
+      [2, 10],
+    ]);
+  });
+});
+
+describe("a manifest's own constraint", () => {
+  it("counts the nodes that a rule leaves, as the scheduler does", () => {
+    const spread =
+      "      topologySpreadConstraints: [{ maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: web } } }]";
+    const rules = ["{ name: here, of: deployment/shop/web, only: { node: one-web-0 } }"];
+    const { study } = load({ rules }, deployment("web", 3, cpu(1), spread));
+    const [policy] = study?.policies ?? [];
+    if (study === undefined || policy === undefined) throw new Error("the scenario compiles");
+    const { isolation } = simulate(study.model, policy, 0);
+    expect(isolation?.rules.map(({ source, violations }) => [source, violations])).toEqual([
+      ["scenario", 0],
+      ["manifest", 0],
+    ]);
+  });
+
+  it("counts no node that lacks the label of another constraint", () => {
+    // Only production has racks: local-dr, empty as it is, does not count for the spread over centres either.
+    const compiled = withRules(
+      `{ name: racks, ${WEB}, over: rack }`,
+      `{ name: centres, ${WEB}, over: centre }`,
+    );
+    const model = { ...modelOf(compiled), horizonUs: 60_000_000 };
+    const [policy] = compiled.study?.policies ?? [];
+    if (policy === undefined) throw new Error("a study has a policy");
+    const { isolation, pods } = simulate({ ...model, failures: [], warmUpUs: 0 }, policy, 0);
+    expect(pods.map(({ zone }) => zone)).toEqual(["production", "production"]);
+    expect(isolation?.rules.map(({ rule, violations }) => [rule, violations])).toEqual([
+      ["racks", 0],
+      ["centres", 0],
+    ]);
+  });
+});
+
+describe("processors", () => {
+  const KUBELET = (policy: string) =>
+    `  kubelet: { cpuManagerPolicy: static, topologyManagerPolicy: ${policy} }`;
+
+  it("are refused by a kubelet that would have to scatter them", () => {
+    const rules = ["{ name: together, of: deployment/shop/web, compute: aligned }"];
+    // Three cores never fit on one NUMA node of two.
+    const pods = deployment("web", 1, cpu(3));
+    const lenient = load({ rules, more: KUBELET("best-effort"), horizon: "1m" }, pods);
+    expect(outcome(lenient, "together")[0]).toEqual([0, 1]);
+    const strict = load({ rules, more: KUBELET("single-numa-node"), horizon: "10s" }, pods);
+    // Its ReplicaSet tries again and again.
+    expect(outcome(strict, "together")[0]?.[1]).toBeGreaterThan(5);
+  });
+
+  it("need whole cores, and a kubelet that gives them away", () => {
+    const rules = ["{ name: cores, of: deployment/shop/web, compute: cores }"];
+    const texts = (compiled: ReturnType<typeof load>) =>
+      compiled.problems.list().map(({ message }) => message);
+    expect(texts(load({ rules }, deployment("web", 1, cpu(1))))).toEqual([
+      "no kubelet gives pods cores of their own: expected spec.kubelet.cpuManagerPolicy: static",
+    ]);
+    expect(texts(load({ rules, more: KUBELET("none") }, deployment("web", 1, cpu(0.5))))).toEqual([
+      "deployment/shop/web has a container without whole cores: a part of one is shared",
+    ]);
+  });
+});
+
+describe("runtimes", () => {
+  const KATA = `apiVersion: node.k8s.io/v1
+kind: RuntimeClass
+metadata: { name: kata }
+handler: kata-qemu
+overhead: { podFixed: { cpu: "1" } }
+`;
+
+  it("cost their overhead", () => {
+    const rules = ["{ name: boxed, of: deployment/shop/web, runtimeClass: kata }"];
+    // Eight cores hold four pods of one core and one of overhead.
+    expect(outcome(load({ rules }, KATA, deployment("web", 8, cpu(1))), "boxed")).toEqual([
+      [0, 4],
+      [8, 8],
+    ]);
+  });
+
+  it("name what keeps pods from a Pod Security level", () => {
+    const rule = (level: string) => [`{ name: safe, of: deployment/shop/web, podSecurity: ${level} }`];
+    const messages = (level: string, container: string) =>
+      load({ rules: rule(level) }, deployment("web", 1, container))
+        .problems.list()
+        .map(({ message }) => message);
+    const safe =
+      "securityContext: { allowPrivilegeEscalation: false, runAsNonRoot: true, capabilities: { drop: [ALL] }, seccompProfile: { type: RuntimeDefault } }";
+    expect(messages("baseline", cpu(1))).toEqual([]);
+    expect(messages("restricted", safe)).toEqual([]);
+    expect(messages("restricted", cpu(1))).toEqual([
+      "the pods of deployment/shop/web are not restricted: runAsNonRoot is not true",
+    ]);
+    expect(messages("baseline", "securityContext: { privileged: true }")).toEqual([
+      "the pods of deployment/shop/web are not baseline: a privileged container",
+    ]);
+  });
+
+  it("warn of pods that a namespace's own level refuses", () => {
+    const namespace = `apiVersion: v1
+kind: Namespace
+metadata: { name: shop, labels: { pod-security.kubernetes.io/enforce: restricted } }
+`;
+    const { problems } = load({ rules: [] }, namespace, deployment("web", 1, cpu(1)));
+    expect(problems.list().map(formatProblem)).toEqual([
+      expect.stringContaining("enforces the Pod Security level restricted: runAsNonRoot is not true"),
+    ]);
+  });
+});
+
+describe("who belongs to whom", () => {
+  it("finds the workload of a snapshot's pod, and an end where objects own each other", () => {
+    const owned = (kind: string, name: string, by?: readonly [string, string]) => ({
+      kind,
+      metadata: {
+        ...{ name, namespace: "shop", uid: "", labels: {}, annotations: {} },
+        ownerReferences:
+          by === undefined ? [] : [{ apiVersion: "", kind: by[0], name: by[1], uid: "", controller: true }],
+      },
+    });
+    const objects = [
+      owned("Deployment", "web"),
+      owned("ReplicaSet", "web-1", ["Deployment", "web"]),
+      owned("Pod", "web-1-a", ["ReplicaSet", "web-1"]),
+      owned("ReplicaSet", "snake", ["Deployment", "tail"]),
+      owned("Deployment", "tail", ["ReplicaSet", "snake"]),
+    ] as unknown as readonly KubernetesObject[];
+    const homes = new Homes(objects);
+    expect(objects.slice(0, 3).map((object) => homes.of(object))).toEqual(
+      Array(3).fill("deployment/shop/web"),
+    );
+    expect(objects.slice(3).map((object) => homes.of(object))).toHaveLength(2);
+  });
+});

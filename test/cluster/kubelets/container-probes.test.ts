@@ -1,0 +1,94 @@
+/** What probes make of an application's start, by hand from pkg/kubelet/prober. */
+import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
+import { probeVerdict } from "../../../src/cluster/kubelets/container-probes.js";
+import type { Container, Probe } from "../../../src/kube/api/objects.js";
+
+const DEFAULTS: Probe = {
+  initialDelaySeconds: 0,
+  periodSeconds: 10,
+  timeoutSeconds: 1,
+  successThreshold: 1,
+  failureThreshold: 3,
+};
+
+type Probes = Partial<Record<"readinessProbe" | "livenessProbe" | "startupProbe", Partial<Probe>>>;
+
+function container(probes: Probes): Container {
+  const given = Object.entries(probes).map(([name, probe]) => [name, { ...DEFAULTS, ...probe }]);
+  return {
+    name: "c",
+    image: "i",
+    resources: { requests: {}, limits: {} },
+    ports: [],
+    ...(Object.fromEntries(given) as Partial<Container>),
+  };
+}
+
+/** Admitted at 0, started at 4 s, seen at 4.5 s; the application answers so many seconds after its start. */
+function verdict(containers: readonly Probes[], listening: number): readonly [ready: number, killed: number] {
+  const start = { admittedUs: 0, startedUs: 4 * SECOND, seenUs: 4.5 * SECOND };
+  const { readyUs, killedUs } = probeVerdict(containers.map(container), {
+    ...start,
+    listeningUs: (4 + listening) * SECOND,
+  });
+  return [readyUs / SECOND, killedUs / SECOND];
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+describe("a pod that starts", () => {
+  it.each([
+    ["without probes is Ready as soon as it is seen running, though nobody answers yet", [{}], 30, 4.5],
+    [
+      "is Ready at once where the application answers when it is first asked",
+      [{ readinessProbe: {} }],
+      0.2,
+      4.5,
+    ],
+    ["is Ready at the first tick after the application answers", [{ readinessProbe: {} }], 1, 14.5],
+    [
+      "counts successes at the ticks, two at the first look",
+      [{ readinessProbe: { successThreshold: 3 } }],
+      0,
+      14.5,
+    ],
+    [
+      "counts one success a tick later on",
+      [{ readinessProbe: { periodSeconds: 30, successThreshold: 3 } }],
+      2,
+      94.5,
+    ],
+    [
+      "skips ticks within initialDelaySeconds: the longer of delay and application decides, not their sum",
+      [{ readinessProbe: { initialDelaySeconds: 20, periodSeconds: 5 } }],
+      18,
+      24.5,
+    ],
+    ["is Ready when all of its containers are", [{}, { readinessProbe: { periodSeconds: 7 } }], 2, 11.5],
+    [
+      "is asked for readiness once its startup probe has succeeded, at a tick counted from the pod's admission",
+      [{ startupProbe: { periodSeconds: 3 }, readinessProbe: {} }],
+      3.5,
+      9,
+    ],
+  ] as const)("%s", (_, containers, listening, ready) => {
+    expect(verdict(containers, listening)).toEqual([ready, NEVER]);
+  });
+
+  it("is killed by a liveness probe that fails often enough before the application answers", () => {
+    const hasty = { livenessProbe: { periodSeconds: 5, failureThreshold: 2 } };
+    // Asked at 5 and 10 s of the pod.
+    expect(verdict([hasty], 5.9)).toEqual([4.5, NEVER]);
+    expect(verdict([hasty], 6.1)).toEqual([4.5, 10]);
+    const patient = { livenessProbe: { periodSeconds: 5, failureThreshold: 2, initialDelaySeconds: 20 } };
+    expect(verdict([patient], 20)).toEqual([4.5, NEVER]);
+    expect(verdict([patient], 26.5)).toEqual([4.5, 30]);
+  });
+
+  it("is spared by the liveness probe while its startup probe waits, and killed when that gives up", () => {
+    const slow = { startupProbe: { failureThreshold: 6 }, livenessProbe: { periodSeconds: 1 } };
+    expect(verdict([slow], 55)).toEqual([60, NEVER]);
+    expect(verdict([slow], 57)).toEqual([NEVER, 60]);
+  });
+});

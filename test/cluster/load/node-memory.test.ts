@@ -1,0 +1,71 @@
+/** Who has to go when a node runs short of memory: the kubelet's order, and the kernel's. */
+import { describe, expect, it } from "vitest";
+import {
+  evictionOrder,
+  type MemoryUser,
+  oomScoreAdjustment,
+  oomVictim,
+} from "../../../src/cluster/load/rules/node-memory.js";
+
+const GIB = 2 ** 30;
+
+interface Named extends MemoryUser {
+  readonly name: string;
+}
+
+const user = (name: string, used: number, request: number, more: Partial<MemoryUser> = {}): Named => {
+  const qos = request === 0 ? "BestEffort" : "Burstable";
+  return { name, usedBytes: used * GIB, requestBytes: request * GIB, priority: 0, qos, ...more };
+};
+const names = (users: readonly Named[]): string[] => users.map(({ name }) => name);
+
+describe("the kubelet evicts", () => {
+  it("pods above their requests first, whatever their priority, then those of low priority, then the greatest excess", () => {
+    const users = [
+      user("modest", 1, 2, { priority: -5 }),
+      user("important and greedy", 4, 1, { priority: 1_000 }),
+      user("greedy", 3, 1),
+      user("greedier", 4, 1),
+      user("without requests", 1, 0),
+    ];
+    expect(names(evictionOrder(users))).toEqual([
+      "greedier",
+      "greedy",
+      "without requests",
+      "important and greedy",
+      "modest",
+    ]);
+  });
+
+  it("a big BestEffort pod before a small excess, and never critical pods", () => {
+    const users = [
+      user("dns", 9, 0, { priority: 2_000_000_000 }),
+      user("burstable", 2, 1),
+      user("best effort", 3, 0),
+    ];
+    expect(names(evictionOrder(users))).toEqual(["best effort", "burstable"]);
+  });
+});
+
+describe("the kernel", () => {
+  it.each([
+    ["Guaranteed", 1, 0, -997],
+    ["BestEffort", 0, 0, 1_000],
+    ["Burstable", 1, 0, 900],
+    // A request of next to nothing, and one of all there is, stay between the other classes.
+    ["Burstable", 0.001, 0, 999],
+    ["Burstable", 10, 0, 3],
+    ["Burstable", 1, 2_000_001_000, -997],
+  ] as const)("scores %s pods with a request of %s of 10 GiB and priority %s by %s", (qos, request, priority, score) => {
+    expect(oomScoreAdjustment({ qos, priority, requestBytes: request * GIB }, 10 * GIB)).toBe(score);
+  });
+
+  it("kills by use and class together: who is far above a small request before a larger pod within its own", () => {
+    const guaranteed = user("guaranteed", 5, 5, { qos: "Guaranteed" });
+    const large = user("large", 3, 3);
+    const greedy = user("greedy", 2, 1);
+    expect(oomVictim([guaranteed, large, greedy], 10 * GIB)?.name).toBe("greedy");
+    expect(oomVictim([guaranteed, large], 10 * GIB)?.name).toBe("large");
+    expect(oomVictim([], GIB)).toBeUndefined();
+  });
+});

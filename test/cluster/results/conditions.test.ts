@@ -1,0 +1,306 @@
+/** What was not as it should be, and why: each kind by a small scenario whose cause is known. */
+import { describe, expect, it } from "vitest";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { studyOf } from "../scenarios.js";
+
+interface Parts {
+  readonly centres?: string;
+  readonly controlPlane?: string;
+  readonly pod?: string;
+  /** More fields of its container. */
+  readonly container?: string;
+  readonly replicas?: number;
+  readonly more?: string;
+  /** More objects, as items of the list. */
+  readonly objects?: readonly string[];
+  readonly warmUp?: string;
+  /** Requests a second. */
+  readonly rate?: number;
+  readonly seed?: string;
+}
+
+const NODES = 'allocatable: { cpu: "4", memory: 8Gi }';
+
+function conditions({
+  centres = `{ name: a, nodePools: [{ name: w, count: 5, ${NODES} }] }`,
+  controlPlane = "",
+  pod = "",
+  container = "",
+  replicas = 5,
+  more = "",
+  objects = [],
+  warmUp = "1m",
+  rate = 10,
+  seed = "conditions",
+}: Parts): readonly ConditionRow[] {
+  const { model, policies } = studyOf(`
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: conditions }
+spec:
+  seed: "${seed}"
+  warmUp: ${warmUp}
+  horizon: 15m
+  topology: { sites: [{ name: m, centres: [${centres}] }] }
+${controlPlane}
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: web }
+        spec:
+          replicas: ${replicas}
+          selector: { matchLabels: { app: web } }
+          template:
+            metadata: { labels: { app: web } }
+            spec:
+              topologySpreadConstraints:
+                - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: web } } }
+              ${pod}
+              containers: [{ name: c, image: c, resources: { requests: { cpu: 500m } }${container} }]
+      - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
+${objects.map((object) => `      - ${object}`).join("\n")}
+    traffic: [{ service: default/web, from: { m: ${rate}/s } }]
+${more}`);
+  const [policy] = policies;
+  if (policy === undefined) throw new Error("a study has a policy");
+  return simulate(model, policy, 0).conditions ?? [];
+}
+
+describe("conditions", () => {
+  it("are none where all is well", () => {
+    expect(conditions({})).toEqual([]);
+  });
+
+  it("tell of a drain how long it took, or which budget holds it up", () => {
+    const drain = "  failures: [{ kind: drain, scope: { node: a-w-0 }, at: 5m }]";
+    expect(conditions({ more: drain })).toEqual([
+      expect.objectContaining({ of: "node/a-w-0", condition: "drain", cause: null, fromUs: 300 * SECOND }),
+    ]);
+    const objects = [
+      "{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { maxUnavailable: 0, selector: { matchLabels: { app: web } } } }",
+    ];
+    expect(conditions({ more: drain, objects })).toMatchObject([
+      { of: "node/a-w-0", condition: "drain", cause: "budget", amount: 1, untilUs: null },
+    ]);
+  });
+
+  it("follow a workload to the node where it runs, and say nothing is lost that a drain leaves alone", () => {
+    const more = "  failures: [{ kind: drain, scope: { nodeOf: deployment/web }, at: 5m }]";
+    const objects = [
+      "{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { minAvailable: 1, selector: { matchLabels: { app: web } } } }",
+    ];
+    const rows = conditions({ replicas: 1, more, objects });
+    expect(rows).toMatchObject([{ condition: "drain", cause: "budget", amount: 1, untilUs: null }]);
+  });
+
+  it("name the pod elsewhere that a drain would wait for, where it finds a node without pods", () => {
+    const objects = [
+      "{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { minAvailable: 1, selector: { matchLabels: { app: web } } } }",
+    ];
+    const drained = (more: string) =>
+      conditions({ replicas: 1, more: `  failures: [${more}]`, objects }).filter(
+        ({ condition }) => condition === "drain",
+      );
+    const rows = [0, 1].flatMap((node) => drained(`{ kind: drain, scope: { node: a-w-${node} }, at: 5m }`));
+    const [empty] = rows.filter(({ untilUs }) => untilUs !== null);
+    expect(empty).toMatchObject({
+      cause: "budget",
+      amount: 1,
+      detail: expect.stringMatching(/^default\/web-/),
+    });
+  });
+
+  it("say that no node is Ready where all kubelets lose the API, and that their pods are healthy", () => {
+    const rows = conditions({
+      more: "  failures: [{ name: balancer, kind: loseApi, scope: { centre: a }, at: 3m, for: 10m }]",
+    });
+    expect(rows).toMatchObject([
+      { of: "nodes", condition: "notReady", cause: "allUnheard", amount: 5, detail: "balancer" },
+    ]);
+  });
+
+  it("count the requests that go to pods which ended before the proxies knew, and none with a preStop sleep", () => {
+    const rollout = "    rollouts: [{ at: 3m, deployment: default/web, change: template }]";
+    const early = (container: string) =>
+      conditions({ more: rollout, container, rate: 100, seed: "c2" }).filter(
+        ({ condition }) => condition === "stoppedEarly",
+      );
+    const [row] = early("");
+    expect(row).toMatchObject({ of: "deployment/default/web", unit: "requests" });
+    expect(row?.amount).toBeLessThan(5 * 2 * 100);
+    expect(early(", lifecycle: { preStop: { sleep: { seconds: 8 } } }")).toEqual([]);
+  });
+
+  it("do not blame pods that were told to go for requests that a cut line loses", () => {
+    const rows = conditions({
+      centres: `{ name: a, nodePools: [{ name: w, count: 3, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 2, ${NODES} }] }`,
+      rate: 100,
+      more: `    rollouts: [{ at: 4m, deployment: default/web, change: { replicas: 1 } }]
+  failures: [{ kind: cut, scope: { between: [a, b] }, at: 3m, for: 5m }]`,
+    });
+    const lost = rows.filter(({ condition }) => condition === "stoppedEarly").map(({ amount }) => amount);
+    expect(Math.max(0, ...lost)).toBeLessThan(5 * 2 * 100);
+  });
+
+  it("tell how long a StatefulSet waited for its node, once that is back", () => {
+    const statefulSet =
+      "{ apiVersion: apps/v1, kind: StatefulSet, metadata: { name: db }, spec: { replicas: 1, serviceName: db, selector: { matchLabels: { app: db } }, template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: c, image: c }] } } } }";
+    const rows = conditions({
+      objects: [statefulSet],
+      more: "  failures: [{ kind: power, scope: { nodeOf: statefulset/db }, at: 2m, for: 9m }]",
+    });
+    const [wait] = rows.filter(({ condition }) => condition === "notReplaced");
+    expect(wait).toMatchObject({ of: "statefulset/default/db", cause: "waitsForNode", amount: 1 });
+    expect(wait?.untilUs).toBeGreaterThan(11 * 60 * SECOND);
+  });
+
+  it("name the volume that a pod waits for while a dead node has it", () => {
+    const preference =
+      "{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [a-w-0] }] }";
+    const affinity = `{ nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: ${preference} }] } }`;
+    const rows = conditions({
+      replicas: 1,
+      pod: `volumes: [{ name: d, persistentVolumeClaim: { claimName: data } }]\n              affinity: ${affinity}`,
+      objects: [
+        "{ apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: { name: block }, provisioner: ebs.csi.aws.com, volumeBindingMode: WaitForFirstConsumer }",
+        "{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], storageClassName: block, resources: { requests: { storage: 1Gi } } } }",
+      ],
+      more: "  failures: [{ kind: power, scope: { node: a-w-0 }, at: 90s }]",
+    });
+    const [held] = rows.filter(({ condition }) => condition === "volume");
+    expect(held).toMatchObject({
+      ...{ of: "deployment/default/web", cause: "silentNode", amount: 1, detail: "default/data on a-w-0" },
+    });
+    expect(((held?.untilUs ?? 0) - (held?.fromUs ?? 0)) / SECOND).toBeCloseTo(362, -1);
+  });
+
+  it("name the lost quorum of etcd, from the fault to the end", () => {
+    const rows = conditions({
+      centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 2, ${NODES} }] }`,
+      controlPlane: "  controlPlane: { etcd: { members: { a: 2, b: 1 } } }",
+      more: "  failures: [{ kind: power, scope: { centre: a }, at: 3m }]",
+    });
+    expect(rows[0]).toMatchObject({
+      ...{ of: "etcd", condition: "noLeader", cause: "quorumLost", fromUs: 180 * SECOND, untilUs: null },
+      detail: "2 of 3 members are down (a)",
+    });
+    expect(rows.find(({ condition }) => condition === "notReplaced")?.cause).toBe("noControllers");
+    expect(rows.find(({ condition }) => condition === "unanswered")?.amount).toBeGreaterThan(0.2);
+  });
+
+  it("say that evictions are held back where most of a small zone is lost", () => {
+    const failures = [0, 1, 2, 3].map((node) => `{ kind: power, scope: { node: a-w-${node} }, at: 3m }`);
+    const rows = conditions({
+      centres: `{ name: a, nodePools: [{ name: w, count: 5, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 5, ${NODES} }] }`,
+      controlPlane: "  controlPlane: { etcd: { members: { b: 3 } } }",
+      replicas: 10,
+      more: `  failures: [${failures.join(", ")}]`,
+    });
+    expect(rows).toMatchObject([
+      { condition: "notReplaced", cause: "evictionsHeldBack", detail: "4 of 5 nodes of a are not Ready" },
+    ]);
+    // At most one node is tainted before the zone's state is known.
+    expect(rows[0]?.amount).toBeGreaterThanOrEqual(3);
+  });
+
+  it("count healthy nodes that the control plane lost sight of, and not those that a failure struck", () => {
+    const rows = conditions({
+      centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 3, ${NODES} }] }`,
+      controlPlane: "  controlPlane: { etcd: { members: { a: 3 } }, apiServers: { a: 1 } }",
+      more: "  failures: [{ name: wire, kind: cut, scope: { between: [a, b] }, at: 3m, for: 3m }, { kind: power, scope: { node: a-w-1 }, at: 8m, for: 2m }]",
+    });
+    expect(rows.filter(({ condition }) => condition === "notReady")).toMatchObject([
+      { of: "nodes", cause: "unheard", amount: 3, unit: "nodes", detail: "wire" },
+    ]);
+  });
+
+  it("tell of kubelets that hang on a dead API server behind a slow load balancer", () => {
+    const rows = conditions({
+      centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 3, ${NODES} }] }`,
+      controlPlane:
+        "  controlPlane: { etcd: { members: { a: 3 } }, apiServers: { a: 1, b: 1 }, apiServer: { failover: 5m } }",
+      more: "  failures: [{ name: host, kind: crash, scope: { apiServer: kube-apiserver-b-0 }, at: 3m }]",
+    });
+    const [unheard] = rows.filter(({ condition }) => condition === "notReady");
+    expect(unheard).toMatchObject({ cause: "unheard", amount: 3, detail: "host" });
+    expect(((unheard?.untilUs ?? 0) - (unheard?.fromUs ?? 0)) / SECOND).toBeGreaterThan(200);
+  });
+
+  it("keep the scheduler's words for pods that never got a node", () => {
+    const rows = conditions({ pod: 'nodeSelector: { disk: "none" }' });
+    expect(rows).toMatchObject([
+      { of: "deployment/default/web", condition: "unscheduled", cause: "message", amount: 5 },
+      { of: "service/default/web", condition: "unanswered", amount: 1, fromUs: 0 },
+    ]);
+    expect(rows[0]?.detail).toContain("0/5 nodes are available");
+  });
+
+  it("tell a cold start from an outage", () => {
+    const [row] = conditions({ warmUp: "0s" });
+    expect(row).toMatchObject({ of: "service/default/web", condition: "notStarted", fromUs: 0 });
+    expect(row?.untilUs).toBeGreaterThan(SECOND);
+  });
+
+  /** Pods of `app`, and the Service that leads to them. */
+  const app = (name: string, namespace = "default", pod = "") => [
+    `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name}, namespace: ${namespace} }, spec: { replicas: 1, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { ${pod} containers: [{ name: c, image: c }] } } } }`,
+    `{ apiVersion: v1, kind: Service, metadata: { name: ${name}, namespace: ${namespace} }, spec: { selector: { app: ${name} }, ports: [{ port: 80 }] } }`,
+  ];
+
+  it("name the Service that was made after its callers, and not one that they do not need", () => {
+    const calls = (by: string) =>
+      conditions({
+        objects: [...app("back"), ...app("other")],
+        more: `    calls: [{ from: deployment/default/web, to: back, by: ${by} }]
+    rollouts: [{ at: 3m, service: back, change: create }, { at: 4m, service: other, change: create }, { at: 6m, deployment: web, change: template }]`,
+      }).filter(({ condition }) => condition === "notStarted");
+    const [byName] = calls("address");
+    expect(byName).toMatchObject({ of: "service/default/web", untilUs: 180 * SECOND });
+    expect(byName?.detail).toBe("default/back at 3m");
+    // Their containers know the address only once they are started anew.
+    const [byVariable] = calls("environment");
+    expect(byVariable?.detail).toBe("default/back at 3m by environment");
+    expect(byVariable?.untilUs).toBeGreaterThan(360 * SECOND);
+  });
+
+  it("count the nodes for which the pods' addresses have no range left", () => {
+    const more = "  network: { addresses: { pods: 10.244.0.0/23 } }";
+    expect(conditions({ more }).filter(({ condition }) => condition === "noRange")).toMatchObject([
+      { of: "nodes", amount: 3, unit: "nodes", untilUs: null, detail: "2" },
+    ]);
+  });
+
+  it("tell for how long no pod of the cluster's DNS answered", () => {
+    const rows = conditions({
+      objects: [...app("kube-dns", "kube-system", "nodeName: a-w-1,"), ...app("back")],
+      more: `    calls: [{ from: deployment/default/web, to: back }]
+  failures: [{ kind: power, scope: { node: a-w-1 }, at: 3m, for: 5m }]`,
+    }).filter(({ condition }) => condition === "noNames");
+    expect(rows).toMatchObject([{ of: "service/kube-system/kube-dns", fromUs: 180 * SECOND, amount: 1 }]);
+    expect(rows[0]?.untilUs).toBeGreaterThan(300 * SECOND);
+  });
+
+  it("say of a new version without a readiness probe that its pods got requests before they answered", () => {
+    const rollout = "    rollouts: [{ at: 3m, deployment: default/web, change: template }]";
+    const unprobed = (rows: readonly ConditionRow[]) =>
+      rows.filter(({ condition }) => condition === "unprobed");
+    expect(unprobed(conditions({ more: rollout }))).toMatchObject([
+      { of: "deployment/default/web", amount: 5, unit: "pods", fromUs: 180 * SECOND },
+    ]);
+    expect(unprobed(conditions({}))).toEqual([]);
+  });
+
+  it("see a roll-out that a dead node keeps from ending", () => {
+    const rows = conditions({
+      more: "  failures: [{ kind: power, scope: { node: a-w-1 }, at: 3m }]",
+      pod: "tolerations: [{ operator: Exists }]",
+      warmUp: "1m",
+    });
+    expect(rows.filter(({ condition }) => condition === "notReplaced")).toMatchObject([
+      { cause: "tolerated" },
+    ]);
+  });
+});

@@ -1,0 +1,79 @@
+/** What a failure costs in acknowledged writes: exact, since writes are a constant rate. */
+import { describe, expect, it } from "vitest";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { studyOf } from "../scenarios.js";
+
+const NODES = 'nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }]';
+
+/** Data of a database in `a` with a copy in `b`, 100 writes a second, over 20 minutes. */
+function run(copies: string, failures: readonly string[], members = "{ a: 1, b: 1, c: 1 }") {
+  const study = studyOf(`
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: data }
+spec:
+  horizon: 20m
+  topology: { sites: [{ name: m, centres: [{ name: a, ${NODES} }, { name: b, ${NODES} }, { name: c }] }] }
+  controlPlane: { etcd: { members: ${members} } }
+  workload:
+    objects:
+      - { apiVersion: apps/v1, kind: StatefulSet, metadata: { name: db }, spec: { replicas: 1, serviceName: db, selector: { matchLabels: { app: db } }, template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: c, image: c }] } } } }
+  data:
+    - { of: etcd, writes: 10/s }
+    - { of: statefulset/db, copies: { from: a, to: b, ${copies} }, writes: 100/s }
+  failures: [${failures.join(", ")}]`);
+  const [policy] = study.policies;
+  if (policy === undefined) throw new Error("a study has a policy");
+  const { metrics, conditions = [] } = simulate(study.model, policy, 0);
+  const of = (metric: string, thing = "statefulset/default/db") => {
+    const found = metrics.find((one) => one.metric === metric && one.of === thing);
+    return found?.censored === true ? `> ${found.value}` : found?.value;
+  };
+  return { of, losses: conditions.filter(({ condition }) => condition === "dataLost") };
+}
+
+const CUT = "{ kind: cut, scope: { between: [a, b] }, at: 5m, for: 1m }";
+const LOST = "{ kind: power, scope: { centre: a }, at: 330s }";
+
+describe("data with a copy", () => {
+  it("lacks what an asynchronous copy is behind, and what came while the line was cut", () => {
+    const alone = run("mode: async, lag: 2s", [LOST]);
+    expect([alone.of("rpo"), alone.of("writesLost"), alone.of("writesStopped")]).toEqual([2, 200, 870]);
+    expect(run("mode: async, lag: 2s", [CUT, LOST]).of("rpo")).toBe(32);
+  });
+
+  it("lacks nothing with a synchronous copy, whose loss stops the writes", () => {
+    const cut = run("mode: sync", [CUT]);
+    expect([cut.of("rpo"), cut.losses.length]).toEqual([0, 0]);
+    // The line carries again at TCP's next retransmission.
+    expect(cut.of("writesStopped")).toBeGreaterThanOrEqual(60);
+    expect(run("mode: sync", [CUT, LOST]).of("writesLost")).toBe(0);
+  });
+
+  it("goes on alone after the time limit of a semi-synchronous copy", () => {
+    const both = run("mode: semiSync, timeout: 10s", [CUT, LOST]);
+    expect([both.of("rpo"), both.of("writesStopped")]).toEqual([20, 880]);
+    expect(run("mode: semiSync", [LOST]).of("rpo")).toBe(0);
+  });
+
+  it("is gone where no copy is left, and back with its centre", () => {
+    const { of, losses } = run("mode: async", [
+      "{ kind: power, scope: { all: [{ centre: a }, { centre: b }] }, at: 10m, for: 5m }",
+    ]);
+    expect(of("rpo")).toBe("> 600");
+    expect(losses.find(({ of: whose }) => whose !== "etcd")).toMatchObject({
+      cause: "noCopy",
+      untilUs: 900e6,
+    });
+  });
+});
+
+describe("etcd's data", () => {
+  it("lacks nothing while a majority runs; else what is one line behind at the survivors, or all", () => {
+    expect(run("mode: async", [LOST]).of("rpo", "etcd")).toBe(0);
+    const majority = run("mode: async", [LOST], "{ a: 2, b: 1 }").of("rpo", "etcd");
+    expect(majority).toBeGreaterThan(0.0001);
+    expect(majority).toBeLessThan(0.01);
+    expect(run("mode: async", [LOST], "{ a: 3 }").of("rpo", "etcd")).toBe("> 330");
+  });
+});

@@ -1,0 +1,130 @@
+/** Where the time of a recovery went: two ledgers, each adding up, whatever fails. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import type { LedgerSpan } from "../../../src/base/metrics/ledgers.js";
+import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { studyOf, threeCentresStudy } from "../scenarios.js";
+
+function run({ model, policies }: ReturnType<typeof studyOf>, replication = 0): Replication {
+  const [policy] = policies;
+  if (policy === undefined) throw new Error("a study has a policy");
+  return simulate(model, policy, replication);
+}
+
+/** The end of spans that follow each other without a gap from 0 on. */
+function endOf(spans: readonly LedgerSpan[]): number {
+  let at = 0;
+  for (const { fromUs, toUs } of spans) {
+    expect(fromUs).toBe(at);
+    expect(toUs).toBeGreaterThan(at);
+    at = toUs;
+  }
+  return at;
+}
+
+const seconds = (spans: readonly LedgerSpan[] = []) =>
+  Object.fromEntries(spans.map(({ stage, fromUs, toUs }) => [stage, Math.round((toUs - fromUs) / SECOND)]));
+
+describe("both ledgers", () => {
+  it("add up exactly to the RTO and to full replicas, over random failures", () => {
+    const scope = fc.constantFrom(
+      ...["{ node: production-web-0 }", "{ node: remote-dr-web-1 }", "{ centre: production }"],
+      ...["{ centre: local-dr }", "{ site: metro }", "{ rack: production-r1 }"],
+    );
+    const span = fc.constantFrom("", ", for: 5s", ", for: 50s", ", for: 4m");
+    const failure = fc.oneof(
+      fc.tuple(fc.constantFrom("power", "isolate"), scope, fc.integer({ min: 61, max: 420 }), span),
+      fc.tuple(
+        fc.constant("cut"),
+        fc.constant("{ between: [production, remote-dr] }"),
+        fc.integer({ min: 61, max: 420 }),
+        span,
+      ),
+    );
+    let recovered = 0;
+    let restored = 0;
+    fc.assert(
+      fc.property(fc.array(failure, { minLength: 1, maxLength: 3 }), (failures) => {
+        const lines = failures.map(
+          ([kind, where, at, until], index) =>
+            `    - { name: f${index}, kind: ${kind}, scope: ${where}, at: ${at}s${until} }`,
+        );
+        const options = { nodes: 2, replicas: 6, tolerationSeconds: 20, horizon: "9m" };
+        for (const row of run(threeCentresStudy(lines.join("\n"), options)).failures) {
+          expect(endOf(row.users ?? [])).toBe(row.rtoUs ?? 0);
+          expect(endOf(row.capacity?.spans ?? [])).toBe(row.capacity?.fullUs ?? 0);
+          expect(row.capacity?.fullUs === null).toBe((row.capacity?.missingPods ?? 0) > 0);
+          if ((row.rtoUs ?? 0) > 0) recovered++;
+          if ((row.capacity?.fullUs ?? 0) > 0) restored++;
+        }
+      }),
+      { numRuns: 12, seed: 10 },
+    );
+    expect(Math.min(recovered, restored)).toBeGreaterThan(4);
+  });
+});
+
+/** Three nodes; a StatefulSet and a Deployment, each with users, have a pod on each. */
+function oneNodeLost(repaired: string): string {
+  const workload = (kind: string, name: string): string => `
+      - apiVersion: apps/v1
+        kind: ${kind}
+        metadata: { name: ${name} }
+        spec:
+          replicas: 3
+          selector: { matchLabels: { app: ${name} } }
+          template:
+            metadata: { labels: { app: ${name} } }
+            spec:
+              topologySpreadConstraints:
+                - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: ${name} } } }
+              containers: [{ name: c, image: c, resources: { requests: { cpu: 500m } } }]
+      - { apiVersion: v1, kind: Service, metadata: { name: ${name} }, spec: { selector: { app: ${name} }, ports: [{ port: 80 }] } }`;
+  return `
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: one-node }
+spec:
+  seed: "ledgers"
+  warmUp: 1m
+  horizon: 20m
+  topology: { sites: [{ name: m, centres: [{ name: hall, nodePools: [{ name: w, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }] }] }
+  workload:
+    objects:${workload("StatefulSet", "queue")}${workload("Deployment", "site")}
+    traffic: [{ service: default/queue, from: { hall: 10/s } }, { service: default/site, from: { hall: 10/s } }]
+  failures: [{ name: plug, kind: power, scope: { node: hall-w-1 }, at: 3m${repaired} }]
+`;
+}
+
+describe("users and capacity after the loss of a node", () => {
+  const rowsOf = (replication: Replication) =>
+    Object.fromEntries(replication.failures.map((row): [string, FailureRow] => [row.workload, row]));
+
+  it("part ways: users wait for the grace period, a Deployment's pod for its toleration, a StatefulSet's for its node", () => {
+    const replication = run(studyOf(oneNodeLost("")));
+    const { "deployment/default/site": site, "statefulset/default/queue": queue } = rowsOf(replication);
+    // 50 s of grace since the last renewal, at most 10 s before the fault; 300 s of toleration (MODEL.md, sections 5 and 6).
+    expect(seconds(site?.users).noticed).toBeGreaterThanOrEqual(40);
+    expect(seconds(site?.users).noticed).toBeLessThanOrEqual(56);
+    expect(seconds(site?.capacity?.spans).decided).toBe(300);
+    expect(queue?.rtoUs).toBeLessThan(60 * SECOND);
+    expect(queue?.capacity).toMatchObject({ lostPods: 1, missingPods: 1, fullUs: null, spans: [] });
+    expect(replication.conditions).toMatchObject([
+      {
+        ...{ of: "statefulset/default/queue", condition: "notReplaced", cause: "waitsForNode" },
+        ...{ amount: 1, untilUs: null, detail: "hall-w-1" },
+      },
+    ]);
+  });
+
+  it("count the repair where only that brought the pod back", () => {
+    const { "statefulset/default/queue": queue } = rowsOf(run(studyOf(oneNodeLost(", for: 10m"))));
+    const spans = queue?.capacity?.spans ?? [];
+    expect(spans.map(({ stage }) => stage)).toEqual([
+      ...["noticed", "decided", "repaired", "created", "scheduled", "started", "ready", "endpointsIn"],
+    ]);
+    expect(spans.find(({ stage }) => stage === "repaired")?.toUs).toBe(600 * SECOND);
+  });
+});

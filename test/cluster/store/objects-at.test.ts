@@ -1,0 +1,88 @@
+/** A moment of a run as a snapshot: what `explain` says of it is what the run's own scheduler found. */
+import { describe, expect, it } from "vitest";
+import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
+import { Explainer } from "../../../src/analysis/snapshot/explain.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { objectsAt } from "../../../src/cluster/store/objects-at.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+
+/** Two of five nodes are lost, and the others are too small for all pods; a claim finds no volume. */
+const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: full }
+spec:
+  horizon: 12m
+  topology:
+    sites:
+      - name: here
+        centres:
+          - { name: a, nodePools: [{ name: web, count: 2, allocatable: { cpu: "2", memory: 8Gi } }] }
+          - { name: b, nodePools: [{ name: web, count: 2, allocatable: { cpu: "2", memory: 8Gi } }] }
+          - { name: c, nodePools: [{ name: web, count: 1, allocatable: { cpu: "2", memory: 8Gi } }] }
+  failures: [{ name: lost, kind: power, scope: { centre: a }, at: 3m }]
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: web }
+        spec:
+          replicas: 8
+          selector: { matchLabels: { app: web } }
+          template:
+            metadata: { labels: { app: web } }
+            spec: { containers: [{ name: web, image: web, resources: { requests: { cpu: "1" } } }] }
+      - apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: { name: db }
+        spec:
+          replicas: 1
+          serviceName: db
+          selector: { matchLabels: { app: db } }
+          template:
+            metadata: { labels: { app: db } }
+            spec: { containers: [{ name: db, image: db, volumeMounts: [{ name: data, mountPath: /data }] }] }
+          volumeClaimTemplates: [{ metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], storageClassName: none, resources: { requests: { storage: 1Gi } } } }]
+      - { apiVersion: apps/v1, kind: DaemonSet, metadata: { name: agent }, spec: { selector: { matchLabels: { app: agent } }, template: { metadata: { labels: { app: agent } }, spec: { containers: [{ name: agent, image: agent }] } } } }
+`;
+
+describe("a moment of a run", () => {
+  const from = withTexts(NO_FILES, "", [{ path: "s.yaml", text: SCENARIO }]);
+  const { study, problems } = loadScenario("s.yaml", from);
+  const [policy] = study?.policies ?? [];
+  if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
+  const { profiles } = policy;
+  const run = simulate(study.model, policy, 0);
+
+  it("has every pod where the run's table has it", () => {
+    for (const atUs of [60e6, 200e6, 700e6]) {
+      const objects = objectsAt(study.model, policy, 0, atUs);
+      const pods = objects.flatMap((object) =>
+        object.kind === "Pod"
+          ? [`${object.metadata.namespace}/${object.metadata.name} ${object.spec.nodeName ?? ""}`]
+          : [],
+      );
+      const rows = run.pods.filter(
+        ({ createdUs, endedUs }) => createdUs <= atUs && (endedUs ?? Infinity) > atUs,
+      );
+      const isBound = (scheduledUs: number | null): boolean => scheduledUs !== null && scheduledUs <= atUs;
+      expect(pods.sort()).toEqual(
+        rows.map(({ pod, node, scheduledUs }) => `${pod} ${isBound(scheduledUs) ? node : ""}`).sort(),
+      );
+    }
+  });
+
+  it("gives the scheduler's own complaint about each pod that waits", () => {
+    const objects = objectsAt(study.model, policy, 0, study.model.horizonUs);
+    const explained = new Explainer(
+      PlacementCluster.of(objects, { profiles, volumes: true }),
+    ).explainPending();
+    const told = explained.flatMap(({ pods, message }) => pods.map((pod) => [pod, message]));
+    const waiting = run.pods.filter(({ scheduledUs, endedUs }) => scheduledUs === null && endedUs === null);
+    expect(waiting.map(({ pod }) => pod)).toContain("default/db-0");
+    expect(waiting.length).toBeGreaterThan(2);
+    expect(Object.fromEntries(told)).toEqual(
+      Object.fromEntries(waiting.map(({ pod, message }) => [pod, message])),
+    );
+  });
+});

@@ -1,0 +1,62 @@
+/** What is counted by each change of a pod, beside a walk over all pods, in a cluster to which things happen. */
+import { describe, expect, it } from "vitest";
+import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.js";
+import { isActive, isTerminating } from "../../../src/cluster/controllers/pods.js";
+import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
+import type { ClusterStore } from "../../../src/cluster/store/store.js";
+import { isTerminal } from "../../../src/kube/api/pods.js";
+import { clusterOf, threeCentresStudy } from "../scenarios.js";
+
+const FAILURES = `
+    - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 8m } }, for: 2m }
+`;
+
+function endpointsByWalk(store: ClusterStore, service: number): { ready: number[]; all: string } {
+  const pods = [...store.livePods].filter(
+    (pod) => pod.services.includes(service) && pod.node >= 0 && !isTerminal(pod) && pod.phase !== "Pending",
+  );
+  const ready = pods.filter((pod) => pod.ready && !isTerminating(pod)).map(({ id }) => id);
+  const all = pods.map((pod) => `${pod.id} ${pod.ready} ${isTerminating(pod)}`).join();
+  return { ready, all };
+}
+
+describe("indexes over pods", () => {
+  it("say at every moment what a walk over all pods finds", () => {
+    const { cluster } = clusterOf(
+      threeCentresStudy(FAILURES, { nodes: 3, replicas: 7, tolerationSeconds: 5 }),
+      0,
+      false,
+    );
+    const { store } = cluster;
+    const endpoints = new EndpointIndex(store);
+    const counts = new ReplicaCounts(store);
+    const fingerprints = new Map<string, string>();
+    let revision = 0;
+    cluster.sim.observe(() => {
+      if (store.revision === revision) return;
+      revision = store.revision;
+      const { ready, all } = endpointsByWalk(store, 0);
+      expect(endpoints.ready(0)).toEqual(ready);
+      // Terminating pods are one kind of endpoint, whether Ready or not.
+      const known = all.replaceAll("true true", "false true");
+      expect(fingerprints.get(known) ?? endpoints.fingerprint(0)).toBe(endpoints.fingerprint(0));
+      fingerprints.set(known, endpoints.fingerprint(0));
+      for (const replicaSet of store.replicaSets) {
+        const active = [...replicaSet.pods].filter(isActive);
+        const readyReplicas = active.filter((pod) => pod.ready).length;
+        expect(counts.settledStatus(replicaSet, cluster.sim.now, true)).toMatchObject({
+          replicas: active.length,
+          readyReplicas,
+        });
+        const settled = counts.settledStatus(replicaSet, cluster.sim.now);
+        if (active.length !== replicaSet.replicas) expect(settled).toBeUndefined();
+        else expect(settled).toMatchObject({ replicas: active.length, readyReplicas });
+      }
+    });
+    cluster.sim.run(600_000_000);
+    expect(store.pods.length, "pods were replaced").toBeGreaterThan(12);
+    expect(new Set(fingerprints.values()).size, "other endpoints, another fingerprint").toBe(
+      fingerprints.size,
+    );
+  });
+});

@@ -1,0 +1,73 @@
+/** The network's part of an answer's time, reckoned by hand for lines of constant length. */
+import { describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import type { CallModel } from "../../../src/cluster/discovery/rules/model.js";
+import type { TrafficModel } from "../../../src/cluster/model.js";
+import { Latency } from "../../../src/cluster/traffic/latency.js";
+import { Proxies } from "../../../src/cluster/traffic/proxies.js";
+import { Traffic } from "../../../src/cluster/traffic/traffic.js";
+import { deployment, Harness, service } from "../workload-harness.js";
+
+/** There and back within a centre (2 × 100 µs), and to the other site (2 × 15 ms), each with 10 µs of hops and 5 of rules. */
+const NEAR_US = 200 + 10 + 5;
+const FAR_US = 30_000 + 10 + 5;
+
+function latencies(more: Partial<TrafficModel>, calls: readonly CallModel[] = []) {
+  const harness = new Harness({
+    objects: [service("web"), deployment("web", 1), service("back"), deployment("back", 1)],
+    // All pods stand at remote.
+    ...{ nodes: [1, 1, 1], nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }) },
+    traffic: [{ namespace: "shop", service: "web", ratePerSecond: [3, 0, 1], ...more }],
+    ...(calls.length === 0
+      ? {}
+      : {
+          discovery: {
+            calls,
+            later: [],
+            denied: [],
+            usersFrom: "",
+            dns: { nodeLocal: false, cacheUs: 0, lookups: 1 },
+          },
+        }),
+  });
+  const proxies = new Proxies(harness);
+  const traffic = new Traffic(harness, harness, proxies);
+  const latency = new Latency(harness, traffic);
+  harness.start([proxies.handlers, traffic.handlers]);
+  proxies.start();
+  traffic.start();
+  latency.start();
+  harness.runFor(MINUTE);
+  return Object.fromEntries(
+    latency
+      .metrics()
+      .map(({ metric, of, value }) => [`${metric} ${of.split("/")[3] ?? "all"}`, value * SECOND]),
+  );
+}
+
+describe("latency", () => {
+  it("is two round trips on a new connection and one on an open one, from each centre its own", () => {
+    const opened = latencies({});
+    expect(opened["latencyP50 production"]).toBeCloseTo(2 * FAR_US, 0);
+    expect(opened["latencyP99 remote"]).toBeCloseTo(2 * NEAR_US, 0);
+    // Three of four users are far away.
+    expect(opened["latencyP50 all"]).toBeCloseTo(2 * FAR_US, 0);
+    expect(latencies({ kept: 1 })["latencyP50 production"]).toBeCloseTo(FAR_US, 0);
+  });
+
+  it("has the calls that a pod makes before it answers, in as many requests as need them", () => {
+    const call: CallModel = {
+      ...{
+        from: "deployment/shop/web",
+        namespace: "shop",
+        service: "back",
+        share: 0.3,
+        by: "address",
+        retries: 0,
+      },
+    };
+    const found = latencies({ kept: 1 }, [call]);
+    expect(found["latencyP50 remote"]).toBeCloseTo(NEAR_US, 0);
+    expect(found["latencyP99 remote"]).toBeCloseTo(NEAR_US + 2 * NEAR_US, 0);
+  });
+});

@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest";
+import { readCsv } from "../../src/kube/read/csv.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+
+function read(text: string): { rows: unknown[][]; told: string[] } {
+  const problems = new Problems();
+  const rows = readCsv(text, "t.csv", ["name", "cpu"], problems).map((row) => [
+    row.text("name"),
+    row.count("cpu"),
+    row.optionalCount("end"),
+  ]);
+  return { rows, told: problems.list().map(formatProblem) };
+}
+
+const ROWS = [
+  ["a", 32_000, 7],
+  ["b", 500, undefined],
+];
+
+describe("A table reads the same", () => {
+  it.each([
+    ["as it is", "name,cpu,end\na,32000,7\nb,500,\n"],
+    ["from a German spreadsheet", "\uFEFFname;cpu;end\r\na;32000;7,0\r\nb;500;\r\n"],
+    ["with tabs", "name\tcpu\tend\na\t32000\t7\nb\t500\t\n"],
+    ["with every cell in quotes", '"name","cpu","end"\n"a","32000","7"\n"b","500",""\n'],
+    ["with thousands apart", 'name,cpu,end\na,"32,000",7\nb,500,\n'],
+    ["with thousands apart by spaces or apostrophes", "name;cpu;end\na;32 000;7\nb;500;\n"],
+    ["from a data frame with its index", ",name,cpu,end\n0,a,32000,7.0\n1,b,500,\n"],
+    ["from a data frame that names what is missing", "name,cpu,end\na,32000.0,7.0\nb,500.0,NaN\n"],
+    ["from R", '"name","cpu","end"\n"a",3.2e+04,7\n"b",500,NA\n'],
+    ["with spaces around the cells", "name , cpu, end\n a, 32000, 7\nb , 500, \n"],
+    ["below a title, with emptied rows", "Pods of May,,\n,,\nname,cpu,end\na,32000,7\n,,\nb,500,\n,,\n"],
+    ["with empty columns behind", "name,cpu,end,,\na,32000,7,,\nb,500,,,\n"],
+    ["with names in another case and order", "End,CPU,Name\n7,32000,a\n,500,b\n"],
+    ["out of a Markdown page", "```csv\nname,cpu,end\na,32000,7\nb,500,\n```\n"],
+    ["with the line ends of old Macs", "name,cpu,end\ra,32000,7\rb,500,\r"],
+  ])("%s", (_, text) => {
+    expect(read(text)).toEqual({ rows: ROWS, told: [] });
+  });
+
+  it("with separators, quotes and line breaks inside quoted cells", () => {
+    expect(read('name,cpu,note\n"a, ""b""",1,"one\ntwo"\nc,2,\n')).toEqual({
+      rows: [
+        ['a, "b"', 1, undefined],
+        ["c", 2, undefined],
+      ],
+      told: [],
+    });
+  });
+});
+
+describe("A cell that may mean two things, or none, is asked about", () => {
+  it.each([
+    ["name;cpu\na;32.000\n", ", without separators: this may be 32 or 32000"],
+    ["name;cpu\na;32,500\n", ", without separators: this may be 32500"],
+    ["name,cpu\na,32.000\n", ", without separators: this may be 32 or 32000"],
+    ["name,cpu\na,1.2E+11\n", ", with all its digits: a spreadsheet may have rounded this"],
+    ["name,cpu\na,7.5\n", ""],
+    ["name,cpu\na,-7\n", ""],
+    ["name,cpu\na,1.23.456\n", ""],
+    ["name,cpu\na,1e-05\n", ""],
+    ["name,cpu\na,\n", ""],
+  ])("%j", (text, more) => {
+    const value = text.split("\n")[1]?.slice(2);
+    expect(read(text).told).toEqual([
+      `t.csv:2: cpu: expected a whole number of at least 0${more}, got "${value}"`,
+    ]);
+  });
+
+  it("and so is a row of totals", () => {
+    expect(read("name,cpu\na,1\nb,2\nTotal,3\n").told).toEqual([
+      "t.csv:4: expected a row of the table, found its totals: remove them",
+    ]);
+  });
+
+  it("and so is a byte of an unknown code page", () => {
+    expect(read("name,cpu\nK\uDCF6ln,1\n").told).toEqual([
+      "t.csv:2: expected UTF-8, found the byte 0xF6 of another encoding: save the file as UTF-8",
+    ]);
+  });
+});

@@ -1,0 +1,87 @@
+/** LimitRanges and ResourceQuotas as the API server holds pods to them. */
+import { describe, expect, it } from "vitest";
+import type { KubernetesObject } from "../../src/kube/api/objects.js";
+import { admitObjects, DEFAULT_ADMISSION, withinQuotas } from "../../src/kube/read/admission.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { objectsOf, podJson } from "../analysis/snapshot/support.js";
+
+const range = (...limits: object[]) => ({
+  apiVersion: "v1",
+  kind: "LimitRange",
+  metadata: { name: "limits" },
+  spec: { limits },
+});
+const quota = (hard: object) => ({
+  apiVersion: "v1",
+  kind: "ResourceQuota",
+  metadata: { name: "team" },
+  spec: { hard },
+});
+
+function admitted(items: readonly object[]): { objects: readonly KubernetesObject[]; said: string[] } {
+  const problems = new Problems();
+  const objects = admitObjects(objectsOf(items as never), { ...DEFAULT_ADMISSION, file: "f" }, problems);
+  return { objects: withinQuotas(objects, "f", problems), said: problems.list().map(formatProblem) };
+}
+
+function requestsOf(objects: readonly KubernetesObject[]) {
+  return objects.flatMap((object) =>
+    object.kind === "Pod" ? object.spec.containers.map(({ resources }) => resources) : [],
+  );
+}
+
+const CPU = 1_000_000_000n;
+
+describe("a LimitRange", () => {
+  it("gives requests and limits to containers that name none", () => {
+    const item = { type: "Container", defaultRequest: { cpu: "100m" }, default: { cpu: "500m" } };
+    const { objects } = admitted([range(item), podJson("a"), podJson("b", { cpu: "1" })]);
+    expect(requestsOf(objects)).toEqual([
+      { requests: { cpu: CPU / 10n }, limits: { cpu: CPU / 2n } },
+      { requests: { cpu: CPU }, limits: { cpu: CPU / 2n } },
+    ]);
+  });
+
+  it("takes the maximum as default limit and request where nothing else is said", () => {
+    const { objects } = admitted([range({ type: "Container", max: { cpu: "2" } }), podJson("a")]);
+    expect(requestsOf(objects)).toEqual([{ requests: { cpu: 2n * CPU }, limits: { cpu: 2n * CPU } }]);
+  });
+
+  it("refuses pods outside of its bounds, in other namespaces none", () => {
+    const item = { type: "Container", max: { cpu: "500m" } };
+    const big = podJson("big", { cpu: "1" });
+    const { said } = admitted([range(item), big, podJson("other", { cpu: "1", namespace: "else" })]);
+    expect(said).toEqual([
+      "f: Pod default/big: spec: expected a pod that the namespace's LimitRange allows: maximum cpu usage per Container is 500m, but request is 1",
+    ]);
+  });
+});
+
+describe("a ResourceQuota", () => {
+  const web = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web" },
+    spec: {
+      replicas: 10,
+      selector: { matchLabels: { app: "web" } },
+      template: {
+        metadata: { labels: { app: "web" } },
+        spec: { containers: [{ name: "c", image: "i", resources: { requests: { cpu: "300m" } } }] },
+      },
+    },
+  };
+
+  it("leaves a workload as many pods as it allows, and says so", () => {
+    const { objects, said } = admitted([quota({ "requests.cpu": "2", pods: "9" }), web]);
+    expect(objects.find(({ kind }) => kind === "Deployment")).toMatchObject({ replicas: 6 });
+    expect(said).toEqual([
+      "f: warning: Deployment default/web: 6 of 10 pods are created: exceeded quota: team, requested: requests.cpu=300m, used: requests.cpu=1800m, limited: requests.cpu=2",
+    ]);
+  });
+
+  it("demands that pods say what it bounds", () => {
+    const { said } = admitted([quota({ memory: "1Gi" }), web]);
+    expect(said[0]).toContain("0 of 10 pods are created: failed quota: team: must specify memory");
+  });
+});

@@ -1,0 +1,35 @@
+/** Node ports of Services as the API server gives them out: 2,768 of them. */
+import { describe, expect, it } from "vitest";
+import { readManifests } from "../../src/kube/read/manifests.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readYaml } from "../../src/kube/read/yaml-reader.js";
+
+function problemsOf(services: readonly string[]): string[] {
+  const text = services.map(
+    (spec, nth) => `apiVersion: v1\nkind: Service\nmetadata: { name: s${nth} }\nspec: ${spec}\n`,
+  );
+  const problems = new Problems();
+  readManifests(readYaml(text.join("---\n"), "services.yaml", problems), problems);
+  return problems.list().map(formatProblem);
+}
+
+describe("node ports", () => {
+  it("are 2,768 for the whole cluster, and the Service after that is refused", () => {
+    const ports = (count: number) =>
+      `{ type: NodePort, ports: [${Array.from({ length: count }, (_, port) => `{ name: p${port}, port: ${port + 1} }`).join(", ")}] }`;
+    expect(problemsOf([ports(2000), ports(768)])).toEqual([]);
+    expect(problemsOf([ports(2000), ports(769)])).toEqual([
+      expect.stringMatching(
+        /^services\.yaml:\d+:\d+: spec\.ports\[768\]: expected at most 2768 node ports in the cluster/,
+      ),
+    ]);
+  });
+
+  it("are refused outside of the range and where another Service has them", () => {
+    const asking = (port: number) => `{ type: NodePort, ports: [{ port: 80, nodePort: ${port} }] }`;
+    expect(problemsOf([asking(30_080), asking(30_080), asking(8080)])).toEqual([
+      expect.stringContaining("expected a node port of its own: default/s0 has it already, got 30080"),
+      expect.stringContaining("expected a port from 30000 to 32767, got 8080"),
+    ]);
+  });
+});

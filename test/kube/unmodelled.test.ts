@@ -1,0 +1,182 @@
+import { describe, expect, it } from "vitest";
+import { loadManifests } from "../../src/kube/read/manifests.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.js";
+import { writeYaml } from "../../src/kube/read/yaml.js";
+import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { complaintsAbout, memorySource, objectsOf } from "./helpers.js";
+
+const POD = "{metadata: {labels: {app: a}}, spec: {containers: [{name: c}]}}";
+const OWNER = `metadata: {name: a}\nspec: {selector: {matchLabels: {app: a}}, template: ${POD}`;
+
+function load(files: Readonly<Record<string, string>>, path = ""): { names: string[]; told: string[] } {
+  const problems = new Problems();
+  const objects = loadManifests([path], memorySource(files), problems);
+  return {
+    names: objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+    told: problems.list().map(formatProblem),
+  };
+}
+
+describe("A slip in what an object is, which kubectl refuses, is an error", () => {
+  it.each([
+    [
+      "apiVersion: v1\nkind: Deployment",
+      '1:13: apiVersion: expected apps/v1, in which Deployment is, got "v1"',
+    ],
+    [
+      "apiVersion: app/v1\nkind: Deployment",
+      '1:13: apiVersion: expected apps/v1, in which Deployment is, got "app/v1"',
+    ],
+    ["apiVersion: apps/v1\nkind: Pod", '1:13: apiVersion: expected v1, in which Pod is, got "apps/v1"'],
+    [
+      "apiVersion: apps/v1\nkind: deployment",
+      '2:7: kind: expected a kind that Kubernetes has, got "deployment"; did you mean "Deployment"?',
+    ],
+    [
+      "kind: Statefulset",
+      '1:7: kind: expected a kind that Kubernetes has, got "Statefulset"; did you mean "StatefulSet"?',
+    ],
+  ])("%j", (head, told) => {
+    expect(complaintsAbout(`${head}\n${OWNER}}\n`)).toEqual([`f.yaml:${told}`]);
+  });
+
+  it("but not a kind of an operator's, nor the home that a kind had before", () => {
+    expect(complaintsAbout("apiVersion: example.com/v1\nkind: Deploymnt\nmetadata: {name: a}\n")).toEqual([
+      "f.yaml: warning: left out, deciding nothing here: 1 Deploymnt",
+    ]);
+    expect(complaintsAbout(`apiVersion: extensions/v1beta1\nkind: Deployment\n${OWNER}}\n`)).toEqual([
+      'f.yaml:1:13: warning: apiVersion: expected apps/v1: Kubernetes has no Deployment in this version any more; read as if it were, got "extensions/v1beta1"',
+    ]);
+  });
+});
+
+describe("What is not simulated", () => {
+  it("is counted in one line where it decides nothing, and said by itself where it does", () => {
+    const object = (apiVersion: string, kind: string, name: string, more = ""): string =>
+      `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}}\n${more}---\n`;
+    const text = [
+      object("v1", "ConfigMap", "a"),
+      object("batch/v1", "CronJob", "a"),
+      object("v1", "ConfigMap", "b"),
+      object("batch/v1", "CronJob", "b"),
+      object("kafka.strimzi.io/v1beta2", "Kafka", "a", "spec: {kafka: {replicas: 3}}\n"),
+      object("cert-manager.io/v1", "Certificate", "a", "spec: {secretName: a}\n"),
+    ].join("");
+    expect(complaintsAbout(text)).toEqual([
+      "f.yaml: warning: left out, deciding nothing here: 2 ConfigMap, 1 Certificate",
+      "f.yaml:6:7: warning: kind: CronJob is not simulated: a cluster would run its Jobs by the clock; here their pods never come, unless its annotation seatrial.dev/duration says how long they work (2 times, here first)",
+      "f.yaml:18:7: warning: kind: Kafka is not simulated: an operator would make pods of it; here they are missing",
+    ]);
+  });
+
+  it("may be a field: named once, with what happens instead", () => {
+    const job = (name: string): string =>
+      `apiVersion: batch/v1\nkind: Job\nmetadata: {name: ${name}}\nspec: {completionMode: Indexed, completions: 2, successPolicy: {rules: [{succeededCount: 1}]}, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}\n---\n`;
+    expect(complaintsAbout(job("a") + job("b"))).toEqual([
+      expect.stringContaining(
+        "warning: spec.successPolicy: successPolicy is not simulated: the Job ends when all completions are there (2 times, here first)",
+      ),
+    ]);
+  });
+});
+
+describe("A field that is not simulated", () => {
+  it.each([
+    ["StatefulSet", "ordinals: {start: 5}", "ordinals.start is not simulated: pods are numbered from 0"],
+    ["StatefulSet", "ordinals: {start: 0}", undefined],
+  ])("is named in a %s with %s only where it matters", (kind, field, told) => {
+    const text = `apiVersion: apps/v1\nkind: ${kind}\n${OWNER}, ${field}}\n`;
+    expect(complaintsAbout(text)).toEqual(told === undefined ? [] : [expect.stringContaining(told)]);
+  });
+});
+
+describe("An autoscaler's target", () => {
+  const replicas = (written: string, range: string): unknown => {
+    const text =
+      `apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: a}\n` +
+      `spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}, ${range}}\n` +
+      `---\napiVersion: apps/v1\nkind: Deployment\n${OWNER}${written}}\n`;
+    const problems = new Problems();
+    const objects = loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems);
+    expect(problems.list().map(formatProblem)).toEqual([]);
+    const target = objects.find((object) => object.kind === "Deployment");
+    return target?.replicas;
+  };
+  it("has its minimum of replicas, at most its maximum, and none where it has none", () => {
+    expect(replicas("", "minReplicas: 3, maxReplicas: 9")).toBe(3);
+    expect(replicas(", replicas: 5", "minReplicas: 3, maxReplicas: 9")).toBe(5);
+    expect(replicas(", replicas: 12", "maxReplicas: 9")).toBe(9);
+    expect(replicas(", replicas: 0", "minReplicas: 3, maxReplicas: 9")).toBe(0);
+  });
+});
+
+describe("Manifests of a folder", () => {
+  const namespace = (labels: string): string =>
+    `kind: Namespace\nmetadata: {name: shop, labels: {${labels}}}\n`;
+
+  it("may bring the same object more than once; of a Namespace the last counts, as with kubectl apply", () => {
+    const pod = "kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c, image: i}]}\n";
+    const files = {
+      "a.yaml": `${namespace("a: b")}---\n${pod}`,
+      "b.yaml": `${namespace("a: c")}---\n${pod}`,
+    };
+    expect(load(files)).toEqual({ names: ["Namespace shop", "Pod p"], told: [] });
+    const problems = new Problems();
+    const [shop] = loadManifests([""], memorySource(files), problems);
+    expect(shop?.metadata.labels).toEqual({ a: "c" });
+  });
+
+  it("say where they are still to be made, and by which command", () => {
+    const files = {
+      "web/Chart.yaml": "name: web\n",
+      "web/templates/web.yaml": "kind: {{ .Values.kind }}\n",
+      "prod/kustomization.yaml": "resources: [../base]\npatches: [{path: more.yaml}]\n",
+      "prod/more.yaml": "kind: Deployment\nmetadata: {name: a}\n",
+      "base/kustomization.yaml": "resources: [shop.yaml]\nconfigMapGenerator: [{name: c}]\n",
+      "base/shop.yaml": namespace(""),
+      "named/kustomization.yaml": "namespace: other\nresources: [pay.yaml]\n",
+      "named/pay.yaml": namespace("").replace("shop", "pay"),
+    };
+    expect(load(files)).toEqual({
+      names: ["Namespace shop", "Namespace pay"],
+      told: [
+        "named: warning: a kustomization with namespace, which are not applied here: render it (kubectl kustomize named > all.yaml) and give the result",
+        "prod: expected manifests, found a kustomization with patch files: render it (kubectl kustomize prod > all.yaml) and give the result",
+        "web: expected manifests, found a Helm chart: render it (helm template NAME web > NAME.yaml) and give the result",
+      ],
+    });
+    expect(load({ "prod/kustomization.yaml": "resources: [../base]\n" }, "prod").told).toEqual([
+      "prod: expected manifests, found a kustomization of other folders: render it (kubectl kustomize prod > all.yaml) and give the result",
+    ]);
+    expect(load(files, "web/templates").told).toEqual([
+      'web/templates/web.yaml:1:7: expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and give the result, got "{{ .Values.kind }}"',
+    ]);
+  });
+});
+
+describe("Storage that the objects ask for and do not bring", () => {
+  const CLAIMS = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db, namespace: shop}
+spec:
+  selector: {matchLabels: {app: a}}
+  template: {metadata: {labels: {app: a}}, spec: {containers: [{name: c}], volumes: [{name: v, persistentVolumeClaim: {claimName: shared}}]}}
+  volumeClaimTemplates:
+  - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+  - {metadata: {name: log}, spec: {accessModes: [ReadWriteOnce], storageClassName: fast, resources: {requests: {storage: 1Gi}}}}
+  - {metadata: {name: none}, spec: {accessModes: [ReadWriteOnce], storageClassName: "", resources: {requests: {storage: 1Gi}}}}
+`;
+
+  it("is named once each, and nothing is missing any more with what is assumed", () => {
+    const objects = objectsOf(CLAIMS);
+    expect(missingStorage(objects).map(describeMissing)).toEqual([
+      "StatefulSet shop/db claims storage without naming a class, and there is no default StorageClass: its pods wait for ever",
+      'StatefulSet shop/db claims storage of the class "fast", and there is no such StorageClass: its pods wait for ever',
+      'StatefulSet shop/db uses the claim "shared", and there is no such PersistentVolumeClaim: its pods wait for ever',
+    ]);
+    const assumed = assumedStorage(objects).map(writeYaml).join("---\n");
+    expect(readYaml(assumed, "f", new Problems())).toHaveLength(3);
+    expect(missingStorage([...objects, ...objectsOf(assumed)])).toEqual([]);
+  });
+});

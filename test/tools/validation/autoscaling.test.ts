@@ -1,0 +1,73 @@
+/** The autoscalers' passes held against recorded ones of the real controllers of Kubernetes 1.36. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/replay.js";
+import { formatDifference } from "../../../tools/validation/decisions/differences.js";
+import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
+
+const GOLDEN = fileURLToPath(new URL("../../../../shared/golden/", import.meta.url));
+const filesOf = (folder: string) => {
+  const path = join(GOLDEN, folder);
+  if (existsSync(path)) return readdirSync(path).filter((name) => name.endsWith(".json.gz"));
+  console.warn(`skipped: ../shared/golden/${folder} is not there`);
+  return [];
+};
+const HORIZONTAL = filesOf("hpa-1.36");
+const CLUSTER = filesOf("cluster-autoscaler-1.36");
+const read = (folder: string, name: string) => readObject(readFileSync(join(GOLDEN, folder, name)));
+const replay = (data: Json) => {
+  const found = autoscalingReplayOf(data);
+  if (found === undefined) throw new Error("no recording of an autoscaler");
+  return found.run();
+};
+
+/** The first timeline of each family, and all that show one rule; `npm run conformance` replays the others. */
+const seen = new Set<string>();
+const QUICK = HORIZONTAL.filter((name) => {
+  const family = name.replace(/^r\d+-|\.json\.gz$/g, "");
+  return name.startsWith("h-") || (!seen.has(family) && seen.add(family) !== undefined);
+});
+
+describe.skipIf(HORIZONTAL.length === 0)("as the HorizontalPodAutoscaler's controller decided", () => {
+  it.each(QUICK)("every pass of %s", (name) => {
+    const differences = replay(read("hpa-1.36", name));
+    expect(differences.all.map(formatDifference)).toEqual([]);
+    expect(differences.compared).toBeGreaterThanOrEqual(6 * 12);
+  });
+
+  it("notices a size that is not the recorded one", () => {
+    const data = structuredClone(read("hpa-1.36", "h-scale-up-limit.json.gz")) as unknown as {
+      steps: { out: { desired: number } }[];
+    } & Json;
+    const [first] = data.steps;
+    if (first !== undefined) first.out.desired = 7;
+    expect(replay(data).all.map(formatDifference)).toEqual([
+      "step 0, h-scale-up-limit, desired, desired: ours 1, recorded 7",
+    ]);
+  });
+});
+
+describe.skipIf(CLUSTER.length === 0)("as the Cluster Autoscaler decided", () => {
+  it.each(CLUSTER.filter((name) => !name.startsWith("large")))("%s", (name) => {
+    const differences = replay(read("cluster-autoscaler-1.36", name));
+    expect(differences.all.map(formatDifference)).toEqual([]);
+    expect(differences.compared).toBeGreaterThanOrEqual(8);
+  });
+});
+
+describe("a file that is no such recording", () => {
+  it.each([
+    [{ hpaSpec: {}, formatVersion: 2 }, /expected formatVersion 1, got 2/],
+    [{ hpaSpec: {}, formatVersion: 1 }, /name: expected a string; .*controllerFlags: expected an object/],
+    [{ nodeGroups: [], kind: "sideways" }, /kind: expected "scale-up" or "scale-down", got "sideways"/],
+  ])("is refused with what was expected: %j", (data, message) => {
+    expect(() => autoscalingReplayOf(data)).toThrow(UnreadableRecording);
+    expect(() => autoscalingReplayOf(data)).toThrow(message);
+  });
+
+  it("is left to others where it is about something else", () => {
+    expect(autoscalingReplayOf({ schedulerConfig: {} })).toBeUndefined();
+  });
+});

@@ -1,0 +1,110 @@
+/** Recorded failures of front doors: read, rebuilt from their fields, judged. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { checkDoor } from "../../../tools/validation/entry-points/check.js";
+import { readHaproxyConfig } from "../../../tools/validation/entry-points/haproxy.js";
+import { readNginxConfig } from "../../../tools/validation/entry-points/nginx.js";
+import { readDoorCase } from "../../../tools/validation/entry-points/recording.js";
+import { Stalls } from "../../../tools/validation/entry-points/stalls.js";
+import { UnusableFile } from "../../../tools/validation/etcd/fields.js";
+
+const FOLDER = "../shared/golden/front-doors";
+const there = existsSync(FOLDER);
+if (!there) console.warn(`skipped: no recordings of front doors at ${FOLDER}`);
+
+const TRIALS = 100;
+
+/** A Service of two endpoints, one killed, whose rules follow after `rulesMs`; every other request failed until `untilMs`. */
+function recorded(rulesMs: number, untilMs: number): string {
+  const failed = untilMs / 40;
+  const client = {
+    requests: 250,
+    failed,
+    kinds: { r: failed },
+    first_fail_ms: 10,
+    last_fail_ms: untilMs,
+    ok_by: { b2: 250 - failed },
+  };
+  return JSON.stringify({
+    case: "made up",
+    software: "nftables 1.0.6",
+    event: "kill",
+    settings: { rules_after_ms: rulesMs },
+    observe_ms: 5000,
+    door_config: "dnat to 10.0.0.1:80; dnat to 10.0.0.2:80;",
+    trials: Array.from({ length: 12 }, () => ({ new: client })),
+  });
+}
+
+describe("validation of front doors", () => {
+  it("passes a recording that follows the rule, and misses one that does not", () => {
+    const missed = (text: string) => checkDoor(readDoorCase(text), TRIALS).filter(({ pass }) => !pass);
+    expect(missed(recorded(2000, 1980))).toEqual([]);
+    expect(missed(recorded(1000, 1980)).map(({ what }) => what)).toEqual([
+      "new: last failure, range ms",
+      "new: last failure, median ms",
+    ]);
+  });
+
+  it("names all mistakes of a file at once", () => {
+    const text =
+      '{"case":"a","software":1,"event":"kill","settings":{},"trials":[{"new":{"requests":"many"}}]}';
+    let lines: readonly string[] = [];
+    try {
+      readDoorCase(text);
+    } catch (error) {
+      if (error instanceof UnusableFile) lines = error.lines;
+    }
+    expect(lines).toEqual([
+      "software: expected a text, got 1",
+      'trials[0].new.requests: expected a number, got "many"',
+    ]);
+  });
+
+  it("has what is due while the machine stands still happen afterwards", () => {
+    const draws = [0, 0.5];
+    const stalls = new Stalls(100, 1000, () => draws.shift() ?? 1 - 2 ** -32);
+    expect([99, 100, 194, 196].map((ms) => stalls.heldMs(ms))).toEqual([99, 195, 195, 196]);
+  });
+
+  it("says what is not modelled instead of passing it", () => {
+    const unknown = { ...readDoorCase(recorded(0, 40)), event: "flood" };
+    expect(checkDoor(unknown, 1)).toMatchObject([{ recorded: 'event "flood"', pass: false }]);
+  });
+
+  it("reads the software's own configuration", () => {
+    const haproxy =
+      "mode http\n timeout connect 400ms\n option redispatch 1\n default-server check inter 1s fall 2 rise 2\n";
+    expect(readHaproxyConfig(haproxy)).toMatchObject({
+      ...{
+        mode: "http",
+        connectTimeoutMs: 400,
+        redispatch: 1,
+        interMs: 1000,
+        fall: 2,
+        serverTimeoutMs: 50_000,
+      },
+    });
+    const nginx =
+      "server 10.0.0.1:80 max_fails=3 fail_timeout=5s;\nproxy_next_upstream error http_500;\nproxy_read_timeout 1s;";
+    expect(readNginxConfig(nginx)).toMatchObject({ maxFails: 3, failTimeoutS: 5, readTimeoutMs: 1000 });
+    expect([...readNginxConfig(nginx).nextUpstream]).toEqual(["error", "http_500"]);
+  });
+
+  it
+    .skipIf(!there)
+    .each([
+      "dns-unbound-record-changed-ttl-30",
+      "l2-keepalived-stop",
+      "l3-bird-heal",
+      "l3-linux-flows-added-threshold",
+      "l4-haproxy-tcp-hang-tcp-check",
+      "l4-nftables-dnat-kill-1",
+      "l7-haproxy-http-500-http-check",
+      "l7-nginx-500",
+    ])("agrees with the recording %s", (name) => {
+    const checks = checkDoor(readDoorCase(readFileSync(join(FOLDER, `${name}.json`), "utf8")), TRIALS);
+    expect(checks.filter(({ pass }) => !pass)).toEqual([]);
+  });
+});

@@ -1,0 +1,120 @@
+/** Decisions held against those of a running kube-scheduler; `npm run record:scheduler` made the recordings. */
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { formatDifference } from "../../../tools/validation/decisions/differences.js";
+import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
+import {
+  type RecordedAttempt,
+  type RecordedEvent,
+  runningRecordingOf,
+} from "../../../tools/validation/running-scheduler/recording.js";
+import { replayRunning } from "../../../tools/validation/running-scheduler/replay.js";
+import { withoutTaintNames } from "../../../tools/validation/running-scheduler/wording.js";
+
+const FOLDER = new URL("./recordings/", import.meta.url);
+const FILES = readdirSync(FOLDER).sort();
+const read = (file: string) => readObject(readFileSync(new URL(file, FOLDER)));
+
+describe("as a running kube-scheduler v1.34.3 decided", () => {
+  it.each(FILES)("every pod and every event of %s", (file) => {
+    const recording = runningRecordingOf(read(file));
+    const { all, compared } = replayRunning(recording);
+    expect(all.map(formatDifference)).toEqual([]);
+    const steps = recording.cases.reduce((sum, one) => sum + one.steps.length, 0);
+    expect(steps).toBeGreaterThan(50);
+    expect(compared).toBeGreaterThan(2 * steps);
+  });
+
+  /** The first step for which it is true, changed, and what then differs. */
+  function differencesWith<Step extends RecordedAttempt | RecordedEvent>(
+    file: string,
+    isWanted: (step: Step) => boolean,
+    change: (step: Step) => Partial<Step>,
+  ): string[] {
+    const recording = runningRecordingOf(read(file));
+    for (const one of recording.cases) {
+      const at = one.steps.findIndex((step) => isWanted(step as Step));
+      if (at < 0) continue;
+      const step = one.steps[at] as Step;
+      const steps = [...one.steps.slice(0, at), { ...step, ...change(step) }];
+      return replayRunning({ ...recording, cases: [{ ...one, steps }] }).all.map(({ what }) => what);
+    }
+    throw new Error(`no such step in ${file}`);
+  }
+
+  it("notices a node, a score, a word, a victim and a wake-up that are not the recorded ones", () => {
+    const attempt = (
+      isWanted: (step: RecordedAttempt) => boolean,
+      change: (step: RecordedAttempt) => Partial<RecordedAttempt>,
+    ) => differencesWith("preemption.json.gz", isWanted, change);
+    expect(
+      attempt(
+        ({ node }) => node !== undefined,
+        () => ({ node: "elsewhere" }),
+      ),
+    ).toContain("best");
+    expect(
+      attempt(
+        ({ scores }) => scores !== undefined,
+        ({ scores = {} }) => {
+          const [[node, plugins] = ["", {}]] = Object.entries(scores);
+          return { scores: { ...scores, [node]: { ...plugins, ImageLocality: -1 } } };
+        },
+      ),
+    ).toEqual(["score"]);
+    expect(
+      attempt(
+        ({ message }) => message !== undefined,
+        () => ({ message: "0/3 nodes are available: tea." }),
+      ),
+    ).toEqual(["message"]);
+    expect(
+      attempt(
+        ({ victims = [] }) => victims.length > 0,
+        () => ({ victims: ["default/nobody"] }),
+      ),
+    ).toEqual(["victims"]);
+    const woken = differencesWith<RecordedEvent>(
+      "queue.json.gz",
+      ({ waiting }) => Object.values(waiting ?? {}).some(({ events }) => events.NodeAdd === true),
+      ({ waiting }) => ({
+        waiting: Object.fromEntries(
+          Object.entries(waiting).map(([pod, { refusedBy }]) => [pod, { refusedBy, events: {} }]),
+        ),
+      }),
+    );
+    expect(woken.some((what) => what.startsWith("NodeAdd wakes "))).toBe(true);
+  });
+});
+
+describe("a recording of a running scheduler", () => {
+  const whole = { formatVersion: 1, family: "f", configuration: {}, namespaces: [], cases: [] };
+  it.each<[string, Json]>([
+    ["expected formatVersion 1, got 2", { ...whole, formatVersion: 2 }],
+    ["expected a family and a configuration", { ...whole, configuration: 1 }],
+    ["namespaces: expected a list of Kubernetes objects", { ...whole, namespaces: [1] }],
+    ["cases: expected a list", { ...whole, cases: {} }],
+    ["cases[0]: expected a seed and steps", { ...whole, cases: [{}] }],
+    [
+      "cases[0].steps[0]: expected a pod with its node or a message, or an event with who waited",
+      { ...whole, cases: [{ seed: 1, steps: [{ pod: {} }] }] },
+    ],
+  ])("is refused: %s", (message, data) => {
+    expect(() => runningRecordingOf(data)).toThrow(new UnreadableRecording(message));
+  });
+});
+
+describe("the words of v1.34.2 and later", () => {
+  it("name no taint, and count nodes with different ones together", () => {
+    const tail = "no new claims to deallocate, preemption: 0/5 nodes are available: 5 x.";
+    const taint = (name: string) => `node(s) had untolerated taint {${name}: a.b}`;
+    expect(
+      withoutTaintNames(
+        `0/5 nodes are available: 1 ${taint("x")}, 2 Insufficient cpu, 2 ${taint("y")}. ${tail}`,
+      ),
+    ).toBe(`0/5 nodes are available: 2 Insufficient cpu, 3 node(s) had untolerated taint(s). ${tail}`);
+    expect(withoutTaintNames("0/1 nodes are available: 1 Too many pods.")).toBe(
+      "0/1 nodes are available: 1 Too many pods.",
+    );
+  });
+});

@@ -1,0 +1,16 @@
+/** Copies to `dist` the type declarations that the library's entry point refers to, directly or indirectly. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const RELATIVE_IMPORT = /(?:from |import\()"(\.[^"]+)\.js"/g;
+
+const modules = new Set(["index"]);
+for (const module of modules) {
+  const text = readFileSync(join(root, "build/src", `${module}.d.ts`), "utf8");
+  for (const [, path] of text.matchAll(RELATIVE_IMPORT)) modules.add(join(dirname(module), path));
+  const target = join(root, "dist", `${module}.d.ts`);
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, text);
+}

@@ -1,0 +1,64 @@
+/** Recorded passes of the HorizontalPodAutoscaler's controller: one timeline a file, format 1. */
+import type { PodPhase } from "../../../src/kube/api/objects.js";
+
+export interface RecordedPod {
+  readonly phase: PodPhase;
+  /** Milliseconds, like all times of a recording. */
+  readonly start?: number;
+  readonly ready?: boolean;
+  readonly readyAt?: number;
+  readonly deleting?: boolean;
+  readonly template?: number;
+}
+
+export interface RecordedTemplate {
+  readonly containers: readonly { readonly name: string; readonly cpu?: number; readonly memory?: number }[];
+  readonly podCpu?: number;
+  readonly podMemory?: number;
+}
+
+type ByName<Value> = Readonly<Record<string, Value>>;
+
+export interface RecordedPass {
+  readonly t: number;
+  readonly controllerRestart?: boolean;
+  readonly hpaSpec?: unknown;
+  readonly specReplicas: number;
+  readonly statusReplicas: number;
+  readonly pods?: ByName<RecordedPod | null>;
+  /** Pod → container → resource. */
+  readonly usage?: ByName<ByName<{ readonly cpu?: number; readonly memory?: number }>>;
+  readonly usageAt?: number;
+  readonly usageWindow?: number;
+  readonly usageError?: unknown;
+  readonly podMetrics?: ByName<ByName<number>>;
+  readonly objectMetrics?: ByName<number | null>;
+  readonly externalMetrics?: ByName<readonly number[] | null>;
+  readonly out: {
+    readonly metrics?: readonly { readonly proposal: number | null }[];
+    readonly recommended?: number;
+    readonly stabilized?: number;
+    readonly rateLimit?: number;
+    readonly limited?: number;
+    readonly desired: number;
+    readonly rescaled: boolean;
+    readonly statusDesired: number;
+    readonly conditions: ByName<readonly [status: string, reason: string]>;
+  };
+}
+
+export interface HorizontalRecording {
+  readonly name: string;
+  readonly family: string;
+  readonly controllerFlags: {
+    readonly downscaleStabilizationSeconds: number;
+    readonly tolerance: number;
+    readonly cpuInitializationPeriodSeconds: number;
+    readonly initialReadinessDelaySeconds: number;
+  };
+  readonly featureGates?: { readonly HPAScaleToZero?: boolean };
+  readonly secondHpaOnSamePods?: boolean;
+  readonly hpaSpec: unknown;
+  readonly podTemplates: readonly RecordedTemplate[];
+  readonly steps: readonly RecordedPass[];
+}

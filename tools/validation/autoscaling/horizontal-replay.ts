@@ -1,0 +1,175 @@
+/** Replays the recorded passes of a HorizontalPodAutoscaler: each pass from the recorded inputs, the memory our own. */
+
+import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
+import {
+  FORGOTTEN,
+  type HorizontalFlags,
+  type HorizontalMemory,
+  type HorizontalPass,
+  type HorizontalStatus,
+  type MetricsApi,
+  NO_STATUS,
+  type PodMetric,
+  type PodRequests,
+  type ScaledPod,
+} from "../../../src/cluster/autoscaling/rules/horizontal/types.js";
+import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../src/kube/api/autoscaling.js";
+import { Field } from "../../../src/kube/read/field.js";
+import { readHorizontalPodAutoscalerSpec } from "../../../src/kube/read/kinds/autoscaling.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { UnreadableRecording } from "../decisions/recording.js";
+import type { Compare } from "./compare.js";
+import type {
+  HorizontalRecording,
+  RecordedPass,
+  RecordedPod,
+  RecordedTemplate,
+} from "./horizontal-recording.js";
+
+const MS_US = 1_000;
+const SECOND_US = 1_000_000;
+
+/** Throws an Error that says so where a recorded spec is none. */
+export function replayHorizontal(recording: HorizontalRecording, compare: Compare): void {
+  const flags = flagsOf(recording);
+  const requests = recording.podTemplates.map(requestsOf);
+  const pods = new Map<string, ScaledPod>();
+  let spec = readSpec(recording.hpaSpec, flags);
+  let memory: HorizontalMemory = FORGOTTEN;
+  let status: HorizontalStatus = NO_STATUS;
+  recording.steps.forEach((step, index) => {
+    if (step.controllerRestart === true) memory = FORGOTTEN;
+    if (step.hpaSpec !== undefined) spec = readSpec(step.hpaSpec, flags);
+    for (const [name, pod] of Object.entries(step.pods ?? {})) {
+      if (pod === null) pods.delete(name);
+      else pods.set(name, podOf(name, pod, requests));
+    }
+    const facts = {
+      nowUs: step.t * MS_US,
+      spec,
+      flags,
+      specReplicas: step.specReplicas,
+      statusReplicas: step.statusReplicas,
+      pods: [...pods.values()],
+      metrics: metricsOf(step),
+      ambiguousSelector: recording.secondHpaOnSamePods === true,
+    };
+    const pass = horizontalPass(facts, memory, status);
+    comparePass(pass, step, (field, ours, recorded) => compare(index, field, ours, recorded));
+    ({ memory, status } = pass);
+  });
+}
+
+function flagsOf({ controllerFlags, featureGates }: HorizontalRecording): HorizontalFlags {
+  return {
+    downscaleStabilizationUs: controllerFlags.downscaleStabilizationSeconds * SECOND_US,
+    tolerance: controllerFlags.tolerance,
+    cpuInitializationPeriodUs: controllerFlags.cpuInitializationPeriodSeconds * SECOND_US,
+    initialReadinessDelayUs: controllerFlags.initialReadinessDelaySeconds * SECOND_US,
+    scaleToZero: featureGates?.HPAScaleToZero === true,
+  };
+}
+
+function readSpec(data: unknown, { scaleToZero }: HorizontalFlags): HorizontalPodAutoscalerSpec {
+  const problems = new Problems();
+  const document = { file: "hpaSpec", data, positionOf: () => ({ line: 1, column: 1 }) };
+  const spec = readHorizontalPodAutoscalerSpec(Field.root(document, problems), { scaleToZero });
+  if (problems.hasErrors) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));
+  return spec;
+}
+
+function requestsOf({ containers, podCpu, podMemory }: RecordedTemplate): PodRequests {
+  const whole = podCpu === undefined && podMemory === undefined ? undefined : amounts(podCpu, podMemory);
+  return {
+    containers: containers.map(({ name, cpu, memory }) => ({ name, requests: amounts(cpu, memory) })),
+    ...(whole === undefined ? {} : { pod: whole }),
+  };
+}
+
+/** Millicores and bytes in thousandths. */
+function amounts(cpu: number | undefined, memory: number | undefined): Record<string, number> {
+  return {
+    ...(cpu === undefined ? {} : { cpu }),
+    ...(memory === undefined ? {} : { memory: memory * 1_000 }),
+  };
+}
+
+function podOf(name: string, pod: RecordedPod, templates: readonly PodRequests[]): ScaledPod {
+  const { phase, start, ready, readyAt, deleting, template } = pod;
+  return {
+    name,
+    phase,
+    deleting: deleting === true,
+    requests: templates[template ?? 0] ?? { containers: [] },
+    ...(start === undefined ? {} : { startedAtUs: start * MS_US }),
+    ...(ready === undefined ? {} : { ready: { status: ready, sinceUs: (readyAt ?? 0) * MS_US } }),
+  };
+}
+
+function metricsOf(step: RecordedPass): MetricsApi {
+  const sample = { atUs: (step.usageAt ?? 0) * MS_US, windowUs: (step.usageWindow ?? 0) * MS_US };
+  const metricOf = (milli: number): PodMetric => ({ milli, ...sample });
+  return {
+    resource: (resource, container) => {
+      if (step.usageError !== undefined || step.usage === undefined) return undefined;
+      const values = new Map<string, PodMetric>();
+      for (const [pod, containers] of Object.entries(step.usage)) {
+        const used = usageOf(containers, resource, container);
+        if (used === undefined) return undefined;
+        if (used !== "unknown") values.set(pod, metricOf(used));
+      }
+      return values;
+    },
+    pods: ({ metric }) => {
+      const values = Object.entries(step.podMetrics?.[metric.name] ?? {});
+      return values.length === 0 ? undefined : new Map(values.map(([pod, value]) => [pod, metricOf(value)]));
+    },
+    object: ({ metric }: Extract<MetricSpec, { type: "Object" }>) =>
+      step.objectMetrics?.[metric.name] ?? undefined,
+    external: ({ metric }) => step.externalMetrics?.[metric.name] ?? undefined,
+  };
+}
+
+/** Thousandths; "unknown" where a container does not report the resource; undefined where the container is not there. */
+function usageOf(
+  containers: NonNullable<RecordedPass["usage"]>[string],
+  resource: string,
+  container: string | undefined,
+): number | "unknown" | undefined {
+  const names = container === undefined ? Object.keys(containers) : [container];
+  let sum = 0;
+  for (const name of names) {
+    const usage = containers[name];
+    if (usage === undefined) return undefined;
+    const { cpu, memory } = amounts(usage.cpu, usage.memory);
+    const value = resource === "cpu" ? cpu : resource === "memory" ? memory : undefined;
+    if (value === undefined) return "unknown";
+    sum += value;
+  }
+  return sum;
+}
+
+/** All fields but the texts for people and status.currentMetrics. */
+function comparePass(
+  pass: HorizontalPass,
+  { out }: RecordedPass,
+  compare: (field: string, ours: unknown, recorded: unknown) => void,
+): void {
+  compare(
+    "proposals",
+    pass.proposals?.map((proposal) => proposal ?? null),
+    out.metrics?.map(({ proposal }) => proposal),
+  );
+  for (const field of ["recommended", "stabilized", "rateLimit", "limited"] as const) {
+    compare(field, pass.way?.[field], out[field]);
+  }
+  compare("desired", pass.desired, out.desired);
+  compare("rescaled", pass.rescaled, out.rescaled);
+  compare("statusDesired", pass.status.desiredReplicas, out.statusDesired);
+  const { conditions } = pass.status;
+  for (const type of ["AbleToScale", "ScalingActive", "ScalingLimited", "ScaledToZero"] as const) {
+    const ours = conditions[type];
+    const theirs = out.conditions[type];
+    compare(type, ours && `${ours.status ? "True" : "False"} ${ours.reason}`, theirs?.join(" "));
+  }
+}

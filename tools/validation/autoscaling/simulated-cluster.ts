@@ -1,0 +1,151 @@
+/** A recorded cluster in the Cluster Autoscaler's simulation, its objects read as Seatrial reads manifests. */
+
+import { present } from "../../../src/base/assert.js";
+import { parseQuantity } from "../../../src/base/units/quantity.js";
+import { ClusterSimulation } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/simulation.js";
+import type {
+  NodeGroup,
+  NodeTemplate,
+  PodFacts,
+  PodOwner,
+} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { KubernetesObject, Node, Pod } from "../../../src/kube/api/objects.js";
+import { compileLabelSelector } from "../../../src/kube/api/selectors.js";
+import { readManifests } from "../../../src/kube/read/manifests.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { SchedulerCache } from "../../../src/policies/framework/cache.js";
+import { filtersOf } from "../../../src/policies/framework/filters-of.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { ResourceTable } from "../../../src/policies/framework/resources.js";
+import { compileShape } from "../../../src/policies/framework/shape.js";
+import type { DisruptionBudget, PodInfo, PodShape } from "../../../src/policies/framework/types.js";
+import { defaultProfile } from "../../../src/policies/profiles.js";
+import { shelfWith } from "../../../src/policies/registry.js";
+import { UnreadableRecording } from "../decisions/recording.js";
+import type { ClusterRecording, Json, RecordedGroup } from "./cluster-recording.js";
+
+/** The clock of a recording starts here: 2025-06-01T00:00:00Z. */
+const EPOCH_MS = 1_748_736_000_000;
+/** The one DaemonSet that every recorded cluster has. */
+const DAEMON_SET = "kube-system/agent";
+
+export class SimulatedCluster {
+  readonly simulation: ClusterSimulation;
+  readonly groups: readonly NodeGroup[];
+  /** The machine of each node, in order. */
+  readonly machines: readonly NodeTemplate[];
+  readonly ready: readonly boolean[];
+  readonly annotations: readonly Readonly<Record<string, string>>[];
+  readonly #resources = new ResourceTable();
+  readonly #cache = new SchedulerCache(this.#resources);
+  readonly #shapes = new Map<string, PodShape>();
+  readonly #facts = new Map<PodInfo, PodFacts>();
+  readonly #owners: ReadonlySet<string>;
+
+  constructor({ nodes, pods, nodeGroups }: ClusterRecording, owners: Iterable<string> = []) {
+    this.#owners = new Set([DAEMON_SET, ...owners]);
+    const read = readAll<Node>(nodes, "Node");
+    this.machines = read.map((node, i) => ({ ...machineOf(node, nodes[i] ?? {}), pods: [] }));
+    this.ready = read.map(({ ready }) => ready);
+    this.annotations = read.map(({ metadata }) => metadata.annotations);
+    this.machines.forEach(({ facts }, id) => {
+      this.#cache.addNode(compileNode(facts, id, this.#resources));
+    });
+    for (const pod of readAll<Pod>(pods, "Pod")) {
+      const node = this.#cache.nodeByName(pod.spec.nodeName ?? "");
+      this.#cache.addPod(this.pod(pod), node);
+    }
+    this.groups = nodeGroups.map((group) => this.#groupOf(group));
+    const streams = new RandomStreams("conformance");
+    const filters = filtersOf(defaultProfile(), shelfWith(), { resources: this.#resources, streams });
+    this.simulation = new ClusterSimulation(this.#cache, filters, read.keys());
+  }
+
+  /** Pods of the same namespace, labels and spec share a shape. */
+  pod(pod: Pod): PodInfo {
+    const { namespace, name, labels } = pod.metadata;
+    const { nodeName: _bound, ...spec } = pod.spec;
+    const key = JSON.stringify([namespace, labels, spec], (_, value: unknown) =>
+      typeof value === "bigint" ? `${value}n` : value,
+    );
+    const id = this.#facts.size;
+    const shape = this.#shapes.get(key) ?? compileShape({ namespace, labels, spec }, this.#resources, id);
+    this.#shapes.set(key, shape);
+    const info: PodInfo = {
+      id,
+      name,
+      shape,
+      startTimeUs: 0,
+      terminating: false,
+      terminatingByPreemption: false,
+      nominatedNode: -1,
+    };
+    this.#facts.set(info, this.#factsOf(pod));
+    return info;
+  }
+
+  factsOf = (pod: PodInfo): PodFacts => present(this.#facts.get(pod), "every pod of the simulation was read");
+
+  #groupOf({ name, minSize, maxSize, targetSize, template, templatePods }: RecordedGroup): NodeGroup {
+    const [node] = readAll<Node>([template], "Node");
+    const pods = readAll<Pod>(templatePods, "Pod").map((pod) => this.pod(pod));
+    const machine = machineOf(present(node, "a template is one node"), template);
+    return { name, minSize, maxSize, targetSize, template: { ...machine, pods } };
+  }
+
+  #factsOf({ metadata, spec, status }: Pod): PodFacts {
+    const owner = metadata.ownerReferences.find(({ controller }) => controller);
+    return {
+      annotations: metadata.annotations,
+      phase: status.phase,
+      restartPolicy: spec.restartPolicy,
+      createdAtUs: (Date.parse(metadata.creationTimestamp ?? "") - EPOCH_MS) * 1_000,
+      localVolumes: spec.volumes.filter(({ local }) => local === true).map((volume) => volume.name),
+      ...(owner === undefined ? {} : { owner: this.#ownerOf(owner, metadata.namespace) }),
+    };
+  }
+
+  /** Only the kinds that the autoscaler looks up can be gone. */
+  #ownerOf({ kind, name, uid }: { kind: string; name: string; uid: string }, namespace: string): PodOwner {
+    const isKnown = kind !== "ReplicaSet" && kind !== "DaemonSet";
+    return { kind, uid, exists: isKnown || this.#owners.has(`${namespace}/${name}`) };
+  }
+}
+
+/** The reader of nodes keeps what a node has to give; the autoscaler also asks for the whole machine. */
+function machineOf(node: Node, { status }: Json): Omit<NodeTemplate, "pods"> {
+  const { metadata, taints, unschedulable, allocatable, images } = node;
+  const { name, labels } = metadata;
+  const amounts = Object.entries((status as Json | undefined)?.capacity ?? {});
+  const capacity = Object.fromEntries(amounts.map(([of, text]) => [of, parseQuantity(String(text)) ?? 0n]));
+  return { facts: { name, labels, taints, unschedulable, allocatable, images }, capacity };
+}
+
+export function budgetsOf(items: readonly Json[]): DisruptionBudget[] {
+  return readObjects(items, "PodDisruptionBudget").flatMap((budget) => {
+    if (budget.kind !== "PodDisruptionBudget") return [];
+    const { metadata, selector, disruptionsAllowed = 0 } = budget;
+    return {
+      namespace: metadata.namespace,
+      matches: selector === undefined ? () => false : compileLabelSelector(selector),
+      disruptionsAllowed,
+      disruptedPods: new Set<string>(),
+    };
+  });
+}
+
+export function readAll<Kind extends Node | Pod>(items: readonly Json[], kind: Kind["kind"]): Kind[] {
+  return readObjects(items, kind) as Kind[];
+}
+
+function readObjects(items: readonly Json[], kind: string): KubernetesObject[] {
+  const problems = new Problems();
+  const apiVersion = kind === "PodDisruptionBudget" ? "policy/v1" : "v1";
+  const data = { apiVersion, kind: `${kind}List`, items };
+  const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
+  const read = readManifests([document], problems);
+  if (problems.hasErrors)
+    throw new UnreadableRecording(problems.list().slice(0, 10).map(formatProblem).join("\n"));
+  return read;
+}

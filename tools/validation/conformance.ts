@@ -1,0 +1,187 @@
+/**
+ * `npm run conformance -- DIR…`: replays recorded decisions, every corpus file of the folders (and files) given: those of
+ * kube-scheduler stepwise from the recorded state and again with our own choices, those of a running kube-scheduler each as
+ * `seatrial explain` sees it, those of the autoscalers pass by pass.
+ *
+ * Exit codes: 0 every decision agrees, 1 one does not, 2 a file or folder cannot be read.
+ */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { EXIT } from "../../src/app/cli/exit.js";
+import { counted, tableLines } from "../../src/base/text-table.js";
+import { AUTOSCALERS, autoscalingReplayOf } from "./autoscaling/replay.js";
+import { type Difference, type Differences, formatDifference } from "./decisions/differences.js";
+import { readObject, recordingOf, UnreadableRecording } from "./decisions/recording.js";
+import { replayOwn, replayStepwise } from "./decisions/replay.js";
+import { RUNNING_SCHEDULER, runningRecordingOf } from "./running-scheduler/recording.js";
+import { replayRunning } from "./running-scheduler/replay.js";
+
+const LITERAL_SCAN = "--literal-scan";
+
+const USAGE = `Usage: npm run conformance -- [${LITERAL_SCAN}] PATH…
+
+Replays recorded decisions: the files *.json.gz and *.json of each folder, or single files. What a file holds is seen
+from its content:
+  kube-scheduler            each step from the recorded state, comparing all of it, and again with our own choices
+  a running kube-scheduler  each pod explained in the cluster that the API server showed, and who was woken by what
+  HorizontalPodAutoscaler   each pass from the recorded inputs, its memory our own
+  Cluster Autoscaler        each decision for the recorded cluster
+
+${LITERAL_SCAN} asks every plugin about every node, in place of the scan by groups and the search for the best node.`;
+
+/** Differences shown in full, of each family and mode. */
+const SHOWN = 5;
+
+/** The tables printed, in order; one without files is left out. */
+const TABLES = ["stepwise", "own choices", "running scheduler", ...AUTOSCALERS] as const;
+type Table = (typeof TABLES)[number];
+
+/** One way to replay a file. */
+interface Replay {
+  readonly table: Table;
+  readonly family: string;
+  readonly steps: number;
+  run(): Differences;
+}
+
+/** What is to be done with a file's content. `literalScan`: kube-scheduler's steps, node by node. Throws {@link UnreadableRecording}. */
+function replaysOf(bytes: Uint8Array, literalScan: boolean): readonly Replay[] {
+  const data = readObject(bytes);
+  const autoscaling = autoscalingReplayOf(data);
+  if (autoscaling !== undefined) return [autoscaling];
+  if (data.kind === RUNNING_SCHEDULER) {
+    const recording = runningRecordingOf(data);
+    const steps = recording.cases.reduce((sum, one) => sum + one.steps.length, 0);
+    const run = () => replayRunning(recording);
+    return [{ table: "running scheduler", family: recording.family, steps, run }];
+  }
+  const recording = recordingOf(data);
+  const { family, steps } = recording;
+  return [
+    { table: "stepwise", family, steps: steps.length, run: () => replayStepwise(recording, literalScan) },
+    { table: "own choices", family, steps: steps.length, run: () => replayOwn(recording, literalScan) },
+  ];
+}
+
+/** What one mode found in one family. */
+interface Tally {
+  files: number;
+  steps: number;
+  differing: number;
+  triples: number;
+  compared: number;
+  cpuUs: number;
+  readonly first: { readonly file: string; readonly difference: Difference }[];
+}
+
+/** Replays all files of the paths and prints the result; returns the exit code. */
+export function conformance(
+  paths: readonly string[],
+  out: (line: string) => void,
+  err: (line: string) => void,
+  literalScan = false,
+): number {
+  let unreadable = 0;
+  const complain = (file: string, message: string) => {
+    unreadable++;
+    err(`${file}: ${message}`);
+  };
+  const tallies = new Map(TABLES.map((table) => [table, new Map<string, Tally>()]));
+  for (const file of paths.flatMap((path) => corpusFiles(path, complain))) {
+    try {
+      for (const replay of replaysOf(readFileSync(file), literalScan))
+        addTo(tallies.get(replay.table), file, replay);
+    } catch (error) {
+      if (!(error instanceof UnreadableRecording) && !isFileError(error)) throw error;
+      complain(file, error.message);
+    }
+  }
+  for (const [table, tally] of tallies)
+    if (tally.size > 0) for (const line of report(table, tally)) out(line);
+  if (unreadable > 0) return EXIT.badInput;
+  const families = [...tallies.values()].flatMap((tally) => [...tally.values()]);
+  return families.some(({ triples }) => triples > 0) ? EXIT.missed : EXIT.fine;
+}
+
+/** A folder's corpus files by name, or the file itself. */
+function corpusFiles(path: string, complain: (file: string, message: string) => void): string[] {
+  try {
+    if (!statSync(path).isDirectory()) return [path];
+    const files = readdirSync(path)
+      .filter((name) => name.endsWith(".json.gz") || name.endsWith(".json"))
+      .sort()
+      .map((name) => join(path, name));
+    if (files.length === 0) complain(path, "expected at least one file *.json.gz or *.json");
+    return files;
+  } catch (error) {
+    if (!isFileError(error)) throw error;
+    complain(path, error.message);
+    return [];
+  }
+}
+
+function addTo(tallies: Map<string, Tally> | undefined, file: string, replay: Replay): void {
+  const before = process.cpuUsage();
+  const differences = replay.run();
+  const { user, system } = process.cpuUsage(before);
+  const { family, steps } = replay;
+  const none = { files: 0, steps: 0, differing: 0, triples: 0, compared: 0, cpuUs: 0, first: [] };
+  const tally: Tally = tallies?.get(family) ?? none;
+  tallies?.set(family, tally);
+  tally.files++;
+  tally.steps += steps;
+  tally.differing += differences.differingSteps;
+  tally.triples += differences.triples;
+  tally.compared += differences.compared;
+  tally.cpuUs += user + system;
+  const room = Math.max(0, SHOWN - tally.first.length);
+  tally.first.push(...differences.all.slice(0, room).map((difference) => ({ file, difference })));
+}
+
+function* report(mode: string, tallies: ReadonlyMap<string, Tally>): Iterable<string> {
+  const sum = { files: 0, steps: 0, differing: 0, triples: 0, compared: 0, cpuUs: 0 };
+  for (const tally of tallies.values()) {
+    for (const key of Object.keys(sum) as (keyof typeof sum)[]) sum[key] += tally[key];
+  }
+  const row = (name: string, tally: typeof sum) => [
+    name,
+    String(tally.files),
+    String(tally.steps),
+    String(tally.steps - tally.differing),
+    String(tally.triples),
+    String(tally.compared),
+    (tally.cpuUs / 1e6).toFixed(1),
+  ];
+  const families = [...tallies].sort(([a], [b]) => (a < b ? -1 : 1));
+  yield* tableLines({
+    header: [mode.toUpperCase(), "FILES", "STEPS", "AGREEING", "DIFFERING TRIPLES", "FACTS", "CPU S"],
+    rows: [...families.map(([family, tally]) => row(family, tally)), row("all", sum)],
+  });
+  for (const [, { first, triples }] of families) {
+    for (const { file, difference } of first) yield `${file}: ${formatDifference(difference)}`;
+    if (triples > first.length) yield `… ${counted(triples, "differing triple")} in all`;
+  }
+  yield "";
+}
+
+function isFileError(error: unknown): error is Error {
+  return error instanceof Error && "code" in error && "syscall" in error;
+}
+
+function main(args: readonly string[]): number {
+  const print = (line: string) => process.stdout.write(`${line}\n`);
+  const complain = (line: string) => process.stderr.write(`${line}\n`);
+  if (args.includes("--help")) {
+    print(USAGE);
+    return EXIT.fine;
+  }
+  if (args.every((argument) => argument === LITERAL_SCAN)) {
+    complain(USAGE);
+    return EXIT.badInput;
+  }
+  const paths = args.filter((argument) => argument !== LITERAL_SCAN);
+  return conformance(paths, print, complain, paths.length < args.length);
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) process.exitCode = main(process.argv.slice(2));

@@ -1,0 +1,86 @@
+/** Flags of recorded processes, as fields of a scenario; what they mean for elections. */
+import { parseDuration } from "../../../src/base/units/time.js";
+import { type Recording, UnusableRecording } from "./recording.js";
+
+type Flags = ReadonlyMap<string, string>;
+
+const CONTROLLER_MANAGER: Readonly<Record<string, { field: string; number: boolean }>> = {
+  "node-monitor-period": { field: "nodeMonitorPeriod", number: false },
+  "node-monitor-grace-period": { field: "nodeMonitorGracePeriod", number: false },
+  "node-eviction-rate": { field: "nodeEvictionRate", number: true },
+  "secondary-node-eviction-rate": { field: "secondaryNodeEvictionRate", number: true },
+  "unhealthy-zone-threshold": { field: "unhealthyZoneThreshold", number: true },
+  "large-cluster-size-threshold": { field: "largeClusterSizeThreshold", number: true },
+  "kube-api-qps": { field: "kubeAPIQPS", number: true },
+  "kube-api-burst": { field: "kubeAPIBurst", number: true },
+};
+
+const ELECTION: Readonly<Record<string, string>> = {
+  "leader-elect-lease-duration": "leaseDuration",
+  "leader-elect-renew-deadline": "renewDeadline",
+  "leader-elect-retry-period": "retryPeriod",
+};
+
+/** Change nothing that is compared. */
+const SILENT = ["v", "leader-elect"];
+
+/** Of controlPlane.controllerManager. */
+export function flagFields({ controllerManagerFlags }: Pick<Recording, "controllerManagerFlags">): object {
+  const fields: Record<string, unknown> = {};
+  const election: Record<string, string> = {};
+  for (const [flag, value] of controllerManagerFlags) {
+    const known = CONTROLLER_MANAGER[flag];
+    const timer = ELECTION[flag];
+    if (known !== undefined) fields[known.field] = known.number ? Number(value) : value;
+    else if (timer !== undefined) election[timer] = value;
+    else if (!SILENT.includes(flag)) throw new UnusableRecording(`flag --${flag} is not modelled`);
+  }
+  return Object.keys(election).length === 0 ? fields : { ...fields, leaderElection: election };
+}
+
+/** Of controlPlane.scheduler. */
+export function schedulerFields(flags: Flags): object {
+  const leaderElection: Record<string, string> = {};
+  const clientConnection: Record<string, number> = {};
+  for (const [flag, value] of flags) {
+    const timer = ELECTION[flag];
+    if (timer !== undefined) leaderElection[timer] = value;
+    else if (flag === "kube-api-qps") clientConnection.qps = Number(value);
+    else if (flag === "kube-api-burst") clientConnection.burst = Number(value);
+    else if (!SILENT.includes(flag))
+      throw new UnusableRecording(`flag --${flag} of the scheduler is not modelled`);
+  }
+  if (Object.keys(leaderElection).length + Object.keys(clientConnection).length === 0) return {};
+  const kind = { apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration" };
+  return { configuration: { ...kind, leaderElection, clientConnection } };
+}
+
+/** How long elections take, in ms: from a leader's end to the next one, and from its last chance to renew to its exit. */
+export interface ElectionTimes {
+  readonly takeOver: readonly [number, number];
+  readonly exit: readonly [number, number];
+  /** A request that hangs is given up after so long. */
+  readonly release: number;
+}
+
+const DEFAULT_MS = { leaseDuration: 15_000, renewDeadline: 10_000, retryPeriod: 2000 };
+/** A candidate looks each 1 to 2.2 retry periods: once before it notices that the lease is old, and once until then. */
+const LOOKS = 4.5;
+const NOISE_MS = 100;
+
+export function electionTimes(flags: Flags): ElectionTimes {
+  const of = (flag: string, fallbackMs: number): number => {
+    const value = flags.get(flag);
+    const us = value === undefined ? fallbackMs * 1000 : parseDuration(value);
+    if (us === undefined || us <= 0) throw new UnusableRecording(`expected --${flag} to be a duration`);
+    return us / 1000;
+  };
+  const leaseMs = of("leader-elect-lease-duration", DEFAULT_MS.leaseDuration);
+  const deadlineMs = of("leader-elect-renew-deadline", DEFAULT_MS.renewDeadline);
+  const retryMs = of("leader-elect-retry-period", DEFAULT_MS.retryPeriod);
+  return {
+    takeOver: [leaseMs - retryMs, leaseMs + LOOKS * retryMs],
+    exit: [deadlineMs - NOISE_MS, deadlineMs + retryMs + NOISE_MS],
+    release: deadlineMs / 2,
+  };
+}

@@ -1,0 +1,243 @@
+/**
+ * `npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…`: rebuilds the cluster of each recorded timeline from the file's
+ * own fields, simulates it with many seeds, and prints measured against simulated.
+ *
+ * Exit codes: 0 all within tolerance, 1 something is not, 2 a file cannot be compared.
+ */
+import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseDuration } from "../../../src/base/units/time.js";
+import { centreLossFigures } from "./centre-losses.js";
+import { readCentres, rebuildCentres, simulateCentres } from "./centres-run.js";
+import { type Check, compare, type Rules } from "./compare.js";
+import { compareScripted, SCRIPTED_FAMILIES } from "./families.js";
+import { compareFigures } from "./figures.js";
+import { electionTimes } from "./flags.js";
+import { passRhythm } from "./passes.js";
+import { nodeNames, rebuild } from "./rebuild.js";
+import { jsonOf, type Recording, readRecording, UnusableRecording } from "./recording.js";
+import { compareSched } from "./sched-compare.js";
+import { readSchedRecording, SCHED_FAMILIES } from "./sched-recording.js";
+import { rebuildSched, simulateSched } from "./sched-run.js";
+import { recordedStages, simulatedStages } from "./sched-stages.js";
+import { stagesOf } from "./stages.js";
+import { simulateTimeline } from "./timeline.js";
+
+const SEEDS = 20;
+/** Where those miss a figure: its median is placed better by these, which decide. */
+const MORE_SEEDS = 100;
+const FAMILIES: readonly string[] = ["single", "zones"];
+const CENTRES_FAMILY = "three-centres";
+/** Admission's tolerationSeconds for not-ready and unreachable. */
+const DEFAULT_TOLERATION_SECONDS = 300;
+
+const EXIT_FINE = 0;
+const EXIT_MISSED = 1;
+const EXIT_UNUSABLE = 2;
+
+const USAGE = `Usage: npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…
+
+Rebuilds the cluster of each recorded control-plane timeline, simulates it with N seeds (at least 1; without it ${SEEDS},
+and ${MORE_SEEDS} where these miss a figure) and prints measured against simulated. Compares the families ${[...new Set([...FAMILIES, ...SCHED_FAMILIES, ...SCRIPTED_FAMILIES, CENTRES_FAMILY])].join(", ")}.`;
+
+/** One recording compared: its name, what it holds in one line, and every quantity. */
+export interface Validation {
+  readonly name: string;
+  readonly summary: string;
+  readonly checks: readonly Check[];
+}
+
+/** Compares one recording; throws {@link UnusableRecording} where it cannot be compared. */
+export function validate(text: string, seeds: number): Validation {
+  const data = jsonOf(text);
+  const family = familyOf(data);
+  if (family === CENTRES_FAMILY) return validateCentres(data, seeds);
+  return SCHED_FAMILIES.includes(family) ? validateSched(data, seeds) : validateCrashes(text, seeds);
+}
+
+function familyOf(data: unknown): string {
+  return typeof data === "object" && data !== null && "family" in data ? String(data.family) : "";
+}
+
+function validateCentres(data: unknown, seeds: number): Validation {
+  const recording = readCentres(data);
+  const rules = rulesOf(recording);
+  const rebuilt = rebuildCentres(recording, "validation");
+  const { name, lost, healMs, newEtcdLeadersMs, firstWriteMs, backMs, timeline } = recording;
+  const simulated = Array.from({ length: seeds }, (_, seed) =>
+    centreLossFigures(recording, simulateCentres(recording, rebuilt, seed), rules),
+  );
+  const measured = { rows: timeline, newEtcdLeadersMs, firstWriteMs, backMs };
+  return {
+    name,
+    summary: `centre ${lost} cut off for ${Math.round(healMs / 1000)} s`,
+    checks: compareFigures(centreLossFigures(recording, measured, rules), simulated),
+  };
+}
+
+function validateSched(data: unknown, seeds: number): Validation {
+  const recording = readSchedRecording(data);
+  const rebuilt = rebuildSched(recording, "validation");
+  const simulated = Array.from({ length: seeds }, (_, seed) =>
+    simulatedStages(recording, simulateSched(recording, rebuilt, seed)),
+  );
+  const { bursts, pods, nodes } = recording;
+  return {
+    name: recording.name,
+    summary: `${bursts.length} bursts, ${pods.length} other bare pods, ${nodes.length} nodes that join`,
+    checks: compareSched(recordedStages(recording), simulated),
+  };
+}
+
+function validateCrashes(text: string, seeds: number): Validation {
+  const recording = readRecording(text);
+  const rules = rulesOf(recording);
+  if (SCRIPTED_FAMILIES.includes(recording.family) && recording.acts.length > 0) {
+    const { name, crashes, acts } = recording;
+    const summary = `${crashes.length} crashes, ${acts.length} other acts`;
+    return { name, summary, checks: compareScripted(recording, rules, seeds) };
+  }
+  refuse(recording);
+  const rhythm = passRhythm(recording, rules.periodMs, nodeNames(recording).length);
+  const rebuilt = rebuild(recording, "validation");
+  const measured = stagesOf(recording, recording.timeline);
+  const simulated = Array.from({ length: seeds }, (_, seed) =>
+    stagesOf(recording, simulateTimeline(recording, rebuilt, rhythm, seed)),
+  );
+  return {
+    name: recording.name,
+    summary: `${recording.crashes.length} crashes, ${rhythm.seen} marking passes`,
+    checks: compare(recording, measured, simulated, rules),
+  };
+}
+
+function refuse(recording: Recording): void {
+  if (!FAMILIES.includes(recording.family)) {
+    throw new UnusableRecording(`family "${recording.family}" is not yet compared`);
+  }
+  if (recording.acts.length > 0) {
+    const what = [...new Set(recording.acts.map((act) => act.what))];
+    throw new UnusableRecording(`not yet compared: ${what.join(", ")}`);
+  }
+  if (recording.crashes.length === 0) throw new UnusableRecording("expected at least one crash");
+}
+
+function rulesOf(
+  recording: Pick<Recording, "controllerManagerFlags" | "schedulerFlags" | "tolerationSeconds">,
+): Rules {
+  const flag = (name: string, fallback: string): string =>
+    recording.controllerManagerFlags.get(name) ?? fallback;
+  const periodUs = parseDuration(flag("node-monitor-period", "5s"));
+  if (periodUs === undefined || periodUs <= 0) {
+    throw new UnusableRecording("expected --node-monitor-period to be a duration");
+  }
+  const graceUs = parseDuration(flag("node-monitor-grace-period", "50s"));
+  if (graceUs === undefined || graceUs <= 0) {
+    throw new UnusableRecording("expected --node-monitor-grace-period to be a duration");
+  }
+  return {
+    periodMs: periodUs / 1000,
+    graceMs: graceUs / 1000,
+    elections: {
+      "kube-controller-manager": electionTimes(recording.controllerManagerFlags),
+      "kube-scheduler": electionTimes(recording.schedulerFlags),
+    },
+    evictionRate: Number(flag("node-eviction-rate", "0.1")),
+    secondaryEvictionRate: Number(flag("secondary-node-eviction-rate", "0.01")),
+    tolerationMs: (recording.tolerationSeconds ?? DEFAULT_TOLERATION_SECONDS) * 1000,
+  };
+}
+
+function main(args: readonly string[]): number {
+  const files = [...args];
+  const option = files.indexOf("--seeds");
+  const seeds = option < 0 ? undefined : Number(files.splice(option, 2)[1]);
+  if (args.includes("--help")) {
+    print(USAGE);
+    return EXIT_FINE;
+  }
+  if (files.length === 0 || (seeds !== undefined && (!Number.isInteger(seeds) || seeds < 1))) {
+    process.stderr.write(`${USAGE}\n`);
+    return EXIT_UNUSABLE;
+  }
+  let exit = EXIT_FINE;
+  for (const file of files.flatMap(recordingsIn)) exit = Math.max(exit, validateFile(file, seeds));
+  return exit;
+}
+
+/** A folder stands for the JSON files in it. */
+function recordingsIn(path: string): string[] {
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
+  const files = readdirSync(path).filter((name) => name.endsWith(".json"));
+  // An empty folder is no success: it is refused like a file that cannot be read.
+  return files.length === 0 ? [path] : files.sort().map((name) => join(path, name));
+}
+
+function validateFile(file: string, wanted: number | undefined): number {
+  try {
+    const text = readFileSync(file, "utf8");
+    let seeds = wanted ?? SEEDS;
+    let validation = validate(text, seeds);
+    if (wanted === undefined && missedOf(validation) > 0) {
+      seeds = MORE_SEEDS;
+      validation = validate(text, seeds);
+    }
+    const { name, summary, checks } = validation;
+    const missed = missedOf(validation);
+    print(`${name}: ${summary}, ${seeds} seeds`);
+    print("Figures: min / median / max (n).");
+    print(table(checks));
+    print(
+      missed === 0
+        ? `${name}: all ${checks.length} passed\n`
+        : `${name}: ${missed} of ${checks.length} MISSED\n`,
+    );
+    return missed === 0 ? EXIT_FINE : EXIT_MISSED;
+  } catch (error) {
+    if (!(error instanceof UnusableRecording) && !isFileError(error)) throw error;
+    process.stderr.write(`${file}: ${error.message}\n`);
+    return EXIT_UNUSABLE;
+  }
+}
+
+function missedOf({ checks }: Validation): number {
+  return checks.filter((check) => !check.pass).length;
+}
+
+function isFileError(error: unknown): error is Error {
+  return error instanceof Error && "code" in error && "syscall" in error;
+}
+
+function table(checks: readonly Check[]): string {
+  const head = {
+    quantity: "quantity",
+    tolerance: "tolerance",
+    measured: "measured",
+    simulated: "simulated",
+    off: "off",
+  };
+  const rows = [
+    { ...head, verdict: "" },
+    ...checks.map((check) => ({ ...check, verdict: check.pass ? "ok" : "MISSED" })),
+  ];
+  const columns = ["verdict", "quantity", "tolerance", "measured", "simulated", "off"] as const;
+  const widths = columns.map((column) => Math.max(...rows.map((row) => row[column].length)));
+  return rows
+    .map((row) =>
+      columns
+        .map((column, i) => row[column].padEnd(widths[i] ?? 0))
+        .join("  ")
+        .trimEnd(),
+    )
+    .join("\n");
+}
+
+function print(text: string): void {
+  process.stdout.write(`${text}\n`);
+}
+
+const script = process.argv[1];
+if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+  process.exitCode = main(process.argv.slice(2));
+}

@@ -1,0 +1,190 @@
+/**
+ * The recorded cluster, rebuilt as a scenario: its nodes, its Deployment with pods where they were, its flags, its
+ * fake kubelets, what was done to it, and the noise of its machine.
+ */
+
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
+import type { FailureModel, Model, PolicyModel } from "../../../src/cluster/model.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { flagFields, schedulerFields } from "./flags.js";
+import { IDLE_PER_NODE_MS } from "./passes.js";
+import { type Recording, UnusableRecording } from "./recording.js";
+import { initialPods, ownedWorkloads } from "./workload-objects.js";
+
+/** A scenario has no other file than itself. */
+const FILE = "recording.yaml";
+const REGION = "r1";
+
+/**
+ * Noise of the recording machine (two cores, shared with another job), chosen to fit the small steps of the recordings
+ * of one node's crash: a request takes 18 ± 7 ms, a watching client hears of a change after 3 ± 1.4 ms.
+ */
+export const MACHINE = {
+  request: { gamma: { shape: 6, scale: "3ms" } },
+  watch: { gamma: { shape: 4, scale: "700us" } },
+  fsync: { logNormal: { median: "500us", p99: "5ms" } },
+};
+
+/** The same machine where it had next to nothing to do: pods were replaced within 9 to 34 ms. */
+const QUIET_MACHINE = {
+  request: { gamma: { shape: 6, scale: "1ms" } },
+  sync: { logNormal: { median: "2ms", p99: "10ms" } },
+};
+const QUIET_LOAD = 0.5;
+
+/** Its two cores work on so many requests before they slow each other down, chosen to fit the recordings of zones. */
+export const MACHINE_PARALLEL_REQUESTS = 6;
+
+export interface Rebuilt {
+  readonly model: Model;
+  readonly policy: PolicyModel;
+}
+
+/** Throws {@link UnusableRecording} where something of the recording is not modelled. */
+export function rebuild(recording: Recording, seed: string): Rebuilt {
+  const { model, policy } = compileRecorded(scenarioOf(recording, seed));
+  return { model: { ...model, failures: failuresOf(recording, model) }, policy };
+}
+
+/** A scenario made from a recording, compiled, on the recording machine. */
+export function compileRecorded(scenario: object): Rebuilt {
+  const text = JSON.stringify(scenario);
+  const { study, problems } = loadScenario(FILE, {
+    readFile: (path) => (path === FILE ? text : undefined),
+    list: () => undefined,
+  });
+  const policy = study?.policies[0];
+  if (study === undefined || policy === undefined) {
+    const found = problems.list().map((problem) => `${problem.path}: ${problem.message}`);
+    throw new UnusableRecording(`the recorded cluster is no valid scenario: ${found.join("; ")}`);
+  }
+  const { controlPlane } = study.model;
+  const apiServers = { ...controlPlane.apiServers, parallelRequests: MACHINE_PARALLEL_REQUESTS };
+  return { model: { ...study.model, controlPlane: { ...controlPlane, apiServers } }, policy };
+}
+
+function scenarioOf(recording: Recording, seed: string): object {
+  const nodes = nodeNames(recording);
+  const zones = [...recording.zones.keys()];
+  const [first = ""] = zones;
+  const quiet = recording.loadMax < QUIET_LOAD;
+  const restart = `${recording.supervisorRestartMs ?? 0}ms`;
+  return {
+    apiVersion: "seatrial.dev/v1alpha1",
+    kind: "Scenario",
+    metadata: { name: recording.name },
+    spec: {
+      seed,
+      horizon: `${Math.ceil(recording.endMs)}ms`,
+      topology: {
+        latency: { withinCentre: "10us", sameSite: "10us", otherSite: "10us" },
+      },
+      workload: { objects: [...nodes.map((name) => nodeObject(name)), ...workloadObjects(recording)] },
+      controlPlane: {
+        etcd: { members: { [first]: 1 }, fsync: MACHINE.fsync },
+        apiServers: { [first]: 1 },
+        apiServer: { request: quiet ? QUIET_MACHINE.request : MACHINE.request, watch: MACHINE.watch },
+        controllerManager: {
+          instances: instancesIn(zones, recording.instances.controllerManager),
+          restart,
+          ...(quiet ? { sync: QUIET_MACHINE.sync } : {}),
+          monitorPassPerNode: `${IDLE_PER_NODE_MS}ms`,
+          ...flagFields(recording),
+        },
+        scheduler: {
+          instances: instancesIn(zones, recording.instances.scheduler),
+          restart,
+          ...schedulerFields(recording.schedulerFlags),
+        },
+      },
+      kubelet: {
+        sandbox: "0s",
+        imagePull: "0s",
+        container: `${recording.startDelayMs}ms`,
+        relist: "0s",
+        readiness: "0s",
+        termination: `${recording.terminationMs}ms`,
+        boot: "0s",
+      },
+    },
+  };
+}
+
+/** All ran on one machine; here each has a zone of its own, 10 µs from the others, so that one of them can be struck. */
+function instancesIn(zones: readonly string[], count: number): readonly string[] {
+  if (count > zones.length)
+    throw new UnusableRecording(`expected at least ${count} zones for ${count} processes`);
+  return zones.slice(0, count);
+}
+
+export function nodeNames(recording: Pick<Recording, "zones">): string[] {
+  return [...recording.zones].flatMap(([zone, count]) =>
+    Array.from({ length: count }, (_, n) => `${zone}-${String(n).padStart(2, "0")}`),
+  );
+}
+
+export interface RecordedNode {
+  readonly zone?: string;
+  readonly cpu?: string;
+  readonly taints?: readonly object[];
+}
+
+/** A node of the recordings: 8 CPU, 32 GiB, in the zone that its name says, where nothing else is given. */
+export function nodeObject(name: string, given: RecordedNode = {}): object {
+  return {
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: {
+      name,
+      labels: {
+        "kubernetes.io/hostname": name,
+        "topology.kubernetes.io/region": REGION,
+        "topology.kubernetes.io/zone": given.zone ?? name.slice(0, name.lastIndexOf("-")),
+      },
+    },
+    spec: { taints: given.taints ?? [] },
+    status: { allocatable: { cpu: given.cpu ?? "8", memory: "32Gi", pods: "110" } },
+  };
+}
+
+/** The workloads as they stood before anything was done: each pod on its node. */
+function workloadObjects(recording: Recording): object[] {
+  const { timeline, crashes, acts, replicas, tolerationSeconds } = recording;
+  const [first] = [...crashes, ...acts].sort((a, b) => a.ms - b.ms);
+  const pods = initialPods(timeline, first?.ms ?? Number.POSITIVE_INFINITY, boundTo);
+  // Deployments that are scaled later on begin with one pod.
+  const scaled = new Set(acts.filter(({ what }) => what === "to").map(({ name }) => name));
+  return ownedWorkloads(pods, { replicas, tolerationSeconds, others: [...scaled] });
+}
+
+function boundTo(detail: unknown): string {
+  if (typeof detail === "string") return detail;
+  if (typeof detail === "object" && detail !== null && "node" in detail) return String(detail.node);
+  throw new UnusableRecording("expected a bound pod to name its node");
+}
+
+/** A fake kubelet that starts anew was powered off; one that goes on was cut off. */
+function failuresOf(recording: Recording, model: Model): FailureModel[] {
+  const ids = new Map(model.topology.nodes.map((node) => [node.name, node.id]));
+  return recording.crashes.map((crash, index): FailureModel => {
+    const node = ids.get(crash.node);
+    if (node === undefined) throw new UnusableRecording(`no zone has a node ${crash.node}`);
+    const recovery = recording.recoveries.find(({ node, ms }) => node === crash.node && ms > crash.ms);
+    const again = recording.crashes.find(({ node, ms }) => node === crash.node && ms > crash.ms);
+    const returns = recovery !== undefined && (again === undefined || recovery.ms < again.ms);
+    return {
+      name: `${crash.node}-${index}`,
+      kind: returns && recovery.mode === "partition-heal" ? "isolate" : "power",
+      targets: [{ kind: "node", node }],
+      occurrence: { kind: "at", timesUs: [Math.round(crash.ms * MILLISECOND)] },
+      ...(returns
+        ? { repairUs: { kind: "constant", value: Math.round((recovery.ms - crash.ms) * MILLISECOND) } }
+        : {}),
+    };
+  });
+}
+
+/** The whole of a recording in µs, with room for the last steps. */
+export function horizonUs(recording: Recording): number {
+  return Math.ceil(recording.endMs * MILLISECOND) + SECOND;
+}

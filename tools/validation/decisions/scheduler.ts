@@ -1,0 +1,88 @@
+/** Our scheduler set up as a recording's was: its objects, its configuration, its rule for ties. */
+import { RandomStreams } from "../../../src/engine/random.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import type { PodInfo, ProfileSpec } from "../../../src/policies/framework/types.js";
+import { type DryRun, defaultPreemption } from "../../../src/policies/kubernetes/default-preemption.js";
+import { dynamicResources } from "../../../src/policies/kubernetes/dynamic-resources.js";
+import { shelfWith } from "../../../src/policies/registry.js";
+import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
+import { ALL_CANDIDATES, watchedPreemption } from "./dry-runs.js";
+import { RecordedCluster } from "./recorded-cluster.js";
+import { type Recording, UnreadableRecording } from "./recording.js";
+
+/** 2025-06-01T00:00:00Z in seconds: the epoch of start times given by the replay. */
+const START_SECONDS = 1_748_736_000;
+
+/** A nomination in this attempt is the pod's last. */
+export const LAST_ATTEMPT = 4;
+
+export class RecordedScheduler {
+  readonly cluster: RecordedCluster;
+  readonly nominator = new Nominator();
+  readonly framework: SchedulingFramework;
+  /** Of the last attempt that preemption looked at, where `dryRuns` is on. */
+  dryRun: DryRun | undefined;
+
+  /**
+   * `dryRuns`: keep what preemption found, at the price of looking twice. `literalScan`: ask each plugin about each node;
+   * otherwise the best node is searched for wherever it can be, however small the cluster.
+   */
+  constructor(
+    recording: Recording,
+    { dryRuns, literalScan }: { readonly dryRuns: boolean; readonly literalScan: boolean },
+  ) {
+    this.cluster = new RecordedCluster(recording);
+    const shelf = new Map(shelfWith());
+    if (dryRuns) {
+      const watched = watchedPreemption((found) => {
+        this.dryRun = found;
+      });
+      shelf.set(watched.name, watched);
+    }
+    this.framework = new SchedulingFramework(profileOf(recording), shelf, {
+      cache: this.cluster.cache,
+      nominator: this.nominator,
+      streams: new RandomStreams("conformance"),
+      podDisruptionBudgets: () => this.cluster.budgets,
+      literalScan,
+      rejectionsOnDemand: true,
+      searchFromNodes: 1,
+    });
+  }
+
+  /** Binds the pod in step `index`. */
+  bind(pod: PodInfo, node: number, index: number): void {
+    this.nominator.denominate(pod);
+    pod.startTimeUs = (START_SECONDS + index) * 1_000_000;
+    this.cluster.bind(pod, node);
+  }
+
+  /** Deletes the victims, clears weaker nominations and nominates the pod unless this was its last attempt. */
+  preempt(pod: PodInfo, node: number, victims: readonly PodInfo[], attempt: number): void {
+    for (const victim of victims) this.cluster.evict(victim);
+    for (const other of this.nominator.lowerPriorityOn(node, pod.shape.priority)) {
+      this.nominator.denominate(other);
+    }
+    if (attempt < LAST_ATTEMPT) this.nominator.nominate(pod, node);
+    else this.nominator.denominate(pod);
+  }
+}
+
+/** The recording's own configuration, with the corpus' tie rule: the bytewise smallest name. */
+function profileOf(recording: Recording): ProfileSpec {
+  const problems = new Problems();
+  const place = {
+    document: { file: "schedulerConfig", positionOf: () => ({ line: 1, column: 1 }) },
+    at: [],
+  };
+  const names = new Set(shelfWith().keys());
+  const configuration = readSchedulerConfiguration(recording.schedulerConfig, place, names, problems);
+  const [profile] = configuration?.profiles ?? [];
+  if (profile === undefined) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));
+  const args = { ...profile.args, [defaultPreemption.name]: ALL_CANDIDATES };
+  // The recorded texts leave out what it adds to each of them.
+  const plugins = profile.plugins.filter(({ name }) => name !== dynamicResources.name);
+  return { ...profile, plugins, args, tieBreak: "name" };
+}

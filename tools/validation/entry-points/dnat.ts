@@ -1,0 +1,77 @@
+/** A Service of three endpoints behind the kernel's DNAT rules. */
+import {
+  answerOf,
+  conditionAt,
+  idleClosedMs,
+  type Spell,
+} from "../../../src/cluster/entry-points/rules/backend.js";
+import { pickEndpoint, staleEntryChance } from "../../../src/cluster/entry-points/rules/dnat.js";
+import { fullAllowance, maySendIcmp } from "../../../src/cluster/entry-points/rules/refusals.js";
+import { livesOf } from "./backends.js";
+import { type Chance, type Door, playClients, type Reply } from "./client.js";
+import type { DoorPlay } from "./play.js";
+import type { DoorCase } from "./recording.js";
+
+const CONNECT_TIMEOUT_MS = 1000;
+
+export function dnatPlay(recorded: DoorCase): DoorPlay {
+  const targets = new Set(
+    [...recorded.config.matchAll(/(?:dnat to|--to-destination) (\S+?)[;\s]/g)].map(([, to]) => to),
+  );
+  const { intervalMs, observeMs, serviceMs: normalMs } = recorded;
+  return {
+    marks: {},
+    random: true,
+    intervalMs,
+    observeMs,
+    play: (chance) => ({
+      ...playClients(
+        serviceDoor(recorded, livesOf(recorded, targets.size, chance), chance),
+        { intervalMs, observeMs, normalMs, kept: true },
+        chance,
+      ),
+      marks: {},
+    }),
+  };
+}
+
+/** Links are endpoints. */
+function serviceDoor(recorded: DoorCase, lives: readonly (readonly Spell[])[], chance: Chance): Door<number> {
+  const { event, settings, serviceMs, answerTimeoutMs } = recorded;
+  const changeMs = settings.numberOr("rules_after_ms", 0);
+  const all = lives.map((_, endpoint) => endpoint);
+  const changed =
+    event === "return" ? [] : event.startsWith("all") || event.startsWith("kill all") ? all : [0];
+  const after = all.filter((endpoint) => !changed.includes(endpoint));
+  const before = event === "return" ? all.slice(1) : all;
+  const allowance = fullAllowance(0);
+  let timedOut = 0;
+  const failed = (letter: string, endMs: number): Reply<number> => ({
+    letter,
+    endMs,
+    server: "",
+    link: undefined,
+  });
+  const again = (endpoint: number, atMs: number): Reply<number> => {
+    const { kind, atMs: endMs } = answerOf(lives[endpoint] ?? [], atMs, serviceMs);
+    if (kind === "nothing" || endMs > atMs + answerTimeoutMs) return failed("t", atMs + answerTimeoutMs);
+    if (kind === "closed") return failed("x", endMs);
+    return { letter: kind === "error" ? "A" : "o", endMs, server: `b${endpoint + 1}`, link: endpoint };
+  };
+  return {
+    open: (atMs) => {
+      const stale = timedOut > 0 && chance() < staleEntryChance(timedOut);
+      const endpoint = stale ? 0 : pickEndpoint(atMs < changeMs ? before : after, chance());
+      if (endpoint === undefined) {
+        return maySendIcmp(allowance, atMs) ? failed("r", atMs) : failed("c", atMs + CONNECT_TIMEOUT_MS);
+      }
+      const condition = conditionAt(lives[endpoint] ?? [], atMs);
+      if (condition === "killed" || condition === "stopped") return failed("r", atMs);
+      if (condition !== "silent") return again(endpoint, atMs);
+      timedOut++;
+      return failed("c", atMs + CONNECT_TIMEOUT_MS);
+    },
+    again,
+    closedMs: (endpoint, sinceMs) => idleClosedMs(lives[endpoint] ?? [], sinceMs),
+  };
+}

@@ -1,0 +1,151 @@
+/**
+ * `npm run validate:doors -- FOLDER [--only PATTERN] [--trials N]`: rebuilds each recorded failure of a front door from its fields, plays it many
+ * times and compares.
+ *
+ * Exit codes: 0 all within the tolerances, 1 something is not, 2 the arguments or files make no sense.
+ */
+import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { EXIT } from "../../../src/app/cli/exit.js";
+import { listLines } from "../../../src/base/text-table.js";
+import { UnusableFile } from "../etcd/fields.js";
+import { checkDoor } from "./check.js";
+import type { DoorCheck } from "./judge.js";
+import { type DoorCase, readDoorCase } from "./recording.js";
+
+const TRIALS = 2000;
+
+const USAGE = `Usage: npm run validate:doors -- FOLDER|FILE... [--only PATTERN] [--trials N] [--all]
+
+Compares what real front doors did under failure (*.json) with what Seatrial simulates for the same settings.
+
+  --only PATTERN  only files whose name holds this text; * stands for any
+  --trials N      simulated trials of each file (default ${TRIALS}, 1 to 100000)
+  --all           every figure, not only those missed`;
+
+/** A miss that so many samples of the simulation itself show is put down to the few recorded trials. */
+const CHANCE = 0.01;
+
+interface Asked {
+  readonly help: boolean;
+  readonly all: boolean;
+  readonly trials: number;
+  readonly only: string;
+  readonly paths: readonly string[];
+}
+
+function main(args: readonly string[]): number {
+  const asked = read(args);
+  if (asked === undefined) return EXIT.badInput;
+  if (asked.help) {
+    print(USAGE);
+    return EXIT.fine;
+  }
+  const cases = readCases(asked);
+  if (cases === undefined) return EXIT.badInput;
+  let missed = 0;
+  let byChance = 0;
+  for (const { file, recorded } of cases) {
+    const checks = checkDoor(recorded, asked.trials);
+    const misses = checks.filter(({ pass }) => !pass);
+    const chance = misses.length > 0 && misses.every((check) => (check.chance ?? 0) >= CHANCE);
+    if (misses.length > 0) missed++;
+    if (chance) byChance++;
+    print(
+      `${misses.length === 0 ? "ok    " : "MISSED"}  ${file}${chance ? "  (medians within chance)" : ""}`,
+    );
+    const shown = asked.all ? checks : misses;
+    if (shown.length > 0) for (const line of listLines(shown.map(rowOf))) print(`    ${line}`);
+  }
+  print("");
+  print(
+    `${cases.length - missed} of ${cases.length} cases within the tolerances, ${asked.trials} trials each`,
+  );
+  if (byChance > 0) {
+    print(
+      `${byChance} of the others miss only medians that the recorded trials are too few to place so closely`,
+    );
+  }
+  return missed === 0 ? EXIT.fine : EXIT.missed;
+}
+
+function rowOf({ what, recorded, simulated, pass, chance }: DoorCheck): string[] {
+  const note =
+    chance === undefined ? "" : `${(100 * chance).toFixed(1)} % of simulated samples are as far off`;
+  return [pass ? "ok" : "missed", what, `recorded ${recorded}`, `simulated ${simulated}`, note];
+}
+
+function read(args: readonly string[]): Asked | undefined {
+  try {
+    const { values, positionals } = parseArgs({
+      args: [...args],
+      allowPositionals: true,
+      options: {
+        only: { type: "string" },
+        trials: { type: "string" },
+        all: { type: "boolean" },
+        help: { type: "boolean" },
+      },
+    });
+    const { only = "", trials = String(TRIALS), all = false, help = false } = values;
+    const count = /^\d{1,6}$/.test(trials) ? Number(trials) : 0;
+    if (help || (positionals.length > 0 && count >= 1 && count <= 100_000)) {
+      return { help, all, trials: count, only, paths: positionals };
+    }
+  } catch (error) {
+    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  }
+  process.stderr.write(`${USAGE}\n`);
+  return undefined;
+}
+
+/** All cases asked for, or undefined after all mistakes were said. */
+function readCases({ paths, only }: Asked): { file: string; recorded: DoorCase }[] | undefined {
+  const mistakes: string[] = [];
+  const cases: { file: string; recorded: DoorCase }[] = [];
+  const pattern = new RegExp(
+    only
+      .split("*")
+      .map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"))
+      .join(".*"),
+  );
+  for (const path of paths.flatMap((path) => filesOf(path, mistakes))) {
+    const file = basename(path);
+    if (!pattern.test(file)) continue;
+    try {
+      cases.push({ file, recorded: readDoorCase(readFileSync(path, "utf8")) });
+    } catch (error) {
+      if (error instanceof UnusableFile) mistakes.push(...error.lines.map((line) => `${path}: ${line}`));
+      else mistakes.push(`${path}: expected a file that can be read`);
+    }
+  }
+  if (cases.length === 0 && mistakes.length === 0) {
+    mistakes.push(`${paths.join(", ")}: expected *.json files${only === "" ? "" : ` that fit "${only}"`}`);
+  }
+  for (const mistake of mistakes) process.stderr.write(`${mistake}\n`);
+  return mistakes.length === 0 ? cases : undefined;
+}
+
+function filesOf(path: string, mistakes: string[]): string[] {
+  try {
+    if (!statSync(path).isDirectory()) return [path];
+    return readdirSync(path)
+      .filter((name) => name.endsWith(".json"))
+      .sort()
+      .map((name) => join(path, name));
+  } catch {
+    mistakes.push(`${path}: expected a folder or file that can be read`);
+    return [];
+  }
+}
+
+function print(text: string): void {
+  process.stdout.write(`${text}\n`);
+}
+
+const script = process.argv[1];
+if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+  process.exitCode = main(process.argv.slice(2));
+}

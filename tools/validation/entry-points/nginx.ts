@@ -1,0 +1,152 @@
+/** nginx before three servers. */
+import type { Spell } from "../../../src/cluster/entry-points/rules/backend.js";
+import {
+  attempt,
+  freshPeer,
+  mayPassOn,
+  NGINX_DEFAULTS,
+  type NginxPeer,
+  type NginxSettings,
+  noteAnswer,
+  noteFailure,
+  pickPeer,
+} from "../../../src/cluster/entry-points/rules/nginx.js";
+import { livesOf } from "./backends.js";
+import { type Chance, type Door, playClients, type Reply } from "./client.js";
+import { durationMs, wordAfter } from "./config.js";
+import { type DoorPlay, NotModelled } from "./play.js";
+import type { DoorCase } from "./recording.js";
+
+/** Reads the text that nginx was given. */
+export function readNginxConfig(config: string): NginxSettings {
+  const ms = (word: string, fallback: number) => {
+    const found = wordAfter(config, word);
+    return found === undefined ? fallback : durationMs(found, "s");
+  };
+  const words = /proxy_next_upstream\s+([^;]+);/.exec(config)?.[1];
+  const { failTimeoutS, connectTimeoutMs, readTimeoutMs, maxFails, tries, nextUpstream } = NGINX_DEFAULTS;
+  for (const word of ["least_conn", "ip_hash", "random", "hash"]) {
+    if (new RegExp(`[;{\\s]${word}[\\s;]`).test(config)) throw new NotModelled(`upstream ${word}`);
+  }
+  return {
+    maxFails: Number(wordAfter(config, "max_fails") ?? maxFails),
+    failTimeoutS: ms("fail_timeout", 1000 * failTimeoutS) / 1000,
+    nextUpstream: words === undefined ? nextUpstream : new Set(words.trim().split(/\s+/)),
+    tries: Number(wordAfter(config, "proxy_next_upstream_tries") ?? tries),
+    connectTimeoutMs: ms("proxy_connect_timeout", connectTimeoutMs),
+    readTimeoutMs: ms("proxy_read_timeout", readTimeoutMs),
+  };
+}
+
+export function nginxPlay(recorded: DoorCase): DoorPlay {
+  const { config, intervalMs, observeMs, serviceMs: normalMs } = recorded;
+  const settings = readNginxConfig(config);
+  const count = [...config.matchAll(/^\s*server \d/gm)].length;
+  // With a zone all workers believe the same.
+  const workers = /[;{\s]zone\s/.test(config) ? 1 : Number(wordAfter(config, "worker_processes") ?? 1);
+  return {
+    marks: {},
+    random: false,
+    intervalMs,
+    observeMs,
+    play: (chance) => {
+      const lives = livesOf(recorded, count, chance);
+      const trial = new NginxTrial(recorded, settings, lives, workers, chance);
+      return { ...playClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance), marks: {} };
+    },
+  };
+}
+
+/** Links are workers. */
+class NginxTrial implements Door<number> {
+  readonly #case: DoorCase;
+  readonly #settings: NginxSettings;
+  readonly #lives: readonly (readonly Spell[])[];
+  readonly #chance: Chance;
+  readonly #workers: readonly (readonly NginxPeer[])[];
+  /** Where the worker's second stands at the event. */
+  readonly #clockMs: number;
+  /** Failures to come, by time: an attempt counts when it fails. */
+  readonly #failing: { readonly atMs: number; readonly peer: NginxPeer }[] = [];
+
+  constructor(
+    recorded: DoorCase,
+    settings: NginxSettings,
+    lives: readonly (readonly Spell[])[],
+    workers: number,
+    chance: Chance,
+  ) {
+    this.#case = recorded;
+    this.#settings = settings;
+    this.#lives = lives;
+    this.#chance = chance;
+    this.#workers = Array.from({ length: workers }, () => lives.map(freshPeer));
+    this.#clockMs = 1000 * (100 + chance());
+    for (const peers of this.#workers) {
+      for (let turn = Math.floor(chance() * lives.length); turn > 0; turn--) {
+        pickPeer(settings, peers, new Set(), 0);
+      }
+    }
+  }
+
+  open(atMs: number): Reply<number> {
+    return this.again(Math.floor(this.#chance() * this.#workers.length), atMs);
+  }
+
+  again(worker: number, atMs: number): Reply<number> {
+    this.#settle(atMs);
+    const { post, serviceMs, answerTimeoutMs } = this.#case;
+    const peers = this.#workers[worker] ?? [];
+    const limitMs = atMs + answerTimeoutMs;
+    const tried = new Set<NginxPeer>();
+    const most = this.#settings.tries === 0 ? peers.length : this.#settings.tries;
+    let now = atMs;
+    for (;;) {
+      const peer = pickPeer(this.#settings, peers, tried, this.#second(now));
+      if (peer === undefined) return { letter: "B", endMs: now, server: "", link: worker };
+      tried.add(peer);
+      const index = peers.indexOf(peer);
+      const tries = attempt(this.#settings, this.#lives[index] ?? [], now, serviceMs);
+      // The client gives up: the attempt is dropped and counts for nothing.
+      if (tries.atMs >= limitMs) return { letter: "t", endMs: limitMs, server: "", link: undefined };
+      now = tries.atMs;
+      const server = `b${index + 1}`;
+      if (tries.kind === "answer") {
+        noteAnswer(peer);
+        return { letter: "o", endMs: now, server, link: worker };
+      }
+      const passesOn = tried.size < most && mayPassOn(this.#settings, tries, post);
+      if (tries.kind === "http_500" && !passesOn) {
+        noteAnswer(peer);
+        return { letter: "A", endMs: now, server, link: worker };
+      }
+      this.#fail(peer, now, atMs);
+      if (!passesOn)
+        return { letter: tries.kind === "timeout" ? "D" : "B", endMs: now, server: "", link: worker };
+    }
+  }
+
+  closedMs(): number {
+    return Infinity;
+  }
+
+  #second(atMs: number): number {
+    return Math.floor((atMs + this.#clockMs) / 1000);
+  }
+
+  #fail(peer: NginxPeer, atMs: number, nowMs: number): void {
+    if (atMs <= nowMs) {
+      noteFailure(this.#settings, peer, this.#second(atMs));
+      return;
+    }
+    const place = this.#failing.findIndex((other) => other.atMs > atMs);
+    this.#failing.splice(place < 0 ? this.#failing.length : place, 0, { atMs, peer });
+  }
+
+  #settle(nowMs: number): void {
+    for (let next = this.#failing[0]; next !== undefined && next.atMs <= nowMs; next = this.#failing[0]) {
+      this.#failing.shift();
+      noteFailure(this.#settings, next.peer, this.#second(next.atMs));
+    }
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * The GPU packing experiment (Weng et al., USENIX ATC'23) with the simulator's own scheduler: pods of a trace arrive one
+ * after the other, none leaves, and one that fits nowhere is given up. There is no clock in it.
+ */
+
+import { RandomStreams } from "../../../src/engine/random.js";
+import { GPU_MILLI_PER_GPU } from "../../../src/kube/api/well-known.js";
+import {
+  OPENB_NAMESPACE,
+  type OpenbNode,
+  type OpenbPod,
+  openbKindOf,
+  openbNodeObjects,
+  openbTemplate,
+} from "../../../src/kube/traces/openb.js";
+import { SchedulerCache } from "../../../src/policies/framework/cache.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import { ResourceTable } from "../../../src/policies/framework/resources.js";
+import { compileShape } from "../../../src/policies/framework/shape.js";
+import type { PluginFactory, PodInfo, PodShape, ProfileSpec } from "../../../src/policies/framework/types.js";
+import { DEFAULT_SCHEDULER_NAME } from "../../../src/policies/profiles.js";
+import { shelfWith } from "../../../src/policies/registry.js";
+import { typicalPodsOf } from "../../../src/policies/research/gpu-cards/fragmentation.js";
+import type { GpuPlugin, GpuPolicyArgs } from "../../../src/policies/research/gpu-cards/gpu-policy.js";
+
+export interface PackingInput {
+  readonly nodes: readonly OpenbNode[];
+  readonly pods: readonly OpenbPod[];
+  /** Indices into `pods`, in order of arrival; a pod may come several times. */
+  readonly order: readonly number[];
+  /** By node name; the lowest wins among equal scores. Absent: drawn from the seed. */
+  readonly nodeRanks?: Readonly<Record<string, number>>;
+  /** Root of the draws. */
+  readonly seed: string;
+}
+
+/** Where a pod went: index into the nodes (-1: nowhere) and its cards, ascending. */
+export interface PackedPod {
+  readonly node: number;
+  readonly cards: readonly number[];
+}
+
+/** Filters that decide anything about a trace's pods, and the policy that scores. */
+function profileOf(policy: string, args: GpuPolicyArgs): ProfileSpec {
+  const plugins = ["NodeAffinity", "NodeResourcesFit", policy].map((name) => ({
+    name,
+    scoreWeight: name === policy ? 1 : 0,
+    filter: true,
+    postFilter: false,
+  }));
+  return {
+    schedulerName: DEFAULT_SCHEDULER_NAME,
+    plugins,
+    args: { [policy]: args },
+    percentageOfNodesToScore: 100,
+    tieBreak: "first",
+  };
+}
+
+/** Plays the experiment under one of the GPU policies of the shelf. */
+export function packPods(policy: string, input: PackingInput): PackedPod[] {
+  const resources = new ResourceTable();
+  const cache = new SchedulerCache(resources);
+  for (const [id, { metadata, ...node }] of openbNodeObjects(input.nodes).entries()) {
+    cache.addNode(compileNode({ ...node, name: metadata.name, labels: metadata.labels }, id, resources));
+  }
+  const typicalPods = typicalPodsOf(input.pods.map(openbKindOf));
+  const { nodeRanks } = input;
+  let plugin: GpuPlugin | undefined;
+  const framework = new SchedulingFramework(
+    profileOf(policy, { typicalPods, ...(nodeRanks === undefined ? {} : { nodeRanks }) }),
+    new Map(shelfWith()).set(
+      policy,
+      seen(shelfWith().get(policy), (made) => {
+        plugin = made;
+      }),
+    ),
+    {
+      cache,
+      nominator: new Nominator(),
+      streams: new RandomStreams(input.seed),
+      podDisruptionBudgets: () => [],
+    },
+  );
+  const shapes = new Map<string, PodShape>();
+  return input.order.map((index, id) => {
+    const pod = podOf(input.pods[index] as OpenbPod, id, shapes, resources);
+    const decision = framework.schedule(pod);
+    if (decision.kind !== "scheduled") return { node: -1, cards: [] };
+    cache.addPod(pod, decision.node);
+    return { node: decision.node, cards: plugin?.cardsOf(cache, pod, decision.node) ?? [] };
+  });
+}
+
+function seen(factory: PluginFactory | undefined, take: (plugin: GpuPlugin) => void): PluginFactory {
+  if (factory === undefined) throw new Error("the policy is on no shelf");
+  return {
+    ...factory,
+    create: (args, context) => {
+      const plugin = factory.create(args, context) as GpuPlugin;
+      take(plugin);
+      return plugin;
+    },
+  };
+}
+
+function podOf(pod: OpenbPod, id: number, shapes: Map<string, PodShape>, resources: ResourceTable): PodInfo {
+  const key = [pod.cpuMilli, pod.memoryMib, pod.gpus, pod.gpuMilli, ...pod.models].join("/");
+  let shape = shapes.get(key);
+  if (shape === undefined) {
+    const { labels, spec } = openbTemplate(pod);
+    shape = compileShape({ namespace: OPENB_NAMESPACE, labels, spec }, resources, shapes.size);
+    shapes.set(key, shape);
+  }
+  return {
+    id,
+    name: `${pod.name}-${id}`,
+    shape,
+    startTimeUs: 0,
+    terminating: false,
+    terminatingByPreemption: false,
+    nominatedNode: -1,
+  };
+}
+
+/** Thousandths of GPU that the placed pods hold. */
+export function gpuMilliInUse(input: PackingInput, placed: readonly PackedPod[]): number {
+  return placed.reduce((sum, { node }, event) => {
+    const { gpus, gpuMilli } = input.pods[input.order[event] as number] as OpenbPod;
+    return sum + (node < 0 ? 0 : gpus * Math.min(gpuMilli, GPU_MILLI_PER_GPU));
+  }, 0);
+}

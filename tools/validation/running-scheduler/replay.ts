@@ -1,0 +1,150 @@
+/**
+ * Recorded decisions of a running kube-scheduler against ours: each pod is explained, as by `seatrial explain`, in the cluster that the
+ * API server showed before it came.
+ */
+
+import { keyOfInfo, PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
+import { Explainer, type Explanation } from "../../../src/analysis/snapshot/explain.js";
+import type { KubernetesObject } from "../../../src/kube/api/objects.js";
+import { readManifests } from "../../../src/kube/read/manifests.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import type { ProfileSpec } from "../../../src/policies/framework/types.js";
+import { type DryRun, leastHarmful } from "../../../src/policies/kubernetes/default-preemption.js";
+import { shelfWith } from "../../../src/policies/registry.js";
+import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
+import { Differences } from "../decisions/differences.js";
+import { watchedPreemption } from "../decisions/dry-runs.js";
+import { type Json, UnreadableRecording } from "../decisions/recording.js";
+import type { RecordedAttempt, RecordedEvent, RunningRecording } from "./recording.js";
+import { compareWakes } from "./wakes.js";
+import { withoutTaintNames } from "./wording.js";
+
+/** Steps are numbered through all cases. Throws {@link UnreadableRecording}. */
+export function replayRunning(recording: RunningRecording): Differences {
+  const differences = new Differences();
+  const replay = new Replay(recording, differences);
+  let index = 0;
+  for (const { steps } of recording.cases) {
+    const objects = new Map(recording.namespaces.map((namespace) => [keyOf(namespace), namespace]));
+    for (const step of steps) {
+      for (const object of step.set ?? []) {
+        // A changed pod becomes the last of its node, as in the scheduler's cache.
+        if (object.kind === "Pod") objects.delete(keyOf(object));
+        objects.set(keyOf(object), object);
+      }
+      for (const key of step.gone ?? []) objects.delete(key);
+      if ("waiting" in step) replay.event(step, [...objects.values()], index++);
+      else replay.attempt(step, [...objects.values()], index++);
+    }
+  }
+  return differences;
+}
+
+class Replay {
+  readonly #differences: Differences;
+  readonly #profiles: readonly ProfileSpec[];
+  readonly #shelf = new Map(shelfWith());
+  /** Of the last attempt, where preemption looked for victims. */
+  #dryRun: DryRun | undefined;
+
+  constructor({ configuration }: RunningRecording, differences: Differences) {
+    this.#differences = differences;
+    this.#profiles = profilesOf(configuration);
+    const watched = watchedPreemption((found) => {
+      this.#dryRun = found;
+    });
+    this.#shelf.set(watched.name, watched);
+  }
+
+  attempt(step: RecordedAttempt, objects: readonly Json[], index: number): void {
+    const differences = this.#differences;
+    const pod = keyOf(step.pod).replace(/^Pod\//, "");
+    differences.at(index, pod);
+    const cluster = this.#clusterOf([...objects, step.pod]);
+    this.#dryRun = undefined;
+    const explanation = new Explainer(cluster).explain(pod, { suggestions: false });
+    const { message } = explanation;
+    differences.same("message", message && withoutTaintNames(message), step.message);
+    if (step.node !== undefined) compareScores(explanation, step.node, step.scores, differences);
+    else comparePreemption(explanation, this.#dryRun, cluster, step, differences);
+  }
+
+  event({ before, after, waiting }: RecordedEvent, objects: readonly Json[], index: number): void {
+    const changed = after ?? before;
+    if (changed === undefined) return;
+    this.#differences.at(index, keyOf(changed));
+    const [old] = before === undefined ? [] : objectsOf([before]);
+    const [made] = after === undefined ? [] : objectsOf([after]);
+    compareWakes(this.#clusterOf(objects), old, made, waiting, this.#differences);
+  }
+
+  #clusterOf(items: readonly Json[]): PlacementCluster {
+    return PlacementCluster.of(objectsOf(items), { profiles: this.#profiles, shelf: this.#shelf });
+  }
+}
+
+/** The recorded node is among our best; all nodes that take the pod are the same, with the same scores. */
+function compareScores(
+  { verdict, nodes }: Explanation,
+  node: string,
+  recorded: RecordedAttempt["scores"] = { [node]: {} },
+  differences: Differences,
+): void {
+  const best = verdict.kind === "schedulable" ? verdict.best : [];
+  differences.same("best", best.includes(node) ? node : best, node);
+  const feasible = nodes.flatMap((answer) => (answer.kind === "feasible" ? [answer] : []));
+  differences.same("feasible", feasible.map((answer) => answer.node).sort(), Object.keys(recorded).sort());
+  // A node that is alone is not scored.
+  if (feasible.length === 1) return;
+  for (const { node: name, scores } of feasible) {
+    const theirs = recorded[name] ?? {};
+    const ours = Object.fromEntries(scores.map((score) => [score.plugin, score.weight * score.normalized]));
+    for (const plugin of new Set([...Object.keys(ours), ...Object.keys(theirs)])) {
+      differences.same("score", ours[plugin], theirs[plugin], name, plugin);
+    }
+  }
+}
+
+/** The recorded nomination is one of those that we count as least harmful, and has the same victims. */
+function comparePreemption(
+  { verdict }: Explanation,
+  dryRun: DryRun | undefined,
+  cluster: PlacementCluster,
+  { nominated, victims }: RecordedAttempt,
+  differences: Differences,
+): void {
+  const plugin = "DefaultPreemption";
+  const helps = "preemption" in verdict && verdict.preemption.kind === "helps";
+  const least = helps ? leastHarmful(dryRun?.candidates ?? []) : [];
+  const nodes = least.map(({ node }) => cluster.cache.node(node).name);
+  const at = nodes.indexOf(nominated ?? "");
+  differences.same("nominated", at < 0 ? nodes.join(" or ") : nominated, nominated ?? "", "", plugin);
+  // Those that are on their way already are not told again.
+  const told = least[at]?.victims.filter(({ terminating }) => !terminating).map(keyOfInfo);
+  differences.same("victims", told?.sort(), victims, nominated, plugin);
+}
+
+function objectsOf(items: readonly Json[]): readonly KubernetesObject[] {
+  const problems = new Problems();
+  const data = { apiVersion: "v1", kind: "List", items };
+  const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
+  const objects = readManifests([document], problems, { standsStill: true, onUnknown: () => {} });
+  if (problems.errorCount > 0) {
+    throw new UnreadableRecording(problems.list().slice(0, 10).map(formatProblem).join("\n"));
+  }
+  return objects;
+}
+
+function profilesOf(configuration: Json): readonly ProfileSpec[] {
+  const problems = new Problems();
+  const document = { file: "configuration", positionOf: () => ({ line: 1, column: 1 }) };
+  const names = new Set(shelfWith().keys());
+  const read = readSchedulerConfiguration(configuration, { document, at: [] }, names, problems);
+  if (read === undefined) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));
+  return read.profiles;
+}
+
+function keyOf({ kind, metadata }: Json): string {
+  const { namespace, name } = metadata as { readonly namespace?: string; readonly name: string };
+  return namespace === undefined ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
+}

@@ -1,0 +1,101 @@
+/** Which waiting pods an event moved out of the unschedulable pool, by our plugins' queueing hints. */
+
+import { type PlacementCluster, podKey } from "../../../src/analysis/snapshot/cluster.js";
+import type { KubernetesObject, Node, Pod } from "../../../src/kube/api/objects.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { isTaintEvent } from "../../../src/policies/framework/node-taints.js";
+import type { EventNode, PodInfo, QueueEvent } from "../../../src/policies/framework/types.js";
+import type { Differences } from "../decisions/differences.js";
+import type { RecordedEvent } from "./recording.js";
+
+/** Our name of each event that is looked at, by kube-scheduler's. */
+const NODE_UPDATES = {
+  NodeUpdateNodeAllocatable: "NodeAllocatableUpdate",
+  NodeUpdateNodeLabel: "NodeLabelUpdate",
+  NodeUpdateNodeTaint: "NodeTaintUpdate",
+} as const;
+
+/**
+ * Asks each waiting pod's plugins about the events that the change made, until one has moved it. An event that the real queue does not
+ * name for a pod did not.
+ */
+export function compareWakes(
+  cluster: PlacementCluster,
+  before: KubernetesObject | undefined,
+  after: KubernetesObject | undefined,
+  waiting: RecordedEvent["waiting"],
+  differences: Differences,
+): void {
+  const happened = eventsOf(cluster, before, after);
+  for (const [key, { refusedBy, events }] of Object.entries(waiting)) {
+    const pod = cluster.find(key)?.info;
+    // A preemptor is held back for other reasons.
+    if (pod === undefined || pod.nominatedNode >= 0) continue;
+    for (const [label, event] of happened) {
+      const ours = cluster.framework(pod)?.mayRequeue(pod, refusedBy, event);
+      differences.same(
+        `${label} wakes ${key}, refused by ${refusedBy.join(" ")}`,
+        ours,
+        events[label] ?? false,
+      );
+      if (events[label] === true) break;
+    }
+  }
+}
+
+function eventsOf(
+  cluster: PlacementCluster,
+  before: KubernetesObject | undefined,
+  after: KubernetesObject | undefined,
+): readonly (readonly [label: string, event: QueueEvent])[] {
+  const object = after ?? before;
+  if (object?.kind === "Node") {
+    const old = before?.kind === "Node" ? eventNode(cluster, before) : undefined;
+    const node = after?.kind === "Node" ? eventNode(cluster, after) : undefined;
+    if (node === undefined)
+      return old === undefined ? [] : [["NodeDelete", { kind: "NodeDelete", before: old }]];
+    if (old === undefined) return [["NodeAdd", { kind: "NodeAdd", node }]];
+    return Object.entries(NODE_UPDATES)
+      .filter(([, kind]) => hasChanged(kind, old, node))
+      .map(([label, kind]) => [label, { kind, before: old, node }]);
+  }
+  if (object?.kind !== "Pod") return [];
+  if (after === undefined) {
+    const { info, node } = cluster.pod(podKey(object));
+    return node === undefined ? [] : [["AssignedPodDelete", { kind: "AssignedPodDelete", pod: info }]];
+  }
+  const pod = infoOf(cluster, object);
+  if (before === undefined) return [["AssignedPodAdd", { kind: "AssignedPodAdd", pod }]];
+  const isGoing = pod.terminating && before.metadata.deletionTimestamp === undefined;
+  return isGoing ? [["AssignedPodUpdate", { kind: "AssignedPodUpdate", pod }]] : [];
+}
+
+function hasChanged(
+  kind: (typeof NODE_UPDATES)[keyof typeof NODE_UPDATES],
+  a: EventNode,
+  b: EventNode,
+): boolean {
+  if (kind === "NodeTaintUpdate") return isTaintEvent(a.info, b.info);
+  const facts = ({ info, podsMax, allocatable }: EventNode): unknown =>
+    kind === "NodeLabelUpdate" ? info.labels : [podsMax, allocatable];
+  return JSON.stringify(facts(a)) !== JSON.stringify(facts(b));
+}
+
+function eventNode(
+  cluster: PlacementCluster,
+  { metadata, taints, unschedulable, allocatable, images }: Node,
+): EventNode {
+  const { name, labels } = metadata;
+  return compileNode(
+    { name, labels, taints, unschedulable, allocatable, images },
+    0,
+    cluster.cache.resources,
+  );
+}
+
+/** The pod as it is from now on. */
+function infoOf(cluster: PlacementCluster, pod: Pod): PodInfo {
+  const key = podKey(pod);
+  if (cluster.find(key) !== undefined) cluster.removePod(key);
+  return cluster.addPod(pod).info;
+}

@@ -1,0 +1,63 @@
+/**
+ * `npm run validate:statistics -- [--studies N] [--first N]`: plays studies whose right answer is known and counts how often the
+ * statistics give it.
+ *
+ * Exit codes: 0 as often as promised, 1 not so, 2 the arguments make no sense.
+ */
+import { availableParallelism } from "node:os";
+import { Command, CommanderError } from "commander";
+import { runJobs } from "../../../src/analysis/runner/pool.js";
+import { EXIT } from "../../../src/app/cli/exit.js";
+import { wholeNumber } from "../../../src/app/cli/options.js";
+import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
+import { judgeTrials } from "./judge.js";
+import type { TrialBatch, TrialCounts } from "./trials.js";
+
+const STUDIES = 1_000;
+const BATCH = 10;
+
+async function main(args: readonly string[], terminal: Terminal): Promise<number> {
+  const program = new Command("npm run validate:statistics --")
+    .description("Plays studies whose right answer is known and counts how often the statistics give it.")
+    .addOption(wholeNumber("--studies <n>", "how many of each kind", 2).default(STUDIES))
+    .addOption(wholeNumber("--first <n>", "number of the first; each has draws of its own", 0).default(0))
+    .addOption(wholeNumber("--workers <n>", "worker threads", 1).default(availableParallelism()))
+    .exitOverride();
+  let options: { readonly studies: number; readonly first: number; readonly workers: number };
+  try {
+    options = program.parse(args, { from: "user" }).opts();
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.badInput;
+    throw error;
+  }
+  const { studies, first, workers } = options;
+  const last = first + studies;
+  const jobs: TrialBatch[] = [];
+  for (let from = first; from < last; from += BATCH) jobs.push({ from, to: Math.min(from + BATCH, last) });
+  const batches = new Map<number, TrialCounts>();
+  const errors: string[] = [];
+  await runJobs<null, TrialBatch, TrialCounts>(
+    {
+      common: null,
+      jobs,
+      order: [...jobs.keys()],
+      task: new URL("./task.js", import.meta.url).href,
+      onOutcome: (index, outcome) => {
+        if (outcome.status === "done") batches.set(index, outcome.result);
+        else if (outcome.status === "failed") errors.push(outcome.error);
+        terminal.status(`${batches.size * BATCH} of ${studies} studies`);
+      },
+    },
+    { workers },
+  );
+  terminal.status("");
+  if (errors[0] !== undefined) {
+    terminal.err(errors[0]);
+    return EXIT.internal;
+  }
+  const judged = judgeTrials([...jobs.keys()].flatMap((index) => batches.get(index) ?? []));
+  for (const { passed, text } of judged) terminal.out(`${passed ? "ok    " : "MISSED"}  ${text}`);
+  return judged.every(({ passed }) => passed) ? EXIT.fine : EXIT.missed;
+}
+
+process.exitCode = await main(process.argv.slice(2), processTerminal());

@@ -1,0 +1,168 @@
+/**
+ * Studies whose right answer is known, to see how often the statistics give it: two policies that are equal in
+ * distribution, the same with a planted difference, and a queue whose mean a formula gives.
+ */
+
+import { meanInterval } from "../../../src/analysis/runner/statistics.js";
+import type { StudyPlan } from "../../../src/analysis/runner/study-plan.js";
+import { StudySummariser } from "../../../src/analysis/runner/study-summary.js";
+import { present } from "../../../src/base/assert.js";
+import { waitingShare } from "../../../src/cluster/load/rules/waiting.js";
+import type { StudyModel } from "../../../src/cluster/model.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import type { FileSource } from "../../../src/kube/read/files.js";
+import { podNumber } from "../../../src/policies/framework/pod-number.js";
+import type { PluginFactory } from "../../../src/policies/framework/types.js";
+import { definePolicy } from "../../../src/policies/policy.js";
+import { shelfWith } from "../../../src/policies/registry.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+
+/** What the studies of a batch came to. */
+export interface TrialCounts {
+  readonly studies: number;
+  /** Equal policies called different. */
+  readonly falseAlarms: number;
+  /** Intervals of the queue that hold the formula's mean. */
+  readonly covered: number;
+  /** Sums over all runs, for the spread of the declared metric and the queue's own mean. */
+  readonly queueSum: number;
+  /** The declared metric of the first policy, then of the second, run by run. */
+  readonly values: readonly (readonly [number, number])[];
+}
+
+export interface TrialBatch {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Replications of a study of policies, and of a study of the queue. */
+export const POLICY_REPLICATIONS = 8;
+export const QUEUE_REPLICATIONS = 10;
+const PRIMARY = "podsPending";
+
+const SERVERS = 2;
+const UTILISATION = 0.3;
+/** Mean length of an M/M/c queue: ρ/(1 − ρ) of the probability to wait (Erlang C). */
+export const QUEUE_MEAN = (waitingShare(SERVERS, UTILISATION) * UTILISATION) / (1 - UTILISATION);
+
+/** Plays the studies with these numbers; each has a seed of its own. */
+export function playTrials({ from, to }: TrialBatch): TrialCounts {
+  let [falseAlarms, covered, queueSum] = [0, 0, 0];
+  const values: [number, number][] = [];
+  const coins = compiled(COINS);
+  const queue = compiled(QUEUE);
+  const shelf = shelfWith([coin("Coin-a"), coin("Coin-b")]);
+  for (let study = from; study < to; study++) {
+    const pairs = Array.from({ length: POLICY_REPLICATIONS }, (_, replication): [number, number] => {
+      const [a, b] = coins.policies.map((policy) =>
+        primaryOf(simulate(seeded(coins, study), policy, replication, {}, shelf)),
+      );
+      return [a ?? 0, b ?? 0];
+    });
+    values.push(...pairs);
+    if (isDifferent(pairs)) falseAlarms += 1;
+    const lengths = Array.from({ length: QUEUE_REPLICATIONS }, (_, replication) =>
+      primaryOf(simulate(seeded(queue, study), present(queue.policies[0], "a policy"), replication)),
+    );
+    queueSum += lengths.reduce((sum, length) => sum + length, 0);
+    const interval = present(meanInterval(lengths), "several runs have an interval");
+    if (interval.low <= QUEUE_MEAN && QUEUE_MEAN <= interval.high) covered += 1;
+  }
+  return { studies: to - from, falseAlarms, covered, queueSum, values };
+}
+
+const PLAN: StudyPlan = {
+  ...{ name: "trial", question: "", seed: "", design: "factorial", axes: [], policies: ["a", "b"] },
+  ...{ primary: { metric: PRIMARY, of: "cluster" }, also: [], replications: POLICY_REPLICATIONS },
+};
+
+/** Whether a study calls its two policies different, by the metric that it has declared. */
+export function isDifferent(pairs: readonly (readonly [number, number])[]): boolean {
+  const summariser = new StudySummariser(PLAN);
+  const runs = PLAN.policies.flatMap((policy, side) =>
+    pairs.map((pair, replication) => ({
+      ...{ policy, replication },
+      metrics: [{ metric: PRIMARY, of: "cluster", unit: "pods", value: pair[side] ?? 0 }],
+    })),
+  );
+  summariser.add(0, runs);
+  return summariser.finish().primary.some(({ significantCorrected }) => significantCorrected === true);
+}
+
+function seeded({ model }: StudyModel, study: number): StudyModel["model"] {
+  return { ...model, seed: `${model.seed}-${study}` };
+}
+
+function primaryOf({ metrics }: ReturnType<typeof simulate>): number {
+  return present(
+    metrics.find(({ metric }) => metric === PRIMARY),
+    "every run has the declared metric",
+  ).value;
+}
+
+/** A coin for each pod and node; two of them follow one rule with draws of their own. */
+function coin(name: string): PluginFactory {
+  return definePolicy({
+    name,
+    dependsOn: "cluster",
+    create: ({ streams }) => {
+      const draws = streams.counted(name);
+      return { score: (_view, pod, node) => Math.floor(101 * draws.uniform(podNumber(pod), node)) };
+    },
+  });
+}
+
+const HEAD = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n";
+const centre = (count: number, cpu: number): string =>
+  `  controlPlane: { mode: ideal }
+  topology:
+    sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: web, count: ${count}, allocatable: { cpu: "${cpu}", memory: 16Gi } }] }] }]`;
+
+/** Large pods among small ones on few nodes: where a pod goes decides whether the next one fits. */
+const COINS = `${HEAD}metadata: { name: coins }
+spec:
+  warmUp: 5m
+  horizon: 20m
+  metrics: { seriesInterval: 20m }
+${centre(8, 4)}
+  workload:
+    arrivals:
+      - name: jobs
+        classes: [{ name: small, job: small.yaml, weight: 3 }, { name: large, job: large.yaml, weight: 1 }]
+        process: { poisson: 7/min }
+        duration: { exponential: { mean: 3m } }
+  policies: [{ name: a, plugin: Coin-a }, { name: b, plugin: Coin-b }]
+`;
+
+/**
+ * Long enough for means that are nearly normal: the length of a queue is skewed, and Student's interval covers less of it
+ * in short runs. Hours rather than seconds, so that a scheduler's back-off of seconds does not count.
+ */
+const QUEUE = `${HEAD}metadata: { name: queue }
+spec:
+  warmUp: 20h
+  horizon: 1350h
+  metrics: { seriesInterval: 1350h }
+${centre(1, SERVERS)}
+  workload:
+    arrivals:
+      - { name: jobs, job: small.yaml, process: { poisson: ${SERVERS * UTILISATION}/h }, duration: { exponential: { mean: 1h } } }
+`;
+
+const job = (cpu: number): string =>
+  `apiVersion: batch/v1
+kind: Job
+metadata: { name: task }
+spec: { template: { spec: { restartPolicy: Never, containers: [{ name: c, image: i, resources: { requests: { cpu: "${cpu}", memory: 1Gi } } }] } } }
+`;
+
+function compiled(scenario: string): StudyModel {
+  const texts: Readonly<Record<string, string>> = {
+    "scenario.yaml": scenario,
+    "small.yaml": job(1),
+    "large.yaml": job(3),
+  };
+  const from: FileSource = { readFile: (path) => texts[path], list: () => undefined };
+  const { study } = loadScenario("scenario.yaml", from, { ownPlugins: ["Coin-a", "Coin-b"] });
+  return present(study, "the trials' scenarios compile");
+}
