@@ -84,7 +84,8 @@ async function measure(executablePath: string): Promise<void> {
     })`);
   const [empty] = await frames();
   const file = (name: string, data: unknown) => ({
-    ...{ name, mimeType: "application/json" },
+    name,
+    mimeType: "application/json",
     buffer: Buffer.from(JSON.stringify(data).replace('{"apiVersion"', '{\n"apiVersion"')),
   });
   await page.setInputFiles("input[type=file] >> nth=0", [

@@ -229,11 +229,9 @@ export class Cluster {
     });
     const upgrades = new NodeUpgrades(core, kubectl, this.#failures.machines);
     this.#actors = new Actors(core, {
-      ...{
-        kubectl,
-        upgrades,
-        etcdctl: new Etcdctl(core, kubectl, this.etcd, (loss) => this.#etcdLost(loss)),
-      },
+      kubectl,
+      upgrades,
+      etcdctl: new Etcdctl(core, kubectl, this.etcd, (loss) => this.#etcdLost(loss)),
       reconfigure: ({ nodeMonitorGracePeriodUs, policy }) => {
         if (nodeMonitorGracePeriodUs !== undefined) {
           graceUs = nodeMonitorGracePeriodUs;

@@ -130,7 +130,9 @@ function seriesOf(
   const skipped = Math.ceil(warmUpUs / intervalUs);
   const size = Math.max(1, Math.ceil(((first?.series.rows.length ?? 0) - skipped) / POINTS_MAX));
   const picture = (column: string, title: string, isShare: boolean, lowest = false): SeriesPicture => ({
-    ...{ title, isShare, stepSeconds: (size * intervalUs) / SECOND },
+    title,
+    isShare,
+    stepSeconds: (size * intervalUs) / SECOND,
     values: policies.map((policy) => meanSeries(runs, policy, column, skipped, size, lowest)),
   });
   const nameIn = (column: string): string => column.slice(column.indexOf("/") + 1);

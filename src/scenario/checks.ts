@@ -206,7 +206,12 @@ const SCOPES: Readonly<Record<FailureWritten["kind"], readonly string[]>> = {
   clock: MACHINES,
   certificate: [
     ...MACHINES,
-    ...["etcdMember", "apiServer", "controllerManager", "scheduler", "eachEtcdMember", "eachApiServer"],
+    "etcdMember",
+    "apiServer",
+    "controllerManager",
+    "scheduler",
+    "eachEtcdMember",
+    "eachApiServer",
   ],
 };
 

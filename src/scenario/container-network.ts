@@ -146,7 +146,10 @@ function read(
   }
   const { ipam = "podCIDR" } = data;
   return {
-    ...{ name: data.name, says: data.says ?? "", defaultMode, modes },
+    name: data.name,
+    says: data.says ?? "",
+    defaultMode,
+    modes,
     ipam: ipam === "blocks" ? { kind: ipam, prefix: 26, blocksPerNodeMax: 20 } : { kind: ipam },
     policies: data.policies === true ? { delayMs: 500 } : undefined,
     ...(data.nodesMax === undefined ? {} : { nodesMax: data.nodesMax }),
@@ -161,7 +164,9 @@ function modeOf({
   convergence,
 }: z.infer<typeof own>["modes"][string]): PathMode {
   return {
-    ...{ overheadBytes: overhead, hopUs: durationUs(hop), encrypts },
+    overheadBytes: overhead,
+    hopUs: durationUs(hop),
+    encrypts,
     ...(stream === undefined ? {} : { streamShare: shareOf(stream) }),
     convergence: convergenceOf(convergence),
   };

@@ -179,7 +179,9 @@ function compileDoor(
     case "nginx":
       return [
         {
-          ...{ ...base, kind, hosts: hostsOfDoor(one, centres("in"), topology, at, problems) },
+          ...base,
+          kind,
+          hosts: hostsOfDoor(one, centres("in"), topology, at, problems),
           ...(one.to === undefined ? {} : { centres: centres("to") }),
           connectTimeoutUs: durationUs(one.connectTimeout ?? DOOR_DEFAULTS.nginxConnectTimeout),
           passive: passiveOf(one.ejection ?? {}),

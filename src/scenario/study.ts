@@ -21,8 +21,28 @@ const VARIANTS_MAX = 10_000;
 
 /** Columns that stand beside the axes' in the tables. */
 const COLUMNS = [
-  ...["variant", "policy", "replication", "metric", "of", "value", "unit", "censored", "n", "mean", "sd"],
-  ...["min", "max", "p50", "p95", "status", "digest", "steps", "baseline", "axis", "message", "rows"],
+  "variant",
+  "policy",
+  "replication",
+  "metric",
+  "of",
+  "value",
+  "unit",
+  "censored",
+  "n",
+  "mean",
+  "sd",
+  "min",
+  "max",
+  "p50",
+  "p95",
+  "status",
+  "digest",
+  "steps",
+  "baseline",
+  "axis",
+  "message",
+  "rows",
 ];
 
 export type StudyDesign = "factorial" | "oneAtATime";

@@ -233,14 +233,13 @@ export function withJoining(topology: Topology, joining: readonly JoiningSpec[])
       const own = `${centre.name}-${name}-${ordinal}`;
       nodes.push({
         ...like,
-        ...{
-          id: nodes.length,
-          name: own,
-          centre: centre.id,
-          rack: rack?.id ?? -1,
-          pool: "",
-          joinsAtUs: atUs,
-        },
+
+        id: nodes.length,
+        name: own,
+        centre: centre.id,
+        rack: rack?.id ?? -1,
+        pool: "",
+        joinsAtUs: atUs,
         labels: {
           ...labels,
           [LABEL_HOSTNAME]: own,

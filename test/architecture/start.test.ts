@@ -6,8 +6,12 @@ import { describe, expect, it } from "vitest";
 const { metafile } = await build({
   absWorkingDir: fileURLToPath(new URL("../..", import.meta.url)),
   entryPoints: ["src/app/cli/main.ts"],
-  ...{ bundle: true, write: false, metafile: true },
-  ...{ format: "esm", platform: "node", packages: "external" },
+  bundle: true,
+  write: false,
+  metafile: true,
+  format: "esm",
+  platform: "node",
+  packages: "external",
 });
 
 /** Files and packages that come with a file of the command line, without those that it asks for later. */

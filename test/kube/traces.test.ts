@@ -35,7 +35,12 @@ function read(name: string, rows: string, types?: string): Read {
 }
 
 const task = (more: Partial<TraceTask>): TraceTask => ({
-  ...{ atSeconds: 0, seconds: 0, pods: 1, cpuMilli: 0, memoryMib: 0, priority: 0 },
+  atSeconds: 0,
+  seconds: 0,
+  pods: 1,
+  cpuMilli: 0,
+  memoryMib: 0,
+  priority: 0,
   ...more,
 });
 
@@ -93,13 +98,11 @@ describe("Google's cells of 2019", () => {
   it("are read as an object a line", () => {
     const row = (time: number, type: number): string =>
       JSON.stringify({
-        ...{
-          time: String(time),
-          type: String(type),
-          collection_id: "5",
-          instance_index: "3",
-          priority: "103",
-        },
+        time: String(time),
+        type: String(type),
+        collection_id: "5",
+        instance_index: "3",
+        priority: "103",
         resource_request: { cpus: 0.05, memory: 0.25 },
       });
     expect(read("google-2019", [row(0, 0), row(6e8, 3), row(6.6e8, 6)].join("\n")).tasks).toEqual(wanted);

@@ -55,8 +55,17 @@ describe("docs/POLICIES.md", () => {
         return file;
       });
       const words = [
-        ...["--noEmit", "--strict", "--module", "nodenext", "--target", "es2023", "--skipLibCheck"],
-        ...["--types", "node", "--ignoreConfig", ...files],
+        "--noEmit",
+        "--strict",
+        "--module",
+        "nodenext",
+        "--target",
+        "es2023",
+        "--skipLibCheck",
+        "--types",
+        "node",
+        "--ignoreConfig",
+        ...files,
       ];
       const check = () =>
         execFileSync(process.execPath, [compiler, ...words], { cwd: ROOT, encoding: "utf8" });

@@ -17,7 +17,9 @@ const LONELY = { app: "lonely" };
 const TEXTS: readonly PodText[] = [
   // So small that its nodes stay among the equally good ones.
   {
-    ...{ labels: LONELY, cpu: "1m", memory: "1Mi" },
+    labels: LONELY,
+    cpu: "1m",
+    memory: "1Mi",
     affinity: { podAntiAffinity: { required: [term(LABEL_HOSTNAME, selector(LONELY))], preferred: [] } },
   },
   { cpu: "1m", memory: "1Mi" },
@@ -49,7 +51,10 @@ it("decides as the literal scan does while pods and nodes change", () => {
   }
   const scheduler = (literalScan: boolean) =>
     new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore: 15 }, shelfWith(), {
-      ...{ cache, literalScan, nominator: new Nominator(), streams: new RandomStreams("samples") },
+      cache,
+      literalScan,
+      nominator: new Nominator(),
+      streams: new RandomStreams("samples"),
       podDisruptionBudgets: () => [],
     });
   const [grouped, literal] = [scheduler(false), scheduler(true)];

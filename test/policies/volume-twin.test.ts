@@ -162,8 +162,13 @@ describe("pods with volumes", () => {
     const schedulers = [false, true].map(
       (literalScan) =>
         new SchedulingFramework(profile, shelfWith([]), {
-          ...{ cache, nominator: new Nominator(), streams: new RandomStreams("volumes") },
-          ...{ podDisruptionBudgets: () => [], literalScan, rejectionsOnDemand: true, searchFromNodes: 1 },
+          cache,
+          nominator: new Nominator(),
+          streams: new RandomStreams("volumes"),
+          podDisruptionBudgets: () => [],
+          literalScan,
+          rejectionsOnDemand: true,
+          searchFromNodes: 1,
         }),
     );
     for (let step = 0; step < (nodes > 100 ? 100 : 250); step++) {

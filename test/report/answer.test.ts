@@ -14,15 +14,26 @@ import { listText, nameText, percentText, spanText, subjectText } from "../../sr
 function failure(rto: number, full: number | null): FailureRow {
   const noticedUs = (rto - 2) * SECOND;
   return {
-    ...{ failure: "plug", kind: "power", scope: "node/w-1", atUs: 3 * MINUTE, endedUs: null },
-    ...{ workload: "deployment/default/web", stages: {} as FailureRow["stages"] },
-    ...{ rtoUs: rto * SECOND, censored: false, lostRequests: 100, preShare: 1, minShare: 0.5 },
+    failure: "plug",
+    kind: "power",
+    scope: "node/w-1",
+    atUs: 3 * MINUTE,
+    endedUs: null,
+    workload: "deployment/default/web",
+    stages: {} as FailureRow["stages"],
+    rtoUs: rto * SECOND,
+    censored: false,
+    lostRequests: 100,
+    preShare: 1,
+    minShare: 0.5,
     users: [
       { stage: "noticed", fromUs: 0, toUs: noticedUs },
       { stage: "proxies", fromUs: noticedUs, toUs: rto * SECOND },
     ],
     capacity: {
-      ...{ lostPods: 1, missingPods: full === null ? 1 : 0, fullUs: full === null ? null : full * SECOND },
+      lostPods: 1,
+      missingPods: full === null ? 1 : 0,
+      fullUs: full === null ? null : full * SECOND,
       spans: full === null ? [] : [{ stage: "decided", fromUs: 0, toUs: full * SECOND }],
     },
   };
@@ -34,13 +45,24 @@ function study(
   more: Partial<StudyResult> = {},
 ): StudyResult {
   return {
-    ...{ name: "study", question: "", seed: "1", policies: ["default"], warmUpUs: 0, horizonUs: 20 * MINUTE },
+    name: "study",
+    question: "",
+    seed: "1",
+    policies: ["default"],
+    warmUpUs: 0,
+    horizonUs: 20 * MINUTE,
     replications: failures.length,
     runs: failures.map((rows, replication) => ({
-      ...{ policy: "default", replication, failures: rows, metrics: [], warnings: [] },
+      policy: "default",
+      replication,
+      failures: rows,
+      metrics: [],
+      warnings: [],
       conditions,
     })),
-    ...{ summary: [], comparison: [], objectives: [] },
+    summary: [],
+    comparison: [],
+    objectives: [],
     ...more,
   };
 }
@@ -75,7 +97,10 @@ describe("the answer", () => {
 
   it("counts the nines of a long run, with their interval", () => {
     const figures = {
-      ...{ policy: "default", metric: "availability", of: "cluster", unit: "share" },
+      policy: "default",
+      metric: "availability",
+      of: "cluster",
+      unit: "share",
       n: 4,
       censored: 0,
     };
@@ -105,7 +130,10 @@ describe("the answer", () => {
 
   it("names the policies that differ and does not claim a difference that the runs cannot show", () => {
     const row = (policy: string, mean: number, significant: boolean) => ({
-      ...{ metric: "availability", of: "cluster", unit: "share", policy },
+      metric: "availability",
+      of: "cluster",
+      unit: "share",
+      policy,
       difference: { n: 8, mean, ci95Low: null, ci95High: null, significant },
     });
     const policies = ["default", "a", "b"];
@@ -217,11 +245,20 @@ describe("the sentences on conditions", () => {
 describe("words", () => {
   it("give spans, shares, names and lists as people say them", () => {
     expect([0.4, 75.2, 558, 600, 7500].map((seconds) => spanText(seconds * SECOND))).toEqual([
-      ...["0.4 s", "75 s", "9 min 18 s", "10 min", "2 h 5 min"],
+      "0.4 s",
+      "75 s",
+      "9 min 18 s",
+      "10 min",
+      "2 h 5 min",
     ]);
     // Never rounded to all or nothing.
     expect([1, 0.99996, 0.981, 0.5, 0.0004, 0].map(percentText)).toEqual([
-      ...["100 %", "99.996 %", "98.1 %", "50 %", "0.04 %", "0 %"],
+      "100 %",
+      "99.996 %",
+      "98.1 %",
+      "50 %",
+      "0.04 %",
+      "0 %",
     ]);
     expect([nameText("service/default/web"), nameText("service/shop/web")]).toEqual(["web", "shop/web"]);
     expect(subjectText("statefulset/shop/db")).toBe("StatefulSet shop/db");

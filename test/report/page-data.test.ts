@@ -7,22 +7,33 @@ import type { StudyResult } from "../../src/report/result.js";
 /** One run of ten seconds with a constant share answered for each service. */
 function dataOf(answered: Readonly<Record<string, number>>) {
   const result: StudyResult = {
-    ...{ name: "study", question: "", seed: "1", policies: ["default"], warmUpUs: 0, horizonUs: 10 * SECOND },
-    ...{ replications: 1, runs: [], comparison: [], objectives: [] },
+    name: "study",
+    question: "",
+    seed: "1",
+    policies: ["default"],
+    warmUpUs: 0,
+    horizonUs: 10 * SECOND,
+    replications: 1,
+    runs: [],
+    comparison: [],
+    objectives: [],
     summary: Object.entries(answered).map(([name, mean]) => ({
-      ...{
-        policy: "default",
-        metric: "availability",
-        of: `service/${name}`,
-        unit: "share",
-        n: 1,
-        censored: 0,
-      },
-      ...{ mean, ci95Low: null, ci95High: null, min: mean, max: mean },
+      policy: "default",
+      metric: "availability",
+      of: `service/${name}`,
+      unit: "share",
+      n: 1,
+      censored: 0,
+      mean,
+      ci95Low: null,
+      ci95High: null,
+      min: mean,
+      max: mean,
     })),
   };
   const series = {
-    ...{ intervalUs: SECOND, columns: Object.keys(answered).map((name) => `availability/${name}`) },
+    intervalUs: SECOND,
+    columns: Object.keys(answered).map((name) => `availability/${name}`),
     rows: Array.from({ length: 10 }, () => Object.values(answered)),
   };
   return pageDataOf(result, [{ policy: "default", series, pods: [] }], []);

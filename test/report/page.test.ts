@@ -41,7 +41,12 @@ beforeAll(async () => {
   workshop.write("scenario.yaml", SCENARIO);
   workshop.write("web.yaml", deployment(6, "500m"));
   const { code, stderr } = await workshop.inProcess(
-    ...["compare", "scenario.yaml", "--workers", "0", "--out", "out"],
+    "compare",
+    "scenario.yaml",
+    "--workers",
+    "0",
+    "--out",
+    "out",
   );
   expect({ code, stderr }).toEqual({ code: 1, stderr: "" });
 });

@@ -36,7 +36,11 @@ describe("docs/STUDIES.md", () => {
     );
     expect(counts).toEqual([10, 10, 10, 12, 10]);
     expect(scenarios.map((one) => one?.scenario.spec.network?.entryFailover)).toEqual([
-      ...[undefined, undefined, undefined, undefined, "5s"],
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      "5s",
     ]);
   });
 });

@@ -121,11 +121,9 @@ spec:
       ),
     );
     expect(study?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]])).toEqual([
-      ...[
-        ["web", 12],
-        ["cart", 4],
-        ["back", 8],
-      ],
+      ["web", 12],
+      ["cart", 4],
+      ["back", 8],
     ]);
     expect(byHost(`${entry("/cart")}, ${entry("/cart", ", timeout: 1s")}`).messages).toContain(
       "expected the traffic of each service once",
@@ -178,7 +176,8 @@ modes:
     expect(own.study?.model.network.container).toMatchObject({
       modeName: "routed",
       mode: {
-        ...{ overheadBytes: 0, hopUs: 5 },
+        overheadBytes: 0,
+        hopUs: 5,
         convergence: { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, retryMs: 120_000 },
       },
       network: { ipam: { kind: "blocks", prefix: 26 }, policies: { delayMs: 500 } },

@@ -31,22 +31,24 @@ export function pathOf({ kind, metadata: { namespace = "default" } }, name) {
 
 /** Fields that no scheduler looks at, at any depth. */
 const NOISE = new Set([
-  ...[
-    "managedFields",
-    "resourceVersion",
-    "generation",
-    "observedGeneration",
-    "lastTransitionTime",
-    "lastProbeTime",
-  ],
-  ...[
-    "terminationMessagePath",
-    "terminationMessagePolicy",
-    "imagePullPolicy",
-    "dnsPolicy",
-    "securityContext",
-  ],
-  ...["enableServiceLinks", "capacity", "daemonEndpoints", "nodeInfo", "qosClass", "lastPhaseTransitionTime"],
+  "managedFields",
+  "resourceVersion",
+  "generation",
+  "observedGeneration",
+  "lastTransitionTime",
+  "lastProbeTime",
+
+  "terminationMessagePath",
+  "terminationMessagePolicy",
+  "imagePullPolicy",
+  "dnsPolicy",
+  "securityContext",
+  "enableServiceLinks",
+  "capacity",
+  "daemonEndpoints",
+  "nodeInfo",
+  "qosClass",
+  "lastPhaseTransitionTime",
 ]);
 
 /** A copy without what no scheduler looks at; uids become short and stay the same in one case. */

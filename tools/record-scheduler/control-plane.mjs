@@ -44,10 +44,21 @@ export class ControlPlane {
     const etcd = `http://127.0.0.1:${client}`;
     const etcdPeer = `http://127.0.0.1:${peer}`;
     this.#spawn("etcd", [
-      ...["--data-dir", join(this.#folder, "etcd"), "--unsafe-no-fsync", "--log-level", "error"],
-      ...["--listen-client-urls", etcd, "--advertise-client-urls", etcd],
-      ...["--listen-peer-urls", etcdPeer, "--initial-advertise-peer-urls", etcdPeer],
-      ...["--initial-cluster", `default=${etcdPeer}`],
+      "--data-dir",
+      join(this.#folder, "etcd"),
+      "--unsafe-no-fsync",
+      "--log-level",
+      "error",
+      "--listen-client-urls",
+      etcd,
+      "--advertise-client-urls",
+      etcd,
+      "--listen-peer-urls",
+      etcdPeer,
+      "--initial-advertise-peer-urls",
+      etcdPeer,
+      "--initial-cluster",
+      `default=${etcdPeer}`,
     ]);
     const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
     const key = this.#write("sa.key", privateKey.export({ type: "pkcs8", format: "pem" }));
@@ -56,11 +67,23 @@ export class ControlPlane {
     const certificates = join(this.#folder, "certificates");
     mkdirSync(certificates);
     this.#spawn("kube-apiserver", [
-      ...["--etcd-servers", etcd, "--bind-address=127.0.0.1", `--secure-port=${api}`],
-      ...["--cert-dir", certificates, "--token-auth-file", tokens, "--authorization-mode=AlwaysAllow"],
-      ...["--service-account-issuer=https://recorder", "--service-account-signing-key-file", key],
-      ...["--service-account-key-file", publicFile, "--service-cluster-ip-range=10.96.0.0/16"],
-      ...["--allow-privileged", `--disable-admission-plugins=${NO_ADMISSION}`],
+      "--etcd-servers",
+      etcd,
+      "--bind-address=127.0.0.1",
+      `--secure-port=${api}`,
+      "--cert-dir",
+      certificates,
+      "--token-auth-file",
+      tokens,
+      "--authorization-mode=AlwaysAllow",
+      "--service-account-issuer=https://recorder",
+      "--service-account-signing-key-file",
+      key,
+      "--service-account-key-file",
+      publicFile,
+      "--service-cluster-ip-range=10.96.0.0/16",
+      "--allow-privileged",
+      `--disable-admission-plugins=${NO_ADMISSION}`,
     ]);
     const certificate = join(certificates, "apiserver.crt");
     await until("kube-apiserver is ready", async () => {
@@ -70,9 +93,14 @@ export class ControlPlane {
     });
     this.#write("kubeconfig", kubeconfig(api, certificate));
     this.#spawn("kube-controller-manager", [
-      ...["--kubeconfig", join(this.#folder, "kubeconfig"), "--leader-elect=false", "--secure-port=0"],
+      "--kubeconfig",
+      join(this.#folder, "kubeconfig"),
+      "--leader-elect=false",
+      "--secure-port=0",
       "--controllers=persistentvolume-binder-controller,ephemeral-volume-controller",
-      ...["--pvclaimbinder-sync-period=1s", "--kube-api-qps=1000", "--kube-api-burst=1000"],
+      "--pvclaimbinder-sync-period=1s",
+      "--kube-api-qps=1000",
+      "--kube-api-burst=1000",
     ]);
   }
 
@@ -92,8 +120,13 @@ export class ControlPlane {
     const config = this.#write("scheduler.json", JSON.stringify(whole));
     const log = [];
     const process = this.#spawn("kube-scheduler", [
-      ...["--config", config, "--bind-address=127.0.0.1", `--secure-port=${port}`],
-      ...["--cert-dir", join(this.#folder, "certificates"), "--vmodule=schedule_one=10,scheduling_queue=6"],
+      "--config",
+      config,
+      "--bind-address=127.0.0.1",
+      `--secure-port=${port}`,
+      "--cert-dir",
+      join(this.#folder, "certificates"),
+      "--vmodule=schedule_one=10,scheduling_queue=6",
     ]);
     createInterface({ input: process.stderr }).on("line", (line) => log.push(line));
     return log;

@@ -79,7 +79,10 @@ function preemptionCase(random) {
       selector: random.chance(0.1) ? {} : { matchLabels: { app: random.pick(APPS) } },
     },
     status: {
-      ...{ disruptionsAllowed: random.between(0, 2), currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 },
+      disruptionsAllowed: random.between(0, 2),
+      currentHealthy: 2,
+      desiredHealthy: 1,
+      expectedPods: 2,
       observedGeneration: 1,
     },
   }));

@@ -73,8 +73,13 @@ async function record(name, { configuration, make }) {
     const seed = Number(options.seed) + i;
     cases.push({ seed, ...(await recorder.play(make(new Random(seed)))) });
     const recording = {
-      ...{ kind: "SchedulerRecording", formatVersion: 1, kubernetesVersion: version, family: name },
-      ...{ configuration, namespaces, cases },
+      kind: "SchedulerRecording",
+      formatVersion: 1,
+      kubernetesVersion: version,
+      family: name,
+      configuration,
+      namespaces,
+      cases,
     };
     writeFileSync(file, gzipSync(JSON.stringify(recording), { level: 9 }));
   }

@@ -206,7 +206,9 @@ export function withResources(random, given) {
     changed.ports = random.times(1, 2, (i) => {
       const port = 8080 + i + random.between(0, 1) * 2;
       return {
-        ...{ containerPort: port, hostPort: port, protocol: random.pick(["TCP", "TCP", "UDP"]) },
+        containerPort: port,
+        hostPort: port,
+        protocol: random.pick(["TCP", "TCP", "UDP"]),
         ...(random.chance(0.5) ? { hostIP: random.pick(["127.0.0.1", "10.0.0.1", "0.0.0.0"]) } : {}),
       };
     });
@@ -220,7 +222,9 @@ export function withResources(random, given) {
   if (random.chance(0.2)) {
     const requests = { cpu: `${random.between(1, 30) * 100}m`, memory: "256Mi" };
     whole.initContainers = random.times(1, 2, (i) => ({
-      ...{ name: `i${i}`, image: "registry.local/small:v1", resources: { requests } },
+      name: `i${i}`,
+      image: "registry.local/small:v1",
+      resources: { requests },
       ...(random.chance(0.5) ? { restartPolicy: "Always" } : {}),
       ...(random.chance(0.3)
         ? { ports: [{ containerPort: 8080, hostPort: random.between(8080, 8082) }] }

@@ -258,7 +258,9 @@ export class Recorder {
           annotations: { "pv.kubernetes.io/provisioned-by": driver },
         },
         spec: {
-          ...{ accessModes, storageClassName, persistentVolumeReclaimPolicy: "Retain" },
+          accessModes,
+          storageClassName,
+          persistentVolumeReclaimPolicy: "Retain",
           capacity: resources.requests,
           csi: { driver, volumeHandle: `pvc-${name}` },
           claimRef: { kind: "PersistentVolumeClaim", namespace, name, uid },

@@ -12,11 +12,15 @@ const CLASSES = [
   { name: "local", provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
   { name: "now", provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "Immediate" },
   {
-    ...{ name: "zonal", provisioner: DRIVER, volumeBindingMode: "WaitForFirstConsumer" },
+    name: "zonal",
+    provisioner: DRIVER,
+    volumeBindingMode: "WaitForFirstConsumer",
     allowedTopologies: [{ matchLabelExpressions: [{ key: ZONE, values: ["za", "zb"] }] }],
   },
   {
-    ...{ name: "picky", provisioner: DRIVER, volumeBindingMode: "WaitForFirstConsumer" },
+    name: "picky",
+    provisioner: DRIVER,
+    volumeBindingMode: "WaitForFirstConsumer",
     allowedTopologies: [
       {
         matchLabelExpressions: [
@@ -165,7 +169,8 @@ export function volumeCase(random) {
     kind: "VolumeAttachment",
     metadata: { name: `a${i}` },
     spec: {
-      ...{ attacher: DRIVER, nodeName: random.pick(nodes).metadata.name },
+      attacher: DRIVER,
+      nodeName: random.pick(nodes).metadata.name,
       source: { persistentVolumeName: random.pick(volumes).metadata.name },
     },
   }));
@@ -222,7 +227,9 @@ export function migratedCase(random) {
     return { apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: withPlugins, spec: { drivers } };
   });
   const gp2 = storageClass({
-    ...{ name: "gp2", provisioner: "kubernetes.io/aws-ebs", volumeBindingMode: "WaitForFirstConsumer" },
+    name: "gp2",
+    provisioner: "kubernetes.io/aws-ebs",
+    volumeBindingMode: "WaitForFirstConsumer",
   });
   const volumes = random.times(2, 6, (i) => {
     const made = volume(random, `v${i}`, nodes);

@@ -21,14 +21,33 @@ export function metricCells(one: MetricValue): TableCell[] {
 }
 
 export const SUMMARY_COLUMNS = [
-  ...["metric", "of", "unit", "n", "censored", "mean", "sd", "ci95Low", "ci95High"],
-  ...["min", "p50", "p95", "max", "zeroFailureUpper95"],
-  ...["p50Low", "p50High", "p95Low", "p95High"],
+  "metric",
+  "of",
+  "unit",
+  "n",
+  "censored",
+  "mean",
+  "sd",
+  "ci95Low",
+  "ci95High",
+  "min",
+  "p50",
+  "p95",
+  "max",
+  "zeroFailureUpper95",
+  "p50Low",
+  "p50High",
+  "p95Low",
+  "p95High",
 ] as const;
 
 export function summaryCells(row: SummaryRow): TableCell[] {
   return [
-    ...[row.metric, row.of, row.unit, row.n, row.censored],
+    row.metric,
+    row.of,
+    row.unit,
+    row.n,
+    row.censored,
     ...[row.mean, row.sd, row.ci95Low, row.ci95High].map(derived),
     ...[row.min, row.p50, row.p95, row.max, row.zeroFailureUpper95].map(derived),
     ...[row.p50Interval, row.p95Interval].flatMap(({ low, high }) => [low, high].map(derived)),
@@ -38,9 +57,22 @@ export function summaryCells(row: SummaryRow): TableCell[] {
 /** `compared`: what is compared with the baseline, a policy or a cell. */
 export function comparisonColumns(compared: string): string[] {
   return [
-    ...["metric", "of", "unit", "baseline", compared, "n", "censored"],
-    ...["meanDifference", "ci95Low", "ci95High", "significant"],
-    ...["effectSize", "pValue", "pCorrected", "significantCorrected", "note"],
+    "metric",
+    "of",
+    "unit",
+    "baseline",
+    compared,
+    "n",
+    "censored",
+    "meanDifference",
+    "ci95Low",
+    "ci95High",
+    "significant",
+    "effectSize",
+    "pValue",
+    "pCorrected",
+    "significantCorrected",
+    "note",
     "detectableDifference",
   ];
 }
@@ -48,7 +80,13 @@ export function comparisonColumns(compared: string): string[] {
 export function comparisonCells(row: ComparisonRow): TableCell[] {
   const { metric, of, unit, baseline, policy, difference } = row;
   return [
-    ...[metric, of, unit, baseline, policy, difference.n, difference.censored],
+    metric,
+    of,
+    unit,
+    baseline,
+    policy,
+    difference.n,
+    difference.censored,
     ...[difference.mean, difference.ci95Low, difference.ci95High].map(derived),
     difference.significant,
     ...[difference.effectSize, difference.pValue, row.pCorrected].map(derived),

@@ -63,8 +63,12 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
   return centres.map((centre, nth) => {
     const member = members.findIndex((one) => one.centre === centre);
     const probe = new LatencyProbe(world.clientHost(members.length + nth), {
-      ...{ client: `probe-${nth}`, target: targetOf(model, member), op: "put" },
-      ...{ count: WRITES, pauseUs: PAUSE_US, timeoutUs: TIMEOUT_US },
+      client: `probe-${nth}`,
+      target: targetOf(model, member),
+      op: "put",
+      count: WRITES,
+      pauseUs: PAUSE_US,
+      timeoutUs: TIMEOUT_US,
     });
     while (!probe.isFinished) run(SECOND);
     const answered = probe.latenciesUs.filter((us) => us >= 0).sort((a, b) => a - b);

@@ -54,7 +54,15 @@ export interface StoredCell {
 }
 
 const CELL_COLUMNS = [
-  ...["variant", "policy", "replication", "status", "warmUpSeconds", "steps", "digest", "rows", "message"],
+  "variant",
+  "policy",
+  "replication",
+  "status",
+  "warmUpSeconds",
+  "steps",
+  "digest",
+  "rows",
+  "message",
 ] as const;
 
 /** Columns of cells.csv and replications.csv. */
@@ -77,8 +85,16 @@ export interface Names {
 export function cellRow(names: Names, line: CellLine): TableCell[] {
   const { variant, policyIndex, replication, status, warmUpSeconds, steps, digest, rows, message } = line;
   return [
-    ...[variant, ...(names.labels[variant] ?? []), names.policies[policyIndex] ?? "", replication, status],
-    ...[warmUpSeconds, steps, digest, rows, message],
+    variant,
+    ...(names.labels[variant] ?? []),
+    names.policies[policyIndex] ?? "",
+    replication,
+    status,
+    warmUpSeconds,
+    steps,
+    digest,
+    rows,
+    message,
   ];
 }
 
@@ -221,7 +237,10 @@ export function figuresOf({ file, offset, length }: StoredCell): string[][] {
 export function metricOf(row: readonly string[]): MetricValue {
   const [metric = "", of = "", value = "", unit = "", censored = ""] = row.slice(-METRIC_COLUMNS.length);
   return {
-    ...{ metric, of, unit, value: Number(value) },
+    metric,
+    of,
+    unit,
+    value: Number(value),
     ...(censored === "true" ? { censored: true } : {}),
     ...(value === "" ? { untouched: true } : {}),
   };

@@ -78,7 +78,10 @@ export function writeStudyResults(
     complete: failed.length === 0,
     files: written,
     failed: failed.map(({ variant, policyIndex, replication, message }) => ({
-      ...{ variant, policy: head.policies[policyIndex], replication, error: message },
+      variant,
+      policy: head.policies[policyIndex],
+      replication,
+      error: message,
     })),
   }));
   return { summary: finished(), cells: lines, files };
@@ -117,21 +120,36 @@ function tablesOf(
     {
       file: "tornado.csv",
       header: [
-        ...["policy", "axis", "from", "to", "metric", "of", "unit", "n", "censored"],
-        ...["meanDifference", "ci95Low", "ci95High", "significant"],
+        "policy",
+        "axis",
+        "from",
+        "to",
+        "metric",
+        "of",
+        "unit",
+        "n",
+        "censored",
+        "meanDifference",
+        "ci95Low",
+        "ci95High",
+        "significant",
       ],
       rows: lazily(() =>
         finished().tornado.map(({ policy, axis, value, comparison }) => {
           const { metric, of, unit, difference, variant } = comparison;
           const { n, censored, mean, ci95Low, ci95High, significant } = difference;
           return [
-            ...[
-              policy,
-              names.axes[axis] ?? "",
-              labelled(0)[axis] ?? "",
-              labelled(variant)[axis] ?? String(value),
-            ],
-            ...[metric, of, unit, n, censored, ...[mean, ci95Low, ci95High].map(derived), significant],
+            policy,
+            names.axes[axis] ?? "",
+            labelled(0)[axis] ?? "",
+            labelled(variant)[axis] ?? String(value),
+            metric,
+            of,
+            unit,
+            n,
+            censored,
+            ...[mean, ci95Low, ci95High].map(derived),
+            significant,
           ];
         }),
       ),

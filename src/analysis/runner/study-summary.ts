@@ -120,7 +120,8 @@ export class StudySummariser {
       this.#compared.push({
         ...row,
         baseline: baselineVariant === variant ? baseline : policy,
-        ...{ variant, baselineVariant },
+        variant,
+        baselineVariant,
       });
     }
   }

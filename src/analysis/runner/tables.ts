@@ -78,24 +78,44 @@ function failuresTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "failures.csv",
     header: [
-      ...["policy", "replication", "failure", "kind", "scope", "atSeconds", "endedSeconds", "workload"],
+      "policy",
+      "replication",
+      "failure",
+      "kind",
+      "scope",
+      "atSeconds",
+      "endedSeconds",
+      "workload",
       ...STAGES.map((stage) => `${stage}Seconds`),
-      ...["rtoSeconds", "censored", "lostRequests", "preShare", "minShare"],
-      ...["lostPods", "missingPods", "fullCapacitySeconds", "repairDueSeconds"],
+      "rtoSeconds",
+      "censored",
+      "lostRequests",
+      "preShare",
+      "minShare",
+      "lostPods",
+      "missingPods",
+      "fullCapacitySeconds",
+      "repairDueSeconds",
     ],
     rowsOf: (run) =>
       run.failures.map((row) => [
-        ...[row.failure, row.kind, row.scope, seconds(row.atUs), seconds(row.endedUs), row.workload],
+        row.failure,
+        row.kind,
+        row.scope,
+        seconds(row.atUs),
+        seconds(row.endedUs),
+        row.workload,
         ...STAGES.map((stage) => seconds(row.stages[stage])),
-        ...[
-          seconds(row.rtoUs),
-          row.censored,
-          derived(row.lostRequests),
-          derived(row.preShare),
-          derived(row.minShare),
-        ],
-        ...[row.capacity?.lostPods ?? null, row.capacity?.missingPods ?? null],
-        ...[seconds(row.capacity?.fullUs ?? null), seconds(row.repairDueUs ?? null)],
+
+        seconds(row.rtoUs),
+        row.censored,
+        derived(row.lostRequests),
+        derived(row.preShare),
+        derived(row.minShare),
+        row.capacity?.lostPods ?? null,
+        row.capacity?.missingPods ?? null,
+        seconds(row.capacity?.fullUs ?? null),
+        seconds(row.repairDueUs ?? null),
       ]),
   });
 }
@@ -105,14 +125,24 @@ function ledgersTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "ledgers.csv",
     header: [
-      ...["policy", "replication", "failure", "workload", "ledger"],
-      ...["stage", "fromSeconds", "toSeconds", "seconds"],
+      "policy",
+      "replication",
+      "failure",
+      "workload",
+      "ledger",
+      "stage",
+      "fromSeconds",
+      "toSeconds",
+      "seconds",
     ],
     rowsOf: (run) =>
       run.failures.flatMap(({ failure, workload, users = [], capacity }) => {
         const rows = (ledger: string, spans: readonly LedgerSpan[]): TableCell[][] =>
           spans.map(({ stage, fromUs, toUs }) => [
-            ...[failure, workload, ledger, stage],
+            failure,
+            workload,
+            ledger,
+            stage,
             ...[fromUs, toUs, toUs - fromUs].map(seconds),
           ]);
         return [...rows("users", users), ...rows("capacity", capacity?.spans ?? [])];
@@ -124,13 +154,27 @@ function conditionsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "conditions.csv",
     header: [
-      ...["policy", "replication", "of", "condition", "cause", "amount", "unit"],
-      ...["fromSeconds", "untilSeconds", "detail"],
+      "policy",
+      "replication",
+      "of",
+      "condition",
+      "cause",
+      "amount",
+      "unit",
+      "fromSeconds",
+      "untilSeconds",
+      "detail",
     ],
     rowsOf: (run) =>
       (run.conditions ?? []).map((row) => [
-        ...[row.of, row.condition, row.cause, derived(row.amount), row.unit],
-        ...[seconds(row.fromUs), seconds(row.untilUs), row.detail],
+        row.of,
+        row.condition,
+        row.cause,
+        derived(row.amount),
+        row.unit,
+        seconds(row.fromUs),
+        seconds(row.untilUs),
+        row.detail,
       ]),
   });
 }
@@ -139,16 +183,20 @@ function podsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "pods.csv",
     header: [
-      ...["policy", "replication", "pod", "workload", "node", "zone"],
-      ...[
-        "createdSeconds",
-        "scheduledSeconds",
-        "readySeconds",
-        "endedSeconds",
-        "outcome",
-        "attempts",
-        "message",
-      ],
+      "policy",
+      "replication",
+      "pod",
+      "workload",
+      "node",
+      "zone",
+
+      "createdSeconds",
+      "scheduledSeconds",
+      "readySeconds",
+      "endedSeconds",
+      "outcome",
+      "attempts",
+      "message",
     ],
     rowsOf: (run) =>
       run.pods.map((row) => [
@@ -173,25 +221,59 @@ function isolationTables(replications: readonly WritableRun[]): Table[] {
   const rules = byRuns(replications, {
     file: ISOLATION_FILES[0],
     header: [
-      ...["policy", "replication", "rule", "source", "dimension", "level", "workload", "after"],
-      ...["violations", "violatedSeconds", "worstPods", "fromSeconds", "untilSeconds"],
+      "policy",
+      "replication",
+      "rule",
+      "source",
+      "dimension",
+      "level",
+      "workload",
+      "after",
+      "violations",
+      "violatedSeconds",
+      "worstPods",
+      "fromSeconds",
+      "untilSeconds",
     ],
     rowsOf: ({ isolation }) =>
       (isolation?.rules ?? []).map((row) => [
-        ...[row.rule, row.source, row.dimension, row.level, row.workload, row.after, row.violations],
-        ...[seconds(row.violatedUs), row.worstPods, seconds(row.fromUs), seconds(row.untilUs)],
+        row.rule,
+        row.source,
+        row.dimension,
+        row.level,
+        row.workload,
+        row.after,
+        row.violations,
+        seconds(row.violatedUs),
+        row.worstPods,
+        seconds(row.fromUs),
+        seconds(row.untilUs),
       ]),
   });
   const blastRadius = byRuns(replications, {
     file: ISOLATION_FILES[1],
     header: [
-      ...["policy", "replication", "workload", "over", "meanShare", "worstShare"],
-      ...["worstPods", "worstPlace", "worstSeconds", "leftPods"],
+      "policy",
+      "replication",
+      "workload",
+      "over",
+      "meanShare",
+      "worstShare",
+      "worstPods",
+      "worstPlace",
+      "worstSeconds",
+      "leftPods",
     ],
     rowsOf: ({ isolation }) =>
       (isolation?.blastRadius ?? []).map((row) => [
-        ...[row.workload, row.over, derived(row.meanShare), derived(row.worstShare)],
-        ...[row.worstPods, row.worstPlace, seconds(row.worstUs), row.leftPods],
+        row.workload,
+        row.over,
+        derived(row.meanShare),
+        derived(row.worstShare),
+        row.worstPods,
+        row.worstPlace,
+        seconds(row.worstUs),
+        row.leftPods,
       ]),
   });
   return [rules, blastRadius];
@@ -209,7 +291,9 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
       if ("csv" in run && places.every((place, at) => place === at)) yield* run.csv.get(file) ?? [];
       else {
         yield* series.rows.map((row, index) => [
-          ...[run.policy, run.replication, seconds(index * series.intervalUs)],
+          run.policy,
+          run.replication,
+          seconds(index * series.intervalUs),
           ...places.map((place) => derived(row[place] ?? null)),
         ]);
       }

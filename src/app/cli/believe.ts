@@ -50,7 +50,7 @@ async function believe(file: string, name: string, options: Options, terminal: T
   const opened = await openScenario(
     file,
     {
-      ...{ workers: 0 },
+      workers: 0,
       ...(asked === undefined ? {} : { policy: [asked] }),
       ...(seed === undefined ? {} : { seed }),
     },

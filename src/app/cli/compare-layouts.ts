@@ -71,7 +71,9 @@ function viewOf({ rows }: LayoutsResult, questions: readonly string[]): LayoutsV
       const header = { name, seed, warmUpUs, horizonUs, replications: study.replications };
       const policies = study.policies.slice(0, 1).map((policy) => policy.name);
       return {
-        ...{ name, latencies, question: questions[index] ?? "" },
+        name,
+        latencies,
+        question: questions[index] ?? "",
         cells: cells.map(({ failure, runs, summary }) => ({
           failure,
           result: { ...header, policies, question: "", runs, summary, comparison: [], objectives: [] },
@@ -137,7 +139,8 @@ function manifestOf(view: LayoutsView, { complete }: LayoutsResult, files: reado
     files,
     replications: view.replications,
     layouts: view.layouts.map(({ name, latencies, cells }) => ({
-      ...{ name, write: latencyText(latencies) },
+      name,
+      write: latencyText(latencies),
       cells: cells.map(({ failure, result }) => ({
         failure,
         digests: result.runs.map((run) => ("digest" in run ? run.digest : "")),

@@ -185,10 +185,19 @@ function reportFailures(
   for (const { cell, replication, error } of failed) {
     const name = study.cells[cell]?.name ?? "";
     const words = [
-      ...["npx", "seatrial", "etcd", file, "--cell", name, "--replication", String(replication)],
-      ...["--seed", study.seed],
+      "npx",
+      "seatrial",
+      "etcd",
+      file,
+      "--cell",
+      name,
+      "--replication",
+      String(replication),
+      "--seed",
+      study.seed,
       ...(options.horizon === undefined ? [] : ["--horizon", formatDuration(options.horizon)]),
-      ...["--workers", "0"],
+      "--workers",
+      "0",
     ];
     terminal.err(`internal error in cell ${name}, replication ${replication}: ${error}`);
     terminal.err(`repeat it with: ${words.map(quoted).join(" ")}`);

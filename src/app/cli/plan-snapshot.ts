@@ -33,7 +33,9 @@ export function snapshotPlan(file: string, from: FileSource, folder: string, ter
     kind: "Scenario",
     metadata: { name: nameOf(file.replace(/\.\w+$/, "")) },
     spec: {
-      ...{ warmUp: "2m", horizon: "20m", replications: 1 },
+      warmUp: "2m",
+      horizon: "20m",
+      replications: 1,
       topology: { sites: sitesOf(nodes) },
       workload: { manifests: ["manifests"] },
       objectives: [{ metric: "podsPendingAtEnd", atMost: 0 }],
@@ -58,8 +60,11 @@ function sitesOf(nodes: readonly Node[]): object[] {
 
 /** What the clouds call a node's pool, then its kind of machine. */
 const POOL_LABELS = [
-  ...["cloud.google.com/gke-nodepool", "eks.amazonaws.com/nodegroup", "kubernetes.azure.com/agentpool"],
-  ...["karpenter.sh/nodepool", "node.kubernetes.io/instance-type"],
+  "cloud.google.com/gke-nodepool",
+  "eks.amazonaws.com/nodegroup",
+  "kubernetes.azure.com/agentpool",
+  "karpenter.sh/nodepool",
+  "node.kubernetes.io/instance-type",
 ];
 
 function poolsOf(nodes: readonly Node[]): object[] {
@@ -83,7 +88,10 @@ function poolsOf(nodes: readonly Node[]): object[] {
     taken.add(name);
     const taints = standing(first.taints).map(({ key, value, effect }) => ({ key, value, effect }));
     return {
-      ...{ name, count: alike.length, allocatable: leastOf(alike), labels: commonLabels(alike) },
+      name,
+      count: alike.length,
+      allocatable: leastOf(alike),
+      labels: commonLabels(alike),
       ...(taints.length === 0 ? {} : { taints }),
     };
   });

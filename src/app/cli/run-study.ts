@@ -162,8 +162,14 @@ function show(
   } else if (options.quiet !== true) {
     const { model } = compiled.study;
     const lines = reportLines({
-      ...{ result, model, verdicts, told, details: options.details === true },
-      ...{ folder, files, width: terminal.width },
+      result,
+      model,
+      verdicts,
+      told,
+      details: options.details === true,
+      folder,
+      files,
+      width: terminal.width,
     });
     const own = result.replications.flatMap((run) => run.warnings);
     const warnings = new Set([...own, ...constantWarnings(result.comparison)]);

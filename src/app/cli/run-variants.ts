@@ -61,7 +61,9 @@ export async function runStudyFile(
     const { complete, warnings } = await keepingWorkers(() =>
       runVariants(plan, journal, {
         ...poolOf(options),
-        ...{ signal, studyOf: opened.studyOf, shard: shard ?? { index: 0, count: 1 } },
+        signal,
+        studyOf: opened.studyOf,
+        shard: shard ?? { index: 0, count: 1 },
         ...(options.quiet === true ? {} : { onProgress: progressLine(terminal, plan.name) }),
       }),
     ).catch((error: unknown) => {
@@ -144,7 +146,9 @@ function headOf(opened: OpenedStudy, options: VariantsOptions): StudyHead {
     traces,
   };
   return {
-    ...{ seatrial: VERSION, kind: "Study", ...plan },
+    seatrial: VERSION,
+    kind: "Study",
+    ...plan,
     ...(shard === undefined ? {} : { shard: `${shard.index + 1}/${shard.count}` }),
     inputs: variantInputs(study.file, given, files, studyOf(0)),
   };

@@ -52,7 +52,8 @@ export async function openStudyFile(written: string, options: StudyOptions): Pro
       last = { variant, model };
       return model;
     },
-    ...{ policies, files },
+    policies,
+    files,
     warnings: problems.list().map(formatProblem),
   };
 }
@@ -108,7 +109,13 @@ export async function openVariant(
   const question = questionOf(from.readFile(study.file) ?? "");
   const own = optionsOf(study, options);
   return {
-    ...{ file: written, parsed, question, policies: chosen ?? policies, options: own, from, read },
+    file: written,
+    parsed,
+    question,
+    policies: chosen ?? policies,
+    options: own,
+    from,
+    read,
     hashes: new Map(),
     variantOf: { file: study.file, variant },
   };
@@ -184,7 +191,10 @@ function planOf(
     until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
   const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
   return {
-    ...{ name: written.metadata.name, question, seed: model.seed, design },
+    name: written.metadata.name,
+    question,
+    seed: model.seed,
+    design,
     axes: axes.map(({ name, values }) => ({ name, values: values.map(({ text }) => text) })),
     policies: policies.map(({ name }) => name),
     primary: nameOf(primary),

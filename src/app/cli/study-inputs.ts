@@ -118,7 +118,10 @@ function commandOf(
   near: (path: string) => string,
 ): string {
   const words = [
-    ...["npx", "seatrial", policies.length === 1 ? "run" : "compare", near(variantOf?.file ?? parsed.file)],
+    "npx",
+    "seatrial",
+    policies.length === 1 ? "run" : "compare",
+    near(variantOf?.file ?? parsed.file),
     // A file is written beside its policy; all others are known by name.
     ...policies.flatMap(({ argument, name, written }) => [
       "--policy",

@@ -166,15 +166,24 @@ export function repeatCommand(
   const argument = policies.find(({ name }) => name === cell.policy)?.argument ?? cell.policy;
   const { horizon, warmUp, traces, check } = options;
   const words = [
-    ...["npx", "seatrial", "run", file, "--policy", argument, "--seed", cell.seed],
-    ...["--replication", String(cell.replication)],
+    "npx",
+    "seatrial",
+    "run",
+    file,
+    "--policy",
+    argument,
+    "--seed",
+    cell.seed,
+    "--replication",
+    String(cell.replication),
     ...(variantOf === undefined ? [] : ["--variant", String(variantOf.variant)]),
     ...(horizon === undefined ? [] : ["--horizon", formatDuration(horizon)]),
     ...(warmUp === undefined ? [] : ["--warm-up", formatDuration(warmUp)]),
     ...(traces === undefined ? [] : ["--traces", traces]),
     ...nodes.flatMap(({ pool, count }) => ["--nodes", `${pool}=${count}`]),
     ...(check === true ? ["--check"] : []),
-    ...["--workers", "0"],
+    "--workers",
+    "0",
   ];
   return words.map(quoted).join(" ");
 }

@@ -79,7 +79,8 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
     await runJobs<StudyModel, StudyJob, StudyFigures>(
       {
         common: (index) => present(studies[index], "a job has its study"),
-        ...{ jobs, order: [...jobs.keys()] },
+        jobs,
+        order: [...jobs.keys()],
         task: options.workers === 0 ? "" : workerFile("run-study-cell.js").href,
         load: () => import("../../analysis/runner/run-study-cell.js"),
         onOutcome: (index, outcome) => {
@@ -108,12 +109,12 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
   const { worst, tried } = await findWorst(
     placesOf(study.model),
     {
-      ...{
-        seed,
-        fromUs: warmUpUs + (horizonUs - warmUpUs) / 10,
-        toUs: warmUpUs + (horizonUs - warmUpUs) / 2,
-      },
-      ...{ tries: options.tries, most: options.most, batch: BATCH },
+      seed,
+      fromUs: warmUpUs + (horizonUs - warmUpUs) / 10,
+      toUs: warmUpUs + (horizonUs - warmUpUs) / 2,
+      tries: options.tries,
+      most: options.most,
+      batch: BATCH,
     },
     async (schedules) => {
       if (options.quiet !== true) terminal.status(`worst: schedules of ${schedules[0]?.length} failures`);

@@ -37,8 +37,15 @@ export function lanesOf(playback: Playback, thing: Thing, inside: readonly numbe
 }
 
 const STRUCK: Readonly<Record<string, string>> = {
-  ...{ power: "no power", isolate: "cut off", cut: "carries nothing", slow: "slow", clock: "clock wrong" },
-  ...{ drain: "being drained", shutdown: "shut down", loseApi: "reaches no API", notReady: "not ready" },
+  power: "no power",
+  isolate: "cut off",
+  cut: "carries nothing",
+  slow: "slow",
+  clock: "clock wrong",
+  drain: "being drained",
+  shutdown: "shut down",
+  loseApi: "reaches no API",
+  notReady: "not ready",
   certificate: "certificate expired",
 };
 

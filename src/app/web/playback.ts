@@ -140,7 +140,9 @@ export function playbackOf(run: Replication, model: Model, nodes: readonly NodeP
 }
 
 const READY: Readonly<Record<string, number>> = {
-  ...{ True: NODE.ready, False: NODE.notReady, Unknown: NODE.unknown },
+  True: NODE.ready,
+  False: NODE.notReady,
+  Unknown: NODE.unknown,
 };
 
 /** Each name once, the most frequent first. */

@@ -32,8 +32,12 @@ export class Refusals {
     this.#requests += requests;
     this.#lastUs = sim.now;
     observer.condition(`in-flight/${id}`, {
-      ...{ of: name, condition: "tooManyRequests", cause: null, detail: "" },
-      ...{ amount: this.#requests, unit: "requests" },
+      of: name,
+      condition: "tooManyRequests",
+      cause: null,
+      detail: "",
+      amount: this.#requests,
+      unit: "requests",
     });
   }
 

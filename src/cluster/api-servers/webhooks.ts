@@ -121,7 +121,12 @@ export class Webhooks {
     const amount = (before ?? 0) + 1;
     this.#refused.set(workload, amount);
     this.#core.observer.condition(`webhook/${workload}`, {
-      ...{ of: workload, condition: "refused", cause: null, amount, unit: "requests", detail: refusing.name },
+      of: workload,
+      condition: "refused",
+      cause: null,
+      amount,
+      unit: "requests",
+      detail: refusing.name,
     });
   }
 }

@@ -25,7 +25,10 @@ export function podFacts(store: ClusterStore, { addresses }: PodNetwork): PodFac
       ? []
       : [
           {
-            ...{ name: `${pod.namespace}/${pod.name}`, hostNetwork, addresses: own, ownAddresses: own },
+            name: `${pod.namespace}/${pod.name}`,
+            hostNetwork,
+            addresses: own,
+            ownAddresses: own,
             allocations: addresses.allocationsOf(pod),
             // One that crash-loops never has both containers running.
             portClash: hasPortClash(pod) && pod.ready,
@@ -52,13 +55,11 @@ export function packetFacts(
     const [a, b] = [centreOf(from.node), centreOf(to.node)];
     return [
       {
-        ...{
-          from: { kind: "pod", address: source },
-          to: fact,
-          seenSource: source,
-          target,
-          throughHostPort: false,
-        },
+        from: { kind: "pod", address: source },
+        to: fact,
+        seenSource: source,
+        target,
+        throughHostPort: false,
         // What one side reaches the other does: an answer has to come back.
         mayPass: network.routes.connected(b, a),
         passes: network.routes.connected(a, b),

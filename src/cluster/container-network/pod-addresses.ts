@@ -38,7 +38,12 @@ export class PodAddresses {
     if (amount === 0) return;
     const detail = String(model.network.podAddresses?.nodes);
     observer.condition("node-range", {
-      ...{ of: "nodes", condition: "noRange", cause: null, amount, unit: "nodes", detail },
+      of: "nodes",
+      condition: "noRange",
+      cause: null,
+      amount,
+      unit: "nodes",
+      detail,
     });
   }
 

@@ -213,8 +213,12 @@ export class DeploymentController implements Controller {
       `progress/${id}`,
       hasFailed
         ? {
-            ...{ of: workload, condition: "rollOutFailed", cause: null },
-            ...{ amount: progress.counts.updated, unit: "pods", detail: String(progressDeadlineUs / SECOND) },
+            of: workload,
+            condition: "rollOutFailed",
+            cause: null,
+            amount: progress.counts.updated,
+            unit: "pods",
+            detail: String(progressDeadlineUs / SECOND),
           }
         : undefined,
     );

@@ -201,8 +201,12 @@ export class Discovery {
     this.#isSilent = isSilent;
     const { namespace, name } = this.#core.store.service(this.#server);
     const fact: ConditionFact = {
-      ...{ of: `service/${namespace}/${name}`, condition: "noNames", cause: null },
-      ...{ amount: 1, unit: "share", detail: "" },
+      of: `service/${namespace}/${name}`,
+      condition: "noNames",
+      cause: null,
+      amount: 1,
+      unit: "share",
+      detail: "",
     };
     this.#core.observer.condition("names", isSilent ? fact : undefined);
   }

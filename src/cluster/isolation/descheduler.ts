@@ -49,7 +49,11 @@ export class Descheduler {
         if (pod.deletingUs >= 0 || isTerminal(pod)) continue;
         const { owner, namespace, template } = pod;
         pods.push({
-          ...{ id: pod.id, namespace, labels: template.labels, spec: template.spec, node: nodes.length },
+          id: pod.id,
+          namespace,
+          labels: template.labels,
+          spec: template.spec,
+          node: nodes.length,
           owner: owner.kind === "None" ? "" : `${owner.kind}/${owner.id}`,
           daemon: owner.kind === "DaemonSet",
         });

@@ -253,7 +253,11 @@ export class IsolationAudit {
       if (ledger.breaches.size === 0) return [{ ...ruling, ...held }];
       return [...ledger.breaches].map(([cause, { violations, lastedUs, worst, fromUs, untilUs }]) => ({
         ...ruling,
-        ...{ after: failures[cause]?.name ?? "", violations, violatedUs: lastedUs, worstPods: worst, fromUs },
+        after: failures[cause]?.name ?? "",
+        violations,
+        violatedUs: lastedUs,
+        worstPods: worst,
+        fromUs,
         untilUs: untilUs < 0 ? null : untilUs,
       }));
     });
@@ -264,8 +268,14 @@ export class IsolationAudit {
         if (worstShare === 0) return [];
         return [
           {
-            ...{ workload, over: DOMAINS[i] ?? "", meanShare: mean, worstShare, worstPods: worst.pods },
-            ...{ worstPlace: worst.place, worstUs, leftPods: worst.left },
+            workload,
+            over: DOMAINS[i] ?? "",
+            meanShare: mean,
+            worstShare,
+            worstPods: worst.pods,
+            worstPlace: worst.place,
+            worstUs,
+            leftPods: worst.left,
           },
         ];
       }),

@@ -81,7 +81,11 @@ export class Etcdctl {
     }
     observer.actor(by, `${step} refused: ${outcome}`);
     observer.condition(`${step}/${by}`, {
-      ...{ of: "etcd", condition: "notRecovered", cause: null, amount: 1, unit: "members" },
+      of: "etcd",
+      condition: "notRecovered",
+      cause: null,
+      amount: 1,
+      unit: "members",
       detail: `${who}${outcome}`,
     });
   }

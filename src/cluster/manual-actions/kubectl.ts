@@ -49,12 +49,12 @@ export class Kubectl {
     const served = model.topology.centres.filter(({ id }) => api.attached(id) >= 0);
     const isOpen = served.some(({ id }) => api.takesNew(id));
     const fact: ConditionFact = {
-      ...{
-        of: "people",
-        condition: "noAccess",
-        cause: isOpen ? null : served.length > 0 ? "expired" : "noApi",
-      },
-      ...{ amount: 1, unit: "times", detail: "" },
+      of: "people",
+      condition: "noAccess",
+      cause: isOpen ? null : served.length > 0 ? "expired" : "noApi",
+      amount: 1,
+      unit: "times",
+      detail: "",
     };
     observer.condition("people/access", isLost ? fact : undefined);
   }
@@ -128,12 +128,12 @@ export class Kubectl {
     const { observer, model } = this.#core;
     const names = [...refused].map(({ namespace, name }) => `${namespace}/${name}`);
     const fact: ConditionFact = {
-      ...{
-        of: `node/${model.topology.nodes[node]?.name}`,
-        condition: "drain",
-        cause: names.length === 0 ? null : "budget",
-      },
-      ...{ amount: names.length, unit: "pods", detail: names.slice(0, NAMES_MAX).join(", ") },
+      of: `node/${model.topology.nodes[node]?.name}`,
+      condition: "drain",
+      cause: names.length === 0 ? null : "budget",
+      amount: names.length,
+      unit: "pods",
+      detail: names.slice(0, NAMES_MAX).join(", "),
     };
     observer.condition(`drain/${node}`, fact);
   }

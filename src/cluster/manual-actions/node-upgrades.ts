@@ -45,7 +45,11 @@ export class NodeUpgrades {
     const tell = (): void => {
       const { observer } = this.#core;
       const fact: ConditionFact = {
-        ...{ of: "nodes", condition: "upgrade", cause: null, amount: upgraded, unit: "nodes" },
+        of: "nodes",
+        condition: "upgrade",
+        cause: null,
+        amount: upgraded,
+        unit: "nodes",
         detail: String(nodes.length),
       };
       observer.condition(key, fact);

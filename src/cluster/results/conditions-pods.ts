@@ -35,8 +35,10 @@ export function waitingPodRows(
       of: pods[0]?.workload ?? "",
       condition: cause === "message" ? "unscheduled" : "notReplaced",
       cause,
-      ...{ amount: pods.length, unit: "pods" },
-      ...{ fromUs: Math.min(...since), untilUs: null },
+      amount: pods.length,
+      unit: "pods",
+      fromUs: Math.min(...since),
+      untilUs: null,
       detail:
         cause === "message"
           ? mostFrequent(pods.map(({ message }) => message))

@@ -53,8 +53,14 @@ function rolloutRow(
     untilUs: Micros | null,
     detail: string,
   ): ConditionRow => ({
-    ...{ of: record.workload, condition: "rollOut", cause, amount, unit: "pods" },
-    ...{ fromUs: atUs, untilUs, detail },
+    of: record.workload,
+    condition: "rollOut",
+    cause,
+    amount,
+    unit: "pods",
+    fromUs: atUs,
+    untilUs,
+    detail,
   });
   const readyUs = all
     .filter((pod) => pod.revision === revision && pod.readyUs >= 0)

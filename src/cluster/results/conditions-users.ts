@@ -20,8 +20,14 @@ export function unansweredRows(
     untilUs: Micros | null,
     share: number,
   ): ConditionRow => ({
-    ...{ of: `service/${service}`, condition, cause: null, amount: 1 - share, unit: "share" },
-    ...{ fromUs, untilUs, detail: "" },
+    of: `service/${service}`,
+    condition,
+    cause: null,
+    amount: 1 - share,
+    unit: "share",
+    fromUs,
+    untilUs,
+    detail: "",
   });
   const rows: ConditionRow[] = [];
   const first = shares.findIndex(isFine);

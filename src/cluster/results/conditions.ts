@@ -148,9 +148,13 @@ export class Conditions {
     const quorum = this.#leaderless;
     const unheard = [...this.#unheard].map(
       ([during, { nodes, fromUs, out, evicted, all, isByClock, untilUs }]): ConditionRow => ({
-        ...{ of: "nodes", condition: "notReady", amount: nodes.size, unit: "nodes" },
+        of: "nodes",
+        condition: "notReady",
+        amount: nodes.size,
+        unit: "nodes",
         cause: isByClock ? "clock" : this.#isGraceShort() ? "shortGrace" : all ? "allUnheard" : "unheard",
-        ...{ fromUs, untilUs: out.size > 0 ? null : untilUs },
+        fromUs,
+        untilUs: out.size > 0 ? null : untilUs,
         detail: evicted === 0 ? during : `${during}; ${evicted} ${evicted === 1 ? "pod" : "pods"} evicted`,
       }),
     );

@@ -38,8 +38,12 @@ export class DataCopies {
   constructor(core: ClusterCore, data: readonly DataModel[]) {
     this.#core = core;
     this.#items = data.map((model) => ({
-      ...{ model, isSourceUp: true, cutSinceUs: (model.source?.copies ?? []).map(() => undefined) },
-      ...{ settledUs: core.model.warmUpUs, stoppedUs: 0, losses: [] },
+      model,
+      isSourceUp: true,
+      cutSinceUs: (model.source?.copies ?? []).map(() => undefined),
+      settledUs: core.model.warmUpUs,
+      stoppedUs: 0,
+      losses: [],
     }));
     // Members of etcd are up again some time after the repair.
     core.api.onAvailability(() => this.changed());
@@ -128,9 +132,14 @@ export class DataCopies {
   #rowsOf({ model: { of, writesPerSecond }, losses }: Item): ConditionRow[] {
     const { centres } = this.#core.model.topology;
     return losses.map(({ atUs, untilUs, missingUs, centre }) => ({
-      ...{ of, condition: "dataLost", cause: missingUs === Number.POSITIVE_INFINITY ? "noCopy" : null },
+      of,
+      condition: "dataLost",
+      cause: missingUs === Number.POSITIVE_INFINITY ? "noCopy" : null,
       amount: missingUs === Number.POSITIVE_INFINITY ? 0 : (missingUs / SECOND) * writesPerSecond,
-      ...{ unit: "writes", fromUs: atUs, untilUs, detail: centres[centre]?.name ?? "" },
+      unit: "writes",
+      fromUs: atUs,
+      untilUs,
+      detail: centres[centre]?.name ?? "",
     }));
   }
 }

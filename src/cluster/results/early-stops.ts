@@ -85,8 +85,14 @@ export class EarlyStops {
         ? []
         : [
             {
-              ...{ of, condition: "stoppedEarly", cause: null, amount: requests, unit: "requests" },
-              ...{ fromUs, untilUs, detail: String(pods.size) },
+              of,
+              condition: "stoppedEarly",
+              cause: null,
+              amount: requests,
+              unit: "requests",
+              fromUs,
+              untilUs,
+              detail: String(pods.size),
             },
           ],
     );

@@ -30,8 +30,14 @@ export class EtcdLosses {
     ];
     const conditions = this.#losses.map(
       (loss, nth): ConditionRow => ({
-        ...{ of: "etcd", condition: "dataLost", cause: "restored", amount: loss.writes, unit: "writes" },
-        ...{ fromUs: loss.atUs, untilUs: loss.atUs, detail: String((lostUs[nth] ?? 0) / SECOND) },
+        of: "etcd",
+        condition: "dataLost",
+        cause: "restored",
+        amount: loss.writes,
+        unit: "writes",
+        fromUs: loss.atUs,
+        untilUs: loss.atUs,
+        detail: String((lostUs[nth] ?? 0) / SECOND),
       }),
     );
     return {

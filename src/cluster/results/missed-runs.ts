@@ -23,8 +23,13 @@ export function missedRunRows(
     const cause = !isIdle.includes(false) ? "noControllers" : isForbidden ? "stillRunning" : null;
     return [
       {
-        ...{ of: `cronjob/${namespace}/${name}`, condition: "missedRuns", cause },
-        ...{ amount: missed.length, unit: "runs", fromUs: first.atUs, untilUs: missed.at(-1)?.atUs ?? null },
+        of: `cronjob/${namespace}/${name}`,
+        condition: "missedRuns",
+        cause,
+        amount: missed.length,
+        unit: "runs",
+        fromUs: first.atUs,
+        untilUs: missed.at(-1)?.atUs ?? null,
         detail: String(due.length),
       },
     ];

@@ -16,8 +16,14 @@ export function preemptionRows({ pods }: Pick<ClusterStore, "pods">): ConditionR
       own.flatMap((pod) => successorOf(pod, onNodes.get(pod.node) ?? [])?.workload ?? []),
     );
     return {
-      ...{ of, condition: "preempted", cause: null, amount: own.length, unit: "pods" },
-      ...{ fromUs: times[0] ?? 0, untilUs: times.at(-1) ?? null, detail: [...whose].join(" ") },
+      of,
+      condition: "preempted",
+      cause: null,
+      amount: own.length,
+      unit: "pods",
+      fromUs: times[0] ?? 0,
+      untilUs: times.at(-1) ?? null,
+      detail: [...whose].join(" "),
     };
   });
 }

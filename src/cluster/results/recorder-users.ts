@@ -35,8 +35,11 @@ export class AnsweredUsers {
     this.#services = traffic.services.map((id) => {
       const { namespace, name } = store.service(id);
       return {
-        ...{ id, name: `${namespace}/${name}`, workloads: workloadsBehind(store, id) },
-        ...{ atUs: [], shares: [] },
+        id,
+        name: `${namespace}/${name}`,
+        workloads: workloadsBehind(store, id),
+        atUs: [],
+        shares: [],
       };
     });
   }

@@ -151,7 +151,9 @@ export class ClusterRecorder implements Observer {
 
   #countMetrics(): MetricValue[] {
     return Object.entries(this.#counts).map(([metric, value]) => ({
-      ...{ metric, of: "cluster", value },
+      metric,
+      of: "cluster",
+      value,
       unit: metric === "leaderChanges" ? "changes" : "times",
     }));
   }

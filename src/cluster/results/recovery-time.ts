@@ -144,7 +144,10 @@ function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Me
     longest.set(workload, { us: Math.max(us, before?.us ?? 0), censored });
   }
   return Array.from(longest, ([of, { us, censored }]) => ({
-    ...{ metric: "fullCapacity", of, value: us / SECOND, unit: "s" },
+    metric: "fullCapacity",
+    of,
+    value: us / SECOND,
+    unit: "s",
     ...(censored ? { censored } : {}),
   }));
 }

@@ -38,15 +38,13 @@ export class SplitBrains {
       if ((untilUs ?? horizonUs) - fromUs < TOLD_MIN_US) return [];
       return [
         {
-          ...{
-            of: pod.workload,
-            condition: "ranTwice",
-            cause: null,
-            amount: 1,
-            unit: "pods",
-            fromUs,
-            untilUs,
-          },
+          of: pod.workload,
+          condition: "ranTwice",
+          cause: null,
+          amount: 1,
+          unit: "pods",
+          fromUs,
+          untilUs,
           detail: pod.name,
         },
       ];

@@ -23,8 +23,14 @@ export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWo
     if (asked.length === 0) return [];
     return [
       {
-        ...{ of: workload, condition: "unprobed", cause: null, amount: asked.length, unit: "pods" },
-        ...{ fromUs: atUs, untilUs: Math.max(...asked.map(({ readyUs }) => readyUs)), detail: "" },
+        of: workload,
+        condition: "unprobed",
+        cause: null,
+        amount: asked.length,
+        unit: "pods",
+        fromUs: atUs,
+        untilUs: Math.max(...asked.map(({ readyUs }) => readyUs)),
+        detail: "",
       },
     ];
   });

@@ -30,7 +30,11 @@ export function endedWaits(model: Model, store: ClusterStore): ConditionRow[] {
     else pods.push(pod);
   }
   return [...waits].map(([of, pods]) => ({
-    ...{ of, condition: "notReplaced", cause: "waitsForNode", amount: pods.length, unit: "pods" },
+    of,
+    condition: "notReplaced",
+    cause: "waitsForNode",
+    amount: pods.length,
+    unit: "pods",
     fromUs: Math.min(...pods.map(({ deletingUs }) => deletingUs)),
     untilUs: Math.max(...pods.map(({ endedUs }) => endedUs)),
     detail: nodesOfPods(model, pods),
@@ -48,8 +52,13 @@ export function doneJobs(model: Model, store: ClusterStore): ConditionRow[] {
     const ended = store.pods.filter((pod) => pod.workload === workload && pod.phase === "Succeeded");
     return [
       {
-        ...{ of: workload, condition: "notComplete", cause: null, amount: lost.length, unit: "pods" },
-        ...{ fromUs: Math.max(0, ...ended.map(({ endedUs }) => endedUs)), untilUs: null },
+        of: workload,
+        condition: "notComplete",
+        cause: null,
+        amount: lost.length,
+        unit: "pods",
+        fromUs: Math.max(0, ...ended.map(({ endedUs }) => endedUs)),
+        untilUs: null,
         detail: nodesOfPods(model, lost),
       },
     ];

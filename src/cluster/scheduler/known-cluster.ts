@@ -71,7 +71,12 @@ export class KnownCluster {
     const { cache, nominator } = this;
     const now = (): number => core.sim.now;
     const parts = {
-      ...{ cache, nominator, streams, now, cpuMilliOf, literalScan },
+      cache,
+      nominator,
+      streams,
+      now,
+      cpuMilliOf,
+      literalScan,
       podDisruptionBudgets: budgets,
     };
     this.#frameworks = new Map(

@@ -99,8 +99,10 @@ function podObject(pod: PodRecord, { store, core }: Cluster): Pod {
 function ownersOf({ owner }: PodRecord, store: Cluster["store"]): OwnerReference[] {
   if (owner.kind === "None") return [];
   const tables = {
-    ...{ ReplicaSet: store.replicaSets, StatefulSet: store.statefulSets },
-    ...{ DaemonSet: store.daemonSets, Job: store.jobs },
+    ReplicaSet: store.replicaSets,
+    StatefulSet: store.statefulSets,
+    DaemonSet: store.daemonSets,
+    Job: store.jobs,
   };
   const apiVersion = owner.kind === "Job" ? "batch/v1" : "apps/v1";
   const name = tables[owner.kind][owner.id]?.name ?? "";

@@ -180,13 +180,11 @@ export class AttachDetachController implements Controller {
     const [first] = waiting;
     if (first === undefined) return;
     observer.condition(`volume/${claim}`, {
-      ...{
-        of: first.workload,
-        condition: "volume",
-        cause: "silentNode",
-        amount: waiting.length,
-        unit: "pods",
-      },
+      of: first.workload,
+      condition: "volume",
+      cause: "silentNode",
+      amount: waiting.length,
+      unit: "pods",
       detail: `${claim} on ${model.topology.nodes[node]?.name}`,
     });
   }

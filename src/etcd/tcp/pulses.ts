@@ -55,8 +55,15 @@ export class Pulses {
     const ackUs = arriveUs + this.#back.meanUs;
     if (ackUs <= now) return undefined;
     return {
-      ...{ item: PULSE, packets: 1, bytes: this.bytes, beat: undefined, sentUs },
-      ...{ arriveUs: Math.min(now, arriveUs), ackUs, isBehindHole: false, wasLost: false },
+      item: PULSE,
+      packets: 1,
+      bytes: this.bytes,
+      beat: undefined,
+      sentUs,
+      arriveUs: Math.min(now, arriveUs),
+      ackUs,
+      isBehindHole: false,
+      wasLost: false,
     };
   }
 }

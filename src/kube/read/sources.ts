@@ -45,12 +45,28 @@ export function howToRender(folder: string): string {
 
 /** Keys under which files beside the manifests are parts of objects, or make them. */
 const WITH_FILES: ReadonlySet<string> = new Set([
-  ...["patchesStrategicMerge", "patch files", "components", "helmCharts", "generators", "transformers"],
+  "patchesStrategicMerge",
+  "patch files",
+  "components",
+  "helmCharts",
+  "generators",
+  "transformers",
 ]);
 /** Keys that change what is simulated; images and ConfigMaps do not. */
 const CHANGING = [
-  ...["patches", "patchesJson6902", "replicas", "namePrefix", "nameSuffix", "namespace", "replacements"],
-  ...["commonLabels", "patchesStrategicMerge", "components", "helmCharts", "generators", "transformers"],
+  "patches",
+  "patchesJson6902",
+  "replicas",
+  "namePrefix",
+  "nameSuffix",
+  "namespace",
+  "replacements",
+  "commonLabels",
+  "patchesStrategicMerge",
+  "components",
+  "helmCharts",
+  "generators",
+  "transformers",
 ];
 
 function changesOf(text: string, name: string): string[] {

@@ -59,8 +59,12 @@ function refuseStrayBytes(document: YamlDocument, problems: Problems): void {
   const { path, text } = found;
   const message = strayByteMessage(strayByte(text)?.byte ?? 0);
   problems.add({
-    ...{ file: document.file, ...document.positionOf(path), path: formatPath(path) },
-    ...{ value: text.replaceAll(/\p{Surrogate}/gu, "\uFFFD"), message, severity: "error" },
+    file: document.file,
+    ...document.positionOf(path),
+    path: formatPath(path),
+    value: text.replaceAll(/\p{Surrogate}/gu, "\uFFFD"),
+    message,
+    severity: "error",
   });
 }
 

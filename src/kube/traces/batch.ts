@@ -148,8 +148,12 @@ export const swf: TraceFormat = {
       const each = Math.min(processors, Math.max(1, Math.floor(machine.cpuMilli / 1000)));
       const kib = Math.max(0, requestedKib > 0 ? requestedKib : usedKib);
       emit({
-        ...{ atSeconds: at, seconds: ran, pods: Math.ceil(processors / each), cpuMilli: each * 1000 },
-        ...{ memoryMib: Math.round((kib * each) / KIB_A_MIB), priority: 0 },
+        atSeconds: at,
+        seconds: ran,
+        pods: Math.ceil(processors / each),
+        cpuMilli: each * 1000,
+        memoryMib: Math.round((kib * each) / KIB_A_MIB),
+        priority: 0,
       });
     },
     end: () => {},

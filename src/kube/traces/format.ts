@@ -80,7 +80,11 @@ export class RowProblems {
     if (this.#kept.length >= KEPT_MAX) return;
     const got = value === undefined ? {} : { value };
     this.#kept.push({
-      ...{ file: this.#file, line: this.#line, path: column, message, severity: "error" },
+      file: this.#file,
+      line: this.#line,
+      path: column,
+      message,
+      severity: "error",
       ...got,
     });
   }

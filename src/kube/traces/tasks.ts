@@ -80,7 +80,10 @@ export function taskArrivals(
     templates.set(key, template);
     const span = task.seconds === undefined ? undefined : Math.round(task.seconds * SECOND);
     const one: ArrivalClassSpec = {
-      ...{ name: `task-${index}`, weight: 1, namespace: "default", template },
+      name: `task-${index}`,
+      weight: 1,
+      namespace: "default",
+      template,
       ...(span === undefined ? {} : { durationUs: { kind: "constant", value: span } }),
     };
     for (let pod = 0; pod < task.pods; pod++) {

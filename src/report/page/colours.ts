@@ -1,7 +1,15 @@
 /** Colours of series: of middle lightness, told apart on light and dark pages and by most colour-blind readers. */
 export const COLOURS = [
-  ...["#3b8fd1", "#e08a00", "#2aa37a", "#d9603b", "#b677b0"],
-  ...["#6f7fe0", "#a88b2d", "#4fb3bf", "#c2557a", "#8a8f98"],
+  "#3b8fd1",
+  "#e08a00",
+  "#2aa37a",
+  "#d9603b",
+  "#b677b0",
+  "#6f7fe0",
+  "#a88b2d",
+  "#4fb3bf",
+  "#c2557a",
+  "#8a8f98",
 ] as const;
 
 export function colourOf(index: number): string {

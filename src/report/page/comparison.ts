@@ -13,10 +13,12 @@ export function drawComparison(root: HTMLElement, { policies, comparison }: Page
         ? []
         : [
             {
-              ...{ index, policy: policies[index] ?? "", mean: figure.mean * scale },
+              index,
+              policy: policies[index] ?? "",
+              mean: figure.mean * scale,
               // The interval as computed may leave the possible range; what is drawn does not.
-              ...{ low: Math.max(0, figure.low * scale) },
-              ...{ high: unit === "share" ? Math.min(100, figure.high * scale) : figure.high * scale },
+              low: Math.max(0, figure.low * scale),
+              high: unit === "share" ? Math.min(100, figure.high * scale) : figure.high * scale,
             },
           ],
     );
@@ -30,22 +32,34 @@ export function drawComparison(root: HTMLElement, { policies, comparison }: Page
     cell.append(
       element("h3", "", unit === "share" ? `${title}, %` : unit === "s" ? `${title}, s` : title),
       Plot.plot({
-        ...{ width: Math.floor(width / columns) - 16, height: 34 + policies.length * 26 },
-        ...{ marginLeft: 110, marginRight: 16, marginTop: 6, marginBottom: 26 },
+        width: Math.floor(width / columns) - 16,
+        height: 34 + policies.length * 26,
+        marginLeft: 110,
+        marginRight: 16,
+        marginTop: 6,
+        marginBottom: 26,
         style: TRANSPARENT,
         ariaLabel: title,
         x: { label: null, grid: true, nice: true, ticks: 4, ...domain },
         y: {
-          ...{ domain: policies, label: null, tickSize: 0 },
+          domain: policies,
+          label: null,
+          tickSize: 0,
           tickFormat: (name: string) => (name.length > 17 ? `${name.slice(0, 16)}…` : name),
         },
         marks: [
           Plot.ruleY(points, {
-            ...{ x1: "low", x2: "high", y: "policy", strokeWidth: 3, strokeOpacity: 0.45 },
+            x1: "low",
+            x2: "high",
+            y: "policy",
+            strokeWidth: 3,
+            strokeOpacity: 0.45,
             stroke: (point: { index: number }) => colourOf(point.index),
           }),
           Plot.dot(points, {
-            ...{ x: "mean", y: "policy", r: 5 },
+            x: "mean",
+            y: "policy",
+            r: 5,
             fill: (point: { index: number }) => colourOf(point.index),
           }),
         ],

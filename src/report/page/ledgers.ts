@@ -53,31 +53,43 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
   const title = element("h3", "", `${TITLES[ledger]}: ${secondsText(totalSeconds)}${unseen}`);
   // The text of a bar stands above it, so that long names have room on a phone.
   const plot = Plot.plot({
-    ...{
-      width,
-      height: 30 + bars.length * (textHeight + 18),
-      marginLeft: 10,
-      marginRight: 14,
-      marginTop: 4,
-      marginBottom: 24,
-    },
+    width,
+    height: 30 + bars.length * (textHeight + 18),
+    marginLeft: 10,
+    marginRight: 14,
+    marginTop: 4,
+    marginBottom: 24,
     style: TRANSPARENT,
     ariaLabel: `${TITLES[ledger]}, stage by stage`,
     x: {
-      ...{ domain: [0, totalSeconds], label: null, tickFormat: timeText, grid: true },
+      domain: [0, totalSeconds],
+      label: null,
+      tickFormat: timeText,
+      grid: true,
       ticks: timeTicks(0, totalSeconds, isNarrow ? 4 : 8),
     },
     y: { domain: bars.map(({ index }) => index), axis: null, padding: 0 },
     marks: [
       Plot.barX(bars, {
-        ...{ x1: "from", x2: "to", y: "index", insetTop: textHeight, insetBottom: 4, rx: 2 },
+        x1: "from",
+        x2: "to",
+        y: "index",
+        insetTop: textHeight,
+        insetBottom: 4,
+        rx: 2,
         fill: (bar: { index: number }) => colourOf(bar.index),
         // A stage of milliseconds is still a stage.
         stroke: (bar: { index: number }) => colourOf(bar.index),
       }),
       Plot.text(bars, {
-        ...{ x: 0, y: "index", textAnchor: "start", frameAnchor: "left", fill: "currentColor" },
-        ...{ lineAnchor: "bottom", dy: textHeight / 2 - 14, lineWidth: width / 13.5 },
+        x: 0,
+        y: "index",
+        textAnchor: "start",
+        frameAnchor: "left",
+        fill: "currentColor",
+        lineAnchor: "bottom",
+        dy: textHeight / 2 - 14,
+        lineWidth: width / 13.5,
         text: (bar: { seconds: number; meaning: string }) =>
           `${secondsText(bar.seconds)} until ${bar.meaning}`,
       }),

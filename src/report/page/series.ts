@@ -39,22 +39,25 @@ export function drawSeries(root: HTMLElement, data: PageData, width: number): vo
     const course = element("div", "course");
     course.append(
       Plot.plot({
-        ...{
-          width,
-          height: 132 + marginTop,
-          marginLeft: LEFT,
-          marginRight: RIGHT,
-          marginTop,
-          marginBottom: 28,
-        },
+        width,
+        height: 132 + marginTop,
+        marginLeft: LEFT,
+        marginRight: RIGHT,
+        marginTop,
+        marginBottom: 28,
         style: TRANSPARENT,
         ariaLabel: `${title} over time`,
         x: {
-          ...{ domain: [startSeconds, endSeconds], label: null, tickFormat: timeText },
+          domain: [startSeconds, endSeconds],
+          label: null,
+          tickFormat: timeText,
           ticks: timeTicks(startSeconds, endSeconds, width < 500 ? 5 : 9),
         },
         y: {
-          ...{ domain: [low, high], grid: true, label: null, ticks: 4 },
+          domain: [low, high],
+          grid: true,
+          label: null,
+          ticks: 4,
           tickFormat: (value: number) => (isShare ? `${Number((100 * value).toFixed(2))} %` : String(value)),
         },
         marks: [
@@ -68,12 +71,20 @@ export function drawSeries(root: HTMLElement, data: PageData, width: number): vo
           }),
           ...labels.map(({ text, x, row }) =>
             Plot.text([text], {
-              ...{ frameAnchor: "top-left", textAnchor: "start", lineAnchor: "bottom", fill: "currentColor" },
-              ...{ dx: x - LEFT, dy: -4 - row * LINE_HEIGHT },
+              frameAnchor: "top-left",
+              textAnchor: "start",
+              lineAnchor: "bottom",
+              fill: "currentColor",
+              dx: x - LEFT,
+              dy: -4 - row * LINE_HEIGHT,
             }),
           ),
           Plot.lineY(lines, {
-            ...{ x: "at", y: "value", z: "policy", curve: "step-after", strokeWidth: 2 },
+            x: "at",
+            y: "value",
+            z: "policy",
+            curve: "step-after",
+            strokeWidth: 2,
             stroke: (line: { policy: number }) => colourOf(line.policy),
           }),
         ],

@@ -172,8 +172,19 @@ function powerLines(
 }
 
 const emptyRow = {
-  ...{ policy: "", metric: "", of: "", n: 1, censored: 0, sd: null, ci95Low: null, ci95High: null },
-  ...{ min: null, p50: null, p95: null, max: null, zeroFailureUpper95: null },
+  policy: "",
+  metric: "",
+  of: "",
+  n: 1,
+  censored: 0,
+  sd: null,
+  ci95Low: null,
+  ci95High: null,
+  min: null,
+  p50: null,
+  p95: null,
+  max: null,
+  zeroFailureUpper95: null,
   p50Interval: { low: null, high: null },
   p95Interval: { low: null, high: null },
 };

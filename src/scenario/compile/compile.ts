@@ -217,7 +217,10 @@ function compileModel(
   const controlPlane = compileControlPlane(spec.controlPlane ?? {}, topology, own, place, problems, standby);
   checkStandby(standby, topology, controlPlane, place, problems);
   const estate = {
-    ...{ topology, controlPlane, read, doors: hostsOf(network.doors) },
+    topology,
+    controlPlane,
+    read,
+    doors: hostsOf(network.doors),
     policyOf: (name: string, at: Place) => {
       const policy = policyOf(name, at);
       return policy && withTypicalPods([policy], isolated.arrivals)[0];

@@ -131,7 +131,9 @@ function learnersOf(
     const centre = centreId(name, topology, placeBelow(place, name), problems);
     const before = members.filter((member) => member.centre === centre).length;
     return Array.from({ length: count }, (_, nth) => ({
-      ...{ name: `etcd-${name}-${before + nth}`, centre, isLearner: true as const },
+      name: `etcd-${name}-${before + nth}`,
+      centre,
+      isLearner: true as const,
     }));
   });
 }

@@ -44,11 +44,13 @@ export function compileData(
     }
     return [
       {
-        ...{ of, writesPerSecond },
+        of,
+        writesPerSecond,
         source: {
           centre: from,
           copies: all.map(({ copy, place }) => ({
-            ...{ centre: centreOf(copy, "to", topology, place, problems), mode: copy.mode },
+            centre: centreOf(copy, "to", topology, place, problems),
+            mode: copy.mode,
             lagUs: copy.mode === "async" ? durationUs(copy.lag ?? "1s") : 0,
             timeoutUs: copy.mode === "semiSync" ? durationUs(copy.timeout ?? "10s") : 0,
           })),

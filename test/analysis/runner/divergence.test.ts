@@ -38,7 +38,8 @@ describe("two policies", () => {
   it.each(["ideal", "full"])("part at the first pod that has a choice (%s)", async (mode) => {
     const found = await firstDivergence(study("BestFit, FirstFit", mode), 0);
     expect(found).toMatchObject({
-      ...{ pod: "default/either", same: 1 },
+      pod: "default/either",
+      same: 1,
       // 1 of 8 cores left on the large node, 2 of 4 on the small one.
       sides: [
         { policy: "BestFit", node: "c-large-0", nodes: [{ node: "c-large-0" }, { node: "c-small-0" }] },

@@ -14,7 +14,9 @@ async function run(common: string, jobs: readonly string[], options: PoolOptions
   const answers: Answer[] = [];
   await runJobs<string, string, Answer>(
     {
-      ...{ common, jobs, order: [...jobs.keys()] },
+      common,
+      jobs,
+      order: [...jobs.keys()],
       task: new URL("./fixtures/thread-task.mjs", import.meta.url).href,
       onOutcome: (_, outcome) => outcome.status === "done" && answers.push(outcome.result),
     },

@@ -76,7 +76,8 @@ describe("the pool", () => {
     const answers: string[] = [];
     await runJobs<object | undefined, string, { common: { name: string }; copies: number }>(
       {
-        ...{ jobs: commons.map(() => "a job"), order: [...commons.keys()] },
+        jobs: commons.map(() => "a job"),
+        order: [...commons.keys()],
         common: (index: number) => commons[index],
         task: new URL("./fixtures/thread-task.mjs", import.meta.url).href,
         onOutcome: (_, outcome) =>

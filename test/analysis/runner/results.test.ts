@@ -33,12 +33,19 @@ function runs(): Replication[] {
     { metric: "lost", of: "cluster", value: 0, unit: "count" },
   ];
   const failure: FailureRow = {
-    ...{ failure: "power/0", kind: "power", scope: "centre/production", atUs: 1_800_000_000, endedUs: null },
-    ...{
-      workload: "deployment/shop/web",
-      stages: { ...noStages, etcdLeader: 1_234_567, recovered: 61_000_000 },
-    },
-    ...{ rtoUs: 61_000_000, censored: false, lostRequests: 1_830, preShare: 1, minShare: 2 / 3 },
+    failure: "power/0",
+    kind: "power",
+    scope: "centre/production",
+    atUs: 1_800_000_000,
+    endedUs: null,
+
+    workload: "deployment/shop/web",
+    stages: { ...noStages, etcdLeader: 1_234_567, recovered: 61_000_000 },
+    rtoUs: 61_000_000,
+    censored: false,
+    lostRequests: 1_830,
+    preShare: 1,
+    minShare: 2 / 3,
     users: [
       { stage: "noticed", fromUs: 0, toUs: 60_500_000 },
       { stage: "proxies", fromUs: 60_500_000, toUs: 61_000_000 },
@@ -53,24 +60,43 @@ function runs(): Replication[] {
       failures: [failure],
       conditions: [
         {
-          ...{ of: "deployment/shop/web", condition: "notReplaced", cause: "waitsForNode", amount: 1 },
-          ...{ unit: "pods", fromUs: 1_800_000_000, untilUs: null, detail: "web-7, web-8" },
+          of: "deployment/shop/web",
+          condition: "notReplaced",
+          cause: "waitsForNode",
+          amount: 1,
+          unit: "pods",
+          fromUs: 1_800_000_000,
+          untilUs: null,
+          detail: "web-7, web-8",
         },
       ],
       pods: [
         {
-          ...{ pod: "shop/web-1", workload: "deployment/shop/web", node: "web-7", zone: "production" },
-          ...{ createdUs: 0, scheduledUs: 1_500, readyUs: 2_000_000, endedUs: null },
-          ...{ outcome: "running", attempts: 1, message: "" },
+          pod: "shop/web-1",
+          workload: "deployment/shop/web",
+          node: "web-7",
+          zone: "production",
+          createdUs: 0,
+          scheduledUs: 1_500,
+          readyUs: 2_000_000,
+          endedUs: null,
+          outcome: "running",
+          attempts: 1,
+          message: "",
         },
         {
-          ...{ pod: "shop/web-2", workload: "deployment/shop/web", node: "", zone: "" },
-          ...{ createdUs: 10, scheduledUs: null, readyUs: null, endedUs: null },
-          ...{
-            outcome: "pending",
-            attempts: 3,
-            message: '0/2 nodes are available: 1 "full", 1 tainted\nretrying',
-          },
+          pod: "shop/web-2",
+          workload: "deployment/shop/web",
+          node: "",
+          zone: "",
+          createdUs: 10,
+          scheduledUs: null,
+          readyUs: null,
+          endedUs: null,
+
+          outcome: "pending",
+          attempts: 3,
+          message: '0/2 nodes are available: 1 "full", 1 tainted\nretrying',
         },
       ],
       series: {
@@ -321,14 +347,15 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(text.endsWith("}\n")).toBe(true);
     const manifest = JSON.parse(text);
     expect(manifest).toMatchObject({
-      ...{
-        seatrial: "1.2.3",
-        name: "a study",
-        seed: "test",
-        policies: ["default", "spread"],
-        replications: 2,
-      },
-      ...{ warmUpSeconds: 60, horizonSeconds: 3600, complete: false, failed: [] },
+      seatrial: "1.2.3",
+      name: "a study",
+      seed: "test",
+      policies: ["default", "spread"],
+      replications: 2,
+      warmUpSeconds: 60,
+      horizonSeconds: 3600,
+      complete: false,
+      failed: [],
       warnings: ["Ingress shop/front is not simulated"],
     });
     expect(manifest.cells).toEqual([
@@ -345,8 +372,14 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(readdirSync(folder)).toContain("events.csv");
     write(resultWith(runs()));
     expect(readdirSync(folder).sort()).toEqual([
-      ...["comparison.csv", "conditions.csv", "failures.csv", "ledgers.csv", "manifest.json", "pods.csv"],
-      ...["replications.csv", "summary.csv"],
+      "comparison.csv",
+      "conditions.csv",
+      "failures.csv",
+      "ledgers.csv",
+      "manifest.json",
+      "pods.csv",
+      "replications.csv",
+      "summary.csv",
       "timeseries.csv",
     ]);
   });

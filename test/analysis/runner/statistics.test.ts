@@ -108,9 +108,18 @@ describe("figures over replications", () => {
 
   it("give no spread and no interval for one value, and nothing for none", () => {
     expect(figuresOf(seen(3))).toEqual({
-      ...{ n: 1, censored: 0, mean: 3, sd: null, ci95Low: null, ci95High: null },
-      ...{ min: 3, p50: 3, p95: 3, max: 3 },
-      ...{ p50Interval: OPEN, p95Interval: OPEN },
+      n: 1,
+      censored: 0,
+      mean: 3,
+      sd: null,
+      ci95Low: null,
+      ci95High: null,
+      min: 3,
+      p50: 3,
+      p95: 3,
+      max: 3,
+      p50Interval: OPEN,
+      p95Interval: OPEN,
     });
     expect(Object.values(figuresOf([]))).toEqual([0, 0, ...Array(8).fill(null), OPEN, OPEN]);
     expect(meanInterval([3])).toBeUndefined();

@@ -106,7 +106,13 @@ profiles:
     );
     const policies = ["WorstFit", "mine/least-memory.ts", "mine/most-allocated.yaml"];
     const { code, stdout, stderr } = await workshop.seatrial(
-      ...["compare", "scenario.yaml", "--out", "compared", "--workers", "2", "--details"],
+      "compare",
+      "scenario.yaml",
+      "--out",
+      "compared",
+      "--workers",
+      "2",
+      "--details",
       ...policies.flatMap((policy) => ["--policy", policy]),
     );
     expect(code).toBe(0);
@@ -149,8 +155,18 @@ profiles:
        });`,
     );
     const { code, stderr } = await workshop.seatrial(
-      ...["compare", "scenario.yaml", "--policy", "default", "--policy", "mine/it's broken.ts"],
-      ...["--out", "failed", "--replications", "1", "--horizon", "50s"],
+      "compare",
+      "scenario.yaml",
+      "--policy",
+      "default",
+      "--policy",
+      "mine/it's broken.ts",
+      "--out",
+      "failed",
+      "--replications",
+      "1",
+      "--horizon",
+      "50s",
     );
     expect(code).toBe(3);
     expect(stderr).toMatch(
@@ -184,8 +200,16 @@ profiles:
        });`,
     );
     const { child, ended } = workshop.start(
-      ...["compare", "scenario.yaml", "--policy", "mine/logging.ts", "--replications", "3000"],
-      ...["--workers", "1", "--out", "stopped"],
+      "compare",
+      "scenario.yaml",
+      "--policy",
+      "mine/logging.ts",
+      "--replications",
+      "3000",
+      "--workers",
+      "1",
+      "--out",
+      "stopped",
     );
     // The third run has begun: two are finished.
     while (readFileSync(log, "utf8").length < 3 && child.exitCode === null) {

@@ -44,8 +44,13 @@ describe("every shipped scenario, with fewer replications and a nearer horizon",
     // Two runs: the first and the last policy, or two replications of the only one.
     const policies = [...new Set([study.policies[0]?.name ?? "", study.policies.at(-1)?.name ?? ""])];
     const words = [
-      ...["compare", file, "--replications", String(3 - policies.length), "--events"],
-      ...["--horizon", formatDuration(nearHorizonUs(study.model))],
+      "compare",
+      file,
+      "--replications",
+      String(3 - policies.length),
+      "--events",
+      "--horizon",
+      formatDuration(nearHorizonUs(study.model)),
       ...policies.flatMap((policy) => ["--policy", policy]),
     ];
     const folders = [];

@@ -111,18 +111,16 @@ describe("import snapshot", () => {
     const validated = await workshop.inProcess("validate", "mine/scenario.yaml");
     expect(validated.code).toBe(0);
     const run = await workshop.seatrial(
-      ...[
-        "run",
-        "mine/scenario.yaml",
-        "--horizon",
-        "3m",
-        "--replications",
-        "1",
-        "--out",
-        "ran",
-        "--workers",
-        "0",
-      ],
+      "run",
+      "mine/scenario.yaml",
+      "--horizon",
+      "3m",
+      "--replications",
+      "1",
+      "--out",
+      "ran",
+      "--workers",
+      "0",
     );
     expect(run.code).toBe(0);
     const pods = workshop.read("ran/pods.csv").trim().split("\n").slice(1);
@@ -171,7 +169,15 @@ describe("import openb", () => {
     const validated = await workshop.inProcess("validate", "gpu/scenario.yaml");
     expect({ code: validated.code, stderr: validated.stderr }).toEqual({ code: 0, stderr: "" });
     const run = await workshop.seatrial(
-      ...["run", "gpu/scenario.yaml", "--replications", "1", "--json", "--workers", "0", "--out", "gpu-out"],
+      "run",
+      "gpu/scenario.yaml",
+      "--replications",
+      "1",
+      "--json",
+      "--workers",
+      "0",
+      "--out",
+      "gpu-out",
     );
     expect(run.code).toBe(0);
     const { summary } = JSON.parse(run.stdout);

@@ -59,7 +59,11 @@ spec:
     expect(model.traffic).toHaveLength(1);
     expect(model.warmUpUs).toBe(4 * MINUTE);
     expect(model.objects.map(({ kind }) => kind).sort()).toEqual([
-      ...["Deployment", "PriorityClass", "Service", "StatefulSet", "StorageClass"],
+      "Deployment",
+      "PriorityClass",
+      "Service",
+      "StatefulSet",
+      "StorageClass",
     ]);
     const run = await workshop.seatrial(
       "run",

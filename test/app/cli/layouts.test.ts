@@ -37,7 +37,14 @@ describe("several scenarios", () => {
     shop.write("both/one.yaml", layout("one", ["a"], [LOST]));
     shop.write("both/two.yaml", layout("two", ["a", "b", "c"], [NODE, LOST]));
     const { code, stdout, stderr } = await shop.seatrial(
-      ...["compare", "both", "--json", "--quiet", "--workers", "0", "--out", "out"],
+      "compare",
+      "both",
+      "--json",
+      "--quiet",
+      "--workers",
+      "0",
+      "--out",
+      "out",
     );
     expect([code, stderr]).toEqual([0, ""]);
     const { header, rows } = JSON.parse(stdout) as { header: string[]; rows: string[][] };

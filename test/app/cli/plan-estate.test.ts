@@ -41,7 +41,13 @@ interface Printed {
 describe("plan of several pools", () => {
   it("takes the cheapest that outlives any centre, and proves it and its neighbours", async () => {
     const { code, stdout } = await shop.seatrial(
-      ...["plan", "three.yaml", "--json", "--workers", "0", "--out", "out"],
+      "plan",
+      "three.yaml",
+      "--json",
+      "--workers",
+      "0",
+      "--out",
+      "out",
     );
     expect(code).toBe(0);
     const { plan, proofs, settled } = JSON.parse(stdout) as Printed;

@@ -28,7 +28,12 @@ describe("a result file that cannot be written", () => {
   it("is named, with the system's reason; the answer is printed, the other files are whole, the exit code is 2", async () => {
     mkdirSync(join(workshop.folder, "blocked/summary.csv"), { recursive: true });
     const { code, stdout, stderr } = await workshop.inProcess(
-      ...["run", "scenario.yaml", "--workers", "0", "--out", "blocked"],
+      "run",
+      "scenario.yaml",
+      "--workers",
+      "0",
+      "--out",
+      "blocked",
     );
     expect(code).toBe(2);
     expect(stdout).toMatch(/^placement: /m);
@@ -43,9 +48,7 @@ describe("a result file that cannot be written", () => {
 
   it("holds for a study of etcd too", async () => {
     mkdirSync(join(workshop.folder, "blocked-etcd/elections.csv"), { recursive: true });
-    const ended = await workshop.inProcess(
-      ...["etcd", "study.yaml", "--workers", "0", "--out", "blocked-etcd"],
-    );
+    const ended = await workshop.inProcess("etcd", "study.yaml", "--workers", "0", "--out", "blocked-etcd");
     expect(ended.stderr).toMatch(/blocked-etcd\/elections\.csv could not be written: EISDIR/);
     expect(ended.code).toBe(2);
     expect(ended.stdout).toMatch(/^small: /m);
@@ -71,8 +74,16 @@ describe("complete results", () => {
     await workshop.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "kept");
     const before = workshop.texts("kept");
     const { child, ended } = workshop.start(
-      ...["run", "scenario.yaml", "--policy", "logging.ts", "--replications", "3000"],
-      ...["--workers", "1", "--out", "kept"],
+      "run",
+      "scenario.yaml",
+      "--policy",
+      "logging.ts",
+      "--replications",
+      "3000",
+      "--workers",
+      "1",
+      "--out",
+      "kept",
     );
     while (readFileSync(log, "utf8").length < 3 && child.exitCode === null) {
       await new Promise((resolve) => setTimeout(resolve, 20));
@@ -98,7 +109,13 @@ describe("complete results", () => {
   it("of many replications are not replaced by a look at one of them", async () => {
     const first = await workshop.seatrial("run", "scenario.yaml", "--workers", "0", "--quiet");
     const second = await workshop.seatrial(
-      ...["run", "scenario.yaml", "--workers", "0", "--replication", "1", "--events"],
+      "run",
+      "scenario.yaml",
+      "--workers",
+      "0",
+      "--replication",
+      "1",
+      "--events",
     );
     expect([first.code, second.code]).toEqual([0, 0]);
     expect(second.stdout).toContain("results/placement/replication-1");

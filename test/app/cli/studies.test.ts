@@ -82,8 +82,14 @@ describe("a study", () => {
 
   it("goes on after SIGKILL", async () => {
     const child = spawn(process.execPath, [
-      ...[join(ROOT, "dist/cli/main.js"), "run", join(workshop.folder, "study.yaml"), "--quiet"],
-      ...["--workers", "1", "--out", join(workshop.folder, "shot")],
+      join(ROOT, "dist/cli/main.js"),
+      "run",
+      join(workshop.folder, "study.yaml"),
+      "--quiet",
+      "--workers",
+      "1",
+      "--out",
+      join(workshop.folder, "shot"),
     ]);
     const cells = join(workshop.folder, "shot/unfinished/cells.csv");
     const ended = new Promise((resolve) => child.once("exit", resolve));

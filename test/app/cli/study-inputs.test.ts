@@ -36,8 +36,18 @@ describe("the manifest's inputs", () => {
   it("name every file by its hash, the options given and what each policy is; their command repeats the study", async () => {
     const words = ["--policy", "default", "--policy", "policies/last node.ts", "--nodes", "one/web=4"];
     const ended = await workshop.inProcess(
-      ...["compare", "mine/scenario.yaml", ...words, "--seed", "a b", "--horizon", "50s"],
-      ...["--workers", "0", "--quiet", "--out", "first"],
+      "compare",
+      "mine/scenario.yaml",
+      ...words,
+      "--seed",
+      "a b",
+      "--horizon",
+      "50s",
+      "--workers",
+      "0",
+      "--quiet",
+      "--out",
+      "first",
     );
     expect(ended).toMatchObject({ code: 0, stderr: "" });
     const { inputs } = JSON.parse(workshop.read("first/manifest.json"));

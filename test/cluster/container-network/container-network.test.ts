@@ -15,7 +15,9 @@ function estate(network: ContainerNetwork, seed: string) {
   const mode = network.modes[network.defaultMode];
   if (mode === undefined) throw new Error(`${network.name} has its default mode`);
   const harness = new Harness({
-    ...{ seed, objects: [service("web"), deployment("web", 3)], nodes: [1, 1, 1] },
+    seed,
+    objects: [service("web"), deployment("web", 3)],
+    nodes: [1, 1, 1],
     container: { network, modeName: network.defaultMode, mode },
     traffic: [{ namespace: "shop", service: "web", ratePerSecond: [1, 0, 0] }],
   });
@@ -80,11 +82,15 @@ describe("addresses for pods", () => {
 
   it("make 256 ranges of /24 in a /16, and blocks of 64 that any node may take", () => {
     expect(addressingOf(plan("10.244.0.0/16", 24), { kind: "podCIDR" })).toEqual({
-      ...{ nodes: 256, podsPerNode: 253, pods: Infinity },
+      nodes: 256,
+      podsPerNode: 253,
+      pods: Infinity,
     });
     const blocks = { kind: "blocks", prefix: 26, blocksPerNodeMax: 20 } as const;
     expect(addressingOf(plan("10.244.0.0/16", 24), blocks)).toEqual({
-      ...{ nodes: Infinity, podsPerNode: 1280, pods: 65_534 },
+      nodes: Infinity,
+      podsPerNode: 1280,
+      pods: 65_534,
     });
   });
 });

@@ -13,20 +13,23 @@ import type { Container, ContainerPort, Deployment } from "../../../src/kube/api
 import { deployment, podTemplate } from "../workload-harness.js";
 
 const pod = (name: string, address: string, more: Partial<PodFact> = {}): PodFact => ({
-  ...{
-    name,
-    hostNetwork: false,
-    addresses: [address],
-    ownAddresses: [address],
-    allocations: 1,
-    portClash: false,
-  },
+  name,
+  hostNetwork: false,
+  addresses: [address],
+  ownAddresses: [address],
+  allocations: 1,
+  portClash: false,
   ...more,
 });
 const [WEB, DB] = [pod("web", "10.244.1.2"), pod("db", "10.244.2.2")];
 const packet = (more: Partial<PacketFact> = {}): PacketFact => ({
-  ...{ from: { kind: "pod", address: "10.244.1.2" }, to: DB, mayPass: true, passes: true },
-  ...{ seenSource: "10.244.1.2", target: "10.244.2.2", throughHostPort: false },
+  from: { kind: "pod", address: "10.244.1.2" },
+  to: DB,
+  mayPass: true,
+  passes: true,
+  seenSource: "10.244.1.2",
+  target: "10.244.2.2",
+  throughHostPort: false,
   ...more,
 });
 

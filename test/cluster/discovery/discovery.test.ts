@@ -13,10 +13,18 @@ import type { Service } from "../../../src/kube/api/objects.js";
 import { deployment, Harness, service } from "../workload-harness.js";
 
 const DNS: ClusterDnsModel = {
-  ...{ server: { namespace: "shop", service: "dns" }, nodeLocal: false, cacheUs: 30 * SECOND, lookups: 1 },
+  server: { namespace: "shop", service: "dns" },
+  nodeLocal: false,
+  cacheUs: 30 * SECOND,
+  lookups: 1,
 };
 const call = (from: string, to: string, more: Partial<CallModel> = {}): CallModel => ({
-  ...{ from: `deployment/shop/${from}`, namespace: "shop", service: to, share: 1, by: "dns", retries: 0 },
+  from: `deployment/shop/${from}`,
+  namespace: "shop",
+  service: to,
+  share: 1,
+  by: "dns",
+  retries: 0,
   ...more,
 });
 

@@ -18,18 +18,29 @@ const CHECK: HealthCheck = { everyUs: 10 * SECOND, timeoutUs: 4 * SECOND, failur
 const VRRP: DoorModel = { name: "vip", kind: "vrrp", hosts: HOSTS, advertUs: SECOND, preempt: true };
 const BGP: DoorModel = { name: "any", kind: "bgp", hosts: HOSTS, holdUs: 240 * SECOND, paths: "equal" };
 const NAME: DoorModel = {
-  ...{ name: "name", kind: "dns", hosts: [{ name: "name", centre: -1, node: -1 }] },
-  ...{ centres: [PRODUCTION, RECOVERY, REMOTE], ttlUs: 60 * SECOND, check: CHECK },
+  name: "name",
+  kind: "dns",
+  hosts: [{ name: "name", centre: -1, node: -1 }],
+  centres: [PRODUCTION, RECOVERY, REMOTE],
+  ttlUs: 60 * SECOND,
+  check: CHECK,
 };
 const BALANCER: DoorModel = {
-  ...{ name: "lb", kind: "balancer", hosts: HOSTS.slice(0, 1), centres: [PRODUCTION, RECOVERY] },
-  ...{ check: { everyUs: 2 * SECOND, timeoutUs: 2 * SECOND, failures: 3, successes: 2 }, redispatch: false },
+  name: "lb",
+  kind: "balancer",
+  hosts: HOSTS.slice(0, 1),
+  centres: [PRODUCTION, RECOVERY],
+  check: { everyUs: 2 * SECOND, timeoutUs: 2 * SECOND, failures: 3, successes: 2 },
+  redispatch: false,
 };
 
 /** Users of production alone, whose pods stand at remote, so that only doors decide. */
 function estate(doors: readonly DoorModel[], seed = "1") {
   const harness = new Harness({
-    ...{ seed, doors, objects: [service("web"), deployment("web", 3)], nodes: [2, 2, 1] },
+    seed,
+    doors,
+    objects: [service("web"), deployment("web", 3)],
+    nodes: [2, 2, 1],
     traffic: [{ namespace: "shop", service: "web", ratePerSecond: [1, 0, 0] }],
     nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }),
   });
@@ -241,7 +252,11 @@ it("plain node ports lose a dead node's share for as long as it is dead", () => 
 
 describe("a plain nginx before the nodes", () => {
   const nginx = (connectTimeoutUs: number): DoorModel => ({
-    ...{ name: "nginx", kind: "nginx", hosts: HOSTS.slice(0, 1), centres: [PRODUCTION], connectTimeoutUs },
+    name: "nginx",
+    kind: "nginx",
+    hosts: HOSTS.slice(0, 1),
+    centres: [PRODUCTION],
+    connectTimeoutUs,
     passive: { failures: 1, forMs: 10_000, most: 1 },
   });
 
@@ -260,7 +275,9 @@ describe("a plain nginx before the nodes", () => {
   /** How long after the pods' return nobody is answered, and whether anybody was before it. */
   const outage = (stopped: number, forUs: number, ratePerSecond: number) => {
     const harness = new Harness({
-      ...{ objects: [service("web"), deployment("web", 4)], nodes: [2, 2, 1], doors: [nginx(MINUTE)] },
+      objects: [service("web"), deployment("web", 4)],
+      nodes: [2, 2, 1],
+      doors: [nginx(MINUTE)],
       traffic: [{ namespace: "shop", service: "web", ratePerSecond: [ratePerSecond, 0, 0] }],
     });
     const proxies = new Proxies(harness);
@@ -296,21 +313,20 @@ describe("a plain nginx before the nodes", () => {
 
 describe("proxies in pods", () => {
   const ingress = (connectTimeoutUs: number): DoorModel => ({
-    ...{
-      name: "nginx",
-      kind: "ingress",
-      hosts: [],
-      namespace: "shop",
-      service: "proxy",
-      connectTimeoutUs,
-      tries: 3,
-    },
+    name: "nginx",
+    kind: "ingress",
+    hosts: [],
+    namespace: "shop",
+    service: "proxy",
+    connectTimeoutUs,
+    tries: 3,
   });
   /** Two pods of each, one in each of two centres. */
   const through = (connectTimeoutUs: number, door = ingress(connectTimeoutUs), web = 2) => {
     const harness = new Harness({
       objects: [service("web"), deployment("web", web), service("proxy"), deployment("proxy", 2)],
-      ...{ nodes: [3], doors: [door] },
+      nodes: [3],
+      doors: [door],
       traffic: [{ namespace: "shop", service: "web", ratePerSecond: [30] }],
     });
     const proxies = new Proxies(harness);

@@ -14,7 +14,9 @@ const OWN_WAY = [15, 43, 56, 141];
 /** After every event of these the invariants hold, those of the pods' network among them. */
 const CHECKED = [12, 17];
 const DOOR_CRASH: FailureModel = {
-  ...{ name: "door-crash", kind: "crash", targets: [{ kind: "door", host: 0 }] },
+  name: "door-crash",
+  kind: "crash",
+  targets: [{ kind: "door", host: 0 }],
   occurrence: { kind: "at", timesUs: [100 * SECOND, 540 * SECOND] },
   repairUs: { kind: "constant", value: 90 * SECOND },
 };
@@ -66,12 +68,18 @@ function randomDoors(seed: number): DoorModel[] {
   const hostsOf = (door: string) =>
     [0, 1, 2].slice(0, 1 + draws.below(3)).map((centre) => ({ name: `${door}-${centre}`, centre, node: -1 }));
   const check: HealthCheck = {
-    ...{ everyUs: (1 + draws.below(10)) * SECOND, timeoutUs: SECOND },
-    ...{ failures: 1 + draws.below(4), successes: 1 + draws.below(4) },
+    everyUs: (1 + draws.below(10)) * SECOND,
+    timeoutUs: SECOND,
+    failures: 1 + draws.below(4),
+    successes: 1 + draws.below(4),
   };
   const name: DoorModel = {
-    ...{ name: "name", kind: "dns", hosts: [{ name: "name", centre: -1, node: -1 }] },
-    ...{ centres: [0, 1, 2], ttlUs: draws.below(60) * SECOND, check },
+    name: "name",
+    kind: "dns",
+    hosts: [{ name: "name", centre: -1, node: -1 }],
+    centres: [0, 1, 2],
+    ttlUs: draws.below(60) * SECOND,
+    check,
   };
   const address: DoorModel =
     draws.below(2) === 0
@@ -85,8 +93,12 @@ function randomDoors(seed: number): DoorModel[] {
         }
       : { name: "any", kind: "bgp", hosts: hostsOf("any"), holdUs: 30 * SECOND, paths: "nearest" };
   const balancer: DoorModel = {
-    ...{ name: "lb", kind: "balancer", hosts: hostsOf("lb"), centres: [0, 1, 2] },
-    ...{ check, redispatch: draws.below(2) === 0 },
+    name: "lb",
+    kind: "balancer",
+    hosts: hostsOf("lb"),
+    centres: [0, 1, 2],
+    check,
+    redispatch: draws.below(2) === 0,
   };
   // Each combination in turn.
   return [name, address, balancer].filter((_, bit) => (((seed % 7) + 1) >> bit) & 1);

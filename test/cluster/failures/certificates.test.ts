@@ -85,11 +85,11 @@ it("people who come while the API servers' certificates have expired are told to
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const cordon: ActorModel = {
-    ...{ name: "morning", trigger: { kind: "at", timesUs: [4 * MINUTE] } },
-    ...{
-      afterUs: { kind: "constant", value: 0 },
-      steps: [{ kind: "cordon", nodes: [{ kind: "node", node: 0 }] }],
-    },
+    name: "morning",
+    trigger: { kind: "at", timesUs: [4 * MINUTE] },
+
+    afterUs: { kind: "constant", value: 0 },
+    steps: [{ kind: "cordon", nodes: [{ kind: "node", node: 0 }] }],
   };
   const { conditions = [] } = simulate({ ...model, actors: [cordon] }, policy, 0);
   const kept = conditions.find(({ condition }) => condition === "noAccess");

@@ -59,8 +59,18 @@ describe("the audit", () => {
       cluster.sim.run(study.model.horizonUs);
     }
     expect([...seen].sort(), "kinds of rule that were broken at some time").toEqual([
-      ...["apart", "apartFrom", "atMost", "compute", "exclusive", "kernel", "manifest", "only"],
-      ...["runtimeClass", "spread", "survivors", "writer"],
+      "apart",
+      "apartFrom",
+      "atMost",
+      "compute",
+      "exclusive",
+      "kernel",
+      "manifest",
+      "only",
+      "runtimeClass",
+      "spread",
+      "survivors",
+      "writer",
     ]);
   });
 

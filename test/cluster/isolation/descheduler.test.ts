@@ -37,7 +37,13 @@ const SPREAD: PodSpec = {
 /** Pods of one ReplicaSet, one on each of these nodes. */
 function pods(places: readonly number[], spec: PodSpec, more: Partial<RunningPod> = {}): RunningPod[] {
   return places.map((node, id) => ({
-    ...{ id, namespace: "shop", owner: "ReplicaSet/0", labels: { app: "web" }, spec, node, daemon: false },
+    id,
+    namespace: "shop",
+    owner: "ReplicaSet/0",
+    labels: { app: "web" },
+    spec,
+    node,
+    daemon: false,
     ...more,
   }));
 }

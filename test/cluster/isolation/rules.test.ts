@@ -378,7 +378,11 @@ describe("who belongs to whom", () => {
     const owned = (kind: string, name: string, by?: readonly [string, string]) => ({
       kind,
       metadata: {
-        ...{ name, namespace: "shop", uid: "", labels: {}, annotations: {} },
+        name,
+        namespace: "shop",
+        uid: "",
+        labels: {},
+        annotations: {},
         ownerReferences:
           by === undefined ? [] : [{ apiVersion: "", kind: by[0], name: by[1], uid: "", controller: true }],
       },

@@ -44,7 +44,10 @@ describe("how long a pod may stay", () => {
 // Seconds from the taint a=v:NoExecute to the deletion by kube-controller-manager 1.34.3, rounded; never: not within 13 s.
 describe("a real taint eviction controller", () => {
   const of = (key: string, tolerationSeconds?: number, more: Partial<Toleration> = {}): Toleration => ({
-    ...{ key, operator: "Exists", value: "", effect: "NoExecute" },
+    key,
+    operator: "Exists",
+    value: "",
+    effect: "NoExecute",
     ...(tolerationSeconds === undefined ? {} : { tolerationSeconds }),
     ...more,
   });

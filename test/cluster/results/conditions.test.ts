@@ -172,7 +172,10 @@ describe("conditions", () => {
     });
     const [held] = rows.filter(({ condition }) => condition === "volume");
     expect(held).toMatchObject({
-      ...{ of: "deployment/default/web", cause: "silentNode", amount: 1, detail: "default/data on a-w-0" },
+      of: "deployment/default/web",
+      cause: "silentNode",
+      amount: 1,
+      detail: "default/data on a-w-0",
     });
     expect(((held?.untilUs ?? 0) - (held?.fromUs ?? 0)) / SECOND).toBeCloseTo(362, -1);
   });
@@ -184,7 +187,11 @@ describe("conditions", () => {
       more: "  failures: [{ kind: power, scope: { centre: a }, at: 3m }]",
     });
     expect(rows[0]).toMatchObject({
-      ...{ of: "etcd", condition: "noLeader", cause: "quorumLost", fromUs: 180 * SECOND, untilUs: null },
+      of: "etcd",
+      condition: "noLeader",
+      cause: "quorumLost",
+      fromUs: 180 * SECOND,
+      untilUs: null,
       detail: "2 of 3 members are down (a)",
     });
     expect(rows.find(({ condition }) => condition === "notReplaced")?.cause).toBe("noControllers");

@@ -30,8 +30,12 @@ const seconds = (spans: readonly LedgerSpan[] = []) =>
 describe("both ledgers", () => {
   it("add up exactly to the RTO and to full replicas, over random failures", () => {
     const scope = fc.constantFrom(
-      ...["{ node: production-web-0 }", "{ node: remote-dr-web-1 }", "{ centre: production }"],
-      ...["{ centre: local-dr }", "{ site: metro }", "{ rack: production-r1 }"],
+      "{ node: production-web-0 }",
+      "{ node: remote-dr-web-1 }",
+      "{ centre: production }",
+      "{ centre: local-dr }",
+      "{ site: metro }",
+      "{ rack: production-r1 }",
     );
     const span = fc.constantFrom("", ", for: 5s", ", for: 50s", ", for: 4m");
     const failure = fc.oneof(
@@ -113,8 +117,12 @@ describe("users and capacity after the loss of a node", () => {
     expect(queue?.capacity).toMatchObject({ lostPods: 1, missingPods: 1, fullUs: null, spans: [] });
     expect(replication.conditions).toMatchObject([
       {
-        ...{ of: "statefulset/default/queue", condition: "notReplaced", cause: "waitsForNode" },
-        ...{ amount: 1, untilUs: null, detail: "hall-w-1" },
+        of: "statefulset/default/queue",
+        condition: "notReplaced",
+        cause: "waitsForNode",
+        amount: 1,
+        untilUs: null,
+        detail: "hall-w-1",
       },
     ]);
   });
@@ -123,7 +131,14 @@ describe("users and capacity after the loss of a node", () => {
     const { "statefulset/default/queue": queue } = rowsOf(run(studyOf(oneNodeLost(", for: 10m"))));
     const spans = queue?.capacity?.spans ?? [];
     expect(spans.map(({ stage }) => stage)).toEqual([
-      ...["noticed", "decided", "repaired", "created", "scheduled", "started", "ready", "endpointsIn"],
+      "noticed",
+      "decided",
+      "repaired",
+      "created",
+      "scheduled",
+      "started",
+      "ready",
+      "endpointsIn",
     ]);
     expect(spans.find(({ stage }) => stage === "repaired")?.toUs).toBe(600 * SECOND);
   });

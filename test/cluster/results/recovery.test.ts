@@ -71,12 +71,19 @@ describe("the recovery time of a share", () => {
 
 describe("a workload's worst recovery time of a run", () => {
   const row = (rtoUs: number | null, rtoAtLeastUs?: number): FailureRow => ({
-    ...{ failure: "f", kind: "power", scope: "", atUs: 0, endedUs: null, workload: WEB },
+    failure: "f",
+    kind: "power",
+    scope: "",
+    atUs: 0,
+    endedUs: null,
+    workload: WEB,
     stages: {} as FailureRow["stages"],
     rtoUs,
     censored: rtoAtLeastUs !== undefined,
     ...(rtoAtLeastUs === undefined ? {} : { rtoAtLeastUs }),
-    ...{ lostRequests: 0, preShare: 1, minShare: 0 },
+    lostRequests: 0,
+    preShare: 1,
+    minShare: 0,
   });
   const worst = (...rows: FailureRow[]) =>
     recoveryMetrics(rows, 600 * SECOND).find(({ metric }) => metric === "rto");

@@ -16,7 +16,8 @@ function latencies(more: Partial<TrafficModel>, calls: readonly CallModel[] = []
   const harness = new Harness({
     objects: [service("web"), deployment("web", 1), service("back"), deployment("back", 1)],
     // All pods stand at remote.
-    ...{ nodes: [1, 1, 1], nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }) },
+    nodes: [1, 1, 1],
+    nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }),
     traffic: [{ namespace: "shop", service: "web", ratePerSecond: [3, 0, 1], ...more }],
     ...(calls.length === 0
       ? {}
@@ -57,14 +58,12 @@ describe("latency", () => {
 
   it("has the calls that a pod makes before it answers, in as many requests as need them", () => {
     const call: CallModel = {
-      ...{
-        from: "deployment/shop/web",
-        namespace: "shop",
-        service: "back",
-        share: 0.3,
-        by: "address",
-        retries: 0,
-      },
+      from: "deployment/shop/web",
+      namespace: "shop",
+      service: "back",
+      share: 0.3,
+      by: "address",
+      retries: 0,
     };
     const found = latencies({ kept: 1 }, [call]);
     expect(found["latencyP50 remote"]).toBeCloseTo(NEAR_US, 0);

@@ -87,7 +87,12 @@ describe("an Ingress", () => {
       .concat(`{ path: /gone, pathType: Prefix, ${backend("gone")} }`);
     const text = ingress("ports", "", paths.join(", "));
     expect(answers(text, ["x /0", "x /1", "x /2", "x /3", "x /4", "x /gone"])).toEqual([
-      ...["web", "web", "web", "503 web", "503 web", "503 gone"],
+      "web",
+      "web",
+      "web",
+      "503 web",
+      "503 web",
+      "503 gone",
     ]);
   });
 
@@ -98,7 +103,9 @@ describe("an Ingress", () => {
       "spec: { defaultBackend: { service: { name: old, port: { number: 80 } } },",
     );
     expect(answers(withDefault, ["a.example /x", "a.example /y", "b.example /x"])).toEqual([
-      ...["web", "old", "404"],
+      "web",
+      "old",
+      "404",
     ]);
   });
 });
@@ -112,7 +119,8 @@ describe("an HTTPRoute", () => {
       `{ backendRefs: [{ name: old, port: 80, weight: 7 }, { name: gone, port: 80, weight: 1 }, { name: new, port: 8080, weight: 2 }] }`,
     );
     expect(answers(text, ["shop.example /", "other.example /"])).toEqual([
-      ...["70 % old, 10 % 500 gone, 20 % 500 new", "404"],
+      "70 % old, 10 % 500 gone, 20 % 500 new",
+      "404",
     ]);
   });
 

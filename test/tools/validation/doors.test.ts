@@ -77,14 +77,12 @@ describe("validation of front doors", () => {
     const haproxy =
       "mode http\n timeout connect 400ms\n option redispatch 1\n default-server check inter 1s fall 2 rise 2\n";
     expect(readHaproxyConfig(haproxy)).toMatchObject({
-      ...{
-        mode: "http",
-        connectTimeoutMs: 400,
-        redispatch: 1,
-        interMs: 1000,
-        fall: 2,
-        serverTimeoutMs: 50_000,
-      },
+      mode: "http",
+      connectTimeoutMs: 400,
+      redispatch: 1,
+      interMs: 1000,
+      fall: 2,
+      serverTimeoutMs: 50_000,
     });
     const nginx =
       "server 10.0.0.1:80 max_fails=3 fail_timeout=5s;\nproxy_next_upstream error http_500;\nproxy_read_timeout 1s;";

@@ -82,7 +82,10 @@ describe("a file's fields", () => {
     };
     const variants = [{ from: "m1", to: ["m2", "m3"] }, { to: "m1" }, { from: "R", to: "P" }];
     const file = {
-      ...{ ...GROUP, case: "one-way-black-hole", hold_ms: 3000, attempt_timeout_ms: 200 },
+      ...GROUP,
+      case: "one-way-black-hole",
+      hold_ms: 3000,
+      attempt_timeout_ms: 200,
       variants: variants.map((variant) => ({ ...variant, trials: [trial] })),
     };
     const content = readFile(JSON.stringify(file));

@@ -191,8 +191,10 @@ function scenarioOf(recording: CentresRecording, seed: string): object {
         apiServers: counts(recording.apiServers),
         // Everybody in a centre talks to its own API server, and that to its own etcd member.
         apiServer: {
-          ...{ request: MACHINE.request, watch: MACHINE.watch },
-          ...{ etcdMembers: "ownCentre", clients: "ownCentre" },
+          request: MACHINE.request,
+          watch: MACHINE.watch,
+          etcdMembers: "ownCentre",
+          clients: "ownCentre",
         },
         controllerManager: {
           instances: instances.controllerManager.map(zoneOf),
@@ -206,14 +208,13 @@ function scenarioOf(recording: CentresRecording, seed: string): object {
         },
       },
       kubelet: {
-        ...{
-          sandbox: "0s",
-          imagePull: "0s",
-          container: `${recording.startDelayMs}ms`,
-          relist: "0s",
-          readiness: "0s",
-        },
-        ...{ termination: `${recording.terminationMs}ms`, boot: "0s" },
+        sandbox: "0s",
+        imagePull: "0s",
+        container: `${recording.startDelayMs}ms`,
+        relist: "0s",
+        readiness: "0s",
+        termination: `${recording.terminationMs}ms`,
+        boot: "0s",
       },
       failures: [
         { kind: "isolate", scope: { centre: zoneOf(lost) }, at: `${BEFORE_MS}ms`, for: `${healMs}ms` },

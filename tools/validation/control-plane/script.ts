@@ -262,14 +262,16 @@ class Script {
     if (like === undefined) throw new UnusableRecording("expected a Deployment");
     const template = { ...like.template, labels: {} };
     const pod = {
-      ...{
-        namespace: "default",
-        name,
-        workload: `pod/default/${name}`,
-        template,
-        owner: { kind: "None" } as const,
-      },
-      ...{ ordinal: 0, incarnation: 0, revision: 0, onlyNode: -1, durationUs: Number.POSITIVE_INFINITY },
+      namespace: "default",
+      name,
+      workload: `pod/default/${name}`,
+      template,
+      owner: { kind: "None" } as const,
+      ordinal: 0,
+      incarnation: 0,
+      revision: 0,
+      onlyNode: -1,
+      durationUs: Number.POSITIVE_INFINITY,
     };
     this.#client.submit({ type: "createPod", pod }, (outcome) => done(outcome === "ok"));
   }

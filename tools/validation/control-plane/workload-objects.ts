@@ -55,7 +55,9 @@ export function ownedWorkloads(pods: readonly InitialPod[], options: WorkloadOpt
     else own.push(pod);
   }
   const scaled = others.map((name) => ({
-    ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name } },
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name },
     spec: { replicas: 1, ...templated(name, podSpec) },
   }));
   const web = pods.filter(({ name }) => name.startsWith("web-"));
@@ -79,12 +81,15 @@ function webObjects(pods: readonly InitialPod[], replicas: number, podSpec: obje
   const spec = { replicas, ...templated("web", podSpec) };
   return [
     {
-      ...{ apiVersion: "v1", kind: "Service", metadata: { name: "web" } },
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "web" },
       spec: { selector: labels, ports: [{ port: 80 }] },
     },
     { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web", uid: "d" }, spec },
     {
-      ...{ apiVersion: "apps/v1", kind: "ReplicaSet" },
+      apiVersion: "apps/v1",
+      kind: "ReplicaSet",
       metadata: { name: replicaSet, uid: "rs", labels, ownerReferences: owned("Deployment", "web", "d") },
       spec,
     },
@@ -96,7 +101,10 @@ function webObjects(pods: readonly InitialPod[], replicas: number, podSpec: obje
 
 function runningPod(name: string, labels: object, ownerReferences: readonly object[], spec: object): object {
   return {
-    ...{ apiVersion: "v1", kind: "Pod", metadata: { name, uid: name, labels, ownerReferences }, spec },
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, uid: name, labels, ownerReferences },
+    spec,
     status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
   };
 }
@@ -109,7 +117,9 @@ function ownedObjects(name: string, pods: readonly InitialPod[], given: object):
   const metadata = { name, uid: name };
   const labels = { app: name };
   const service = {
-    ...{ apiVersion: "v1", kind: "Service", metadata: { name } },
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name },
     spec: {
       selector: labels,
       ports: [{ port: 80 }],

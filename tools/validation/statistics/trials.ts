@@ -72,8 +72,15 @@ export function playTrials({ from, to }: TrialBatch): TrialCounts {
 }
 
 const PLAN: StudyPlan = {
-  ...{ name: "trial", question: "", seed: "", design: "factorial", axes: [], policies: ["a", "b"] },
-  ...{ primary: { metric: PRIMARY, of: "cluster" }, also: [], replications: POLICY_REPLICATIONS },
+  name: "trial",
+  question: "",
+  seed: "",
+  design: "factorial",
+  axes: [],
+  policies: ["a", "b"],
+  primary: { metric: PRIMARY, of: "cluster" },
+  also: [],
+  replications: POLICY_REPLICATIONS,
 };
 
 /** Whether a study calls its two policies different, by the metric that it has declared. */
@@ -81,7 +88,8 @@ export function isDifferent(pairs: readonly (readonly [number, number])[]): bool
   const summariser = new StudySummariser(PLAN);
   const runs = PLAN.policies.flatMap((policy, side) =>
     pairs.map((pair, replication) => ({
-      ...{ policy, replication },
+      policy,
+      replication,
       metrics: [{ metric: PRIMARY, of: "cluster", unit: "pods", value: pair[side] ?? 0 }],
     })),
   );

@@ -91,7 +91,8 @@ export class Hand {
       pressed(text, () => {
         const [from = "", to = ""] = thing.name.split(" – ");
         this.#options.onChange({
-          ...{ kind: "fail", failure },
+          kind: "fail",
+          failure,
           scope: thing.kind === "line" ? { between: [from, to] } : { [thing.kind]: thing.name },
           atSeconds: this.#now(),
           forSeconds: this.#span.value === "" ? null : Number(this.#span.value),
@@ -125,7 +126,9 @@ export class Hand {
       if (workload === undefined || !replicas.reportValidity()) return;
       const { kind, name } = workload;
       this.#options.onChange({
-        ...{ kind: "scale", workload: kind, name },
+        kind: "scale",
+        workload: kind,
+        name,
         replicas: Number(replicas.value),
         atSeconds: this.#now(),
       });

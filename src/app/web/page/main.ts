@@ -152,7 +152,9 @@ function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
   const over = course(now, before);
   const { startSeconds, endSeconds } = ran.data;
   const current = new Player({
-    ...{ playback: ran.playback, lines, startSeconds: startOf(now) },
+    playback: ran.playback,
+    lines,
+    startSeconds: startOf(now),
     looker: new Looker(looking, ran.folder, choice),
     onThing: (thing) => {
       chosen = thing;
@@ -165,7 +167,9 @@ function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
     },
   });
   const hand = new Hand({
-    ...{ playback: ran.playback, lines, changeable: ran.changeable },
+    playback: ran.playback,
+    lines,
+    changeable: ran.changeable,
     now: () => current.seconds,
     onThing: (thing) => current.select(thing),
     onChange: (change) => {

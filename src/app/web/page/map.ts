@@ -62,8 +62,11 @@ export class ClusterMap {
     const style = getComputedStyle(document.documentElement);
     const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();
     this.#colours = {
-      ...{ text: colour("text"), line: colour("line"), panel: colour("panel") },
-      ...{ bad: colour("bad"), lost: colour("lost") },
+      text: colour("text"),
+      line: colour("line"),
+      panel: colour("panel"),
+      bad: colour("bad"),
+      lost: colour("lost"),
     };
     let height = 0;
     for (const side of SIDES) {

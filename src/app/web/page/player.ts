@@ -156,7 +156,8 @@ export class Player {
       legend(workloads.length > WORKLOADS_SHOWN ? [...names, "other pods"] : names),
       this.#map.canvas,
       this.#lines,
-      ...[waiting, this.#explanation],
+      waiting,
+      this.#explanation,
       this.#known.root,
     );
   }

@@ -200,7 +200,9 @@ export function scenarioFile({ ran }: ShownRun): HTMLElement {
   root.append(
     element("h2", "", "The scenario’s file"),
     element("p", "note", `It repeats all of this on the command line: npx seatrial run ${folder.path}`),
-    ...[row, shown, digest],
+    row,
+    shown,
+    digest,
   );
   return root;
 }

@@ -25,7 +25,14 @@ export function runOptions(
   const runs = field("Runs with other draws", choice.runs);
   const row = element("div", "controls");
   row.append(
-    ...["Policy ", policy, " compared with ", other, " until ", horizon, " runs ", runs],
+    "Policy ",
+    policy,
+    " compared with ",
+    other,
+    " until ",
+    horizon,
+    " runs ",
+    runs,
     pressed("Run again", () => {
       const chosen = { horizon: horizon.value.trim(), runs: runs.value.trim() };
       if (other.value === "") return onRun({ policy: policy.value, ...chosen }, []);

@@ -6,12 +6,29 @@ import type { PodSecurity } from "../../api/objects.js";
 
 /** What containers may add at the level baseline (check_capabilities_baseline.go). */
 const BASELINE_CAPABILITIES: readonly unknown[] = [
-  ...["AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE"],
-  ...["SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"],
+  "AUDIT_WRITE",
+  "CHOWN",
+  "DAC_OVERRIDE",
+  "FOWNER",
+  "FSETID",
+  "KILL",
+  "MKNOD",
+  "NET_BIND_SERVICE",
+  "SETFCAP",
+  "SETGID",
+  "SETPCAP",
+  "SETUID",
+  "SYS_CHROOT",
 ];
 /** Kinds of volume at the level restricted (check_restrictedVolumes.go). */
 const RESTRICTED_VOLUMES: readonly string[] = [
-  ...["configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "persistentVolumeClaim", "projected"],
+  "configMap",
+  "csi",
+  "downwardAPI",
+  "emptyDir",
+  "ephemeral",
+  "persistentVolumeClaim",
+  "projected",
   "secret",
 ];
 const CONFINED: readonly unknown[] = ["RuntimeDefault", "Localhost"];

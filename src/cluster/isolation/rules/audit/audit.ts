@@ -83,7 +83,10 @@ export class Audit {
       setup.nodes.map(({ exists, up }) => exists && up),
     );
     const context: CheckContext = {
-      ...{ places: this.#places, capacity: this.#capacity, sandboxes, coreManager },
+      places: this.#places,
+      capacity: this.#capacity,
+      sandboxes,
+      coreManager,
       namespaceLabels,
       carried: ({ key, replicas = 0 }) => {
         const one = carried.get(key) ?? new Carried(key, replicas, columns);
