@@ -5,7 +5,8 @@ import type { ClusterCore } from "./core.js";
 export function firstCentreWithApi({ model, network, api }: ClusterCore): number {
   if (model.controlPlane.mode === "ideal") return 0;
   for (const { centre } of model.controlPlane.apiServers.instances) {
-    if (network.centreLit(centre) && api.attached(centre) >= 0 && api.takesNew(centre)) return centre;
+    if (network.isCentrePowered(centre) && api.attached(centre) >= 0 && api.acceptsConnections(centre))
+      return centre;
   }
   return -1;
 }

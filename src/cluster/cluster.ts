@@ -112,7 +112,7 @@ export class Cluster {
     core.network = this.network;
     this.etcd = new EtcdMembers(core, this.network, () => this.api, options.literal);
     core.etcd = this.etcd;
-    sim.invite(this.etcd);
+    sim.attachNested(this.etcd);
     this.api = new ApiServers(core);
     core.api = this.api;
     this.leases = new LeaseBook(core);

@@ -169,7 +169,7 @@ function noting(api: Api, clients: ApiClient[]): Api {
     writable: (centre) => api.writable(centre),
     keepsWrites: (centre) => api.keepsWrites(centre),
     attached: (centre) => api.attached(centre),
-    takesNew: (centre) => api.takesNew(centre),
+    acceptsConnections: (centre) => api.acceptsConnections(centre),
     unheardPods: (component, centre) => api.unheardPods(component, centre),
     clientStarted: (component, centre) => api.clientStarted(component, centre),
     onDispatch: (listener, component) => api.onDispatch(listener, component),

@@ -50,7 +50,7 @@ export interface Network {
   connected(a: number, b: number): boolean;
   /** Whether the line itself is broken now, whatever connections over it still wait for after it heals. */
   isCut(from: number, to: number): boolean;
-  centreLit(centre: number): boolean;
+  isCentrePowered(centre: number): boolean;
   nodeLit(node: number): boolean;
   /** The node is lit and not isolated from its own centre. */
   nodeOnNetwork(node: number): boolean;
@@ -73,7 +73,7 @@ export interface Etcd {
   /** Its process is stopped by a signal; connections to it stay open. */
   memberPaused(member: number): boolean;
   /** For so long it has known nobody who leads that what it was asked has failed; or somebody for longer than an election takes. */
-  isUnled(member: number): boolean;
+  hasNoLeader(member: number): boolean;
   isLed(member: number): boolean;
   /** Its certificate has expired, and it has lost the others: API servers that know more members leave it. */
   isShutOut(member: number): boolean;
@@ -111,7 +111,7 @@ export interface Api {
   /** The API server that the clients of this centre use, or -1. */
   attached(centre: number): number;
   /** Whether a client that connects in this centre now finds an API server; one that did before may still have its own. */
-  takesNew(centre: number): boolean;
+  acceptsConnections(centre: number): boolean;
   /** Pods that were made since the watch of this component broke in this centre; none while it runs. */
   unheardPods(component: string, centre: number): ReadonlySet<number>;
   /** A process of the component has started in this centre: it lists everything as soon as an API server answers. */

@@ -234,7 +234,7 @@ export class LeaderElection {
     candidate.running = true;
     candidate.observedVersion = -1;
     const { api } = this.#core;
-    candidate.shutOut = api.attached(candidate.centre) >= 0 && !api.takesNew(candidate.centre);
+    candidate.shutOut = api.attached(candidate.centre) >= 0 && !api.acceptsConnections(candidate.centre);
     this.#core.api.clientStarted(this.#of, candidate.centre);
     this.#core.observer.process(this.#name(candidate), "start");
     this.#tickAfter(candidate, 0);
@@ -310,7 +310,7 @@ export class LeaderElection {
       if (noise.uniform("elector-left-behind") < LATE_RENEWALS) this.#lease.version++;
     }
     for (const candidate of this.#candidates) {
-      if (candidate.shutOut) candidate.shutOut = !api.takesNew(candidate.centre);
+      if (candidate.shutOut) candidate.shutOut = !api.acceptsConnections(candidate.centre);
       if (!candidate.hanging || !api.writable(candidate.centre)) continue;
       candidate.hanging = false;
       this.#tickAfter(candidate, 0);

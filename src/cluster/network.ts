@@ -104,7 +104,7 @@ export class NetworkState implements Network {
     return this.carries(a, b) && this.carries(b, a);
   }
 
-  centreLit(centre: number): boolean {
+  isCentrePowered(centre: number): boolean {
     return this.#dark(centre) === 0;
   }
 

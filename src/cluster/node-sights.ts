@@ -95,7 +95,7 @@ function centresOf({ core, store, traffic, network }: Cluster, node: number): Ce
   const { answers } = traffic;
   const pods = [...store.node(node).pods].filter(({ services }) => services.length > 0);
   return core.model.topology.centres
-    .filter(({ id }) => network.centreLit(id))
+    .filter(({ id }) => network.isCentrePowered(id))
     .map(({ id, name }) => {
       const sentTo = pods.filter((pod) =>
         pod.services.some((service) => answers.endpointsFor(service, id, true).includes(pod.id)),

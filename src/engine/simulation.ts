@@ -1,11 +1,11 @@
 /**
- * The clock and the loop. Knows events as (time, kind, subject, detail) and a handler for each kind, nothing else.
+ * The simulation clock and event loop. An event is four numbers (time, kind, subject, detail), and each kind
+ * has one handler.
  */
 import { AssertionError, assert, present } from "../base/assert.js";
 import { formatDuration, type Micros } from "../base/units/time.js";
 import { EventList, type PoppedEvent } from "./event-list.js";
 
-/** What happens when an event's time has come. */
 export type Handler = (subject: number, detail: number) => void;
 
 /** One handler for each kind of event; a missing one does not compile. */
@@ -19,22 +19,25 @@ export function eventKinds<const Name extends string>(names: readonly Name[]): E
   return Object.fromEntries(names.map((name, index) => [name, index])) as Record<Name, number>;
 }
 
-/** Many events at one instant without the clock moving: the model goes round in a circle. */
+/** Thrown when too many events occur at one instant without the clock advancing. */
 export class LivelockError extends Error {
   override readonly name = "LivelockError";
 }
 
-/** The run needed more events than it was allowed. */
+/** Thrown when a run exceeds its event limit. */
 export class StepLimitError extends Error {
   override readonly name = "StepLimitError";
 }
 
-/** A part with an event list of its own, on the clock of the simulation that it is a guest of. */
-export interface Guest {
-  /** When it wants to go on; Infinity: not by itself. */
+/** A simulation with its own event list that shares the clock of its parent. */
+export interface NestedSimulation {
+  /** Time of the next event, or Infinity if none is scheduled. */
   readonly nextUs: Micros;
-  /** That time has come, before all of the host's events of it. Afterwards `nextUs` is later. */
-  goOn(): void;
+  /**
+   * Handles the events at `nextUs`, before any of the parent's events at that time. Afterwards `nextUs` is
+   * later.
+   */
+  advance(): void;
 }
 
 export interface SimulationLimits {
@@ -52,7 +55,7 @@ export class Simulation<Name extends string> {
   readonly #stepsPerInstantMax: number;
   #handlers: readonly Handler[] | undefined;
   #afterEvent: ((kind: Name, subject: number, detail: number) => void) | undefined;
-  #guest: Guest | undefined;
+  #nested: NestedSimulation | undefined;
   #now: Micros = 0;
   #until: Micros = 0;
   #steps = 0;
@@ -99,8 +102,10 @@ export class Simulation<Name extends string> {
   }
 
   /**
-   * Until when nothing happens but events that are `ignored`: the time of the earliest other one, or the end of the run.
-   * The event being handled is no longer on the list. Cheap where few are ignored.
+   * Returns the time of the earliest event that is not `ignored`, or the end of the run if that is earlier.
+   * The event being handled is no longer in the list.
+   *
+   * This is cheap when few events are ignored.
    */
   nothingBefore(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
     return Math.min(this.#until, this.#list.nextTimeExcept(ignored));
@@ -114,21 +119,24 @@ export class Simulation<Name extends string> {
     );
   }
 
-  /** One guest at most, before the first `run`. */
-  invite(guest: Guest): void {
-    assert(this.#guest === undefined, "a simulation has one guest");
-    this.#guest = guest;
+  /**
+   * Attaches the nested simulation. At most one is allowed, and it must be attached before the first `run`.
+   */
+  attachNested(nested: NestedSimulation): void {
+    assert(this.#nested === undefined, "a simulation has one guest");
+    this.#nested = nested;
   }
 
-  /** A look after every event (invariant checks, event logs). Costs nothing when absent. */
+  /** Registers a callback that runs after every event, for invariant checks and event logs. */
   observe(afterEvent: (kind: Name, subject: number, detail: number) => void): void {
     this.#afterEvent = afterEvent;
   }
 
   /** Puts an event on the list. `at` is whole µs, not before now. */
   schedule(at: Micros, kind: number, subject: number, detail = 0): void {
-    // The message is built only when it is needed: this is the hottest line of the loop.
-    if (!(at >= this.#now && Number.isSafeInteger(at) && kind < this.#names.length)) this.#refuse(at, kind);
+    // Build the message only on failure, because this is the hottest line of the loop.
+    if (!(at >= this.#now && Number.isSafeInteger(at) && kind < this.#names.length))
+      this.#rejectEvent(at, kind);
     this.#list.push(at, kind, subject, detail);
   }
 
@@ -149,19 +157,19 @@ export class Simulation<Name extends string> {
   run(until: Micros): void {
     const handlers = this.#handlers;
     assert(handlers !== undefined, "run before the handlers were wired");
-    // The message is built only when it is needed: a simulation inside another one is run event by event.
+    // Build the message only on failure, because a nested simulation calls `run` once per event.
     if (!(until >= this.#now && Number.isSafeInteger(until)))
       throw new AssertionError(`run until ${until}: not whole µs, or in the past`);
     this.#stopped = false;
     this.#until = until;
     const event = this.#popped;
-    const guest = this.#guest;
+    const nested = this.#nested;
     while (!this.#stopped) {
       const { nextTime } = this.#list;
-      if (guest !== undefined && guest.nextUs <= nextTime && guest.nextUs <= until) {
-        if (guest.nextUs > this.#now) this.#stepsAtInstant = 0;
-        this.#now = guest.nextUs;
-        guest.goOn();
+      if (nested !== undefined && nested.nextUs <= nextTime && nested.nextUs <= until) {
+        if (nested.nextUs > this.#now) this.#stepsAtInstant = 0;
+        this.#now = nested.nextUs;
+        nested.advance();
         continue;
       }
       if (nextTime > until) break;
@@ -180,7 +188,7 @@ export class Simulation<Name extends string> {
     this.#stepsAtInstant = 0;
   }
 
-  #refuse(at: Micros, kind: number): never {
+  #rejectEvent(at: Micros, kind: number): never {
     const name = this.#names[kind];
     assert(name !== undefined, `event of unknown kind ${kind}`);
     assert(Number.isSafeInteger(at), `event ${name} scheduled at ${at}, which is not whole µs`);

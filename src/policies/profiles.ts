@@ -1,5 +1,5 @@
 import type { ProfileSpec } from "./framework/types.js";
-import { SHELF } from "./registry.js";
+import { POLICY_REGISTRY } from "./registry.js";
 
 /** schedulerName of pods that name none. */
 export const DEFAULT_SCHEDULER_NAME = "default-scheduler";
@@ -53,7 +53,7 @@ export function defaultProfile(schedulerName = DEFAULT_SCHEDULER_NAME): ProfileS
  */
 export function profileOf(policy: string, schedulerName = DEFAULT_SCHEDULER_NAME): ProfileSpec {
   const base = defaultProfile(schedulerName);
-  if (SHELF.some(({ name, ordersQueue }) => name === policy && ordersQueue === true)) {
+  if (POLICY_REGISTRY.some(({ name, ordersQueue }) => name === policy && ordersQueue === true)) {
     const others = base.plugins.filter(({ name }) => name !== "PrioritySort");
     return {
       ...base,

@@ -41,7 +41,7 @@ import { targetLoadPacking } from "./research/target-load-packing.js";
 import { worstFit } from "./research/worst-fit.js";
 
 /** kube-scheduler's plugins in its own (MultiPoint) order, then the policies for comparison. */
-export const SHELF: readonly PluginFactory[] = [
+export const POLICY_REGISTRY: readonly PluginFactory[] = [
   schedulingGates,
   prioritySort,
   nodeUnschedulable,
@@ -82,7 +82,7 @@ export const SHELF: readonly PluginFactory[] = [
 /** The shelf by name, with a user's own policies added. Throws when two have the same name. */
 export function shelfWith(own: readonly PluginFactory[] = []): ReadonlyMap<string, PluginFactory> {
   const byName = new Map<string, PluginFactory>();
-  for (const factory of [...SHELF, ...own]) {
+  for (const factory of [...POLICY_REGISTRY, ...own]) {
     if (byName.has(factory.name)) {
       throw new Error(`policy ${factory.name} is on the shelf already; give yours another name`);
     }

@@ -3,7 +3,7 @@
  * (pkg/scheduler/apis/config/v1/default_plugins.go and the plugins' own interfaces).
  */
 import { DEFAULT_PLUGINS } from "../policies/profiles.js";
-import { SHELF } from "../policies/registry.js";
+import { POLICY_REGISTRY } from "../policies/registry.js";
 import type { ExtensionPoint } from "./schema/scheduler.js";
 
 export interface InTreePlugin {
@@ -61,7 +61,7 @@ export function inTreePlugin(name: string): InTreePlugin | undefined {
 }
 
 const ORDER_QUEUES: ReadonlySet<string> = new Set(
-  SHELF.flatMap(({ name, ordersQueue }) => (ordersQueue === true ? [name] : [])),
+  POLICY_REGISTRY.flatMap(({ name, ordersQueue }) => (ordersQueue === true ? [name] : [])),
 );
 
 /** Does the plugin act at the point? Others' plugins are taken to filter, score and reserve. */

@@ -13,7 +13,7 @@ import type {
   SchedulerView,
 } from "../../src/policies/framework/types.js";
 import { MAX_NODE_SCORE } from "../../src/policies/framework/types.js";
-import { SHELF } from "../../src/policies/registry.js";
+import { POLICY_REGISTRY } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { checkIncremental } from "./incremental.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
@@ -164,7 +164,9 @@ function withoutOtherNamespaces(text: PodText): PodText {
   };
 }
 
-describe.each(SHELF.map((factory) => [factory.name, factory] as const))("%s", (_, factory: PluginFactory) => {
+describe.each(
+  POLICY_REGISTRY.map((factory) => [factory.name, factory] as const),
+)("%s", (_, factory: PluginFactory) => {
   const clusters = nodes(pods);
   const onClusters = (check: (cluster: SmallCluster, pod: PodInfo, again: () => SmallCluster) => void) =>
     fc.assert(

@@ -3,14 +3,14 @@ import { SECOND } from "../../src/base/units/time.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { SHELF } from "../../src/policies/registry.js";
+import { POLICY_REGISTRY } from "../../src/policies/registry.js";
 import {
   readSchedulerConfiguration,
   type SchedulerConfiguration,
 } from "../../src/scenario/scheduler-configuration.js";
 
 const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
-const SHELF_NAMES = new Set(SHELF.map(({ name }) => name));
+const SHELF_NAMES = new Set(POLICY_REGISTRY.map(({ name }) => name));
 
 function read(body: string): { configuration: SchedulerConfiguration | undefined; shown: string[] } {
   const problems = new Problems();

@@ -16,8 +16,8 @@ import {
 } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../snapshot/cluster.js";
 import { isDaemonPod, isMirrorPod } from "../snapshot/nodes.js";
-import { playOut } from "../snapshot/play-out.js";
 import { schedulePending } from "../snapshot/schedule.js";
+import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
 import { type Aftermath, abandoned, deadNode, recreated, whatIf } from "../snapshot/what-if.js";
 import { Demand } from "./room.js";
 import { type Loss, lossesOf, type Survival } from "./survivals.js";
@@ -140,7 +140,7 @@ export class PlanEstate {
     this.#placements++;
     const aftermath = this.made(counts);
     const cluster = PlacementCluster.of(aftermath.objects, { ...this.#options, volumes: aftermath.volumes });
-    playOut(cluster, aftermath);
+    scheduleAfterChanges(cluster, aftermath);
     this.#demand ??= new Demand(cluster, (pod) => this.#hasToRun(pod));
     return cluster;
   }

@@ -9,7 +9,7 @@ import {
   eventNote,
 } from "../../analysis/snapshot/explain.js";
 import { explanationText } from "../../analysis/snapshot/explanation-text.js";
-import { playOut } from "../../analysis/snapshot/play-out.js";
+import { scheduleAfterChanges } from "../../analysis/snapshot/schedule-after-changes.js";
 import type { Micros } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
@@ -115,7 +115,7 @@ function changedCluster(
   stopOnErrors(problems);
   if (options.quiet !== true) for (const problem of problems.list()) terminal.err(formatProblem(problem));
   const cluster = PlacementCluster.of(aftermath.objects, { profiles, volumes: aftermath.volumes });
-  const { held } = playOut(cluster, aftermath);
+  const { held } = scheduleAfterChanges(cluster, aftermath);
   if (options.json !== true) {
     for (const [pod, { node, reason }] of held) {
       terminal.out(`${pod}: kubectl drain never gets it off ${node}: ${reason}`);

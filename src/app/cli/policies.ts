@@ -1,7 +1,7 @@
 /** `seatrial policies`: the shelf. */
 import type { Command } from "commander";
 import { listLines } from "../../base/text-table.js";
-import { SHELF } from "../../policies/registry.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import { EXIT } from "./exit.js";
 import type { Run } from "./program.js";
@@ -26,7 +26,11 @@ export function addPoliciesCommand(program: Command, run: Run): void {
     .addHelpText("after", EXAMPLES)
     .action((options: { readonly json?: boolean }) =>
       run(async (terminal) => {
-        const shelf = SHELF.map(({ name, origin, description }) => ({ name, origin, rule: description }));
+        const shelf = POLICY_REGISTRY.map(({ name, origin, description }) => ({
+          name,
+          origin,
+          rule: description,
+        }));
         terminal.out(
           options.json === true
             ? JSON.stringify(shelf, undefined, 2)

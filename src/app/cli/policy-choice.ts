@@ -4,7 +4,7 @@ import type { PolicyModel, StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
-import { SHELF, shelfWith } from "../../policies/registry.js";
+import { POLICY_REGISTRY, shelfWith } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { PolicyWritten } from "../../scenario/schema/scenario.js";
@@ -61,7 +61,7 @@ async function choosePolicy(
     const name = basename(argument, extension);
     return { name, argument, written: { name, configuration: besideScenario(parsed, argument) } };
   }
-  const shelf = [DEFAULT_POLICY, ...SHELF.map(({ name }) => name)];
+  const shelf = [DEFAULT_POLICY, ...POLICY_REGISTRY.map(({ name }) => name)];
   if (shelf.includes(argument)) return { name: argument, argument, written: argument };
   const suggestion = closestOf(argument, [...own, ...shelf]);
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;

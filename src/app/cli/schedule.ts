@@ -4,8 +4,11 @@ import { csvChunks } from "../../analysis/runner/csv.js";
 import { bindingConstraints } from "../../analysis/snapshot/binding.js";
 import { PlacementCluster } from "../../analysis/snapshot/cluster.js";
 import { Explainer } from "../../analysis/snapshot/explain.js";
-import { type PlayedOut, playOut } from "../../analysis/snapshot/play-out.js";
 import type { ReadObjects } from "../../analysis/snapshot/read.js";
+import {
+  type ScheduledChanges,
+  scheduleAfterChanges,
+} from "../../analysis/snapshot/schedule-after-changes.js";
 import { utilisationOf } from "../../analysis/snapshot/utilisation.js";
 import type { Aftermath } from "../../analysis/snapshot/what-if.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -108,7 +111,7 @@ function schedule(options: Options, terminal: Terminal): number {
   };
   const before = utilisationOf(PlacementCluster.of(snapshot.objects, settings));
   const cluster = PlacementCluster.of(aftermath.objects, { ...settings, volumes: aftermath.volumes });
-  const result = playOut(cluster, aftermath);
+  const result = scheduleAfterChanges(cluster, aftermath);
   if (options.fit !== undefined) {
     return tellHeadroom(cluster, aftermath.objects, options.fit, options, terminal);
   }
@@ -139,7 +142,10 @@ function chosenProfile(profile: ProfileSpec, { preemption, tieBreak }: Options):
 const CAUSES_MAX = 8;
 
 /** What binds the pending pods, by the scheduler's message. */
-function causesByMessage(cluster: PlacementCluster, result: PlayedOut): Map<string, readonly string[]> {
+function causesByMessage(
+  cluster: PlacementCluster,
+  result: ScheduledChanges,
+): Map<string, readonly string[]> {
   const explainer = new Explainer(cluster);
   const causes = new Map<string, readonly string[]>();
   for (const { pod, outcome } of result.placements) {
@@ -152,7 +158,7 @@ function causesByMessage(cluster: PlacementCluster, result: PlayedOut): Map<stri
   return causes;
 }
 
-function rowsOf(cluster: PlacementCluster, result: PlayedOut, { added }: Aftermath): PlacementRow[] {
+function rowsOf(cluster: PlacementCluster, result: ScheduledChanges, { added }: Aftermath): PlacementRow[] {
   const { moved } = result;
   return result.placements.map(({ pod, priority, outcome }) => {
     const [namespace = "", name = ""] = pod.split("/");

@@ -10,7 +10,7 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import { defaultProfile } from "../../policies/profiles.js";
-import { SHELF } from "../../policies/registry.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
 import { BadInput, stopOnErrors } from "./exit.js";
 import { userFiles } from "./files.js";
@@ -107,7 +107,7 @@ function readProfiles(
       problems.addFileError(file, "expected a KubeSchedulerConfiguration, found nothing");
     return [];
   }
-  const shelf = new Set(SHELF.map(({ name }) => name));
+  const shelf = new Set(POLICY_REGISTRY.map(({ name }) => name));
   const place = { document, at: [] };
   const options = { unmodelled };
   return readSchedulerConfiguration(document.data, place, shelf, problems, options)?.profiles ?? [];

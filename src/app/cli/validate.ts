@@ -8,7 +8,7 @@ import { loadManifests } from "../../kube/read/manifests.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
-import { SHELF } from "../../policies/registry.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
@@ -146,7 +146,7 @@ function checkEtcdStudy(file: string, from: FileSource): Checked {
 function checkConfiguration(file: string, from: FileSource): Checked {
   const problems = new Problems();
   const [document] = readYaml(from.readFile(file) ?? "", file, problems);
-  const shelf = new Set(SHELF.map(({ name }) => name));
+  const shelf = new Set(POLICY_REGISTRY.map(({ name }) => name));
   const place = document === undefined ? undefined : { document, at: [] };
   const configuration =
     document === undefined || place === undefined

@@ -9,7 +9,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { formatProblem } from "../../kube/read/problems.js";
 import { NO_FILES, recorded, withTexts } from "../../kube/read/texts.js";
-import { SHELF } from "../../policies/registry.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { answerOf } from "../../report/answer.js";
 import { pageDataOf } from "../../report/page-data.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
@@ -133,7 +133,7 @@ function changeableOf({ scenario: { scenario }, loaded }: CompiledRun, { model }
   const own = (loaded.study?.policies ?? []).filter(
     ({ file, without }) => file === undefined && without === undefined,
   );
-  const shelf = SHELF.filter(({ origin }) => origin === "research");
+  const shelf = POLICY_REGISTRY.filter(({ origin }) => origin === "research");
   const { apiServer } = scenario.spec.controlPlane ?? {};
   return {
     models: [...models.values()],

@@ -98,7 +98,7 @@ export class ApiServers implements Api {
     return this.#ideal ? 0 : this.#centres.server(centre);
   }
 
-  takesNew(centre: number): boolean {
+  acceptsConnections(centre: number): boolean {
     return this.#ideal || this.#centres.takesNew(centre);
   }
 

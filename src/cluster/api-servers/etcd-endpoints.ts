@@ -41,14 +41,14 @@ export class EtcdEndpoints {
   #fits(server: Server): boolean {
     const { etcd } = this.#core;
     if (server.member < 0 || !this.#reaches(server, server.member)) return false;
-    return !etcd.isUnled(server.member) || !this.#reachable(server).some((member) => etcd.isLed(member));
+    return !etcd.hasNoLeader(server.member) || !this.#reachable(server).some((member) => etcd.isLed(member));
   }
 
   /** Its own centre's, or the first; rather one that knows who leads. */
   #choose(server: Server): number {
     const { etcd } = this.#core;
     const reachable = this.#reachable(server);
-    const led = reachable.filter((member) => !etcd.isUnled(member));
+    const led = reachable.filter((member) => !etcd.hasNoLeader(member));
     const members = led.length > 0 ? led : reachable;
     return members.find((member) => etcd.memberCentre(member) === server.centre) ?? members[0] ?? -1;
   }

@@ -239,7 +239,7 @@ export class RoundTrips {
   /** A killed process' kernel says goodbye for it, so clients know at once; without power nobody does. */
   resetConnections(server: Server): void {
     const { sim, network } = this.#core;
-    if (!network.centreLit(server.centre)) return;
+    if (!network.isCentrePowered(server.centre)) return;
     for (const request of this.#inFlight) {
       if (
         request.settled ||

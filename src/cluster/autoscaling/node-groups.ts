@@ -106,7 +106,7 @@ export class NodeGroups {
     if (group === undefined || order?.sinceUs !== orderedUs) return;
     const centre = model.topology.nodes[node]?.centre ?? -1;
     const standing = [...group.wanted].filter((one) => group.orders.get(one)?.delivered !== false).length;
-    if (!network.centreLit(centre) || standing >= group.model.stock) return;
+    if (!network.isCentrePowered(centre) || standing >= group.model.stock) return;
     order.delivered = true;
     this.#machines.deliver(node);
   }

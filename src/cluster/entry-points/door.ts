@@ -65,7 +65,7 @@ export interface DoorContext {
 
 /** Whether somebody in `centre`, or outside if that is dark, reaches what stands in another. */
 export function reaches({ network }: ClusterCore, centre: number, other: number): boolean {
-  return network.centreLit(centre) ? network.connected(centre, other) : network.centreLit(other);
+  return network.isCentrePowered(centre) ? network.connected(centre, other) : network.isCentrePowered(other);
 }
 
 /** Shares of those hosts that really answer, of all that are believed in. */

@@ -196,7 +196,7 @@ export class Doors {
 
   #absenceOf(host: DoorHost): Absence {
     const { network } = this.#core;
-    if (host.centre >= 0 && !network.centreLit(host.centre)) return "dark";
+    if (host.centre >= 0 && !network.isCentrePowered(host.centre)) return "dark";
     if (host.node >= 0 && !network.nodeLit(host.node)) return "dark";
     if (!this.#killed.has(host)) return "cut";
     return this.#stopped.has(host) ? "stopped" : "killed";
@@ -205,7 +205,7 @@ export class Doors {
   /** What becomes of requests that come to `centre` before the door at `place`. */
   #onward(place: number, centre: number): readonly EntryShare[] {
     const door = this.#doors[place];
-    if (door === undefined) return this.#core.network.centreLit(centre) ? [{ centre, share: 1 }] : [];
+    if (door === undefined) return this.#core.network.isCentrePowered(centre) ? [{ centre, share: 1 }] : [];
     // The outermost door has the address that everybody asks; a centre without an inner one is entered without it.
     if (place > 0 && !door.takes(centre)) return this.#onward(place + 1, centre);
     const sums = new Map<number, number>();

@@ -25,7 +25,7 @@ export class Machines {
   look(hosts: readonly DoorHost[], withNodes: boolean): void {
     const { network, model } = this.#core;
     for (const { name, centre, node } of hosts) {
-      if (centre >= 0 && node < 0) this.#follow(`machine/${name}`, network.centreLit(centre));
+      if (centre >= 0 && node < 0) this.#follow(`machine/${name}`, network.isCentrePowered(centre));
     }
     if (!withNodes && hosts.every(({ node }) => node < 0)) return;
     for (const { id, name } of model.topology.nodes) {
@@ -37,7 +37,7 @@ export class Machines {
 
   hostRuns({ name, centre, node }: DoorHost): boolean {
     if (node >= 0) return this.nodeRuns(node);
-    return centre < 0 || (this.#core.network.centreLit(centre) && this.#hasBooted(`machine/${name}`));
+    return centre < 0 || (this.#core.network.isCentrePowered(centre) && this.#hasBooted(`machine/${name}`));
   }
 
   /** Lit, up again, and on the network. */

@@ -76,7 +76,9 @@ export class ByName implements Door {
       const isWell = this.#context.answersFrom(centre);
       beliefs.follow(index, isWell, () => {
         if (isWell) return steadyReturnMs(check, draw()) * MILLISECOND;
-        return steadyLossMs(check, core.network.centreLit(centre) ? "killed" : "dark", draw()) * MILLISECOND;
+        return (
+          steadyLossMs(check, core.network.isCentrePowered(centre) ? "killed" : "dark", draw()) * MILLISECOND
+        );
       });
     }
     // The servers that answer for the name may be gone or back.

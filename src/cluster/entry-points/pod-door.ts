@@ -40,7 +40,7 @@ export class ThroughPods implements Door {
 
   from(centre: number): readonly EntryShare[] {
     const { store, network, model } = this.#context.core;
-    if (!network.centreLit(centre)) return [];
+    if (!network.isCentrePowered(centre)) return [];
     const pods = this.#answers.endpointsFor(this.#service, centre, true).map((id) => store.pod(id));
     const there = pods.filter((pod) => this.#answers.reaches(centre, pod));
     return sharesOf(

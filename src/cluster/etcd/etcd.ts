@@ -7,7 +7,7 @@
  */
 import { present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { type Guest, Simulation } from "../../engine/simulation.js";
+import { type NestedSimulation, Simulation } from "../../engine/simulation.js";
 import { mean } from "../../engine/variates.js";
 import { ETCD_EVENTS, type EtcdEvent } from "../../etcd/events.js";
 import { EtcdGroup } from "../../etcd/group.js";
@@ -27,7 +27,7 @@ const SETTLING_MAX_US = 60 * SECOND;
 
 const nothing = (): void => undefined;
 
-export class EtcdMembers implements Etcd, Guest {
+export class EtcdMembers implements Etcd, NestedSimulation {
   readonly #core: ClusterCore;
   readonly #network: NetworkState;
   readonly #sim = new Simulation<EtcdEvent>(ETCD_EVENTS);
@@ -118,7 +118,7 @@ export class EtcdMembers implements Etcd, Guest {
     this.#plan();
   }
 
-  goOn(): void {
+  advance(): void {
     // Asked only now that their next event is due: mostly a write has come before that.
     const restUs = this.#literal ? undefined : this.#group.ticks.restsUntilUs();
     if (restUs !== undefined && restUs - this.#aheadUs > this.#core.sim.now) {
@@ -250,7 +250,7 @@ export class EtcdMembers implements Etcd, Guest {
     "etcd-unled": () => this.#core.api.availabilityMayHaveChanged(),
   };
 
-  isUnled(id: number): boolean {
+  hasNoLeader(id: number): boolean {
     return this.#hasBeen(id, false, this.#requestLimitUs);
   }
 

@@ -111,7 +111,7 @@ export class ControlRules {
       `centre ${centre} hears changes in order, once (${now()})`,
     );
     this.#heard.set(centre, order);
-    assert(parts.network.centreLit(centre), `centre ${centre} hears nothing without power`);
+    assert(parts.network.isCentrePowered(centre), `centre ${centre} hears nothing without power`);
   }
 
   /** At most one node at once, then the eviction rate: a zone's limiter (nodelifecycle, RateLimitedTimedQueue). */

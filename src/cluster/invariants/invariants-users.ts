@@ -25,7 +25,7 @@ export class UserRules {
     for (const { id, name } of model.topology.centres) {
       let sum = 0;
       for (const { centre, share } of traffic.entriesOf(id)) {
-        assert(share >= 0 && network.centreLit(centre), `users of ${name} enter where there is power`);
+        assert(share >= 0 && network.isCentrePowered(centre), `users of ${name} enter where there is power`);
         sum += share;
         answersElsewhere ||= share > 0 && standby.includes(centre);
       }

@@ -110,7 +110,7 @@ export class IsolationAudit {
     const { network, model } = this.#core;
     for (const node of this.#struck.keys()) {
       const centre = model.topology.nodes[node]?.centre ?? -1;
-      this.audit.nodeUp(node, network.nodeOnNetwork(node) && network.centreLit(centre));
+      this.audit.nodeUp(node, network.nodeOnNetwork(node) && network.isCentrePowered(centre));
     }
     this.#note();
   }

@@ -340,7 +340,7 @@ export class Kubelets {
     const { api, model } = this.#core;
     const agent = this.#node(node);
     const centre = model.topology.nodes[node]?.centre ?? -1;
-    const shutOut = api.attached(centre) >= 0 && !api.takesNew(centre);
+    const shutOut = api.attached(centre) >= 0 && !api.acceptsConnections(centre);
     if (shutOut === agent.shutOut) return;
     agent.shutOut = shutOut;
     const of = `node/${model.topology.nodes[node]?.name}`;

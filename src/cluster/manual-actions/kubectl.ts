@@ -47,7 +47,7 @@ export class Kubectl {
   #tellOfAccess(isLost: boolean): void {
     const { observer, api, model } = this.#core;
     const served = model.topology.centres.filter(({ id }) => api.attached(id) >= 0);
-    const isOpen = served.some(({ id }) => api.takesNew(id));
+    const isOpen = served.some(({ id }) => api.acceptsConnections(id));
     const fact: ConditionFact = {
       of: "people",
       condition: "noAccess",

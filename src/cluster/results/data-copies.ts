@@ -68,7 +68,7 @@ export class DataCopies {
     this.#settle(item);
     const { network, sim } = this.#core;
     const { source } = item.model;
-    const isSourceUp = source === undefined ? this.#hasQuorum() : network.centreLit(source.centre);
+    const isSourceUp = source === undefined ? this.#hasQuorum() : network.isCentrePowered(source.centre);
     const last = item.losses.at(-1);
     if (item.isSourceUp && !isSourceUp) {
       item.losses.push({ atUs: sim.now, untilUs: null, ...this.#missing(item) });
@@ -90,7 +90,7 @@ export class DataCopies {
     if (source === undefined) return { missingUs: this.#etcdMissingUs(), centre: -1 };
     let best = { missingUs: Number.POSITIVE_INFINITY, centre: -1 };
     for (const [nth, { centre, mode, lagUs, timeoutUs }] of source.copies.entries()) {
-      if (!network.centreLit(centre)) continue;
+      if (!network.isCentrePowered(centre)) continue;
       const since = cutSinceUs[nth];
       const aloneUs = since === undefined ? 0 : sim.now - since;
       const missingUs = mode === "sync" ? 0 : Math.min(sim.now, Math.max(0, aloneUs - timeoutUs) + lagUs);

@@ -110,8 +110,8 @@ export class Answers {
     node: number,
     counted: Map<readonly number[], Counted>,
   ): number {
-    if (this.isStandby(entry)) return this.#core.network.centreLit(entry) ? 1 : 0;
-    if (!this.#core.network.centreLit(entry) || this.discovery?.isMade(service) === false) return 0;
+    if (this.isStandby(entry)) return this.#core.network.isCentrePowered(entry) ? 1 : 0;
+    if (!this.#core.network.isCentrePowered(entry) || this.discovery?.isMade(service) === false) return 0;
     const shareOf = (pods: readonly number[]): number => {
       if (pods.length === 0) return 0;
       const known = counted.get(pods) ?? this.#count(pods, from);
@@ -174,7 +174,7 @@ export class Answers {
     let serving: readonly number[] = [];
     return model.topology.centres.map(({ id: entry }) => {
       const none = model.topology.centres.map(() => 0);
-      if (!network.centreLit(entry)) return none;
+      if (!network.isCentrePowered(entry)) return none;
       if (this.isStandby(entry)) return none.with(entry, 1);
       const pods = this.endpointsFor(service, entry, true);
       // Most of the time all proxies believe the same.

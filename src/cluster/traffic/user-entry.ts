@@ -40,7 +40,7 @@ export class UserEntries {
   /** Where the users of `home` enter; nowhere while that centre is dark, and they fail. */
   entriesOf(home: number): readonly EntryShare[] {
     const { at } = this.#entry(home);
-    return this.#core.network.centreLit(at) ? (this.#whole[at] ?? []) : [];
+    return this.#core.network.isCentrePowered(at) ? (this.#whole[at] ?? []) : [];
   }
 
   /** `listener` hears when users enter elsewhere. */
@@ -61,7 +61,7 @@ export class UserEntries {
   #consider(home: number): void {
     const { network, sim, noise, model } = this.#core;
     const entry = this.#entry(home);
-    const wanted = this.#preferences[home]?.find((centre) => network.centreLit(centre)) ?? entry.at;
+    const wanted = this.#preferences[home]?.find((centre) => network.isCentrePowered(centre)) ?? entry.at;
     if (wanted === entry.at) {
       // Back before anybody had moved, or nowhere to go.
       entry.goingTo = -1;

@@ -6,7 +6,7 @@ import type { Model, RunOptions, StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { type Problem, Problems } from "../../kube/read/problems.js";
 import { defaultProfile } from "../../policies/profiles.js";
-import { SHELF } from "../../policies/registry.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { CONTROLLER_MANAGER_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";
 import { compileDiscovery } from "../discovery.js";
 import { compileObjectives, ISOLATION_METRICS, LATENCY_METRICS, type Objective } from "../objectives.js";
@@ -94,7 +94,7 @@ export function compile(
   const { spec } = scenario;
   const problems = new Problems();
   const place: Place = { document, at: ["spec"] };
-  const shelf = new Set([...SHELF.map(({ name }) => name), ...(overrides.ownPlugins ?? [])]);
+  const shelf = new Set([...POLICY_REGISTRY.map(({ name }) => name), ...(overrides.ownPlugins ?? [])]);
   const policyContext: PolicyContext = { file, from, shelf, problems };
   const own = ownConfiguration(parsed, policyContext);
   const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], own, place, policyContext);

@@ -1,21 +1,24 @@
 /** Nodes that die stay listed, a drain asks the budgets, claims are as controllers make them, and room is counted. */
 import { describe, expect, it } from "vitest";
 import { headroomFor } from "../../../src/analysis/snapshot/headroom.js";
-import { type PlayedOut, playOut } from "../../../src/analysis/snapshot/play-out.js";
+import {
+  type ScheduledChanges,
+  scheduleAfterChanges,
+} from "../../../src/analysis/snapshot/schedule-after-changes.js";
 import { type Aftermath, type Doings, whatIf } from "../../../src/analysis/snapshot/what-if.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 
-function played(items: readonly Json[], doings: Doings): PlayedOut & Pick<Aftermath, "stranded"> {
+function played(items: readonly Json[], doings: Doings): ScheduledChanges & Pick<Aftermath, "stranded"> {
   const aftermath = whatIf(objectsOf(items), doings, new Problems());
   const cluster = clusterOf(aftermath.objects, { volumes: aftermath.volumes });
-  return { ...playOut(cluster, aftermath), stranded: aftermath.stranded };
+  return { ...scheduleAfterChanges(cluster, aftermath), stranded: aftermath.stranded };
 }
 
 /** `name: node`, or the kind of outcome. */
-function outcomes({ placements }: PlayedOut): string[] {
+function outcomes({ placements }: ScheduledChanges): string[] {
   return placements.map(
     ({ pod, outcome }) => `${pod} ${outcome.kind === "placed" ? outcome.node : outcome.kind}`,
   );

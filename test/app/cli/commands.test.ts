@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { SHELF } from "../../../src/policies/registry.js";
+import { POLICY_REGISTRY } from "../../../src/policies/registry.js";
 import { deployment, PLACEMENT, ROOT, Workshop } from "./harness.js";
 
 const TABLES = [
@@ -279,7 +279,7 @@ describe("policies", () => {
   it("prints the whole shelf, with origin and rule", async () => {
     const { code, stdout } = await workshop.seatrial("policies");
     expect(code).toBe(0);
-    for (const { name, origin, description } of SHELF) {
+    for (const { name, origin, description } of POLICY_REGISTRY) {
       expect(stdout.split("\n")).toContainEqual(expect.stringMatching(new RegExp(`^${name} +${origin} +`)));
       expect(stdout).toContain(description);
     }
@@ -288,7 +288,7 @@ describe("policies", () => {
   it("prints it as JSON", async () => {
     const { stdout } = await workshop.inProcess("policies", "--json");
     expect(JSON.parse(stdout).map(({ name }: { name: string }) => name)).toEqual(
-      SHELF.map(({ name }) => name),
+      POLICY_REGISTRY.map(({ name }) => name),
     );
   });
 });

@@ -60,7 +60,7 @@ describe("the certificates of API servers", () => {
     const cluster = struck(expired, "kind: crash, scope: { node: production-web-1 }, at: 4m, for: 10s");
     cluster.sim.run(AT + 50 * SECOND);
     expect(cluster.api.writable(0)).toBe(true);
-    expect(cluster.api.takesNew(0)).toBe(false);
+    expect(cluster.api.acceptsConnections(0)).toBe(false);
     expect(cluster.store.nodes.every(({ ready }) => ready === "True")).toBe(true);
     // The node has booted, and its kubelet finds no API server that it trusts.
     cluster.sim.run(AT + 4 * MINUTE + 55 * SECOND);

@@ -46,7 +46,7 @@ export class LiteralChecker {
 
   #isUp(node: number): boolean {
     const centre = this.#model.topology.nodes[node]?.centre ?? -1;
-    return this.#cluster.network.nodeOnNetwork(node) && this.#cluster.network.centreLit(centre);
+    return this.#cluster.network.nodeOnNetwork(node) && this.#cluster.network.isCentrePowered(centre);
   }
 
   #asked(workload: string): number {

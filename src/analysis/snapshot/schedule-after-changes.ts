@@ -4,7 +4,7 @@ import { type PlacementCluster, podKey } from "./cluster.js";
 import { type Placement, type ScheduleResult, schedulePending } from "./schedule.js";
 import { type Aftermath, type HeldPod, recreated } from "./what-if.js";
 
-export interface PlayedOut extends ScheduleResult {
+export interface ScheduledChanges extends ScheduleResult {
   /** Pods that lost their node, the later ones of a drain included: `namespace/name` → its name. */
   readonly moved: ReadonlyMap<string, string>;
   /** Pods that kubectl drain tries to evict for ever: nothing that happens by itself lets them go. */
@@ -12,7 +12,10 @@ export interface PlayedOut extends ScheduleResult {
 }
 
 /** Places all pending pods of the cluster, which was made of the aftermath's objects. */
-export function playOut(cluster: PlacementCluster, { moved, held, lost, budgets }: Aftermath): PlayedOut {
+export function scheduleAfterChanges(
+  cluster: PlacementCluster,
+  { moved, held, lost, budgets }: Aftermath,
+): ScheduledChanges {
   const placements = new Map<string, Placement>();
   const evicted = new Map<string, string>();
   const gone = new Map(lost);
