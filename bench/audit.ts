@@ -1,16 +1,14 @@
 /** What the audit of isolation costs: each policy of the flagship scenario with it and without it, in turns. */
 import { fileURLToPath } from "node:url";
-import { built, cpuSeconds } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
+import { simulate } from "../src/cluster/simulate.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { loadScenario } from "../src/scenario/compile/compile.js";
+import { cpuSeconds } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 
-const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
-  "src/scenario/compile/compile",
-);
-const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
-
 const ROUNDS = 8;
-const file = fileURLToPath(new URL("../scenarios/production-centre-lost/scenario.yaml", import.meta.url));
+const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const { study } = loadScenario(file, fileSource());
 if (study === undefined) throw new Error("the flagship scenario compiles");
 for (const policy of study.policies) {

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { packageFile } from "../src/base/package-files.js";
 
 export interface Compiled {
   /** What the program prints, in one line. */
@@ -18,13 +19,13 @@ export function compiled(source: string): Compiled | undefined {
   const file = join(folder, "input");
   const remove = (): void => rmSync(folder, { recursive: true });
   try {
-    const path = fileURLToPath(new URL(source, import.meta.url));
+    const path = fileURLToPath(packageFile(`bench/${source}`));
     execFileSync("g++", ["-O2", "-fno-tree-vectorize", "-o", program, path], { stdio: "ignore" });
   } catch {
     remove();
     return undefined;
   }
-  const starter = fork(fileURLToPath(new URL("starter.mjs", import.meta.url)), { execArgv: [] });
+  const starter = fork(fileURLToPath(packageFile("bench/starter.mjs")), { execArgv: [] });
   starter.on("exit", (code) => {
     if (code !== 0) throw new Error(`${source} has failed`);
   });

@@ -6,8 +6,8 @@
  *   npm run bench -- decisions small       up to 10,000 nodes
  */
 import { BigCluster } from "./big-cluster.js";
-import { collectGarbage, figure } from "./built.js";
 import { compiled } from "./compiled.js";
+import { collectGarbage, figure } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 import { Turnover } from "./turnover.js";
 

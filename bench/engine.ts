@@ -7,19 +7,14 @@
  */
 import { performance } from "node:perf_hooks";
 import { fileURLToPath } from "node:url";
-import { built, cpuSeconds, figure } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
+import { EventHeap } from "../src/engine/event-heap.js";
+import { EventList } from "../src/engine/event-list.js";
+import { RandomStreams } from "../src/engine/random.js";
 import { compiled } from "./compiled.js";
+import { cpuSeconds, figure } from "./measure.js";
 import { RadixList } from "./radix-list.js";
 import { interleaved, measurements } from "./report.js";
-
-// The built files are measured, natively loaded: they are what runs (a loader that rewrites private fields slows them).
-const { EventList } = await fromBuild<typeof import("../src/engine/event-list.js")>("event-list.js");
-const { EventHeap } = await fromBuild<typeof import("../src/engine/event-heap.js")>("event-heap.js");
-const { RandomStreams } = await fromBuild<typeof import("../src/engine/random.js")>("random.js");
-
-function fromBuild<M>(file: string): Promise<M> {
-  return import(new URL(`../build/src/engine/${file}`, import.meta.url).href) as Promise<M>;
-}
 
 interface PlainEvent {
   readonly time: number;
@@ -126,12 +121,10 @@ for (const size of [100, 1_000, 10_000, 100_000, 1_000_000]) compare(size);
 
 /** What a run did with each of its event lists, etcd's first and then the cluster's: the time of an event put in, or -1 for one taken out. */
 async function operationsOf(scenario: string, most: number): Promise<Float64Array[]> {
-  const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
-    "src/scenario/compile/compile",
-  );
-  const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
-  const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
-  const { study } = loadScenario(fileURLToPath(new URL(scenario, import.meta.url)), fileSource());
+  const { loadScenario } = await import("../src/scenario/compile/compile.js");
+  const { fileSource } = await import("../src/kube/read/files.js");
+  const { simulate } = await import("../src/cluster/simulate.js");
+  const { study } = loadScenario(fileURLToPath(packageFile(`bench/${scenario}`)), fileSource());
   const [policy] = study?.policies ?? [];
   if (study === undefined || policy === undefined) throw new Error(`${scenario} compiles`);
   const byList = new Map<object, number[]>();

@@ -1,6 +1,6 @@
 /** Fills an empty cluster of three zones with Deployments of a hundred pods, spread by default, and says what it took. */
 import type { PodInfo } from "../src/policies/framework/types.js";
-import { cpuSeconds } from "./built.js";
+import { cpuSeconds } from "./measure.js";
 import {
   compileMatchLabels,
   compileNode,

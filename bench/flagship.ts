@@ -1,14 +1,12 @@
 /** One replication of the flagship scenario for each of its policies: events a second, and times as fast as real time. */
 import { fileURLToPath } from "node:url";
-import { built, cpuSeconds, figure } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
+import { simulate } from "../src/cluster/simulate.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { loadScenario } from "../src/scenario/compile/compile.js";
+import { cpuSeconds, figure } from "./measure.js";
 
-const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
-  "src/scenario/compile/compile",
-);
-const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
-
-const file = fileURLToPath(new URL("../scenarios/production-centre-lost/scenario.yaml", import.meta.url));
+const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const { study } = loadScenario(file, fileSource());
 if (study === undefined) throw new Error("the flagship scenario compiles");
 const { model, policies } = study;

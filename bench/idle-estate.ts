@@ -3,13 +3,13 @@
  * heartbeats, renewals and monitor passes computed beside a twin that plays each of them, in turns; then a month with about
  * 1.5 node failures a day, its start included, and what a day costs in each of the months after it.
  */
-import { built, cpuSeconds, figure, median } from "./built.js";
-import { deployment, modelOf, threeCentres } from "./models.js";
 
-const { Cluster } = await built<typeof import("../src/cluster/cluster.js")>("src/cluster/cluster");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
-const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("src/engine/random");
-const { shelfWith } = await built<typeof import("../src/policies/registry.js")>("src/policies/registry");
+import { Cluster } from "../src/cluster/cluster.js";
+import { simulate } from "../src/cluster/simulate.js";
+import { RandomStreams } from "../src/engine/random.js";
+import { shelfWith } from "../src/policies/registry.js";
+import { cpuSeconds, figure, median } from "./measure.js";
+import { deployment, modelOf, threeCentres } from "./models.js";
 
 const ROUNDS = 5;
 const HOUR_US = 3_600_000_000;

@@ -4,18 +4,15 @@
  * itself on the list again. Then a year of hourly leader crashes with quiet time left out, beside the same hours
  * played event by event.
  */
-import { built, cpuSeconds, figure, median } from "./built.js";
 
-const { BareGroup } = await built<typeof import("../tools/bare-raft/group.js")>("tools/bare-raft/group");
-const { RandomStreams } = await built<typeof import("../src/engine/random.js")>("src/engine/random");
-const { Simulation } = await built<typeof import("../src/engine/simulation.js")>("src/engine/simulation");
-
-const { MEASURED_COSTS } = await built<typeof import("../src/etcd/defaults.js")>("src/etcd/defaults");
-const { ETCD_MODEL_DEFAULTS } = await built<typeof import("../src/etcd/model.js")>("src/etcd/model");
-const { SequentialWriter } = await built<typeof import("../src/etcd/clients/workloads.js")>(
-  "src/etcd/clients/workloads",
-);
-const { EtcdWorld } = await built<typeof import("../src/etcd/world.js")>("src/etcd/world");
+import { RandomStreams } from "../src/engine/random.js";
+import { Simulation } from "../src/engine/simulation.js";
+import { SequentialWriter } from "../src/etcd/clients/workloads.js";
+import { MEASURED_COSTS } from "../src/etcd/defaults.js";
+import { ETCD_MODEL_DEFAULTS } from "../src/etcd/model.js";
+import { EtcdWorld } from "../src/etcd/world.js";
+import { BareGroup } from "../tools/bare-raft/group.js";
+import { cpuSeconds, figure, median } from "./measure.js";
 
 type Model = import("../tools/bare-raft/model.js").BareGroupModel;
 

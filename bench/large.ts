@@ -7,12 +7,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { figure } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
 import { REPLICAS, requestsOf } from "./filling.js";
+import { figure } from "./measure.js";
 import { deployment, threeCentres } from "./models.js";
 import { measurements } from "./report.js";
 
-const COMMAND = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));
+const COMMAND = fileURLToPath(packageFile("dist/cli/main.js"));
 /** Has the command say what it took, as the only thing that it prints. */
 const SAYS_USAGE =
   'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';

@@ -3,12 +3,11 @@
  * `--rounds N` is for `workers`, whose contenders are nearer to each other than a few rounds can tell.
  *
  * Each prints figures of this machine and ratios to a baseline measured in the same run, so that a ratio means
- * something where the machine does not. The built files are measured; the benches themselves are loaded by jiti.
+ * something where the machine does not. The benches run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import { parseArgs } from "node:util";
-import { createJiti } from "jiti";
 
 const ALL = [
   "engine",
@@ -42,13 +41,12 @@ if (values.rounds !== undefined && !(Number.isInteger(Number(values.rounds)) && 
   console.error(`--rounds: expected a whole number of at least 5, got "${values.rounds}"`);
   process.exit(2);
 }
-const jiti = createJiti(import.meta.url, { tryNative: true });
 for (const name of wanted.length > 0 ? wanted : ALL) {
   console.log(`\n# ${name}`);
-  await jiti.import(`./${name}.ts`);
+  await import(`../build/bench/${name}.js`);
 }
 if (values.json !== undefined) {
-  const { measurements } = await jiti.import("./report.ts");
+  const { measurements } = await import("../build/bench/report.js");
   const machine = { node: process.version, cpus: cpus().length, load: loadavg()[0] };
   writeFileSync(values.json, `${JSON.stringify({ machine, measurements }, null, 2)}\n`);
 }

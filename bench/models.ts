@@ -1,10 +1,6 @@
 /** Scenarios that benches write down themselves. */
-import { built } from "./built.js";
-
-const { compile } = await built<typeof import("../src/scenario/compile/compile.js")>(
-  "src/scenario/compile/compile",
-);
-const { parseScenario } = await built<typeof import("../src/scenario/scenario.js")>("src/scenario/scenario");
+import { compile } from "../src/scenario/compile/compile.js";
+import { parseScenario } from "../src/scenario/scenario.js";
 
 /** The model and first policy of a scenario with this `spec`, whose workload is in `apps.yaml`. */
 export function modelOf(spec: object, apps: readonly object[]) {

@@ -2,11 +2,11 @@
  * Whole runs in which a centre is lost, or drained, and what is left is too little or hard to use: the CPU time of four times the pods on
  * four times the nodes, in turns. A smaller one of each kind is played by the literal ways, too, and has to end in the same digest.
  */
-import { built, cpuSeconds, figure } from "./built.js";
+
+import { simulate } from "../src/cluster/simulate.js";
+import { cpuSeconds, figure } from "./measure.js";
 import { deployment, modelOf, threeCentres } from "./models.js";
 import { interleaved, measurements } from "./report.js";
-
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const SIZES = [150, 600] as const;
 const COMPARED_NODES = 30;

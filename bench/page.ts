@@ -5,7 +5,8 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
-import { figure } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
+import { figure } from "./measure.js";
 
 const NODES_IN_CENTRE = [1_700, 1_700, 1_600];
 const DEPLOYMENTS = 50;
@@ -69,7 +70,7 @@ else await measure(executablePath);
 async function measure(executablePath: string): Promise<void> {
   const browser = await chromium.launch({ executablePath });
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-  await page.goto(new URL("../dist/seatrial.html", import.meta.url).href);
+  await page.goto(packageFile("dist/seatrial.html").href);
   /** Frames a second, and the longest one in ms. */
   const frames = (): Promise<[number, number]> =>
     page.evaluate(`new Promise((resolve) => {

@@ -2,10 +2,10 @@
  * An idle Raft group of five: a leader's heartbeats and the followers' answers, handed over at once. Prints ticks a
  * second of CPU time, and how much faster than real time (ten ticks a second at each member) that is.
  */
-import { built, cpuSeconds, figure, median } from "./built.js";
 
-const { RaftNode } = await built<typeof import("../src/raft/node.js")>("src/raft/node");
-const { ETCD_RAFT_DEFAULTS } = await built<typeof import("../src/raft/types.js")>("src/raft/types");
+import { RaftNode } from "../src/raft/node.js";
+import { ETCD_RAFT_DEFAULTS } from "../src/raft/types.js";
+import { cpuSeconds, figure, median } from "./measure.js";
 
 const MEMBERS = 5;
 const ROUNDS = 100_000;

@@ -1,5 +1,5 @@
 /** What a bench measured, printed as it comes and kept for `--json`. */
-import { median } from "./built.js";
+import { median } from "./measure.js";
 
 export interface Measurement {
   readonly bench: string;

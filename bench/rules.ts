@@ -1,7 +1,7 @@
 /** What a decision costs where all pods have a rule about the others of their class, on a small cluster and on a large one in turns. */
 import type { Labels, TopologySpreadConstraint } from "../src/kube/api/objects.js";
 import { BigCluster, type PodRule } from "./big-cluster.js";
-import { collectGarbage, figure } from "./built.js";
+import { collectGarbage, figure } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 import { Turnover } from "./turnover.js";
 

@@ -10,10 +10,12 @@
  * context the figures of kube-scheduler v1.34.1's own framework on such a machine (one decision after the other, no
  * queue, no API server; good to about a third).
  */
+
+import { parseQuantity } from "../src/base/units/quantity.js";
 import type { Affinity, PodSpec, TopologySpreadConstraint } from "../src/kube/api/objects.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
-import { built, cpuSeconds, figure } from "./built.js";
 import { fill } from "./filling.js";
+import { cpuSeconds, figure } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 import {
   compileNode,
@@ -27,9 +29,6 @@ import {
   SchedulingFramework,
   shelfWith,
 } from "./scheduling.js";
-
-const { parseQuantity } =
-  await built<typeof import("../src/base/units/quantity.js")>("src/base/units/quantity");
 
 const SIZES = [100, 500, 1_000, 5_000];
 const KINDS = ["basic", "spread", "anti-affinity"] as const;

@@ -1,8 +1,8 @@
 /** Pods come and go on a {@link BigCluster}: what that takes, and whether a baseline would decide the same. */
 import type { Decision, PodInfo } from "../src/policies/framework/types.js";
 import { type BigCluster, NODE, outcomeOf, type Rules } from "./big-cluster.js";
-import { cpuSeconds } from "./built.js";
 import type { Compiled } from "./compiled.js";
+import { cpuSeconds } from "./measure.js";
 
 /**
  * The first one stays. V8 settles how large a class's objects are with the seventh: where all before it have been collected it leaves no

@@ -1,23 +1,20 @@
 /** What the whole way of a request costs: the flagship with all of it set up (whole-way/study.yaml) and as it stands, in turns. */
 import { fileURLToPath } from "node:url";
-import { built, cpuSeconds } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
+import { simulate } from "../src/cluster/simulate.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { Problems } from "../src/kube/read/problems.js";
+import { compile } from "../src/scenario/compile/compile.js";
+import { parseStudy, variantScenario } from "../src/scenario/study.js";
+import { cpuSeconds } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
-
-const { compile } = await built<typeof import("../src/scenario/compile/compile.js")>(
-  "src/scenario/compile/compile",
-);
-const { parseStudy, variantScenario } =
-  await built<typeof import("../src/scenario/study.js")>("src/scenario/study");
-const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
-const { Problems } = await built<typeof import("../src/kube/read/problems.js")>("src/kube/read/problems");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const ROUNDS = 9;
 /** Several runs a round, so that the garbage of one is not always cleared away in the other's time. */
 const REPLICATIONS = 4;
 const problems = new Problems();
 const from = fileSource();
-const study = parseStudy(fileURLToPath(new URL("whole-way/study.yaml", import.meta.url)), from, problems);
+const study = parseStudy(fileURLToPath(packageFile("bench/whole-way/study.yaml")), from, problems);
 const digests = new Set<string>();
 const counters: Record<string, number> = {};
 /** CPU time of a run in µs, by variant. */

@@ -6,14 +6,12 @@
  */
 import { Session } from "node:inspector/promises";
 import { fileURLToPath } from "node:url";
-import { built, cpuSeconds, figure } from "./built.js";
+import { packageFile } from "../src/base/package-files.js";
+import { simulate } from "../src/cluster/simulate.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { loadScenario } from "../src/scenario/compile/compile.js";
+import { cpuSeconds, figure } from "./measure.js";
 import { measurements } from "./report.js";
-
-const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
-  "src/scenario/compile/compile",
-);
-const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
-const { simulate } = await built<typeof import("../src/cluster/simulate.js")>("src/cluster/simulate");
 
 const RUNS = [
   "../scenarios/production-centre-lost/scenario.yaml",
@@ -24,7 +22,7 @@ const RUNS = [
 const SHARE_MIN = 0.02;
 
 for (const run of RUNS) {
-  const { study } = loadScenario(fileURLToPath(new URL(run, import.meta.url)), fileSource());
+  const { study } = loadScenario(fileURLToPath(packageFile(`bench/${run}`)), fileSource());
   const [policy] = study?.policies ?? [];
   if (study === undefined || policy === undefined) throw new Error(`${run} compiles`);
   const { model } = study;

@@ -8,12 +8,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
+import { planCells } from "../src/analysis/runner/plan.js";
+import { runCells } from "../src/analysis/runner/pool.js";
+import { meanInterval } from "../src/analysis/runner/statistics.js";
+import { packageFile } from "../src/base/package-files.js";
 import type { StudyModel } from "../src/cluster/model.js";
-import { built, figure, median } from "./built.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { loadScenario } from "../src/scenario/compile/compile.js";
+import { figure, median } from "./measure.js";
 import { measurements } from "./report.js";
 
-const COMMAND = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));
-const SCENARIO = fileURLToPath(new URL("../scenarios/production-centre-lost/scenario.yaml", import.meta.url));
+const COMMAND = fileURLToPath(packageFile("dist/cli/main.js"));
+const SCENARIO = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const REPLICATIONS = 10;
 const ROUNDS = Number(
   parseArgs({ options: { rounds: { type: "string" } }, strict: false }).values.rounds ?? 9,
@@ -34,16 +40,6 @@ interface Span {
   readonly endedMs: number;
 }
 
-const { loadScenario } = await built<typeof import("../src/scenario/compile/compile.js")>(
-  "src/scenario/compile/compile",
-);
-const { fileSource } = await built<typeof import("../src/kube/read/files.js")>("src/kube/read/files");
-const { planCells } =
-  await built<typeof import("../src/analysis/runner/plan.js")>("src/analysis/runner/plan");
-const { runCells } = await built<typeof import("../src/analysis/runner/pool.js")>("src/analysis/runner/pool");
-const { meanInterval } = await built<typeof import("../src/analysis/runner/statistics.js")>(
-  "src/analysis/runner/statistics",
-);
 const { study: flagship } = loadScenario(SCENARIO, fileSource());
 if (flagship === undefined) throw new Error("the flagship scenario compiles");
 const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
@@ -138,7 +134,7 @@ async function wallUs(
 }
 
 async function betweenCells(study: StudyModel): Promise<void> {
-  const task = new URL("timed-cell.mjs", import.meta.url).href;
+  const task = packageFile("bench/timed-cell.mjs").href;
   const outcomes = await runCells(study, planCells(study.policies.length, REPLICATIONS), {
     workers: 2,
     task,

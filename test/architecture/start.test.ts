@@ -1,4 +1,4 @@
-/** What a command has to load before its work begins (docs/SPEED.md, "Compiling"). */
+/** What a command has to load before its work begins (docs/internals/performance.md, "Compiling"). */
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";

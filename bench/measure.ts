@@ -11,11 +11,6 @@ export function collectGarbage(): void {
   runInNewContext("gc")();
 }
 
-/** A compiled module, by the path of its source file without the extension. */
-export function built<M>(path: string): Promise<M> {
-  return import(new URL(`../build/${path}.js`, import.meta.url).href) as Promise<M>;
-}
-
 /** CPU seconds of this process that `work` takes. */
 export function cpuSeconds(work: () => void): number {
   const before = process.cpuUsage();
