@@ -1,5 +1,5 @@
 /**
- * Seatrial as a library (docs/LIBRARY.md): the line from a scenario file to tables, one function an arrow
+ * Seatrial as a library (docs/reference/library.md): the line from a scenario file to tables, one function an arrow
  * (parseScenario, compile, simulate, summarise, writeResult), and what policy files import.
  */
 

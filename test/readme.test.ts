@@ -99,7 +99,7 @@ describe("links between the project's pages", () => {
   const pages = [
     "README.md",
     "CHANGELOG.md",
-    ...readdirSync(join(root, "docs")).map((name) => `docs/${name}`),
+    ...readdirSync(join(root, "docs"), { recursive: true }).map((name) => `docs/${name}`),
   ];
   it.each(pages.filter((name) => name.endsWith(".md")))("lead to files that are there: %s", (page) => {
     const text = readFileSync(join(root, page), "utf8");

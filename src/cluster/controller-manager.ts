@@ -145,7 +145,7 @@ export class ControllerManager implements LeaderCallbacks {
     const core = {
       sim: this.#processes.length === 0 ? sim : new CrewClock(sim, this.#processes.length * SUBJECTS),
       api: noting(api, clients),
-      // Not first: see docs/SPEED.md, "Compiling".
+      // Not first: see docs/internals/performance.md, "Compiling".
       ...shared,
     };
     const worker = { crew: this.#makeCrew(core), clients, inbox: new Inbox(), centre: -1 };

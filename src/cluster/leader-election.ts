@@ -321,7 +321,7 @@ export class LeaderElection {
     const { api } = this.#core;
     this.#stopLeading(candidate);
     this.#leftBehind = this.#lease.holder === candidate.index && api.keepsWrites(candidate.centre);
-    // The scheduler tries to release its lease first, and that request may hang too (measured, docs/MODEL.md §5).
+    // The scheduler tries to release its lease first, and that request may hang too (measured, docs/concepts/control-plane.md §5).
     if (this.#model.releaseOnCancel && this.#hangs(candidate) > 0) {
       candidate.exiting = true;
       candidate.hanging = false;

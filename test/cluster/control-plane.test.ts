@@ -1,4 +1,4 @@
-/** The control plane's rates and take-overs against what a real one was measured to do (docs/MODEL.md, sections 4, 5 and 11). */
+/** The control plane's rates and take-overs against what a real one was measured to do (docs/concepts/control-plane.md, sections 4, 5 and 11). */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";

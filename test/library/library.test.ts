@@ -24,8 +24,8 @@ describe("the library", () => {
     expect(new Set(digests).size).toBe(2);
   });
 
-  it("exports every function that docs/LIBRARY.md names", () => {
-    const table = read("docs/LIBRARY.md").split("## Functions")[1]?.split("## What")[0] ?? "";
+  it("exports every function that docs/reference/library.md names", () => {
+    const table = read("docs/reference/library.md").split("## Functions")[1]?.split("## What")[0] ?? "";
     const names = [...table.matchAll(/`(\w+)\(/g)].map(([, name]) => name ?? "");
     expect(names.length).toBeGreaterThanOrEqual(10);
     for (const name of names) expect(library, name).toHaveProperty(name);
@@ -36,14 +36,14 @@ describe("the library", () => {
   });
 });
 
-describe("docs/POLICIES.md", () => {
+describe("docs/how-to/write-a-policy.md", () => {
   it("shows the example policy as it is", () => {
-    expect(read("docs/POLICIES.md")).toContain(read("docs/examples/least-memory.ts").trimEnd());
+    expect(read("docs/how-to/write-a-policy.md")).toContain(read("docs/examples/least-memory.ts").trimEnd());
   });
 
-  it("and docs/LIBRARY.md show examples that fit the package's types, with all that they import", () => {
+  it("and docs/reference/library.md show examples that fit the package's types, with all that they import", () => {
     const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
-    const pages = ["docs/POLICIES.md", "docs/LIBRARY.md"].map(read).join("\n");
+    const pages = ["docs/how-to/write-a-policy.md", "docs/reference/library.md"].map(read).join("\n");
     const examples = [...pages.matchAll(/```ts\n(.*?)```/gs)].map(([, text]) => text ?? "");
     expect(examples.length).toBeGreaterThanOrEqual(3);
     // Inside the package, where "seatrial" is the package itself.

@@ -1,4 +1,4 @@
-/** The volume plugins, rule by rule, as kube-scheduler v1.34.1 has them (docs/VOLUMES.md); no recording covers them. */
+/** The volume plugins, rule by rule, as kube-scheduler v1.34.1 has them (docs/concepts/volumes.md); no recording covers them. */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { InTreeDisk, Labels, Volume, VolumeObject } from "../../src/kube/api/objects.js";

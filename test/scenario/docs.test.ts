@@ -6,11 +6,11 @@ import { OBJECTIVE_METRICS } from "../../src/scenario/objectives.js";
 import { scenarioReference } from "../../tools/docs/field-reference.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
-const FILE = "docs/SCENARIO.md";
+const FILE = "docs/reference/scenario.md";
 const text = readFileSync(FILE, "utf8");
 const GENERATED = "## Objectives\n";
 
-describe("docs/SCENARIO.md", () => {
+describe("docs/reference/scenario.md", () => {
   // The tables are made from the schema: `npx vitest run test/scenario/docs.test.ts -u` writes them anew.
   it("lists every objective's metric and every field with its default, as the schema has them", async () => {
     const start = text.indexOf("|---|---|---|---|\n", text.indexOf(GENERATED)) + "|---|---|---|---|\n".length;

@@ -1,4 +1,4 @@
-/** The reference parts of docs/SCENARIO.md, docs/STUDIES.md and docs/ETCD.md: a table for each mapping of a format, made from its schema. */
+/** The reference parts of docs/reference/scenario.md, docs/how-to/sweep-parameters.md and docs/how-to/study-etcd.md: a table for each mapping of a format, made from its schema. */
 import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../src/scenario/json-schema.js";
 
 /** The parts of a JSON Schema that matter here. */

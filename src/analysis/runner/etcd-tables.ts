@@ -1,4 +1,4 @@
-/** A study of etcd as files: manifest.json and CSV tables; docs/OUTPUT.md explains every column. */
+/** A study of etcd as files: manifest.json and CSV tables; docs/reference/output-files.md explains every column. */
 import { present } from "../../base/assert.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import {

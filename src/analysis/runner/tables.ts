@@ -1,4 +1,4 @@
-/** The result's tables as rows of plain cells; docs/OUTPUT.md explains every column. */
+/** The result's tables as rows of plain cells; docs/reference/output-files.md explains every column. */
 import type { LedgerSpan } from "../../base/metrics/ledgers.js";
 import type { PodRow, Replication, RunFigures } from "../../base/metrics/replication.js";
 import { STAGES } from "../../base/metrics/replication.js";

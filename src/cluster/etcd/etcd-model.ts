@@ -9,7 +9,7 @@ export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, s
   const { etcd } = model.controlPlane;
   return {
     skips,
-    // Not first: see docs/SPEED.md, "Compiling".
+    // Not first: see docs/internals/performance.md, "Compiling".
     ...ETCD_MODEL_DEFAULTS,
     hosts: etcd.members.map(({ name, centre }) => ({
       name,

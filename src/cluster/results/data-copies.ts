@@ -108,7 +108,7 @@ export class DataCopies {
 
   /**
    * What a survivor that is forced to go on alone has not heard of: writes are committed by the majority that is lost, and
-   * the word of that is one line behind (measured: docs/ETCD-VALIDATION.md, quorum loss).
+   * the word of that is one line behind (measured: docs/validation/etcd.md, quorum loss).
    */
   #etcdMissingUs(): Micros {
     const { etcd, network } = this.#core;

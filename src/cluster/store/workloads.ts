@@ -108,7 +108,7 @@ export class WorkloadStorage {
       name: `${name}-${revision}`,
       workload,
       deployment: deploymentId,
-      // Field by field: see docs/SPEED.md, "Compiling".
+      // Field by field: see docs/internals/performance.md, "Compiling".
       template: {
         labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
         annotations: template.annotations,

@@ -327,7 +327,7 @@ export class Member implements MemberFace {
     const { incarnation } = this;
     return {
       id: raftId(this.number),
-      // Not first: see docs/SPEED.md, "Compiling".
+      // Not first: see docs/internals/performance.md, "Compiling".
       ...ETCD_RAFT_DEFAULTS,
       voters: this.#founders.voters,
       learners: this.#founders.learners,

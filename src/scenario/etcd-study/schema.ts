@@ -1,6 +1,6 @@
 /**
  * The file of a study of etcd, as it is written: only shapes are held here, the rest is in etcd-study-checks.ts and in
- * the compilation. Descriptions, units and defaults go into the JSON Schema and into docs/ETCD.md.
+ * the compilation. Descriptions, units and defaults go into the JSON Schema and into docs/how-to/study-etcd.md.
  */
 import { z } from "zod";
 import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";

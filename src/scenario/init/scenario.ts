@@ -49,7 +49,7 @@ export function scenarioText(first: FirstScenario): string {
     ...objectLines(assumedObjects(first.objects)),
     ...trafficLines(first),
     "",
-    "  failures: # other kinds and scopes: docs/SCENARIO.md",
+    "  failures: # other kinds and scopes: docs/reference/scenario.md",
     `    - { name: zone-lost, kind: power, scope: { centre: ${first.zones[0]} }, at: ${formatDuration(first.warmUpUs + QUIET_US)}, for: 10m }`,
     ...promiseLines(first.promises),
   ].join("\n")}\n`;

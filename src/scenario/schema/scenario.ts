@@ -1,7 +1,7 @@
 /**
  * The scenario file, as it is written: only shapes are held here, everything that
  * needs a second place of the file to be judged is in checks.ts. Descriptions, units and defaults go into the JSON
- * Schema and into docs/SCENARIO.md.
+ * Schema and into docs/reference/scenario.md.
  */
 import { z } from "zod";
 import { METRICS_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";

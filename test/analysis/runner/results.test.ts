@@ -583,9 +583,9 @@ describe("objectives", () => {
   });
 });
 
-describe("docs/OUTPUT.md", () => {
+describe("docs/reference/output-files.md", () => {
   it("explains every file and every column", () => {
-    const text = readFileSync(new URL("../../../docs/OUTPUT.md", import.meta.url), "utf8");
+    const text = readFileSync(new URL("../../../docs/reference/output-files.md", import.meta.url), "utf8");
     const folder = mkdtempSync(join(tmpdir(), "seatrial-"));
     writeFileSync(join(folder, "x"), "");
     const files = writeResult(folder, resultWith([]), { version: "1", events: true });

@@ -1,4 +1,4 @@
-/** docs/EXPLAIN.md shows what the commands really print. */
+/** docs/how-to/explain-pending-pods.md shows what the commands really print. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
 import { ROOT } from "./harness.js";
 
-const page = readFileSync(join(ROOT, "docs/EXPLAIN.md"), "utf8");
+const page = readFileSync(join(ROOT, "docs/how-to/explain-pending-pods.md"), "utf8");
 const blocks = [...page.matchAll(/```console\n\$ seatrial ([^\n]*)\n([\s\S]*?)\n```/g)].map(
   ([, command = "", output = ""]) => ({ command, output }),
 );

@@ -1,4 +1,4 @@
-/** API servers that go and come back, and links that heal, against what real ones were measured to do (docs/MODEL.md, sections 2 and 4). */
+/** API servers that go and come back, and links that heal, against what real ones were measured to do (docs/concepts/control-plane.md, sections 2 and 4). */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf, threeCentresStudy } from "../scenarios.js";

@@ -1,4 +1,4 @@
-/** As measured of a real control plane (docs/MODEL.md §9): waves, the controllers' 20 requests a second, roll-outs of 30 replicas. */
+/** As measured of a real control plane (docs/concepts/control-plane.md §9): waves, the controllers' 20 requests a second, roll-outs of 30 replicas. */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";

@@ -1,4 +1,4 @@
-/** A centre lost with etcd members 2+2+1, against what a real one was measured to do (docs/MODEL.md, sections 3 to 7). */
+/** A centre lost with etcd members 2+2+1, against what a real one was measured to do (docs/concepts/control-plane.md, sections 3 to 7). */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";

@@ -1,13 +1,13 @@
-/** docs/ISOLATION.md has a rule of each dimension, and each is one. */
+/** docs/how-to/isolate-workloads.md has a rule of each dimension, and each is one. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { DIMENSIONS } from "../../../src/cluster/isolation/rules/words.js";
 import { isolationRule } from "../../../src/scenario/schema/isolation.js";
 
-const page = readFileSync(new URL("../../../docs/ISOLATION.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../../docs/how-to/isolate-workloads.md", import.meta.url), "utf8");
 
-describe("docs/ISOLATION.md", () => {
+describe("docs/how-to/isolate-workloads.md", () => {
   it("gives each dimension a rule that the schema takes", () => {
     const rows = [...page.matchAll(/^\| (\w+) \| `(\{ name: .*?\})` \|/gm)];
     expect(rows.map(([, dimension]) => dimension)).toEqual(DIMENSIONS);

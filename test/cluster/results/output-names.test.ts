@@ -1,4 +1,4 @@
-/** docs/OUTPUT.md lists every metric and every kind of event that a run can write, and no other. */
+/** docs/reference/output-files.md lists every metric and every kind of event that a run can write, and no other. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -10,12 +10,12 @@ import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
-const page = readFileSync(`${root}docs/OUTPUT.md`, "utf8");
+const page = readFileSync(`${root}docs/reference/output-files.md`, "utf8");
 
 /** First cells of the table that begins with this heading; names stand between backquotes. */
 function names(heading: string): string[] {
   const from = page.indexOf(heading);
-  expect(from, `docs/OUTPUT.md has the table ${heading}`).toBeGreaterThan(0);
+  expect(from, `docs/reference/output-files.md has the table ${heading}`).toBeGreaterThan(0);
   const table = page.slice(from).split("\n\n", 1)[0] ?? "";
   const rows = table.trimEnd().split("\n").slice(2);
   return rows.map((row) => /^\| `([^`]+)` \|/.exec(row)?.[1] ?? row);
@@ -30,7 +30,7 @@ function richRun() {
   return simulate(study.model, policy, 0, { events: true });
 }
 
-describe("docs/OUTPUT.md", () => {
+describe("docs/reference/output-files.md", () => {
   const { metrics, events } = richRun();
 
   it("lists the metrics, each with its unit", () => {

@@ -109,7 +109,7 @@ describe("users and capacity after the loss of a node", () => {
   it("part ways: users wait for the grace period, a Deployment's pod for its toleration, a StatefulSet's for its node", () => {
     const replication = run(studyOf(oneNodeLost("")));
     const { "deployment/default/site": site, "statefulset/default/queue": queue } = rowsOf(replication);
-    // 50 s of grace since the last renewal, at most 10 s before the fault; 300 s of toleration (MODEL.md, sections 5 and 6).
+    // 50 s of grace since the last renewal, at most 10 s before the fault; 300 s of toleration (docs/concepts/control-plane.md, sections 5 and 6).
     expect(seconds(site?.users).noticed).toBeGreaterThanOrEqual(40);
     expect(seconds(site?.users).noticed).toBeLessThanOrEqual(56);
     expect(seconds(site?.capacity?.spans).decided).toBe(300);

@@ -1,4 +1,4 @@
-/** What Kubernetes promises of its pods' network, as rules that facts can break (docs/REQUESTS.md). */
+/** What Kubernetes promises of its pods' network, as rules that facts can break (docs/concepts/traffic.md). */
 
 export const PRINCIPLES = {
   ownAddress: "every pod has an address of its own",

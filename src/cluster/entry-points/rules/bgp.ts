@@ -1,4 +1,4 @@
-/** An address announced by BGP from several doors: when BIRD's sessions end and come back. Figures: docs/DOORS.md. Times in ms; draws in [0, 1). */
+/** An address announced by BGP from several doors: when BIRD's sessions end and come back. Figures: docs/validation/entry-points.md. Times in ms; draws in [0, 1). */
 import { type Absence, type Draw, refuses } from "./absence.js";
 
 /** BIRD sets its timers anew each time, to 75 to 100 % of their value (RFC 4271, section 10). */

@@ -1,6 +1,6 @@
 /**
  * Kernel DNAT rules as kube-proxy writes them (nftables and iptables alike): a new connection gets an endpoint at random, whatever became of
- * it; open connections keep theirs. No health, no retries: the rules are all that it believes. Figures: docs/DOORS.md.
+ * it; open connections keep theirs. No health, no retries: the rules are all that it believes. Figures: docs/validation/entry-points.md.
  */
 
 /** Ports that Linux gives to outgoing connections (`net.ipv4.ip_local_port_range`, 32768 to 60999). */

@@ -1,6 +1,6 @@
 /**
  * Names as a front door: how long a resolver goes on giving an old answer, and how long glibc's lookup takes when resolvers
- * are dead. Figures: docs/DOORS.md. Times in ms.
+ * are dead. Figures: docs/validation/entry-points.md. Times in ms.
  */
 
 /** Resolvers count in whole seconds: unbound gives an answer in the one in which its TTL ends, dnsmasq only until that begins. */

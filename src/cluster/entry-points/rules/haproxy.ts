@@ -1,6 +1,6 @@
 /**
  * HAProxy 2.6 before servers: what its health checks make it believe, and what it does with a connection or request until
- * then. Figures: docs/DOORS.md. Times in ms.
+ * then. Figures: docs/validation/entry-points.md. Times in ms.
  */
 import { type Answer, answerOf, type Condition, conditionAt, type Spell } from "./backend.js";
 

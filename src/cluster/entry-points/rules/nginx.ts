@@ -1,6 +1,6 @@
 /**
  * nginx 1.22 before servers: no checks of its own, only the count of failed attempts, and the next server if the request allows it. Figures:
- * docs/DOORS.md. Rules: ngx_http_upstream_round_robin.c and the manual of ngx_http_proxy_module. Its clock counts whole seconds.
+ * docs/validation/entry-points.md. Rules: ngx_http_upstream_round_robin.c and the manual of ngx_http_proxy_module. Its clock counts whole seconds.
  */
 import { answerOf, conditionAt, type Spell } from "./backend.js";
 

@@ -1,4 +1,4 @@
-/** A virtual address that keepalived moves by VRRP, and the neighbours that must hear of it. Figures: docs/DOORS.md. Times in ms. */
+/** A virtual address that keepalived moves by VRRP, and the neighbours that must hear of it. Figures: docs/validation/entry-points.md. Times in ms. */
 
 export interface VrrpSettings {
   readonly advertMs: number;

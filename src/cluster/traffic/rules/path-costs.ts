@@ -1,4 +1,4 @@
-/** What a request's way costs besides the lines between centres, µs. Sources and assumptions: docs/REQUESTS.md. */
+/** What a request's way costs besides the lines between centres, µs. Sources and assumptions: docs/concepts/traffic.md. */
 import type { PathMode } from "../../container-network/rules/cni/types.js";
 
 /** kube-proxy's rules for a new connection: iptables walks a list that grows with the Services, the others look up. */

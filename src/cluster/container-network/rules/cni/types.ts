@@ -1,4 +1,4 @@
-/** A container network as plain data, so that a user can bring one in a file. Figures and sources: docs/REQUESTS.md. */
+/** A container network as plain data, so that a user can bring one in a file. Figures and sources: docs/concepts/traffic.md. */
 
 /** How a network finds out that a line carries no more, and uses it again. */
 export type Convergence =
