@@ -1,5 +1,5 @@
 /** What `explain` says, against the words of the real kube-scheduler in its recorded decisions. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
 import { Explainer, type Explanation } from "../../../src/analysis/snapshot/explain.js";
@@ -16,18 +16,13 @@ import {
 } from "../../../tools/validation/decisions/recording.js";
 import { objectsOf } from "./support.js";
 
-const FOLDER = new URL("../../../../shared/golden/kube-scheduler-1.34/", import.meta.url);
-const names = existsSync(FOLDER)
-  ? readdirSync(FOLDER).filter((name) => /^[0-2][0-9]-.*\.json\.gz$/.test(name))
-  : [];
-if (names.length === 0) {
-  console.warn("skipped: ../shared/golden/kube-scheduler-1.34 is not there, texts are not compared");
-}
+const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url);
+const names = readdirSync(FOLDER).filter((name) => /^[0-2][0-9]-.*\.json\.gz$/.test(name));
 
 /** Failed attempts looked at in each file: enough for every family's words. */
 const ATTEMPTS_MAX = 15;
 
-describe.skipIf(names.length === 0)("as kube-scheduler v1.34.1 put it", () => {
+describe("as kube-scheduler v1.34.1 put it", () => {
   let compared = 0;
 
   it.each(names.sort())("every failed attempt of %s", (name) => {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
@@ -206,11 +206,9 @@ function add(target: unknown, path: readonly string[], value: unknown): void {
   else inside[step] = value;
 }
 
-const GOLDEN = fileURLToPath(new URL("../../../../shared/golden/kube-scheduler-1.34/", import.meta.url));
-const there = existsSync(GOLDEN);
-if (!there) console.warn(`skipped: no recorded decisions at ${GOLDEN}`);
+const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
 
-describe.skipIf(!there)("recorded pods whose constraints come from rules", () => {
+describe("recorded pods whose constraints come from rules", () => {
   /** The constraint as a rule; undefined where it says what no rule does. */
   function ruleOf(constraint: TopologySpreadConstraint, of: string): IsolationRule | undefined {
     const { topologyKey, maxSkew: skew, minDomains, nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
@@ -224,7 +222,7 @@ describe.skipIf(!there)("recorded pods whose constraints come from rules", () =>
   }
 
   it.each(["13-spread-hard", "14-spread-soft"])("are placed as kube-scheduler placed them in %s", (name) => {
-    const data = JSON.parse(gunzipSync(readFileSync(join(GOLDEN, `${name}.json.gz`))).toString("utf8"));
+    const data = JSON.parse(gunzipSync(readFileSync(join(RECORDINGS, `${name}.json.gz`))).toString("utf8"));
     let ruled = 0;
     for (const item of data.pods.items as { metadata: Plain; spec: Plain }[]) {
       const document = {

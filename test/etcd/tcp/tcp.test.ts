@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Socket } from "../../../src/etcd/tcp/types.js";
 import { Rig, retransmissions } from "./rig.js";
@@ -270,9 +270,8 @@ describe("a return from a black hole", () => {
     expect(mean / (210 * 31)).toBeLessThan(1.02);
   });
 
-  const golden = "../shared/golden/etcd-3.5/leader-isolated-a.json";
-  if (!existsSync(golden)) console.log(`no ${golden}: the measured returns are not compared`);
-  it.skipIf(!existsSync(golden))("is where the real one's last return was measured", () => {
+  const golden = "tools/recordings/etcd-3.5/leader-isolated-a.json";
+  it("is where the real one's last return was measured", () => {
     const { trials } = JSON.parse(readFileSync(golden, "utf8")) as {
       trials: { winner: string; last_rejoin_after_cut_ms: number }[];
     };

@@ -1,5 +1,5 @@
 /** The autoscalers' passes held against recorded ones of the real controllers of Kubernetes 1.36. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -7,16 +7,12 @@ import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/repla
 import { formatDifference } from "../../../tools/validation/decisions/differences.js";
 import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
 
-const GOLDEN = fileURLToPath(new URL("../../../../shared/golden/", import.meta.url));
-const filesOf = (folder: string) => {
-  const path = join(GOLDEN, folder);
-  if (existsSync(path)) return readdirSync(path).filter((name) => name.endsWith(".json.gz"));
-  console.warn(`skipped: ../shared/golden/${folder} is not there`);
-  return [];
-};
+const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/", import.meta.url));
+const filesOf = (folder: string) =>
+  readdirSync(join(RECORDINGS, folder)).filter((name) => name.endsWith(".json.gz"));
 const HORIZONTAL = filesOf("hpa-1.36");
 const CLUSTER = filesOf("cluster-autoscaler-1.36");
-const read = (folder: string, name: string) => readObject(readFileSync(join(GOLDEN, folder, name)));
+const read = (folder: string, name: string) => readObject(readFileSync(join(RECORDINGS, folder, name)));
 const replay = (data: Json) => {
   const found = autoscalingReplayOf(data);
   if (found === undefined) throw new Error("no recording of an autoscaler");
@@ -30,7 +26,7 @@ const QUICK = HORIZONTAL.filter((name) => {
   return name.startsWith("h-") || (!seen.has(family) && seen.add(family) !== undefined);
 });
 
-describe.skipIf(HORIZONTAL.length === 0)("as the HorizontalPodAutoscaler's controller decided", () => {
+describe("as the HorizontalPodAutoscaler's controller decided", () => {
   it.each(QUICK)("every pass of %s", (name) => {
     const differences = replay(read("hpa-1.36", name));
     expect(differences.all.map(formatDifference)).toEqual([]);
@@ -49,7 +45,7 @@ describe.skipIf(HORIZONTAL.length === 0)("as the HorizontalPodAutoscaler's contr
   });
 });
 
-describe.skipIf(CLUSTER.length === 0)("as the Cluster Autoscaler decided", () => {
+describe("as the Cluster Autoscaler decided", () => {
   it.each(CLUSTER.filter((name) => !name.startsWith("large")))("%s", (name) => {
     const differences = replay(read("cluster-autoscaler-1.36", name));
     expect(differences.all.map(formatDifference)).toEqual([]);

@@ -1,5 +1,5 @@
 /** Decisions held against the recorded ones of kube-scheduler v1.34.1, and the command that does it. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,25 +14,20 @@ import {
 } from "../../../tools/validation/decisions/recording.js";
 import { replayOwn, replayStepwise } from "../../../tools/validation/decisions/replay.js";
 
-const GOLDEN = fileURLToPath(new URL("../../../../shared/golden/kube-scheduler-1.34/", import.meta.url));
-const present = existsSync(GOLDEN) ? readdirSync(GOLDEN).filter((name) => name.endsWith(".json.gz")) : [];
-if (present.length === 0) {
-  console.warn(
-    "skipped: ../shared/golden/kube-scheduler-1.34 is not there, decisions are not compared with the real ones",
-  );
-}
+const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
+const present = readdirSync(RECORDINGS).filter((name) => name.endsWith(".json.gz"));
 
 /** One recording of each small family; their twins (`…b`) and the large ones are left to `npm run conformance`. */
 const QUICK = present.filter((name) => /^[0-8][0-9]-/.test(name)).sort();
-const read = (name: string) => readRecording(readFileSync(join(GOLDEN, name)));
+const read = (name: string) => readRecording(readFileSync(join(RECORDINGS, name)));
 const plainJson = (name: string) =>
-  JSON.parse(gunzipSync(readFileSync(join(GOLDEN, name))).toString("utf8")) as {
+  JSON.parse(gunzipSync(readFileSync(join(RECORDINGS, name))).toString("utf8")) as {
     steps: (RecordedStep & Record<string, unknown>)[];
     [key: string]: unknown;
   };
 const bytesOf = (data: unknown) => new TextEncoder().encode(JSON.stringify(data));
 
-describe.skipIf(present.length === 0)("as kube-scheduler v1.34.1 decided", () => {
+describe("as kube-scheduler v1.34.1 decided", () => {
   it.each(QUICK)("every step of %s, from the recorded state and with our own choices", (name) => {
     const recording = read(name);
     const stepwise = replayStepwise(recording);

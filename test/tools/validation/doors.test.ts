@@ -1,5 +1,5 @@
 /** Recorded failures of front doors: read, rebuilt from their fields, judged. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { checkDoor } from "../../../tools/validation/entry-points/check.js";
@@ -9,9 +9,7 @@ import { readDoorCase } from "../../../tools/validation/entry-points/recording.j
 import { Stalls } from "../../../tools/validation/entry-points/stalls.js";
 import { UnusableFile } from "../../../tools/validation/etcd/fields.js";
 
-const FOLDER = "../shared/golden/front-doors";
-const there = existsSync(FOLDER);
-if (!there) console.warn(`skipped: no recordings of front doors at ${FOLDER}`);
+const FOLDER = "tools/recordings/front-doors";
 
 const TRIALS = 100;
 
@@ -90,18 +88,16 @@ describe("validation of front doors", () => {
     expect([...readNginxConfig(nginx).nextUpstream]).toEqual(["error", "http_500"]);
   });
 
-  it
-    .skipIf(!there)
-    .each([
-      "dns-unbound-record-changed-ttl-30",
-      "l2-keepalived-stop",
-      "l3-bird-heal",
-      "l3-linux-flows-added-threshold",
-      "l4-haproxy-tcp-hang-tcp-check",
-      "l4-nftables-dnat-kill-1",
-      "l7-haproxy-http-500-http-check",
-      "l7-nginx-500",
-    ])("agrees with the recording %s", (name) => {
+  it.each([
+    "dns-unbound-record-changed-ttl-30",
+    "l2-keepalived-stop",
+    "l3-bird-heal",
+    "l3-linux-flows-added-threshold",
+    "l4-haproxy-tcp-hang-tcp-check",
+    "l4-nftables-dnat-kill-1",
+    "l7-haproxy-http-500-http-check",
+    "l7-nginx-500",
+  ])("agrees with the recording %s", (name) => {
     const checks = checkDoor(readDoorCase(readFileSync(join(FOLDER, `${name}.json`), "utf8")), TRIALS);
     expect(checks.filter(({ pass }) => !pass)).toEqual([]);
   });

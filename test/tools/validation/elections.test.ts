@@ -1,5 +1,5 @@
 /** The published election experiments of Raft, in a reduced sample; `npm run validate:raft-paper` plays all of it. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { checkRow, checkSplit, isPlausible } from "../../../tools/validation/elections/checks.js";
@@ -16,9 +16,7 @@ import {
 } from "../../../tools/validation/elections/published.js";
 import { splitVoteProbability } from "../../../tools/validation/elections/split-vote.js";
 
-const GOLDEN = "../shared/golden/etcd-3.5/raft-paper-figure16.json";
-const there = existsSync(GOLDEN);
-if (!there) console.warn(`skipped: no published figures at ${GOLDEN}`);
+const PUBLISHED = "tools/recordings/etcd-3.5/raft-paper-figure16.json";
 
 /** Sampling error of a few hundred trials, on top of the tolerance of the full run. */
 const LOOSE = { mean: 0.12, tail: 0.25 };
@@ -141,19 +139,17 @@ describe("split votes", () => {
   });
 });
 
-describe.skipIf(!there)("the published figures in the code", () => {
+describe("the published figures in the code", () => {
   interface Line {
     readonly mean: number;
     readonly p95: number;
     readonly p99_9: number | null;
   }
-  const golden = there
-    ? (JSON.parse(readFileSync(GOLDEN, "utf8")) as {
-        top_graph_randomness: Record<string, Line>;
-        bottom_graph_scale: Record<string, Line>;
-        wan_simulation_availsim: { digitised: Record<string, Line> };
-      })
-    : undefined;
+  const golden = JSON.parse(readFileSync(PUBLISHED, "utf8")) as {
+    top_graph_randomness: Record<string, Line>;
+    bottom_graph_scale: Record<string, Line>;
+    wan_simulation_availsim: { digitised: Record<string, Line> };
+  };
 
   it("are those of figure 16, every row", () => {
     const lines = { ...golden?.top_graph_randomness, ...golden?.bottom_graph_scale };

@@ -11,7 +11,7 @@ import {
 import { replayRunning } from "../../../tools/validation/running-scheduler/replay.js";
 import { withoutTaintNames } from "../../../tools/validation/running-scheduler/wording.js";
 
-const FOLDER = new URL("./recordings/", import.meta.url);
+const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34-running/", import.meta.url);
 const FILES = readdirSync(FOLDER).sort();
 const read = (file: string) => readObject(readFileSync(new URL(file, FOLDER)));
 
