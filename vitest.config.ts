@@ -14,6 +14,9 @@ const BUILT = [
 /** Tests that put a planted bug in the place of a module, and so need the modules for themselves. */
 const PLANTED = ["test/raft/planted*.test.ts"];
 
+/** Tests that take tens of seconds. `npm test` leaves them to `npm run test:slow`. */
+const SLOW = ["test/**/*.slow.test.ts"];
+
 export default defineConfig({
   test: {
     testTimeout: 60_000,
@@ -27,15 +30,16 @@ export default defineConfig({
         test: {
           name: "source",
           include: ["test/**/*.test.ts"],
-          exclude: [...BUILT, ...PLANTED],
+          exclude: [...SLOW, ...BUILT, ...PLANTED],
           isolate: false,
         },
       },
       { extends: true, test: { name: "planted", include: PLANTED } },
       {
         extends: true,
-        test: { name: "built", include: BUILT, globalSetup: "test/build.ts", isolate: false },
+        test: { name: "built", include: BUILT, exclude: SLOW, globalSetup: "test/build.ts", isolate: false },
       },
+      { extends: true, test: { name: "slow", include: SLOW, globalSetup: "test/build.ts" } },
     ],
   },
 });
