@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { planCells } from "../src/analysis/runner/plan.js";
 import { runCells } from "../src/analysis/runner/pool.js";
-import { meanInterval } from "../src/analysis/runner/statistics.js";
+import { meanInterval } from "../src/analysis/statistics/statistics.js";
 import { packageFile } from "../src/base/package-files.js";
 import type { StudyModel } from "../src/cluster/model.js";
 import { fileSource } from "../src/kube/read/files.js";

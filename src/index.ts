@@ -3,15 +3,13 @@
  * (parseScenario, compile, simulate, summarise, writeResult), and what policy files import.
  */
 
+export type { WriteOptions } from "./analysis/results/csv.js";
+export { writeResult } from "./analysis/results/csv.js";
+export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
 export type { CapacityResult, CapacitySearch, Evaluation, Judgement } from "./analysis/runner/capacity.js";
 export { findCapacity } from "./analysis/runner/capacity.js";
-export type { WriteOptions } from "./analysis/runner/csv.js";
-export { writeResult } from "./analysis/runner/csv.js";
-export type { Divergence } from "./analysis/runner/divergence.js";
-export { firstDivergence } from "./analysis/runner/divergence.js";
 export type { EtcdExperimentOptions, EtcdExperimentResult } from "./analysis/runner/etcd-experiment.js";
 export { runEtcdExperiment } from "./analysis/runner/etcd-experiment.js";
-export { writeEtcdResult } from "./analysis/runner/etcd-tables.js";
 export type {
   ExperimentOptions,
   ExperimentResult,
@@ -25,9 +23,8 @@ export type { Verdict } from "./analysis/runner/objectives.js";
 export { evaluateObjectives } from "./analysis/runner/objectives.js";
 export type { Cell } from "./analysis/runner/plan.js";
 export type { CellOutcome } from "./analysis/runner/pool.js";
-export type { Difference, Figures, Observation } from "./analysis/runner/statistics.js";
-export type { ComparisonRow, Summary, SummaryRow } from "./analysis/runner/summary.js";
-export { summarise } from "./analysis/runner/summary.js";
+export type { Divergence } from "./analysis/search/divergence.js";
+export { firstDivergence } from "./analysis/search/divergence.js";
 export type { BindingConstraint } from "./analysis/snapshot/binding.js";
 export { bindingConstraints } from "./analysis/snapshot/binding.js";
 export type { Change } from "./analysis/snapshot/changes.js";
@@ -49,6 +46,9 @@ export type { ZoneUtilisation } from "./analysis/snapshot/utilisation.js";
 export { utilisationOf } from "./analysis/snapshot/utilisation.js";
 export type { Aftermath, Doings } from "./analysis/snapshot/what-if.js";
 export { whatIf } from "./analysis/snapshot/what-if.js";
+export type { Difference, Figures, Observation } from "./analysis/statistics/statistics.js";
+export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
+export { summarise } from "./analysis/statistics/summary.js";
 export type {
   EventRow,
   FailureRow,

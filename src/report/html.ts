@@ -200,3 +200,5 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
     .map((row) => `<tr>${cells(row, "td")}</tr>\n`)
     .join("")}</tbody></table></div>\n`;
 }
+
+export const REPORT_FILE = "report.html";

@@ -1,6 +1,6 @@
 /** Whether a study's runs decide about an objective, and how many more would. */
 import type { Verdict } from "../runner/objectives.js";
-import type { SummaryRow } from "../runner/summary.js";
+import type { SummaryRow } from "../statistics/summary.js";
 
 export interface Undecided {
   readonly metric: string;

@@ -1,8 +1,8 @@
 /** A study of etcd from its plan to its figures: every cell, so many replications of each. */
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
 import { type JobOutcome, type PoolOptions, runJobs, workerFile } from "./pool.js";
-import { type ComparisonRow, type SummaryRow, summarise } from "./summary.js";
 
 /** One run: a cell's place and a replication, both from 0. */
 export interface EtcdJob {

@@ -2,9 +2,9 @@
 
 import type { Replication, RunFigures } from "../../base/metrics/replication.js";
 import type { StudyModel } from "../../cluster/model.js";
+import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
 import { type Cell, planCells } from "./plan.js";
 import { type CellOutcome, type PoolOptions, runCells } from "./pool.js";
-import { type ComparisonRow, type SummaryRow, summarise } from "./summary.js";
 
 /** How far a study is; told after every cell. */
 export interface Progress {

@@ -2,10 +2,10 @@
 
 import type { Replication } from "../../base/metrics/replication.js";
 import type { StudyModel } from "../../cluster/model.js";
+import { type SummaryRow, summarise } from "../statistics/summary.js";
 import type { CommitLatency } from "./commit-latency.js";
 import { type PoolOptions, runJobs, workerFile } from "./pool.js";
 import type { LayoutAnswer, LayoutJob } from "./run-layout-cell.js";
-import { type SummaryRow, summarise } from "./summary.js";
 
 export interface LayoutCell {
   readonly failure: string;

@@ -4,7 +4,7 @@
  */
 import { assert } from "../../base/assert.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { SummaryRow } from "./summary.js";
+import type { SummaryRow } from "../statistics/summary.js";
 
 /** One objective, held against one row of the summary. */
 export interface Verdict {

@@ -8,16 +8,16 @@ import { assert } from "../../base/assert.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { builtFile } from "../../base/package-files.js";
 import type { StudyModel } from "../../cluster/model.js";
+import { endIdle, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
+import { type JobKinds, JobQueue } from "./job-queue.js";
+import { type Cell, runOrder } from "./plan.js";
 import {
   type CellAnswer,
   type CellOrder,
   errorText,
   type TaskModule,
   type WorkerStart,
-} from "./cell-messages.js";
-import { endIdle, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
-import { type JobKinds, JobQueue } from "./job-queue.js";
-import { type Cell, runOrder } from "./plan.js";
+} from "./worker-messages.js";
 
 /** What became of a cell. `skipped`: the study was stopped before it was finished. */
 export type CellOutcome<Run = Replication> =

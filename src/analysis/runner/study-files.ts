@@ -17,8 +17,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { METRIC_COLUMNS, metricCells, type TableCell } from "./columns.js";
-import { csvRows } from "./csv.js";
+import { METRIC_COLUMNS, metricCells, type TableCell } from "../results/columns.js";
+import { csvRows } from "../results/csv.js";
 import type { StudyCell } from "./study-plan.js";
 
 /** Inside the folder of results, until all cells have ended. */

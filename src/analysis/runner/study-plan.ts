@@ -2,7 +2,7 @@
 
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { type StudyDesign, variantPlaces } from "../../scenario/study.js";
-import { meanInterval, type Observation } from "./statistics.js";
+import { meanInterval, type Observation } from "../statistics/statistics.js";
 
 export interface MetricName {
   readonly metric: string;

@@ -5,10 +5,11 @@
 import { present } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
 import type { StudyModel } from "../../cluster/model.js";
-import { mser5 } from "./mser.js";
+import { primaryOf } from "../results/study-tables.js";
+import { mser5 } from "../statistics/mser.js";
+import type { Observation } from "../statistics/statistics.js";
 import { type JobOutcome, type PoolOptions, runJobs, workerFile } from "./pool.js";
 import type { StudyFigures, StudyJob } from "./run-study-cell.js";
-import type { Observation } from "./statistics.js";
 import { figuresOf, metricOf, type StudyJournal } from "./study-files.js";
 import {
   isOwn,
@@ -18,7 +19,6 @@ import {
   type StudyCell,
   type StudyPlan,
 } from "./study-plan.js";
-import { primaryOf } from "./study-results.js";
 
 export interface StudyRunOptions extends Pick<PoolOptions, "workers" | "signal" | "workerHeapMiB"> {
   readonly shard: Shard;

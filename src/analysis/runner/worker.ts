@@ -7,7 +7,7 @@ import {
   errorText,
   type TaskModule,
   type WorkerStart,
-} from "./cell-messages.js";
+} from "./worker-messages.js";
 
 const pool = present(parentPort, "worker.js runs in a worker thread only");
 // What the jobs are is between who gave them and the task: the worker only carries them.

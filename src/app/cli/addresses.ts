@@ -1,5 +1,7 @@
 /** `seatrial addresses`: a scenario's address plan, how much fits, and what runs out first. */
 import type { Command } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
 import { listLines, tableLines } from "../../base/text-table.js";
 import { wholeValue } from "../../base/units/quantity.js";
 import {
@@ -10,9 +12,8 @@ import {
 import { capacityOf } from "../../cluster/container-network/rules/addresses/plan.js";
 import { Problems } from "../../kube/read/problems.js";
 import { compileAddresses } from "../../scenario/addresses.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import type { Run } from "./program.js";
-import { compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `
@@ -42,7 +43,7 @@ export function addAddressesCommand(program: Command, run: Run): void {
 }
 
 async function showAddresses(file: string, options: Options, terminal: Terminal): Promise<number> {
-  const opened = await openScenario(file, { workers: 0 }, "first");
+  const opened = await openScenario(file, {}, "first");
   const { study, warnings } = await compileStudy(opened);
   const written = opened.parsed.scenario.spec.network?.addresses;
   if (written === undefined) {

@@ -1,15 +1,16 @@
 /** `seatrial believe`: one node over time, as kubelet, node controller, scheduler, proxies and users see it. */
 import type { Command } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
 import { present } from "../../base/assert.js";
 import { nodeSights } from "../../cluster/node-sights.js";
 import { closestOf } from "../../kube/read/problems.js";
 import { loadPolicy } from "../../policies/load.js";
 import { shelfWith } from "../../policies/registry.js";
 import { beliefLines } from "../../report/terminal/beliefs.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
-import { compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `
@@ -50,7 +51,6 @@ async function believe(file: string, name: string, options: Options, terminal: T
   const opened = await openScenario(
     file,
     {
-      workers: 0,
       ...(asked === undefined ? {} : { policy: [asked] }),
       ...(seed === undefined ? {} : { seed }),
     },

@@ -1,10 +1,11 @@
 /** What `seatrial compare` does with its files: policies side by side, layouts side by side, or a first difference. */
+
+import { userFiles } from "../../analysis/input/files.js";
+import { layoutFiles } from "../../analysis/input/shipped.js";
 import type { ExpectCells } from "../../analysis/runner/pool.js";
 import { runLayouts } from "./compare-layouts.js";
-import { userFiles } from "./files.js";
 import type { RunOptions } from "./options.js";
 import { runStudy } from "./run-study.js";
-import { layoutFiles } from "./shipped.js";
 import type { Terminal } from "./terminal.js";
 
 export interface CompareOptions extends RunOptions {

@@ -1,20 +1,21 @@
 /** `seatrial compare FILE FILE…`: scenarios that differ in their layout, each failure of each played alone. */
 
-import type { Table } from "../../analysis/runner/columns.js";
-import { writeTables } from "../../analysis/runner/csv.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
+import type { Table } from "../../analysis/results/columns.js";
+import { writeTables } from "../../analysis/results/csv.js";
+import { makeFolder, writeKept } from "../../analysis/results/results-folder.js";
 import { compareLayouts, type LayoutsResult } from "../../analysis/runner/layouts.js";
 import { tableBlocks } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
 import { latencyText, layoutsTable, waterfallsOf } from "../../report/layouts.js";
 import { layoutsPage } from "../../report/layouts-page.js";
 import type { LayoutsView } from "../../report/layouts-view.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
 import { poolOf, type RunOptions } from "./options.js";
-import { makeFolder, writeKept } from "./results-folder.js";
-import { compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 /** Runs all cells, writes and shows the table, and returns the exit code. */
 export async function runLayouts(
@@ -34,7 +35,7 @@ export async function runLayouts(
   if (without >= 0)
     throw new BadInput([`${files[without]}: expected failures: each of them is a column of the table`]);
   const folder = options.out ?? "results/layouts";
-  makeFolder(folder, terminal);
+  makeFolder(folder, terminal.err);
   return interruptible(async ({ signal, exitCode }) => {
     const result = await compareLayouts(
       compiled.map(({ study }) => study),

@@ -1,26 +1,27 @@
 /** `seatrial etcd`: a study of etcd by itself, every cell of its sweep side by side. */
 import type { Command } from "commander";
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
+import { refuseOtherKind } from "../../analysis/input/file-kind.js";
+import { recorded, userFiles } from "../../analysis/input/files.js";
+import { resultsFolder } from "../../analysis/input/open-scenario.js";
+import { etcdInputs } from "../../analysis/input/provenance.js";
+import { scenarioFile } from "../../analysis/input/shipped.js";
+import { writeEtcdResult } from "../../analysis/results/etcd-tables.js";
+import { folderFor, makeFolder, writeKept } from "../../analysis/results/results-folder.js";
 import { type EtcdExperimentResult, runEtcdExperiment } from "../../analysis/runner/etcd-experiment.js";
-import { writeEtcdResult } from "../../analysis/runner/etcd-tables.js";
+import { quoted } from "../../base/shell-word.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import { closestOf, formatProblem } from "../../kube/read/problems.js";
 import { etcdReportLines } from "../../report/terminal/etcd-report.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
-import { BadInput, EXIT, stopOnErrors } from "./exit.js";
-import { refuseOtherKind } from "./file-kind.js";
-import { recorded, userFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
 import { addWorkerOptions, poolOf, positiveDuration, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
 import { progressLine } from "./progress.js";
-import { folderFor, makeFolder, writeKept } from "./results-folder.js";
-import { quoted } from "./shell-word.js";
-import { scenarioFile } from "./shipped.js";
-import { resultsFolder } from "./study.js";
-import { etcdInputs } from "./study-inputs.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 const EXAMPLES = `
 Examples:
@@ -67,7 +68,7 @@ export function addEtcdCommand(program: Command, run: Run): void {
 async function runEtcdStudy(file: string, options: Options, terminal: Terminal): Promise<number> {
   const { study, warnings, inputs } = openStudy(file, options);
   const home = resultsFolder(options, study.name);
-  makeFolder(home, terminal);
+  makeFolder(home, terminal.err);
   if (options.quiet !== true) for (const line of warnings) terminal.err(line);
   return interruptible(async ({ signal, exitCode }) => {
     const result = await runEtcdExperiment(study, {

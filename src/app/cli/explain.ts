@@ -1,5 +1,6 @@
 /** `seatrial explain`: why a pod is pending, or goes where it goes, from files alone. */
 import type { Command } from "commander";
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
 import { describeChanges } from "../../analysis/snapshot/change-text.js";
 import { PlacementCluster } from "../../analysis/snapshot/cluster.js";
 import {
@@ -15,7 +16,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import { addDoingsOptions, afterDoings, areAsked, type DoingsOptions } from "./doings.js";
-import { BadInput, EXIT, stopOnErrors } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { positiveDuration } from "./options.js";
 import type { Run } from "./program.js";
 import { readPlacementFiles } from "./snapshot-files.js";

@@ -1,9 +1,11 @@
 /** `seatrial compare --first-difference`: the first pod that two policies place differently, and why. */
-import { firstDivergence } from "../../analysis/runner/divergence.js";
+
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
+import { firstDivergence } from "../../analysis/search/divergence.js";
 import { divergenceLines } from "../../report/terminal/divergence.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import type { RunOptions } from "./options.js";
-import { compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 /** Looks in one replication of the first two policies, and returns the exit code. */

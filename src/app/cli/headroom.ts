@@ -1,5 +1,6 @@
 /** `--fit`: how many more pods of a kind find a node, and where. */
 
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
 import type { PlacementCluster } from "../../analysis/snapshot/cluster.js";
 import { type Headroom, headroomFor, nextPodOf } from "../../analysis/snapshot/headroom.js";
 import { readObjects } from "../../analysis/snapshot/read.js";
@@ -8,7 +9,7 @@ import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
 import { fileSource } from "../../kube/read/files.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
 import { headroomText } from "../../report/terminal/headroom.js";
-import { BadInput, EXIT, stopOnErrors } from "./exit.js";
+import { EXIT } from "./exit.js";
 import type { Terminal } from "./terminal.js";
 
 /**

@@ -14,6 +14,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { type Command, InvalidArgumentError } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { refuseToOverwrite, userFiles, writeFiles } from "../../analysis/input/files.js";
 import { counted } from "../../base/text-table.js";
 import { milliValue, parseQuantity, wholeValue } from "../../base/units/quantity.js";
 import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
@@ -30,8 +32,7 @@ import {
 import { TRACE_FORMATS } from "../../kube/traces/formats.js";
 import { LineCutter } from "../../kube/traces/lines.js";
 import { TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
-import { BadInput, EXIT } from "./exit.js";
-import { refuseToOverwrite, userFiles, writeFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { nameOf } from "./names.js";
 import { positiveDuration, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";

@@ -3,6 +3,14 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { Command } from "commander";
+import { stopOnErrors } from "../../analysis/input/bad-input.js";
+import {
+  refuseToOverwrite,
+  type TextFile,
+  userFiles,
+  withTexts,
+  writeFiles,
+} from "../../analysis/input/files.js";
 import { counted } from "../../base/text-table.js";
 import { decodeText } from "../../base/units/text.js";
 import { formatDuration, MILLISECOND, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
@@ -13,8 +21,7 @@ import { NO_FILES } from "../../kube/read/texts.js";
 import { readOpenbNodes, readOpenbPods } from "../../kube/traces/openb.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { snapshotManifests } from "../../scenario/init/snapshot.js";
-import { EXIT, stopOnErrors } from "./exit.js";
-import { refuseToOverwrite, type TextFile, userFiles, withTexts, writeFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { addTraceCommands } from "./import-trace.js";
 import { nameOf } from "./names.js";
 import { positiveDuration, wholeNumber } from "./options.js";

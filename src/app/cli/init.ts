@@ -2,13 +2,14 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { refuseToOverwrite, userFiles, withTexts, writeFiles } from "../../analysis/input/files.js";
 import { counted } from "../../base/text-table.js";
 import type { Estate } from "../../scenario/init/nodes.js";
 import { scenarioText, servedServices } from "../../scenario/init/scenario.js";
 import { type Mistakes, sourceOf } from "../../scenario/init/source.js";
 import { tried } from "../../scenario/init/trial.js";
-import { BadInput, EXIT } from "./exit.js";
-import { refuseToOverwrite, userFiles, withTexts, writeFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { nameOf } from "./names.js";
 import { addWorkerOptions, poolOf } from "./options.js";
 import type { Run } from "./program.js";

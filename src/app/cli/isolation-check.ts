@@ -1,5 +1,7 @@
 /** `seatrial isolation check`: the audit of a snapshot, without a simulation. */
 
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
+import { userFiles } from "../../analysis/input/files.js";
 import { counted, listLines, tableLines } from "../../base/text-table.js";
 import type { IsolationRule } from "../../cluster/isolation/rules/rules.js";
 import {
@@ -15,8 +17,7 @@ import { compileRules } from "../../scenario/compile/isolation.js";
 import { compileTopology } from "../../scenario/compile/topology.js";
 import { parseScenario } from "../../scenario/scenario.js";
 import type { Topology } from "../../topology/topology.js";
-import { BadInput, EXIT, stopOnErrors } from "./exit.js";
-import { userFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { readPlacementFiles } from "./snapshot-files.js";
 import type { Terminal } from "./terminal.js";
 

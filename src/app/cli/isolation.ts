@@ -1,5 +1,8 @@
 /** `seatrial isolation`: the rules of a scenario as Kubernetes files. */
 import type { Command } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { refuseToOverwrite, writeFiles } from "../../analysis/input/files.js";
+import { compileStudy, type OpenedScenario, openScenario } from "../../analysis/input/open-scenario.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
@@ -7,12 +10,10 @@ import { readManifests } from "../../kube/read/manifests.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { pathBeside } from "../../scenario/paths.js";
-import { BadInput, EXIT } from "./exit.js";
-import { refuseToOverwrite, writeFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { type CheckOptions, checkSnapshot } from "./isolation-check.js";
 import { IsolationExport } from "./isolation-export.js";
 import type { Run } from "./program.js";
-import { compileStudy, type OpenedScenario, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `
@@ -74,7 +75,7 @@ interface ExportOptions {
 }
 
 async function exportIsolation(file: string, options: ExportOptions, terminal: Terminal): Promise<number> {
-  const opened = await openScenario(file, { workers: 0 }, "first");
+  const opened = await openScenario(file, {}, "first");
   const { study, warnings } = await compileStudy(opened);
   const { isolation, objects } = study.model;
   if (isolation === undefined || isolation.rules.length === 0) {

@@ -2,14 +2,15 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, posix, relative, resolve } from "node:path";
 import { type Command, Option } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { type OpenedStudy, openStudyFile } from "../../analysis/input/open-study.js";
+import { quoted } from "../../base/shell-word.js";
 import { parseQuantity, wholeValue } from "../../base/units/quantity.js";
+import { VERSION } from "../../base/version.js";
 import { writeYaml } from "../../kube/read/yaml.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
-import { quoted } from "./shell-word.js";
-import { type OpenedStudy, openStudyFile } from "./study-file.js";
-import { VERSION } from "./version.js";
 
 const EXAMPLES = `
 Examples:
@@ -50,7 +51,7 @@ export function addJobCommand(program: Command, run: Run): void {
         if (parseQuantity(options.memory) === undefined) {
           throw new BadInput([`--memory: expected a quantity such as 4Gi, got "${options.memory}"`]);
         }
-        const opened = await openStudyFile(file, { workers: 0 });
+        const opened = await openStudyFile(file, {});
         terminal.out(
           options.on === "slurm" ? slurmScript(file, opened, options) : kubernetesJob(opened, options),
         );

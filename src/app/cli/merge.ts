@@ -2,13 +2,13 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { resultsFolder } from "../../analysis/input/open-scenario.js";
+import { makeFolder } from "../../analysis/results/results-folder.js";
+import { namesOf, type StudyHead } from "../../analysis/results/study-tables.js";
 import { storedCells } from "../../analysis/runner/study-files.js";
-import { namesOf, type StudyHead } from "../../analysis/runner/study-results.js";
-import { BadInput } from "./exit.js";
 import type { Run } from "./program.js";
-import { makeFolder } from "./results-folder.js";
 import { finish, finishedHead } from "./run-variants.js";
-import { resultsFolder } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `

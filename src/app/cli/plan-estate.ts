@@ -6,20 +6,26 @@ import { withoutRules } from "../../analysis/capacity/rules.js";
 import type { SearchPool, SearchResult } from "../../analysis/capacity/search.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
 import { machineOf, withCounts } from "../../analysis/capacity/variant.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { writeFiles } from "../../analysis/input/files.js";
+import {
+  type CompiledStudy,
+  compileStudy,
+  type OpenedScenario,
+  resultsFolder,
+} from "../../analysis/input/open-scenario.js";
+import { makeFolder } from "../../analysis/results/results-folder.js";
 import { headroomFor, nextPodOf } from "../../analysis/snapshot/headroom.js";
+import { VERSION } from "../../base/version.js";
 import { loadPolicy } from "../../policies/load.js";
 import { shelfWith } from "../../policies/registry.js";
 import { type EstatePlan, estatePlanText, jointLine, type Proof } from "../../report/terminal/plan.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { BadInput, EXIT } from "./exit.js";
-import { writeFiles } from "./files.js";
+import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
 import type { StudyOptions } from "./options.js";
 import { Prover, settle, variantOf } from "./plan-proof.js";
-import { makeFolder } from "./results-folder.js";
-import { type CompiledStudy, compileStudy, type OpenedScenario, resultsFolder } from "./study.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 export interface EstateOptions extends StudyOptions {
   readonly pool?: string;
@@ -79,7 +85,7 @@ export async function jointAnswer(opened: OpenedScenario, base: CompiledStudy): 
 const JOINT_TRIES = 60;
 
 export async function planEstate(
-  opened: OpenedScenario,
+  opened: OpenedScenario<StudyOptions>,
   options: EstateOptions,
   terminal: Terminal,
 ): Promise<number> {

@@ -6,19 +6,19 @@ import type { Answers, PlanTask } from "../../analysis/capacity/plan.js";
 import { strandedPods } from "../../analysis/capacity/stranded.js";
 import type { Loss } from "../../analysis/capacity/survivals.js";
 import { withCounts, withLoss, withPaths } from "../../analysis/capacity/variant.js";
+import { writeFiles } from "../../analysis/input/files.js";
+import { type CompiledStudy, compileStudy, type OpenedScenario } from "../../analysis/input/open-scenario.js";
 import { globMatcher } from "../../analysis/runner/objectives.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import type { Replication } from "../../base/metrics/replication.js";
+import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { Proof } from "../../report/terminal/plan.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { writeFiles } from "./files.js";
-import { poolOf } from "./options.js";
+import { poolOf, type StudyOptions } from "./options.js";
 import { runUntilDecided } from "./plan-runs.js";
 import { reportFailures } from "./run-study.js";
-import { quoted } from "./shell-word.js";
-import { type CompiledStudy, compileStudy, type OpenedScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 /** Simulations after which a plan is left as it is. */
@@ -119,7 +119,7 @@ function worthPlaying(losses: readonly Loss[]): Loss[] {
 
 /** Simulates variants of the scenario and keeps those that fail as scenarios of their own. */
 export class Prover {
-  readonly #opened: OpenedScenario;
+  readonly #opened: OpenedScenario<StudyOptions>;
   readonly #base: CompiledStudy;
   readonly #folder: string;
   readonly #signal: AbortSignal;
@@ -133,7 +133,7 @@ export class Prover {
   }
 
   constructor(
-    opened: OpenedScenario,
+    opened: OpenedScenario<StudyOptions>,
     base: CompiledStudy,
     folder: string,
     signal: AbortSignal,

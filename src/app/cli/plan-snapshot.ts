@@ -1,6 +1,8 @@
 /** A running cluster's snapshot as a scenario whose nodes can be counted: alike nodes of a zone become a pool. */
 
 import { join } from "node:path";
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
+import { writeFiles } from "../../analysis/input/files.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { formatQuantity } from "../../base/units/quantity.js";
@@ -11,8 +13,6 @@ import { Problems } from "../../kube/read/problems.js";
 import { readSnapshotFiles } from "../../kube/read/snapshot.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import { snapshotManifests } from "../../scenario/init/snapshot.js";
-import { BadInput, stopOnErrors } from "./exit.js";
-import { writeFiles } from "./files.js";
 import { nameOf } from "./names.js";
 import type { Terminal } from "./terminal.js";
 

@@ -5,32 +5,9 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Undecided } from "../../analysis/capacity/certainty.js";
 import { bindingOfRuns } from "../../analysis/capacity/pending.js";
 import { SURVIVALS } from "../../analysis/capacity/survivals.js";
-import {
-  type CapacityResult,
-  type Evaluation,
-  findCapacity,
-  type Judgement,
-} from "../../analysis/runner/capacity.js";
-import { writeResult } from "../../analysis/runner/csv.js";
-import { keepingWorkers } from "../../analysis/runner/idle-workers.js";
-import type { BindingConstraint } from "../../analysis/snapshot/binding.js";
-import { counted } from "../../base/text-table.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { PlanRange } from "../../scenario/compile/compile.js";
-import { BadInput, EXIT, stopOnErrors } from "./exit.js";
-import { kindOfFile } from "./file-kind.js";
-import { userFiles, writeFiles } from "./files.js";
-import { type Interruptible, interruptible } from "./interrupt.js";
-import { nameOf } from "./names.js";
-import { addStudyOptions, poolOf, wholeNumber } from "./options.js";
-import { type EstateOptions, isAboutEstate, jointAnswer, planEstate } from "./plan-estate.js";
-import { runUntilDecided } from "./plan-runs.js";
-import { snapshotPlan } from "./plan-snapshot.js";
-import type { Run } from "./program.js";
-import { progressLine } from "./progress.js";
-import { makeFolder, writeKept } from "./results-folder.js";
-import { reportFailures } from "./run-study.js";
-import { isScenario } from "./scenario-snapshot.js";
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
+import { kindOfFile } from "../../analysis/input/file-kind.js";
+import { userFiles, writeFiles } from "../../analysis/input/files.js";
 import {
   checkPool,
   compileStudy,
@@ -38,10 +15,34 @@ import {
   openScenario,
   repeatCommand,
   resultsFolder,
-} from "./study.js";
-import { studyInputs } from "./study-inputs.js";
+} from "../../analysis/input/open-scenario.js";
+import { studyInputs } from "../../analysis/input/provenance.js";
+import { writeResult } from "../../analysis/results/csv.js";
+import { makeFolder, writeKept } from "../../analysis/results/results-folder.js";
+import {
+  type CapacityResult,
+  type Evaluation,
+  findCapacity,
+  type Judgement,
+} from "../../analysis/runner/capacity.js";
+import { keepingWorkers } from "../../analysis/runner/idle-workers.js";
+import type { BindingConstraint } from "../../analysis/snapshot/binding.js";
+import { counted } from "../../base/text-table.js";
+import { VERSION } from "../../base/version.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { PlanRange } from "../../scenario/compile/compile.js";
+import { EXIT } from "./exit.js";
+import { type Interruptible, interruptible } from "./interrupt.js";
+import { nameOf } from "./names.js";
+import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "./options.js";
+import { type EstateOptions, isAboutEstate, jointAnswer, planEstate } from "./plan-estate.js";
+import { runUntilDecided } from "./plan-runs.js";
+import { snapshotPlan } from "./plan-snapshot.js";
+import type { Run } from "./program.js";
+import { progressLine } from "./progress.js";
+import { reportFailures } from "./run-study.js";
+import { isScenario } from "./scenario-snapshot.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 const EXAMPLES = `
 Every count is judged by the scenario's objectives over all its replications. Bisection needs "more is never worse";
@@ -191,7 +192,11 @@ function scenarioOf(file: string, options: PlanOptions, terminal: Terminal): str
   return snapshotPlan(file, from, join(folder, "snapshot"), terminal);
 }
 
-function rangeOf(options: PlanOptions, written: PlanRange | undefined, opened: OpenedScenario): PlanRange {
+function rangeOf(
+  options: PlanOptions,
+  written: PlanRange | undefined,
+  opened: OpenedScenario<StudyOptions>,
+): PlanRange {
   const pool = options.pool ?? written?.pool;
   const min = options.min ?? written?.min ?? 1;
   const max = options.max ?? written?.max;
@@ -207,7 +212,7 @@ function rangeOf(options: PlanOptions, written: PlanRange | undefined, opened: O
 }
 
 interface Search {
-  readonly opened: OpenedScenario;
+  readonly opened: OpenedScenario<StudyOptions>;
   readonly range: PlanRange;
   readonly folder: string;
   readonly interrupt: Interruptible;
@@ -254,7 +259,7 @@ async function evaluate(
 }
 
 interface Found {
-  readonly opened: OpenedScenario;
+  readonly opened: OpenedScenario<StudyOptions>;
   readonly range: PlanRange;
   readonly folder: string;
   readonly quiet: boolean;
@@ -287,7 +292,7 @@ function finish(
 
 function conclusion(
   { count, enough, tooFew, nonMonotone, evaluations }: CapacityResult<RunJudgement>,
-  opened: OpenedScenario,
+  opened: OpenedScenario<StudyOptions>,
   { pool, min, max }: PlanRange,
 ): string[] {
   if (count === null) {
@@ -330,7 +335,7 @@ function undecidedLines({ count, undecided = [] }: Counted): string[] {
 
 /** All replications of one count: the proof, to be run again. */
 function replayCommand(
-  opened: OpenedScenario,
+  opened: OpenedScenario<StudyOptions>,
   nodes: { pool: string; count: number },
   more: number | undefined,
 ): string {

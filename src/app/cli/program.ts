@@ -1,9 +1,10 @@
 /** The command line as a whole: its commands, and how each of their ends becomes an exit code. */
 import { Command, CommanderError } from "commander";
-import { BadInput, EXIT } from "./exit.js";
-import { quoted } from "./shell-word.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { quoted } from "../../base/shell-word.js";
+import { VERSION } from "../../base/version.js";
+import { EXIT } from "./exit.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 /** Does a command's work with its exit code as the result. */
 export type Work = (terminal: Terminal) => Promise<number>;

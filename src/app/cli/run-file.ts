@@ -1,11 +1,12 @@
 /** What `seatrial run` does with its file: a scenario under one policy, or a study of many variants. */
+
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { kindOfFile } from "../../analysis/input/file-kind.js";
+import { userFiles } from "../../analysis/input/files.js";
+import { scenarioFile } from "../../analysis/input/shipped.js";
 import type { ExpectCells } from "../../analysis/runner/pool.js";
-import { BadInput } from "./exit.js";
-import { kindOfFile } from "./file-kind.js";
-import { userFiles } from "./files.js";
 import { runStudy } from "./run-study.js";
 import { runStudyFile, type VariantsOptions } from "./run-variants.js";
-import { scenarioFile } from "./shipped.js";
 import type { Terminal } from "./terminal.js";
 
 /** Returns the exit code. */

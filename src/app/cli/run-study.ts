@@ -1,22 +1,6 @@
 /** What `run` and `compare` have in common: simulate, write, show, and say how it went by the exit code. */
-import { writeResult } from "../../analysis/runner/csv.js";
-import { type FailedCell, type ResultFigures, resultOf } from "../../analysis/runner/experiment.js";
-import { evaluateObjectives, type Verdict } from "../../analysis/runner/objectives.js";
-import { type Cell, planCells } from "../../analysis/runner/plan.js";
-import { type ExpectCells, runCellsInto } from "../../analysis/runner/pool.js";
-import { runRenderer } from "../../analysis/runner/rendered-runs.js";
-import { constantWarnings } from "../../analysis/runner/summary.js";
-import { studyResultOf } from "../../analysis/runner/told.js";
-import { SECOND } from "../../base/units/time.js";
-import type { StudyResult } from "../../report/result.js";
-import { reportLines } from "../../report/terminal/report.js";
-import { STUDY_DEFAULTS } from "../../scenario/defaults.js";
-import { BadInput, EXIT } from "./exit.js";
-import { interruptible } from "./interrupt.js";
-import { poolOf, type RunOptions } from "./options.js";
-import { progressLine } from "./progress.js";
-import { reportPage } from "./report-page.js";
-import { completeReplications, folderFor, makeFolder, writeKept } from "./results-folder.js";
+
+import { BadInput } from "../../analysis/input/bad-input.js";
 import {
   type CompiledStudy,
   compileStudy,
@@ -24,11 +8,34 @@ import {
   openScenario,
   repeatCommand,
   resultsFolder,
-} from "./study.js";
-import { openVariant } from "./study-file.js";
-import { studyInputs } from "./study-inputs.js";
+} from "../../analysis/input/open-scenario.js";
+import { openVariant } from "../../analysis/input/open-study.js";
+import { studyInputs } from "../../analysis/input/provenance.js";
+import { writeResult } from "../../analysis/results/csv.js";
+import { runRenderer } from "../../analysis/results/rendered-runs.js";
+import { studyResultOf } from "../../analysis/results/report-input.js";
+import { reportPage } from "../../analysis/results/report-page.js";
+import {
+  completeReplications,
+  folderFor,
+  makeFolder,
+  writeKept,
+} from "../../analysis/results/results-folder.js";
+import { type FailedCell, type ResultFigures, resultOf } from "../../analysis/runner/experiment.js";
+import { evaluateObjectives, type Verdict } from "../../analysis/runner/objectives.js";
+import { type Cell, planCells } from "../../analysis/runner/plan.js";
+import { type ExpectCells, runCellsInto } from "../../analysis/runner/pool.js";
+import { constantWarnings } from "../../analysis/statistics/summary.js";
+import { SECOND } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
+import type { StudyResult } from "../../report/result.js";
+import { reportLines } from "../../report/terminal/report.js";
+import { STUDY_DEFAULTS } from "../../scenario/defaults.js";
+import { EXIT } from "./exit.js";
+import { interruptible } from "./interrupt.js";
+import { poolOf, type RunOptions } from "./options.js";
+import { progressLine } from "./progress.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 /** Runs the scenario and returns the exit code. */
 export async function runStudy(
@@ -54,7 +61,7 @@ async function runOpened(opened: OpenedScenario, options: RunOptions, terminal: 
   const study = narrowed(compiled, options);
   const inputs = studyInputs(opened, study, options);
   const home = resultsFolder(options, study.model.name);
-  makeFolder(home, terminal);
+  makeFolder(home, terminal.err);
   if (options.quiet !== true) for (const line of compiled.warnings) terminal.err(line);
   return interruptible(async ({ signal, exitCode }) => {
     const cells = cellsOf(study, options);

@@ -2,6 +2,12 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { resultsFolder } from "../../analysis/input/open-scenario.js";
+import { type OpenedStudy, openStudyFile, unknownName } from "../../analysis/input/open-study.js";
+import { variantInputs } from "../../analysis/input/provenance.js";
+import { makeFolder, writeKept } from "../../analysis/results/results-folder.js";
+import { namesOf, type StudyHead, writeStudyResults } from "../../analysis/results/study-tables.js";
 import { keepingWorkers } from "../../analysis/runner/idle-workers.js";
 import type { ExpectCells } from "../../analysis/runner/pool.js";
 import {
@@ -12,23 +18,18 @@ import {
   unfinishedHead,
 } from "../../analysis/runner/study-files.js";
 import type { Shard } from "../../analysis/runner/study-plan.js";
-import { namesOf, type StudyHead, writeStudyResults } from "../../analysis/runner/study-results.js";
 import { NoSuchColumnError, NoSuchMetricError, runVariants } from "../../analysis/runner/study-run.js";
 import { present } from "../../base/assert.js";
+import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
 import { formatDuration } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
 import { studyLines } from "../../report/terminal/study.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
 import { poolOf, type RunOptions } from "./options.js";
 import { progressLine } from "./progress.js";
-import { makeFolder, writeKept } from "./results-folder.js";
-import { quoted } from "./shell-word.js";
-import { resultsFolder } from "./study.js";
-import { type OpenedStudy, openStudyFile, unknownName } from "./study-file.js";
-import { variantInputs } from "./study-inputs.js";
 import type { Terminal } from "./terminal.js";
-import { VERSION } from "./version.js";
 
 /** What `run` understands besides where the file is a study. */
 export interface VariantsOptions extends RunOptions {

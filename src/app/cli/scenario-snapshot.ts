@@ -1,6 +1,7 @@
 /** A scenario as a snapshot: its nodes, and what its manifests ask for, waiting for a node or placed on one. */
 
 import { PlanEstate } from "../../analysis/capacity/estate.js";
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
 import { movedPod } from "../../analysis/snapshot/changes.js";
 import type { RawObject } from "../../analysis/snapshot/read.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
@@ -12,7 +13,6 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { pathBeside } from "../../scenario/paths.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { BadInput, stopOnErrors } from "./exit.js";
 import type { PlacementInput } from "./snapshot-files.js";
 import type { Terminal } from "./terminal.js";
 

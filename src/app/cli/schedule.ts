@@ -1,6 +1,7 @@
 /** `seatrial schedule`: where the pods of a snapshot would go, without simulating any time. */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { csvChunks } from "../../analysis/runner/csv.js";
+import { stopOnErrors } from "../../analysis/input/bad-input.js";
+import { csvChunks } from "../../analysis/results/csv.js";
 import { bindingConstraints } from "../../analysis/snapshot/binding.js";
 import { PlacementCluster } from "../../analysis/snapshot/cluster.js";
 import { Explainer } from "../../analysis/snapshot/explain.js";
@@ -17,7 +18,7 @@ import { placeOf } from "../../kube/read/snapshot.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import { type PlacementReport, type PlacementRow, placementText } from "../../report/terminal/placement.js";
 import { addDoingsOptions, afterDoings, areAsked, type DoingsOptions } from "./doings.js";
-import { EXIT, stopOnErrors } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { tellHeadroom } from "./headroom.js";
 import { collect } from "./options.js";
 import type { Run } from "./program.js";

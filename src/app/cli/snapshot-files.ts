@@ -1,5 +1,7 @@
 /** The snapshot and configuration files of the commands that place pods without simulating. */
 
+import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
+import { userFiles } from "../../analysis/input/files.js";
 import { VOLUME_KINDS } from "../../analysis/snapshot/cluster.js";
 import { type ReadObjects, readObjects } from "../../analysis/snapshot/read.js";
 import type { Micros } from "../../base/units/time.js";
@@ -12,8 +14,6 @@ import type { ProfileSpec } from "../../policies/framework/types.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
-import { BadInput, stopOnErrors } from "./exit.js";
-import { userFiles } from "./files.js";
 import { isScenario, scenarioSnapshot } from "./scenario-snapshot.js";
 import type { Terminal } from "./terminal.js";
 

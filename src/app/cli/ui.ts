@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import { refuseToOverwrite, writeFiles } from "../../analysis/input/files.js";
 import { builtFile } from "../../base/package-files.js";
 import { EXIT } from "./exit.js";
-import { refuseToOverwrite, writeFiles } from "./files.js";
 import type { Run } from "./program.js";
 import type { Terminal } from "./terminal.js";
 

@@ -1,6 +1,10 @@
 /** `seatrial validate`: every mistake in scenarios, manifests, scheduler configurations and policy files. */
 import { extname } from "node:path";
 import type { Command } from "commander";
+import { kindOfFile } from "../../analysis/input/file-kind.js";
+import { userFiles } from "../../analysis/input/files.js";
+import { checkStudy } from "../../analysis/input/open-study.js";
+import { checkPolicyFiles } from "../../analysis/input/policy-choice.js";
 import { counted } from "../../base/text-table.js";
 import { givenUpBy } from "../../cluster/traffic/rules/given-up.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -13,11 +17,7 @@ import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
 import { EXIT } from "./exit.js";
-import { kindOfFile } from "./file-kind.js";
-import { userFiles } from "./files.js";
-import { checkPolicyFiles } from "./policy-choice.js";
 import type { Run } from "./program.js";
-import { checkStudy } from "./study-file.js";
 import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `
@@ -123,7 +123,7 @@ async function checkScenarioFile(file: string, options: Options, from: FileSourc
 }
 
 async function checkStudyFile(file: string, options: Options, from: FileSource): Promise<Checked> {
-  const { study, policies, problems } = await checkStudy(file, { workers: 0, ...options }, from);
+  const { study, policies, problems } = await checkStudy(file, options, from);
   if (study === undefined) return { file, what: "study", problems };
   const counts = [counted(study.variants.length, "variant"), counted(policies.length, "policy", "policies")];
   return { file, what: `study ${study.written.metadata.name}: ${counts.join(", ")}`, problems };

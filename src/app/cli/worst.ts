@@ -3,20 +3,21 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Command } from "commander";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { compileOpened, compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
 import { keepingWorkers } from "../../analysis/runner/idle-workers.js";
 import { evaluateObjectives, isUntried } from "../../analysis/runner/objectives.js";
 import { runJobs, workerFile } from "../../analysis/runner/pool.js";
 import type { StudyFigures, StudyJob } from "../../analysis/runner/run-study-cell.js";
-import { summarise } from "../../analysis/runner/summary.js";
-import { findWorst, type Places, type ScheduledFailure } from "../../analysis/runner/worst.js";
+import { findWorst, type Places, type ScheduledFailure } from "../../analysis/search/failure-schedules.js";
+import { summarise } from "../../analysis/statistics/summary.js";
 import { present } from "../../base/assert.js";
 import type { StudyModel } from "../../cluster/model.js";
 import { Problems } from "../../kube/read/problems.js";
 import { failuresOf } from "../../scenario/schema/failures.js";
-import { BadInput, EXIT } from "./exit.js";
+import { EXIT } from "./exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
-import { compileOpened, compileStudy, openScenario } from "./study.js";
 import type { Terminal } from "./terminal.js";
 
 interface WorstOptions extends StudyOptions {

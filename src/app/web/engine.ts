@@ -1,7 +1,7 @@
 /** The simulator as a Web Worker: reads files, runs scenarios, and lends the same script to the workers of its pool. */
 
-import { errorText } from "../../analysis/runner/cell-messages.js";
 import { runCell } from "../../analysis/runner/run-cell.js";
+import { errorText } from "../../analysis/runner/worker-messages.js";
 import type { StudyModel } from "../../cluster/model.js";
 import { believeNode, explainMoment } from "./looks.js";
 import type { EngineReply, EngineRequest } from "./messages.js";

@@ -1,8 +1,8 @@
 /** Runs a scenario as the command line does, and makes of its tables what the page shows. */
 
+import { nodePlaces, studyResultOf } from "../../analysis/results/report-input.js";
 import { runExperiment } from "../../analysis/runner/experiment.js";
 import { evaluateObjectives } from "../../analysis/runner/objectives.js";
-import { nodePlaces, studyResultOf } from "../../analysis/runner/told.js";
 import { formatDuration, parseDuration, SECOND } from "../../base/units/time.js";
 import type { StudyModel } from "../../cluster/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";

@@ -1,5 +1,5 @@
 /** The first decision that two policies take differently, with the scores behind each. */
-import type { Divergence, NodeScore, Side } from "../../analysis/runner/divergence.js";
+import type { Divergence, NodeScore, Side } from "../../analysis/search/divergence.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { formatDuration, MILLISECOND } from "../../base/units/time.js";
 

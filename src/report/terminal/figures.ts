@@ -1,6 +1,6 @@
 /** Figures as people read them: a mean with half its 95 % interval, rounded to what the interval lets one know. */
-import type { Difference } from "../../analysis/runner/statistics.js";
-import type { SummaryRow } from "../../analysis/runner/summary.js";
+import type { Difference } from "../../analysis/statistics/statistics.js";
+import type { SummaryRow } from "../../analysis/statistics/summary.js";
 
 /** No such figure. */
 export const NONE = "–";

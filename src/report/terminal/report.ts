@@ -2,10 +2,10 @@
 
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
 import type { Verdict } from "../../analysis/runner/objectives.js";
-import { REPORT_FILE } from "../../app/cli/report-page.js";
 import { counted } from "../../base/text-table.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model.js";
+import { REPORT_FILE } from "../html.js";
 import type { StudyResult } from "../result.js";
 import { answerBlocks } from "./answer.js";
 import { answerLines, differenceLines } from "./answers.js";

@@ -1,6 +1,6 @@
 /** A result as the texts ask for it: by policy, metric and thing. */
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
-import type { ComparisonRow, SummaryRow } from "../../analysis/runner/summary.js";
+import type { ComparisonRow, SummaryRow } from "../../analysis/statistics/summary.js";
 
 export class ResultView {
   readonly result: ResultFigures;

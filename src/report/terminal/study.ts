@@ -1,8 +1,9 @@
 /** What `run` prints about a study: the declared metric by variant and policy, and what moves it most. */
+
+import type { StudyResults } from "../../analysis/results/study-tables.js";
 import type { StudyPlan } from "../../analysis/runner/study-plan.js";
 import { labelsOf } from "../../analysis/runner/study-plan.js";
-import type { StudyResults } from "../../analysis/runner/study-results.js";
-import { isOf, type VariantComparison, type VariantRow } from "../../analysis/runner/study-summary.js";
+import { isOf, type VariantComparison, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import { counted, tableBlocks } from "../../base/text-table.js";
 import { listText } from "../words.js";
 import { differenceText, figureText, NONE, SIGNIFICANT, shortest } from "./figures.js";

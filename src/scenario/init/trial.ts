@@ -1,7 +1,7 @@
 /** A first scenario is tried before it is handed over: nodes that hold the pods, promises that were kept. */
 
 import { type ExperimentOptions, type Progress, runExperiment } from "../../analysis/runner/experiment.js";
-import type { SummaryRow } from "../../analysis/runner/summary.js";
+import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import type { PodRow } from "../../base/metrics/replication.js";
 import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { simulate } from "../../cluster/simulate.js";

@@ -1,6 +1,6 @@
 /** The first decision that two policies take differently, told with the scores of both. */
 import { describe, expect, it } from "vitest";
-import { firstDivergence } from "../../../src/analysis/runner/divergence.js";
+import { firstDivergence } from "../../../src/analysis/search/divergence.js";
 import { divergenceLines } from "../../../src/report/terminal/divergence.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { memory } from "../../scenario/support.js";

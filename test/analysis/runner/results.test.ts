@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { derived } from "../../../src/analysis/runner/columns.js";
-import { csvChunks, writeResult } from "../../../src/analysis/runner/csv.js";
+import { derived } from "../../../src/analysis/results/columns.js";
+import { csvChunks, writeResult } from "../../../src/analysis/results/csv.js";
+import { runRenderer } from "../../../src/analysis/results/rendered-runs.js";
+import type { WritableRun } from "../../../src/analysis/results/scenario-tables.js";
 import { type ExperimentResult, resultOf, runExperiment } from "../../../src/analysis/runner/experiment.js";
 import { evaluateObjectives, globMatcher } from "../../../src/analysis/runner/objectives.js";
 import { type Cell, planCells } from "../../../src/analysis/runner/plan.js";
 import type { CellOutcome } from "../../../src/analysis/runner/pool.js";
-import { runRenderer } from "../../../src/analysis/runner/rendered-runs.js";
-import { constantWarnings, summarise } from "../../../src/analysis/runner/summary.js";
-import type { WritableRun } from "../../../src/analysis/runner/tables.js";
+import { constantWarnings, summarise } from "../../../src/analysis/statistics/summary.js";
 import {
   type FailureRow,
   type MetricValue,

@@ -9,7 +9,7 @@ import {
   studentProbability,
   studentQuantile,
   zeroFailureUpper95,
-} from "../../../src/analysis/runner/statistics.js";
+} from "../../../src/analysis/statistics/statistics.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 
 const seen = (...values: number[]): Observation[] => values.map((value) => ({ value, censored: false }));

@@ -1,6 +1,10 @@
 /** The search for the shortest schedule of failures, with a judge whose rule is known. */
 import { describe, expect, it } from "vitest";
-import { findWorst, type Places, type ScheduledFailure } from "../../../src/analysis/runner/worst.js";
+import {
+  findWorst,
+  type Places,
+  type ScheduledFailure,
+} from "../../../src/analysis/search/failure-schedules.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 
 const PLACES: Places = {

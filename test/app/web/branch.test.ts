@@ -1,6 +1,6 @@
 /** A change at a moment leaves everything before it as it was, and beliefs follow the truth. */
 import { describe, expect, it } from "vitest";
-import { nodePlaces } from "../../../src/analysis/runner/told.js";
+import { nodePlaces } from "../../../src/analysis/results/report-input.js";
 import { lanesOf, lanesOfSights, textAt } from "../../../src/app/web/beliefs.js";
 import { partsAt } from "../../../src/app/web/branch.js";
 import { changedScenario } from "../../../src/app/web/changed-scenario.js";

@@ -2,7 +2,7 @@
 import nodePath from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { nodePlaces } from "../../../src/analysis/runner/told.js";
+import { nodePlaces } from "../../../src/analysis/results/report-input.js";
 import { type Playback, POD, playbackOf, Stage } from "../../../src/app/web/playback.js";
 import * as path from "../../../src/app/web/shims/path.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";

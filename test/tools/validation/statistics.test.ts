@@ -1,6 +1,6 @@
 /** How often the statistics are right where the answer is known; a thousand studies are `npm run validate:statistics`. */
 import { describe, expect, it } from "vitest";
-import { meanInterval, powerOf } from "../../../src/analysis/runner/statistics.js";
+import { meanInterval, powerOf } from "../../../src/analysis/statistics/statistics.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { normalQuantile } from "../../../src/engine/special-functions.js";
 import { judgeTrials } from "../../../tools/validation/statistics/judge.js";

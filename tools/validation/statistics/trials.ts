@@ -3,9 +3,9 @@
  * distribution, the same with a planted difference, and a queue whose mean a formula gives.
  */
 
-import { meanInterval } from "../../../src/analysis/runner/statistics.js";
 import type { StudyPlan } from "../../../src/analysis/runner/study-plan.js";
-import { StudySummariser } from "../../../src/analysis/runner/study-summary.js";
+import { meanInterval } from "../../../src/analysis/statistics/statistics.js";
+import { StudySummariser } from "../../../src/analysis/statistics/study-summary.js";
 import { present } from "../../../src/base/assert.js";
 import { waitingShare } from "../../../src/cluster/load/rules/waiting.js";
 import type { StudyModel } from "../../../src/cluster/model.js";

@@ -3,10 +3,10 @@
  * number nor on who is first, and a worker that dies takes its cell with it and nothing else.
  */
 
-import { type CellAnswer, type CellOrder, errorText } from "../../../analysis/runner/cell-messages.js";
 import { type Cell, runOrder } from "../../../analysis/runner/plan.js";
 import type { CellOutcome, PoolOptions } from "../../../analysis/runner/pool.js";
 import { runCell } from "../../../analysis/runner/run-cell.js";
+import { type CellAnswer, type CellOrder, errorText } from "../../../analysis/runner/worker-messages.js";
 import type { StudyModel } from "../../../cluster/model.js";
 
 /** What a worker of the pool hears: the study once, then its cells. */

@@ -5,11 +5,11 @@ import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
 import type { RunFigures } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
+import type { ExperimentResult, ResultFigures } from "../runner/experiment.js";
+import type { CellOutcome } from "../runner/pool.js";
+import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
-import type { ExperimentResult, ResultFigures } from "./experiment.js";
-import type { CellOutcome } from "./pool.js";
-import { constantWarnings } from "./summary.js";
-import { ISOLATION_FILES, tablesOf, type WritableRun } from "./tables.js";
+import { ISOLATION_FILES, tablesOf, type WritableRun } from "./scenario-tables.js";
 
 /** Rows written at once: enough to be quick, few enough to stay small in memory. */
 const BATCH = 500;

@@ -1,16 +1,14 @@
 /** `report.html`: from a study's result to the page that lies beside its tables. */
 import { readFileSync } from "node:fs";
-import type { ExtraFile } from "../../analysis/runner/csv.js";
-import { nodePlaces } from "../../analysis/runner/told.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { builtFile } from "../../base/package-files.js";
+import { VERSION } from "../../base/version.js";
 import type { Model } from "../../cluster/model.js";
-import { pageChunks } from "../../report/html.js";
+import { pageChunks, REPORT_FILE } from "../../report/html.js";
 import { type PicturedRun, pageDataOf } from "../../report/page-data.js";
 import type { StudyResult } from "../../report/result.js";
-import { VERSION } from "./version.js";
-
-export const REPORT_FILE = "report.html";
+import type { ExtraFile } from "./csv.js";
+import { nodePlaces } from "./report-input.js";
 
 export function reportPage(
   result: StudyResult,

@@ -3,9 +3,9 @@
  * but one stand still. Pods and events are kept as text alone, in less memory than their objects take; the short tables are kept both ways.
  */
 import type { Replication } from "../../base/metrics/replication.js";
+import type { Cell } from "../runner/plan.js";
 import { rowChunks } from "./csv.js";
-import type { Cell } from "./plan.js";
-import { type RenderedRun, runTablesOf } from "./tables.js";
+import { type RenderedRun, runTablesOf } from "./scenario-tables.js";
 
 /**
  * For the cells of one study, in any order. Pods stay objects, too, where the report may draw them: in the first policy's first run,

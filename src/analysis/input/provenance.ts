@@ -2,19 +2,19 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { dirname, isAbsolute, relative } from "node:path";
-import type { StudyInputs } from "../../analysis/runner/csv.js";
+import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { PolicyModel, StudyModel } from "../../cluster/model.js";
 import { chunksOf, type FileSource, namesOf } from "../../kube/read/files.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
+import type { StudyInputs } from "../results/csv.js";
 import type { recorded } from "./files.js";
-import type { RunOptions } from "./options.js";
-import { quoted } from "./shell-word.js";
-import type { OpenedScenario } from "./study.js";
+import type { OpenedScenario } from "./open-scenario.js";
+import type { ExperimentInputOptions } from "./options.js";
 
 /** What was asked for beside the scenario's own words. */
-export type AskedFor = Pick<RunOptions, "replication" | "events" | "nodes">;
+export type AskedFor = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
 
 /** The inputs of a compiled study. Reads its files once more, for their hashes. */
 export function studyInputs(opened: OpenedScenario, study: StudyModel, asked: AskedFor): StudyInputs {

@@ -2,6 +2,7 @@
 import type { LedgerSpan } from "../../base/metrics/ledgers.js";
 import type { PodRow, Replication, RunFigures } from "../../base/metrics/replication.js";
 import { STAGES } from "../../base/metrics/replication.js";
+import type { ExperimentResult, ResultFigures } from "../runner/experiment.js";
 import {
   comparisonCells,
   comparisonColumns,
@@ -14,7 +15,6 @@ import {
   type Table,
   type TableCell,
 } from "./columns.js";
-import type { ExperimentResult, ResultFigures } from "./experiment.js";
 
 /** Files that are there only where isolation was audited. */
 export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;

@@ -1,6 +1,7 @@
 /** A study of etcd as files: manifest.json and CSV tables; docs/reference/output-files.md explains every column. */
 import { present } from "../../base/assert.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { EtcdExperimentResult, EtcdJob } from "../runner/etcd-experiment.js";
 import {
   comparisonCells,
   comparisonColumns,
@@ -13,7 +14,6 @@ import {
   type TableCell,
 } from "./columns.js";
 import { type StudyInputs, writeTables } from "./csv.js";
-import type { EtcdExperimentResult, EtcdJob } from "./etcd-experiment.js";
 
 /** Writes all files of a result into `directory` and returns their names, the manifest first. Equal results give equal bytes. */
 export function writeEtcdResult(

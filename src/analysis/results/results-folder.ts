@@ -1,12 +1,11 @@
 /** Results on disk: complete ones stay where partial ones come, and what cannot be written costs nothing else. */
 import { accessSync, constants, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { UnwrittenFilesError } from "../../analysis/runner/csv.js";
-import { BadInput } from "./exit.js";
-import type { Terminal } from "./terminal.js";
+import { BadInput } from "../input/bad-input.js";
+import { UnwrittenFilesError } from "./csv.js";
 
 /** Before anything runs: a folder that cannot be made is the user's mistake, and a late one would cost the run. */
-export function makeFolder(folder: string, terminal?: Terminal): void {
+export function makeFolder(folder: string, warn?: (line: string) => void): void {
   try {
     mkdirSync(folder, { recursive: true });
   } catch (error) {
@@ -16,7 +15,7 @@ export function makeFolder(folder: string, terminal?: Terminal): void {
     accessSync(folder, constants.W_OK);
   } catch (error) {
     // The answer is printed all the same.
-    terminal?.err(`warning: ${folder} cannot be written (${textOf(error)}): no files will be left there`);
+    warn?.(`warning: ${folder} cannot be written (${textOf(error)}): no files will be left there`);
   }
 }
 

@@ -3,10 +3,10 @@
  * first policy, and the first variant under the same policy.
  */
 import type { MetricValue } from "../../base/metrics/replication.js";
+import type { MetricName, StudyPlan } from "../runner/study-plan.js";
+import { placesOf } from "../runner/study-plan.js";
 import { differenceProbability } from "./sign-flips.js";
 import { CONFIDENCE, holmCorrected } from "./statistics.js";
-import type { MetricName, StudyPlan } from "./study-plan.js";
-import { placesOf } from "./study-plan.js";
 import {
   type Column,
   type ComparisonRow,

@@ -1,6 +1,5 @@
 /** From the file of a study to its plan and its compiled variants; every mistake of every variant stops it first. */
 import { extname } from "node:path";
-import type { NarrowEnough, StudyPlan } from "../../analysis/runner/study-plan.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import type { StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -11,12 +10,13 @@ import { questionOf } from "../../scenario/question.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
 import { atStudy, parseStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
-import { BadInput, stopOnErrors } from "./exit.js";
+import type { NarrowEnough, StudyPlan } from "../runner/study-plan.js";
+import { BadInput, stopOnErrors } from "./bad-input.js";
 import { recorded, userFiles } from "./files.js";
-import type { StudyOptions } from "./options.js";
+import { compileOpened, type OpenedScenario } from "./open-scenario.js";
+import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
 import { scenarioFile } from "./shipped.js";
-import { compileOpened, type OpenedScenario } from "./study.js";
 
 export interface OpenedStudy {
   readonly study: StudyFile;
@@ -29,7 +29,7 @@ export interface OpenedStudy {
 }
 
 /** Reads a study with everything that it names, and compiles every variant once. */
-export async function openStudyFile(written: string, options: StudyOptions): Promise<OpenedStudy> {
+export async function openStudyFile(written: string, options: ScenarioOptions): Promise<OpenedStudy> {
   const files = recorded(userFiles());
   const { from } = files;
   const { problems, study, policies, first } = await checkStudy(scenarioFile(written, from), options, from);
@@ -61,7 +61,7 @@ export async function openStudyFile(written: string, options: StudyOptions): Pro
 /** Everything that can be wrong with a study before it runs; `first` is its first variant. */
 export async function checkStudy(
   file: string,
-  options: StudyOptions,
+  options: ScenarioOptions,
   from: FileSource,
 ): Promise<ReadStudy & { readonly first?: StudyModel }> {
   const read = await readStudy(file, from);
@@ -85,7 +85,7 @@ export async function checkStudy(
 export async function openVariant(
   written: string,
   variant: number,
-  options: StudyOptions,
+  options: ScenarioOptions,
 ): Promise<OpenedScenario> {
   const { from, read } = recorded(userFiles());
   const { problems, study, policies } = await readStudy(scenarioFile(written, from), from);
@@ -154,7 +154,7 @@ function compileVariant(
   study: StudyFile,
   variant: number,
   policies: readonly ChosenPolicy[],
-  options: StudyOptions,
+  options: ScenarioOptions,
   from: FileSource,
   problems: Problems,
 ): StudyModel | undefined {
@@ -169,7 +169,7 @@ function compileVariant(
 }
 
 /** What the study says in place of its scenario, and the command in place of both. */
-function optionsOf({ written }: StudyFile, options: StudyOptions): StudyOptions {
+function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOptions {
   const { seed, warmUp } = written.spec;
   const warmUpUs = typeof warmUp === "string" ? parseDuration(warmUp) : undefined;
   return {
@@ -182,7 +182,7 @@ function optionsOf({ written }: StudyFile, options: StudyOptions): StudyOptions 
 function planOf(
   { written, axes }: StudyFile,
   { model, policies }: StudyModel,
-  options: StudyOptions,
+  options: ScenarioOptions,
   question: string,
 ): StudyPlan {
   const { primary, also = [], design = "factorial", replications, until, warmUp } = written.spec;

@@ -1,5 +1,6 @@
 /** From a scenario file and a command's options to a study that can run; every mistake stops it before it does. */
 
+import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -8,23 +9,22 @@ import { type CompiledScenario, compile, loadScenario } from "../../scenario/com
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { questionOf } from "../../scenario/question.js";
 import { parseScenario, type ScenarioFile } from "../../scenario/scenario.js";
-import { BadInput, stopOnErrors } from "./exit.js";
+import { BadInput, stopOnErrors } from "./bad-input.js";
 import { refuseOtherKind } from "./file-kind.js";
 import { recorded, userFiles } from "./files.js";
-import type { RunOptions, StudyOptions } from "./options.js";
+import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
-import { quoted } from "./shell-word.js";
 import { scenarioFile } from "./shipped.js";
 
 /** A scenario that was opened with a command's options. */
-export interface OpenedScenario {
+export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOptions> {
   /** As the user named it. */
   readonly file: string;
   readonly parsed: ScenarioFile;
   /** What its first comment asks; "": nothing. */
   readonly question: string;
   readonly policies: readonly ChosenPolicy[];
-  readonly options: StudyOptions;
+  readonly options: Options;
   readonly from: FileSource;
   /** Paths of the files read so far. */
   readonly read: ReadonlySet<string>;
@@ -46,11 +46,11 @@ export interface CompiledStudy {
  * Reads the scenario and chooses its policies: those asked for, else all of them or the `first`. Throws
  * {@link BadInput} with every mistake.
  */
-export async function openScenario(
+export async function openScenario<Options extends ScenarioOptions>(
   file: string,
-  options: StudyOptions,
+  options: Options,
   which: "first" | "all",
-): Promise<OpenedScenario> {
+): Promise<OpenedScenario<Options>> {
   const { from, read } = recorded(userFiles());
   const path = scenarioFile(file, from);
   refuseOtherKind(path, from, "Scenario");
@@ -124,7 +124,7 @@ function withPolicies(
   return { ...scenario, spec: { ...scenario.spec, policies } };
 }
 
-function overridesOf(options: StudyOptions) {
+function overridesOf(options: ScenarioOptions) {
   return {
     ...(options.seed === undefined ? {} : { seed: options.seed }),
     ...(options.replications === undefined ? {} : { replications: options.replications }),
@@ -189,6 +189,6 @@ export function repeatCommand(
 }
 
 /** Folder of the results where none is named. */
-export function resultsFolder({ out }: Pick<RunOptions, "out">, name: string, suffix = ""): string {
+export function resultsFolder({ out }: { readonly out?: string }, name: string, suffix = ""): string {
   return out ?? `results/${name}${suffix}`;
 }

@@ -4,7 +4,7 @@ import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { SCENARIO_API_VERSION } from "../../scenario/schema/scenario.js";
-import { BadInput } from "./exit.js";
+import { BadInput } from "./bad-input.js";
 
 export type FileKind = "Scenario" | "Study" | "EtcdStudy" | "KubeSchedulerConfiguration" | "manifests";
 

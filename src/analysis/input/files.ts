@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
 import { chunksOf, type FileSource, fileSource } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
-import { BadInput } from "./exit.js";
+import { BadInput } from "./bad-input.js";
 
 export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
 

@@ -1,17 +1,6 @@
 /** The finished results of a study of variants, from its stored cells: tables in plan order and the manifest. */
 import type { MetricValue } from "../../base/metrics/replication.js";
 import {
-  comparisonCells,
-  comparisonColumns,
-  derived,
-  SUMMARY_COLUMNS,
-  summaryCells,
-  type Table,
-  type TableCell,
-} from "./columns.js";
-import { writeTables } from "./csv.js";
-import type { Observation } from "./statistics.js";
-import {
   CELLS,
   type CellLine,
   cellColumns,
@@ -22,15 +11,26 @@ import {
   REPLICATIONS,
   replicationColumns,
   type StoredCell,
-} from "./study-files.js";
-import { labelsOf, type StudyPlan } from "./study-plan.js";
+} from "../runner/study-files.js";
+import { labelsOf, type StudyPlan } from "../runner/study-plan.js";
+import type { Observation } from "../statistics/statistics.js";
 import {
   isOf,
   StudySummariser,
   type StudySummary,
   type VariantComparison,
   type VariantRun,
-} from "./study-summary.js";
+} from "../statistics/study-summary.js";
+import {
+  comparisonCells,
+  comparisonColumns,
+  derived,
+  SUMMARY_COLUMNS,
+  summaryCells,
+  type Table,
+  type TableCell,
+} from "./columns.js";
+import { writeTables } from "./csv.js";
 
 /** The manifest's beginning: what the study is, and with what to repeat it. Equal studies have equal ones. */
 export interface StudyHead extends StudyPlan {

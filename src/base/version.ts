@@ -1,7 +1,7 @@
 /** The package's version, from its own package.json. */
 import { readFileSync } from "node:fs";
-import { assert } from "../../base/assert.js";
-import { packageFile } from "../../base/package-files.js";
+import { assert } from "./assert.js";
+import { packageFile } from "./package-files.js";
 
 export const VERSION: string = readVersion();
 

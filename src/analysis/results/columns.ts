@@ -1,7 +1,7 @@
 /** What tables are made of, and the columns that every kind of study writes alike: metrics, their summary, comparisons. */
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
-import type { ComparisonRow, SummaryRow } from "./summary.js";
+import type { ComparisonRow, SummaryRow } from "../statistics/summary.js";
 
 /** A cell of a table; null is written as nothing. */
 export type TableCell = string | number | boolean | null;

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { packageFile } from "../../base/package-files.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
 import { closestOf } from "../../kube/read/problems.js";
-import { BadInput } from "./exit.js";
+import { BadInput } from "./bad-input.js";
 
 const FOLDER = fileURLToPath(packageFile("scenarios"));
 

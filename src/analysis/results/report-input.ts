@@ -2,8 +2,8 @@
 import type { NodePlace } from "../../report/page-data.js";
 import type { StudyResult } from "../../report/result.js";
 import type { Topology } from "../../topology/topology.js";
-import type { ResultFigures } from "./experiment.js";
-import type { Verdict } from "./objectives.js";
+import type { ResultFigures } from "../runner/experiment.js";
+import type { Verdict } from "../runner/objectives.js";
 
 /**
  * For the sentences, a difference that is the same in every replication is one: so it was in these runs. That it says

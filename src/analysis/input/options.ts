@@ -1,0 +1,29 @@
+/** Settings that replace those of an input file. The names are those of the command-line flags. */
+import type { Micros } from "../../base/units/time.js";
+import type { NodePoolCount } from "../../scenario/compile/topology.js";
+
+export interface ScenarioOptions {
+  /** Policy names, policy files or scheduler configurations. The first is the baseline. */
+  readonly policy?: readonly string[];
+  readonly seed?: string;
+  readonly replications?: number;
+  readonly horizon?: Micros;
+  readonly warmUp?: Micros;
+  /** The folder that holds the trace files. */
+  readonly traces?: string;
+  /** Checks every invariant after every event. */
+  readonly check?: boolean;
+  /** Uses the scheduler's reference scan instead of its fast paths. */
+  readonly literalScan?: boolean;
+}
+
+export interface ExperimentInputOptions extends ScenarioOptions {
+  /** Node counts that replace the scenario's, at most one for each pool. */
+  readonly nodes?: readonly NodePoolCount[];
+  /** Runs only this replication. */
+  readonly replication?: number;
+  /** The replication whose timeline is written to events.csv. */
+  readonly events?: number;
+  /** Runs only this variant of a study. */
+  readonly variant?: number;
+}
