@@ -101,6 +101,14 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   yaml: ["kube/read/yaml.ts"],
   zod: ["scenario"],
   jiti: ["policies/load.ts"],
+  "csv-parse": [],
+  "csv-parse/sync": ["kube/read/csv-fields.ts"],
+  picomatch: ["kube/read/files.ts"],
+  // Only its data file is used, and it is loaded with `require` on first use.
+  "moment-timezone": ["kube/read/time-zone-data.ts"],
+  "node:module": ["kube/read/time-zone-data.ts"],
+  // Bundled into the web page, so it is not a dependency of the package.
+  fflate: ["app/web"],
   // Bundled into the report page, so it is not a dependency of the package.
   "@observablehq/plot": ["report/page"],
   "ipaddr.js": ["cluster/container-network/rules/addresses/range.ts"],
