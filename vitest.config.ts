@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 
-/** Tests that start the built package: the command line, worker threads, the library by its name. */
+/** Tests that use the built package: the CLI, worker threads and the library. */
 const BUILT = [
   "test/app/web/page.test.ts",
   "test/app/cli/**/*.test.ts",
@@ -21,12 +21,12 @@ export default defineConfig({
   test: {
     testTimeout: 60_000,
     hookTimeout: 60_000,
-    // Two test files at a time even on two cores, where the default would leave one idle.
+    // Use every core. On two cores the default would leave one idle.
     maxWorkers: "100%",
     projects: [
       {
         extends: true,
-        // Modules keep nothing between tests: loading them once for each worker takes a third off the time.
+        // Modules hold no state between tests. Loading them once per worker saves a third of the time.
         test: {
           name: "source",
           include: ["test/**/*.test.ts"],

@@ -1,4 +1,7 @@
-/** What the audit of isolation costs: each policy of the flagship scenario with it and without it, in turns. */
+/**
+ * Measures the cost of the isolation audit: runs each policy of the main scenario alternately with and
+ * without it.
+ */
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";
 import { simulate } from "../src/cluster/simulate.js";

@@ -1,6 +1,6 @@
 /**
- * A cluster for benches: nodes over zones, filled to about four fifths with pods of many classes, on which pods then come and
- * go. Every cluster of the same arguments is the same.
+ * A benchmark cluster with nodes in several zones, filled to about 80 % with pods of many classes. Pods then
+ * arrive and depart. The same arguments always give the same cluster.
  */
 import type { Affinity, Labels, PodSpec, Taint } from "../src/kube/api/objects.js";
 import type { Decision, PodInfo, PodShape, ProfileSpec } from "../src/policies/framework/types.js";
@@ -20,22 +20,27 @@ import {
 
 type Framework = InstanceType<typeof SchedulingFramework>;
 
-/** Of each node: cpu in milli, memory in bytes, pods. */
+/** The allocatable resources of every node. */
 export const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };
 const ZONES = 10;
-/** Share of the cpu in use when the decisions begin; departures and arrivals keep it there. */
+/**
+ * Fraction of the CPU that is requested when the measurement starts. Departures and arrivals keep it there.
+ */
 const FILLED = 0.82;
 const NANO = 10n ** 9n;
 
-/** Everything of the default profile, or what C++ scans: room, the least allocated share and the balance. */
-export type Rules = "default profile" | "resources";
+/**
+ * The whole default profile, or only the plugins that the C++ baseline implements (resource fit, least
+ * allocated and balanced allocation).
+ */
+export type PluginSet = "default profile" | "resources";
 
-/** A part of the spec of pods with these labels. */
+/** Returns additional spec fields for pods with the given labels. */
 export type PodRule = (labels: Labels) => Partial<PodSpec>;
 
-export function profileFor(rules: Rules, percentageOfNodesToScore = 100): ProfileSpec {
+export function profileFor(plugins: PluginSet, percentageOfNodesToScore = 100): ProfileSpec {
   const whole = { ...defaultProfile(), percentageOfNodesToScore };
-  if (rules === "default profile") return whole;
+  if (plugins === "default profile") return whole;
   const kept = ["PrioritySort", "NodeResourcesFit", "NodeResourcesBalancedAllocation"];
   return { ...whole, plugins: whole.plugins.filter(({ name }) => kept.includes(name)) };
 }
@@ -44,33 +49,33 @@ export class BigCluster {
   readonly cache: InstanceType<typeof SchedulerCache>;
   readonly #resources = new ResourceTable();
   readonly #nominator = new Nominator();
-  readonly #chance;
+  readonly #random;
   readonly #shapes: PodShape[];
   readonly #placed: PodInfo[] = [];
-  /** Beside them. */
+  /** The node of each pod in `#placed`, at the same index. */
   readonly #nodesOfPlaced: number[] = [];
   #pods = 0;
 
-  /** `rule`: what pods of all classes ask for besides. */
+  /** `rule` adds a scheduling constraint to the pods of every class. */
   constructor(nodes: number, classes: number, fill = FILLED, rule?: PodRule) {
-    this.#chance = new RandomStreams(`bench/${nodes}/${classes}`).stream("cluster");
+    this.#random = new RandomStreams(`bench/${nodes}/${classes}`).stream("cluster");
     this.cache = new SchedulerCache(this.#resources);
     for (let id = 0; id < nodes; id++) this.cache.addNode(this.#node(id));
     this.#shapes = Array.from({ length: classes }, (_, id) => this.#shape(id, rule));
     const wanted = fill * nodes * NODE.cpuMilli;
-    // Where memory is full before, that is that.
-    for (let used = 0, node = 0, inVain = 0; used < wanted && inVain < nodes; node = (node + 1) % nodes) {
+    // Stop early if no node has taken a pod for a whole round, which happens when memory runs out before CPU.
+    for (let used = 0, node = 0, misses = 0; used < wanted && misses < nodes; node = (node + 1) % nodes) {
       const pod = this.arrival();
-      if (this.#hasRoom(pod, node)) {
+      if (this.#fits(pod, node)) {
         this.place(pod, node);
         used += pod.shape.requestOf(0);
-        inVain = 0;
-      } else inVain++;
+        misses = 0;
+      } else misses++;
     }
   }
 
-  framework(rules: Rules, literalScan: boolean, percentageOfNodesToScore = 100): Framework {
-    return new SchedulingFramework(profileFor(rules, percentageOfNodesToScore), shelfWith(), {
+  framework(plugins: PluginSet, literalScan: boolean, percentageOfNodesToScore = 100): Framework {
+    return new SchedulingFramework(profileFor(plugins, percentageOfNodesToScore), shelfWith(), {
       cache: this.cache,
       nominator: this.#nominator,
       streams: new RandomStreams("bench"),
@@ -80,13 +85,13 @@ export class BigCluster {
     });
   }
 
-  /** The next pod, of any class. */
+  /** Creates the next pod, of a random class. */
   arrival(): PodInfo {
     const id = this.#pods++;
     return {
       id,
       name: `pod-${id}`,
-      shape: this.#shapes[this.#chance.below(this.#shapes.length)] as PodShape,
+      shape: this.#shapes[this.#random.below(this.#shapes.length)] as PodShape,
       startTimeUs: 0,
       terminating: false,
       terminatingByPreemption: false,
@@ -100,15 +105,15 @@ export class BigCluster {
     this.#nodesOfPlaced.push(node);
   }
 
-  /** Any pod leaves. */
+  /** Removes a random pod. */
   departure(): { readonly pod: PodInfo; readonly node: number } {
-    const at = this.#chance.below(this.#placed.length);
-    const leaving = { pod: takeOut(this.#placed, at), node: takeOut(this.#nodesOfPlaced, at) };
+    const at = this.#random.below(this.#placed.length);
+    const leaving = { pod: swapRemove(this.#placed, at), node: swapRemove(this.#nodesOfPlaced, at) };
     this.cache.removePod(leaving.pod, leaving.node);
     return leaving;
   }
 
-  #hasRoom({ shape }: PodInfo, node: number): boolean {
+  #fits({ shape }: PodInfo, node: number): boolean {
     const { cache } = this;
     return [0, 1].every(
       (resource) =>
@@ -134,12 +139,15 @@ export class BigCluster {
     return compileNode(facts, id, this.#resources);
   }
 
-  /** Services spread all; a tenth have affinity terms, others look at a label or tolerate the taint. */
+  /**
+   * Every class has the default topology spread. A tenth each also have pod affinity terms, a node selector
+   * or a toleration.
+   */
   #shape(id: number, rule: PodRule | undefined): PodShape {
     const labels: Labels = { app: `app-${id}` };
-    const cpuMilli = 2000 + 500 * this.#chance.below(25);
-    // Between six and eleven tenths of the same share of a node.
-    const memoryBytes = Math.round(cpuMilli * 4.096 * (0.6 + 0.05 * this.#chance.below(10))) * 2 ** 20;
+    const cpuMilli = 2000 + 500 * this.#random.below(25);
+    // The pod's fraction of a node's memory is 0.6 to 1.05 times its fraction of the CPU.
+    const memoryBytes = Math.round(cpuMilli * 4.096 * (0.6 + 0.05 * this.#random.below(10))) * 2 ** 20;
     const requests = { cpu: (BigInt(cpuMilli) * NANO) / 1000n, memory: BigInt(memoryBytes) * NANO };
     const container = { name: "main", image: "app", resources: { requests, limits: {} }, ports: [] };
     const spec: PodSpec = {
@@ -156,8 +164,8 @@ export class BigCluster {
   }
 }
 
-/** The last one takes its place. */
-function takeOut<T>(list: T[], at: number): T {
+/** Removes an element in constant time by moving the last element into its place. */
+function swapRemove<T>(list: T[], at: number): T {
   const taken = list[at];
   const last = list.pop();
   if (taken === undefined || last === undefined) throw new Error("there is a pod to leave");
@@ -165,21 +173,21 @@ function takeOut<T>(list: T[], at: number): T {
   return taken;
 }
 
-/** Never two of them on a host, or rather near each other in a zone. */
-function affinityOf(matchLabels: Labels, isApart: boolean): Affinity {
+/** Returns required anti-affinity by host, or preferred affinity by zone. */
+function affinityOf(matchLabels: Labels, isAntiAffinity: boolean): Affinity {
   const podAffinityTerm = {
-    topologyKey: isApart ? "kubernetes.io/hostname" : "topology.kubernetes.io/zone",
+    topologyKey: isAntiAffinity ? "kubernetes.io/hostname" : "topology.kubernetes.io/zone",
     labelSelector: { matchLabels, matchExpressions: [] },
     namespaces: [],
     matchLabelKeys: [],
     mismatchLabelKeys: [],
   };
-  return isApart
+  return isAntiAffinity
     ? { podAntiAffinity: { required: [podAffinityTerm], preferred: [] } }
     : { podAffinity: { required: [], preferred: [{ weight: 10, podAffinityTerm }] } };
 }
 
-/** What can be compared between two schedulers. */
+/** Describes a decision so that the decisions of two schedulers can be compared. */
 export function outcomeOf(decision: Decision): string {
   return decision.kind === "scheduled"
     ? `node ${decision.node}, ${decision.feasible} of ${decision.evaluated} nodes`

@@ -1,4 +1,7 @@
-/** Baselines in C++: compiled where g++ is present, given their input as a file of 64-bit integers. */
+/**
+ * Baselines written in C++. They are compiled if g++ is installed, and read their input from a file of 64-bit
+ * integers.
+ */
 import { execFileSync, fork } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,12 +10,12 @@ import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";
 
 export interface Compiled {
-  /** What the program prints, in one line. */
+  /** Runs the program on the given integers and returns the line that it prints. */
   run(words: Iterable<number>): Promise<string>;
   remove(): void;
 }
 
-/** The program of this source in bench/; undefined without g++. */
+/** Compiles a source file of bench/. Returns undefined if g++ is missing. */
 export function compiled(source: string): Compiled | undefined {
   const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
   const program = join(folder, "program");
@@ -31,9 +34,9 @@ export function compiled(source: string): Compiled | undefined {
   });
   return {
     run: (words) => {
-      writeFileSync(file, wholeNumbers([...words]));
+      writeFileSync(file, encodeInt64([...words]));
       starter.send([program, file]);
-      return new Promise((resolve) => starter.once("message", (said) => resolve(String(said))));
+      return new Promise((resolve) => starter.once("message", (output) => resolve(String(output))));
     },
     remove: () => {
       starter.disconnect();
@@ -42,8 +45,11 @@ export function compiled(source: string): Compiled | undefined {
   };
 }
 
-/** 64-bit integers, written in halves: a BigInt for each would leave work for the collector to the next measurement. */
-function wholeNumbers(words: readonly number[]): Int32Array {
+/**
+ * Encodes 64-bit integers as pairs of 32-bit halves. A BigInt per value would leave garbage that slows the
+ * next measurement.
+ */
+function encodeInt64(words: readonly number[]): Int32Array {
   const halves = new Int32Array(2 * words.length);
   words.forEach((word, i) => {
     halves[2 * i] = word;

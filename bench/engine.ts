@@ -1,7 +1,10 @@
 /**
- * The event list against other lists, in one process. First against a plain binary heap of objects in the hold model (D. W.
- * Jones, CACM 29, 1986): take the first event and put one back a random time later, at several sizes. Then against its own heap alone, a monotone
- * radix list and std::priority_queue of C++ on the very events of whole runs, put in and taken out in the same order.
+ * Compares the event list with other priority queues in one process.
+ *
+ * The first comparison is with a plain binary heap of objects, at several sizes, in the hold model (D. W.
+ * Jones, CACM 29, 1986): pop the first event and push one a random time later. The second replays the pushes
+ * and pops of whole runs on the event list, its heap alone, a monotone radix list and C++'s
+ * std::priority_queue.
  *
  *   npm run bench -- engine
  */
@@ -12,7 +15,7 @@ import { EventHeap } from "../src/engine/event-heap.js";
 import { EventList } from "../src/engine/event-list.js";
 import { RandomStreams } from "../src/engine/random.js";
 import { compiled } from "./compiled.js";
-import { cpuSeconds, figure } from "./measure.js";
+import { cpuSeconds, formatNumber } from "./measure.js";
 import { RadixList } from "./radix-list.js";
 import { interleaved, measurements } from "./report.js";
 
@@ -24,7 +27,7 @@ interface PlainEvent {
   readonly detail: number;
 }
 
-/** The baseline: what one would write first. */
+/** The baseline: a straightforward binary heap of objects. */
 class ObjectHeap {
   readonly #events: PlainEvent[] = [];
 
@@ -97,12 +100,12 @@ function holdObjects(size: number, holds: number): number {
   return ((performance.now() - start) * 1e6) / holds;
 }
 
-/** Median of five turns, the two taken alternately so that a busy machine hurts both alike. */
+/** Reports the median of five rounds. The two alternate, so that a busy machine slows both equally. */
 function compare(size: number): void {
   const holds = 300_000;
   const ours: number[] = [];
   const baseline: number[] = [];
-  for (let turn = 0; turn < 5; turn++) {
+  for (let round = 0; round < 5; round++) {
     ours.push(holdEventList(size, holds));
     baseline.push(holdObjects(size, holds));
   }
@@ -119,8 +122,11 @@ function median(values: number[]): number {
 
 for (const size of [100, 1_000, 10_000, 100_000, 1_000_000]) compare(size);
 
-/** What a run did with each of its event lists, etcd's first and then the cluster's: the time of an event put in, or -1 for one taken out. */
-async function operationsOf(scenario: string, most: number): Promise<Float64Array[]> {
+/**
+ * Records the operations of a run on each of its event lists (etcd's first, then the cluster's). A push is
+ * recorded as the event's time and a pop as -1.
+ */
+async function operationsOf(scenario: string, limit: number): Promise<Float64Array[]> {
   const { loadScenario } = await import("../src/scenario/compile/compile.js");
   const { fileSource } = await import("../src/kube/read/files.js");
   const { simulate } = await import("../src/cluster/simulate.js");
@@ -128,18 +134,18 @@ async function operationsOf(scenario: string, most: number): Promise<Float64Arra
   const [policy] = study?.policies ?? [];
   if (study === undefined || policy === undefined) throw new Error(`${scenario} compiles`);
   const byList = new Map<object, number[]>();
-  const note = (list: object, operation: number): void => {
+  const record = (list: object, operation: number): void => {
     const operations = byList.get(list) ?? [];
     byList.set(list, operations);
-    if (operations.length < most) operations.push(operation);
+    if (operations.length < limit) operations.push(operation);
   };
   const { push, pop } = EventList.prototype;
   EventList.prototype.push = function (time, kind, subject, detail) {
-    note(this, time);
+    record(this, time);
     push.call(this, time, kind, subject, detail);
   };
   EventList.prototype.pop = function (out) {
-    note(this, -1);
+    record(this, -1);
     pop.call(this, out);
   };
   simulate(study.model, policy, 0);
@@ -147,7 +153,7 @@ async function operationsOf(scenario: string, most: number): Promise<Float64Arra
   return [...byList.values()].map((operations) => Float64Array.from(operations));
 }
 
-/** ns of CPU time an operation, and a sum that depends on the order in which events came out. */
+/** Returns the CPU time per operation in ns, and a checksum of the order in which events were popped. */
 function replay(operations: Float64Array, push: (time: number) => void, pop: () => number) {
   let sum = 0;
   const seconds = cpuSeconds(() => {
@@ -199,9 +205,9 @@ async function compareOnRun(scenario: string, list: string, operations: Float64A
   const medianUs = Object.fromEntries(Object.entries(results).map(([name, ns]) => [name, ns / 1_000]));
   const of = { scenario, list, operations: operations.length };
   measurements.push({ bench: "engine", of, medianUs, rounds: 15, counters: {}, agrees });
-  const words = Object.entries(results).map(([name, ns]) => `${name} ${figure(ns)} ns`);
+  const words = Object.entries(results).map(([name, ns]) => `${name} ${formatNumber(ns)} ns`);
   console.log(
-    `${scenario}, ${figure(operations.length)} of ${list}: ${words.join(", ")} an operation${agrees ? "" : "; THE ORDER DIFFERS"}`,
+    `${scenario}, ${formatNumber(operations.length)} of ${list}: ${words.join(", ")} an operation${agrees ? "" : "; THE ORDER DIFFERS"}`,
   );
   if (!agrees) process.exitCode = 1;
 }

@@ -1,4 +1,7 @@
-/** Fills an empty cluster of three zones with Deployments of a hundred pods, spread by default, and says what it took. */
+/**
+ * Measures how long it takes to fill an empty cluster of three zones with Deployments of 100 pods, under the
+ * default topology spread.
+ */
 import type { PodInfo } from "../src/policies/framework/types.js";
 import { cpuSeconds } from "./measure.js";
 import {
@@ -17,11 +20,14 @@ import {
 
 const NANO = 10n ** 9n;
 const MEBIBYTE = 2n ** 20n;
-/** Of each Deployment. */
+/** Replicas of each Deployment. */
 export const REPLICAS = 100;
 const ZONES = 3;
 
-/** CPU seconds, the cluster's making included. `percentageOfNodesToScore`: 0 is kube-scheduler's default. */
+/**
+ * Returns the CPU seconds, including the creation of the cluster. A `percentageOfNodesToScore` of 0 is
+ * kube-scheduler's default.
+ */
 export function fill(nodes: number, pods: number, percentageOfNodesToScore: number): number {
   return cpuSeconds(() => {
     const resources = new ResourceTable();
@@ -66,7 +72,7 @@ export function fill(nodes: number, pods: number, percentageOfNodesToScore: numb
   });
 }
 
-/** Requests of twenty kinds, none of them large. */
+/** Returns one of twenty small resource requests. */
 export function requestsOf(deployment: number): { readonly cpuMilli: number; readonly mebibytes: number } {
   return { cpuMilli: 100 + 50 * (deployment % 10), mebibytes: 256 + 128 * (deployment % 20) };
 }

@@ -1,10 +1,13 @@
-/** One replication of the flagship scenario for each of its policies: events a second, and times as fast as real time. */
+/**
+ * Runs one replication of the main scenario per policy, and prints events per second and the speed relative
+ * to real time.
+ */
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";
 import { simulate } from "../src/cluster/simulate.js";
 import { fileSource } from "../src/kube/read/files.js";
 import { loadScenario } from "../src/scenario/compile/compile.js";
-import { cpuSeconds, figure } from "./measure.js";
+import { cpuSeconds, formatNumber } from "./measure.js";
 
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const { study } = loadScenario(file, fileSource());
@@ -16,7 +19,7 @@ for (const policy of policies) {
     steps = simulate(model, policy, 0, {}).steps;
   });
   console.log(
-    `${policy.name.padEnd(14)} ${seconds.toFixed(2)} CPU s for ${figure(steps)} events, ` +
-      `${figure(steps / seconds)} a second, ${figure(model.horizonUs / 1e6 / seconds)} times as fast as real time`,
+    `${policy.name.padEnd(14)} ${seconds.toFixed(2)} CPU s for ${formatNumber(steps)} events, ` +
+      `${formatNumber(steps / seconds)} a second, ${formatNumber(model.horizonUs / 1e6 / seconds)} times as fast as real time`,
   );
 }

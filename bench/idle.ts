@@ -1,8 +1,10 @@
 /**
- * Idle time on a clock. First event by event: five idle members with drawn delays, bare ones and those of etcd on TCP, how
- * much faster than real time they run, and what an event costs beside the cheapest event there is, one that only puts
- * itself on the list again. Then a year of hourly leader crashes with quiet time left out, beside the same hours
- * played event by event.
+ * Measures how fast idle etcd members are simulated.
+ *
+ * Five idle members with random network delays run event by event, once as bare Raft members and once as etcd
+ * over TCP. The bench reports their speed relative to real time, and the cost of an event relative to one
+ * that only reschedules itself. It then simulates a year of hourly leader crashes with idle fast-forward and
+ * compares that with the event-by-event simulation.
  */
 
 import { RandomStreams } from "../src/engine/random.js";
@@ -12,7 +14,7 @@ import { MEASURED_COSTS } from "../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS } from "../src/etcd/model.js";
 import { EtcdWorld } from "../src/etcd/world.js";
 import { BareGroup } from "../tools/bare-raft/group.js";
-import { cpuSeconds, figure, median } from "./measure.js";
+import { cpuSeconds, formatNumber, median } from "./measure.js";
 
 type Model = import("../tools/bare-raft/model.js").BareGroupModel;
 
@@ -34,7 +36,7 @@ const idle: Model = {
   skips: false,
 };
 
-/** A client writes every ten minutes; each hour the leader dies, and is back a minute later. */
+/** A client writes every ten minutes. The leader crashes every hour and restarts a minute later. */
 function crashing(hours: number, skips: boolean): Model {
   const plan = Array.from({ length: hours - 1 }, (_, i) => ({
     type: "crash" as const,
@@ -46,13 +48,16 @@ function crashing(hours: number, skips: boolean): Model {
   return { ...idle, skips, plan, clients: [client] };
 }
 
-function play(model: Model, hours: number) {
+function runBare(model: Model, hours: number) {
   const group = new BareGroup(model, new RandomStreams("bench/1"));
   const seconds = cpuSeconds(() => group.run(hours * HOUR));
   return { seconds, steps: group.steps, nanosecondsAStep: (seconds * 1e9) / group.steps };
 }
 
-/** ns an event on a list as short as the group's, where all that happens is the next event. */
+/**
+ * Returns the ns per event when each handler only schedules the next event, on a list as short as the
+ * group's.
+ */
 function bareEvent(): number {
   const simulation = new Simulation(["bare"]);
   simulation.handle({ bare: (subject) => simulation.after(100_000 + subject, 0, subject) });
@@ -61,7 +66,7 @@ function bareEvent(): number {
   return (seconds * 1e9) / simulation.steps;
 }
 
-/** Of the real group, whose log is kept short: a process that starts reads it. */
+/** The model of a full etcd group. Its log is kept short, because a restarting member reads all of it. */
 function etcdModel(skips: boolean): import("../src/etcd/model.js").EtcdModel {
   const hosts = Array.from({ length: 6 }, (_, h) => ({ name: `host-${h}`, centre: "one" }));
   return {
@@ -76,8 +81,8 @@ function etcdModel(skips: boolean): import("../src/etcd/model.js").EtcdModel {
   };
 }
 
-/** Five members of etcd that have nothing to do, event by event, once their leader is elected. */
-function playEtcdIdle(hours: number) {
+/** Simulates five idle etcd members event by event, starting after their leader is elected. */
+function runEtcdIdle(hours: number) {
   const world = new EtcdWorld(etcdModel(false), "bench/1");
   world.group.start();
   world.run(10 * SECOND);
@@ -86,8 +91,8 @@ function playEtcdIdle(hours: number) {
   return { seconds, nanosecondsAStep: (seconds * 1e9) / (world.simulation.steps - before) };
 }
 
-/** As {@link crashing}. */
-function playEtcdCrashes(hours: number, skips: boolean) {
+/** Simulates the failures of {@link crashing} on a full etcd group. */
+function runEtcdCrashes(hours: number, skips: boolean) {
   const world = new EtcdWorld(etcdModel(skips), "bench/1");
   let [elections, written] = [0, 0];
   world.group.start();
@@ -116,55 +121,55 @@ function playEtcdCrashes(hours: number, skips: boolean) {
   return { seconds, elections, written, steps: world.simulation.steps };
 }
 
-/** Says how fast idle members were; whether that is as fast as is promised. */
+/** Prints the speed of the idle members, and fails the bench if it is below the target. */
 function report(
-  who: string,
+  label: string,
   hours: number,
-  turns: readonly { seconds: number; nanosecondsAStep: number }[],
+  rounds: readonly { seconds: number; nanosecondsAStep: number }[],
 ): void {
-  const speed = (hours * 3600) / median(turns.map((turn) => turn.seconds));
-  const cost = median(turns.map((turn) => turn.nanosecondsAStep));
+  const speed = (hours * 3600) / median(rounds.map((round) => round.seconds));
+  const cost = median(rounds.map((round) => round.nanosecondsAStep));
   console.log(
-    `idle five ${who}, event by event: ${figure(speed)} times as fast as real time, ${figure(cost)} ns an event, ` +
-      `${figure(cost / bare)} times an event that does nothing (${figure(bare)} ns)`,
+    `idle five ${label}, event by event: ${formatNumber(speed)} times as fast as real time, ${formatNumber(cost)} ns an event, ` +
+      `${formatNumber(cost / bare)} times an event that does nothing (${formatNumber(bare)} ns)`,
   );
   if (speed >= TIMES_REAL_TIME_MIN) return;
-  console.error(`less than the ${figure(TIMES_REAL_TIME_MIN)} times that are promised`);
+  console.error(`less than the ${formatNumber(TIMES_REAL_TIME_MIN)} times that are promised`);
   process.exitCode = 1;
 }
 
-playEtcdIdle(3);
-const turns = [1, 2, 3].map(() => ({
-  bareMembers: play(idle, 12),
-  etcd: playEtcdIdle(6),
+runEtcdIdle(3);
+const rounds = [1, 2, 3].map(() => ({
+  bareMembers: runBare(idle, 12),
+  etcd: runEtcdIdle(6),
   bare: bareEvent(),
 }));
-const bare = median(turns.map((turn) => turn.bare));
+const bare = median(rounds.map((round) => round.bare));
 report(
   "bare members",
   12,
-  turns.map((turn) => turn.bareMembers),
+  rounds.map((round) => round.bareMembers),
 );
 report(
   "members of etcd",
   6,
-  turns.map((turn) => turn.etcd),
+  rounds.map((round) => round.etcd),
 );
 
-const year = play(crashing(HOURS_A_YEAR, true), HOURS_A_YEAR);
-const halfDay = play(crashing(12, false), 12);
+const year = runBare(crashing(HOURS_A_YEAR, true), HOURS_A_YEAR);
+const halfDay = runBare(crashing(12, false), 12);
 const wholeYear = (halfDay.seconds * HOURS_A_YEAR) / 12;
 console.log(
-  `year of bare members with hourly leader crashes: ${figure(year.seconds)} s of CPU and ${figure(year.steps)} events; ` +
-    `event by event it would be ${figure(wholeYear)} s (from half a day): ${figure(wholeYear / year.seconds)} times as fast`,
+  `year of bare members with hourly leader crashes: ${formatNumber(year.seconds)} s of CPU and ${formatNumber(year.steps)} events; ` +
+    `event by event it would be ${formatNumber(wholeYear)} s (from half a day): ${formatNumber(wholeYear / year.seconds)} times as fast`,
 );
-const etcdYear = playEtcdCrashes(HOURS_A_YEAR, true);
-const etcdHours = playEtcdCrashes(6, false);
+const etcdYear = runEtcdCrashes(HOURS_A_YEAR, true);
+const etcdHours = runEtcdCrashes(6, false);
 const etcdWhole = (etcdHours.seconds * HOURS_A_YEAR) / 6;
 console.log(
-  `year of members of etcd with as many: ${figure(etcdYear.seconds)} s of CPU and ${figure(etcdYear.steps)} events for ` +
-    `${figure(etcdYear.elections)} crashes and ${figure(etcdYear.written)} writes; event by event it would be ` +
-    `${figure(etcdWhole)} s (from six hours): ${figure(etcdWhole / etcdYear.seconds)} times as fast`,
+  `year of members of etcd with as many: ${formatNumber(etcdYear.seconds)} s of CPU and ${formatNumber(etcdYear.steps)} events for ` +
+    `${formatNumber(etcdYear.elections)} crashes and ${formatNumber(etcdYear.written)} writes; event by event it would be ` +
+    `${formatNumber(etcdWhole)} s (from six hours): ${formatNumber(etcdWhole / etcdYear.seconds)} times as fast`,
 );
 
-await import("./idle-estate.js");
+await import("./idle-cluster.js");

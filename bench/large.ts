@@ -1,6 +1,8 @@
 /**
- * Two very large scenarios from the command line, files read and results written: 150,000 pods on 5,000 nodes with their control plane
- * and a centre dark for an hour of the day, and a million pods on 65,000 nodes without one. Once each, for they take minutes.
+ * Runs two very large scenarios through the CLI, including reading the files and writing the results. The
+ * first has 150,000 pods on 5,000 nodes with a control plane, and one centre loses power for an hour. The
+ * second has a million pods on 65,000 nodes without a control plane. Each runs once, because they take
+ * minutes.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,13 +11,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";
 import { REPLICAS, requestsOf } from "./filling.js";
-import { figure } from "./measure.js";
+import { formatNumber } from "./measure.js";
 import { deployment, threeCentres } from "./models.js";
 import { measurements } from "./report.js";
 
 const COMMAND = fileURLToPath(packageFile("dist/cli/main.js"));
-/** Has the command say what it took, as the only thing that it prints. */
-const SAYS_USAGE =
+/** A preloaded module that makes the command print its resource usage on exit. */
+const PRINT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
 
 run("with a control plane, all nodes scored", 5_000, 150_000, 100, {
@@ -60,7 +62,7 @@ function run(
       kind: "KubeSchedulerConfiguration",
       percentageOfNodesToScore,
     });
-    const words = [
+    const args = [
       "run",
       "scenario.yaml",
       "--policy",
@@ -71,15 +73,15 @@ function run(
       "--out",
       "out",
     ];
-    const said = execFileSync(process.execPath, ["--import", SAYS_USAGE, COMMAND, ...words], {
+    const output = execFileSync(process.execPath, ["--import", PRINT_USAGE, COMMAND, ...args], {
       cwd: folder,
       encoding: "utf8",
     });
-    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(said) as NodeJS.ResourceUsage;
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(output) as NodeJS.ResourceUsage;
     const us = userCPUTime + systemCPUTime;
     const podRows = readFileSync(join(folder, "out", "pods.csv"), "latin1").split("\n").length - 2;
     console.log(
-      `${figure(pods)} pods on ${figure(nodes)} nodes, ${title}: ${figure(us / 1e6)} CPU s, ${figure((maxRSS * 1024) / 1e9)} GB; ${figure(podRows)} rows of pods`,
+      `${formatNumber(pods)} pods on ${formatNumber(nodes)} nodes, ${title}: ${formatNumber(us / 1e6)} CPU s, ${formatNumber((maxRSS * 1024) / 1e9)} GB; ${formatNumber(podRows)} rows of pods`,
     );
     measurements.push({
       bench: "large",

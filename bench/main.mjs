@@ -1,9 +1,9 @@
 /**
- * All benches, one after the other: npm run bench [-- engine decisions rules scheduler large outage workers where raft idle flagship audit way page] [--json FILE]
- * `--rounds N` is for `workers`, whose contenders are nearer to each other than a few rounds can tell.
+ * Runs the named benches, or all of them: npm run bench [-- NAME...] [--json FILE] [--rounds N]
  *
- * Each prints figures of this machine and ratios to a baseline measured in the same run, so that a ratio means
- * something where the machine does not. The benches run as compiled modules from `build`.
+ * Each bench prints absolute values and ratios to a baseline measured in the same run. The ratios are
+ * comparable between machines. `--rounds` applies to `workers`, which needs many rounds to resolve a small
+ * difference. The benches run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
@@ -25,7 +25,7 @@ const ALL = [
   "way",
   "page",
 ];
-/** Words that a bench looks for itself. */
+/** Arguments that individual benches read themselves. */
 const OWN_WORDS = ["small", "study"];
 const { values, positionals } = parseArgs({
   options: { json: { type: "string" }, rounds: { type: "string" } },

@@ -1,10 +1,10 @@
-/** What the benches share: the built files, natively loaded (a loader that rewrites private fields slows them), clocks. */
+/** Timing and formatting helpers for the benches. */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
- * Collects garbage now: what one contender leaves behind would be cleared away at the cost of the next. Marking a large heap takes
- * seconds, which other threads of the process spend.
+ * Collects garbage now, so that the next measurement does not pay for the garbage of the previous one.
+ * Marking a large heap takes seconds on other threads, and they count towards the CPU time of the process.
  */
 export function collectGarbage(): void {
   setFlagsFromString("--expose-gc");
@@ -23,8 +23,8 @@ export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }
 
-/** "1,234" for what is counted, two digits for what is small. */
-export function figure(value: number): string {
+/** Formats large values as "1,234" and small values with two decimals. */
+export function formatNumber(value: number): string {
   if (value < 10) return value.toFixed(2);
   return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ",");
 }

@@ -1,8 +1,11 @@
-/** Scenarios that benches write down themselves. */
+/** Builds scenarios in memory for the benches. */
 import { compile } from "../src/scenario/compile/compile.js";
 import { parseScenario } from "../src/scenario/scenario.js";
 
-/** The model and first policy of a scenario with this `spec`, whose workload is in `apps.yaml`. */
+/**
+ * Compiles a scenario with the given `spec`, whose workload is `apps` (as `apps.yaml`). Returns its model and
+ * first policy.
+ */
 export function modelOf(spec: object, apps: readonly object[]) {
   const scenario = {
     apiVersion: "seatrial.dev/v1alpha1",
@@ -22,7 +25,10 @@ export function modelOf(spec: object, apps: readonly object[]) {
   return { model: study.model, policy };
 }
 
-/** So many nodes over the centres a, b and c; `pool`: more fields of their pools. */
+/**
+ * A topology with `nodes` nodes spread over the centres a, b and c. `pool` holds further fields for each node
+ * pool.
+ */
 export function threeCentres(nodes: number, pool: object): object {
   const centres = ["a", "b", "c"].map((name, i) => ({
     name,
@@ -31,7 +37,7 @@ export function threeCentres(nodes: number, pool: object): object {
   return { sites: [{ name: "metro", centres }] };
 }
 
-/** A Deployment whose pods have the label `app: name`; `podSpec`: more fields of theirs. */
+/** A Deployment whose pods have the label `app: name`. `podSpec` holds further fields for the pod spec. */
 export function deployment(
   name: string,
   replicas: number,

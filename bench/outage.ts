@@ -1,10 +1,11 @@
 /**
- * Whole runs in which a centre is lost, or drained, and what is left is too little or hard to use: the CPU time of four times the pods on
- * four times the nodes, in turns. A smaller one of each kind is played by the literal ways, too, and has to end in the same digest.
+ * Measures whole runs in which a centre loses power or is drained, and the remaining capacity is insufficient
+ * or hard to use. Each case reports how the CPU time grows with four times the pods on four times the nodes.
+ * A smaller version also runs on the reference implementations and must give the same digest.
  */
 
 import { simulate } from "../src/cluster/simulate.js";
-import { cpuSeconds, figure } from "./measure.js";
+import { cpuSeconds, formatNumber } from "./measure.js";
 import { deployment, modelOf, threeCentres } from "./models.js";
 import { interleaved, measurements } from "./report.js";
 
@@ -13,41 +14,41 @@ const COMPARED_NODES = 30;
 const ROUNDS = 5;
 const REPLICAS = 20;
 
-/** A Deployment for every two nodes. */
-interface Estate {
-  /** Of the nth of them, and what belongs to it. */
+/** A test case. The cluster has one application for every two nodes. */
+interface OutageCase {
+  /** Returns the objects of the nth application. */
   readonly app: (name: string, nth: number) => readonly object[];
-  readonly besides?: readonly object[];
+  readonly sharedObjects?: readonly object[];
   readonly failure?: "drain";
   readonly hasAutoscaler?: true;
 }
 
-const own = (app: string) => ({ matchLabels: { app } });
+const selectorOf = (app: string) => ({ matchLabels: { app } });
 const small = (nth: number) => ({ cpuMilli: 1_000 + 250 * (nth % 9), mebibytes: 2_048 });
-/** Together 86 % of all cpu. */
+/** These requests add up to 86 % of the cluster's CPU. */
 const large = (nth: number) => ({ cpuMilli: 3_500 + 500 * (nth % 9), mebibytes: 8_192 });
 const budget = (name: string) => ({
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
   metadata: { name },
-  spec: { maxUnavailable: "10%", selector: own(name) },
+  spec: { maxUnavailable: "10%", selector: selectorOf(name) },
 });
-const apart = (name: string) => ({
+const hostAntiAffinity = (name: string) => ({
   affinity: {
     podAntiAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: [
-        { topologyKey: "kubernetes.io/hostname", labelSelector: own(name) },
+        { topologyKey: "kubernetes.io/hostname", labelSelector: selectorOf(name) },
       ],
     },
   },
 });
-const overZones = (name: string) => ({
+const zoneSpread = (name: string) => ({
   topologySpreadConstraints: [
     {
       maxSkew: 1,
       topologyKey: "topology.kubernetes.io/zone",
       whenUnsatisfiable: "DoNotSchedule",
-      labelSelector: own(name),
+      labelSelector: selectorOf(name),
     },
   ],
 });
@@ -75,36 +76,36 @@ const STORAGE = {
 };
 
 function statefulSet(name: string, nth: number): object {
-  const like = deployment(name, REPLICAS, small(nth), apart(name));
+  const base = deployment(name, REPLICAS, small(nth), hostAntiAffinity(name));
   return {
-    ...like,
+    ...base,
     kind: "StatefulSet",
-    spec: { ...like.spec, serviceName: name, volumeClaimTemplates: [CLAIM] },
+    spec: { ...base.spec, serviceName: name, volumeClaimTemplates: [CLAIM] },
   };
 }
 
 function daemonSet(name: string): object {
-  const like = deployment(name, 0, { cpuMilli: 100, mebibytes: 100 });
-  return { ...like, kind: "DaemonSet", spec: { ...like.spec, replicas: undefined } };
+  const base = deployment(name, 0, { cpuMilli: 100, mebibytes: 100 });
+  return { ...base, kind: "DaemonSet", spec: { ...base.spec, replicas: undefined } };
 }
 
-const ESTATES: Readonly<Record<string, Estate>> = {
+const CASES: Readonly<Record<string, OutageCase>> = {
   "preemption under budgets": {
     app: (name, nth) => [
-      deployment(name, REPLICAS, large(nth), nth % 2 === 0 ? { ...HIGH, ...apart(name) } : {}),
+      deployment(name, REPLICAS, large(nth), nth % 2 === 0 ? { ...HIGH, ...hostAntiAffinity(name) } : {}),
       budget(name),
     ],
-    besides: [PRIORITY],
+    sharedObjects: [PRIORITY],
   },
   "important pods that wait for their zone": {
     app: (name, nth) => [
-      deployment(name, REPLICAS, small(nth), nth % 4 === 0 ? { ...HIGH, ...overZones(name) } : {}),
+      deployment(name, REPLICAS, small(nth), nth % 4 === 0 ? { ...HIGH, ...zoneSpread(name) } : {}),
     ],
-    besides: [PRIORITY],
+    sharedObjects: [PRIORITY],
   },
   "StatefulSets with claims, DaemonSets": {
     app: (name, nth) => [nth % 4 === 0 ? statefulSet(name, nth) : deployment(name, REPLICAS, small(nth))],
-    besides: [STORAGE, daemonSet("logs"), daemonSet("metrics")],
+    sharedObjects: [STORAGE, daemonSet("logs"), daemonSet("metrics")],
   },
   "a drain under budgets": {
     app: (name, nth) => [deployment(name, REPLICAS, small(nth)), budget(name)],
@@ -116,7 +117,7 @@ const ESTATES: Readonly<Record<string, Estate>> = {
   },
 };
 
-function scenarioOf({ app, besides = [], failure, hasAutoscaler }: Estate, nodes: number) {
+function scenarioOf({ app, sharedObjects = [], failure, hasAutoscaler }: OutageCase, nodes: number) {
   const pool = { allocatable: { cpu: "64", memory: "256Gi" }, ...(hasAutoscaler && { min: 1, max: nodes }) };
   const spec = {
     horizon: "90m",
@@ -127,19 +128,19 @@ function scenarioOf({ app, besides = [], failure, hasAutoscaler }: Estate, nodes
     ...(hasAutoscaler && { autoscaling: { nodes: { provisioning: "2m" } } }),
   };
   const apps = Array.from({ length: nodes / 2 }, (_, nth) => app(`app-${nth}`, nth));
-  return modelOf(spec, [...besides, ...apps.flat()]);
+  return modelOf(spec, [...sharedObjects, ...apps.flat()]);
 }
 
 console.log(`CPU s of 90 minutes on ${SIZES.join(" and ")} nodes, with ten pods a node`);
-for (const [title, estate] of Object.entries(ESTATES)) {
-  const compared = scenarioOf(estate, COMPARED_NODES);
+for (const [title, outageCase] of Object.entries(CASES)) {
+  const compared = scenarioOf(outageCase, COMPARED_NODES);
   const digests = [{}, { literal: true, literalScan: true }].map(
     (options) => simulate(compared.model, compared.policy, 0, options).digest,
   );
   const agrees = new Set(digests).size === 1;
   const counters: Record<string, number> = {};
   const contenders = SIZES.map((nodes) => {
-    const { model, policy } = scenarioOf(estate, nodes);
+    const { model, policy } = scenarioOf(outageCase, nodes);
     const run = (): void => {
       counters[`events on ${nodes} nodes`] = simulate(model, policy, 0).steps;
     };
@@ -157,8 +158,8 @@ for (const [title, estate] of Object.entries(ESTATES)) {
   const [few = 0, many = 0] = Object.values(medianUs);
   const [fewEvents = 0, manyEvents = 0] = Object.values(counters);
   console.log(
-    `  ${title}: ${figure(few / 1e6)} and ${figure(many / 1e6)} (${figure(many / few)}x, ` +
-      `for ${figure(manyEvents / fewEvents)}x the events)${agrees ? "" : "; RESULTS DIFFER"}`,
+    `  ${title}: ${formatNumber(few / 1e6)} and ${formatNumber(many / 1e6)} (${formatNumber(many / few)}x, ` +
+      `for ${formatNumber(manyEvents / fewEvents)}x the events)${agrees ? "" : "; RESULTS DIFFER"}`,
   );
   if (!agrees) process.exitCode = 1;
 }

@@ -1,17 +1,17 @@
 /**
- * The page with 5,000 nodes and 50,000 pods, while a centre is lost: how many frames a second it draws when the run is played, beside
- * an empty page. Needs Chromium.
+ * Measures the frame rate of the web page while it plays back the loss of a centre with 5,000 nodes and
+ * 50,000 pods. The baseline is an empty page. Needs Chromium.
  */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 import { packageFile } from "../src/base/package-files.js";
-import { figure } from "./measure.js";
+import { formatNumber } from "./measure.js";
 
 const NODES_IN_CENTRE = [1_700, 1_700, 1_600];
 const DEPLOYMENTS = 50;
 const REPLICAS = 1_000;
-/** Played at a minute a second: the loss, and the evictions after it. */
+/** At one simulated minute per second, this covers the outage and the evictions that follow it. */
 const SECONDS = 5;
 
 const deployments = Array.from({ length: DEPLOYMENTS }, (_, index) => {
@@ -71,7 +71,7 @@ async function measure(executablePath: string): Promise<void> {
   const browser = await chromium.launch({ executablePath });
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
   await page.goto(packageFile("dist/seatrial.html").href);
-  /** Frames a second, and the longest one in ms. */
+  /** Returns the frames per second and the duration of the longest frame in ms. */
   const frames = (): Promise<[number, number]> =>
     page.evaluate(`new Promise((resolve) => {
       const times = [];
@@ -94,19 +94,22 @@ async function measure(executablePath: string): Promise<void> {
     file("scheduler.yaml", scheduler),
   ]);
   await page.waitForSelector("code[data-policy], .mistakes", { timeout: 900_000 });
-  const mistakes = await page.locator(".mistakes").allTextContents();
-  if (mistakes.length > 0) throw new Error(mistakes.join("\n"));
+  const errors = await page.locator(".mistakes").allTextContents();
+  if (errors.length > 0) throw new Error(errors.join("\n"));
   await page.click('button:text-is("Play")');
-  const [played, longest] = await frames();
+  const [framesPerSecond, longest] = await frames();
   console.log(
-    `${figure(played)} frames a second, the longest took ${figure(longest)} ms; an empty page has ${figure(empty)}`,
+    `${formatNumber(framesPerSecond)} frames a second, the longest took ${formatNumber(longest)} ms; an empty page has ${formatNumber(empty)}`,
   );
   if (process.env.SEATRIAL_SCREENSHOT !== undefined)
     await page.screenshot({ path: process.env.SEATRIAL_SCREENSHOT, fullPage: true });
   await browser.close();
 }
 
-/** One field a line on top, as people write a scenario; what is below them is JSON, which is YAML too. */
+/**
+ * Writes one top-level field per line, as in a hand-written scenario. The values are JSON, which is valid
+ * YAML.
+ */
 function asYaml(data: Readonly<Record<string, unknown>>): string {
   return Object.entries(data)
     .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)

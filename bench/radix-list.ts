@@ -1,12 +1,14 @@
 /**
- * A contender for the engine's event list: a monotone radix list. Events wait in buckets by the highest hexadecimal digit in
- * which their time differs from the present; the nearest bucket is spread over finer ones until it is short, then sorted: the
- * bottom, from which events are taken. Times are whole and never before the last one taken.
+ * A monotone radix list, as an alternative to the engine's event list.
+ *
+ * An event waits in the bucket of the highest hexadecimal digit in which its time differs from the current
+ * time. The nearest bucket is split into finer ones until it is short, and is then sorted into the "bottom",
+ * from which events are popped. Times are integers and never earlier than the last one popped.
  */
 
-/** A bucket of so many events is sorted instead of spread. */
+/** A bucket with at most this many events is sorted instead of split. */
 const BOTTOM_MAX = 24;
-/** 16^13 = 2^52: whole µs. */
+/** 16^13 = 2^52, which covers every time in µs. */
 const LEVELS = 13;
 const DIGITS = 16;
 
@@ -19,14 +21,14 @@ const UNITS = Float64Array.from({ length: LEVELS + 1 }, (_, level) => DIGITS ** 
 
 export class RadixList {
   readonly #buckets: Bucket[] = Array.from({ length: LEVELS * DIGITS }, () => ({ times: [], sequences: [] }));
-  /** Events in the buckets of a level. */
+  /** Number of events in the buckets of each level. */
   readonly #counts = new Int32Array(LEVELS);
-  /** The present at each level: whole units of 16^level. */
+  /** The current time at each level, in units of 16^level. */
   readonly #present = new Float64Array(LEVELS + 1);
   /** Sorted by time and sequence, latest first. */
   #bottomTimes: number[] = [];
   #bottomSequences: number[] = [];
-  /** Later events belong to buckets. */
+  /** Events later than this time go into buckets. */
   #bottomEnd = -1;
   #nextSequence = 0;
 
@@ -37,7 +39,7 @@ export class RadixList {
       return;
     }
     const times = this.#bottomTimes;
-    // Among equals the later sequence comes out later, so it stands before.
+    // Among equal times, the later sequence number is popped later, so it is inserted earlier in the array.
     let low = 0;
     let high = times.length;
     while (low < high) {
@@ -49,7 +51,7 @@ export class RadixList {
     this.#bottomSequences.splice(low, 0, sequence);
   }
 
-  /** The sequence of the first event, which is taken; -1 where none waits. */
+  /** Removes the first event and returns its sequence number, or -1 if the list is empty. */
   pop(): number {
     if (this.#bottomTimes.length === 0 && !this.#refill()) return -1;
     this.#bottomTimes.pop();
@@ -84,7 +86,7 @@ export class RadixList {
         for (let i = 0; i < times.length; i++) this.#put(times[i] as number, sequences[i] as number);
         continue;
       }
-      // They are in order of sequence; sorting keeps that among equals, and the end is taken first.
+      // The bucket is in sequence order. Ties are reversed, because events are popped from the end.
       const order = Array.from(times, (_, i) => i).sort(
         (a, b) => (times[b] as number) - (times[a] as number) || b - a,
       );

@@ -1,11 +1,11 @@
 /**
- * An idle Raft group of five: a leader's heartbeats and the followers' answers, handed over at once. Prints ticks a
- * second of CPU time, and how much faster than real time (ten ticks a second at each member) that is.
+ * Measures an idle Raft group of five, in which heartbeats and their responses are delivered immediately.
+ * Prints ticks per CPU second and the speed relative to real time (ten ticks per second on each member).
  */
 
 import { RaftNode } from "../src/raft/node.js";
 import { ETCD_RAFT_DEFAULTS } from "../src/raft/types.js";
-import { cpuSeconds, figure, median } from "./measure.js";
+import { cpuSeconds, formatNumber, median } from "./measure.js";
 
 const MEMBERS = 5;
 const ROUNDS = 100_000;
@@ -14,10 +14,10 @@ const TICKS_PER_SECOND = 10;
 type Node = import("../src/raft/node.js").RaftNode;
 type Effects = ReturnType<Node["tick"]>;
 
-/** Five members, the first leading; every message arrives and every write is durable at once. */
+/** Five members with the first as leader. Messages arrive and writes become durable immediately. */
 class IdleGroup {
   readonly #nodes: Node[];
-  readonly #bag: Effects["messages"][number][] = [];
+  readonly #inFlight: Effects["messages"][number][] = [];
   messages = 0;
 
   constructor() {
@@ -30,28 +30,28 @@ class IdleGroup {
         drawElectionTicks: () => ETCD_RAFT_DEFAULTS.electionTicks + id,
       }),
     );
-    this.#take(1, this.#node(1).campaign());
+    this.#applyEffects(1, this.#node(1).campaign());
     this.#deliver();
     if (this.#node(1).role !== "leader") throw new Error("the first member leads");
   }
 
-  /** One tick at every member. */
+  /** Ticks every member once. */
   tick(): void {
-    for (let id = 1; id <= MEMBERS; id++) this.#take(id, this.#node(id).tick());
+    for (let id = 1; id <= MEMBERS; id++) this.#applyEffects(id, this.#node(id).tick());
     this.#deliver();
   }
 
-  #take(id: number, effects: Effects): void {
+  #applyEffects(id: number, effects: Effects): void {
     const { writeSequence } = effects;
-    this.#bag.push(...effects.messages);
+    this.#inFlight.push(...effects.messages);
     const node = this.#node(id);
-    if (writeSequence > node.durableSequence) this.#take(id, node.persisted(writeSequence));
+    if (writeSequence > node.durableSequence) this.#applyEffects(id, node.persisted(writeSequence));
   }
 
   #deliver(): void {
-    for (let message = this.#bag.shift(); message !== undefined; message = this.#bag.shift()) {
+    for (let message = this.#inFlight.shift(); message !== undefined; message = this.#inFlight.shift()) {
       this.messages++;
-      this.#take(message.to, this.#node(message.to).receive(message));
+      this.#applyEffects(message.to, this.#node(message.to).receive(message));
     }
   }
 
@@ -62,7 +62,7 @@ class IdleGroup {
 
 const rates: number[] = [];
 let perTick = 0;
-for (let turn = 0; turn < 3; turn++) {
+for (let repeat = 0; repeat < 3; repeat++) {
   const group = new IdleGroup();
   const before = group.messages;
   const seconds = cpuSeconds(() => {
@@ -73,6 +73,6 @@ for (let turn = 0; turn < 3; turn++) {
 }
 const rate = median(rates);
 console.log(
-  `${figure(rate)} ticks a second with ${perTick.toFixed(1)} messages each: ` +
-    `${figure(rate / MEMBERS / TICKS_PER_SECOND)} times as fast as real time`,
+  `${formatNumber(rate)} ticks a second with ${perTick.toFixed(1)} messages each: ` +
+    `${formatNumber(rate / MEMBERS / TICKS_PER_SECOND)} times as fast as real time`,
 );

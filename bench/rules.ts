@@ -1,7 +1,10 @@
-/** What a decision costs where all pods have a rule about the others of their class, on a small cluster and on a large one in turns. */
+/**
+ * Measures a scheduling decision when every pod has an affinity or spread constraint on its own class. A
+ * small and a large cluster run in alternating rounds.
+ */
 import type { Labels, TopologySpreadConstraint } from "../src/kube/api/objects.js";
 import { BigCluster, type PodRule } from "./big-cluster.js";
-import { collectGarbage, figure } from "./measure.js";
+import { collectGarbage, formatNumber } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 import { Turnover } from "./turnover.js";
 
@@ -11,22 +14,22 @@ const SIZES = [1_000, process.argv.includes("small") ? 10_000 : 130_000] as cons
 const CLASSES = 1_000;
 const ROUNDS = 7;
 
-const about = (topologyKey: string, matchLabels: Labels) => ({
+const selectorFields = (topologyKey: string, matchLabels: Labels) => ({
   topologyKey,
   labelSelector: { matchLabels, matchExpressions: [] },
   matchLabelKeys: [],
 });
 const term = (key: string, labels: Labels) => ({
-  ...about(key, labels),
+  ...selectorFields(key, labels),
   namespaces: [],
   mismatchLabelKeys: [],
 });
-const rather = (labels: Labels) => ({
+const preferredByHost = (labels: Labels) => ({
   required: [],
   preferred: [{ weight: 100, podAffinityTerm: term(HOST, labels) }],
 });
 const spread = (key: string, maxSkew: number, labels: Labels): TopologySpreadConstraint => ({
-  ...about(key, labels),
+  ...selectorFields(key, labels),
   maxSkew,
   whenUnsatisfiable: "DoNotSchedule",
   nodeAffinityPolicy: "Honor",
@@ -44,11 +47,15 @@ const RULES: Readonly<Record<string, PodRule>> = {
   "required anti-affinity over hosts": (labels) => ({
     affinity: { podAntiAffinity: { required: [term(HOST, labels)], preferred: [] } },
   }),
-  "preferred anti-affinity over hosts": (labels) => ({ affinity: { podAntiAffinity: rather(labels) } }),
-  "preferred affinity over hosts": (labels) => ({ affinity: { podAffinity: rather(labels) } }),
+  "preferred anti-affinity over hosts": (labels) => ({
+    affinity: { podAntiAffinity: preferredByHost(labels) },
+  }),
+  "preferred affinity over hosts": (labels) => ({ affinity: { podAffinity: preferredByHost(labels) } }),
 };
 
-console.log(`All nodes scored, ${figure(CLASSES)} classes, µs on ${SIZES.map(figure).join(" and ")} nodes`);
+console.log(
+  `All nodes scored, ${formatNumber(CLASSES)} classes, µs on ${SIZES.map(formatNumber).join(" and ")} nodes`,
+);
 for (const [title, rule] of Object.entries(RULES)) {
   const contenders = SIZES.map((nodes) => {
     const cluster = new BigCluster(nodes, CLASSES, undefined, rule);
@@ -59,24 +66,24 @@ for (const [title, rule] of Object.entries(RULES)) {
   const medianUs = await interleaved(
     ROUNDS,
     Object.fromEntries(
-      contenders.map(({ nodes, search }) => [`${figure(nodes)} nodes`, () => search.timed(2_000)]),
+      contenders.map(({ nodes, search }) => [`${formatNumber(nodes)} nodes`, () => search.timed(2_000)]),
     ),
   );
   for (const { cluster, search } of contenders)
     search.compare(new Turnover(cluster, "default profile", true), 6);
-  const otherwise = contenders.reduce((sum, { search }) => sum + search.counters.otherwise, 0);
-  const agrees = otherwise === 0;
+  const mismatches = contenders.reduce((sum, { search }) => sum + search.counters.otherwise, 0);
+  const agrees = mismatches === 0;
   measurements.push({
     bench: "rules",
     of: { rule: title },
     medianUs,
     rounds: ROUNDS,
-    counters: { otherwise },
+    counters: { otherwise: mismatches },
     agrees,
   });
   const [small = 0, large = 0] = Object.values(medianUs);
   console.log(
-    `  ${title}: ${figure(small)} and ${figure(large)} (${figure(large / small)}x)${agrees ? "" : "; RESULTS DIFFER"}`,
+    `  ${title}: ${formatNumber(small)} and ${formatNumber(large)} (${formatNumber(large / small)}x)${agrees ? "" : "; RESULTS DIFFER"}`,
   );
   if (!agrees) process.exitCode = 1;
 }

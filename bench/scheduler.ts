@@ -1,21 +1,20 @@
 /**
- * Scheduling decisions a CPU second, the default profile, at 100 to 5,000 nodes in three zones: basic pods, pods spread
- * over zones and hosts (DoNotSchedule), pods with required anti-affinity to their own group by host. Each decision is
- * accounted before the next.
+ * Measures scheduling decisions per CPU second with the default profile, on 100 to 5,000 nodes in three
+ * zones. It uses basic pods, pods spread over zones and hosts (DoNotSchedule), and pods with required
+ * anti-affinity by host. Each pod is added to the cache before the next decision. It then fills whole
+ * clusters from empty, with up to 500,000 pods.
  *
- * Then whole clusters filled from empty: ten times the pods on ten times the nodes, and 150,000 pods on 5,000 nodes.
- *
- * Two baselines of the same run: the same profile at 100 nodes (how the cost grows with the cluster), and for basic pods
- * a plain loop over all nodes as objects, which knows nothing but cpu, memory and the two default resource scores. For
- * context the figures of kube-scheduler v1.34.1's own framework on such a machine (one decision after the other, no
- * queue, no API server; good to about a third).
+ * Two baselines run in the same process: the same profile on 100 nodes, and (for basic pods) a plain loop
+ * over node objects that only computes resource fit and the two default resource scores. The rates of
+ * kube-scheduler v1.34.1's own framework on a comparable machine are given for context. They exclude the
+ * queue and the API server and are accurate to about a third.
  */
 
 import { parseQuantity } from "../src/base/units/quantity.js";
 import type { Affinity, PodSpec, TopologySpreadConstraint } from "../src/kube/api/objects.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
 import { fill } from "./filling.js";
-import { cpuSeconds, figure } from "./measure.js";
+import { cpuSeconds, formatNumber } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 import {
   compileNode,
@@ -34,7 +33,10 @@ const SIZES = [100, 500, 1_000, 5_000];
 const KINDS = ["basic", "spread", "anti-affinity"] as const;
 type Kind = (typeof KINDS)[number];
 
-/** kube-scheduler's framework: decisions a CPU second, sampling adaptive and all nodes. */
+/**
+ * Decisions per CPU second of kube-scheduler's framework for each of `SIZES`, as [adaptive sampling, all
+ * nodes].
+ */
 const KUBE_SCHEDULER: Readonly<Record<Kind, readonly (readonly [number, number])[]>> = {
   basic: [
     [2_144, 2_434],
@@ -56,9 +58,9 @@ const KUBE_SCHEDULER: Readonly<Record<Kind, readonly (readonly [number, number])
   ],
 };
 
-/** Decisions measured, after as many again that warm up the machine. */
+/** Number of decisions measured, after the same number for warm-up. */
 const DECISIONS = 1_000;
-/** Pods that must not share a host. */
+/** Size of a group of pods that must not share a host. */
 const GROUP = 50;
 const ZONES = 3;
 
@@ -103,7 +105,7 @@ function specOf(kind: Kind, group: string): PodSpec {
   return { ...emptySpec(), affinity };
 }
 
-/** CPU seconds a decision. */
+/** Returns the CPU seconds per decision. */
 function framework(kind: Kind, nodes: number, percentageOfNodesToScore: number): number {
   const resources = new ResourceTable();
   const cache = new SchedulerCache(resources);
@@ -131,11 +133,11 @@ function framework(kind: Kind, nodes: number, percentageOfNodesToScore: number):
       group,
     );
   });
-  let made = 0;
+  let created = 0;
   const decide = (): void => {
-    const shape = shapes[Math.floor(made / GROUP)];
+    const shape = shapes[Math.floor(created / GROUP)];
     if (shape === undefined) throw new Error("every pod has a group");
-    const id = made++;
+    const id = created++;
     const pod: PodInfo = {
       id,
       name: `pod-${id}`,
@@ -161,7 +163,9 @@ interface PlainNode {
   readonly podsMax: number;
 }
 
-/** The baseline: one loop that filters by room and keeps the node of the best default resource score. */
+/**
+ * The baseline: one loop that checks free resources and keeps the node with the best default resource score.
+ */
 function plainLoop(count: number): number {
   const nodes = Array.from(
     { length: count },
@@ -217,9 +221,9 @@ for (const kind of KINDS) {
     const words = (["sampled", "all nodes"] as const).map((name, i) => {
       const rate = 1 / (costs[i] as number);
       const growth = (costs[i] as number) / (smallest?.[i] ?? Number.NaN);
-      return `${name} ${figure(rate).padStart(7)} (${figure(rate / (context[i] as number))}x, cost ${figure(growth)})`;
+      return `${name} ${formatNumber(rate).padStart(7)} (${formatNumber(rate / (context[i] as number))}x, cost ${formatNumber(growth)})`;
     });
-    const plain = kind === "basic" ? `; plain loop ${figure(1 / plainLoop(nodes))}` : "";
+    const plain = kind === "basic" ? `; plain loop ${formatNumber(1 / plainLoop(nodes))}` : "";
     console.log(`${kind.padEnd(13)} ${String(nodes).padStart(5)} nodes: ${words.join("; ")}${plain}`);
   }
 }
@@ -241,10 +245,10 @@ const secondsByPods = await interleaved(
 let before = Number.NaN;
 for (const [nodes, pods, percentage] of FILLED) {
   const seconds = secondsByPods[pods] ?? Number.NaN;
-  const growth = percentage === 0 && before > 0 ? `, growth ${figure(seconds / before)}` : "";
-  const looked = percentage === 0 ? "sampled" : "all nodes";
+  const growth = percentage === 0 && before > 0 ? `, growth ${formatNumber(seconds / before)}` : "";
+  const mode = percentage === 0 ? "sampled" : "all nodes";
   console.log(
-    `${figure(pods).padStart(7)} pods on ${figure(nodes)} nodes, ${looked}: ${figure(seconds)} CPU s${growth}`,
+    `${formatNumber(pods).padStart(7)} pods on ${formatNumber(nodes)} nodes, ${mode}: ${formatNumber(seconds)} CPU s${growth}`,
   );
   measurements.push({
     bench: "filling",

@@ -1,6 +1,7 @@
 /**
- * Starts programs for a bench, and sends back what they print. A process that starts one itself has all its pages protected against
- * writing (fork), and pays a fault for each in the next measurement: three a decision on 130,000 nodes.
+ * Starts programs for a bench and sends back their output. If the bench forked itself, its memory would
+ * become copy-on-write, and the next measurement would pay a page fault per page (three per decision on
+ * 130,000 nodes).
  */
 import { execFileSync } from "node:child_process";
 

@@ -1,50 +1,63 @@
-/** Pods come and go on a {@link BigCluster}: what that takes, and whether a baseline would decide the same. */
+/**
+ * Schedules and removes pods on a {@link BigCluster}, measures the time and compares the decisions with a
+ * baseline.
+ */
 import type { Decision, PodInfo } from "../src/policies/framework/types.js";
-import { type BigCluster, NODE, outcomeOf, type Rules } from "./big-cluster.js";
+import { type BigCluster, NODE, outcomeOf, type PluginSet } from "./big-cluster.js";
 import type { Compiled } from "./compiled.js";
 import { cpuSeconds } from "./measure.js";
 
 /**
- * The first one stays. V8 settles how large a class's objects are with the seventh: where all before it have been collected it leaves no
- * room for fields, and those with many private ones become hash tables. Whoever is measured later would be an eighth slower.
+ * Keeps the first instance alive. V8 fixes the object size of a class at its seventh instance. If the earlier
+ * instances have all been collected by then, it reserves no in-object fields, and classes with many private
+ * fields become hash tables. Later measurements would be an eighth slower.
  */
 const kept: Turnover[] = [];
 
 export class Turnover {
-  /** Pods so far, those that no node took, and those for which a baseline decided otherwise. */
+  /** Counts all decisions, those that found no node, and those that a baseline decided differently. */
   readonly counters = { decisions: 0, refused: 0, otherwise: 0 };
   readonly #cluster: BigCluster;
   readonly #scheduler: ReturnType<BigCluster["framework"]>;
 
-  constructor(cluster: BigCluster, rules: Rules, literalScan = false, percentageOfNodesToScore = 100) {
+  constructor(cluster: BigCluster, plugins: PluginSet, literalScan = false, percentageOfNodesToScore = 100) {
     this.#cluster = cluster;
-    this.#scheduler = cluster.framework(rules, literalScan, percentageOfNodesToScore);
+    this.#scheduler = cluster.framework(plugins, literalScan, percentageOfNodesToScore);
     if (kept.length === 0) kept.push(this);
   }
 
-  /** µs of CPU time a decision, with the pod's coming and another one's going: the mean, so that rare dear ones count. */
+  /**
+   * Returns the CPU time in µs per decision, including the pod's arrival and another pod's departure. It is a
+   * mean, so that rare expensive decisions count.
+   */
   timed(decisions: number): number {
     const seconds = cpuSeconds(() => {
       for (let i = 0; i < decisions; i++) {
         const pod = this.#cluster.arrival();
-        this.#carryOut(pod, this.#scheduler.schedule(pod));
+        this.#apply(pod, this.#scheduler.schedule(pod));
       }
     });
     return (seconds * 1e6) / decisions;
   }
 
-  /** The other one, on the same cluster and with the same start index, decides about each pod, too. */
+  /**
+   * Lets `other` schedule each pod too and counts the differences. It must use the same cluster and start
+   * index.
+   */
   compare(other: Turnover, decisions: number): void {
     for (let i = 0; i < decisions; i++) {
       const pod = this.#cluster.arrival();
       const decision = this.#scheduler.schedule(pod);
       if (outcomeOf(decision) !== outcomeOf(other.#scheduler.schedule(pod))) this.counters.otherwise++;
-      this.#carryOut(pod, decision);
+      this.#apply(pod, decision);
     }
   }
 
-  /** Decides by resources alone, and scan.cpp follows: the same pods on the same nodes. Returns what that needed for a decision, µs. */
-  async followedBy(program: Compiled, decisions: number): Promise<number> {
+  /**
+   * Schedules by resources alone, then lets scan.cpp repeat the same decisions. Returns the µs per decision
+   * of scan.cpp.
+   */
+  async timeBaseline(program: Compiled, decisions: number): Promise<number> {
     const { cache } = this.#cluster;
     const words: number[] = [cache.nodeOrder.length, NODE.cpuMilli, NODE.memoryBytes, NODE.pods];
     for (let node = 0; node < cache.nodeOrder.length; node++)
@@ -54,7 +67,7 @@ export class Turnover {
     for (let i = 0; i < decisions; i++) {
       const pod = this.#cluster.arrival();
       const decision = this.#scheduler.schedule(pod);
-      const left = this.#carryOut(pod, decision);
+      const left = this.#apply(pod, decision);
       words.push(...amounts(pod));
       if (decision.kind !== "scheduled" || left === undefined) words.push(-1, 0, -1, 0, 0);
       else words.push(decision.node, decision.feasible, left.node, ...amounts(left.pod));
@@ -64,8 +77,8 @@ export class Turnover {
     return Number(nanoseconds) / 1_000;
   }
 
-  /** Where the pod has found a node, another one leaves. */
-  #carryOut(pod: PodInfo, decision: Decision): ReturnType<BigCluster["departure"]> | undefined {
+  /** Binds the pod if it found a node, and then removes a random pod. */
+  #apply(pod: PodInfo, decision: Decision): ReturnType<BigCluster["departure"]> | undefined {
     this.counters.decisions++;
     if (decision.kind !== "scheduled") {
       this.counters.refused++;

@@ -1,6 +1,6 @@
 /**
- * Where the time of whole runs goes, by room of the source: three scenarios under their first policy, sampled by V8's own
- * profiler. Native work (reading files, compiling) is counted as `node`.
+ * Shows which source folders whole runs spend their time in. Three scenarios run with their first policy
+ * under V8's sampling profiler. Native work (reading files, compiling) is counted as `node`.
  *
  *   npm run bench -- where
  */
@@ -10,7 +10,7 @@ import { packageFile } from "../src/base/package-files.js";
 import { simulate } from "../src/cluster/simulate.js";
 import { fileSource } from "../src/kube/read/files.js";
 import { loadScenario } from "../src/scenario/compile/compile.js";
-import { cpuSeconds, figure } from "./measure.js";
+import { cpuSeconds, formatNumber } from "./measure.js";
 import { measurements } from "./report.js";
 
 const RUNS = [
@@ -18,8 +18,8 @@ const RUNS = [
   "../scenarios/gpu-packing/scenario.yaml",
   "thousand-nodes/scenario.yaml",
 ];
-/** Parts that take less are summed up. */
-const SHARE_MIN = 0.02;
+/** Folders with a smaller fraction of the time are not listed. */
+const FRACTION_MIN = 0.02;
 
 for (const run of RUNS) {
   const { study } = loadScenario(fileURLToPath(packageFile(`bench/${run}`)), fileSource());
@@ -44,15 +44,19 @@ for (const run of RUNS) {
     hits.set(part, (hits.get(part) ?? 0) + hitCount);
     all += hitCount;
   }
-  const shares = [...hits].map(([part, count]) => [part, count / all] as const).sort((a, b) => b[1] - a[1]);
-  const told = shares.filter(([, share]) => share >= SHARE_MIN);
-  const words = told.map(([part, share]) => `${part} ${Math.round(100 * share)} %`);
-  console.log(`${model.name}: ${figure(seconds)} CPU s, ${figure(steps)} events; ${words.join(", ")}`);
+  const fractions = [...hits]
+    .map(([part, count]) => [part, count / all] as const)
+    .sort((a, b) => b[1] - a[1]);
+  const listed = fractions.filter(([, fraction]) => fraction >= FRACTION_MIN);
+  const words = listed.map(([part, fraction]) => `${part} ${Math.round(100 * fraction)} %`);
+  console.log(
+    `${model.name}: ${formatNumber(seconds)} CPU s, ${formatNumber(steps)} events; ${words.join(", ")}`,
+  );
   measurements.push({
     bench: "where",
     of: {
       scenario: model.name,
-      ...Object.fromEntries(told.map(([part, share]) => [part, Number(share.toFixed(3))])),
+      ...Object.fromEntries(listed.map(([part, fraction]) => [part, Number(fraction.toFixed(3))])),
     },
     medianUs: { run: seconds * 1e6 },
     rounds: 1,
@@ -61,7 +65,7 @@ for (const run of RUNS) {
   });
 }
 
-/** `policies/grouped`, `cluster/scheduler`: the folder under src. */
+/** Returns the folder below src, such as `policies/fast` or `cluster/scheduler`. */
 function partOf(url: string): string {
   const [, path] = url.split("/build/src/");
   return path === undefined ? "node" : path.split("/").slice(0, -1).join("/");

@@ -15,7 +15,7 @@ import { packageFile } from "../src/base/package-files.js";
 import type { StudyModel } from "../src/cluster/model.js";
 import { fileSource } from "../src/kube/read/files.js";
 import { loadScenario } from "../src/scenario/compile/compile.js";
-import { figure, median } from "./measure.js";
+import { formatNumber, median } from "./measure.js";
 import { measurements } from "./report.js";
 
 const COMMAND = fileURLToPath(packageFile("dist/cli/main.js"));
@@ -107,7 +107,7 @@ async function againstProcesses(contest: Contest, cellCount: number): Promise<vo
   const { low = Number.NaN, high = Number.NaN } = meanInterval(ratios.map(Math.log)) ?? {};
   const [from, mean, to] = [low, (low + high) / 2, high].map((log) => Math.exp(log).toFixed(3));
   console.log(
-    `two workers ${figure(median(threads) / 1e6)} s, two processes ${figure(median(processes) / 1e6)} s: ` +
+    `two workers ${formatNumber(median(threads) / 1e6)} s, two processes ${formatNumber(median(processes) / 1e6)} s: ` +
       `${median(ratios).toFixed(3)} times as long (median of ${ROUNDS} rounds; mean ${mean}, with 95 % from ${from} to ${to})` +
       (agrees ? "" : "; RESULTS DIFFER"),
   );
@@ -150,7 +150,7 @@ async function betweenCells(study: StudyModel): Promise<void> {
       Math.max(...own.map(({ endedMs }) => endedMs)) - Math.min(...own.map(({ beganMs }) => beganMs));
     const busyMs = own.reduce((sum, { beganMs, endedMs }) => sum + endedMs - beganMs, 0);
     console.log(
-      `a worker: ${own.length} cells in ${figure(wholeMs / 1_000)} s, ${figure(100 - (100 * busyMs) / wholeMs)} % of that between them, results sent included`,
+      `a worker: ${own.length} cells in ${formatNumber(wholeMs / 1_000)} s, ${formatNumber(100 - (100 * busyMs) / wholeMs)} % of that between them, results sent included`,
     );
   }
 }

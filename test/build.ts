@@ -1,4 +1,4 @@
-/** Before tests of the built package: builds it where its source has changed since, so that none runs old code. */
+/** Rebuilds the package if its source has changed, so that no test runs an outdated build. */
 import { execFileSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -13,9 +13,11 @@ export default function setup(): void {
   execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT, stdio: "inherit" });
 }
 
-/** When the source last changed. Folders count too, for the files that went. */
+/**
+ * Returns the time of the last change. Folders are included, because deleting a file only changes its folder.
+ */
 function changedMs(): number {
-  // The shipped scenarios are a part of the page.
+  // The shipped scenarios are embedded in the web page.
   const below = ["src", "tools", "scenarios"].flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((path) => join(folder, path)),
   );

@@ -1,4 +1,7 @@
-/** The determinism promise, held from commit to commit: the shipped scenarios run as they ran when the file was written. */
+/**
+ * Checks determinism across commits: the shipped scenarios must give the digests recorded in
+ * test/digests.json.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,15 +24,15 @@ const expected = JSON.parse(readFileSync(join(root, "test/digests.json"), "utf8"
 >;
 
 describe("test/digests.json", () => {
-  it.each(shippedScenarios(root))("still holds for %s", (scenario) => {
-    hold(scenario, digestRows(library, root, scenario));
+  it.each(shippedScenarios(root))("matches the runs of %s", (scenario) => {
+    expectDigests(scenario, digestRows(library, root, scenario));
   });
 
-  it.each(shippedStudies(root))("still holds for the study %s", (name) => {
-    hold(name, studyDigestRows(library, root, name));
+  it.each(shippedStudies(root))("matches the runs of the EtcdStudy %s", (name) => {
+    expectDigests(name, studyDigestRows(library, root, name));
   });
 
-  function hold(scenario: string, rows: ReturnType<typeof digestRows>): void {
+  function expectDigests(scenario: string, rows: ReturnType<typeof digestRows>): void {
     const now = Object.fromEntries(
       rows.map(({ policy, digest, tables }) => [`${scenario}/${policy}`, { digest, tables }]),
     );
@@ -39,44 +42,45 @@ describe("test/digests.json", () => {
     expect(now, REGENERATE).toEqual(before);
   }
 
-  it("names no scenario that is gone", () => {
+  it("lists only scenarios that exist", () => {
     const shipped = new Set([...shippedScenarios(root), ...shippedStudies(root)]);
     const gone = Object.keys(expected).filter((run) => !shipped.has(run.slice(0, run.indexOf("/"))));
     expect(gone, REGENERATE).toEqual([]);
   });
 });
 
-describe("what simulated figures are computed with", () => {
-  // The standard leaves the last bit of all of these to the engine. Math.pow and ** do differ between V8 12.4 (Node.js 22)
-  // and 13.6 (Node.js 24); exp, expm1, log, log1p and log2, which are used, were found equal on Node.js 20, 22 and 24.
-  const LEFT_TO_THE_ENGINE =
+describe("the arithmetic of the simulation", () => {
+  // ECMAScript leaves the last bit of these functions to the engine, and Math.pow and ** do differ between V8
+  // 12.4 (Node.js 22) and 13.6 (Node.js 24). The functions that we use (exp, expm1, log, log1p, log2) were
+  // found equal on Node.js 20, 22 and 24.
+  const ENGINE_DEPENDENT =
     /\bMath\.(?:pow|sin|cos|tan|asin|acos|atan|atan2|sinh|cosh|tanh|asinh|acosh|atanh|cbrt|hypot|log10)\b/;
-  /** A power of a whole power of two is exact. */
+  /** Matches `**`, except for powers of two and BigInt powers, which are exact. */
   const POWER = /(?<!\b2n?\s)(?<!\d+n )\*\*(?=\s*[\w(-])/;
 
-  it("is free of functions whose last bit depends on the version of Node.js", () => {
-    // The command line only shows figures.
+  it("uses no function whose last bit depends on the version of Node.js", () => {
+    // The CLI and the terminal output only display values.
     const below = sources(join(root, "src")).filter(
       (file) => !file.includes("/src/app/cli/") && !file.includes("/src/report/terminal/"),
     );
-    const finds = below.flatMap((file) => {
+    const violations = below.flatMap((file) => {
       const code = readFileSync(file, "utf8")
         .replace(/\/\*[\s\S]*?\*\//g, "")
         .replace(/(^|\s)\/\/[^\n]*/g, "$1")
         .replace(/"(?:[^"\\\n]|\\.)*"/g, '""');
-      return [LEFT_TO_THE_ENGINE, POWER]
+      return [ENGINE_DEPENDENT, POWER]
         .filter((rule) => rule.test(code))
         .map((rule) => `${file}: ${rule.source}`);
     });
-    expect(finds).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  it("would notice: the rules see a power and let whole powers of two and of big integers pass", () => {
+  it("is checked by patterns that find inexact powers and accept exact ones", () => {
     expect(POWER.test("x ** 0.5")).toBe(true);
     expect(POWER.test("10 ** digits")).toBe(true);
     expect(POWER.test("2 ** 40")).toBe(false);
     expect(POWER.test("10n ** BigInt(exponent)")).toBe(false);
-    expect(LEFT_TO_THE_ENGINE.test("Math.pow(2, 0.1)")).toBe(true);
+    expect(ENGINE_DEPENDENT.test("Math.pow(2, 0.1)")).toBe(true);
   });
 });
 

@@ -1,6 +1,7 @@
 /**
- * Makes dist/seatrial.html: the simulator as one page. The engine is bundled for a Web Worker, with shims in place of what needs
- * Node.js (src/app/web/shims); the page carries it as text, the shipped scenarios beside it.
+ * Builds dist/seatrial.html, the simulator as a single web page. The engine is bundled for a Web Worker, with
+ * shims (src/app/web/shims) replacing the modules that need Node.js. The page embeds that bundle and the
+ * shipped scenarios as text.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +11,7 @@ import { build } from "esbuild";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const shims = join(root, "src/app/web/shims");
 
-/** Modules by the end of their path, and what stands in their place. */
+/** Patterns of import paths, each with the shim that replaces the module. */
 const SHIMS = [
   [/^node:fs$/, "fs.ts"],
   [/^node:path$/, "path.ts"],
@@ -50,13 +51,13 @@ function filesBelow(folder) {
   });
 }
 
-/** JSON that no parser of HTML takes for markup. */
+/** Embeds JSON in the page. `<` is escaped, so that the HTML parser cannot read any of it as markup. */
 function data(id, value) {
   return `<script type="application/json" id="${id}">${JSON.stringify(value).replaceAll("<", "\\u003c")}</script>\n`;
 }
 
 const [engine, page] = await Promise.all([
-  // zod would try whether it may compile code, which the page forbids.
+  // Without this setting zod probes for `eval`, which the page's Content-Security-Policy forbids.
   bundled("src/app/web/engine.ts", {
     plugins: [withShims],
     banner: { js: "globalThis.__zod_globalConfig = { jitless: true };" },
@@ -67,7 +68,7 @@ const scenarios = filesBelow("")
   .sort()
   .map((path) => ({ path, text: readFileSync(join(root, "scenarios", path), "utf8") }));
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-// No request to anywhere, whatever a text in the page says.
+// The policy forbids all network requests, whatever the loaded files contain.
 const rules =
   "default-src 'none'; script-src 'unsafe-inline' blob:; worker-src blob:; style-src 'unsafe-inline'; img-src data:";
 mkdirSync(join(root, "dist"), { recursive: true });

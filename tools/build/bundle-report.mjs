@@ -1,4 +1,7 @@
-/** Bundles the report page's drawing script with its libraries into dist/report/page.js, which each report carries. */
+/**
+ * Bundles the report's chart script and its libraries into dist/report/page.js, which is embedded in every
+ * report.
+ */
 import { build } from "esbuild";
 
 await build({

@@ -26,7 +26,7 @@ export interface StudyDigestLibrary {
 }
 
 export function shippedScenarios(root: string): string[];
-/** How long a run is for its digest. */
+/** The shortened horizon at which a scenario's digest is taken. */
 export function shortHorizonUs(model: Model): number;
 export function digestRows(library: DigestLibrary, root: string, scenario: string): DigestRow[];
 export function shippedStudies(root: string): string[];

@@ -1,23 +1,29 @@
 /**
- * What the determinism promise is held by: every shipped scenario with every one of its policies, every shipped study of
- * etcd with every cell, one replication, to a shortened horizon. Used by tools/digests/main.mjs (built files, several versions of Node.js) and by test/digests.test.ts
- * (sources, the Node.js at hand), so that both mean the same runs.
+ * Defines the runs behind test/digests.json: one replication, with a shortened horizon, of every policy of
+ * every shipped scenario and of every variant of every shipped EtcdStudy. Both `npm run digests` (compiled
+ * modules, several versions of Node.js) and test/digests.test.ts (source files) use this definition.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
-/** Simulated after the first thing that the author has happen: room for detection, 300 s of toleration and a start. */
+/**
+ * Time simulated after the scenario's first planned event. It covers failure detection, the 300 s toleration
+ * and a pod start.
+ */
 const AFTER_FIRST_US = 420 * 1_000_000;
 
-/** Simulated of a study of etcd: all shipped ones strike before. */
+/** Time simulated of an EtcdStudy. Every shipped one injects its failure earlier. */
 const STUDY_HORIZON_US = 26 * 1_000_000;
 
-/** Names of the shipped scenarios, in bytewise order. `root` is the project's folder, with a slash at its end. */
+/**
+ * Returns the names of the shipped scenarios in byte order. `root` is the project's folder, with a trailing
+ * slash.
+ */
 export function shippedScenarios(root) {
   return shippedOf(root, "Scenario");
 }
 
-/** The same of studies of etcd. */
+/** Returns the names of the shipped EtcdStudy files in byte order. */
 export function shippedStudies(root) {
   return shippedOf(root, "EtcdStudy");
 }
@@ -35,8 +41,8 @@ function shippedOf(root, kind) {
 }
 
 /**
- * One row for each policy of a scenario: the run's digest (observable transitions) and a hash over all its tables (every
- * figure, to the last bit). `library` has `loadScenario`, `fileSource` and `simulate`.
+ * Returns one row per policy, with the run's digest (a hash of its observable transitions) and a hash of all
+ * its tables.
  */
 export function digestRows(library, root, scenario) {
   const file = `${root}scenarios/${scenario}/scenario.yaml`;
@@ -46,13 +52,14 @@ export function digestRows(library, root, scenario) {
   return policies.map((policy) => {
     const run = library.simulate(model, policy, 0, {});
     const { digest, steps, isolation, ...others } = run;
-    // What manifests say of isolation is audited, and changes nothing: rules of the scenario's own do.
+    // The audit of isolation rules found in manifests does not affect the run, so it is only hashed if the
+    // scenario declares rules of its own.
     const tables = model.isolation === undefined ? others : { ...others, isolation };
     return { scenario, policy: policy.name, digest, steps, tables: hash(JSON.stringify(tables)) };
   });
 }
 
-/** One row for each cell of a study of etcd. `library` has `loadEtcdStudy`, `fileSource` and `playCell`. */
+/** Returns one row per variant of an EtcdStudy. */
 export function studyDigestRows(library, root, name) {
   const file = `${root}scenarios/${name}/scenario.yaml`;
   const { study, problems } = library.loadEtcdStudy(file, library.fileSource(), {

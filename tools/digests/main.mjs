@@ -68,7 +68,7 @@ function compare(versions) {
   process.exitCode = different === 0 ? 0 : 1;
 }
 
-/** Runs everything under one version of Node.js, as the npm package `node` brings it. */
+/** Computes all digests under one version of Node.js, installed from the npm package `node`. */
 function columnOf(version, folder) {
   const prefix = join(folder, version);
   console.error(`fetching Node.js ${version} ...`);
@@ -86,7 +86,7 @@ function entryOf({ scenario, policy, digest, tables }) {
   return [`${scenario}/${policy}`, { digest, tables }];
 }
 
-/** Prints a row for each run, a column for each version; returns how many rows are not all equal. */
+/** Prints a row per run and a column per version. Returns the number of rows that differ. */
 function printTable(columns) {
   const runs = [...new Set(columns.flatMap(({ digests }) => Object.keys(digests)))].sort();
   const rows = runs.map((run) => {

@@ -1,11 +1,12 @@
 /**
- * Writes src/kube/read/api-rules/fields.ts: the fields that Kubernetes' own kinds have.
+ * Generates src/kube/read/api-rules/fields.ts, the fields of Kubernetes' built-in kinds.
  *
  *   kubectl get --raw /openapi/v2 > openapi.json
  *   node tools/generators/kubernetes-fields.mjs openapi.json internal.go
  *
- * internal.go is applyconfigurations/internal/internal.go of a newer k8s.io/client-go: fields of coming versions are no
- * mistakes. What the API server itself writes (managedFields, and status but for a Node's) is left open.
+ * internal.go is applyconfigurations/internal/internal.go of a newer k8s.io/client-go, so that fields of
+ * later versions are accepted. Fields that the API server writes (managedFields, and status except on a Node)
+ * are not checked.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { parse } from "yaml";
@@ -22,7 +23,7 @@ const KINDS = {
   admissionregistration: "MutatingWebhookConfiguration ValidatingWebhookConfiguration",
 };
 const AUTOSCALERS = ["autoscaling.v1.HorizontalPodAutoscaler", "autoscaling.v2.HorizontalPodAutoscaler"];
-/** Types that are written as one value. */
+/** Types that are serialised as a single value. */
 const VALUES = {
   Quantity: "quantity",
   IntOrString: "intOrString",
@@ -30,7 +31,9 @@ const VALUES = {
   MicroTime: "time",
   FieldsV1: "open",
 };
-/** Longer lists of words (signals) are not worth their place. */
+/**
+ * Enums with more values than this (such as signals) are treated as plain strings, to keep the table small.
+ */
 const WORDS_MAX = 10;
 const WIDTH_MAX = 128;
 
@@ -39,7 +42,7 @@ if (newerFile === undefined) throw new Error("usage: kubernetes-fields.mjs OPENA
 const { definitions } = JSON.parse(readFileSync(openapiFile, "utf8"));
 const newer = new Map(newerTypes().map(({ name, map }) => [name, map?.fields ?? []]));
 
-/** By full name: the fields with their types as text. */
+/** The fields of each type as `name:type`, by the type's full name. */
 const types = new Map();
 const kinds = Object.entries(KINDS).flatMap(([group, names]) =>
   names.split(" ").map((name) => `${group}.v1.${name}`),
@@ -57,7 +60,7 @@ ${lines.map(([name, fields]) => wrapped([name, ...fields])).join("\n")}
 `,
 );
 
-/** Notes the type and all that it is made of; its name as it stands in the table. */
+/** Records a type and every type that it refers to. Returns its name in the table. */
 function visit(name) {
   const value = VALUES[name.slice(name.lastIndexOf(".") + 1)];
   if (value !== undefined) return value;
@@ -78,7 +81,7 @@ function visit(name) {
   return shortName(name);
 }
 
-/** What people do not write. */
+/** True for fields that only the API server writes. */
 function isServers(type, field) {
   return field === "managedFields" || (field === "status" && !type.endsWith(".Node"));
 }
@@ -94,7 +97,7 @@ function typeOf(schema) {
   return schema.type === "integer" ? schema.format : schema.type;
 }
 
-/** The table of newer types is YAML in a Go string. */
+/** Parses client-go's type table, which is YAML inside a Go string. */
 function newerTypes() {
   const text = readFileSync(newerFile, "utf8");
   const start = text.indexOf("`types:") + 1;
@@ -108,7 +111,10 @@ function newerTypeOf({ scalar, namedType, list, map }) {
   return { string: "string", boolean: "boolean", numeric: "int64" }[scalar] ?? "open";
 }
 
-/** Without its package; the older autoscaler's types keep their version. */
+/**
+ * Strips the package from a type name. Types of autoscaling/v1 keep their version, because v2 has the same
+ * names.
+ */
 function shortName(name) {
   const short = name.slice(name.lastIndexOf(".") + 1);
   return name.includes(".autoscaling.v1.") ? `V1${short}` : short;

@@ -1,6 +1,7 @@
 /**
- * A small table set in openb's format, made here: shares and sizes in the manner of a GPU cluster (mostly one-GPU and
- * shared pods, few large ones), no row of the trace. For a scenario that runs without the real files.
+ * Generates a small synthetic trace in openb's format, so that a scenario can run without the real files. Its
+ * sizes resemble a GPU cluster (mostly single-GPU and fractional-GPU pods, few large ones). It contains no
+ * row of the real trace.
  */
 import type { RandomStream, RandomStreams } from "../../src/engine/random.js";
 
@@ -22,7 +23,7 @@ interface NodeShape extends Weighted {
   readonly model: string;
 }
 
-/** Four generations of machines and one without GPUs. */
+/** Four generations of GPU machines, and one machine type without GPUs. */
 const NODE_SHAPES: readonly NodeShape[] = [
   { weight: 36, cpuCores: 96, memoryGib: 384, gpus: 8, model: "G2" },
   { weight: 26, cpuCores: 104, memoryGib: 512, gpus: 2, model: "T4" },
@@ -65,11 +66,13 @@ const POD_SHAPES: readonly PodShape[] = [
   { weight: 0.5, gpus: 8, gpuMilli: WHOLE, cpuMilli: [64000, 88000], memoryMib: [262144, 327680] },
 ];
 
-/** Median of a pod's life, and how many doublings lie between the shortest and the longest. */
-const LIFE_MEDIAN_SECONDS = 600;
-const LIFE_DOUBLINGS = 6;
+/**
+ * The median lifetime of a pod, and the number of doublings between the shortest and the longest lifetime.
+ */
+const LIFETIME_MEDIAN_SECONDS = 600;
+const LIFETIME_DOUBLINGS = 6;
 
-/** Texts of a node list and a pod list in openb's format; a function of the size and the streams' root. */
+/** Returns a node list and a pod list as CSV text. They depend only on the size and the seed. */
 export function generateOpenbSample(
   size: OpenbSampleSize,
   streams: Pick<RandomStreams, "stream">,
@@ -80,10 +83,10 @@ export function generateOpenbSample(
   };
 }
 
-function nodeList(size: OpenbSampleSize, draws: RandomStream): string {
+function nodeList(size: OpenbSampleSize, random: RandomStream): string {
   const lines = ["sn,cpu_milli,memory_mib,gpu,model"];
   for (let n = 0; n < size.nodes; n++) {
-    const shape = choose(NODE_SHAPES, draws);
+    const shape = choose(NODE_SHAPES, random);
     lines.push(
       [
         `sample-node-${digits(n)}`,
@@ -97,31 +100,31 @@ function nodeList(size: OpenbSampleSize, draws: RandomStream): string {
   return `${lines.join("\n")}\n`;
 }
 
-function podList(size: OpenbSampleSize, draws: RandomStream): string {
+function podList(size: OpenbSampleSize, random: RandomStream): string {
   const lines = [
     "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,qos,pod_phase,creation_time,deletion_time,scheduled_time",
   ];
-  const creations = Array.from({ length: size.pods }, () => Math.floor(draws.uniform() * size.spanSeconds));
+  const creations = Array.from({ length: size.pods }, () => Math.floor(random.uniform() * size.spanSeconds));
   creations.sort((a, b) => a - b);
   for (const [n, creation] of creations.entries()) {
-    const shape = choose(POD_SHAPES, draws);
-    const spec = shape.gpus === 1 && draws.uniform() < 0.1 ? "T4" : "";
-    const wait = Math.floor(draws.uniform() * 5);
-    const life = Math.max(
+    const shape = choose(POD_SHAPES, random);
+    const spec = shape.gpus === 1 && random.uniform() < 0.1 ? "T4" : "";
+    const wait = Math.floor(random.uniform() * 5);
+    const lifetime = Math.max(
       1,
-      Math.round(LIFE_MEDIAN_SECONDS * doubled((draws.uniform() - 0.5) * LIFE_DOUBLINGS)),
+      Math.round(LIFETIME_MEDIAN_SECONDS * approximateExp2((random.uniform() - 0.5) * LIFETIME_DOUBLINGS)),
     );
     const cells = [
       `sample-pod-${digits(n)}`,
-      pick(shape.cpuMilli, draws),
-      pick(shape.memoryMib, draws),
+      pick(shape.cpuMilli, random),
+      pick(shape.memoryMib, random),
       shape.gpus,
-      pick(shape.gpuMilli, draws),
+      pick(shape.gpuMilli, random),
       spec,
-      draws.uniform() < 0.6 ? "LS" : "BE",
+      random.uniform() < 0.6 ? "LS" : "BE",
       "Succeeded",
       creation,
-      creation + wait + life,
+      creation + wait + lifetime,
       creation + wait,
     ];
     lines.push(cells.join(","));
@@ -129,15 +132,18 @@ function podList(size: OpenbSampleSize, draws: RandomStream): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** 2^x, linear between whole powers: exact on every machine, where Math.pow may differ in its last bit. */
-function doubled(x: number): number {
+/**
+ * Approximates 2^x by interpolating linearly between integer powers. Unlike Math.pow, it gives the same bits
+ * on every Node.js version.
+ */
+function approximateExp2(x: number): number {
   const whole = Math.floor(x);
   const scale = whole >= 0 ? 2 ** whole : 1 / 2 ** -whole;
   return scale * (1 + (x - whole));
 }
 
-function choose<Choice extends Weighted>(choices: readonly Choice[], draws: RandomStream): Choice {
-  let left = draws.uniform() * choices.reduce((sum, { weight }) => sum + weight, 0);
+function choose<Choice extends Weighted>(choices: readonly Choice[], random: RandomStream): Choice {
+  let left = random.uniform() * choices.reduce((sum, { weight }) => sum + weight, 0);
   for (const choice of choices) {
     left -= choice.weight;
     if (left < 0) return choice;
@@ -145,8 +151,8 @@ function choose<Choice extends Weighted>(choices: readonly Choice[], draws: Rand
   return choices[choices.length - 1] as Choice;
 }
 
-function pick(values: readonly number[], draws: RandomStream): number {
-  return values[draws.below(values.length)] as number;
+function pick(values: readonly number[], random: RandomStream): number {
+  return values[random.below(values.length)] as number;
 }
 
 function digits(n: number): string {

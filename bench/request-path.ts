@@ -1,4 +1,7 @@
-/** What the whole way of a request costs: the flagship with all of it set up (whole-way/study.yaml) and as it stands, in turns. */
+/**
+ * Measures the cost of modelling the whole request path. The main scenario runs alternately with the full
+ * path configured (request-path/study.yaml) and unchanged.
+ */
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";
 import { simulate } from "../src/cluster/simulate.js";
@@ -10,14 +13,14 @@ import { cpuSeconds } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 
 const ROUNDS = 9;
-/** Several runs a round, so that the garbage of one is not always cleared away in the other's time. */
+/** Each round has several runs, so that one variant does not always pay for the garbage of the other. */
 const REPLICATIONS = 4;
 const problems = new Problems();
 const from = fileSource();
 const study = parseStudy(fileURLToPath(packageFile("bench/whole-way/study.yaml")), from, problems);
 const digests = new Set<string>();
 const counters: Record<string, number> = {};
-/** CPU time of a run in µs, by variant. */
+/** For each variant, a function that returns the CPU time of a run in µs. */
 const contenders: Record<string, () => number> = {};
 for (const variant of study?.variants ?? []) {
   const scenario = study && variantScenario(study, variant, problems);

@@ -1,14 +1,16 @@
 /**
- * Quiet hours of a whole estate: 1,002 nodes, 10,000 pods, five etcd members. First an hour in which nothing fails, with its
- * heartbeats, renewals and monitor passes computed beside a twin that plays each of them, in turns; then a month with about
- * 1.5 node failures a day, its start included, and what a day costs in each of the months after it.
+ * Measures idle time in a cluster of 1,002 nodes, 10,000 pods and five etcd members.
+ *
+ * It first compares an hour without failures in two modes: with heartbeats, lease renewals and node monitor
+ * passes computed, and with each of them simulated as an event. It then runs a month with about 1.5 node
+ * failures a day, including the start-up, and reports the cost of a day in each of four months.
  */
 
 import { Cluster } from "../src/cluster/cluster.js";
 import { simulate } from "../src/cluster/simulate.js";
 import { RandomStreams } from "../src/engine/random.js";
 import { shelfWith } from "../src/policies/registry.js";
-import { cpuSeconds, figure, median } from "./measure.js";
+import { cpuSeconds, formatNumber, median } from "./measure.js";
 import { deployment, modelOf, threeCentres } from "./models.js";
 
 const ROUNDS = 5;
@@ -17,7 +19,7 @@ const SETTLED_US = HOUR_US / 2;
 const DAY_US = 24 * HOUR_US;
 const MONTHS = 4;
 
-function estate(horizon: string, failures: readonly object[] = []) {
+function clusterModel(horizon: string, failures: readonly object[] = []) {
   const spec = {
     horizon,
     topology: threeCentres(1_002, { allocatable: { cpu: "16", memory: "64Gi" } }),
@@ -32,12 +34,12 @@ function estate(horizon: string, failures: readonly object[] = []) {
   );
 }
 
-const quiet = estate("2h");
+const idle = clusterModel("2h");
 const digests = new Set<string>();
 
-/** CPU seconds of an hour after the start is over. */
+/** Returns the CPU seconds for one simulated hour after the start-up. */
 function hour(literal: boolean): number {
-  const { model, policy } = quiet;
+  const { model, policy } = idle;
   const cluster = new Cluster(model, policy, shelfWith(), new RandomStreams("bench/0"), { literal });
   cluster.start();
   cluster.sim.run(SETTLED_US);
@@ -46,27 +48,27 @@ function hour(literal: boolean): number {
   return seconds;
 }
 
-const turns = Array.from({ length: ROUNDS }, () => ({ computed: hour(false), literal: hour(true) }));
-const computed = median(turns.map((turn) => turn.computed));
-const literal = median(turns.map((turn) => turn.literal));
+const rounds = Array.from({ length: ROUNDS }, () => ({ computed: hour(false), literal: hour(true) }));
+const computed = median(rounds.map((round) => round.computed));
+const literal = median(rounds.map((round) => round.literal));
 console.log(
-  `quiet hour of 1,002 nodes: ${figure(1000 * computed)} ms of CPU, event by event ${figure(1000 * literal)} ms: ` +
-    `${figure(literal / computed)} times as fast, ${digests.size === 1 ? "the same digest" : "ANOTHER DIGEST"}`,
+  `quiet hour of 1,002 nodes: ${formatNumber(1000 * computed)} ms of CPU, event by event ${formatNumber(1000 * literal)} ms: ` +
+    `${formatNumber(literal / computed)} times as fast, ${digests.size === 1 ? "the same digest" : "ANOTHER DIGEST"}`,
 );
 if (digests.size > 1) process.exitCode = 1;
 
 const timeToFailure = { exponential: { mean: "668d" } };
 const failures = [{ name: "node", kind: "power", scope: { eachNode: true }, timeToFailure, for: "1h" }];
-const month = estate("30d", failures);
+const month = clusterModel("30d", failures);
 let steps = 0;
 const seconds = cpuSeconds(() => {
   steps = simulate(month.model, month.policy, 0).steps;
 });
 console.log(
-  `its month with 1.5 node failures a day: ${figure(seconds)} s of CPU for ${figure(steps)} events`,
+  `its month with 1.5 node failures a day: ${formatNumber(seconds)} s of CPU for ${formatNumber(steps)} events`,
 );
 
-const { model, policy } = estate(`${30 * MONTHS}d`, failures);
+const { model, policy } = clusterModel(`${30 * MONTHS}d`, failures);
 const cluster = new Cluster(model, policy, shelfWith(), new RandomStreams("bench/0"), {});
 cluster.start();
 cluster.sim.run(DAY_US);
@@ -75,4 +77,4 @@ const daysMs = Array.from({ length: MONTHS }, (_, nth) => {
   const days = (untilUs - cluster.sim.now) / DAY_US;
   return (1000 * cpuSeconds(() => cluster.sim.run(untilUs))) / days;
 });
-console.log(`a day after the first, month by month: ${daysMs.map(figure).join(", ")} ms of CPU`);
+console.log(`a day after the first, month by month: ${daysMs.map(formatNumber).join(", ")} ms of CPU`);
