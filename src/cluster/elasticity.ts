@@ -15,7 +15,8 @@ import { LoadProbes, type ProbedPods } from "./load/load-probes.js";
 import { LoadResults, withMore } from "./load/load-results.js";
 import { type KilledPods, MemoryShortage } from "./load/memory-shortage.js";
 import type { TrafficTotals } from "./results/recorder-users.js";
-import type { ServingPods, ShareListener, Traffic } from "./traffic/traffic.js";
+import type { ServingPods } from "./traffic/endpoints.js";
+import type { ShareListener, Traffic } from "./traffic/traffic.js";
 
 /** What a part adds to the tables of a run. */
 interface Results {

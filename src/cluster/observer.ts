@@ -1,7 +1,7 @@
 /** Who watches a run: results, the digest, the event log. Told at the moment of truth; never part of the model. */
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { Micros } from "../base/units/time.js";
-import type { EntryWay } from "./entry-points/door.js";
+import type { EntryWay } from "./entry-points/entry-way.js";
 import type { FailureTarget } from "./model.js";
 import type { PodRecord } from "./store/records.js";
 

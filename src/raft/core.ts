@@ -1,9 +1,9 @@
 import { assert } from "../base/assert.js";
 import { changeConfiguration, isJoint, membersOf, simpleConfiguration } from "./configuration.js";
 import { RaftLog } from "./log.js";
+import { PendingReads } from "./pending-reads.js";
 import { Progress } from "./progress.js";
 import { majorityIndex, type VoteResult, voteResult } from "./quorum.js";
-import { PendingReads } from "./reads.js";
 import type {
   Configuration,
   DurableImage,

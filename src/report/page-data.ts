@@ -4,17 +4,10 @@ import type { PodRow, SeriesTable } from "../base/metrics/replication.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { incidentsOf } from "./incidents.js";
 import { type LedgerName, meanLedgers } from "./ledger-means.js";
+import type { NodePlace } from "./node-place.js";
 import { type PlacementPicture, placementOf } from "./placement-picture.js";
 import type { StudyResult } from "./result.js";
 import { nameText, subjectText } from "./words.js";
-
-/** A node and where it stands; a rack "" is none. */
-export interface NodePlace {
-  readonly name: string;
-  readonly site: string;
-  readonly centre: string;
-  readonly rack: string;
-}
 
 /** A run with the tables that pictures need. */
 export interface PicturedRun {

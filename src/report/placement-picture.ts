@@ -2,7 +2,7 @@
 import type { PodRow } from "../base/metrics/replication.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import type { Incident } from "./incidents.js";
-import type { NodePlace } from "./page-data.js";
+import type { NodePlace } from "./node-place.js";
 import { nameText } from "./words.js";
 
 export interface PlacementPicture {

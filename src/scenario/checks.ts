@@ -1,16 +1,15 @@
 /** What a scenario file must hold beyond its shape and can be judged by the file alone. */
 import { SECOND } from "../base/units/time.js";
 import { closestOf, type Problems } from "../kube/read/problems.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { ETCD_DEFAULTS, STUDY_DEFAULTS } from "./defaults.js";
 import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { boundExpected, boundValue, OBJECTIVE_METRICS, objectiveMetric } from "./objectives.js";
 import { durationUs } from "./scalars.js";
-import type { ScenarioFile } from "./scenario.js";
 import type { FailureWritten } from "./schema/failures.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
+import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
 
 type Report = (
@@ -20,7 +19,10 @@ type Report = (
 ) => void;
 
 /** Adds what is wrong with the scenario's own statements to `problems`. */
-export function checkScenario({ document, scenario }: ScenarioFile, problems: Problems): void {
+export function checkScenario(
+  { document, scenario }: { document: YamlDocument; scenario: Scenario },
+  problems: Problems,
+): void {
   const { spec } = scenario;
   const report: Report = (path, message, more = {}) =>
     addProblem({ document, at: ["spec"] }, path, { message, ...more }, problems);

@@ -1,5 +1,5 @@
 /** A finished experiment as the report takes it. */
-import type { NodePlace } from "../../report/page-data.js";
+import type { NodePlace } from "../../report/node-place.js";
 import type { StudyResult } from "../../report/result.js";
 import type { Topology } from "../../topology/topology.js";
 import type { ResultFigures } from "../runner/experiment.js";

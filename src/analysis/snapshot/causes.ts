@@ -6,8 +6,8 @@ import { isTolerated } from "../../kube/api/tolerations.js";
 import type { NodeInfo, PodInfo, SpreadConstraint } from "../../policies/framework/types.js";
 import { claimNameOf } from "../../policies/framework/volumes.js";
 import type { PlacementCluster } from "./cluster.js";
-import type { NodeAnswer } from "./explain.js";
 import { quantityOf } from "./fixes-resources.js";
+import type { NodeAnswer } from "./node-answer.js";
 import { isDead } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 

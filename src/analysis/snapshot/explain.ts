@@ -1,41 +1,17 @@
 /** Why a pod is where it is, or is nowhere: the scheduler's answer for each node, and what would change it. */
 import { assert } from "../../base/assert.js";
 import { formatQuantity } from "../../base/units/quantity.js";
-import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
+import type { Diagnosis } from "../../policies/framework/diagnosis.js";
 import { leftOutBy } from "../../policies/framework/failure.js";
-import type { Decision, PreemptionResult, Rejection, RejectionCode } from "../../policies/framework/types.js";
+import type { Decision, PreemptionResult, Rejection } from "../../policies/framework/types.js";
 import { causesOf } from "./causes.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { fixesFor } from "./fixes.js";
 import { oneLeavingSuffices, quantityOf, shortagesOf } from "./fixes-resources.js";
+import type { NodeAnswer } from "./node-answer.js";
 import { Sandbox } from "./sandbox.js";
 import { type Suggestion, suggest } from "./suggestions.js";
 import { forAll } from "./together.js";
-
-/** What a node lacks. Amounts are quantities as Kubernetes writes them. */
-export interface NodeShortage {
-  readonly resource: string;
-  readonly requested: string;
-  readonly by: string;
-}
-
-export type NodeAnswer =
-  | {
-      readonly node: string;
-      readonly kind: "refused";
-      readonly plugin: string;
-      readonly code: RejectionCode;
-      readonly reasons: readonly string[];
-      /** Where NodeResourcesFit refused. */
-      readonly shortages: readonly NodeShortage[];
-    }
-  | {
-      readonly node: string;
-      readonly kind: "feasible";
-      /** The sum of weight × normalised score. */
-      readonly total: number;
-      readonly scores: readonly ScoreDetail[];
-    };
 
 export type Preemption =
   | {

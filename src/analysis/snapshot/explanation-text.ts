@@ -3,13 +3,8 @@
 import { counted, listLines, tableBlocks } from "../../base/text-table.js";
 import { formatQuantity, parseQuantity } from "../../base/units/quantity.js";
 import { describeChanges } from "./change-text.js";
-import {
-  type Explanation,
-  eventNote,
-  type NodeAnswer,
-  type NodeShortage,
-  type Preemption,
-} from "./explain.js";
+import { type Explanation, eventNote, type Preemption } from "./explain.js";
+import type { NodeAnswer, NodeShortage } from "./node-answer.js";
 import type { Suggestion } from "./suggestions.js";
 
 /** Nodes shown one by one; of more than that, the first of each answer. */

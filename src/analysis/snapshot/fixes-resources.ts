@@ -5,7 +5,7 @@ import { isExtendedResource } from "../../policies/framework/resources.js";
 import { CPU, type PodInfo } from "../../policies/framework/types.js";
 import { type Change, roundedUp } from "./changes.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
-import type { Fix } from "./fixes.js";
+import type { Fix } from "./fix.js";
 import { areSiblings, isDaemonPod, isMirrorPod } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 

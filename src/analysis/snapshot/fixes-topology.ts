@@ -4,7 +4,7 @@ import { labelOf } from "../../kube/api/selectors.js";
 import type { AffinityTerm, PodInfo, SpreadConstraint } from "../../policies/framework/types.js";
 import type { AffinityRule, Change } from "./changes.js";
 import { keyOfInfo, type PlacementCluster, podKey } from "./cluster.js";
-import type { Fix, Side } from "./fixes.js";
+import type { Fix, Side } from "./fix.js";
 import { areSiblings } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 

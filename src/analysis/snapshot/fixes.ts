@@ -15,18 +15,11 @@ import {
 import type { HostPort, NodeInfo, ProfileSpec, Rejection } from "../../policies/framework/types.js";
 import type { Change } from "./changes.js";
 import { podKey } from "./cluster.js";
+import type { Fix, Side } from "./fix.js";
 import { resourceFixes } from "./fixes-resources.js";
 import { affinityFixes, spreadFixes } from "./fixes-topology.js";
 import { areSiblings, isDaemonPod, isDeathTaint } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
-
-/** Who would have to change: the author of the pod, the owner of the node, or the pods that are in the way. */
-export type Side = "pod" | "node" | "evict";
-
-export interface Fix {
-  readonly side: Side;
-  readonly changes: readonly Change[];
-}
 
 /**
  * One side's proposals for the refusal that `sandbox` has just met on `node`. Empty: nothing that Seatrial knows of

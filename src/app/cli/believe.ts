@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
 import { present } from "../../base/assert.js";
-import { nodeSights } from "../../cluster/node-sights.js";
+import { nodeSights } from "../../cluster/node-views/node-sights.js";
 import { closestOf } from "../../kube/read/problems.js";
 import { loadPolicy } from "../../policies/load.js";
 import { shelfWith } from "../../policies/registry.js";

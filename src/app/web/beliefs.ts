@@ -1,8 +1,8 @@
 /** Who took a thing for what, over a whole run: a lane for each who has a view of it. */
 
 import { SECOND } from "../../base/units/time.js";
-import type { NodeSight } from "../../cluster/node-sights.js";
-import { BELIEVERS, beliefCells } from "../../cluster/sight-words.js";
+import type { NodeSight } from "../../cluster/node-views/node-sights.js";
+import { BELIEVERS, beliefCells } from "../../cluster/node-views/sight-words.js";
 import { NODE, type Playback, type Thing } from "./playback.js";
 
 /** Times in seconds. */

@@ -5,7 +5,7 @@ import { Explainer } from "../../analysis/snapshot/explain.js";
 import { explanationText } from "../../analysis/snapshot/explanation-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { PolicyModel, StudyModel } from "../../cluster/model.js";
-import { nodeSights } from "../../cluster/node-sights.js";
+import { nodeSights } from "../../cluster/node-views/node-sights.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { lanesOfSights } from "./beliefs.js";

@@ -3,7 +3,7 @@
 import type { Replication } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import type { FailureTarget, Model } from "../../cluster/model.js";
-import type { NodePlace } from "../../report/page-data.js";
+import type { NodePlace } from "../../report/node-place.js";
 
 /** What the API says of a pod. */
 export const POD = { gone: 0, waiting: 1, starting: 2, ready: 3, notReady: 4, ending: 5 } as const;

@@ -4,7 +4,7 @@
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
-import { firstCentreWithApi } from "../api-access.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";

@@ -7,7 +7,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Load } from "../load/load.js";
 import type { PodRecord } from "../store/records.js";
-import type { ServingPods } from "../traffic/traffic.js";
+import type { ServingPods } from "../traffic/endpoints.js";
 import type { PodMetric } from "./rules/horizontal/types.js";
 
 interface Sample {

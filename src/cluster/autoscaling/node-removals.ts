@@ -6,7 +6,7 @@
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Taint } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
-import { firstCentreWithApi } from "../api-access.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { NodeGroups } from "./node-groups.js";
 

@@ -4,9 +4,9 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { Beliefs } from "../beliefs.js";
 import type { ClusterCore } from "../core.js";
 import type { Draw } from "../entry-points/rules/absence.js";
+import { Beliefs } from "../traffic/beliefs.js";
 import { givenUpMs, usedAgainMs } from "./rules/cni/convergence.js";
 import type { PathMode } from "./rules/cni/types.js";
 

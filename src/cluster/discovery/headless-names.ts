@@ -5,7 +5,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { BelievedEndpoints } from "../traffic/traffic.js";
+import type { BelievedEndpoints } from "../traffic/endpoints.js";
 import { CACHE_US, staleShare } from "./rules/answers.js";
 
 /** Steps in which clients learn of a change. */

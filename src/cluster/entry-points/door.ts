@@ -1,8 +1,7 @@
 /** What the front doors of a scenario have in common, and what they are told by the chain in which they stand. */
-import type { Milestone, UserStage } from "../../base/metrics/ledgers.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Beliefs } from "../beliefs.js";
 import type { ClusterCore } from "../core.js";
+import type { Beliefs } from "../traffic/beliefs.js";
+import type { EntryWay } from "./entry-way.js";
 import type { Absence, Draw } from "./rules/absence.js";
 import type { DoorHost } from "./rules/model.js";
 
@@ -21,16 +20,6 @@ export interface AsksNext {
   readonly tries: number;
   /** Those of the pods that are still asked; undefined: all. */
   readonly asked?: (service: number, entry: number, pods: readonly number[]) => readonly number[];
-}
-
-/** Why users get in by another way now. */
-export interface EntryWay {
-  /** When that became true which the door believes now. */
-  readonly sinceUs: Micros;
-  /** Absolute times. */
-  readonly milestones: readonly Milestone<UserStage>[];
-  /** The Service whose new endpoints made it, where it is a door of pods. */
-  readonly service?: number;
 }
 
 export interface Door {

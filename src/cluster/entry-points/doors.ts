@@ -4,13 +4,14 @@
  */
 import { unreachable } from "../../base/assert.js";
 import { MILLISECOND } from "../../base/units/time.js";
-import { Beliefs } from "../beliefs.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { type Answers, ONE_TRY } from "../traffic/answers.js";
-import type { BelievedEndpoints, ServingPods } from "../traffic/traffic.js";
+import { Beliefs } from "../traffic/beliefs.js";
+import type { BelievedEndpoints, ServingPods } from "../traffic/endpoints.js";
 import { AddressOnAll } from "./bgp-door.js";
-import type { AsksNext, Door, DoorContext, EntryShare, EntryWay } from "./door.js";
+import type { AsksNext, Door, DoorContext, EntryShare } from "./door.js";
+import type { EntryWay } from "./entry-way.js";
 import { LeftOut } from "./left-out.js";
 import { Machines } from "./machines.js";
 import { ByName } from "./name-door.js";

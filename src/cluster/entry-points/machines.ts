@@ -1,7 +1,7 @@
 /** Which machines run: one that gets its power back boots first, a door's own as much as a node of the cluster. */
 import { quantile } from "../../engine/variates.js";
-import type { Beliefs } from "../beliefs.js";
 import type { ClusterCore } from "../core.js";
+import type { Beliefs } from "../traffic/beliefs.js";
 import type { DoorHost } from "./rules/model.js";
 
 export class Machines {

@@ -1,7 +1,7 @@
 /** Proxies that run as pods: the rules of a centre's nodes lead to them, and they die with theirs. */
 import { assert } from "../../base/assert.js";
 import type { Answers } from "../traffic/answers.js";
-import type { BelievedEndpoints, ServingPods } from "../traffic/traffic.js";
+import type { BelievedEndpoints, ServingPods } from "../traffic/endpoints.js";
 import { type Door, type DoorContext, type EntryShare, sharesOf } from "./door.js";
 import type { IngressDoor } from "./rules/model.js";
 

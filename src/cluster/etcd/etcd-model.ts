@@ -1,7 +1,7 @@
 /** The cluster's etcd in the words of the room that plays it: members on hosts of their own, the lines between them. */
 import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../etcd/model.js";
 import type { Model } from "../model.js";
-import type { NetworkState } from "../network.js";
+import type { NetworkState } from "../network/network.js";
 
 /** Nothing but the network and the disk takes time here: what a request costs is the API server's ({@link ApiServerModel}). */
 export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, skips: boolean): EtcdModel {

@@ -16,7 +16,7 @@ import { TcpNetwork } from "../../etcd/tcp/tcp.js";
 import type { RaftNode } from "../../raft/node.js";
 import { NONE } from "../../raft/types.js";
 import type { ClusterCore, Etcd } from "../core.js";
-import type { NetworkState } from "../network.js";
+import type { NetworkState } from "../network/network.js";
 import { RENEWALS, SlowDisks } from "./etcd-disks.js";
 import { type AppliedLog, EtcdMembership, type LostWrites, type MemberChange } from "./etcd-membership.js";
 import { etcdModelOf } from "./etcd-model.js";

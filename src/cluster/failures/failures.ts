@@ -9,7 +9,7 @@ import type { CountedDraws } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { FailureModel, FailureTarget } from "../model.js";
-import type { NetworkState } from "../network.js";
+import type { NetworkState } from "../network/network.js";
 import type { LeaseBook } from "../nodes/leases.js";
 import type { PodRecord } from "../store/records.js";
 import { centresOf, nodesOf, podKey, processesIn, targetsNow } from "./failure-targets.js";

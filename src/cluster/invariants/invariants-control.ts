@@ -4,7 +4,7 @@ import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
 import type { ApiChange } from "../store/writes.js";
-import type { Watched } from "./invariants.js";
+import type { Watched } from "./watched.js";
 
 /** An acknowledgement that was on its way when a majority was lost still commits. */
 const IN_FLIGHT_US = SECOND;

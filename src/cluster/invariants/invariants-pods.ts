@@ -12,8 +12,8 @@ import { isActive } from "../controllers/pods.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { AttachableVolumes } from "../volumes/attachable.js";
-import type { Watched } from "./invariants.js";
 import { isSomebodyWoken } from "./invariants-control.js";
+import type { Watched } from "./watched.js";
 
 /** What a part of the control plane knows, and what it has asked for, may be so old: a request lives for 10 s, and waits. */
 export const STALE_US = 30 * SECOND;

@@ -1,7 +1,7 @@
 /** What must hold of users' requests, whatever stands before the pods. */
 import { assert } from "../../base/assert.js";
 import type { PodRecord } from "../store/records.js";
-import type { Watched } from "./invariants.js";
+import type { Watched } from "./watched.js";
 
 /** Sums of shares are of real numbers. */
 const SLACK = 1e-9;

@@ -10,38 +10,15 @@ import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js
 import { podRequestsOf, type Requests } from "../../policies/framework/pod-requests.js";
 import { RaftInvariants } from "../../raft/checkers.js";
 import type { RaftNode } from "../../raft/node.js";
-import { type PodNetwork, packetFacts, podFacts } from "../container-network/network-facts.js";
+import { packetFacts, podFacts } from "../container-network/network-facts.js";
 import { brokenPrinciples, PRINCIPLES } from "../container-network/rules/principles.js";
-import type { Api, Network } from "../core.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import type { LeaderElection } from "../leader-election.js";
-import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
 import type { ApiChange } from "../store/writes.js";
-import type { Traffic } from "../traffic/traffic.js";
 import { ControlRules } from "./invariants-control.js";
-import { ElasticityRules, type WatchedElasticity } from "./invariants-elasticity.js";
+import { ElasticityRules } from "./invariants-elasticity.js";
 import { PodRules, STALE_US } from "./invariants-pods.js";
 import { UserRules } from "./invariants-users.js";
-
-export interface Watched {
-  readonly model: Model;
-  readonly store: ClusterStore;
-  readonly etcd: EtcdMembers;
-  readonly elections: readonly LeaderElection[];
-  readonly now: () => Micros;
-  /** undefined: nobody gives pods addresses. */
-  readonly pods?: PodNetwork | undefined;
-  /** Who knows the truth behind the API; undefined: rules that need it are not held. */
-  readonly parts?: {
-    readonly network: Network;
-    readonly api: Api;
-    readonly kubelets: { isServing(pod: PodRecord): boolean };
-    readonly traffic?: Pick<Traffic, "services" | "share" | "entriesOf">;
-    readonly elasticity?: WatchedElasticity;
-  };
-}
+import type { Watched } from "./watched.js";
 
 /** One NoExecute taint is put on before the other is taken off (SwapNodeControllerTaint); with retries that is soon. */
 const SWAP_MAX_US = 30 * SECOND;

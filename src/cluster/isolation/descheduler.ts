@@ -6,7 +6,7 @@
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { NodeInfo } from "../../policies/framework/types.js";
-import { firstCentreWithApi } from "../api-access.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { DeschedulerModel } from "../model.js";
 import { deschedule, type RunningPod } from "./rules/descheduler.js";

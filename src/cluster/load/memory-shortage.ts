@@ -9,7 +9,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { qosClassOf } from "../../kube/api/qos.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
-import type { ServingPods } from "../traffic/traffic.js";
+import type { ServingPods } from "../traffic/endpoints.js";
 import type { Load } from "./load.js";
 import { memoryLimitOf, memoryRequestOf } from "./load-amounts.js";
 import type { RequestCost } from "./rules/cost.js";

@@ -5,7 +5,7 @@
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { quantile } from "../../engine/variates.js";
-import { firstCentreWithApi } from "../api-access.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf, podKey, targetsNow } from "../failures/failure-targets.js";
 import type { ActorModel, ActorStep, FailureTarget } from "../model.js";

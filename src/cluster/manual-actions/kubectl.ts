@@ -6,7 +6,7 @@
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
-import { firstCentreWithApi } from "../api-access.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
 import { keptByBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
 import type { ConditionFact } from "../observer.js";

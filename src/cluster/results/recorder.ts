@@ -10,7 +10,7 @@ import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import type { Taint } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
-import type { EntryWay } from "../entry-points/door.js";
+import type { EntryWay } from "../entry-points/entry-way.js";
 import type { FailureTarget, Model } from "../model.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition } from "../observer.js";
 import type { NodeReady, PodRecord } from "../store/records.js";

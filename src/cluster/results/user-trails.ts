@@ -10,7 +10,7 @@ import {
   type UserStage,
 } from "../../base/metrics/ledgers.js";
 import type { Micros } from "../../base/units/time.js";
-import type { EntryWay } from "../entry-points/door.js";
+import type { EntryWay } from "../entry-points/entry-way.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ShareCause } from "../traffic/traffic.js";
 

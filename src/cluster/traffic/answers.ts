@@ -10,7 +10,7 @@ import { HeadlessNames } from "../discovery/headless-names.js";
 import type { AsksNext } from "../entry-points/door.js";
 import { lostInAll } from "../entry-points/rules/passive.js";
 import type { PodRecord } from "../store/records.js";
-import type { BelievedEndpoints, ServingPods } from "./traffic.js";
+import type { BelievedEndpoints, ServingPods } from "./endpoints.js";
 
 /** Requests go to one pod, and that is it. */
 export const ONE_TRY: AsksNext = { refused: false, silent: false, tries: 1 };

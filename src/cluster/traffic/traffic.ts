@@ -12,19 +12,8 @@ import type { AsksNext, EntryShare } from "../entry-points/door.js";
 import { Doors } from "../entry-points/doors.js";
 import type { PodRecord } from "../store/records.js";
 import { Answers } from "./answers.js";
+import type { BelievedEndpoints, ServingPods } from "./endpoints.js";
 import { UserEntries } from "./user-entry.js";
-
-/** The kubelets' truth. */
-export interface ServingPods {
-  isServing(pod: PodRecord): boolean;
-  onServing(listener: (pod: PodRecord) => void): void;
-}
-
-/** The proxies' belief. */
-export interface BelievedEndpoints {
-  endpoints(service: number, centre: number): readonly number[];
-  onChange(listener: (service: number, centre: number) => void): void;
-}
 
 /**
  * What changed the share: a centre's proxies have other endpoints, users enter elsewhere, a pod serves or no longer does,

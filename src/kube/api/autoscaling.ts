@@ -2,7 +2,7 @@
  * autoscaling/v2 as plain data, with what the API server fills in. Metric targets are in thousandths, as the
  * controller reads them (Quantity.MilliValue, which rounds up).
  */
-import type { LabelSelector, ObjectMeta } from "./objects.js";
+import type { LabelSelector, ObjectMeta } from "./metadata.js";
 
 export interface HorizontalPodAutoscaler {
   readonly kind: "HorizontalPodAutoscaler";

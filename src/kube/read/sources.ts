@@ -1,5 +1,5 @@
 /** Folders that manifests are made from, and are not yet: Helm charts and kustomizations. How to make them is told. */
-import type { FileSource } from "./files.js";
+import type { FileSource } from "./file-source.js";
 import { Problems, type Severity } from "./problems.js";
 import { readYaml } from "./yaml-reader.js";
 

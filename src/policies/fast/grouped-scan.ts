@@ -4,10 +4,8 @@
  */
 import { dropFirst } from "../../base/units/lists.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import type { FilterRunner } from "../framework/filter-runner.js";
 import type { Found } from "../framework/found.js";
 import type { Nominator } from "../framework/nominator.js";
-import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
 import type { RejectionTally } from "../framework/tally.js";
 import type { CycleState, GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types.js";
 import type { BestNodes } from "./best-node.js";
@@ -19,19 +17,13 @@ import { keepUnrefused } from "./keep-unrefused.js";
 import { NominatedNodes } from "./nominated-nodes.js";
 import { ProfileSearch } from "./profile-search.js";
 import type { Sample } from "./sample-window.js";
+import type { ScanPlugins } from "./scan-plugins.js";
 
 /** Nodes looked at in one go: what the plugins write about them stays close at hand. */
 const CHUNK = 1024;
 
 /** Where an attempt looks at fewer nodes, that costs less than keeping them in order. */
 export const SEARCH_FROM_NODES = 200;
-
-export interface ScanPlugins {
-  readonly filters: readonly Plugin[];
-  readonly scorers: readonly ScorePlugin[];
-  readonly filterRunner: FilterRunner;
-  readonly scoreRunner: ScoreRunner;
-}
 
 /** A filter that has something to say of the pod. */
 interface Step {

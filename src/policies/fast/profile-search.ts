@@ -9,13 +9,13 @@ import { ClusterGroups } from "./cluster-groups.js";
 import type { FeasibleNodes, FeasibleSorter } from "./feasible-nodes.js";
 import type { GroupAnswers } from "./group-answers.js";
 import { GroupScorer } from "./group-scorer.js";
-import type { ScanPlugins } from "./grouped-scan.js";
 import type { NodeCounts } from "./node-counts.js";
 import type { NominatedNodes } from "./nominated-nodes.js";
 import { ResourceWorth, type WorthTerms } from "./resource-worth.js";
 import type { Lacking } from "./room-counts.js";
 import { SampleSearch } from "./sample-search.js";
 import type { Sample } from "./sample-window.js";
+import type { ScanPlugins } from "./scan-plugins.js";
 import type { Deduction } from "./winners.js";
 
 /** One profile's side of the search for the best of all nodes: what is a matter of resources, and what of groups. */

@@ -2,8 +2,8 @@
 
 import { listLines } from "../../base/text-table.js";
 import { formatDuration } from "../../base/units/time.js";
-import type { NodeSight } from "../../cluster/node-sights.js";
-import { BELIEVERS, beliefCells } from "../../cluster/sight-words.js";
+import type { NodeSight } from "../../cluster/node-views/node-sights.js";
+import { BELIEVERS, beliefCells } from "../../cluster/node-views/sight-words.js";
 
 export function beliefLines(rows: readonly NodeSight[]): string[] {
   const cells = beliefCells(rows);

@@ -25,6 +25,7 @@ import {
   ETCD_STUDY_DEFAULTS,
 } from "./defaults.js";
 import { compileEtcdEvents } from "./events.js";
+import { hostsNamed } from "./hosts.js";
 import type { EtcdCellWritten, EtcdClientWritten, EtcdMemberWritten } from "./schema.js";
 
 /** `place` is the cell's document at `spec`. Undefined where something is unknown. */
@@ -280,30 +281,6 @@ function pathsOf(
     }
   }
   return paths;
-}
-
-/** Hosts of a centre, or of one member; the operator's is nobody's. A problem where there is none of that name. */
-export function hostsNamed(
-  name: string,
-  centres: readonly string[],
-  hosts: readonly HostModel[],
-  memberCount: number,
-  at: readonly (string | number)[],
-  place: Place,
-  problems: Problems,
-): number[] {
-  const own = hosts.slice(0, -1);
-  if (centres.includes(name)) return own.flatMap(({ centre }, host) => (centre === name ? [host] : []));
-  const members = own.slice(0, memberCount).map((host) => host.name);
-  const member = members.indexOf(name);
-  if (member >= 0) return [member];
-  addUnknown(
-    place,
-    at,
-    { what: "a centre or member", value: name, known: [...centres, ...members] },
-    problems,
-  );
-  return [];
 }
 
 function pathModel(

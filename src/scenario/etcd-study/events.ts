@@ -13,8 +13,8 @@ import type { Problems } from "../../kube/read/problems.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, shareOf, variateUs } from "../scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { hostsNamed } from "./compile.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
+import { hostsNamed } from "./hosts.js";
 import type { EtcdCellWritten, EtcdEventWritten, EtcdScopeWritten } from "./schema.js";
 
 /** What a compiled event is made with. */

@@ -6,7 +6,7 @@ import { partsAt } from "../../../src/app/web/branch.js";
 import { changedScenario } from "../../../src/app/web/changed-scenario.js";
 import type { Change } from "../../../src/app/web/changes.js";
 import { playbackOf } from "../../../src/app/web/playback.js";
-import { nodeSights } from "../../../src/cluster/node-sights.js";
+import { nodeSights } from "../../../src/cluster/node-views/node-sights.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { Arrivals } from "../../../src/cluster/arrivals.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
 import type { ArrivalModel } from "../../../src/cluster/model.js";
-import { Rollouts } from "../../../src/cluster/rollouts.js";
+import { Arrivals } from "../../../src/cluster/workload-changes/arrivals.js";
+import { Rollouts } from "../../../src/cluster/workload-changes/rollouts.js";
 import type { KubernetesObject, PodPhase } from "../../../src/kube/api/objects.js";
 import {
   daemonSet,

@@ -6,7 +6,7 @@
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { Cluster } from "../../../src/cluster/cluster.js";
 import type { ApiClient } from "../../../src/cluster/core.js";
-import type { LeaderElection } from "../../../src/cluster/leader-election.js";
+import type { LeaderElection } from "../../../src/cluster/leader-election/leader-election.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { TAINT_OUT_OF_SERVICE } from "../../../src/kube/api/well-known.js";
 import { shelfWith } from "../../../src/policies/registry.js";

@@ -1,7 +1,7 @@
 /** What doors and routers believe of things that come and go: it follows the truth, later, and not at all where the truth is back before. */
-import { assert } from "../base/assert.js";
-import type { Micros } from "../base/units/time.js";
-import type { ClusterCore } from "./core.js";
+import { assert } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import type { ClusterCore } from "../core.js";
 
 /** Longer than any run. */
 const NEVER_US = 2 ** 52;

@@ -9,11 +9,11 @@
  * Nobody makes events for requests that are answered: a try reads and writes the lease at once. One that hangs waits
  * for its time limit, or for the API.
  */
-import { fail } from "../base/assert.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import type { ClusterCore } from "./core.js";
-import type { LeaderElectionModel } from "./model.js";
-import type { LeaderOf } from "./observer.js";
+import { fail } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { ClusterCore } from "../core.js";
+import type { LeaderElectionModel } from "../model.js";
+import type { LeaderOf } from "../observer.js";
 
 /** client-go JitterFactor of the candidates' polls. */
 const JITTER_FACTOR = 1.2;

@@ -1,13 +1,13 @@
 /** One node as each part of the cluster sees it, from what has reached it: the same moment looks different to each of them. */
 
-import type { Micros } from "../base/units/time.js";
-import { RandomStreams } from "../engine/random.js";
-import type { PluginFactory } from "../policies/framework/types.js";
-import { shelfWith } from "../policies/registry.js";
-import { Cluster } from "./cluster.js";
-import type { Model, PolicyModel } from "./model.js";
-import type { NodeReady } from "./store/records.js";
-import { modelUnder } from "./under-policy.js";
+import type { Micros } from "../../base/units/time.js";
+import { RandomStreams } from "../../engine/random.js";
+import type { PluginFactory } from "../../policies/framework/types.js";
+import { shelfWith } from "../../policies/registry.js";
+import { Cluster } from "../cluster.js";
+import type { Model, PolicyModel } from "../model.js";
+import type { NodeReady } from "../store/records.js";
+import { modelUnder } from "../under-policy.js";
 
 export interface NodeSight {
   /** So it is from then on. */

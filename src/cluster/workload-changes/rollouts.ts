@@ -1,11 +1,11 @@
 /** The author's changes of workloads while the run goes on: scaling and new template revisions. */
-import { assert } from "../base/assert.js";
-import { SECOND } from "../base/units/time.js";
-import { firstCentreWithApi } from "./api-access.js";
-import type { ApiClient, ClusterCore } from "./core.js";
-import type { RolloutModel } from "./model.js";
-import type { ClusterStore } from "./store/store.js";
-import type { ApiWrite } from "./store/writes.js";
+import { assert } from "../../base/assert.js";
+import { SECOND } from "../../base/units/time.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
+import type { ApiClient, ClusterCore } from "../core.js";
+import type { RolloutModel } from "../model.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ApiWrite } from "../store/writes.js";
 
 /** A change that the API did not take is sent again after this. */
 const RETRY_US = SECOND;

@@ -1,5 +1,5 @@
 /** Where people and their tools talk to the API. */
-import type { ClusterCore } from "./core.js";
+import type { ClusterCore } from "../core.js";
 
 /** The first lit centre where somebody who comes now finds an API server, in order of the API servers; -1: none. */
 export function firstCentreWithApi({ model, network, api }: ClusterCore): number {

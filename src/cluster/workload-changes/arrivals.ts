@@ -1,11 +1,11 @@
 /** Bare pods that users create while the run goes on. */
-import { assert } from "../base/assert.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { type Arrival, generateArrivals } from "../kube/traces/generators.js";
-import { firstCentreWithApi } from "./api-access.js";
-import type { ApiClient, ClusterCore } from "./core.js";
-import type { ArrivalModel } from "./model.js";
-import type { NewPod } from "./store/writes.js";
+import { assert } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { type Arrival, generateArrivals } from "../../kube/traces/generators.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
+import type { ApiClient, ClusterCore } from "../core.js";
+import type { ArrivalModel } from "../model.js";
+import type { NewPod } from "../store/writes.js";
 
 /** A refused or unanswered creation is tried again after this. A name that is taken by then was made after all. */
 const RETRY_US: Micros = SECOND;

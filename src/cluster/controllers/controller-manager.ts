@@ -4,14 +4,14 @@
  * has a crew of controllers of its own, with its own clients, queues and timers.
  */
 
-import { present } from "../base/assert.js";
-import type { Micros } from "../base/units/time.js";
-import { Inbox } from "../engine/paused-process.js";
-import type { Handler } from "../engine/simulation.js";
-import type { Api, ApiClient, Clock, ClusterCore, Controller } from "./core.js";
-import type { EventName } from "./events.js";
-import type { LeaderCallbacks } from "./leader-election.js";
-import type { ApiChange } from "./store/writes.js";
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { Inbox } from "../../engine/paused-process.js";
+import type { Handler } from "../../engine/simulation.js";
+import type { Api, ApiClient, Clock, ClusterCore, Controller } from "../core.js";
+import type { EventName } from "../events.js";
+import type { LeaderCallbacks } from "../leader-election/leader-election.js";
+import type { ApiChange } from "../store/writes.js";
 
 const NAME = "kube-controller-manager";
 /** The subjects of the n-th crew's events begin at n times this. */

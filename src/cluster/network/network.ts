@@ -2,15 +2,15 @@
  * What is dark, cut or isolated now. Failures change it; everybody asks it. Overlapping failures are counted, so that
  * the end of one does not heal another.
  */
-import { assert } from "../base/assert.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import type { Variate } from "../base/units/variate.js";
-import type { CountedDraws } from "../engine/random.js";
-import { quantile, scaled } from "../engine/variates.js";
-import { WholeDelays } from "../engine/whole-delays.js";
-import { linkBetween } from "../topology/topology.js";
-import type { ClusterCore, Network } from "./core.js";
-import type { SlowLine } from "./model.js";
+import { assert } from "../../base/assert.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
+import type { CountedDraws } from "../../engine/random.js";
+import { quantile, scaled } from "../../engine/variates.js";
+import { WholeDelays } from "../../engine/whole-delays.js";
+import { linkBetween } from "../../topology/topology.js";
+import type { ClusterCore, Network } from "../core.js";
+import type { SlowLine } from "../model.js";
 
 /** Linux' first retransmission on these lines; it doubles (measured, docs/concepts/control-plane.md §2). */
 const RETRANSMISSION_US = 0.21 * SECOND;
