@@ -5,9 +5,9 @@
 
 import type { Micros } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
-import { type CountedDraws, type RandomStreams, uniformOf } from "../engine/random.js";
+import { DelayTable } from "../engine/delay-table.js";
+import { type CounterBasedStream, type RandomStreams, uniformOf } from "../engine/random.js";
 import type { Simulation } from "../engine/simulation.js";
-import { WholeDelays } from "../engine/whole-delays.js";
 import type { EventName } from "./events.js";
 import type { Model } from "./model.js";
 import type { Observer } from "./observer.js";
@@ -16,7 +16,7 @@ import type { ClusterStore } from "./store/store.js";
 import type { ApiChange, ApiWrite, ApplyOutcome, NewPod } from "./store/writes.js";
 
 /** The clock and the event list, as the parts use them. */
-export type Clock = Pick<Simulation<EventName>, "now" | "kinds" | "schedule" | "after" | "nothingBefore">;
+export type Clock = Pick<Simulation<EventName>, "now" | "kinds" | "schedule" | "after" | "idleUntil">;
 
 /** What admission webhooks make of a new pod. */
 export interface WebhookAnswer {
@@ -138,11 +138,11 @@ export interface Controller {
 }
 
 interface Purpose {
-  readonly draws: CountedDraws;
+  readonly draws: CounterBasedStream;
   moment: Micros;
   nth: number;
   /** Of the variate that was drawn from last. */
-  delays: WholeDelays | undefined;
+  delays: DelayTable | undefined;
 }
 
 /**
@@ -163,7 +163,7 @@ export class Noise {
   us(purpose: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
     const own = this.#of(purpose);
-    if (own.delays?.variate !== variate) own.delays = WholeDelays.of(variate);
+    if (own.delays?.variate !== variate) own.delays = DelayTable.of(variate);
     return own.delays.us(this.#bits(own));
   }
 

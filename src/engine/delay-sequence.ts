@@ -1,36 +1,40 @@
-/** Delays that are drawn one after the other, by number. */
+/** A numbered sequence of random delays, computed in batches. */
 import type { Micros } from "../base/units/time.js";
+import { DelayTable } from "./delay-table.js";
 import type { Variate } from "./variates.js";
-import { WholeDelays } from "./whole-delays.js";
 
-/** Computed at a time: a processor works on several of them at once, and waits for each step of a single one. */
-const AHEAD = 32;
+/**
+ * Delays per batch. The CPU overlaps independent computations, so a batch is faster than one delay at a time.
+ */
+const BATCH_SIZE = 32;
 
-/** The n-th delay is the quantile of the variate of its time at the n-th draw. */
+/** The nth delay is the quantile, at the nth random number, of the distribution passed to that call. */
 export class DelaySequence {
   readonly #bitsOf: (nth: number) => number;
-  readonly #aheadUs = new Float64Array(AHEAD);
+  readonly #batchUs = new Float64Array(BATCH_SIZE);
   #variate: Variate | undefined;
-  /** The number of the first of those computed, and how many of them are taken. */
+  /**
+   * Sequence number of the first delay in the batch. `#taken` counts the delays of the batch that were used.
+   */
   #first = 0;
   #taken = 0;
 
-  /** `bitsOf`: the draw of each number from 0, as `CountedDraws.bits` has it. */
+  /** `bitsOf` returns the nth random number (counted from 0) in the format of `CounterBasedStream.bits`. */
   constructor(bitsOf: (nth: number) => number) {
     this.#bitsOf = bitsOf;
   }
 
-  /** Whole µs, at least 0. */
+  /** Returns the next delay in whole µs, at least 0. */
   nextUs(variate: Variate): Micros {
-    if (this.#taken === AHEAD || variate !== this.#variate) this.#compute(variate);
-    return this.#aheadUs[this.#taken++] as number;
+    if (this.#taken === BATCH_SIZE || variate !== this.#variate) this.#compute(variate);
+    return this.#batchUs[this.#taken++] as number;
   }
 
   #compute(variate: Variate): void {
     this.#variate = variate;
     this.#first += this.#taken;
     this.#taken = 0;
-    const delays = WholeDelays.of(variate);
-    for (let i = 0; i < AHEAD; i++) this.#aheadUs[i] = delays.us(this.#bitsOf(this.#first + i));
+    const delays = DelayTable.of(variate);
+    for (let i = 0; i < BATCH_SIZE; i++) this.#batchUs[i] = delays.us(this.#bitsOf(this.#first + i));
   }
 }

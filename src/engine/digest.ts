@@ -1,6 +1,6 @@
 /**
- * A run's digest: a 64-bit hash over the observable transitions, in order. Two runs with equal digests made the
- * same transitions at the same times. Not cryptographic.
+ * A 64-bit hash of a run's observable transitions, in order. Two runs with equal digests made the same
+ * transitions at the same times. The hash is not cryptographic.
  */
 
 export class RunDigest {
@@ -9,29 +9,29 @@ export class RunDigest {
   readonly #double = new Float64Array(1);
   readonly #words = new Uint32Array(this.#double.buffer);
 
-  /** Mixes one number (any double). */
+  /** Adds a number (any double) to the hash. */
   add(value: number): void {
     if (Number.isNaN(value)) {
-      // NaN has many bit patterns; it is mixed as one that no number has.
+      // NaN has many bit patterns, so it is hashed as one fixed pattern that no other number has.
       this.#mix(0x7ff8_0000);
       this.#mix(0x7ff8_0000);
       return;
     }
-    // -0 and 0 are one value.
+    // Hash -0 and 0 as the same value.
     this.#double[0] = value === 0 ? 0 : value;
     this.#mix(this.#words[0] as number);
     this.#mix(this.#words[1] as number);
   }
 
-  /** Mixes one text, by its UTF-16 units and its length. */
+  /** Adds a string's UTF-16 code units and its length to the hash. */
   addText(text: string): void {
     for (let i = 0; i < text.length; i++) this.#mix(text.charCodeAt(i));
     this.#mix(text.length);
   }
 
-  /** Sixteen hex digits. */
+  /** Returns the hash as 16 hex digits. */
   hex(): string {
-    return word(avalanche(this.#high ^ this.#low)) + word(avalanche(this.#low + 0x9e3779b9));
+    return hexWord(avalanche(this.#high ^ this.#low)) + hexWord(avalanche(this.#low + 0x9e3779b9));
   }
 
   #mix(value: number): void {
@@ -42,7 +42,10 @@ export class RunDigest {
   }
 }
 
-/** Murmur3's finaliser: every input bit reaches every output bit. 32-bit in, 32-bit out (signed). */
+/**
+ * The MurmurHash3 finaliser, in which every input bit affects every output bit. Returns a signed 32-bit
+ * integer.
+ */
 export function avalanche(value: number): number {
   let h = value | 0;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
@@ -50,6 +53,6 @@ export function avalanche(value: number): number {
   return h ^ (h >>> 16);
 }
 
-function word(value: number): string {
+function hexWord(value: number): string {
   return (value >>> 0).toString(16).padStart(8, "0");
 }

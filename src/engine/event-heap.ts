@@ -1,8 +1,9 @@
 /**
- * Events as a heap in typed arrays, in total order by (time, sequence).
+ * A min-heap of events in typed arrays, totally ordered by (time, sequence).
  *
- * Each parent has four children: half the levels of a binary heap, and the four keys share a cache line. Only the
- * keys move; kind, subject and detail stay in the slot where they were put (bench/engine.ts has the figures).
+ * Each parent has four children. This halves the depth of a binary heap, and the four keys share a cache
+ * line. Only the keys move; kind, subject and detail stay in their slot. See bench/engine.ts for
+ * measurements.
  */
 import { assert } from "../base/assert.js";
 import { withLength } from "../base/units/columns.js";
@@ -10,7 +11,10 @@ import type { Micros } from "../base/units/time.js";
 
 const INITIAL_CAPACITY = 1024;
 
-/** One event taken from the list. The list reuses this object: copy what must outlive the next `pop`. */
+/**
+ * An event removed from the list. The object is reused, so copy any value that is needed after the next
+ * `pop`.
+ */
 export interface PoppedEvent {
   time: Micros;
   kind: number;
@@ -18,16 +22,16 @@ export interface PoppedEvent {
   detail: number;
 }
 
-/** Says of an event whether it is passed over. */
+/** Returns true for events that a search should skip. */
 export type IgnoredEvents = (kind: number, subject: number, detail: number) => boolean;
 
 export class EventHeap {
-  // The heap, by position.
+  // The keys, indexed by heap position.
   #time = new Float64Array(INITIAL_CAPACITY);
   #sequence = new Float64Array(INITIAL_CAPACITY);
-  /** Invariant: a permutation of all slots; positions at and after `#size` hold the free ones. */
+  /** Invariant: this is a permutation of all slots, and the free slots are at positions `#size` and above. */
   #slot = ascending(INITIAL_CAPACITY);
-  // What an event carries, by slot.
+  // The event payloads, indexed by slot.
   #kind = new Uint16Array(INITIAL_CAPACITY);
   #subject = new Float64Array(INITIAL_CAPACITY);
   #detail = new Float64Array(INITIAL_CAPACITY);
@@ -35,30 +39,29 @@ export class EventHeap {
   #nextSequence = 0;
   #firstSequence = 0;
 
-  /** Events waiting. */
   get size(): number {
     return this.#size;
   }
 
-  /** Time of the next event; Infinity when none waits. */
+  /** Time of the next event, or Infinity if the heap is empty. */
   get nextTime(): Micros {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : (this.#time[0] as number);
   }
 
   /**
-   * Time of the earliest event that is not `ignored`; Infinity when there is none. Looks at the ignored ones and their
-   * heap children only, so it is cheap where those are few, however long the list.
+   * Returns the time of the earliest event that is not `ignored`, or Infinity if there is none. The search
+   * visits only ignored events and their children, so its cost does not depend on the size of the heap.
    */
   nextTimeExcept(ignored: IgnoredEvents): Micros {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#earliest(0, Number.POSITIVE_INFINITY, ignored);
   }
 
-  /** Adds an event. Events of one time come out in the order they were put in. */
+  /** Adds an event. Events with equal times are popped in insertion order. */
   push(time: Micros, kind: number, subject: number, detail: number): void {
     this.#insert(time, this.#nextSequence++, kind, subject, detail);
   }
 
-  /** Adds an event that comes out before all others of its time. */
+  /** Adds an event that is popped before all other events with the same time. */
   pushFirst(time: Micros, kind: number, subject: number, detail: number): void {
     this.#insert(time, --this.#firstSequence, kind, subject, detail);
   }
@@ -76,7 +79,7 @@ export class EventHeap {
     while (hole > 0) {
       const parent = (hole - 1) >> 2;
       const parentTime = times[parent] as number;
-      // A new sequence is the highest of all, or below 0 and the lowest.
+      // A new sequence number is either the highest so far or, if it is negative, the lowest.
       if (parentTime < time || (parentTime === time && sequence >= 0)) break;
       times[hole] = parentTime;
       sequences[hole] = sequences[parent] as number;
@@ -88,7 +91,7 @@ export class EventHeap {
     slots[hole] = slot;
   }
 
-  /** Takes the first event into `out`. The list must not be empty. */
+  /** Removes the earliest event and writes it to `out`. The heap must not be empty. */
   pop(out: PoppedEvent): void {
     assert(this.#size > 0, "pop from an empty event list");
     const slot = this.#slot[0] as number;
@@ -97,12 +100,12 @@ export class EventHeap {
     out.subject = this.#subject[slot] as number;
     out.detail = this.#detail[slot] as number;
     const last = --this.#size;
-    if (last > 0) this.#sink(last);
+    if (last > 0) this.#siftDown(last);
     this.#slot[last] = slot;
   }
 
-  /** Moves the key at `from` (just past the end) into the root's place, where it belongs. */
-  #sink(from: number): void {
+  /** Takes the key at `from` (just past the end of the heap) and sifts it down from the root. */
+  #siftDown(from: number): void {
     const times = this.#time;
     const sequences = this.#sequence;
     const slots = this.#slot;
@@ -136,7 +139,9 @@ export class EventHeap {
     slots[hole] = slot;
   }
 
-  /** The earliest time below `best` in the heap from `at` on of an event that is not ignored; `best` if none is. */
+  /**
+   * Returns the time of the earliest non-ignored event in the subtree at `at`, or `best` if that is earlier.
+   */
   #earliest(at: number, best: Micros, ignored: IgnoredEvents): Micros {
     const time = this.#time[at] as number;
     if (time >= best) return best;
@@ -163,7 +168,7 @@ export class EventHeap {
   }
 }
 
-/** 0, 1, … */
+/** Returns the array 0, 1, …, length - 1. */
 function ascending(length: number): Uint32Array<ArrayBuffer> {
   return new Uint32Array(length).map((_, i) => i);
 }

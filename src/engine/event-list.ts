@@ -1,54 +1,60 @@
 /**
- * The future event list, in total order by time and, within one time, by the order of scheduling.
+ * The future event list, totally ordered by time and then by the order of scheduling.
  *
- * An event is four numbers: time, kind, subject, detail. There is no cancelling: a timer that is no longer wanted
- * is recognised by its handler, which compares the generation stamped into `detail` with the subject's own. That
- * keeps an event free of a heap position to maintain, makes forgetting a timer one increment, and a stale timer costs
- * one pop.
+ * An event is four numbers: time, kind, subject and detail. Events cannot be cancelled. Instead, the handler
+ * recognises a stale timer by comparing the generation stored in `detail` with the subject's current
+ * generation. No heap position has to be tracked, cancelling a timer is one increment, and a stale timer
+ * costs one pop.
  *
- * Most events are messages that arrive before any of the many timers is due. In a heap each would climb all levels and be followed down
- * all of them by another, so the earliest few stand in a sorted row before it (bench/engine.ts has the figures).
+ * Most events are messages that arrive before any of the many pending timers is due. In a heap, each would
+ * have to pass through every level on both push and pop, so the earliest few events are kept in a small
+ * sorted buffer in front of the heap. See bench/engine.ts for measurements.
  */
 import type { Micros } from "../base/units/time.js";
 import { EventHeap, type IgnoredEvents, type PoppedEvent } from "./event-heap.js";
 
 export type { PoppedEvent } from "./event-heap.js";
 
-const ROW_EVENTS_MAX = 16;
+const BUFFER_EVENTS_MAX = 16;
 
 export class EventList {
   readonly #heap = new EventHeap();
-  /** Time, kind, subject and detail of each, the earliest last. Invariant: all of them come before all of the heap. */
-  readonly #row = new Float64Array(4 * ROW_EVENTS_MAX);
-  /** Numbers of the row that are in use. */
+  /**
+   * Four numbers per event (time, kind, subject, detail), with the earliest event last. Invariant: every
+   * buffered event comes before every event in the heap.
+   */
+  readonly #buffer = new Float64Array(4 * BUFFER_EVENTS_MAX);
+  /** How many elements of the buffer are in use. */
   #end = 0;
   #nextTime = Number.POSITIVE_INFINITY;
-  /** Of the heap's first event. */
+  /** Time of the earliest event in the heap. */
   #heapTime = Number.POSITIVE_INFINITY;
 
-  /** Events waiting. */
   get size(): number {
     return this.#end / 4 + this.#heap.size;
   }
 
-  /** Time of the next event; Infinity when none waits. */
+  /** Time of the next event, or Infinity if the list is empty. */
   get nextTime(): Micros {
     return this.#nextTime;
   }
 
-  /** Time of the earliest event that is not `ignored`; Infinity when there is none. Cheap where few are ignored, however long the list. */
+  /**
+   * Returns the time of the earliest event that is not `ignored`, or Infinity if there is none. The cost
+   * depends on the number of ignored events, not on the length of the list.
+   */
   nextTimeExcept(ignored: IgnoredEvents): Micros {
-    const row = this.#row;
+    const buffer = this.#buffer;
     for (let at = this.#end - 4; at >= 0; at -= 4)
-      if (!ignored(row[at + 1] as number, row[at + 2] as number, row[at + 3] as number))
-        return row[at] as number;
+      if (!ignored(buffer[at + 1] as number, buffer[at + 2] as number, buffer[at + 3] as number))
+        return buffer[at] as number;
     return this.#heap.nextTimeExcept(ignored);
   }
 
-  /** Adds an event. Events of one time come out in the order they were put in. */
+  /** Adds an event. Events with equal times are popped in insertion order. */
   push(time: Micros, kind: number, subject: number, detail: number): void {
-    const row = this.#row;
-    if (this.#end === row.length) this.#spill();
+    const buffer = this.#buffer;
+    if (this.#end === buffer.length) this.#spill();
     if (time >= this.#heapTime) {
       this.#heap.push(time, kind, subject, detail);
       return;
@@ -56,19 +62,19 @@ export class EventList {
     if (time < this.#nextTime) this.#nextTime = time;
     let at = this.#end;
     this.#end = at + 4;
-    for (; at > 0 && (row[at - 4] as number) <= time; at -= 4) {
-      row[at] = row[at - 4] as number;
-      row[at + 1] = row[at - 3] as number;
-      row[at + 2] = row[at - 2] as number;
-      row[at + 3] = row[at - 1] as number;
+    for (; at > 0 && (buffer[at - 4] as number) <= time; at -= 4) {
+      buffer[at] = buffer[at - 4] as number;
+      buffer[at + 1] = buffer[at - 3] as number;
+      buffer[at + 2] = buffer[at - 2] as number;
+      buffer[at + 3] = buffer[at - 1] as number;
     }
-    row[at] = time;
-    row[at + 1] = kind;
-    row[at + 2] = subject;
-    row[at + 3] = detail;
+    buffer[at] = time;
+    buffer[at + 1] = kind;
+    buffer[at + 2] = subject;
+    buffer[at + 3] = detail;
   }
 
-  /** Takes the first event into `out`. The list must not be empty. */
+  /** Removes the earliest event and writes it to `out`. The list must not be empty. */
   pop(out: PoppedEvent): void {
     const at = this.#end - 4;
     if (at < 0) {
@@ -77,28 +83,28 @@ export class EventList {
       this.#nextTime = this.#heapTime;
       return;
     }
-    const row = this.#row;
+    const buffer = this.#buffer;
     this.#end = at;
-    this.#nextTime = at === 0 ? this.#heapTime : (row[at - 4] as number);
-    out.time = row[at] as number;
-    out.kind = (row[at + 1] as number) | 0;
-    out.subject = row[at + 2] as number;
-    out.detail = row[at + 3] as number;
+    this.#nextTime = at === 0 ? this.#heapTime : (buffer[at - 4] as number);
+    out.time = buffer[at] as number;
+    out.kind = (buffer[at + 1] as number) | 0;
+    out.subject = buffer[at + 2] as number;
+    out.detail = buffer[at + 3] as number;
   }
 
-  /** The later half of the full row goes into the heap. */
+  /** Moves the later half of the full buffer into the heap. */
   #spill(): void {
-    const row = this.#row;
-    const half = row.length / 2;
+    const buffer = this.#buffer;
+    const half = buffer.length / 2;
     for (let at = 0; at < half; at += 4)
       this.#heap.pushFirst(
-        row[at] as number,
-        row[at + 1] as number,
-        row[at + 2] as number,
-        row[at + 3] as number,
+        buffer[at] as number,
+        buffer[at + 1] as number,
+        buffer[at + 2] as number,
+        buffer[at + 3] as number,
       );
     this.#heapTime = this.#heap.nextTime;
-    row.copyWithin(0, half);
+    buffer.copyWithin(0, half);
     this.#end = half;
   }
 }

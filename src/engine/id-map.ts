@@ -1,6 +1,6 @@
 /**
- * Values by dense ids, from 0 on: an array. Where ids are a million, a Map takes three times as much memory, and copies all of it each
- * time it doubles.
+ * A map keyed by dense ids from 0, backed by an array. With a million ids, a Map needs three times as much
+ * memory and copies all of it whenever it doubles in size.
  */
 export class IdMap<T extends NonNullable<unknown>> {
   readonly #values: (T | undefined)[] = [];
@@ -15,7 +15,7 @@ export class IdMap<T extends NonNullable<unknown>> {
 
   set(id: number, value: T): void {
     const values = this.#values;
-    // An array with holes is slower.
+    // Fill the gap, because V8 is slower on arrays with holes.
     while (values.length < id) values.push(undefined);
     values[id] = value;
   }

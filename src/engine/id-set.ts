@@ -1,8 +1,8 @@
 import { clearBit, hasBit, setBit } from "../base/units/bits.js";
 
 /**
- * A set of dense ids, from 0 on: a bit each. Where ids are a million, a question costs a third of what it costs a Set, and the garbage
- * collector has nothing to walk over.
+ * A bit set of dense ids from 0. With a million ids, a lookup takes a third of the time that it takes in a
+ * Set, and the garbage collector has nothing to traverse.
  */
 export class IdSet {
   #words = new Int32Array(64);
@@ -11,7 +11,7 @@ export class IdSet {
     return id >>> 5 < this.#words.length && hasBit(this.#words, id);
   }
 
-  /** False where it was in the set before. */
+  /** Returns false if the id was already in the set. */
   add(id: number): boolean {
     const at = id >>> 5;
     if (at >= this.#words.length) {
@@ -24,7 +24,7 @@ export class IdSet {
     return true;
   }
 
-  /** False where it was not in the set. */
+  /** Returns false if the id was not in the set. */
   delete(id: number): boolean {
     if (!this.has(id)) return false;
     clearBit(this.#words, id);

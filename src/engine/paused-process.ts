@@ -1,6 +1,6 @@
-/** What becomes of a process that a signal stops where it stands (SIGSTOP), until it goes on. */
+/** Models a process that is paused by SIGSTOP and resumed later. */
 
-/** What reaches a process: done at once, or in order when it goes on. */
+/** Runs a process's input handlers immediately, or queues them in order while the process is paused. */
 export class Inbox {
   #waiting: (() => void)[] | undefined;
 
@@ -12,19 +12,19 @@ export class Inbox {
     this.#waiting ??= [];
   }
 
-  take(what: () => void): void {
-    if (this.#waiting === undefined) what();
-    else this.#waiting.push(what);
+  runOrQueue(action: () => void): void {
+    if (this.#waiting === undefined) action();
+    else this.#waiting.push(action);
   }
 
-  /** The process goes on with what has come meanwhile. */
+  /** Runs the handlers that were queued during the pause. */
   resume(): void {
     const waiting = this.#waiting ?? [];
     this.#waiting = undefined;
-    for (const what of waiting) this.take(what);
+    for (const action of waiting) this.runOrQueue(action);
   }
 
-  /** The process is gone, and with it what it had not looked at. */
+  /** Discards the queued handlers when the process exits. */
   clear(): void {
     this.#waiting = undefined;
   }

@@ -1,46 +1,50 @@
 /**
- * The one place where chance is born. A draw has an address (purpose and entity), never a turn in a shared queue:
- * `streams.stream("kubelet-start/web-3")` gives the same draws whatever else happens, so that policies of one
- * replication meet the same arrivals and failures (common random numbers).
+ * The only source of randomness in a simulation. Every random number comes from a stream with an address
+ * (purpose and entity), never from a shared sequence. `streams.stream("kubelet-start/web-3")` yields the same
+ * numbers whatever else happens, so all policies in one replication see the same arrivals and failures
+ * (common random numbers).
  */
 import seedrandom from "seedrandom";
 import { avalanche } from "./digest.js";
 
-/** A named, independent source of draws, taken in sequence. */
+/** A named, independent sequence of random numbers. */
 export interface RandomStream {
-  /** Uniform in [0, 1), 32 bits. */
+  /** Returns a uniform number in [0, 1) with 32 bits of precision. */
   uniform(): number;
-  /** Uniform integer in [0, bound). `bound` is a positive integer, at most 2^32. */
+  /** Returns a uniform integer in [0, bound). `bound` must be a positive integer of at most 2^32. */
   below(bound: number): number;
 }
 
-/** All streams of one replication. */
+/** The random streams of one replication. */
 export class RandomStreams {
   readonly #root: string;
-  readonly #counted = new Map<string, CountedDraws>();
+  readonly #counted = new Map<string, CounterBasedStream>();
 
-  /** `root` names the study and the replication, e.g. `2026-a/3`. The policy must not be in it. */
+  /**
+   * `root` is the seed and the replication number, for example `2026-a/3`. It must not include the policy.
+   */
   constructor(root: string) {
     this.#root = root;
   }
 
-  /** A fresh stream at `address`; asking twice gives the same draws twice. */
+  /** Returns a new stream for `address`. Two calls with the same address yield the same numbers. */
   stream(address: string): RandomStream {
     return new AleaStream(`${this.#root}/${address}`);
   }
 
   /**
-   * A source whose n-th draw can be had without the ones before it: for draws that a shortcut may skip. A hash of
-   * (address, counters); the address' two key words come from alea. Kept by address, so asking again is cheap.
+   * Returns a stream whose nth number can be computed without the earlier ones. Use it for numbers that a
+   * fast path may skip. Each number is a hash of the counters and of two key words that alea derives from the
+   * address. Streams are cached by address, so repeated calls are cheap.
    */
-  counted(address: string): CountedDraws {
-    let draws = this.#counted.get(address);
-    if (draws === undefined) {
+  counted(address: string): CounterBasedStream {
+    let stream = this.#counted.get(address);
+    if (stream === undefined) {
       const keys = new AleaStream(`${this.#root}/${address}`);
-      draws = new CountedDraws(keys.below(0x1_0000_0000), keys.below(0x1_0000_0000));
-      this.#counted.set(address, draws);
+      stream = new CounterBasedStream(keys.below(0x1_0000_0000), keys.below(0x1_0000_0000));
+      this.#counted.set(address, stream);
     }
-    return draws;
+    return stream;
   }
 }
 
@@ -61,8 +65,8 @@ class AleaStream implements RandomStream {
 }
 
 /**
- * A counter for an entity that has a name and no number of its own: a hash of the name, below 2^53. Numbers in order
- * of creation would differ between policies, names do not.
+ * Hashes a name to an integer below 2^53, for use as the counter of an entity that has no number. Creation
+ * order would differ between policies, but names do not.
  */
 export function entityNumber(name: string): number {
   let low = 0x811c9dc5;
@@ -74,31 +78,40 @@ export function entityNumber(name: string): number {
   return (avalanche(high) >>> 11) * 0x1_0000_0000 + (avalanche(low) >>> 0);
 }
 
-/** A draw of {@link CountedDraws.bits} as a number in [0, 1). */
+/** Converts a result of {@link CounterBasedStream.bits} to a number in [0, 1). */
 export function uniformOf(bits: number): number {
   return (bits >>> 0) / 0x1_0000_0000;
 }
 
-/** Draws computed from their address and up to two counters, in any order. */
-export class CountedDraws {
+/**
+ * Random numbers that are computed from the stream's key and up to two counters, so they can be read in any
+ * order.
+ */
+export class CounterBasedStream {
   readonly #key: number;
   readonly #secondKey: number;
 
   /**
-   * Two key words (32 bits each): with one, mixed into the counter, two addresses would share one sequence shifted
-   * by the difference of their keys.
+   * The key is two 32-bit words. With a single word mixed into the counter, two addresses would share one
+   * sequence, shifted by the difference between their keys.
    */
   constructor(key: number, secondKey: number) {
     this.#key = key | 0;
     this.#secondKey = secondKey | 0;
   }
 
-  /** Uniform in [0, 1), 32 bits, for this (a, b); the counters are non-negative integers below 2^53. */
+  /**
+   * Returns the uniform number in [0, 1) for the counters (a, b), with 32 bits of precision. The counters
+   * must be non-negative integers below 2^53.
+   */
   uniform(a: number, b = 0): number {
     return uniformOf(this.bits(a, b));
   }
 
-  /** The same draw as a signed 32-bit integer, which goes from function to function without being put on the heap. */
+  /**
+   * Returns the same random number as a signed 32-bit integer, which V8 can pass around without a heap
+   * allocation.
+   */
   bits(a: number, b: number): number {
     let h = avalanche(this.#key ^ (a | 0));
     h = avalanche((h + this.#secondKey + Math.imul(Math.floor(a / 0x1_0000_0000), 0x9e3779b9)) | 0);

@@ -8,13 +8,13 @@ import { EventList, type PoppedEvent } from "./event-list.js";
 
 export type Handler = (subject: number, detail: number) => void;
 
-/** One handler for each kind of event; a missing one does not compile. */
+/** One handler for each event kind. A missing handler is a compile error. */
 export type Handlers<Name extends string> = Readonly<Record<Name, Handler>>;
 
-/** Kinds of events by name, numbered in the order given. */
+/** Maps the name of each event kind to its number. */
 export type EventKinds<Name extends string> = Readonly<Record<Name, number>>;
 
-/** Numbers the kinds of a model's events. */
+/** Numbers a model's event kinds in the order given. */
 export function eventKinds<const Name extends string>(names: readonly Name[]): EventKinds<Name> {
   return Object.fromEntries(names.map((name, index) => [name, index])) as Record<Name, number>;
 }
@@ -41,9 +41,12 @@ export interface NestedSimulation {
 }
 
 export interface SimulationLimits {
-  /** Events of one run, at most. Default 2^40. */
+  /** Maximum number of events in one run. The default is 2^40. */
   readonly stepsMax?: number;
-  /** Events at one instant, at most; beyond it the run stops with a {@link LivelockError}. Default 1,000,000. */
+  /**
+   * Maximum number of events at one instant; one more throws a {@link LivelockError}. The default is
+   * 1,000,000.
+   */
   readonly stepsPerInstantMax?: number;
 }
 
@@ -71,32 +74,35 @@ export class Simulation<Name extends string> {
     this.#stepsPerInstantMax = limits.stepsPerInstantMax ?? 1_000_000;
   }
 
-  /** The clock, in whole µs. */
+  /** The current simulated time in whole µs. */
   get now(): Micros {
     return this.#now;
   }
 
-  /** Where the run under way ends, or the last one ended. */
+  /** The end time of the current or most recent call of `run`. */
   get until(): Micros {
     return this.#until;
   }
 
-  /** Events handled so far. */
+  /** Number of events handled so far. */
   get steps(): number {
     return this.#steps;
   }
 
-  /** Events waiting. */
+  /** Number of scheduled events. */
   get waiting(): number {
     return this.#list.size;
   }
 
-  /** Time of the next event; Infinity when none waits. */
+  /** Time of the next event, or Infinity if none is scheduled. */
   get nextTime(): Micros {
     return this.#list.nextTime;
   }
 
-  /** Time of the earliest event that is not `ignored`; Infinity when there is none. Cheap where few are ignored. */
+  /**
+   * Returns the time of the earliest event that is not `ignored`, or Infinity if there is none. This is cheap
+   * when few events are ignored.
+   */
   nextTimeExcept(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
     return this.#list.nextTimeExcept(ignored);
   }
@@ -107,11 +113,11 @@ export class Simulation<Name extends string> {
    *
    * This is cheap when few events are ignored.
    */
-  nothingBefore(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
+  idleUntil(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
     return Math.min(this.#until, this.#list.nextTimeExcept(ignored));
   }
 
-  /** Wires the handlers: once, before the first `run`. */
+  /** Registers the handlers. Call it once, before the first `run`. */
   handle(handlers: Handlers<Name>): void {
     assert(this.#handlers === undefined, "handlers wired twice");
     this.#handlers = this.#names.map((name) =>
@@ -132,7 +138,7 @@ export class Simulation<Name extends string> {
     this.#afterEvent = afterEvent;
   }
 
-  /** Puts an event on the list. `at` is whole µs, not before now. */
+  /** Schedules an event. `at` must be whole µs and must not be in the past. */
   schedule(at: Micros, kind: number, subject: number, detail = 0): void {
     // Build the message only on failure, because this is the hottest line of the loop.
     if (!(at >= this.#now && Number.isSafeInteger(at) && kind < this.#names.length))
@@ -140,7 +146,7 @@ export class Simulation<Name extends string> {
     this.#list.push(at, kind, subject, detail);
   }
 
-  /** As {@link schedule}, `delay` whole µs from now. */
+  /** Schedules an event `delay` whole µs from now. */
   after(delay: Micros, kind: number, subject: number, detail = 0): void {
     this.schedule(this.#now + delay, kind, subject, detail);
   }
@@ -151,8 +157,8 @@ export class Simulation<Name extends string> {
   }
 
   /**
-   * Handles every event before or at `until`, then sets the clock to `until` (unless stopped).
-   * Throws {@link StepLimitError} or {@link LivelockError} where a limit is passed.
+   * Handles every event up to and including `until`, then sets the clock to `until` unless the run was
+   * stopped. Throws {@link StepLimitError} or {@link LivelockError} if a limit is exceeded.
    */
   run(until: Micros): void {
     const handlers = this.#handlers;

@@ -1,21 +1,27 @@
-/** A table for what does not fit into an event's numbers (a Raft message, an API request). One owner each. */
+/**
+ * Storage for payloads that do not fit into an event's numbers, such as Raft messages and API requests. Each
+ * payload has one owner.
+ */
 import { assert } from "../base/assert.js";
 
 /**
- * Values by slot number. `put` returns a handle that carries the slot's generation, so that a handle kept past its
- * `take` is found out instead of reading somebody else's value.
+ * Stores values in reusable slots. A handle includes the slot's generation, so using it after `take` fails an
+ * assertion instead of returning the slot's next value.
  */
 export class SlotTable<T extends NonNullable<unknown>> {
   readonly #values: (T | undefined)[] = [];
   readonly #generations: number[] = [];
   readonly #free: number[] = [];
 
-  /** Values held. */
+  /** Number of stored values. */
   get size(): number {
     return this.#values.length - this.#free.length;
   }
 
-  /** Stores a value; the handle is a non-negative integer below 2^53, fit for an event's detail. */
+  /**
+   * Stores a value and returns its handle, a non-negative integer below 2^53 that fits in an event's
+   * `detail`.
+   */
   put(value: T): number {
     const slot = this.#free.pop() ?? this.#values.length;
     this.#values[slot] = value;
@@ -24,7 +30,7 @@ export class SlotTable<T extends NonNullable<unknown>> {
     return generation * 0x1_0000_0000 + slot;
   }
 
-  /** The value of a handle that is still held; it stays held. */
+  /** Returns the value for a valid handle without removing it. */
   get(handle: number): T {
     const slot = handle % 0x1_0000_0000;
     const value = this.#values[slot];
@@ -35,7 +41,7 @@ export class SlotTable<T extends NonNullable<unknown>> {
     return value;
   }
 
-  /** Removes and returns the value of a handle that is still held. */
+  /** Removes and returns the value for a valid handle. */
   take(handle: number): T {
     const value = this.get(handle);
     const slot = handle % 0x1_0000_0000;

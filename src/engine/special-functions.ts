@@ -1,6 +1,7 @@
 /**
- * The special functions that variates and statistics rest on. Only `Math.exp`, `log`, `log1p`, `expm1` and `sqrt` are
- * used (V8 ships its own fdlibm port of them), so that every Node version and machine gives the same bits.
+ * Special functions for the distributions and the statistics. They use only `Math.exp`, `log`, `log1p`,
+ * `expm1` and `sqrt`, for which V8 ships its own fdlibm port, so results are bit-identical on every Node
+ * version and machine.
  */
 import { assert } from "../base/assert.js";
 
@@ -8,7 +9,9 @@ const EPSILON = 1e-16;
 const SMALLEST = 1e-300;
 const ITERATIONS_MAX = 100_000;
 
-/** Lanczos' coefficients for g = 7, n = 9 (as tabulated by P. Godfrey); relative error of Γ about 1e-15. */
+/**
+ * Lanczos coefficients for g = 7, n = 9, as tabulated by P. Godfrey. The relative error of Γ is about 1e-15.
+ */
 const LANCZOS = [
   0.9999999999998099, 676.5203681218851, -1259.1392167224028, 771.3234287776531, -176.6150291621406,
   12.507343278686905, -0.13857109526572012, 9.984369578019572e-6, 1.5056327351493116e-7,
@@ -17,7 +20,7 @@ const LANCZOS = [
 /** ln Γ(x) for x > 0, by Lanczos' approximation (C. Lanczos, SIAM J. Numer. Anal. B 1, 1964). */
 export function logGamma(x: number): number {
   assert(x > 0, "logGamma needs a positive argument");
-  // Γ(x) = Γ(x + 1) / x keeps the series where it is accurate.
+  // Use Γ(x) = Γ(x + 1) / x to stay in the range where the series is accurate.
   if (x < 0.5) return logGamma(x + 1) - Math.log(x);
   const z = x - 1;
   let sum: number = LANCZOS[0];
@@ -26,7 +29,7 @@ export function logGamma(x: number): number {
   return 0.5 * Math.log(2 * Math.PI) + (z + 0.5) * Math.log(t) - t + Math.log(sum);
 }
 
-/** Both halves of the regularised incomplete gamma function: `lower` = P(shape, x), `upper` = Q(shape, x) = 1 − P. */
+/** The regularised incomplete gamma functions: `lower` = P(shape, x) and `upper` = Q(shape, x) = 1 − P. */
 export function incompleteGamma(shape: number, x: number): { lower: number; upper: number } {
   if (x <= 0) return { lower: 0, upper: 1 };
   if (x === Number.POSITIVE_INFINITY) return { lower: 1, upper: 0 };
@@ -39,7 +42,7 @@ export function incompleteGamma(shape: number, x: number): { lower: number; uppe
   return { lower: 1 - upper, upper };
 }
 
-/** Σ x^n / (a (a+1) … (a+n)): DLMF 8.7.1 over x^a e^−x. */
+/** The series Σ x^n / (a (a+1) … (a+n)), which is DLMF 8.7.1 divided by x^a e^−x. */
 function lowerGammaSeries(shape: number, x: number): number {
   let term = 1 / shape;
   let sum = term;
@@ -51,7 +54,10 @@ function lowerGammaSeries(shape: number, x: number): number {
   return sum;
 }
 
-/** The continued fraction DLMF 8.9.2 over x^a e^−x, by Lentz' method as modified by Thompson and Barnett (1986). */
+/**
+ * The continued fraction DLMF 8.9.2 divided by x^a e^−x, evaluated by the modified Lentz method (Thompson and
+ * Barnett, 1986).
+ */
 function upperGammaFraction(shape: number, x: number): number {
   let b = x + 1 - shape;
   let c = 1 / SMALLEST;
@@ -60,8 +66,8 @@ function upperGammaFraction(shape: number, x: number): number {
   for (let i = 1; i < ITERATIONS_MAX; i++) {
     const a = -i * (i - shape);
     b += 2;
-    d = 1 / away(a * d + b);
-    c = away(b + a / c);
+    d = 1 / nonZero(a * d + b);
+    c = nonZero(b + a / c);
     const factor = d * c;
     h *= factor;
     if (Math.abs(factor - 1) < 1e-15) return h;
@@ -70,9 +76,12 @@ function upperGammaFraction(shape: number, x: number): number {
 }
 
 /**
- * The x at which P(shape, x) = u, for 0 ≤ u < 1: Newton's method on the smaller of P and Q, kept inside a bracket
- * by bisection. |P(shape, x) − u| is below 1e-12 for shapes from 0.05 to 100 and below 1e-10, less than half a step of
- * a 32-bit uniform, up to 10,000 (a test holds it). With smaller shapes a result below 1e-308 becomes 0.
+ * Returns the x at which P(shape, x) = u, for 0 ≤ u < 1. It applies Newton's method to the smaller of P and
+ * Q, and bisects whenever a step leaves the bracket.
+ *
+ * |P(shape, x) − u| is below 1e-12 for shapes from 0.05 to 100. For shapes up to 10,000 it is below 1e-10,
+ * less than half a step of a 32-bit uniform number; a test checks this. For smaller shapes, a result below
+ * 1e-308 becomes 0.
  */
 export function inverseLowerGamma(shape: number, u: number): number {
   if (u <= 0) return 0;
@@ -97,7 +106,10 @@ export function inverseLowerGamma(shape: number, u: number): number {
   return x;
 }
 
-/** Wilson and Hilferty's cube (1931); for small results the first term of the series, P ≈ x^a / Γ(a+1). */
+/**
+ * The initial guess: the Wilson–Hilferty approximation (1931) or, for small results, the first term of the
+ * series, P ≈ x^a / Γ(a+1).
+ */
 function gammaGuess(shape: number, u: number): number {
   const small = Math.exp((Math.log(u) + logGamma(shape + 1)) / shape);
   if (shape < 1 || small < 0.2 * (shape + 1)) return small;
@@ -106,26 +118,29 @@ function gammaGuess(shape: number, u: number): number {
   return root > 0 ? shape * root * root * root : small;
 }
 
-/** Regularised incomplete beta function I_x(a, b): DLMF 8.17.22's continued fraction by Lentz' method. */
+/**
+ * The regularised incomplete beta function I_x(a, b), from the continued fraction DLMF 8.17.22 by Lentz's
+ * method.
+ */
 export function incompleteBeta(a: number, b: number, x: number): number {
   if (x <= 0) return 0;
   if (x >= 1) return 1;
-  // The fraction converges fast below the mean; above it, I_x(a, b) = 1 − I_(1−x)(b, a).
+  // The fraction converges quickly below the mean. Above it, use I_x(a, b) = 1 − I_(1−x)(b, a).
   if (x > (a + 1) / (a + b + 2)) return 1 - incompleteBeta(b, a, 1 - x);
   const front = Math.exp(
     logGamma(a + b) - logGamma(a) - logGamma(b) + a * Math.log(x) + b * Math.log1p(-x) - Math.log(a),
   );
   let c = 1;
-  let d = 1 / away(1 - ((a + b) * x) / (a + 1));
+  let d = 1 / nonZero(1 - ((a + b) * x) / (a + 1));
   let h = d;
   for (let m = 1; m < ITERATIONS_MAX; m++) {
     const even = (m * (b - m) * x) / ((a + 2 * m - 1) * (a + 2 * m));
-    d = 1 / away(1 + even * d);
-    c = away(1 + even / c);
+    d = 1 / nonZero(1 + even * d);
+    c = nonZero(1 + even / c);
     h *= d * c;
     const odd = (-(a + m) * (a + b + m) * x) / ((a + 2 * m) * (a + 2 * m + 1));
-    d = 1 / away(1 + odd * d);
-    c = away(1 + odd / c);
+    d = 1 / nonZero(1 + odd * d);
+    c = nonZero(1 + odd / c);
     const factor = d * c;
     h *= factor;
     if (Math.abs(factor - 1) < 1e-15) break;
@@ -133,12 +148,12 @@ export function incompleteBeta(a: number, b: number, x: number): number {
   return front * h;
 }
 
-/** Keeps a divisor off zero, as Lentz' method asks. */
-function away(value: number): number {
+/** Replaces a divisor near zero with a tiny value, as Lentz's method requires. */
+function nonZero(value: number): number {
   return Math.abs(value) < SMALLEST ? SMALLEST : value;
 }
 
-/** Highest power first. */
+/** Polynomial coefficients, highest power first. */
 type Coefficients = readonly [number, number, number, number, number, number, number, number];
 
 // Wichura's coefficients.
@@ -190,7 +205,7 @@ function normalTailQuantile(u: number): number {
   return q < 0 ? -tail : tail;
 }
 
-/** Written out: a loop, or taking the tuple apart, takes three times as long. */
+/** Horner's rule, unrolled because a loop or destructuring takes three times as long. */
 function polynomial(of: Coefficients, x: number): number {
   return (
     ((((((of[0] * x + of[1]) * x + of[2]) * x + of[3]) * x + of[4]) * x + of[5]) * x + of[6]) * x + of[7]

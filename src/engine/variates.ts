@@ -1,10 +1,10 @@
 /**
- * Distributions to draw from. Every draw is an inversion: one uniform gives one variate, monotonically, so that
- * draws stay paired between policies (common random numbers) and can be computed from an address and a counter
- * (`quantile(variate, draws.uniform(n))`).
+ * Probability distributions. All sampling uses the inverse transform, so one uniform number maps
+ * monotonically to one value. Samples therefore stay paired between policies (common random numbers) and can
+ * be computed from an address and a counter: `quantile(variate, stream.uniform(n))`.
  *
- * Formulas: A. M. Law, Simulation Modeling and Analysis (5th ed.), chapters 6 and 8; the bounded Pareto's from
- * Harchol-Balter, Crovella and Murta (1998).
+ * The formulas are from A. M. Law, Simulation Modeling and Analysis (5th ed.), chapters 6 and 8. Those of the
+ * bounded Pareto distribution are from Harchol-Balter, Crovella and Murta (1998).
  */
 import { assert, unreachable } from "../base/assert.js";
 import type { Variate } from "../base/units/variate.js";
@@ -14,15 +14,18 @@ import { inverseLowerGamma, logGamma, normalQuantile } from "./special-functions
 export type { Variate } from "../base/units/variate.js";
 export type VariateKind = Variate["kind"];
 
-/** Largest shape of a gamma variate whose quantiles are of known accuracy. */
+/** The largest gamma shape for which the accuracy of the quantiles is known. */
 const GAMMA_SHAPE_MAX = 10_000;
 
-/** Draws one value, by one uniform of the stream. */
+/** Samples one value, using exactly one uniform number from the stream. */
 export function sample(variate: Variate, stream: Pick<RandomStream, "uniform">): number {
   return quantile(variate, stream.uniform());
 }
 
-/** The value below which a share `u` of the draws lies, 0 ≤ u < 1; never falls while `u` grows. */
+/**
+ * Returns the value below which the fraction `u` of all samples lies, for 0 ≤ u < 1. It is non-decreasing in
+ * `u`.
+ */
 export function quantile(variate: Variate, u: number): number {
   switch (variate.kind) {
     case "constant":
@@ -47,8 +50,8 @@ export function quantile(variate: Variate, u: number): number {
   }
 }
 
-/** A delay in whole µs, at least 0: the quantile at a draw of `CountedDraws.bits`. */
-export function drawnUs(variate: Variate, bits: number): number {
+/** Returns the quantile at a result of `CounterBasedStream.bits`, as a delay in whole µs of at least 0. */
+export function sampleDelayUs(variate: Variate, bits: number): number {
   const u = uniformOf(bits);
   if (variate.kind === "logNormal") return Math.round(logNormalQuantile(variate.mu, variate.sigma, u));
   return Math.max(0, Math.round(quantile(variate, u)));
@@ -82,7 +85,7 @@ export function mean(variate: Variate): number {
   }
 }
 
-/** The same distribution with every draw `factor` times as large; `factor` is above 0. */
+/** Returns the distribution with every value multiplied by `factor`, which must be positive. */
 export function scaled(variate: Variate, factor: number): Variate {
   switch (variate.kind) {
     case "constant":
@@ -104,15 +107,14 @@ export function scaled(variate: Variate, factor: number): Variate {
   }
 }
 
-/** Draws have 32 bits. */
-const LARGEST_DRAW = 1 - 2 ** -32;
+/** The largest uniform number that a 32-bit stream can return. */
+const LARGEST_UNIFORM = 1 - 2 ** -32;
 
-/** What no draw is above, whatever the distribution. */
+/** Returns the largest value that sampling can produce. It is finite even for an unbounded distribution. */
 export function upperBound(variate: Variate): number {
-  return quantile(variate, LARGEST_DRAW);
+  return quantile(variate, LARGEST_UNIFORM);
 }
 
-/** Variance: the expected squared distance from the mean. */
 export function variance(variate: Variate): number {
   switch (variate.kind) {
     case "constant":
@@ -146,13 +148,19 @@ export function variance(variate: Variate): number {
   }
 }
 
-/** How people know a log-normal: by its median and a high percentile, or by its mean and standard deviation. */
+/**
+ * The usual ways to describe a log-normal distribution: by median and a high percentile, or by mean and
+ * standard deviation.
+ */
 export type LogNormalFacts =
   | { readonly median: number; readonly p90: number }
   | { readonly median: number; readonly p99: number }
   | { readonly mean: number; readonly sd: number };
 
-/** The log-normal variate with the given facts (all positive; the percentile at least the median; sd may be 0). */
+/**
+ * Returns the log-normal distribution with the given statistics. They must be positive, except that `sd` may
+ * be 0, and the percentile must be at least the median.
+ */
 export function logNormalOf(facts: LogNormalFacts): Extract<Variate, { kind: "logNormal" }> {
   if ("mean" in facts) {
     assert(facts.mean > 0 && facts.sd >= 0, "a log-normal needs a positive mean and an sd of at least 0");
@@ -160,10 +168,10 @@ export function logNormalOf(facts: LogNormalFacts): Extract<Variate, { kind: "lo
     const squared = Math.log1p(ratio * ratio);
     return { kind: "logNormal", mu: Math.log(facts.mean) - squared / 2, sigma: Math.sqrt(squared) };
   }
-  const [high, share] = "p99" in facts ? [facts.p99, 0.99] : [facts.p90, 0.9];
+  const [high, fraction] = "p99" in facts ? [facts.p99, 0.99] : [facts.p90, 0.9];
   assert(facts.median > 0 && high >= facts.median, "a log-normal needs 0 < median ≤ percentile");
   const mu = Math.log(facts.median);
-  return { kind: "logNormal", mu, sigma: (Math.log(high) - mu) / normalQuantile(share) };
+  return { kind: "logNormal", mu, sigma: (Math.log(high) - mu) / normalQuantile(fraction) };
 }
 
 function boundedParetoQuantile(shape: number, min: number, max: number, u: number): number {
@@ -175,13 +183,13 @@ function boundedParetoQuantile(shape: number, min: number, max: number, u: numbe
 function boundedParetoMoment(shape: number, min: number, max: number, k: number): number {
   const span = Math.log(max / min);
   const power = k - shape;
-  // (max^p − min^p) / p, written so that it stays exact when p is near 0, where it is min^p ln(max/min).
+  // This form of (max^p − min^p) / p stays accurate for p near 0, where it tends to min^p ln(max/min).
   const integral = power === 0 ? span : Math.expm1(power * span) / power;
   return (shape * Math.exp(k * Math.log(min)) * integral) / -Math.expm1(-shape * span);
 }
 
-/** Running sums of a weight list, made once for each list. */
-const cumulated = new WeakMap<readonly number[], Float64Array>();
+/** Caches the cumulative sums of each list of weights. */
+const cumulativeSums = new WeakMap<readonly number[], Float64Array>();
 
 function empiricalQuantile(
   values: readonly number[],
@@ -193,7 +201,8 @@ function empiricalQuantile(
     return values[Math.min(values.length - 1, Math.floor(u * values.length))] as number;
   const sums = runningSums(weights);
   const target = u * (sums[sums.length - 1] as number);
-  // The first value whose running sum is above the target: values of weight 0 are never drawn.
+  // Find the first value whose cumulative sum exceeds the target, so that a value with weight 0 is never
+  // chosen.
   let low = 0;
   let high = sums.length - 1;
   while (low < high) {
@@ -205,7 +214,7 @@ function empiricalQuantile(
 }
 
 function runningSums(weights: readonly number[]): Float64Array {
-  let sums = cumulated.get(weights);
+  let sums = cumulativeSums.get(weights);
   if (sums === undefined) {
     sums = new Float64Array(weights.length);
     let sum = 0;
@@ -213,7 +222,7 @@ function runningSums(weights: readonly number[]): Float64Array {
       sum += weights[i] as number;
       sums[i] = sum;
     }
-    cumulated.set(weights, sums);
+    cumulativeSums.set(weights, sums);
   }
   return sums;
 }

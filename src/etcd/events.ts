@@ -25,7 +25,7 @@ export type EtcdEvent = (typeof ETCD_EVENTS)[number];
 /** The clock as this room sees it; a simulation with more kinds of events will do. */
 export type EtcdClock = Pick<
   Simulation<EtcdEvent>,
-  "now" | "schedule" | "after" | "kinds" | "nothingBefore" | "nextTime" | "nextTimeExcept"
+  "now" | "schedule" | "after" | "kinds" | "idleUntil" | "nextTime" | "nextTimeExcept"
 >;
 
 /** Handlers of some of the room's events. */

@@ -58,13 +58,13 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
       "member-saved": (member, incarnation) => {
         const one = this.#member(member);
         if (one.incarnation !== incarnation) return;
-        if (one.inbox.paused) one.inbox.take(() => one.server?.loop.saved());
+        if (one.inbox.paused) one.inbox.runOrQueue(() => one.server?.loop.saved());
         else one.server?.loop.saved();
       },
       "member-timer": (member, slot) => {
         const { incarnation, action } = this.#timers.take(slot);
         const one = this.#member(member);
-        if (one.incarnation === incarnation) one.inbox.take(action);
+        if (one.incarnation === incarnation) one.inbox.runOrQueue(action);
       },
       ...this.#peerTimers.handlers,
     };

@@ -88,7 +88,7 @@ export class MemberTicks implements QuietGroup {
   }
 
   quietUntilUs(): Micros {
-    return this.#clock.nothingBefore(this.#isIgnored);
+    return this.#clock.idleUntil(this.#isIgnored);
   }
 
   /**
@@ -107,7 +107,7 @@ export class MemberTicks implements QuietGroup {
     const isQuiet =
       others.every((one) => one.nextUs <= nextTime + this.tickUs) &&
       this.#canPass(leader, others) &&
-      node.isQuietWith(others.map((one) => serverOf(one).loop.node));
+      node.isIdleWith(others.map((one) => serverOf(one).loop.node));
     if (!isQuiet) return undefined;
     const otherUs = this.#clock.nextTimeExcept(this.#isIgnored);
     const most = Math.ceil((otherUs - nextTime) / this.tickUs);

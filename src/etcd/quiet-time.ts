@@ -73,16 +73,16 @@ export function passQuietTime(
   // The first tick of a process may be further off.
   if (!followers.every((one) => one.nextTickUs <= nowUs + tickUs)) return 0;
   const nodes = followers.map((one) => one.node);
-  if (!leader.isQuietWith(nodes)) return 0;
+  if (!leader.isIdleWith(nodes)) return 0;
   const heartbeat = leader.lastHeartbeatWithin(rounds);
-  leader.passTicksAsLeader(nodes, rounds);
+  leader.skipTicksAsLeader(nodes, rounds);
   for (const { node, nextTickUs } of followers) {
     const lastTickUs = nextTickUs + (rounds - 1) * tickUs;
-    if (heartbeat === 0) node.passTicksAsFollower(rounds, undefined);
+    if (heartbeat === 0) node.skipTicksAsFollower(rounds, undefined);
     else {
       const heardUs =
         nowUs + (heartbeat - 1) * tickUs + group.heartbeatDelayUs(leader.id, node.id, heartbeat);
-      node.passTicksAsFollower(rounds, ticksAfter(heardUs, lastTickUs, tickUs));
+      node.skipTicksAsFollower(rounds, ticksAfter(heardUs, lastTickUs, tickUs));
     }
   }
   return rounds;

@@ -1,7 +1,7 @@
 /**
- * The five properties of figure 3, and four more on which they stand, as checkers over the members of a group.
- * {@link RaftInvariants} is told after every event which member stepped and looks only at what changed there;
- * {@link checkEverything} looks at all there is.
+ * Checks the five safety properties in figure 3 of the Raft paper, and four more on which they depend. {@link
+ * RaftInvariants} is incremental: after each event it examines only what changed at the member that stepped.
+ * {@link checkEverything} examines the full state.
  */
 import { AssertionError } from "../base/assert.js";
 import type { LogView } from "./log.js";
@@ -9,15 +9,15 @@ import { majority } from "./quorum.js";
 import type { Entry, MemberId, Role } from "./types.js";
 import { NONE } from "./types.js";
 
-/** What the checkers look at. RaftNode is one. */
+/** The state that the checkers read. RaftNode implements it. */
 export interface RaftView {
   readonly id: MemberId;
   readonly voters: readonly MemberId[];
-  /** The other half of a joint configuration; empty or absent without one. */
+  /** The outgoing voters of a joint configuration. It is empty or absent otherwise. */
   readonly votersOutgoing?: readonly MemberId[];
   readonly term: number;
   readonly votedFor: MemberId;
-  /** Term and vote on the member's disk, as far as reported. */
+  /** The term and vote that were last reported durable. */
   readonly durableTerm: number;
   readonly durableVotedFor: MemberId;
   readonly role: Role;
@@ -25,7 +25,7 @@ export interface RaftView {
   readonly log: LogView;
 }
 
-/** The properties, as messages of violations begin. */
+/** The property names. Every violation message starts with one. */
 export type RaftProperty =
   | "Election Safety"
   | "Leader Append-Only"
@@ -37,7 +37,7 @@ export type RaftProperty =
   | "Committed Is Durable"
   | "Nothing Durable Is Lost";
 
-/** A property of Raft did not hold. */
+/** Thrown when a Raft property is violated. */
 export class RaftViolation extends AssertionError {
   readonly property: RaftProperty;
 
@@ -47,47 +47,53 @@ export class RaftViolation extends AssertionError {
   }
 }
 
-/** What was last seen of one member, whether it is up or not. */
-interface Seen {
+/** The last observed state of a member. It is kept while the member is down. */
+interface ObservedState {
   term: number;
   votedFor: MemberId;
   durableTerm: number;
   durableVotedFor: MemberId;
   wasLeader: boolean;
-  /** Crashed since it was last observed. */
-  isBack: boolean;
-  /** The member's log, entry by entry: the same objects. What it has compacted away stays here. */
+  /** Whether the member has crashed since it was last observed. */
+  hasRestarted: boolean;
+  /** The member's log entries (the same objects), including those that it has since compacted. */
   readonly entries: Entry[];
-  /** Entries through here were compacted away at the member. */
+  /** The member has compacted its log through this index. */
   compactedIndex: number;
-  /** As far as the member's log is known to be on its disk. */
+  /** The member's log is known to be durable through this index. */
   stableIndex: number;
   commitIndex: number;
-  /** The halves of its configuration. */
+  /** The incoming and outgoing voters of the member's configuration. */
   quorums: readonly (readonly MemberId[])[];
 }
 
-/** An entry of a (term, index), with the term of the one before it. By induction that fixes the whole log up to there. */
+/**
+ * The entry at one (term, index), with the term of the preceding entry. By induction, this determines the
+ * whole log up to that index.
+ */
 interface Link {
   readonly data: number;
   readonly previousTerm: number;
 }
 
 /**
- * Watches a group. Call {@link RaftInvariants.observe} with a member after each of its steps, {@link RaftInvariants.crashed}
- * when it crashes, and observe it again when it is back; a step that changed nothing costs a few comparisons.
- * Violations are thrown as {@link RaftViolation}.
+ * Checks a group incrementally. Call {@link RaftInvariants.observe} after each step of a member and after it
+ * restarts, and call {@link RaftInvariants.crashed} when it crashes. A step that changed nothing costs a few
+ * comparisons. Violations are thrown as {@link RaftViolation}.
  */
 export class RaftInvariants {
-  readonly #seen = new Map<MemberId, Seen>();
+  readonly #observed = new Map<MemberId, ObservedState>();
   readonly #leaderOfTerm = new Map<number, MemberId>();
-  /** Links by index (from 1), then by term. */
+  /** Links by index - 1 and then by term. */
   readonly #links: Map<number, Link>[] = [];
-  /** Entry i of what the group has committed is at i-1; beside it the term in which it was first seen committed. */
+  /**
+   * Committed entry i is at position i - 1. The parallel array holds the term in which it was first seen
+   * committed.
+   */
   readonly #committed: Entry[] = [];
   readonly #committedInTerm: number[] = [];
 
-  /** Index of the last entry that some member holds committed. */
+  /** The highest index that any member has committed. */
   get committedIndex(): number {
     return this.#committed.length;
   }
@@ -97,98 +103,102 @@ export class RaftInvariants {
     return this.#committed[index - 1];
   }
 
-  /** The leaders there have been, in the order of their terms' discovery. */
+  /** The leader of each term, in the order in which they were observed. */
   get leaders(): ReadonlyMap<number, MemberId> {
     return this.#leaderOfTerm;
   }
 
-  /** Checks what is new at `node`. */
+  /** Checks what has changed at `node` since it was last observed. */
   observe(node: RaftView): void {
-    const seen = this.#seenOf(node.id);
+    const observed = this.#observedStateOf(node.id);
     const { log } = node;
-    this.#checkTermAndVote(node, seen);
-    if (log.firstIndex - 1 !== seen.compactedIndex) this.#followCompaction(node, seen);
-    const lastSeen = seen.entries.length;
+    this.#checkTermAndVote(node, observed);
+    if (log.firstIndex - 1 !== observed.compactedIndex) this.#followCompaction(node, observed);
+    const lastObserved = observed.entries.length;
     const isLogChanged =
-      log.lastIndex !== lastSeen ||
-      (lastSeen >= log.firstIndex && log.entry(lastSeen) !== seen.entries[lastSeen - 1]);
-    if (isLogChanged) this.#followLog(node, seen);
-    seen.isBack = false;
-    seen.stableIndex = log.stableIndex;
+      log.lastIndex !== lastObserved ||
+      (lastObserved >= log.firstIndex && log.entry(lastObserved) !== observed.entries[lastObserved - 1]);
+    if (isLogChanged) this.#followLog(node, observed);
+    observed.hasRestarted = false;
+    observed.stableIndex = log.stableIndex;
     const isLeader = node.role === "leader";
-    if (isLeader && !seen.wasLeader) this.#checkNewLeader(node, seen);
-    seen.wasLeader = isLeader;
-    const quorumsBefore = seen.quorums;
+    if (isLeader && !observed.wasLeader) this.#checkNewLeader(node, observed);
+    observed.wasLeader = isLeader;
+    const quorumsBefore = observed.quorums;
     if (quorumsBefore[0] !== node.voters || quorumsBefore[1] !== node.votersOutgoing)
-      seen.quorums = [node.voters, node.votersOutgoing ?? []];
-    if (node.commitIndex !== seen.commitIndex) this.#followCommit(node, seen, quorumsBefore);
+      observed.quorums = [node.voters, node.votersOutgoing ?? []];
+    if (node.commitIndex !== observed.commitIndex) this.#followCommit(node, observed, quorumsBefore);
   }
 
-  /** Member `id` has crashed: what of its memory was not durable may be gone when it is back, and nothing else. */
+  /**
+   * Records a crash of member `id`. After its restart, the member may have lost only state that was not
+   * durable.
+   */
   crashed(id: MemberId): void {
-    const seen = this.#seenOf(id);
-    seen.wasLeader = false;
-    seen.isBack = true;
+    const observed = this.#observedStateOf(id);
+    observed.wasLeader = false;
+    observed.hasRestarted = true;
   }
 
-  #seenOf(id: MemberId): Seen {
-    let seen = this.#seen.get(id);
-    if (seen === undefined) {
-      seen = {
+  #observedStateOf(id: MemberId): ObservedState {
+    let observed = this.#observed.get(id);
+    if (observed === undefined) {
+      observed = {
         term: 0,
         votedFor: NONE,
         durableTerm: 0,
         durableVotedFor: NONE,
         wasLeader: false,
-        isBack: false,
+        hasRestarted: false,
         entries: [],
         compactedIndex: 0,
         stableIndex: 0,
         commitIndex: 0,
         quorums: [],
       };
-      this.#seen.set(id, seen);
+      this.#observed.set(id, observed);
     }
-    return seen;
+    return observed;
   }
 
-  #checkTermAndVote(node: RaftView, seen: Seen): void {
+  #checkTermAndVote(node: RaftView, observed: ObservedState): void {
     const { id, term, votedFor } = node;
-    if (seen.isBack) {
-      seen.term = seen.durableTerm;
-      seen.votedFor = seen.durableVotedFor;
+    if (observed.hasRestarted) {
+      observed.term = observed.durableTerm;
+      observed.votedFor = observed.durableVotedFor;
     }
-    seen.durableTerm = node.durableTerm;
-    seen.durableVotedFor = node.durableVotedFor;
-    if (term === seen.term && votedFor === seen.votedFor) return;
-    if (term < seen.term) {
-      throw new RaftViolation("Terms Never Fall", `member ${id} went from term ${seen.term} to ${term}`);
+    observed.durableTerm = node.durableTerm;
+    observed.durableVotedFor = node.durableVotedFor;
+    if (term === observed.term && votedFor === observed.votedFor) return;
+    if (term < observed.term) {
+      throw new RaftViolation("Terms Never Fall", `member ${id} went from term ${observed.term} to ${term}`);
     }
-    if (term === seen.term && seen.votedFor !== NONE) {
+    if (term === observed.term && observed.votedFor !== NONE) {
       throw new RaftViolation(
         "One Vote per Term",
-        `member ${id} had voted for ${seen.votedFor} in term ${term}; now its vote is ${votedFor}`,
+        `member ${id} had voted for ${observed.votedFor} in term ${term}; now its vote is ${votedFor}`,
       );
     }
-    if (term > seen.term) seen.wasLeader = false;
-    seen.term = term;
-    seen.votedFor = votedFor;
+    if (term > observed.term) observed.wasLeader = false;
+    observed.term = term;
+    observed.votedFor = votedFor;
   }
 
   /**
-   * The log begins elsewhere. Whether the member compacted it or was given a snapshot: what it stands for is what the
-   * group has committed. Only after a restart may it begin earlier, since the unsynced snapshot is gone.
+   * Handles a change of the log's first index. Whether the member compacted its log or installed a snapshot,
+   * the removed prefix must match the committed entries. The first index may decrease only after a restart,
+   * which can lose a snapshot that was not yet synced.
    */
-  #followCompaction(node: RaftView, seen: Seen): void {
+  #followCompaction(node: RaftView, observed: ObservedState): void {
     const { log } = node;
     const base = log.firstIndex - 1;
-    if (base < seen.compactedIndex && !seen.isBack) {
+    if (base < observed.compactedIndex && !observed.hasRestarted) {
       throw new RaftViolation(
         "State Machine Safety",
         `member ${node.id} has entry ${base + 1}, which it had compacted away`,
       );
     }
-    seen.compactedIndex = base;
+    observed.compactedIndex = base;
     if (base === 0) return;
     const committed = this.#committed[base - 1];
     if (committed === undefined || committed.term !== log.termAt(base)) {
@@ -197,28 +207,29 @@ export class RaftInvariants {
         `member ${node.id} has a snapshot of (index ${base}, term ${log.termAt(base)}), where ${committed === undefined ? "nothing" : `an entry of term ${committed.term}`} is committed`,
       );
     }
-    if (seen.entries[base - 1] === committed) return;
-    // Installed from a leader: the rest of the old log is gone with it.
-    for (let index = 1; index <= base; index++) seen.entries[index - 1] = this.#committed[index - 1] as Entry;
-    seen.entries.length = base;
+    if (observed.entries[base - 1] === committed) return;
+    // The snapshot came from a leader and replaced the whole log.
+    for (let index = 1; index <= base; index++)
+      observed.entries[index - 1] = this.#committed[index - 1] as Entry;
+    observed.entries.length = base;
   }
 
-  /** Brings the copy of the log up to date and checks what was added or removed. */
-  #followLog(node: RaftView, seen: Seen): void {
-    const { entries } = seen;
+  /** Updates the copy of the member's log and checks the entries that were added or removed. */
+  #followLog(node: RaftView, observed: ObservedState): void {
+    const { entries } = observed;
     const { log } = node;
     let common = Math.min(log.lastIndex, entries.length);
     while (common >= log.firstIndex && log.entry(common) !== entries[common - 1]) common--;
-    if (common < entries.length && node.role === "leader" && seen.wasLeader) {
+    if (common < entries.length && node.role === "leader" && observed.wasLeader) {
       throw new RaftViolation(
         "Leader Append-Only",
         `leader ${node.id} of term ${node.term} changed its log from index ${common + 1} on`,
       );
     }
-    if (seen.isBack && common < seen.stableIndex) {
+    if (observed.hasRestarted && common < observed.stableIndex) {
       throw new RaftViolation(
         "Nothing Durable Is Lost",
-        `member ${node.id} had its log through ${seen.stableIndex} on disk and came back with it through ${common}`,
+        `member ${node.id} had its log through ${observed.stableIndex} on disk and came back with it through ${common}`,
       );
     }
     entries.length = common;
@@ -249,7 +260,7 @@ export class RaftInvariants {
     }
   }
 
-  #checkNewLeader(node: RaftView, seen: Seen): void {
+  #checkNewLeader(node: RaftView, observed: ObservedState): void {
     const other = this.#leaderOfTerm.get(node.term);
     if (other !== undefined && other !== node.id) {
       throw new RaftViolation(
@@ -258,25 +269,25 @@ export class RaftInvariants {
       );
     }
     this.#leaderOfTerm.set(node.term, node.id);
-    // The last entry committed in an earlier term stands for all before it, by Log Matching.
+    // By Log Matching, it is enough to check the last entry that was committed in an earlier term.
     let index = this.#committed.length;
     while (index > 0 && (this.#committedInTerm[index - 1] as number) >= node.term) index--;
-    if (index > 0) this.#checkHolds(node.id, node.term, seen, index);
+    if (index > 0) this.#checkLeaderHasEntry(node.id, node.term, observed, index);
   }
 
-  #checkHolds(leader: MemberId, term: number, seen: Seen, index: number): void {
+  #checkLeaderHasEntry(leader: MemberId, term: number, observed: ObservedState, index: number): void {
     const committed = this.#committed[index - 1] as Entry;
-    if (seen.entries[index - 1]?.term === committed.term) return;
+    if (observed.entries[index - 1]?.term === committed.term) return;
     throw new RaftViolation(
       "Leader Completeness",
       `leader ${leader} of term ${term} lacks entry ${index} of term ${committed.term}, committed before`,
     );
   }
 
-  #followCommit(node: RaftView, seen: Seen, quorumsBefore: Seen["quorums"]): void {
+  #followCommit(node: RaftView, observed: ObservedState, quorumsBefore: ObservedState["quorums"]): void {
     const knownBefore = this.#committed.length;
-    // What a snapshot stands for was compared when it was seen.
-    const from = Math.max(seen.commitIndex + 1, node.log.firstIndex);
+    // Entries covered by a snapshot were checked when the snapshot was observed.
+    const from = Math.max(observed.commitIndex + 1, node.log.firstIndex);
     for (let index = from; index <= node.commitIndex; index++) {
       const entry = node.log.entry(index);
       if (index > this.#committed.length) {
@@ -286,20 +297,20 @@ export class RaftInvariants {
         checkSameEntry(node.id, entry, this.#committed[index - 1] as Entry);
       }
     }
-    seen.commitIndex = node.commitIndex;
-    if (this.#committed.length > knownBefore) this.#checkNewlyCommitted(node, seen, quorumsBefore);
+    observed.commitIndex = node.commitIndex;
+    if (this.#committed.length > knownBefore) this.#checkNewlyCommitted(node, observed, quorumsBefore);
   }
 
-  #checkNewlyCommitted(node: RaftView, own: Seen, quorumsBefore: Seen["quorums"]): void {
+  #checkNewlyCommitted(node: RaftView, own: ObservedState, quorumsBefore: ObservedState["quorums"]): void {
     const index = this.#committed.length;
     const { term } = this.#committed[index - 1] as Entry;
     const holders = new Set<MemberId>();
-    for (const [id, seen] of this.#seen) {
-      if (seen.stableIndex >= index && seen.entries[index - 1]?.term === term) holders.add(id);
+    for (const [id, observed] of this.#observed) {
+      if (observed.stableIndex >= index && observed.entries[index - 1]?.term === term) holders.add(id);
     }
     const count = (half: readonly MemberId[]) => half.filter((id) => holders.has(id)).length;
     const isQuorum = (half: readonly MemberId[]) => half.length === 0 || count(half) >= majority(half.length);
-    // A change that came into force by this very commit was committed by the configuration before it.
+    // If this commit put a configuration change into effect, the previous configuration formed its quorum.
     const isDurable =
       own.quorums.every(isQuorum) || (quorumsBefore.length > 0 && quorumsBefore.every(isQuorum));
     if (!isDurable) {
@@ -309,14 +320,19 @@ export class RaftInvariants {
         `member ${node.id} committed entry ${index} of term ${term}, which ${disks.map((half) => `${count(half)} of ${half.length}`).join(" and ")} disks hold`,
       );
     }
-    // A leader of an old term may commit after a later one was elected: that one must have the entry, too.
-    for (const [id, seen] of this.#seen) {
-      if (seen.wasLeader && seen.term > node.term) this.#checkHolds(id, seen.term, seen, index);
+    // A leader of an old term may commit after a later leader was elected. The later leader must have the
+    // entry too.
+    for (const [id, observed] of this.#observed) {
+      if (observed.wasLeader && observed.term > node.term)
+        this.#checkLeaderHasEntry(id, observed.term, observed, index);
     }
   }
 }
 
-/** Figure 3 from first principles over the members that are up, and what is known of the past. For tests and post-mortems. */
+/**
+ * Checks figure 3 from scratch on the running members, and against `past` if it is given. It is meant for
+ * tests and debugging.
+ */
 export function checkEverything(nodes: readonly RaftView[], past?: RaftInvariants): void {
   for (const [i, a] of nodes.entries()) {
     for (const b of nodes.slice(i + 1)) {
@@ -338,7 +354,9 @@ export function checkEverything(nodes: readonly RaftView[], past?: RaftInvariant
   }
 }
 
-/** If two logs hold an entry of the same index and term, they are the same through it (§5.3). */
+/**
+ * If two logs contain an entry with the same index and term, they are identical through that index (§5.3).
+ */
 function checkLogsMatch(a: RaftView, b: RaftView): void {
   let index = Math.min(a.log.lastIndex, b.log.lastIndex);
   const from = Math.max(a.log.firstIndex, b.log.firstIndex);

@@ -1,57 +1,60 @@
-/** Who takes part in a group, and how that changes (§6; dissertation §4): plain data and functions of it. */
+/** Group membership and its changes (§6; dissertation §4), as plain data and pure functions. */
 import type { Configuration, ConfigurationChange, MemberChange, MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
-const NOBODY: readonly MemberId[] = Object.freeze([]);
+const NO_MEMBERS: readonly MemberId[] = Object.freeze([]);
 
-/** A configuration that is not joint. */
+/** Returns a configuration that is not joint. */
 export function simpleConfiguration(
   voters: readonly MemberId[],
-  learners: readonly MemberId[] = NOBODY,
+  learners: readonly MemberId[] = NO_MEMBERS,
 ): Configuration {
   return {
     voters: sorted(voters),
-    votersOutgoing: NOBODY,
+    votersOutgoing: NO_MEMBERS,
     learners: sorted(learners),
-    learnersNext: NOBODY,
+    learnersNext: NO_MEMBERS,
     autoLeave: false,
   };
 }
 
-/** Whether a change is half done: then both sets of voters must agree (§6). */
+/** Whether the configuration is joint, so that decisions need a majority of both sets of voters (§6). */
 export function isJoint(configuration: Configuration): boolean {
   return configuration.votersOutgoing.length > 0;
 }
 
-/** Everybody the leader sends to, each once, in the order of identities. */
+/** Returns all voters and learners without duplicates, sorted by id. */
 export function membersOf(configuration: Configuration): readonly MemberId[] {
   const { voters, votersOutgoing, learners } = configuration;
   return sorted([...new Set([...voters, ...votersOutgoing, ...learners])]);
 }
 
-/** Whether it has a vote, in either half. */
+/** Whether the member is an incoming or outgoing voter. */
 export function isVoter(configuration: Configuration, id: MemberId): boolean {
   return configuration.voters.includes(id) || configuration.votersOutgoing.includes(id);
 }
 
-/** A change made, or why it cannot be. */
+/** The new configuration, or the reason why the change was rejected. */
 export type ChangeResult =
   | { readonly configuration: Configuration; readonly refusal?: undefined }
   | { readonly configuration?: undefined; readonly refusal: string };
 
-/** The configuration after `change`. */
+/** Applies `change` to a configuration. */
 export function changeConfiguration(before: Configuration, change: ConfigurationChange): ChangeResult {
   const { transition, changes } = change;
   if (transition === "auto" && changes.length === 0) return leaveJoint(before);
   if (transition !== "auto" || changes.length > 1)
     return enterJoint(before, changes, transition !== "explicit");
-  return changeSimply(before, changes);
+  return applySimpleChange(before, changes);
 }
 
-/** In one step: any learners, but one voter at most, so that majorities before and after overlap (dissertation §4.1). */
-export function changeSimply(before: Configuration, changes: readonly MemberChange[]): ChangeResult {
+/**
+ * Makes a change in one step. It may affect any number of learners but at most one voter, so that the old and
+ * new majorities overlap (dissertation §4.1).
+ */
+export function applySimpleChange(before: Configuration, changes: readonly MemberChange[]): ChangeResult {
   if (isJoint(before)) return { refusal: "a joint configuration must be left first" };
-  const after = alter(before, changes);
+  const after = applyChanges(before, changes);
   if (after.voters.length === 0) return { refusal: "no voter would be left" };
   const joining = after.voters.filter((id) => !before.voters.includes(id)).length;
   const leaving = before.voters.filter((id) => !after.voters.includes(id)).length;
@@ -60,7 +63,7 @@ export function changeSimply(before: Configuration, changes: readonly MemberChan
   return { configuration: after };
 }
 
-/** Into a joint configuration, in which the voters before and after must both agree (§6). */
+/** Enters a joint configuration, in which both the old and the new voters must agree (§6). */
 export function enterJoint(
   before: Configuration,
   changes: readonly MemberChange[],
@@ -68,12 +71,12 @@ export function enterJoint(
 ): ChangeResult {
   if (isJoint(before)) return { refusal: "the configuration is joint already" };
   if (before.voters.length === 0) return { refusal: "a configuration without voters cannot be made joint" };
-  const after = alter({ ...before, votersOutgoing: before.voters, autoLeave }, changes);
+  const after = applyChanges({ ...before, votersOutgoing: before.voters, autoLeave }, changes);
   if (after.voters.length === 0) return { refusal: "no voter would be left" };
   return { configuration: after };
 }
 
-/** From a joint configuration into its new half; voters that waited for it become learners. */
+/** Leaves a joint configuration for its new half. The members in `learnersNext` become learners. */
 export function leaveJoint(before: Configuration): ChangeResult {
   if (!isJoint(before)) return { refusal: "the configuration is not joint" };
   return {
@@ -81,7 +84,10 @@ export function leaveJoint(before: Configuration): ChangeResult {
   };
 }
 
-/** "1 2 3", "2 3 4 with 1 2 3 (leaving by itself)", "1 2; learners 3; learners next 1". For people. */
+/**
+ * Formats a configuration, for example "1 2 3", "2 3 4 with 1 2 3 (auto-leave)" or "1 2; learners 3; learners
+ * next 1".
+ */
 export function describeConfiguration(configuration: Configuration): string {
   const { voters, votersOutgoing, learners, learnersNext, autoLeave } = configuration;
   const joint = isJoint(configuration) ? ` with ${votersOutgoing.join(" ")}` : "";
@@ -91,20 +97,21 @@ export function describeConfiguration(configuration: Configuration): string {
   return `${voters.join(" ")}${joint}${leaving}${learning}${next}`;
 }
 
-/** The changes one after the other, each on the new voters and the learners. Doing again what is done changes nothing. */
-function alter(before: Configuration, changes: readonly MemberChange[]): Configuration {
+/** Applies the changes in order to the incoming voters and the learners. Each change is idempotent. */
+function applyChanges(before: Configuration, changes: readonly MemberChange[]): Configuration {
   const voters = new Set(before.voters);
   const learners = new Set(before.learners);
   const learnersNext = new Set(before.learnersNext);
   for (const { type, member } of changes) {
-    // etcd's way to say that a change in the log shall not be made.
+    // etcd sets the member id to 0 to cancel a change that is already in the log.
     if (member === NONE || type === "update") continue;
     if (type === "add-learner" && (learners.has(member) || learnersNext.has(member))) continue;
     voters.delete(member);
     learners.delete(member);
     learnersNext.delete(member);
     if (type === "add-voter") voters.add(member);
-    // Nobody is voter and learner at once, so an outgoing voter waits until it is out.
+    // A member cannot be both voter and learner, so an outgoing voter waits until the joint configuration
+    // ends.
     else if (type === "add-learner")
       (before.votersOutgoing.includes(member) ? learnersNext : learners).add(member);
   }

@@ -19,8 +19,8 @@ import type {
 import { NONE } from "./types.js";
 import { WriteAheadLog } from "./wal.js";
 
-/** The effects while a step fills them. */
-interface EffectsInMaking extends Effects {
+/** The mutable form of `Effects`, which a step fills in. */
+interface MutableEffects extends Effects {
   readonly messages: Message[];
   snapshot: Snapshot | undefined;
   readonly sendAfter: number[];
@@ -31,12 +31,12 @@ interface EffectsInMaking extends Effects {
   writeSequence: number;
 }
 
-/** How a voter has answered in the election under way. */
+/** A voter's response in the current election. */
 export type Ballot = "none" | "granted" | "refused";
 
 /**
- * The state of one member that elections and replication share (figure 2), with the few operations both need. Inside
- * this room only: the host sees RaftNode.
+ * The state of one member that election and replication share (figure 2), and the few operations that both
+ * need. It is internal to this module; hosts use RaftNode.
  */
 export class RaftCore {
   readonly id: MemberId;
@@ -44,40 +44,46 @@ export class RaftCore {
   readonly log: RaftLog;
   readonly wal: WriteAheadLog;
   configuration: Configuration;
-  /** Changes committed through here are in force. */
+  /** Configuration changes through this index are in effect. */
   configuredIndex: number;
-  /** At a leader: no change is in the log beyond here. */
+  /** On a leader, the log has no configuration change after this index. */
   pendingChangeIndex = 0;
-  /** Every member has a vote, and one only: the usual case, for which counting is simple. */
-  #isPlain = true;
-  /** The latest snapshot, from this member's own host or from a leader. */
+  /** True in the common case of no learners and no joint configuration, where quorums are simple to count. */
+  #isSimpleQuorum = true;
+  /** The latest snapshot, taken by this member's host or received from a leader. */
   snapshot: Snapshot | undefined;
-  /** One for each member of the configuration, in the order of identities, mostly with this one among them. Meaningful at a leader. */
+  /**
+   * One entry per member of the configuration, sorted by id and normally including this member. The
+   * replication state is meaningful only on a leader.
+   */
   progress: readonly Progress[] = [];
-  /** Answers in the election under way, beside `progress`. */
+  /** Responses in the current election, parallel to `progress`. */
   ballots: Ballot[] = [];
   readonly reads = new PendingReads();
-  readonly effects: EffectsInMaking;
+  readonly effects: MutableEffects;
 
   term: number;
   votedFor: MemberId;
   role: Role = "follower";
-  /** The leader of `term`, as far as known. */
+  /** The leader of `term`, or NONE if it is unknown. */
   leader: MemberId = NONE;
-  /** The member this leader is handing over to. */
+  /** The target of the leadership transfer in progress, or NONE. */
   leadTransferee: MemberId = NONE;
 
-  /** Ticks since the member last heard from its leader or began to campaign; at a leader, since it last counted its quorum. */
+  /**
+   * Ticks since the member last heard from its leader or started a campaign. On a leader, ticks since the
+   * last quorum check.
+   */
   electionElapsed = 0;
   heartbeatElapsed = 0;
-  /** Ticks after which this member campaigns. Drawn anew at each {@link RaftCore.reset}. */
+  /** The election timeout in ticks. Each {@link RaftCore.reset} samples a new one. */
   randomizedElectionTicks = 0;
-  #drawTerm = -1;
-  #drawCount = 0;
+  #sampleTerm = -1;
+  #sampleCount = 0;
 
-  /** Sequence of the latest write that holds `term` and `votedFor`. */
+  /** Sequence number of the latest write that contains `term` and `votedFor`. */
   #hardStateSequence = 0;
-  /** Entries through here were given to the host. */
+  /** Entries through this index have been handed to the host to apply. */
   deliveredIndex: number;
 
   constructor(config: RaftConfig, image: DurableImage, appliedIndex: number) {
@@ -90,7 +96,7 @@ export class RaftCore {
     this.wal = new WriteAheadLog(image);
     this.configuration = this.configurationAt(commitIndex);
     this.configuredIndex = commitIndex;
-    this.adopt(this.configuration);
+    this.switchToConfiguration(this.configuration);
     this.term = term;
     this.votedFor = votedFor;
     assert(
@@ -98,7 +104,7 @@ export class RaftCore {
       `applied index ${appliedIndex} beyond the commit index ${commitIndex}`,
     );
     assert(this.log.lastTerm <= term, `the log's last term ${this.log.lastTerm} is above the term ${term}`);
-    // A state machine that is behind the snapshot is made from it.
+    // If the state machine is behind the snapshot, the host restores it from the snapshot.
     this.deliveredIndex = Math.max(appliedIndex, image.snapshot?.index ?? 0);
     this.effects = {
       messages: [],
@@ -119,25 +125,28 @@ export class RaftCore {
     this.role = "follower";
   }
 
-  /** The start of every role but pre-candidate: timers at zero, a fresh timeout, no leader, no ballots. */
+  /**
+   * Resets the timers, the leader and the ballots, and samples a new election timeout. Every role except
+   * pre-candidate starts with this.
+   */
   reset(term: number): void {
     assert(term >= this.term, `term ${term} after ${this.term}`);
     if (term !== this.term) this.setTermAndVote(term, NONE);
     this.leader = NONE;
     this.electionElapsed = 0;
     this.heartbeatElapsed = 0;
-    this.#drawElectionTicks();
+    this.#resetElectionTimeout();
     this.ballots.fill("none");
     this.leadTransferee = NONE;
     this.reads.clear();
   }
 
-  /** Whether the disk has the present term and vote. */
+  /** Whether the current term and vote are durable. */
   get isHardStateDurable(): boolean {
     return this.#hardStateSequence <= this.wal.durableSequence;
   }
 
-  /** Changes the hard state and has it written. */
+  /** Changes the hard state and writes it to the write-ahead log. */
   setTermAndVote(term: number, votedFor: MemberId): void {
     this.term = term;
     this.votedFor = votedFor;
@@ -145,9 +154,10 @@ export class RaftCore {
   }
 
   /**
-   * Puts `entries`, which follow each other, behind `lastKept`, cuts off what was there, and has it written, together
-   * with the commit index they came with: who finds a configuration change in its log after a restart knows that the
-   * change before it is in force, or it might be elected by a majority of long ago.
+   * Replaces the log after `lastKept` with the consecutive `entries`, and writes them together with the
+   * commit index that came with them. A member that finds a configuration change in its log after a restart
+   * then knows that the previous change is in effect. Otherwise it could be elected by a majority of an
+   * obsolete configuration.
    */
   writeEntries(
     lastKept: number,
@@ -157,22 +167,25 @@ export class RaftCore {
     if (lastKept < this.log.lastIndex) this.log.truncateAfter(lastKept);
     for (const entry of entries) this.log.append(entry);
     const { term, votedFor, log } = this;
-    log.writing(this.wal.writeEntries(term, votedFor, commitIndex, lastKept, entries));
+    log.trackWrite(this.wal.writeEntries(term, votedFor, commitIndex, lastKept, entries));
   }
 
-  /** Takes a leader's snapshot for the log, and has it written. */
+  /** Replaces the log with a leader's snapshot and writes the snapshot to disk. */
   install(snapshot: Snapshot): void {
     const { term, votedFor, log } = this;
     log.restore(snapshot);
     this.snapshot = snapshot;
-    log.writing(this.wal.writeSnapshot(term, votedFor, log.commitIndex, snapshot, true));
+    log.trackWrite(this.wal.writeSnapshot(term, votedFor, log.commitIndex, snapshot, true));
     this.deliveredIndex = snapshot.index;
     this.configuredIndex = snapshot.index;
     this.effects.snapshot = snapshot;
-    this.adopt(snapshot.configuration);
+    this.switchToConfiguration(snapshot.configuration);
   }
 
-  /** The configuration as of `index`, which is committed: that of the latest snapshot, or of the log's beginning, and the changes since. */
+  /**
+   * Returns the configuration at the committed `index`. It starts from the latest snapshot, or from the
+   * initial configuration, and applies the later changes.
+   */
   configurationAt(index: number): Configuration {
     const { voters, learners } = this.config;
     let configuration = this.snapshot?.configuration ?? simpleConfiguration(voters, learners);
@@ -189,8 +202,11 @@ export class RaftCore {
     return configuration;
   }
 
-  /** Members that stay keep their progress; new ones are probed at the log's end first, and are held active until they had time to answer. */
-  adopt(configuration: Configuration): void {
+  /**
+   * Switches to a configuration. Existing members keep their progress. New members are first probed at the
+   * end of the log, and count as active until they have had time to respond.
+   */
+  switchToConfiguration(configuration: Configuration): void {
     this.configuration = configuration;
     const { progress, ballots } = this;
     const { voters, votersOutgoing } = configuration;
@@ -204,10 +220,10 @@ export class RaftCore {
       return one;
     });
     this.ballots = before.map((at) => ballots[at] ?? "none");
-    this.#isPlain = voters.length === members.length && !isJoint(configuration);
+    this.#isSimpleQuorum = voters.length === members.length && !isJoint(configuration);
   }
 
-  /** Tells the leader that the log equals its own through `index`, once it is on disk through there. */
+  /** Acknowledges the leader's log through `index`, once those entries are durable. */
   acknowledge(to: MemberId, index: number): void {
     const { id: from, term } = this;
     this.sendAfterEntries(
@@ -216,7 +232,10 @@ export class RaftCore {
     );
   }
 
-  /** Sends without waiting for the disk: a leader's appends and heartbeats, which promise nothing of its own disk. */
+  /**
+   * Sends without waiting for the disk. This is for messages that make no claim about the sender's durable
+   * state, such as a leader's appends and heartbeats.
+   */
   send(message: Message): void {
     this.effects.messages.push(message);
     this.effects.sendAfter.push(0);
@@ -239,44 +258,53 @@ export class RaftCore {
     this.effects.sendAfter.push(this.wal.writeSequence);
   }
 
-  /** The progress of `id`; undefined for a stranger. */
+  /** Returns the progress of `id`, or undefined if it is not a member. */
   progressOf(id: MemberId): Progress | undefined {
     for (const progress of this.progress) if (progress.id === id) return progress;
     return undefined;
   }
 
-  /** Whether this member alone is the majority. */
+  /** Whether this member is the only voter, and so forms a majority by itself. */
   get isOnlyVoter(): boolean {
     const { voters } = this.configuration;
     return voters.length === 1 && voters[0] === this.id && !isJoint(this.configuration);
   }
 
-  /** Whether this leader appends what is proposed: not while it hands over, nor once it has been removed. */
-  get takesProposals(): boolean {
+  /**
+   * Whether this leader accepts proposals. It does not during a leadership transfer or after its own removal.
+   */
+  get acceptsProposals(): boolean {
     return this.leadTransferee === NONE && this.progressOf(this.id) !== undefined;
   }
 
-  /** The highest of its values that a majority of the voters has reached; in a joint configuration of both halves (§6). */
+  /**
+   * Returns the highest value of `reached` that a majority of the voters has reached. A joint configuration
+   * needs a majority of both halves (§6).
+   */
   quorumIndex(reached: (progress: Progress) => number): number {
-    if (this.#isPlain) return majorityIndex(this.progress.map(reached));
+    if (this.#isSimpleQuorum) return majorityIndex(this.progress.map(reached));
     const index = majorityIndex(this.progress.filter((one) => one.isVoter).map(reached));
     if (!isJoint(this.configuration)) return index;
     return Math.min(index, majorityIndex(this.progress.filter((one) => one.isOutgoing).map(reached)));
   }
 
-  /** How a vote stands; in a joint configuration both halves must agree (§6). Asks of each member of `progress` by its position. */
+  /**
+   * Tallies a vote. A joint configuration needs a majority of both halves (§6). `ballotOf` takes a position
+   * in `progress`.
+   */
   quorumVote(ballotOf: (i: number) => Ballot): VoteResult {
     const incoming = this.#vote((progress) => progress.isVoter, ballotOf);
-    if (this.#isPlain || !isJoint(this.configuration)) return incoming;
+    if (this.#isSimpleQuorum || !isJoint(this.configuration)) return incoming;
     const outgoing = this.#vote((progress) => progress.isOutgoing, ballotOf);
     if (incoming === outgoing) return incoming;
     return incoming === "lost" || outgoing === "lost" ? "lost" : "pending";
   }
 
-  /** Clears the effects of the step before. */
+  /** Clears the effects of the previous step. */
   beginStep(): void {
     const effects = this.effects;
-    // One by one, since that keeps the few places: with length 0 an array gives them up and asks for them again.
+    // Popping keeps the array's capacity, whereas setting the length to 0 would free it and force a new
+    // allocation.
     while (effects.messages.length > 0) {
       effects.messages.pop();
       effects.sendAfter.pop();
@@ -287,7 +315,7 @@ export class RaftCore {
     if (effects.readStates.length > 0) effects.readStates.length = 0;
   }
 
-  /** Completes the effects of a step that began with this role and leader. */
+  /** Completes the effects of a step, given the role and leader at its start. */
   endStep(roleBefore: Role, leaderBefore: MemberId): Effects {
     const effects = this.effects;
     let last = this.log.commitIndex;
@@ -301,10 +329,10 @@ export class RaftCore {
     return effects;
   }
 
-  #vote(isAsked: (progress: Progress) => boolean, ballotOf: (i: number) => Ballot): VoteResult {
+  #vote(isCounted: (progress: Progress) => boolean, ballotOf: (i: number) => Ballot): VoteResult {
     let [size, granted, refused] = [0, 0, 0];
     for (let i = 0; i < this.progress.length; i++) {
-      if (!isAsked(this.progress[i] as Progress)) continue;
+      if (!isCounted(this.progress[i] as Progress)) continue;
       size += 1;
       const ballot = ballotOf(i);
       if (ballot === "granted") granted += 1;
@@ -320,17 +348,17 @@ export class RaftCore {
     return progress;
   }
 
-  #drawElectionTicks(): void {
-    if (this.term !== this.#drawTerm) {
-      this.#drawTerm = this.term;
-      this.#drawCount = 0;
+  #resetElectionTimeout(): void {
+    if (this.term !== this.#sampleTerm) {
+      this.#sampleTerm = this.term;
+      this.#sampleCount = 0;
     }
-    const ticks = this.config.drawElectionTicks(this.id, this.term, this.#drawCount);
-    this.#drawCount += 1;
-    const least = this.config.electionTicks;
+    const ticks = this.config.drawElectionTicks(this.id, this.term, this.#sampleCount);
+    this.#sampleCount += 1;
+    const minimum = this.config.electionTicks;
     assert(
-      Number.isInteger(ticks) && ticks >= least && ticks < 2 * least,
-      `drew ${ticks} of ${least}..2x-1 ticks`,
+      Number.isInteger(ticks) && ticks >= minimum && ticks < 2 * minimum,
+      `drew ${ticks} of ${minimum}..2x-1 ticks`,
     );
     this.randomizedElectionTicks = ticks;
   }
@@ -340,8 +368,11 @@ function checkConfig(config: RaftConfig): void {
   const { readOnlyOption, checkQuorum } = config;
   const { id, voters, electionTicks, heartbeatTicks, inflightMessagesMax, entriesPerMessageMax } = config;
   assert(Number.isInteger(id) && id > NONE, `member id ${id} is not a positive integer`);
-  const founders = [...voters, ...(config.learners ?? [])];
-  assert(new Set(founders).size === founders.length, `a member is named twice: ${founders.join(", ")}`);
+  const initialMembers = [...voters, ...(config.learners ?? [])];
+  assert(
+    new Set(initialMembers).size === initialMembers.length,
+    `a member is named twice: ${initialMembers.join(", ")}`,
+  );
   assert(Number.isInteger(heartbeatTicks) && heartbeatTicks >= 1, `heartbeat of ${heartbeatTicks} ticks`);
   assert(
     Number.isInteger(electionTicks) && electionTicks > heartbeatTicks,

@@ -1,9 +1,9 @@
-/** A member's whole state in words, for failing tests and for comparing two runs. */
+/** Formats a member's full state as text, for test failures and for comparing two runs. */
 import { describeConfiguration } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import type { Progress } from "./progress.js";
 
-/** One line for the member, one for each member that it knows. Of the log the ends and the marks, not the entries. */
+/** Describes the member itself, then its progress for each member. The log is summarised by its indexes. */
 export function describeCore(core: RaftCore): string {
   const { id, role, term, votedFor, leader, log, wal, reads } = core;
   const lines = [

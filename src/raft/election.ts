@@ -8,7 +8,7 @@ import { appendAsLeader, broadcastAppend } from "./replication.js";
 import type { MemberId, PreVote, RequestVote } from "./types.js";
 import { EMPTY_DATA, NONE } from "./types.js";
 
-/** One tick at a member that is not leader: its timeout may have come. */
+/** Handles a tick on a member that is not the leader, and campaigns if the election timeout has expired. */
 export function tickElection(core: RaftCore): void {
   core.electionElapsed += 1;
   if (core.electionElapsed < core.randomizedElectionTicks || !isVoter(core.configuration, core.id)) return;
@@ -16,7 +16,10 @@ export function tickElection(core: RaftCore): void {
   campaign(core);
 }
 
-/** One tick at a leader: every E ticks count the quorum and give up a transfer of the lead; send heartbeats. */
+/**
+ * Handles a tick on the leader and sends heartbeats when they are due. Once per election timeout, it checks
+ * the quorum and aborts any leadership transfer.
+ */
 export function tickHeartbeat(core: RaftCore): void {
   core.heartbeatElapsed += 1;
   core.electionElapsed += 1;
@@ -34,36 +37,44 @@ export function tickHeartbeat(core: RaftCore): void {
   }
 }
 
-/** Starts an election, or the round before it. A leader has no reason to, and who has no vote no right. */
+/** Starts an election or a pre-vote round. It does nothing on a leader or on a member that is not a voter. */
 export function campaign(core: RaftCore): void {
   if (core.role === "leader" || !isVoter(core.configuration, core.id)) return;
   if (core.config.preVote) becomePreCandidate(core);
   else becomeCandidate(core);
 }
 
-/** The leader's own wish (dissertation §3.10): a campaign without asking around first. A member that is in one already goes on with it. */
+/**
+ * Campaigns at the leader's request, skipping the pre-vote round (dissertation §3.10). A member that is
+ * already campaigning continues that campaign.
+ */
 export function handleTimeoutNow(core: RaftCore): void {
   if (core.role === "follower" && isVoter(core.configuration, core.id)) becomeCandidate(core, true);
 }
 
-/** A follower shall believe in no leader any more, and so be free to vote. Not under leases, which are a promise to the leader. */
+/**
+ * Makes a follower forget its leader, so that it is free to vote. This is not allowed with lease-based reads,
+ * because the leader relies on its followers not voting during the lease.
+ */
 export function forgetLeader(core: RaftCore): void {
   if (core.role === "follower" && core.config.readOnlyOption !== "lease-based") core.leader = NONE;
 }
 
 /**
- * Whether this member holds itself bound to a leader it has lately heard, and so does not even look at campaigns in
- * higher terms (dissertation §4.2.3). A leader counts its own checks as hearing.
+ * Whether this member has heard from a leader within the election timeout, and therefore ignores campaigns in
+ * higher terms (dissertation §4.2.3). On a leader, the last quorum check starts the period.
  */
 export function isInLease(core: RaftCore): boolean {
   return core.config.checkQuorum && core.leader !== NONE && core.electionElapsed < core.config.electionTicks;
 }
 
 /**
- * Answers a request of this member's term, or a PreVote for a later one. A learner that is asked votes like anybody: who asks
- * goes by its own configuration, and there this member may be a voter already, while it has not yet applied the entry that
- * promotes it. If it kept silent, a group that needs its vote for a majority could never elect a leader, and so never send
- * it that entry (etcd's raft.go, at MsgVote; the transcript learner-must-vote plays it).
+ * Responds to a vote request in this member's term, or to a PreVote for a later term.
+ *
+ * Learners vote too. The candidate's configuration may already list this member as a voter, although this
+ * member has not yet applied its own promotion. If it did not respond, a group that needs its vote could
+ * never elect a leader, and so could never send it that entry. See MsgVote in etcd's raft.go and the
+ * learner-must-vote transcript.
  */
 export function handleVoteRequest(core: RaftCore, request: PreVote | RequestVote): void {
   const { from, term } = request;
@@ -73,13 +84,13 @@ export function handleVoteRequest(core: RaftCore, request: PreVote | RequestVote
     (request.type === "PreVote" && term > core.term);
   const voteGranted = mayVote && core.log.isUpToDate(request.lastLogTerm, request.lastLogIndex);
   if (request.type === "PreVote") {
-    // No timer is reset and nothing remembered: a grant in a pre-election binds nobody.
-    const answerTerm = voteGranted ? term : core.term;
+    // A pre-vote is not binding, so granting one resets no timer and records nothing.
+    const responseTerm = voteGranted ? term : core.term;
     core.sendAfterHardState({
       type: "PreVoteResponse",
       from: core.id,
       to: from,
-      term: answerTerm,
+      term: responseTerm,
       voteGranted,
     });
     return;
@@ -97,7 +108,7 @@ export function handleVoteRequest(core: RaftCore, request: PreVote | RequestVote
   });
 }
 
-/** Counts an answer in the (pre-)election under way. */
+/** Counts a response in the current election or pre-vote round. */
 export function handleVoteResponse(core: RaftCore, from: MemberId, voteGranted: boolean): void {
   const wasPreCandidate = core.role === "pre-candidate";
   switch (recordBallot(core, from, voteGranted)) {
@@ -113,15 +124,15 @@ export function handleVoteResponse(core: RaftCore, from: MemberId, voteGranted: 
 }
 
 /**
- * A candidate's own vote counts once it is on its own disk, like anybody's: or a group of one could lead twice in a
- * term, with a crash between.
+ * Counts a candidate's own vote once it is durable, like any other vote. Otherwise a single-member group
+ * could become leader twice in one term, with a crash in between.
  */
 export function countOwnVote(core: RaftCore): void {
   if (core.role === "candidate" && core.isHardStateDurable) handleVoteResponse(core, core.id, true);
 }
 
 function becomePreCandidate(core: RaftCore): void {
-  // No reset: term and vote stay, and so does the timeout drawn before, for the next try.
+  // Do not call `reset`: the term, the vote and the randomised election timeout all stay the same.
   core.role = "pre-candidate";
   core.leader = NONE;
   core.ballots.fill("none");
@@ -144,7 +155,7 @@ function becomeLeader(core: RaftCore): void {
   for (const progress of core.progress) progress.reset(core.log.lastIndex);
   const own = core.progressOf(core.id);
   if (own !== undefined) own.matchIndex = core.log.stableIndex;
-  // Any entry that is not known to be committed may be a change.
+  // Any entry that is not known to be committed may be a configuration change.
   core.pendingChangeIndex = core.log.lastIndex;
   // A new leader cannot tell which entries of earlier terms are committed until one of its own is (§5.4.2, §8).
   appendAsLeader(core, [EMPTY_DATA]);
@@ -154,12 +165,15 @@ function becomeLeader(core: RaftCore): void {
 function recordBallot(core: RaftCore, from: MemberId, granted: boolean): VoteResult {
   const { ballots } = core;
   const i = core.progress.findIndex((progress) => progress.id === from);
-  // The first answer counts, as each voter has one.
+  // Only a voter's first response counts.
   if (ballots[i] === "none") ballots[i] = granted ? "granted" : "refused";
   return core.quorumVote((position) => ballots[position] ?? "none");
 }
 
-/** Asks whom this member knows as voters; those may still take themselves for learners (see {@link handleVoteRequest}). */
+/**
+ * Sends vote requests to the voters in this member's configuration. Some may still consider themselves
+ * learners (see {@link handleVoteRequest}).
+ */
 function requestVotes(core: RaftCore, isTransfer: boolean): void {
   const from = core.id;
   const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = core.log;
@@ -173,7 +187,10 @@ function requestVotes(core: RaftCore, isTransfer: boolean): void {
   }
 }
 
-/** Whether a majority, this leader included, was heard since the last call; starts a new count. */
+/**
+ * Returns whether a majority, including this leader, was active since the last call, and clears the activity
+ * flags.
+ */
 function quorumWasActive(core: RaftCore): boolean {
   const { progress, id } = core;
   const result = core.quorumVote((i) =>

@@ -1,14 +1,14 @@
 import type { RaftCore } from "./core.js";
 import type { Heartbeat } from "./types.js";
 
-/** A leader's heartbeats to everybody, each with the latest round of reads that waits for an answer. */
+/** Sends a heartbeat to every other member, carrying the latest pending read round. */
 export function broadcastHeartbeat(core: RaftCore): void {
   const { commitIndex } = core.log;
   const context = core.reads.latestRound;
   for (const progress of core.progress) {
     const { id: to, matchIndex } = progress;
     if (to === core.id) continue;
-    // A follower must not be told of commits beyond what its log is known to share.
+    // A follower must not commit beyond the index through which its log is known to match.
     const leaderCommit = Math.min(matchIndex, commitIndex);
     core.send({ type: "Heartbeat", from: core.id, to, term: core.term, leaderCommit, context });
   }

@@ -2,11 +2,11 @@ import { assert, fail } from "../base/assert.js";
 import { dropFirst } from "../base/units/lists.js";
 import type { Entry, Snapshot } from "./types.js";
 
-/** The part of a log that others may look at. */
+/** A read-only view of a log. */
 export interface LogView {
-  /** Index of the first entry that is kept; those before it were compacted away (§7). */
+  /** Index of the first retained entry. Earlier entries were compacted (§7). */
   readonly firstIndex: number;
-  /** Index of the last entry; of the snapshot in a log that has none, 0 in a new one. */
+  /** Index of the last entry. Without entries, it is the snapshot's index, or 0 in a new log. */
   readonly lastIndex: number;
   /** Entries through this index are on this member's disk. */
   readonly stableIndex: number;
@@ -14,28 +14,35 @@ export interface LogView {
   readonly commitIndex: number;
   /** The entry at `index`, which must be in the log. */
   entry(index: number): Entry;
-  /** Term of the entry at `index`, also of the last one compacted; 0 at index 0 of an uncompacted log, else -1. */
+  /**
+   * Returns the term of the entry at `index`, which may be the last compacted entry. Returns 0 for index 0 of
+   * an uncompacted log, and -1 for any other index outside the log.
+   */
   termAt(index: number): number;
 }
 
 /**
- * A member's log in memory. Of its entries a prefix is stable (fsynced) and a prefix is committed; either may be the
- * longer, since a leader may commit on the disks of others before its own has answered.
- * *Invariant:* terms never fall with the index; committed entries are never cut off.
+ * A member's in-memory log. One prefix of it is stable (fsynced) and one is committed. Either may be longer,
+ * because a leader can commit an entry on its followers' acknowledgements before its own fsync completes.
+ *
+ * Invariants: terms never decrease along the log, and committed entries are never truncated.
  */
 export class RaftLog implements LogView {
-  /** Entry i is at i - offset - 1. All arithmetic on that is in this file. */
+  /** Entry i is at position i - offset - 1. No other file depends on this layout. */
   readonly #entries: Entry[];
-  /** Index and term of the last entry compacted away; 0 and 0 if none is. */
+  /** Index and term of the last compacted entry. Both are 0 if nothing was compacted. */
   #offset = 0;
   #offsetTerm = 0;
   #stableIndex: number;
   #commitIndex: number;
-  /** Writes under way, oldest first: once write `#unstableSequence[k]` is durable, the log is through `#unstableLast[k]`. */
+  /**
+   * Pending writes, oldest first. Once write `#unstableSequence[k]` is durable, the log is stable through
+   * `#unstableLast[k]`.
+   */
   readonly #unstableSequence: number[] = [];
   readonly #unstableLast: number[] = [];
 
-  /** `entries` are what the disk held, starting after the snapshot. */
+  /** `entries` are the entries on disk that follow the snapshot. */
   constructor(entries: readonly Entry[], commitIndex: number, snapshot?: Snapshot) {
     if (snapshot !== undefined) {
       this.#offset = snapshot.index;
@@ -81,21 +88,25 @@ export class RaftLog implements LogView {
     return entry;
   }
 
-  /** Up to `countMax` entries from `from` on. A copy. */
+  /** Returns a copy of up to `countMax` entries, starting at index `from`. */
   slice(from: number, countMax: number): readonly Entry[] {
     const start = from - this.#offset - 1;
-    // Mostly the one that has just been written, and a call of `slice` costs more than that.
+    // The common case is the single entry that was just appended, for which a literal is cheaper than
+    // `slice`.
     if (start === this.#entries.length - 1 && countMax > 0) return [this.#entries[start] as Entry];
     return this.#entries.slice(start, start + countMax);
   }
 
-  /** Whether a log that ends in (`term`, `index`) is at least as new as this one (§5.4.1). */
+  /** Whether a log that ends at (`term`, `index`) is at least as up-to-date as this one (§5.4.1). */
   isUpToDate(term: number, index: number): boolean {
     const lastTerm = this.lastTerm;
     return term > lastTerm || (term === lastTerm && index >= this.lastIndex);
   }
 
-  /** The first of `entries` that this log does not have, as a position in `entries`; their count if it has them all. */
+  /**
+   * Returns the position of the first of `entries` that this log lacks, or `entries.length` if it has them
+   * all.
+   */
   firstNew(entries: readonly Entry[]): number {
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i] as Entry;
@@ -105,18 +116,19 @@ export class RaftLog implements LogView {
   }
 
   /**
-   * The highest index, at most `index`, whose entry has a term of at most `term`: a log with that term there cannot
-   * agree with this one any further up (§5.3, skipping a term's entries at once). An index beyond the end is
-   * returned as it is. What is compacted stops the search: it is committed, so nobody differs there.
+   * Returns the highest index, at most `index`, whose entry has a term of at most `term`. A log with that
+   * term at `index` cannot match this one at any higher index, so whole terms can be skipped (§5.3). An index
+   * beyond the end is returned unchanged. The search stops at compacted entries, which are committed and so
+   * match in every log.
    */
-  lastIndexWithin(index: number, term: number): number {
+  findConflictByTerm(index: number, term: number): number {
     if (index > this.lastIndex) return index;
     let i = index;
     while (i > 0 && this.termAt(i) > term) i--;
     return i;
   }
 
-  /** Cuts everything beyond `index` off. The write that follows must begin there. */
+  /** Removes all entries after `index`. The next write must start there. */
   truncateAfter(index: number): void {
     assert(
       index >= this.#commitIndex,
@@ -137,7 +149,7 @@ export class RaftLog implements LogView {
     }
   }
 
-  /** Appends one entry. Its write must be announced with {@link RaftLog.writing}. */
+  /** Appends one entry. The caller must register its write with {@link RaftLog.trackWrite}. */
   append(entry: Entry): void {
     if (entry.index !== this.lastIndex + 1) fail(`entry ${entry.index} after ${this.lastIndex}`);
     if (!(entry.term >= this.lastTerm))
@@ -145,14 +157,14 @@ export class RaftLog implements LogView {
     this.#entries.push(entry);
   }
 
-  /** The log as it is now is written under `sequence`. */
-  writing(sequence: number): void {
+  /** Records that write `sequence` covers the log up to its current end. */
+  trackWrite(sequence: number): void {
     if (this.lastIndex === this.#stableIndex) return;
     this.#unstableSequence.push(sequence);
     this.#unstableLast.push(this.lastIndex);
   }
 
-  /** Forgets the entries through `index`, which are committed and in a snapshot. */
+  /** Discards the entries through `index`, which must be committed and covered by a snapshot. */
   compact(index: number): void {
     assert(index >= this.firstIndex && index <= this.#commitIndex, `no compaction through ${index}`);
     const term = this.termAt(index);
@@ -161,10 +173,13 @@ export class RaftLog implements LogView {
     this.#offsetTerm = term;
   }
 
-  /** Becomes the log that ends with `snapshot`, which goes beyond what is committed here. Its write must be announced with {@link RaftLog.writing}. */
+  /**
+   * Replaces the log with `snapshot`, whose index must be above the commit index. The caller must register
+   * its write with {@link RaftLog.trackWrite}.
+   */
   restore(snapshot: Snapshot): void {
     assert(snapshot.index > this.#commitIndex, `a snapshot at ${snapshot.index} would take commits back`);
-    // Of the old log only what was committed is certain to be part of the new one.
+    // Only the committed part of the old log is certain to match the new one.
     if (this.#stableIndex > this.#commitIndex) this.#stableIndex = this.#commitIndex;
     this.#unstableSequence.length = 0;
     this.#unstableLast.length = 0;
@@ -174,7 +189,7 @@ export class RaftLog implements LogView {
     this.#commitIndex = snapshot.index;
   }
 
-  /** Everything written through `sequence` is durable. */
+  /** Records that all writes through `sequence` are durable. */
   persisted(sequence: number): void {
     let done = 0;
     while (done < this.#unstableSequence.length && (this.#unstableSequence[done] as number) <= sequence)
@@ -185,7 +200,7 @@ export class RaftLog implements LogView {
     dropFirst(this.#unstableLast, done);
   }
 
-  /** Moves the commit index up to `index`; never down. */
+  /** Raises the commit index to `index`. The commit index never decreases. */
   commitTo(index: number): void {
     if (index <= this.#commitIndex) return;
     if (!(index <= this.lastIndex)) fail(`commit index ${index} beyond the log's end ${this.lastIndex}`);

@@ -1,40 +1,50 @@
 /**
- * One member of a Raft group as a pure state machine: an input goes in, the effects come out, and nothing else
- * happens. No clock, no chance, no network, no disk is in here; two nodes that are given the same inputs do the same.
+ * One member of a Raft group as a pure state machine: each input returns the effects that the host must carry
+ * out. The node has no clock, random source, network or disk, so two nodes with the same inputs behave
+ * identically.
  *
- * The host's contract. The host
- * 1. calls {@link RaftNode.tick} once per tick of the member's own ticker, for as long as the member is up;
- * 2. sends each of `effects.messages[i]` once write `effects.sendAfter[i]` is durable (0: at once), later or never,
- *    and gives what arrives to {@link RaftNode.receive}; the network may delay, drop, repeat and reorder;
- * 3. keeps the member's disk busy: while `effects.writeSequence` is above what it last reported, an fsync should be
- *    under way. One that is started now covers all writes through the present sequence; when it ends, the host calls
- *    {@link RaftNode.persisted} with that sequence and releases the messages that waited for it. Reports never go back;
- * 4. where there is `effects.snapshot` replaces its state machine by that of the snapshot's index; applies
- *    `effects.committed` in order; serves `effects.readStates` when it has applied their indexes;
- * 5. holds `effects.dropped` if it wants them proposed again: when `effects.softStateChanged` and a leader is known;
- * 6. on a crash throws away the node and every message not yet sent, reads {@link RaftNode.durableImage}, and starts
- *    again with {@link RaftNode.restart}. Proposals, reads, timers, and unsynced writes are gone;
- * 7. reports what became of a snapshot it sent ({@link RaftNode.reportSnapshot}), as snapshots travel on their own, and
- *    stops a member that has been removed: nobody speaks to it any more, and it does not know what it does not know.
- * It reads the effects before the next call on the same node: they are one object, used again and again.
+ * The host must:
+ * 1. Call {@link RaftNode.tick} once per tick of the member's own ticker while the member is up.
+ * 2. Send `effects.messages[i]` no earlier than write `effects.sendAfter[i]` is durable (0 means
+ *    immediately), and pass incoming messages to {@link RaftNode.receive}. The network may delay, drop,
+ *    duplicate and reorder them.
+ * 3. Keep an fsync running while `effects.writeSequence` is above the last sequence that it reported. An
+ *    fsync covers all writes made before it started. When it completes, the host calls {@link
+ *    RaftNode.persisted} with that sequence and releases the messages that waited for it. Reported sequences
+ *    must not decrease.
+ * 4. Restore its state machine from `effects.snapshot` if there is one, apply `effects.committed` in order,
+ *    and serve `effects.readStates` once their indexes are applied.
+ * 5. Keep `effects.dropped` if it wants to retry them, and propose them again when `effects.softStateChanged`
+ *    is set and a leader is known.
+ * 6. On a crash, discard the node and all unsent messages, read {@link RaftNode.durableImage}, and later call
+ *    {@link RaftNode.restart}. Proposals, reads, timers and unsynced writes are lost.
+ * 7. Report the outcome of each snapshot that it sent ({@link RaftNode.reportSnapshot}), because snapshots
+ *    use a separate channel.
+ * 8. Stop a member that has been removed. No one contacts it any more, so it may never learn of its removal.
+ * 9. Read the effects before the next call on the same node, because the effects object is reused.
  *
- * Storage writes are asynchronous in the sense of etcd's raft library: a step never waits for the disk, messages say
- * which write they wait for.
+ * Storage writes are asynchronous in the sense of etcd's raft library: a step never waits for the disk, and
+ * each message names the write that it waits for.
  *
- * Semantics are those of etcd's raft library as of 3.5, but for these: a leader's own log counts towards a majority when
- * its own fsync is reported, not when the next batch begins; acknowledgements of reads add up over rounds; a single
- * voter, too, answers no read before its term's first commit; a change comes into force in the step that commits it, and
- * one that cannot be made is refused when it is proposed. From later versions of the library come `stepDownOnRemoval`,
- * `checksConfigurationChanges`, `forgetLeader`, and the rule by which any snapshot that the log reaches back to will do.
+ * The semantics are those of etcd's raft library in 3.5, with these differences:
+ * - A leader's own log counts towards a majority when its fsync is reported, not when the next batch starts.
+ * - Acknowledgements of reads accumulate across rounds.
+ * - Even a single voter answers no read before the first commit of its term.
+ * - A configuration change takes effect in the step that commits it, and an invalid one is rejected when
+ *   proposed.
+ *
+ * Later versions of the library are the source of `stepDownOnRemoval`, `checksConfigurationChanges`,
+ * `forgetLeader`, and the rule that replication resumes after any snapshot from which the leader's log can
+ * continue.
  */
 import { AssertionError, assert, unreachable } from "../base/assert.js";
 import { RaftCore } from "./core.js";
 import { describeCore } from "./describe.js";
 import { campaign, countOwnVote, forgetLeader, tickElection, tickHeartbeat } from "./election.js";
+import { isIdle, lastHeartbeatWithin, skipTicksAsFollower, skipTicksAsLeader } from "./idle.js";
 import type { LogView } from "./log.js";
-import { followConfiguration, handleProposeChange } from "./membership.js";
+import { applyCommittedChanges, handleProposeChange } from "./membership.js";
 import type { ProgressState } from "./progress.js";
-import { isQuiet, lastHeartbeatWithin, passTicksAsFollower, passTicksAsLeader } from "./quiet.js";
 import { handleReadIndex } from "./reads.js";
 import { receiveMessage } from "./receive.js";
 import { handleOwnPersisted, handlePropose, handleUnreachable } from "./replication.js";
@@ -56,9 +66,9 @@ import type {
 } from "./types.js";
 import { EMPTY_DATA, NONE } from "./types.js";
 
-const BLANK: HardState = { term: 0, votedFor: NONE, commitIndex: 0 };
+const EMPTY_HARD_STATE: HardState = { term: 0, votedFor: NONE, commitIndex: 0 };
 
-/** A leader's view of one member, for whoever wants to show it. */
+/** A read-only view of the leader's progress for one member. */
 export interface ProgressView {
   readonly id: MemberId;
   readonly matchIndex: number;
@@ -74,15 +84,15 @@ export class RaftNode {
     this.#core = core;
   }
 
-  /** A member with an empty disk. */
+  /** Creates a member with an empty disk. */
   static start(config: RaftConfig): RaftNode {
-    return RaftNode.restart(config, BLANK, []);
+    return RaftNode.restart(config, EMPTY_HARD_STATE, []);
   }
 
   /**
-   * A member that comes back with what its disk holds. Its first effects hold the entries from `appliedIndex` + 1
-   * through the commit index, for a state machine that has lost what came after `appliedIndex`; but none that is in the
-   * snapshot, from which the host makes a state machine that is behind it.
+   * Restarts a member from the contents of its disk. Its first effects contain the committed entries after
+   * `appliedIndex`, so that the state machine can catch up. They omit entries covered by the snapshot; the
+   * host restores a state machine that is further behind from the snapshot itself.
    */
   static restart(
     config: RaftConfig,
@@ -99,7 +109,7 @@ export class RaftNode {
     return this.#core.id;
   }
 
-  /** Who takes part, as far as this member knows it to be committed. */
+  /** The latest configuration that this member knows to be committed. */
   get configuration(): Configuration {
     return this.#core.configuration;
   }
@@ -112,7 +122,7 @@ export class RaftNode {
     return this.#core.configuration.votersOutgoing;
   }
 
-  /** The latest snapshot, taken here or installed. */
+  /** The latest snapshot that this member took or installed. */
   get snapshot(): Snapshot | undefined {
     return this.#core.snapshot;
   }
@@ -125,12 +135,12 @@ export class RaftNode {
     return this.#core.votedFor;
   }
 
-  /** The term on the member's disk, as far as reported. */
+  /** The term that was last reported durable. */
   get durableTerm(): number {
     return this.#core.wal.durableTerm;
   }
 
-  /** The vote on the member's disk, as far as reported. */
+  /** The vote that was last reported durable. */
   get durableVotedFor(): MemberId {
     return this.#core.wal.durableVotedFor;
   }
@@ -139,7 +149,7 @@ export class RaftNode {
     return this.#core.role;
   }
 
-  /** The leader of this term, as far as the member knows, or NONE. */
+  /** The leader of the current term, or NONE if it is unknown. */
   get leader(): MemberId {
     return this.#core.leader;
   }
@@ -152,46 +162,49 @@ export class RaftNode {
     return this.#core.log;
   }
 
-  /** The member that this leader is handing over to, or NONE. */
+  /** The target of the leadership transfer in progress, or NONE. */
   get leadTransferee(): MemberId {
     return this.#core.leadTransferee;
   }
 
-  /** Ticks since the member heard from its leader or began to campaign; at a leader since it last counted its quorum. */
+  /**
+   * Ticks since the member last heard from its leader or started a campaign. On a leader, ticks since the
+   * last quorum check.
+   */
   get electionElapsed(): number {
     return this.#core.electionElapsed;
   }
 
-  /** Ticks without a leader after which this member campaigns. */
+  /** The number of ticks without a leader after which this member campaigns. */
   get randomizedElectionTicks(): number {
     return this.#core.randomizedElectionTicks;
   }
 
-  /** Sequence of the latest write that was reported durable. */
+  /** Sequence number of the latest write that was reported durable. */
   get durableSequence(): number {
     return this.#core.wal.durableSequence;
   }
 
-  /** Sequence of the latest write. */
+  /** Sequence number of the latest write. */
   get writeSequence(): number {
     return this.#core.wal.writeSequence;
   }
 
-  /** A leader's picture of `member`; undefined at others. */
+  /** Returns the leader's progress for `member`, or undefined if this node is not the leader. */
   progress(member: MemberId): ProgressView | undefined {
     return this.#core.role === "leader" ? this.#core.progressOf(member) : undefined;
   }
 
   /**
-   * What a crash leaves on the disk: everything through the last write reported durable, or through a later write
-   * `sequence` that may have made it without being reported, and of the write after that one the first `tornEntries`
-   * entries.
+   * Returns what a crash leaves on disk. By default, that is every write that was reported durable. Pass a
+   * later `sequence` for writes that completed but were not reported, and `tornEntries` to keep that many
+   * entries of the following write.
    */
   durableImage(sequence: number = this.#core.wal.durableSequence, tornEntries = 0): DurableImage {
     return this.#core.wal.imageAt(sequence, tornEntries);
   }
 
-  /** Any input, for hosts that keep inputs as values. */
+  /** Dispatches an input, for hosts that represent inputs as values. */
   step(input: Input): Effects {
     switch (input.type) {
       case "tick":
@@ -223,7 +236,7 @@ export class RaftNode {
     }
   }
 
-  /** One tick of the member's own ticker has passed. */
+  /** Advances the member's logical clock by one tick. */
   tick(): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -233,18 +246,17 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** A message has arrived. */
   receive(message: Message): Effects {
     const core = this.#core;
     const { role, leader } = core;
     core.beginStep();
-    // The message is built only when it is needed, here and in the other places that every heartbeat passes.
-    if (message.to !== core.id) misdelivered(message, core.id);
+    // Build the error text only on failure, here and elsewhere on the heartbeat path.
+    if (message.to !== core.id) throwMisdelivered(message, core.id);
     receiveMessage(core, message);
     return endStep(core, role, leader);
   }
 
-  /** The host wants `data` in the log, in this order. At least one item. */
+  /** Proposes the items of `data` for the log, in order. There must be at least one. */
   propose(data: readonly number[]): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -254,7 +266,10 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** The host wants the group changed; `data` is that of the entry. Whether and when shows in {@link RaftNode.configuration}. */
+  /**
+   * Proposes a configuration change in an entry that carries `data`. The outcome appears in {@link
+   * RaftNode.configuration}.
+   */
   proposeChange(change: ConfigurationChange, data: number = EMPTY_DATA): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -263,7 +278,7 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** Everything written through `writeSequence` is durable now. */
+  /** Reports that all writes through `writeSequence` are durable. */
   persisted(writeSequence: number): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -275,7 +290,7 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** Campaign now, as if the timeout had come. */
+  /** Starts a campaign as if the election timeout had expired. */
   campaign(): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -284,7 +299,7 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** The transport knows that messages to `member` were lost: a leader goes back to probing it. */
+  /** Reports that messages to `member` were lost. A leader goes back to probing that member. */
   reportUnreachable(member: MemberId): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -293,7 +308,10 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** The transport has delivered a snapshot to `member`, or has failed to. Without such a report a leader waits for that member's answer alone. */
+  /**
+   * Reports whether the transport delivered a snapshot to `member`. Without this report, the leader resumes
+   * replication only when the member responds.
+   */
   reportSnapshot(member: MemberId, isDelivered: boolean): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -303,8 +321,9 @@ export class RaftNode {
   }
 
   /**
-   * The host has saved its state machine as of `index`, which it has applied. The log forgets the entries through
-   * `compactThrough`, at most `index`; after a restart it begins behind the snapshot.
+   * Reports that the host has saved its state machine at the applied `index`, and compacts the log through
+   * `compactThrough`, which must not exceed `index`. After a restart, the log starts right after the
+   * snapshot.
    */
   takeSnapshot(index: number, compactThrough: number = index): Effects {
     const core = this.#core;
@@ -315,8 +334,8 @@ export class RaftNode {
   }
 
   /**
-   * The host wants to read linearizably and calls the read `context`. The answer comes as one of `readStates`, now or in
-   * a later step, or never: the host asks again after a while, as etcd does every 500 ms.
+   * Requests a linearizable read, identified by `context`. The response appears in `readStates` in this or a
+   * later step. It may be lost, so the host must retry; etcd does so every 500 ms.
    */
   readIndex(context: number): Effects {
     const core = this.#core;
@@ -326,7 +345,7 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** The lead shall go to `transferee`. Whether it does shows in its time; a leader tries for E ticks. */
+  /** Requests a leadership transfer to `transferee`. The leader gives up after one election timeout. */
   transferLeadership(transferee: MemberId): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -335,7 +354,10 @@ export class RaftNode {
     return endStep(core, role, leader);
   }
 
-  /** The host knows that the leader is gone, or wants others to be electable: a follower believes in none until it hears one. */
+  /**
+   * Makes a follower forget its leader until it hears from one again. A host calls this when it knows that
+   * the leader is gone, so that another member can be elected sooner.
+   */
   forgetLeader(): Effects {
     const core = this.#core;
     const { role, leader } = core;
@@ -345,29 +367,39 @@ export class RaftNode {
   }
 
   /**
-   * Whether this leader, about to tick, and `followers` (those members that are up) are at rest: ticks, heartbeats and
-   * their answers would change counters only. No message may be under way. The conditions are in quiet.ts.
+   * Whether this leader, which is about to tick, and its running `followers` are idle, so that ticks,
+   * heartbeats and their responses would change only counters. No message may be in flight. See idle.ts for
+   * the conditions.
    */
-  isQuietWith(followers: readonly RaftNode[]): boolean {
-    return isQuiet(this.#core, RaftNode.#cores(followers));
+  isIdleWith(followers: readonly RaftNode[]): boolean {
+    return isIdle(this.#core, RaftNode.#cores(followers));
   }
 
-  /** Of this leader's next `count` ticks the last one, counted from 1, that sends heartbeats; 0 if none does. */
+  /**
+   * Returns which of this leader's next `count` ticks, counted from 1, is the last to send heartbeats, or 0
+   * if none does.
+   */
   lastHeartbeatWithin(count: number): number {
     return lastHeartbeatWithin(this.#core, count);
   }
 
-  /** Instead of `count` calls of {@link RaftNode.tick} and all heartbeats and answers of that time: the leader's part. The group must be quiet. */
-  passTicksAsLeader(followers: readonly RaftNode[], count: number, answered = followers): void {
-    passTicksAsLeader(this.#core, RaftNode.#cores(followers), count, RaftNode.#cores(answered));
+  /**
+   * Updates the leader of an idle group as if `count` ticks had passed, with all their heartbeats and
+   * responses.
+   */
+  skipTicksAsLeader(followers: readonly RaftNode[], count: number, responded = followers): void {
+    skipTicksAsLeader(this.#core, RaftNode.#cores(followers), count, RaftNode.#cores(responded));
   }
 
-  /** The part of a follower of a quiet group; `sinceHeard` of its ticks come after the last heartbeat, undefined if none arrives. */
-  passTicksAsFollower(count: number, sinceHeard: number | undefined): void {
-    passTicksAsFollower(this.#core, count, sinceHeard);
+  /**
+   * Updates a follower of an idle group as if `count` ticks had passed. `ticksSinceHeartbeat` of them come
+   * after the last heartbeat; it is undefined if no heartbeat arrives.
+   */
+  skipTicksAsFollower(count: number, ticksSinceHeartbeat: number | undefined): void {
+    skipTicksAsFollower(this.#core, count, ticksSinceHeartbeat);
   }
 
-  /** The whole state in words, on several lines. */
+  /** Returns the full state as multi-line text. */
   describe(): string {
     return describeCore(this.#core);
   }
@@ -377,11 +409,12 @@ export class RaftNode {
   }
 }
 
-function misdelivered(message: Message, id: MemberId): never {
+function throwMisdelivered(message: Message, id: MemberId): never {
   throw new AssertionError(`a message for ${message.to} came to ${id}`);
 }
 
 function endStep(core: RaftCore, roleBefore: Role, leaderBefore: MemberId): Effects {
-  if (core.configuredIndex < core.log.commitIndex || core.configuration.autoLeave) followConfiguration(core);
+  if (core.configuredIndex < core.log.commitIndex || core.configuration.autoLeave)
+    applyCommittedChanges(core);
   return core.endStep(roleBefore, leaderBefore);
 }

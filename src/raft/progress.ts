@@ -1,31 +1,33 @@
 import type { MemberId } from "./types.js";
 
 /**
- * How a leader feeds one follower. *Probe*: where its log agrees is not known, so one AppendEntries with entries goes
- * out per answer or heartbeat. *Replicate*: it agrees so far, so entries are sent optimistically, up to the window.
- * *Snapshot*: it is behind the compacted log; a snapshot is under way, and nothing else is sent.
+ * How a leader replicates to one follower.
+ * - probe: The matching index is unknown, so the leader sends one AppendEntries with entries per response or
+ *   heartbeat.
+ * - replicate: The logs match so far, so the leader sends entries optimistically, up to the in-flight limit.
+ * - snapshot: The follower is behind the compacted log. A snapshot is in flight and no entries are sent.
  */
 export type ProgressState = "probe" | "replicate" | "snapshot";
 
-/** A leader's picture of one member's log (figure 2, "volatile state on leaders"), with flow control. */
+/** The leader's view of one member's log (figure 2, "volatile state on leaders"), with flow control. */
 export class Progress {
   readonly id: MemberId;
-  /** The member's log is known to equal ours, and to be on its disk, through here. */
+  /** The member's log is known to match the leader's, and to be durable, through this index. */
   matchIndex = 0;
-  /** The next entry to send. *Invariant:* above matchIndex. */
+  /** Index of the next entry to send. Invariant: it is greater than `matchIndex`. */
   nextIndex = 1;
   state: ProgressState = "probe";
-  /** In probe: entries are under way and unanswered. */
+  /** In the probe state, whether entries were sent and are still unacknowledged. */
   probeSent = false;
-  /** In snapshot: the index of the one under way. */
+  /** In the snapshot state, the index of the snapshot in flight. */
   pendingSnapshot = 0;
-  /** Heard from since the last check of the quorum. */
+  /** Whether the member has responded since the last quorum check. */
   recentActive = false;
-  /** The latest round of reads whose heartbeat the member answered (reads.ts). */
+  /** The latest read round that the member has acknowledged (see reads.ts). */
   readRound = 0;
-  /** It has a vote among the voters; of the new half, in a joint configuration. */
+  /** Whether the member is a voter. In a joint configuration, this refers to the incoming half. */
   isVoter = true;
-  /** It has a vote in the old half of a joint configuration. */
+  /** Whether the member is a voter in the outgoing half of a joint configuration. */
   isOutgoing = false;
   readonly inflights: Inflights;
 
@@ -34,7 +36,9 @@ export class Progress {
     this.inflights = new Inflights(inflightMessagesMax);
   }
 
-  /** Forgets everything, as at the start of a term (§5.3: nextIndex starts just after the leader's last entry). */
+  /**
+   * Resets the progress at the start of a term. `nextIndex` starts just after the leader's last entry (§5.3).
+   */
   reset(lastIndex: number): void {
     this.matchIndex = 0;
     this.nextIndex = lastIndex + 1;
@@ -46,7 +50,7 @@ export class Progress {
     this.inflights.clear();
   }
 
-  /** After a snapshot the probe begins behind it, if it is not known to have failed. */
+  /** After a snapshot that is not known to have failed, probing starts just after the snapshot's index. */
   becomeProbe(): void {
     this.nextIndex = Math.max(this.matchIndex, this.pendingSnapshot) + 1;
     this.#enter("probe");
@@ -68,7 +72,7 @@ export class Progress {
     return this.state === "snapshot" || this.probeSent;
   }
 
-  /** The member acknowledged everything through `index`. Returns whether that is news. */
+  /** Records an acknowledgement through `index`. Returns whether `matchIndex` advanced. */
   maybeUpdate(index: number): boolean {
     if (this.nextIndex <= index) this.nextIndex = index + 1;
     if (index <= this.matchIndex) return false;
@@ -78,17 +82,17 @@ export class Progress {
   }
 
   /**
-   * The member refused entries after `refused` and can agree with us through `hint` at most. Returns false if the
-   * refusal is older than what we know since (messages may overtake each other).
+   * Records that the member rejected an append after index `rejected` and matches through `hint` at most.
+   * Returns false if the rejection is stale, which can happen because messages may be reordered.
    */
-  maybeDecrease(refused: number, hint: number): boolean {
+  maybeDecrease(rejected: number, hint: number): boolean {
     if (this.state === "replicate") {
-      if (refused <= this.matchIndex) return false;
+      if (rejected <= this.matchIndex) return false;
       this.nextIndex = this.matchIndex + 1;
       return true;
     }
-    if (this.nextIndex - 1 !== refused) return false;
-    this.nextIndex = Math.max(Math.min(refused, hint + 1), this.matchIndex + 1);
+    if (this.nextIndex - 1 !== rejected) return false;
+    this.nextIndex = Math.max(Math.min(rejected, hint + 1), this.matchIndex + 1);
     this.probeSent = false;
     return true;
   }
@@ -101,10 +105,13 @@ export class Progress {
   }
 }
 
-/** The AppendEntries under way to one follower, oldest first, each known by its last entry's index. */
+/**
+ * The AppendEntries messages in flight to one follower, oldest first. Each is identified by its last entry's
+ * index.
+ */
 export class Inflights {
   readonly #max: number;
-  /** A ring that grows to its maximum: most windows stay almost empty. */
+  /** A ring buffer that grows on demand, because most windows stay almost empty. */
   #ring: number[] = [];
   #start = 0;
   #count = 0;
@@ -132,7 +139,7 @@ export class Inflights {
     this.#count += 1;
   }
 
-  /** Those that end at or below `index` have arrived. */
+  /** Frees the messages whose last index is at most `index`. */
   freeThrough(index: number): void {
     while (this.#count > 0 && (this.#ring[this.#start] as number) <= index) this.freeFirst();
   }

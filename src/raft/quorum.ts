@@ -1,13 +1,15 @@
-/** Majorities: the two questions a group asks of one. */
+/** Majority arithmetic for commit indexes and votes. */
 
-/** The least number of members that is a majority of `size`. */
+/** Returns the smallest majority of `size` members. */
 export function majority(size: number): number {
   return Math.floor(size / 2) + 1;
 }
 
-/** How far a majority has come: the highest index that at least a majority of `matchIndexes` has reached. Sorts its argument in place. */
+/**
+ * Returns the highest index that a majority of `matchIndexes` has reached. It sorts its argument in place.
+ */
 export function majorityIndex(matchIndexes: number[]): number {
-  // Insertion sort, descending: groups have at most a handful of members, and this allocates nothing.
+  // A descending insertion sort suits the handful of members in a group and allocates nothing.
   for (let i = 1; i < matchIndexes.length; i++) {
     const value = matchIndexes[i] as number;
     let j = i - 1;
@@ -22,9 +24,9 @@ export function majorityIndex(matchIndexes: number[]): number {
 
 export type VoteResult = "pending" | "won" | "lost";
 
-/** How an election stands with so many votes granted and refused among `size` voters. */
-export function voteResult(granted: number, refused: number, size: number): VoteResult {
+/** Returns the state of an election among `size` voters, given the votes granted and rejected so far. */
+export function voteResult(granted: number, rejected: number, size: number): VoteResult {
   const needed = majority(size);
   if (granted >= needed) return "won";
-  return size - refused < needed ? "lost" : "pending";
+  return size - rejected < needed ? "lost" : "pending";
 }

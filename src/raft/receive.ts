@@ -1,4 +1,7 @@
-/** What a member makes of an arriving message: terms first ("rules for all servers", figure 2), then each kind by its handler. */
+/**
+ * Handles an incoming message: first the term rules ("rules for all servers", figure 2), then the handler for
+ * its type.
+ */
 import { AssertionError, unreachable } from "../base/assert.js";
 import type { RaftCore } from "./core.js";
 import { handleTimeoutNow, handleVoteRequest, handleVoteResponse, isInLease } from "./election.js";
@@ -6,11 +9,11 @@ import { handleHeartbeat } from "./heartbeat.js";
 import { handleProposeChange } from "./membership.js";
 import { handleReadIndex } from "./reads.js";
 import {
-  answerStaleLeader,
   handleAppendEntries,
   handleAppendEntriesResponse,
   handleHeartbeatResponse,
   handlePropose,
+  notifyStaleLeader,
 } from "./replication.js";
 import { handleInstallSnapshot } from "./snapshots.js";
 import { continueTransfer, handleTransferLeadership } from "./transfer.js";
@@ -32,27 +35,30 @@ export function receiveMessage(core: RaftCore, message: Message): void {
       handleReadIndex(core, message.from, message.context);
       return;
     default:
-      if (settleTerm(core, message)) dispatch(core, message);
+      if (applyTermRules(core, message)) dispatch(core, message);
   }
 }
 
-/** "Rules for all servers" (figure 2) with the exceptions of PreVote and CheckQuorum. Returns whether to go on with the message. */
-function settleTerm(core: RaftCore, message: TermMessage): boolean {
+/**
+ * Applies the "rules for all servers" (figure 2), with the exceptions for PreVote and CheckQuorum. Returns
+ * whether the message should be processed further.
+ */
+function applyTermRules(core: RaftCore, message: TermMessage): boolean {
   if (message.term === core.term) return true;
   if (message.term < core.term) {
-    refuseOldTerm(core, message);
+    rejectStaleTerm(core, message);
     return false;
   }
   switch (message.type) {
     case "PreVote":
-      // Asking changes no term; and whoever hears from a leader does not listen.
+      // A PreVote never changes the term, and a member that recently heard from a leader ignores it.
       return !isInLease(core);
     case "RequestVote":
       if (!message.isTransfer && isInLease(core)) return false;
       core.becomeFollower(message.term, NONE);
       return true;
     case "PreVoteResponse":
-      // A grant names the term asked for, which nobody is in yet.
+      // A granted pre-vote carries the requested future term, which no member has entered yet.
       if (!message.voteGranted) core.becomeFollower(message.term, NONE);
       return true;
     case "AppendEntries":
@@ -66,18 +72,18 @@ function settleTerm(core: RaftCore, message: TermMessage): boolean {
   }
 }
 
-function refuseOldTerm(core: RaftCore, message: Message): void {
+function rejectStaleTerm(core: RaftCore, message: Message): void {
   const { preVote, checkQuorum } = core.config;
   switch (message.type) {
     case "AppendEntries":
     case "Heartbeat":
     case "InstallSnapshot":
-      // Under these two a member of a higher term cannot make itself heard by campaigning, so it answers: the old
-      // leader then takes the term over. Without them its campaign does that.
-      if (preVote || checkQuorum) answerStaleLeader(core, message.from);
+      // With PreVote or CheckQuorum, a member in a higher term cannot depose the old leader by campaigning.
+      // It responds instead, so that the old leader learns the new term.
+      if (preVote || checkQuorum) notifyStaleLeader(core, message.from);
       return;
     case "PreVote":
-      // A pre-candidate of an old term would ask for ever if nobody told it.
+      // Without this rejection, a pre-candidate in an old term would retry forever.
       core.sendAfterHardState({
         type: "PreVoteResponse",
         from: core.id,
@@ -137,7 +143,7 @@ function dispatch(core: RaftCore, message: TermMessage): void {
   }
 }
 
-/** The sender is the leader of this term: heard. */
+/** Accepts the sender as the leader of this term and resets the election timer. */
 function followLeader(core: RaftCore, message: AppendEntries | Heartbeat | InstallSnapshot): void {
   if (core.role === "leader")
     throw new AssertionError(`members ${core.id} and ${message.from} both lead in term ${core.term}`);

@@ -1,4 +1,4 @@
-/** Log replication (§5.3), commitment (§5.4.2) and the flow control of one leader towards each follower. */
+/** Log replication (§5.3), commitment (§5.4.2) and the leader's flow control for each follower. */
 import type { RaftCore } from "./core.js";
 import type { Progress } from "./progress.js";
 import { acknowledgeReads, releaseEarlyReads } from "./reads.js";
@@ -6,16 +6,17 @@ import { sendSnapshot } from "./snapshots.js";
 import type { AppendEntries, AppendEntriesResponse, Entry, HeartbeatResponse, MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
-/** Not frozen: V8 would walk the entries of all messages the slow way. */
+/** The array is not frozen, because V8 would then iterate over the entries of all messages on a slow path. */
 const NO_ENTRIES: readonly Entry[] = [];
 
 /**
- * Takes proposals: appended by a leader, handed on to the leader by a follower, refused where none is known. A leader
- * that is handing over refuses them, too; those that came from another member (`isForwarded`) are lost.
+ * Handles proposals. A leader appends them, a follower forwards them to the leader, and they are dropped if
+ * no leader is known. A leader also drops them during a leadership transfer; forwarded proposals are then
+ * lost without notice.
  */
 export function handlePropose(core: RaftCore, data: readonly number[], isForwarded: boolean): void {
   if (core.role === "leader") {
-    if (!core.takesProposals) {
+    if (!core.acceptsProposals) {
       if (!isForwarded) for (const item of data) core.effects.dropped.push(item);
       return;
     }
@@ -28,7 +29,9 @@ export function handlePropose(core: RaftCore, data: readonly number[], isForward
   }
 }
 
-/** Appends entries of the leader's term to its own log. They count for a majority when its disk has them. */
+/**
+ * Appends entries of the leader's term to its own log. They count towards a majority once they are durable.
+ */
 export function appendAsLeader(core: RaftCore, data: readonly number[]): void {
   const lastKept = core.log.lastIndex;
   const entries = data.map((item, i): Entry => ({ term: core.term, index: lastKept + 1 + i, data: item }));
@@ -41,23 +44,25 @@ export function broadcastAppend(core: RaftCore): void {
   }
 }
 
-/** The leader's own disk has caught up: its log counts as one of the majority (§5.3), as far as it is stable. */
+/** Counts the stable part of the leader's own log towards the majority (§5.3), after its fsync completes. */
 export function handleOwnPersisted(core: RaftCore): void {
   const own = core.progressOf(core.id);
-  if (own?.maybeUpdate(core.log.stableIndex)) commitAndTell(core);
+  if (own?.maybeUpdate(core.log.stableIndex)) commitAndBroadcast(core);
 }
 
-/** A follower takes the leader's entries, or says how far back the leader must go. */
+/**
+ * Appends the leader's entries on a follower, or rejects them with a hint of how far back the leader must go.
+ */
 export function handleAppendEntries(core: RaftCore, message: AppendEntries): void {
   const { prevLogIndex, prevLogTerm, entries } = message;
   const { log } = core;
   if (prevLogIndex < log.commitIndex) {
-    // An old message: all of it is committed here, perhaps more.
+    // The message is stale, because this member has already committed beyond its start.
     core.acknowledge(message.from, log.commitIndex);
     return;
   }
   if (log.termAt(prevLogIndex) !== prevLogTerm) {
-    refuse(core, message);
+    rejectAppend(core, message);
     return;
   }
   const lastNew = prevLogIndex + entries.length;
@@ -71,37 +76,44 @@ export function handleAppendEntries(core: RaftCore, message: AppendEntries): voi
   core.acknowledge(message.from, lastNew);
 }
 
-/** A leader learns how far a follower is. Returns whether it got further. */
+/**
+ * Updates a follower's progress on the leader. Returns true if the follower advanced or its probing ended.
+ */
 export function handleAppendEntriesResponse(core: RaftCore, message: AppendEntriesResponse): boolean {
   const progress = core.progressOf(message.from);
   if (progress === undefined) return false;
   progress.recentActive = true;
   if (message.success) return handleAcknowledgement(core, progress, message.index);
-  handleRefusal(core, progress, message);
+  handleRejection(core, progress, message);
   return false;
 }
 
-/** A sign of life: a probe may be repeated, and a full window is opened by one, lest a lost message close it for good. */
+/**
+ * Marks the follower as active and allows another probe. It also frees one slot of a full window, so that a
+ * lost message cannot block replication permanently.
+ */
 export function handleHeartbeatResponse(core: RaftCore, message: HeartbeatResponse): void {
   const progress = core.progressOf(message.from);
   if (progress === undefined) return;
   progress.recentActive = true;
   progress.probeSent = false;
   if (progress.state === "replicate" && progress.inflights.isFull) progress.inflights.freeFirst();
-  // While replicating this may be an empty message; refused, it shows that something before it was lost.
+  // In the replicate state this append may be empty. Its rejection reveals that an earlier one was lost.
   if (progress.matchIndex < core.log.lastIndex || progress.state === "probe")
     sendAppend(core, progress, true);
   if (message.context > 0) acknowledgeReads(core, progress, message.context);
 }
 
-/** The host's transport could not reach the follower: what was sent optimistically may be lost. */
+/**
+ * Goes back to probing an unreachable follower, because entries that were sent optimistically may be lost.
+ */
 export function handleUnreachable(core: RaftCore, member: MemberId): void {
   const progress = core.progressOf(member);
   if (progress?.state === "replicate") progress.becomeProbe();
 }
 
-/** Tells the sender of a message of an older term what the term is, so that it cannot linger in the old one. */
-export function answerStaleLeader(core: RaftCore, to: MemberId): void {
+/** Sends the current term to a leader of an older term, so that it steps down. */
+export function notifyStaleLeader(core: RaftCore, to: MemberId): void {
   core.sendAfterHardState({
     type: "AppendEntriesResponse",
     from: core.id,
@@ -116,33 +128,39 @@ export function answerStaleLeader(core: RaftCore, to: MemberId): void {
 
 function handleAcknowledgement(core: RaftCore, progress: Progress, index: number): boolean {
   const wasPaused = progress.isPaused;
-  const isNews = progress.maybeUpdate(index);
-  // A probe that confirms what was known already ends the probing as well; index 0 confirms nothing.
+  const hasAdvanced = progress.maybeUpdate(index);
+  // A response that only confirms the known match index also ends probing, unless that index is 0.
   const endsProbe = progress.state === "probe" && index > 0 && index === progress.matchIndex;
-  if (!isNews && !endsProbe) return false;
+  if (!hasAdvanced && !endsProbe) return false;
   if (progress.state === "replicate") progress.inflights.freeThrough(index);
-  // A snapshot is no longer needed once the log reaches back far enough, whichever snapshot did it.
+  // The pending snapshot is unnecessary once the leader's log can continue from the follower's, whichever
+  // snapshot it used.
   else if (progress.state === "probe" || index + 1 >= core.log.firstIndex) progress.becomeReplicate();
-  if (!(isNews && commitAndTell(core)) && wasPaused) {
-    // While paused it may have missed the latest commit index.
+  if (!(hasAdvanced && commitAndBroadcast(core)) && wasPaused) {
+    // The follower may have missed the latest commit index while it was paused.
     sendAppend(core, progress, true);
   }
   while (sendAppend(core, progress, false)) {
-    // The window may have opened for several messages.
+    // The window may have space for several messages.
   }
   return true;
 }
 
-function handleRefusal(core: RaftCore, progress: Progress, message: AppendEntriesResponse): void {
-  // Our own terms may rule out more than the follower could (§5.3).
+function handleRejection(core: RaftCore, progress: Progress, message: AppendEntriesResponse): void {
+  // The terms in the leader's log may rule out more indexes than the follower could (§5.3).
   const hint =
-    message.hintTerm > 0 ? core.log.lastIndexWithin(message.hintIndex, message.hintTerm) : message.hintIndex;
+    message.hintTerm > 0
+      ? core.log.findConflictByTerm(message.hintIndex, message.hintTerm)
+      : message.hintIndex;
   if (!progress.maybeDecrease(message.index, hint)) return;
   if (progress.state === "replicate") progress.becomeProbe();
   sendAppend(core, progress, true);
 }
 
-/** Sends what follows nextIndex, unless flow control forbids or, without `evenIfEmpty`, there is nothing. Returns whether it sent. */
+/**
+ * Sends the entries from `nextIndex` unless flow control prevents it. An empty append is sent only with
+ * `evenIfEmpty`. Returns whether a message was sent.
+ */
 export function sendAppend(core: RaftCore, progress: Progress, evenIfEmpty: boolean): boolean {
   if (progress.isPaused) return false;
   const { log, id: from, term } = core;
@@ -172,15 +190,21 @@ export function sendAppend(core: RaftCore, progress: Progress, evenIfEmpty: bool
   return true;
 }
 
-/** Commits what a majority has on disk and tells everybody. Returns whether there was anything. */
-export function commitAndTell(core: RaftCore): boolean {
+/**
+ * Commits the entries that are durable on a majority and notifies the followers. Returns whether the commit
+ * index advanced.
+ */
+export function commitAndBroadcast(core: RaftCore): boolean {
   if (!maybeCommit(core)) return false;
   releaseEarlyReads(core);
   broadcastAppend(core);
   return true;
 }
 
-/** Commits what a majority has on disk, provided it ends in an entry of this term (§5.4.2). Returns whether it did. */
+/**
+ * Commits the entries that are durable on a majority, provided that the last one is from this term (§5.4.2).
+ * Returns whether the commit index advanced.
+ */
 function maybeCommit(core: RaftCore): boolean {
   if (core.log.commitIndex === core.log.lastIndex) return false;
   const index = core.quorumIndex(matchIndexOf);
@@ -193,9 +217,12 @@ function matchIndexOf(progress: Progress): number {
   return progress.matchIndex;
 }
 
-function refuse(core: RaftCore, message: AppendEntries): void {
+function rejectAppend(core: RaftCore, message: AppendEntries): void {
   const { log } = core;
-  const hintIndex = log.lastIndexWithin(Math.min(message.prevLogIndex, log.lastIndex), message.prevLogTerm);
+  const hintIndex = log.findConflictByTerm(
+    Math.min(message.prevLogIndex, log.lastIndex),
+    message.prevLogTerm,
+  );
   core.sendAfterHardState({
     type: "AppendEntriesResponse",
     from: core.id,

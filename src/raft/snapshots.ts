@@ -1,4 +1,4 @@
-/** Log compaction (§7): taking snapshots, and sending them to who is behind the compacted log. */
+/** Log compaction (§7): taking snapshots, and sending them to followers that are behind the compacted log. */
 import { assert } from "../base/assert.js";
 import { membersOf } from "./configuration.js";
 import type { RaftCore } from "./core.js";
@@ -6,8 +6,9 @@ import type { Progress } from "./progress.js";
 import type { InstallSnapshot, MemberId, Snapshot } from "./types.js";
 
 /**
- * The host has its state machine's state as of `index` in a file; entries through `compactThrough` are not kept any
- * longer. The latter may be lower, so that followers a little behind are still fed from the log.
+ * Records that the host has saved its state machine at `index`, and discards the entries through
+ * `compactThrough`. That may be lower than `index`, so that slightly lagging followers can still catch up
+ * from the log.
  */
 export function takeSnapshot(core: RaftCore, index: number, compactThrough: number): void {
   const { log } = core;
@@ -28,14 +29,15 @@ export function takeSnapshot(core: RaftCore, index: number, compactThrough: numb
 }
 
 /**
- * Sends a snapshot to a follower that the log cannot serve, if it is there to take it: of what is applied now, as etcd's
- * server does, not the one that the log was compacted by. Returns whether it did.
+ * Sends a snapshot to a follower that is behind the compacted log, provided that the follower is active. As
+ * in etcd's server, the snapshot is of the currently applied state, not the one taken at the last compaction.
+ * Returns whether it was sent.
  */
 export function sendSnapshot(core: RaftCore, progress: Progress): boolean {
   if (!progress.recentActive) return false;
   const { deliveredIndex: index, log } = core;
   const configuration = core.configurationAt(index);
-  // It would ignore a snapshot in which it has no part.
+  // A follower ignores a snapshot whose configuration does not include it.
   if (!membersOf(configuration).includes(progress.id)) return false;
   const snapshot: Snapshot = { index, term: log.termAt(index), configuration };
   progress.becomeSnapshot(index);
@@ -43,7 +45,9 @@ export function sendSnapshot(core: RaftCore, progress: Progress): boolean {
   return true;
 }
 
-/** A follower takes the leader's snapshot for its log, unless its own reaches as far. */
+/**
+ * Replaces a follower's log with the leader's snapshot, unless the log already covers the snapshot's index.
+ */
 export function handleInstallSnapshot(core: RaftCore, message: InstallSnapshot): void {
   const { log } = core;
   const { snapshot } = message;
@@ -58,7 +62,10 @@ export function handleInstallSnapshot(core: RaftCore, message: InstallSnapshot):
   core.acknowledge(message.from, log.commitIndex);
 }
 
-/** The host's transport has brought a snapshot to the follower, or failed to: either way the leader goes on by probing, at the next heartbeat. */
+/**
+ * Handles the transport's report on a snapshot. Whether or not it was delivered, the leader resumes probing
+ * at the next heartbeat.
+ */
 export function handleSnapshotReport(core: RaftCore, member: MemberId, isDelivered: boolean): void {
   const progress = core.progressOf(member);
   if (progress?.state !== "snapshot") return;

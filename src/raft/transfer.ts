@@ -1,4 +1,7 @@
-/** Leadership transfer (dissertation §3.10): the leader lets a chosen follower catch up, then has it campaign at once. */
+/**
+ * Leadership transfer (dissertation §3.10). The leader lets a chosen follower catch up, then asks it to
+ * campaign immediately.
+ */
 import { isVoter } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import { sendAppend } from "./replication.js";
@@ -6,8 +9,9 @@ import type { MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
 /**
- * The lead shall go to `transferee`. A leader takes no proposals until it is relieved or E ticks have passed; a follower
- * passes the wish on. A wish for another member replaces the one before it.
+ * Starts a leadership transfer to `transferee`, replacing any transfer to another member. The leader accepts
+ * no proposals until it steps down or one election timeout has passed. A follower forwards the request to its
+ * leader.
  */
 export function handleTransferLeadership(core: RaftCore, transferee: MemberId): void {
   if (core.role !== "leader") {
@@ -25,14 +29,14 @@ export function handleTransferLeadership(core: RaftCore, transferee: MemberId): 
     return;
   core.leadTransferee = NONE;
   if (transferee === core.id) return;
-  // It has one election timeout from now.
+  // The transfer must finish within one election timeout.
   core.electionElapsed = 0;
   core.leadTransferee = transferee;
   if (progress.matchIndex === core.log.lastIndex) sendTimeoutNow(core, transferee);
   else sendAppend(core, progress, true);
 }
 
-/** The transferee answered: once it has the whole log it may start. */
+/** Sends TimeoutNow once the transferee has acknowledged the whole log. */
 export function continueTransfer(core: RaftCore, from: MemberId): void {
   if (core.leadTransferee !== from) return;
   if (core.progressOf(from)?.matchIndex === core.log.lastIndex) sendTimeoutNow(core, from);

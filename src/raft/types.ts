@@ -1,87 +1,101 @@
 /**
- * The words of the protocol: entries, messages, inputs, effects. Names are the Raft paper's (Ongaro and Ousterhout, "In
- * Search of an Understandable Consensus Algorithm", extended version; figures and sections are cited as §n); where the
- * paper has none, etcd's raft library has.
+ * The protocol's types: entries, messages, inputs and effects. Names follow the Raft paper (Ongaro and
+ * Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version), whose sections are
+ * cited as §n. Where the paper has no name, they follow etcd's raft library.
  */
 
-/** A member's identity: a positive integer. 0 stands for "none" ({@link NONE}). */
+/** A member's id, which is a positive integer. 0 is reserved for {@link NONE}. */
 export type MemberId = number;
 
-/** No member: no leader known, no vote cast. */
+/** The id used when no leader is known or no vote has been cast. */
 export const NONE: MemberId = 0;
 
-/** One slot of the replicated log. *Invariant:* never changed once made; members share the object. */
+/** An entry of the replicated log. It must never be modified, because members share the object. */
 export interface Entry {
   readonly term: number;
-  /** Position in the log, from 1. */
+  /** Position in the log, counted from 1. */
   readonly index: number;
-  /** What the host proposed, an opaque number of its choosing; {@link EMPTY_DATA} for the entry a new leader appends. */
+  /**
+   * An opaque number that the host proposed, or {@link EMPTY_DATA} in the entry that a new leader appends.
+   */
   readonly data: number;
-  /** In force once the entry is committed. Absent in most entries. */
+  /** A configuration change, which takes effect when the entry is committed. Most entries have none. */
   readonly change?: ConfigurationChange;
 }
 
-/** One member's part in a change. "update" changes nothing here; hosts tell members' addresses by it. */
+/** A change to one member. "update" has no effect in Raft; hosts use it to distribute members' addresses. */
 export interface MemberChange {
   readonly type: "add-voter" | "add-learner" | "remove" | "update";
   readonly member: MemberId;
 }
 
 /**
- * A change of who takes part (§6; dissertation §4). "auto" makes it in one step if it has one part, else by a joint
- * configuration that the leader leaves by itself; "implicit" always takes the joint one and leaves it; "explicit" takes
- * it and waits to be told: by a change "auto" without parts, {@link LEAVE_JOINT}.
+ * A membership change (§6; dissertation §4). `transition` selects how it is made:
+ * - "auto" applies a single change in one step, and treats several changes like "implicit".
+ * - "implicit" enters a joint configuration, which the leader leaves automatically.
+ * - "explicit" enters a joint configuration and stays in it until {@link LEAVE_JOINT} (an empty "auto"
+ *   change).
  */
 export interface ConfigurationChange {
   readonly transition: "auto" | "implicit" | "explicit";
   readonly changes: readonly MemberChange[];
 }
 
-/** Out of a joint configuration into its new half. */
+/** The change that leaves a joint configuration for its incoming half. */
 export const LEAVE_JOINT: ConfigurationChange = Object.freeze({ transition: "auto", changes: [] });
 
-/** The data of the empty entry with which a leader opens its term (§8). */
+/** The data of the no-op entry that a leader appends at the start of its term (§8). */
 export const EMPTY_DATA = 0;
 
-/** A server's part (§5.1), with the pre-candidate of PreVote (Ongaro's dissertation, §9.6). */
+/** A server's state (§5.1), including the pre-candidate state of PreVote (Ongaro's dissertation, §9.6). */
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
-/** What must survive a crash beside the log (figure 2, "persistent state"). */
+/** The state besides the log that must survive a crash (figure 2, "persistent state"). */
 export interface HardState {
   readonly term: number;
   /** The member voted for in `term`, or {@link NONE}. */
   readonly votedFor: MemberId;
-  /** Needed by nobody for safety; it spares a restarted member the wait before it may apply again. */
+  /**
+   * Safety does not require this, but it lets a restarted member apply entries without waiting for a leader.
+   */
   readonly commitIndex: number;
 }
 
 /**
- * Who takes part (§6). Each list is in the order of identities. *Invariant:* a learner is in neither set of voters; who
- * is in `learnersNext` is in `votersOutgoing`; without outgoing voters there are no next learners and no `autoLeave`.
+ * The members of a group (§6). Each list is sorted by id. Invariants:
+ * - A learner is in neither set of voters.
+ * - Every member of `learnersNext` is in `votersOutgoing`.
+ * - Without outgoing voters, `learnersNext` is empty and `autoLeave` is false.
  */
 export interface Configuration {
-  /** The voters; in a joint configuration those of the new one (C_new). */
+  /** The voters. In a joint configuration, these are the incoming voters (C_new). */
   readonly voters: readonly MemberId[];
-  /** In a joint configuration the voters of the old one (C_old), else nobody. */
+  /** The outgoing voters (C_old) of a joint configuration. It is empty otherwise. */
   readonly votersOutgoing: readonly MemberId[];
-  /** They are sent the log and have no vote (dissertation §4.2.1). */
+  /** Members that receive the log but do not vote (dissertation §4.2.1). */
   readonly learners: readonly MemberId[];
-  /** Outgoing voters that will be learners when the joint configuration is left. */
+  /** Outgoing voters that become learners when the group leaves the joint configuration. */
   readonly learnersNext: readonly MemberId[];
-  /** The leader leaves the joint configuration by itself once it is committed. */
+  /** Whether the leader leaves the joint configuration automatically once it is committed. */
   readonly autoLeave: boolean;
 }
 
-/** Stands for the log through `index` (§7). The state machine's content at that index is the host's. */
+/**
+ * The metadata of a snapshot, which replaces the log through `index` (§7). The host keeps the state machine's
+ * data.
+ */
 export interface Snapshot {
   readonly index: number;
-  /** Of the entry at `index`. */
+  /** The term of the entry at `index`. */
   readonly term: number;
-  /** As of `index`. */
+  /** The configuration at `index`. */
   readonly configuration: Configuration;
 }
 
-/** What a member finds on its disk: the way to start it again. Entries are in order, the first follows the snapshot (index 1 without one). */
+/**
+ * The contents of a member's disk, from which it can restart. The entries are in order and start just after
+ * the snapshot, or at index 1 if there is none.
+ */
 export interface DurableImage {
   readonly hardState: HardState;
   readonly snapshot?: Snapshot;
@@ -93,7 +107,10 @@ interface Addressed {
   readonly to: MemberId;
 }
 
-/** "Would you vote for me?" `term` is the one the sender would campaign in, one above its own. */
+/**
+ * Asks whether the recipient would grant a vote. `term` is the term of the planned campaign, one above the
+ * sender's.
+ */
 export interface PreVote extends Addressed {
   readonly type: "PreVote";
   readonly term: number;
@@ -101,7 +118,7 @@ export interface PreVote extends Addressed {
   readonly lastLogTerm: number;
 }
 
-/** A grant carries the term asked for, a refusal the term of the one who refuses. */
+/** A grant carries the requested term. A rejection carries the responder's own term. */
 export interface PreVoteResponse extends Addressed {
   readonly type: "PreVoteResponse";
   readonly term: number;
@@ -114,7 +131,9 @@ export interface RequestVote extends Addressed {
   readonly term: number;
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
-  /** The leader itself asked for this campaign, so no lease speaks against it (dissertation §4.2.3). */
+  /**
+   * Whether the leader requested this campaign, in which case voters ignore its lease (dissertation §4.2.3).
+   */
   readonly isTransfer: boolean;
 }
 
@@ -124,7 +143,7 @@ export interface RequestVoteResponse extends Addressed {
   readonly voteGranted: boolean;
 }
 
-/** AppendEntries of figure 2; without entries it carries only the commit index and the consistency check. */
+/** AppendEntries of figure 2. Without entries, it carries only the commit index and the consistency check. */
 export interface AppendEntries extends Addressed {
   readonly type: "AppendEntries";
   readonly term: number;
@@ -138,45 +157,59 @@ export interface AppendEntriesResponse extends Addressed {
   readonly type: "AppendEntriesResponse";
   readonly term: number;
   readonly success: boolean;
-  /** On success: the sender's log equals the leader's through this index. On refusal: the `prevLogIndex` refused. */
+  /**
+   * On success, the sender's log matches the leader's through this index. On rejection, this is the rejected
+   * `prevLogIndex`.
+   */
   readonly index: number;
-  /** On refusal: the sender's log may equal the leader's through this index, not beyond (§5.3, "optimized to reduce the number of rejected AppendEntries"). Else 0. */
+  /**
+   * On rejection, the highest index at which the sender's log may match the leader's (§5.3, "optimized to
+   * reduce the number of rejected AppendEntries"). It is 0 on success.
+   */
   readonly hintIndex: number;
   /** The term of the sender's entry at `hintIndex`. */
   readonly hintTerm: number;
 }
 
-/** Keeps followers from campaigning and tells what is committed of the log they are known to have. */
+/**
+ * Prevents followers from campaigning, and carries the commit index, capped at the follower's match index.
+ */
 export interface Heartbeat extends Addressed {
   readonly type: "Heartbeat";
   readonly term: number;
   readonly leaderCommit: number;
-  /** The leader's latest round of reads that waits for a quorum (dissertation §6.4), counted from 1 in its term; 0 for none. */
+  /**
+   * The leader's latest read round that waits for a quorum (dissertation §6.4), counted from 1 in its term,
+   * or 0 if there is none.
+   */
   readonly context: number;
 }
 
 export interface HeartbeatResponse extends Addressed {
   readonly type: "HeartbeatResponse";
   readonly term: number;
-  /** That of the heartbeat. */
+  /** The `context` of the heartbeat that this message responds to. */
   readonly context: number;
 }
 
-/** Replaces a log that ends before the leader's begins (§7). In one piece, like etcd's. */
+/**
+ * Replaces a log that ends before the leader's starts (§7). As in etcd, the snapshot is not split into
+ * chunks.
+ */
 export interface InstallSnapshot extends Addressed {
   readonly type: "InstallSnapshot";
   readonly term: number;
   readonly snapshot: Snapshot;
 }
 
-/** Proposals handed on by a follower to the member it believes to be leader. Belongs to no term: `term` is 0. */
+/** Proposals that a follower forwards to its known leader. The message belongs to no term, so `term` is 0. */
 export interface Propose extends Addressed {
   readonly type: "Propose";
   readonly term: 0;
   readonly data: readonly number[];
 }
 
-/** A configuration change handed on like a proposal. */
+/** A configuration change that is forwarded like a proposal. */
 export interface ProposeChange extends Addressed {
   readonly type: "ProposeChange";
   readonly term: 0;
@@ -184,15 +217,18 @@ export interface ProposeChange extends Addressed {
   readonly data: number;
 }
 
-/** A read handed on by a follower to the member it believes to be leader. Belongs to no term: `term` is 0. */
+/**
+ * A read request that a follower forwards to its known leader. The message belongs to no term, so `term` is
+ * 0.
+ */
 export interface ReadIndex extends Addressed {
   readonly type: "ReadIndex";
   readonly term: 0;
-  /** What the asking host knows the read by. */
+  /** The requesting host's id for the read. */
   readonly context: number;
 }
 
-/** The leader's answer: the read may be served from a state machine that has applied `index`. */
+/** The leader's response. The read may be served by a state machine that has applied `index`. */
 export interface ReadIndexResponse extends Addressed {
   readonly type: "ReadIndexResponse";
   readonly term: number;
@@ -200,20 +236,23 @@ export interface ReadIndexResponse extends Addressed {
   readonly index: number;
 }
 
-/** "Lead on": the leader has `transferee` take over (dissertation §3.10). Sent by a follower that was asked to pass it on. */
+/**
+ * A request, forwarded by a follower, that the leader transfer leadership to `transferee` (dissertation
+ * §3.10).
+ */
 export interface TransferLeadership extends Addressed {
   readonly type: "TransferLeadership";
   readonly term: number;
   readonly transferee: MemberId;
 }
 
-/** The leader's word to its successor: campaign now (dissertation §3.10). */
+/** Asks the target of a leadership transfer to campaign immediately (dissertation §3.10). */
 export interface TimeoutNow extends Addressed {
   readonly type: "TimeoutNow";
   readonly term: number;
 }
 
-/** What travels between members. A message is immutable and belongs to whoever received it. */
+/** A message between members. Messages are immutable, so the recipient may keep them. */
 export type Message =
   | PreVote
   | PreVoteResponse
@@ -231,7 +270,9 @@ export type Message =
   | TransferLeadership
   | TimeoutNow;
 
-/** What can happen to a node. Each has a method of the same name on RaftNode, which saves the wrapping. */
+/**
+ * An input to a node. RaftNode has a method of the same name for each, which avoids allocating this object.
+ */
 export type Input =
   | { readonly type: "tick" }
   | { readonly type: "receive"; readonly message: Message }
@@ -246,83 +287,116 @@ export type Input =
   | { readonly type: "transferLeadership"; readonly transferee: MemberId }
   | { readonly type: "forgetLeader" };
 
-/** A read's answer: linearizable once the state machine has applied `index` (§8, dissertation §6.4). */
+/**
+ * The response to a read. The read is linearizable once the state machine has applied `index` (§8;
+ * dissertation §6.4).
+ */
 export interface ReadState {
-  /** What the host called the read when it asked. */
+  /** The id that the host gave the read. */
   readonly context: number;
   readonly index: number;
 }
 
 /**
- * What the host has to do after a step. One object per node, emptied and filled again at each step: read it, copy what
- * must stay (messages and entries themselves may be kept), and let go of it before the next step of the same node.
+ * What the host must do after a step. Each node reuses one such object, so the host must finish reading it
+ * before the node's next step. The messages and entries in it may be kept, but the arrays may not.
  */
 export interface Effects {
-  /** To be sent, in this order, each no earlier than {@link Effects.sendAfter} allows. */
+  /** Messages to send in this order, each no earlier than {@link Effects.sendAfter} allows. */
   readonly messages: readonly Message[];
-  /** Beside each message: the write sequence that must be durable before it may leave; 0 for at once. */
+  /**
+   * For each message, the write that must be durable before it is sent. 0 means that it can be sent
+   * immediately.
+   */
   readonly sendAfter: readonly number[];
-  /** Installed from the leader: the state machine becomes that of its index, before `committed` is applied. Mostly undefined. */
+  /**
+   * A snapshot received from the leader, if any. The host restores its state machine from it before applying
+   * `committed`.
+   */
   readonly snapshot: Snapshot | undefined;
-  /** Newly committed, in log order, each once in a node's life (§5.3): to be applied. */
+  /**
+   * Newly committed entries to apply, in log order. Each is returned once in the lifetime of a node (§5.3).
+   */
   readonly committed: readonly Entry[];
-  /** Proposals of this host refused because no leader is known, or because this leader is handing over: the host may hold them and propose them again. */
+  /**
+   * This host's proposals that were dropped because no leader is known or a leadership transfer is in
+   * progress. The host may propose them again.
+   */
   readonly dropped: readonly number[];
-  /** Reads of this host that may be served, in the order of their answers. */
+  /** This host's reads that were confirmed, in the order of confirmation. */
   readonly readStates: readonly ReadState[];
-  /** Whether the node's role or the leader it knows is another than before the step. */
+  /** Whether the step changed the node's role or its known leader. */
   readonly softStateChanged: boolean;
-  /** The sequence of the node's latest write. Above what was reported `persisted`: something waits for the disk. */
+  /**
+   * Sequence number of the node's latest write. If it is above the last one passed to `persisted`, an fsync
+   * is needed.
+   */
   readonly writeSequence: number;
 }
 
-/** How a member is set up. */
+/** The settings of one member. */
 export interface RaftConfig {
   readonly id: MemberId;
-  /** The voters at the log's beginning, the same at every member of the group. Who comes later learns of the rest from the log, or from a snapshot. */
+  /**
+   * The initial voters, which must be the same on every member. A member that joins later learns of
+   * subsequent changes from the log or from a snapshot.
+   */
   readonly voters: readonly MemberId[];
-  /** The learners at the log's beginning. */
+  /** The initial learners. */
   readonly learners?: readonly MemberId[];
-  /** E: the election timeout in ticks; the randomised one is drawn from E..2E-1. */
+  /** The election timeout E in ticks. The randomised timeout is between E and 2E - 1. */
   readonly electionTicks: number;
-  /** A leader sends heartbeats every so many ticks. */
+  /** The leader's heartbeat interval in ticks. */
   readonly heartbeatTicks: number;
-  /** Ask around before campaigning (dissertation §9.6). */
+  /** Whether a member runs a pre-vote round before it campaigns (dissertation §9.6). */
   readonly preVote: boolean;
-  /** A leader steps down when it hears from no majority for E ticks; followers of a live leader ignore vote requests (dissertation §6.2, §4.2.3). */
+  /**
+   * Whether a leader steps down after E ticks without hearing from a majority, and followers of a live leader
+   * ignore vote requests (dissertation §6.2, §4.2.3).
+   */
   readonly checkQuorum: boolean;
   /**
-   * How a leader makes sure that it still leads before it answers a read (dissertation §6.4): "safe", by a round of
-   * heartbeats; "lease-based", by trusting that its quorum would not elect another so soon, which takes check-quorum
-   * and clocks that run alike.
+   * How a leader confirms its leadership before it answers a read (dissertation §6.4). "safe" uses a round of
+   * heartbeats. "lease-based" assumes that its quorum has not yet elected another leader, which requires
+   * CheckQuorum and bounded clock drift.
    */
   readonly readOnlyOption: "safe" | "lease-based";
   /**
-   * Entries are handed out to be applied only once this member's own disk has them, as in etcd's raft library when its
-   * storage writes are asynchronous. Sending never waits for more than it must either way; see {@link Effects.sendAfter}.
+   * Whether entries are returned for applying only after they are durable on this member, as in etcd's raft
+   * library with asynchronous storage writes. It does not affect when messages are sent; see {@link
+   * Effects.sendAfter}.
    */
   readonly appliesStableOnly: boolean;
-  /** A leader that a committed change removes or makes a learner steps down at once. Else it leads on, without a vote of its own, until somebody campaigns. */
+  /**
+   * Whether a leader steps down as soon as a committed change removes or demotes it. Otherwise it keeps
+   * leading, without counting towards the quorum, until another member campaigns.
+   */
   readonly stepDownOnRemoval: boolean;
   /**
-   * A leader puts no change into the log while another may wait in it, nor one that does not fit the configuration in
-   * force (dissertation §4.1 takes the first; joint changes need both). Off, that is the host's to know.
+   * Whether a leader rejects a configuration change while another may be pending (dissertation §4.1), or when
+   * the change is invalid for the current configuration. Joint changes need both checks. If this is false,
+   * the host is responsible for them.
    */
   readonly checksConfigurationChanges: boolean;
-  /** AppendEntries with entries that may be under way to one follower. */
+  /** Maximum number of non-empty AppendEntries messages in flight to one follower. */
   readonly inflightMessagesMax: number;
-  /** Entries in one AppendEntries: the host's 1 MiB, divided by its entry size. */
+  /**
+   * Maximum number of entries in one AppendEntries message. Hosts divide their 1 MiB limit by their entry
+   * size.
+   */
   readonly entriesPerMessageMax: number;
   /**
-   * The randomised election timeout, whole ticks in E..2E-1: the n-th draw (from 0) of this member in `term` since
-   * the node was made. Must be a function of its arguments, so that a run can be repeated.
+   * Returns the randomised election timeout, in whole ticks from E to 2E - 1. `nth` counts this member's
+   * calls in `term` since the node was created, from 0. It must be a pure function so that runs are
+   * reproducible.
    */
   readonly drawElectionTicks: (id: MemberId, term: number, nth: number) => number;
 }
 
 /**
- * etcd 3.5's own numbers: 1000 ms election over 100 ms ticks, 4096/8 messages in flight, pre-vote and check-quorum on;
- * reads by heartbeat round; its 1 MiB a message taken as 1024 entries of 1 KiB.
+ * The defaults of etcd 3.5: a 1000 ms election timeout with 100 ms ticks, 4096/8 messages in flight, PreVote
+ * and CheckQuorum enabled, and reads confirmed by heartbeats. The 1 MiB message limit is modelled as 1024
+ * entries of 1 KiB.
  */
 export const ETCD_RAFT_DEFAULTS = {
   electionTicks: 10,

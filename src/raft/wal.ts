@@ -4,39 +4,42 @@ import type { DurableImage, Entry, MemberId, Snapshot } from "./types.js";
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** One change of the durable state. */
+/** One change to the durable state. */
 interface WalRecord {
   readonly term: number;
   readonly votedFor: MemberId;
   readonly commitIndex: number;
-  /** Entries beyond this index are cut off before `entries` are written; -1 leaves the log alone. */
+  /** Entries after this index are truncated before `entries` are written. -1 leaves the log unchanged. */
   readonly lastKept: number;
   readonly entries: readonly Entry[];
-  /** Entries through its index are gone; with `lastKept` equal to that index, those beyond it, too. */
+  /**
+   * A snapshot discards the entries through its index. If `lastKept` equals that index, it discards the later
+   * ones too.
+   */
   readonly snapshot: Snapshot | undefined;
 }
 
-/** The disk's content while records are applied to it. */
+/** The contents of the disk, to which records are applied. */
 interface Disk {
   term: number;
   votedFor: MemberId;
   commitIndex: number;
   snapshot: Snapshot | undefined;
-  /** Those after the snapshot. */
+  /** The entries after the snapshot. */
   entries: Entry[];
 }
 
 /**
- * What the node has asked its disk to write, in order. Each record has a sequence, counted from 1; a crash leaves some
- * prefix of the records, at least through the one last reported durable. The records beyond that are kept aside, so
- * that a crash can be played with exactly what the disk had.
+ * The writes that the node has requested, in order. Records have sequence numbers from 1. A crash leaves a
+ * prefix of the records, which includes at least those reported durable. Later records are kept separately,
+ * so that a crash can be simulated with exactly what the disk contained.
  */
 export class WriteAheadLog {
   readonly #disk: Disk;
   readonly #pending: WalRecord[] = [];
-  /** Sequence of the latest record. */
+  /** Sequence number of the latest record. */
   writeSequence = 0;
-  /** Sequence of the latest record known to be on disk. */
+  /** Sequence number of the latest record known to be durable. */
   durableSequence = 0;
 
   constructor(image: DurableImage) {
@@ -44,17 +47,17 @@ export class WriteAheadLog {
     this.#disk = { ...hardState, snapshot, entries: entries.slice() };
   }
 
-  /** The term on disk, as far as reported. */
+  /** The term that was last reported durable. */
   get durableTerm(): number {
     return this.#disk.term;
   }
 
-  /** The vote on disk, as far as reported. */
+  /** The vote that was last reported durable. */
   get durableVotedFor(): MemberId {
     return this.#disk.votedFor;
   }
 
-  /** Appends a record of a changed term or vote. Returns its sequence. */
+  /** Appends a record of a new term or vote, and returns its sequence number. */
   writeHardState(term: number, votedFor: MemberId, commitIndex: number): number {
     return this.#write({
       term,
@@ -66,7 +69,10 @@ export class WriteAheadLog {
     });
   }
 
-  /** Appends a record that replaces everything beyond `lastKept` by `entries`. Returns its sequence. */
+  /**
+   * Appends a record that replaces everything after `lastKept` with `entries`, and returns its sequence
+   * number.
+   */
   writeEntries(
     term: number,
     votedFor: MemberId,
@@ -77,7 +83,10 @@ export class WriteAheadLog {
     return this.#write({ term, votedFor, commitIndex, lastKept, entries, snapshot: undefined });
   }
 
-  /** Appends a record of a snapshot, one that `replaces` the whole log or one that stands for its beginning. Returns its sequence. */
+  /**
+   * Appends a snapshot record and returns its sequence number. With `replaces`, the snapshot replaces the
+   * whole log instead of only a prefix.
+   */
   writeSnapshot(
     term: number,
     votedFor: MemberId,
@@ -89,9 +98,10 @@ export class WriteAheadLog {
     return this.#write({ term, votedFor, commitIndex, lastKept, entries: NO_ENTRIES, snapshot });
   }
 
-  /** The disk has everything through `sequence`. */
+  /** Records that all writes through `sequence` are durable. */
   persisted(sequence: number): void {
-    if (!(sequence <= this.writeSequence && sequence >= this.durableSequence)) this.#refuse(sequence);
+    if (!(sequence <= this.writeSequence && sequence >= this.durableSequence))
+      this.#failInvalidSequence(sequence);
     const count = sequence - this.durableSequence;
     for (let i = 0; i < count; i++) apply(this.#pending[i] as WalRecord, this.#disk);
     dropFirst(this.#pending, count);
@@ -99,9 +109,10 @@ export class WriteAheadLog {
   }
 
   /**
-   * The disk's content if it got as far as `sequence`, which is neither below the durable nor above the last write. Of
-   * the write after that, the first `tornEntries` entries survived, too, with what was committed of them: a write is
-   * torn between entries, as those have checksums of their own. A copy.
+   * Returns a copy of the disk's contents after write `sequence`, which must be between the last durable
+   * write and the last write. The first `tornEntries` entries of the next write survive too, with the commit
+   * index capped at the last of them. A write tears only between entries, because each entry has its own
+   * checksum.
    */
   imageAt(sequence: number, tornEntries = 0): DurableImage {
     assert(
@@ -112,13 +123,13 @@ export class WriteAheadLog {
     const count = sequence - this.durableSequence;
     for (let i = 0; i < count; i++) apply(this.#pending[i] as WalRecord, disk);
     const torn = this.#pending[count];
-    if (torn !== undefined && tornEntries > 0) tear(torn, tornEntries, disk);
+    if (torn !== undefined && tornEntries > 0) applyTorn(torn, tornEntries, disk);
     const { term, votedFor, commitIndex, snapshot, entries } = disk;
     const hardState = { term, votedFor, commitIndex };
     return snapshot === undefined ? { hardState, entries } : { hardState, snapshot, entries };
   }
 
-  #refuse(sequence: number): never {
+  #failInvalidSequence(sequence: number): never {
     const why =
       sequence < this.durableSequence
         ? ` reported after ${this.durableSequence}`
@@ -141,8 +152,8 @@ function apply(record: WalRecord, disk: Disk): void {
   else if (record.lastKept >= 0) applyEntries(record.lastKept, record.entries, disk);
 }
 
-/** Snapshots are files of their own and survive whole or not at all. */
-function tear(record: WalRecord, entryCount: number, disk: Disk): void {
+/** Applies part of a record. A snapshot is a separate file, so it survives either whole or not at all. */
+function applyTorn(record: WalRecord, entryCount: number, disk: Disk): void {
   if (record.snapshot !== undefined || record.lastKept < 0) return;
   const survivors = record.entries.slice(0, entryCount);
   applyEntries(record.lastKept, survivors, disk);

@@ -1,6 +1,7 @@
 /**
- * The still world: sites (regions), centres (zones), racks and nodes as dense ids, and the links between centres.
- * Plain immutable data; what is cut, dark or dead at a moment belongs to the cluster.
+ * The static topology: sites (regions), centres (zones), racks and nodes with dense ids, and the links
+ * between centres. It is plain immutable data. The cluster model tracks which parts are partitioned, powered
+ * off or failed.
  */
 
 import { assert } from "../base/assert.js";
@@ -9,18 +10,18 @@ import type { Labels, ResourceList, Taint } from "../kube/api/objects.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, machineLabels } from "../kube/api/well-known.js";
 
 export { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE };
-/** Seatrial's own label: Kubernetes names no rack. */
+/** Seatrial's own label, because Kubernetes has no well-known label for racks. */
 export const LABEL_RACK = "topology.seatrial.dev/rack";
-/** The pool a node was made from. */
+/** The label that names the pool a node was created from. */
 export const LABEL_POOL = "seatrial.dev/node-pool";
 
-/** A site: one region of Kubernetes' topology labels. */
+/** A site, which corresponds to a region in the Kubernetes topology labels. */
 export interface Site {
   readonly id: number;
   readonly name: string;
 }
 
-/** A data centre: one zone of Kubernetes' topology labels. */
+/** A data centre, which corresponds to a zone in the Kubernetes topology labels. */
 export interface Centre {
   readonly id: number;
   readonly name: string;
@@ -29,37 +30,40 @@ export interface Centre {
 
 export interface Rack {
   readonly id: number;
-  /** Unique: `<centre>-r<ordinal from 1>`. */
+  /** A unique name of the form `<centre>-r<ordinal from 1>`. */
   readonly name: string;
   readonly centre: number;
 }
 
-/** One machine of the still world. */
+/** The static description of a node. */
 export interface TopologyNode {
   readonly id: number;
   readonly name: string;
   readonly centre: number;
-  /** -1: in no rack. */
+  /** The rack id, or -1 if the node is not in a rack. */
   readonly rack: number;
-  /** Pool name, "" for a node that came from a Node object. */
+  /** The pool name, or "" for a node that was read from a Node object. */
   readonly pool: string;
   readonly labels: Labels;
   readonly taints: readonly Taint[];
   readonly unschedulable: boolean;
   readonly allocatable: ResourceList;
-  /** With equal shares of the cores; undefined: one. */
+  /** Number of NUMA nodes, which divide the cores equally. Undefined means one. */
   readonly numaNodes?: number;
-  /** Its kubelet registers it so many µs after the beginning; undefined: it is there from the start; Infinity: not before it is ordered. */
+  /**
+   * When the kubelet registers the node, in µs from the start of the run. Undefined means that the node
+   * exists from the start. Infinity marks a reserve node, which joins only after it is provisioned.
+   */
   readonly joinsAtUs?: number;
 }
 
-/** One direction between two centres. */
+/** One direction of the connection between two centres. */
 export interface Link {
   readonly from: number;
   readonly to: number;
   /** One-way latency in µs. */
   readonly oneWayUs: Variate;
-  /** Share of messages lost, 0..1. */
+  /** Fraction of messages that are lost, from 0 to 1. */
   readonly loss: number;
 }
 
@@ -68,17 +72,17 @@ export interface Topology {
   readonly centres: readonly Centre[];
   readonly racks: readonly Rack[];
   readonly nodes: readonly TopologyNode[];
-  /** One for each ordered pair of different centres, in order of (from, to). */
+  /** One link for each ordered pair of different centres, sorted by (from, to). */
   readonly links: readonly Link[];
-  /** One-way latency in µs between two machines of one centre. */
+  /** One-way latency in µs between two nodes in the same centre. */
   readonly withinCentreUs: Variate;
 }
 
-/** What a pool says of its nodes, checked. */
+/** The validated specification of a node pool. */
 export interface NodePoolSpec {
   readonly name: string;
   readonly count: number;
-  /** So many more can be ordered while the run goes on. */
+  /** Number of additional nodes that can be provisioned during the run. */
   readonly reserve?: number;
   readonly allocatable: ResourceList;
   readonly labels: Labels;
@@ -104,11 +108,11 @@ export interface LinkSpec {
   readonly loss: number;
 }
 
-/** A node that came as a Node object; its zone and region labels place it. */
+/** A node that was read from a Node object. Its zone and region labels determine its centre. */
 export interface PlacedNodeSpec {
   readonly name: string;
   readonly centre: string;
-  /** Rack ordinal from 0, or -1. */
+  /** Zero-based index of the rack within the centre, or -1 for none. */
   readonly rack: number;
   readonly labels: Labels;
   readonly taints: readonly Taint[];
@@ -119,16 +123,17 @@ export interface PlacedNodeSpec {
 export interface TopologySpec {
   readonly sites: readonly SiteSpec[];
   readonly links: readonly LinkSpec[];
-  /** For pairs of centres without a link of their own: within a site, and between sites. */
+  /** Default latencies for pairs of centres that have no explicit link. */
   readonly defaultLinkUs: { readonly sameSite: Variate; readonly otherSite: Variate };
   readonly withinCentreUs: Variate;
   readonly nodes: readonly PlacedNodeSpec[];
 }
 
 /**
- * Lays out the world: ids in the order written; the nodes of a pool go round robin over the centre's racks and are
- * named `<centre>-<pool>-<ordinal>`. A missing link gets the default of its kind, with no loss.
- * The caller has checked names for uniqueness and references.
+ * Builds the topology, assigning ids in the order of the specification. The nodes of a pool are spread
+ * round-robin over the centre's racks and are named `<centre>-<pool>-<ordinal>`. A missing link gets the
+ * default latency and no loss. The caller must have checked that names are unique and that references
+ * resolve.
  */
 export function layOutTopology(spec: TopologySpec): Topology {
   const sites: Site[] = [];
@@ -149,7 +154,7 @@ export function layOutTopology(spec: TopologySpec): Topology {
     }
   }
   const centreByName = new Map(centres.map((centre) => [centre.name, centre]));
-  const place = (
+  const addNode = (
     node: Omit<PlacedNodeSpec, "centre">,
     centre: Centre,
     pool: string,
@@ -186,7 +191,7 @@ export function layOutTopology(spec: TopologySpec): Topology {
     for (const pool of centre.nodePools) {
       for (let ordinal = 0; ordinal < pool.count + (pool.reserve ?? 0); ordinal++, machine++) {
         const rack = centre.racks > 0 ? racks[firstRack + (machine % centre.racks)] : undefined;
-        place(
+        addNode(
           { ...pool, name: `${centre.name}-${pool.name}-${ordinal}`, rack: -1, unschedulable: false },
           placed,
           pool.name,
@@ -200,7 +205,7 @@ export function layOutTopology(spec: TopologySpec): Topology {
     const centre = centreByName.get(node.centre);
     assert(centre !== undefined, `node ${node.name} is in a known centre`);
     const rack = node.rack < 0 ? undefined : racks[(firstRackOf.get(node.centre) ?? 0) + node.rack];
-    place(node, centre, "", rack);
+    addNode(node, centre, "", rack);
   }
   return {
     sites,
@@ -212,17 +217,20 @@ export function layOutTopology(spec: TopologySpec): Topology {
   };
 }
 
-/** Nodes that come while the run goes on, named `<centre>-<name>-<ordinal>`. */
+/** Nodes that join during the run. They are named `<centre>-<name>-<ordinal>`. */
 export interface JoiningSpec {
   readonly name: string;
   readonly count: number;
   readonly atUs: number;
-  /** They have its resources, labels and taints. */
+  /** The template from which the new nodes copy their resources, labels and taints. */
   readonly like: TopologyNode;
   readonly centre: Centre;
 }
 
-/** With more nodes behind those that are there, whose ids stay; round robin over their centre's racks. */
+/**
+ * Returns the topology with the joining nodes appended, so existing ids do not change. The new nodes are
+ * spread round-robin over their centre's racks.
+ */
 export function withJoining(topology: Topology, joining: readonly JoiningSpec[]): Topology {
   const nodes = [...topology.nodes];
   for (const { name, count, atUs, like, centre } of joining) {
@@ -266,7 +274,7 @@ function allLinks(spec: TopologySpec, centres: readonly Centre[]): Link[] {
   return links;
 }
 
-/** The link of an ordered pair of different centres. */
+/** Returns the link from one centre to a different one. */
 export function linkBetween(topology: Topology, from: number, to: number): Link {
   const count = topology.centres.length;
   const link = topology.links[from * (count - 1) + (to > from ? to - 1 : to)];

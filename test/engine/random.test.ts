@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { CountedDraws, RandomStreams } from "../../src/engine/random.js";
+import { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
 import { inverseLowerGamma } from "../../src/engine/special-functions.js";
 
 const DRAWS = 20_000;
@@ -158,12 +158,12 @@ describe("counted draws", () => {
     // With one key word x, (x ^ a) ^ … gives key 5 at counter 0 what key 4 has at counter 1.
     const a = new Set(
       take(
-        indexed((n) => new CountedDraws(4, 77).uniform(n)),
+        indexed((n) => new CounterBasedStream(4, 77).uniform(n)),
         4_096,
       ),
     );
     const shared = take(
-      indexed((n) => new CountedDraws(5, 78).uniform(n)),
+      indexed((n) => new CounterBasedStream(5, 78).uniform(n)),
       4_096,
     ).filter((draw) => a.has(draw));
     expect(shared.length).toBeLessThan(4);

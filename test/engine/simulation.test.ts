@@ -35,7 +35,7 @@ describe("the simulation's loop", () => {
     const { tick, bell } = simulation.kinds;
     const seen: number[] = [];
     simulation.handle({
-      tick: () => seen.push(simulation.nothingBefore((kind) => kind === tick)),
+      tick: () => seen.push(simulation.idleUntil((kind) => kind === tick)),
       bell: () => {},
     });
     for (const at of [1, 2, 7, 9]) simulation.schedule(at, tick, 0);

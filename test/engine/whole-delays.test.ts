@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { DelayTable } from "../../src/engine/delay-table.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { drawnUs, type Variate } from "../../src/engine/variates.js";
-import { WholeDelays } from "../../src/engine/whole-delays.js";
+import { sampleDelayUs, type Variate } from "../../src/engine/variates.js";
 
 const VARIATES: readonly Variate[] = [
   ...[0.4, 2.5, 250, 15_000, 3e6, 1e13].flatMap((median) =>
@@ -19,13 +19,13 @@ describe.each(VARIATES)("whole delays of %j", (variate) => {
     const asked = [0, 1, -1, 2 ** 31 - 1, -(2 ** 31)];
     for (let nth = 0; nth < 2_000; nth++) {
       const bits = draws.bits(nth, 0);
-      const us = drawnUs(variate, bits);
+      const us = sampleDelayUs(variate, bits);
       let last = bits >>> 0;
       for (let step = 2 ** 31; step >= 1; step /= 2)
-        if (last + step < 2 ** 32 && drawnUs(variate, (last + step) | 0) === us) last += step;
+        if (last + step < 2 ** 32 && sampleDelayUs(variate, (last + step) | 0) === us) last += step;
       asked.push(bits, last | 0, (last + 1) | 0);
     }
-    const delays = WholeDelays.of(variate);
-    expect(asked.filter((bits) => !Object.is(delays.us(bits), drawnUs(variate, bits)))).toEqual([]);
+    const delays = DelayTable.of(variate);
+    expect(asked.filter((bits) => !Object.is(delays.us(bits), sampleDelayUs(variate, bits)))).toEqual([]);
   });
 });

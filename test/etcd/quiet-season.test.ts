@@ -70,5 +70,5 @@ it("three months are played in less than a thousandth of its events: each crash 
   expect(outcomes.applied).toBeGreaterThan(1.8 * hours);
   // Event by event: 130 a second.
   expect(group.steps).toBeLessThan((130 * hours * 3600) / 1000);
-  expect(group.roundsPassed).toBeGreaterThan(0.999 * hours * 36_000);
+  expect(group.roundsSkipped).toBeGreaterThan(0.999 * hours * 36_000);
 });

@@ -115,10 +115,10 @@ describe("quiet time left out", () => {
         (model, seed, looksUs) => {
           const { whole, short } = bothWays(model, seed, looksUs);
           expectSame(short, whole);
-          expect(whole.group.roundsPassed).toBe(0);
+          expect(whole.group.roundsSkipped).toBe(0);
           cases += 1;
-          if (short.group.roundsPassed > 0) skipping += 1;
-          share += short.group.roundsPassed / (END / TICK);
+          if (short.group.roundsSkipped > 0) skipping += 1;
+          share += short.group.roundsSkipped / (END / TICK);
         },
       ),
       { seed: 44, numRuns: 150 },
@@ -138,7 +138,7 @@ describe("quiet time left out", () => {
         (model, seed) => {
           const { whole, short } = bothWays(model, seed);
           expectSame(short, whole);
-          expect(short.group.roundsPassed).toBe(0);
+          expect(short.group.roundsSkipped).toBe(0);
         },
       ),
       { seed: 44, numRuns: 30 },
@@ -171,7 +171,7 @@ describe("quiet time left out", () => {
     expectSame(short, whole);
     const elections = whole.lines.filter((line) => /^\d+ m\d leader/.test(line));
     expect(elections).toHaveLength(2);
-    expect(short.group.roundsPassed).toBeGreaterThan(300);
+    expect(short.group.roundsSkipped).toBeGreaterThan(300);
   });
 
   it("does not begin before a process that has just started has ticked", () => {
@@ -221,7 +221,7 @@ describe("quiet time left out", () => {
     const down: BareFault = { type: "crash", atUs: 5 * SECOND, member: 3, downUs: 100 * SECOND };
     const withDead = bothWays({ ...five, plan: [down] }, 3);
     expectSame(withDead.short, withDead.whole);
-    expect(withDead.short.group.roundsPassed).toBeGreaterThan(300);
+    expect(withDead.short.group.roundsSkipped).toBeGreaterThan(300);
 
     const cutAll = [0, 1, 2, 3, 4].flatMap((from) =>
       [0, 1, 2, 3, 4]
@@ -230,6 +230,6 @@ describe("quiet time left out", () => {
     );
     const cut = bothWays({ ...five, plan: cutAll }, 3);
     expectSame(cut.short, cut.whole);
-    expect(cut.short.group.roundsPassed).toBe(0);
+    expect(cut.short.group.roundsSkipped).toBe(0);
   });
 });

@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ChangeResult } from "../../src/raft/configuration.js";
 import {
+  applySimpleChange,
   changeConfiguration,
-  changeSimply,
   describeConfiguration,
   enterJoint,
   isJoint,
@@ -38,7 +38,7 @@ function stepOf(now: Configuration, step: string): ChangeResult {
   if (step === "leave") return leaveJoint(now);
   if (step.startsWith("joint")) return enterJoint(now, changes(step.slice("joint".length)), false);
   if (step.startsWith("auto joint")) return enterJoint(now, changes(step.slice("auto joint".length)), true);
-  return changeSimply(now, changes(step.slice("simple".length)));
+  return applySimpleChange(now, changes(step.slice("simple".length)));
 }
 
 const EMPTY = simpleConfiguration([]);
@@ -202,7 +202,7 @@ it("a change in one step leaves no two majorities, before and after, without a m
   const voters = fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1 });
   fc.assert(
     fc.property(voters, fc.array(someChange, { maxLength: 3 }), (before, some) => {
-      const after = changeSimply(simpleConfiguration(before), some).configuration;
+      const after = applySimpleChange(simpleConfiguration(before), some).configuration;
       if (after === undefined) return;
       const common = after.voters.filter((id) => before.includes(id)).length;
       const outside = before.length - common + (after.voters.length - common);

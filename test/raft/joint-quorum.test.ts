@@ -15,7 +15,7 @@ function coreWith(
   const core = new RaftCore(config, { hardState, entries: [] }, 0);
   const simple = simpleConfiguration(voters, learners);
   const configuration: Configuration = { ...simple, votersOutgoing: simpleConfiguration(outgoing).voters };
-  core.adopt(configuration);
+  core.switchToConfiguration(configuration);
   return core;
 }
 

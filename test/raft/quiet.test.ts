@@ -84,10 +84,10 @@ class Rounds {
     const leader = group.node(1);
     const others = followers(group).map((id) => group.node(id));
     const last = leader.lastHeartbeatWithin(count);
-    leader.passTicksAsLeader(others, count);
+    leader.skipTicksAsLeader(others, count);
     for (const follower of others) {
       const hearsFirst = this.#hearsFirst(follower.id, this.#round + last);
-      follower.passTicksAsFollower(count, last === 0 ? undefined : count - last + (hearsFirst ? 1 : 0));
+      follower.skipTicksAsFollower(count, last === 0 ? undefined : count - last + (hearsFirst ? 1 : 0));
     }
     this.#round += count;
   }
@@ -103,7 +103,7 @@ function followers(group: Group): number[] {
 
 function isQuiet(group: Group): boolean {
   const leader = group.node(1);
-  return leader.isQuietWith(followers(group).map((id) => group.node(id)));
+  return leader.isIdleWith(followers(group).map((id) => group.node(id)));
 }
 
 const describeAll = (group: Group) => group.nodes.map((node: RaftNode) => node.describe()).join("\n");
@@ -200,6 +200,6 @@ describe("quiet time", () => {
     const group = quietFive();
     for (const id of [3, 4, 5]) group.crash(id);
     expect(isQuiet(group)).toBe(false);
-    expect(() => group.node(1).passTicksAsLeader([group.node(2)], 1)).toThrow("no quiet group");
+    expect(() => group.node(1).skipTicksAsLeader([group.node(2)], 1)).toThrow("no quiet group");
   });
 });

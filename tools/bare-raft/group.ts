@@ -1,13 +1,14 @@
 /**
- * A group of bare Raft members on a clock: ticks, datagrams, disks, deaths, clients that propose, and nothing of etcd's
- * server. For what Raft alone decides over long times, such as a layout's years of leader crashes; and the place where
- * leaving quiet time out (quiet-time.ts) is held to the run that leaves nothing out.
+ * Simulates a group of bare Raft members with ticks, datagrams, disks, crashes and proposing clients, but
+ * without etcd's server. It answers long-running questions that depend on Raft alone, such as years of leader
+ * crashes for one layout. Tests also use it to compare idle fast-forward (src/etcd/idle-fast-forward.ts) with
+ * a run that skips nothing.
  *
- * Members are numbered from 0 and have the Raft identity of one more, as everywhere in this room.
+ * As in src/etcd, members are numbered from 0, and a member's Raft id is its number plus one.
  */
 import { assert, present } from "../../src/base/assert.js";
 import type { Micros } from "../../src/base/units/time.js";
-import type { CountedDraws, RandomStreams } from "../../src/engine/random.js";
+import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
 import { Simulation } from "../../src/engine/simulation.js";
 import { type MemberNumber, raftId } from "../../src/etcd/model.js";
 import { passQuietTime, type QuietFollower, type QuietGroup } from "../../src/etcd/quiet-time.js";
@@ -15,53 +16,53 @@ import type { Beat } from "../../src/etcd/tcp/types.js";
 import { RaftNode } from "../../src/raft/node.js";
 import type { DurableImage, Effects, Entry, MemberId, Message, RaftConfig } from "../../src/raft/types.js";
 import { EMPTY_DATA, ETCD_RAFT_DEFAULTS, NONE } from "../../src/raft/types.js";
-import { BareLine, LOST } from "./line.js";
+import { BareLink, LOST } from "./link.js";
 import type { BareGroupModel, BareObserver, BareOutcome } from "./model.js";
 
 const BARE_EVENTS = [
-  /** (member, generation of its ticks). */
+  /** A member ticks. The arguments are (member, tick generation). */
   "tick",
-  /** (slot of the message, 0). */
+  /** A message arrives. The argument is the message's slot. */
   "arrive",
-  /** A snapshot was not sent, as its sender's transport knows: (from, to). */
+  /** The sender's transport reports that a snapshot was not sent. The arguments are (from, to). */
   "unsent",
-  /** (member, incarnation). */
+  /** An fsync completes. The arguments are (member, incarnation). */
   "saved",
-  /** (client, generation of its timers). */
+  /** A client's timer fires. The arguments are (client, timer generation). */
   "client",
-  /** (number in the plan, 0). */
+  /** A planned fault starts. The argument is its index in the plan. */
   "planned",
-  /** (member, incarnation that died). */
+  /** A crashed member restarts. The argument is the member. */
   "restart",
-  /** (from, to). */
+  /** A link comes back up. The arguments are (from, to). */
   "heal",
 ] as const;
 
-/** A message that waits for the disk or is under way. */
-interface Waiting {
+/** A message that waits for a write to become durable. */
+interface PendingMessage {
   readonly message: Message;
   readonly sendAfter: number;
-  readonly beat: Beat | undefined;
+  readonly heartbeatId: Beat | undefined;
 }
 
 class Member implements QuietFollower {
   readonly number: MemberNumber;
   running: RaftNode | undefined;
   image: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
-  /** Starts, counted from 1. */
+  /** Number of times that the member has started. */
   incarnation = 0;
-  /** Of this incarnation. */
+  /** Number of ticks in this incarnation. */
   ticks = 0;
   nextTickUs: Micros = 0;
-  /** A tick on the event list with another one is stale. */
+  /** A scheduled tick with a different generation is stale. */
   tickGeneration = 0;
-  /** When its tick was put on the list, as a count of such moments. */
+  /** The order in which the members' pending ticks were scheduled. */
   tickOrder = 0;
-  /** The fsync under way covers the writes through here; 0: none is under way. */
+  /** The last write that the running fsync covers, or 0 if no fsync is running. */
   savingThrough = 0;
   appliedIndex = 0;
   term = 0;
-  waiting: Waiting[] = [];
+  waiting: PendingMessage[] = [];
 
   constructor(number: MemberNumber) {
     this.number = number;
@@ -72,9 +73,8 @@ class Member implements QuietFollower {
   }
 }
 
-/** A client's state. */
-interface Asking {
-  /** What it has proposed and not heard of; {@link EMPTY_DATA}: nothing. */
+interface ClientState {
+  /** The client's pending proposal, or {@link EMPTY_DATA} if there is none. */
   data: number;
   sentUs: Micros;
   generation: number;
@@ -83,19 +83,19 @@ interface Asking {
 
 export class BareGroup implements QuietGroup {
   readonly tickUs: Micros;
-  /** Rounds that were left out. */
-  roundsPassed = 0;
+  /** Number of rounds that idle fast-forward skipped. */
+  roundsSkipped = 0;
   readonly #model: BareGroupModel;
   readonly #observer: BareObserver;
   readonly #simulation = new Simulation(BARE_EVENTS);
   readonly #members: readonly Member[];
-  readonly #lines: readonly (readonly BareLine[])[];
-  readonly #phases: CountedDraws;
-  readonly #timeouts: CountedDraws;
-  readonly #clients: readonly Asking[];
-  /** Under way, by slot, with the beat that a message belongs to. */
+  readonly #links: readonly (readonly BareLink[])[];
+  readonly #phases: CounterBasedStream;
+  readonly #timeouts: CounterBasedStream;
+  readonly #clients: readonly ClientState[];
+  /** The messages in flight and their heartbeat ids, indexed by slot. */
   readonly #messages: (Message | undefined)[] = [];
-  readonly #beats: (Beat | undefined)[] = [];
+  readonly #heartbeatIds: (Beat | undefined)[] = [];
   readonly #freeSlots: number[] = [];
   #tickOrders = 0;
 
@@ -106,8 +106,8 @@ export class BareGroup implements QuietGroup {
     this.#phases = streams.counted("bare/phase");
     this.#timeouts = streams.counted("bare/timeout");
     this.#members = Array.from({ length: model.members }, (_, number) => new Member(number));
-    this.#lines = model.paths.map((row, from) =>
-      row.map((path, to) => new BareLine(path, streams, `bare/${from}>${to}`)),
+    this.#links = model.paths.map((row, from) =>
+      row.map((path, to) => new BareLink(path, streams, `bare/${from}>${to}`)),
     );
     this.#clients = model.clients.map(() => ({ data: EMPTY_DATA, sentUs: 0, generation: 0, operations: 0 }));
     this.#simulation.handle({
@@ -116,10 +116,10 @@ export class BareGroup implements QuietGroup {
       unsent: (from, to) => this.#reportSnapshot(this.#member(from), to, false),
       saved: (member, incarnation) => this.#saved(this.#member(member), incarnation),
       client: (client, generation) => this.#clientTimer(client, generation),
-      planned: (number) => this.#planned(number),
+      planned: (number) => this.#injectFault(number),
       restart: (member) => this.#start(this.#member(member)),
       heal: (from, to) => {
-        this.#line(raftId(from), raftId(to)).cuts -= 1;
+        this.#link(raftId(from), raftId(to)).cuts -= 1;
       },
     });
     const { kinds } = this.#simulation;
@@ -132,7 +132,7 @@ export class BareGroup implements QuietGroup {
     for (const member of this.#members) this.#start(member);
   }
 
-  /** Plays on until then, inclusive. */
+  /** Runs the simulation up to and including `untilUs`. */
   run(untilUs: Micros): void {
     this.#simulation.run(untilUs);
   }
@@ -141,17 +141,17 @@ export class BareGroup implements QuietGroup {
     return this.#simulation.now;
   }
 
-  /** Events handled. */
+  /** Number of events handled. */
   get steps(): number {
     return this.#simulation.steps;
   }
 
-  /** The member's process; undefined while it is down. */
+  /** Returns the member's Raft node, or undefined while the member is down. */
   node(member: MemberNumber): RaftNode | undefined {
     return this.#member(member).running;
   }
 
-  /** Whoever leads in the highest term. */
+  /** The leader with the highest term, if there is one. */
   get leader(): MemberNumber | undefined {
     let [best, term] = [undefined as MemberNumber | undefined, -1];
     for (const { number, running } of this.#members) {
@@ -160,29 +160,29 @@ export class BareGroup implements QuietGroup {
     return best;
   }
 
-  // What leaving quiet time out asks for. Whatever can happen to this group is an event of its own simulation.
+  // The IdleGroup interface. Everything that can happen to this group is an event of its own simulation.
 
   quietUntilUs(): Micros {
-    return this.#simulation.nothingBefore(this.#isIdle);
+    return this.#simulation.idleUntil(this.#isSkippable);
   }
 
-  roundsInTime(leader: MemberId, most: number): number {
+  roundsInTime(leader: MemberId, maxRounds: number): number {
     let slowest = 0;
     for (const { number } of this.#members) {
       const to = raftId(number);
       if (to === leader) continue;
-      slowest = Math.max(slowest, this.#line(leader, to).boundUs + this.#line(to, leader).boundUs);
+      slowest = Math.max(slowest, this.#link(leader, to).maxDelayUs + this.#link(to, leader).maxDelayUs);
     }
-    return slowest < this.tickUs ? most : 0;
+    return slowest < this.tickUs ? maxRounds : 0;
   }
 
   heartbeatDelayUs(leader: MemberId, follower: MemberId, tick: number): Micros {
     const { incarnation, ticks } = this.#member(leader - 1);
-    return this.#line(leader, follower).beatDelayUs({ incarnation, tick: ticks + tick }, false);
+    return this.#link(leader, follower).heartbeatDelayUs({ incarnation, tick: ticks + tick }, false);
   }
 
-  /** Events that quiet time may pass: ticks, and clients' timers that nobody waits for any more. */
-  readonly #isIdle = (kind: number, subject: number, detail: number): boolean => {
+  /** Matches the events that idle fast-forward may skip: ticks and stale client timers. */
+  readonly #isSkippable = (kind: number, subject: number, detail: number): boolean => {
     const { kinds } = this.#simulation;
     return kind === kinds.tick || (kind === kinds.client && this.#clients[subject]?.generation !== detail);
   };
@@ -190,42 +190,46 @@ export class BareGroup implements QuietGroup {
   #tick(member: Member, generation: number): void {
     if (generation !== member.tickGeneration) return;
     const { node } = member;
-    if (this.#model.skips && node.role === "leader" && this.#passQuietTime(member)) return;
+    if (this.#model.skips && node.role === "leader" && this.#fastForwardIdle(member)) return;
     member.ticks += 1;
-    this.#putTick(member, this.nowUs + this.tickUs);
-    const beat = node.role === "leader" ? { incarnation: member.incarnation, tick: member.ticks } : undefined;
-    this.#take(member, node.tick(), beat);
+    this.#scheduleTick(member, this.nowUs + this.tickUs);
+    const heartbeatId =
+      node.role === "leader" ? { incarnation: member.incarnation, tick: member.ticks } : undefined;
+    this.#handleEffects(member, node.tick(), heartbeatId);
   }
 
-  #passQuietTime(leader: Member): boolean {
+  #fastForwardIdle(leader: Member): boolean {
     const followers = this.#members.filter((one) => one.running !== undefined && one !== leader);
     const rounds = passQuietTime(this, leader.node, followers);
     if (rounds === 0) return false;
-    this.roundsPassed += rounds;
-    // Events of one time come in the order in which they were put on the list: it must stay what it was.
+    this.roundsSkipped += rounds;
+    // Simultaneous events run in the order in which they were scheduled, so keep that order.
     const live = [leader, ...followers].sort((a, b) => a.tickOrder - b.tickOrder);
     for (const member of live) {
       member.ticks += rounds;
       member.tickGeneration += 1;
-      this.#putTick(member, member.nextTickUs + rounds * this.tickUs);
+      this.#scheduleTick(member, member.nextTickUs + rounds * this.tickUs);
     }
     return true;
   }
 
-  #putTick(member: Member, atUs: Micros): void {
+  #scheduleTick(member: Member, atUs: Micros): void {
     member.nextTickUs = atUs;
     member.tickOrder = ++this.#tickOrders;
     this.#simulation.schedule(atUs, this.#simulation.kinds.tick, member.number, member.tickGeneration);
   }
 
-  /** Does what a step of a member's asks for; `beat` is that of the tick or message which led to it. */
-  #take(member: Member, effects: Effects, beat?: Beat): void {
+  /**
+   * Carries out the effects of a member's step. `heartbeatId` identifies the tick or message that caused the
+   * step.
+   */
+  #handleEffects(member: Member, effects: Effects, heartbeatId?: Beat): void {
     const { messages, sendAfter } = effects;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i] as Message;
       const after = sendAfter[i] as number;
-      if (after === 0) this.#send(message, beat);
-      else member.waiting.push({ message, sendAfter: after, beat });
+      if (after === 0) this.#send(message, heartbeatId);
+      else member.waiting.push({ message, sendAfter: after, heartbeatId });
     }
     const { node } = member;
     if (effects.softStateChanged || node.term !== member.term) {
@@ -233,48 +237,48 @@ export class BareGroup implements QuietGroup {
       this.#observer.changed?.(member.number, node);
     }
     if (effects.snapshot !== undefined) member.appliedIndex = effects.snapshot.index;
-    if (effects.dropped.length > 0) this.#refuse(effects.dropped);
+    if (effects.dropped.length > 0) this.#rejectDropped(effects.dropped);
     if (effects.writeSequence > node.durableSequence) this.#save(member);
     if (effects.committed.length > 0) this.#applyAll(member, effects.committed);
   }
 
-  #send(message: Message, beat: Beat | undefined): void {
-    const line = this.#line(message.from, message.to);
-    const isAnswer = message.type === "HeartbeatResponse";
-    const isBeat = beat !== undefined && (isAnswer || message.type === "Heartbeat");
-    const delayUs = isBeat ? line.beatDelayUs(beat, isAnswer) : line.nextDelayUs();
-    if (delayUs === LOST || line.cuts > 0) {
+  #send(message: Message, heartbeatId: Beat | undefined): void {
+    const link = this.#link(message.from, message.to);
+    const isResponse = message.type === "HeartbeatResponse";
+    const hasHeartbeatId = heartbeatId !== undefined && (isResponse || message.type === "Heartbeat");
+    const delayUs = hasHeartbeatId ? link.heartbeatDelayUs(heartbeatId, isResponse) : link.nextDelayUs();
+    if (delayUs === LOST || link.cuts > 0) {
       this.#lose(message);
       return;
     }
     const slot = this.#freeSlots.pop() ?? this.#messages.length;
     this.#messages[slot] = message;
-    this.#beats[slot] = isBeat ? beat : undefined;
+    this.#heartbeatIds[slot] = hasHeartbeatId ? heartbeatId : undefined;
     this.#simulation.after(delayUs, this.#simulation.kinds.arrive, slot);
   }
 
   #arrive(slot: number): void {
     const message = this.#messages[slot] as Message;
-    const beat = this.#beats[slot];
+    const heartbeatId = this.#heartbeatIds[slot];
     this.#messages[slot] = undefined;
     this.#freeSlots.push(slot);
     const member = this.#member(message.to - 1);
-    const isHeard = member.running !== undefined && this.#line(message.from, message.to).cuts === 0;
-    if (isHeard) this.#take(member, member.node.receive(message), beat);
+    const isDelivered = member.running !== undefined && this.#link(message.from, message.to).cuts === 0;
+    if (isDelivered) this.#handleEffects(member, member.node.receive(message), heartbeatId);
     if (message.type === "InstallSnapshot")
-      this.#reportSnapshot(this.#member(message.from - 1), message.to - 1, isHeard);
+      this.#reportSnapshot(this.#member(message.from - 1), message.to - 1, isDelivered);
   }
 
-  /** Told by an event, not at once: its sender is in the middle of a step. */
+  /** Reports a lost snapshot through an event, because the sender is in the middle of a step. */
   #lose(message: Message): void {
     if (message.type !== "InstallSnapshot") return;
     this.#simulation.after(0, this.#simulation.kinds.unsent, message.from - 1, message.to - 1);
   }
 
-  /** The leader's transport knows what became of a snapshot as soon as that is settled. */
+  /** The leader's transport learns the outcome of a snapshot without delay. */
   #reportSnapshot(sender: Member, to: MemberNumber, isDelivered: boolean): void {
     if (sender.running === undefined) return;
-    this.#take(sender, sender.running.reportSnapshot(raftId(to), isDelivered));
+    this.#handleEffects(sender, sender.running.reportSnapshot(raftId(to), isDelivered));
   }
 
   #save(member: Member): void {
@@ -295,8 +299,8 @@ export class BareGroup implements QuietGroup {
     const released = member.waiting.filter((one) => one.sendAfter <= through);
     member.waiting = member.waiting.filter((one) => one.sendAfter > through);
     const effects = member.running.persisted(through);
-    for (const { message, beat } of released) this.#send(message, beat);
-    this.#take(member, effects);
+    for (const { message, heartbeatId } of released) this.#send(message, heartbeatId);
+    this.#handleEffects(member, effects);
   }
 
   #applyAll(member: Member, committed: readonly Entry[]): void {
@@ -310,55 +314,58 @@ export class BareGroup implements QuietGroup {
     if (data === EMPTY_DATA) return;
     const client = this.#clientOf(data);
     if (this.#clients[client]?.data === data && this.#model.clients[client]?.member === member.number)
-      this.#answer(client, "applied");
+      this.#finishOperation(client, "applied");
   }
 
   #takeSnapshot(member: Member): void {
     const { node, appliedIndex } = member;
     const { snapshotEntries } = this.#model;
     if (appliedIndex - (node.snapshot?.index ?? 0) < snapshotEntries) return;
-    this.#take(member, node.takeSnapshot(appliedIndex, appliedIndex - Math.floor(snapshotEntries / 2)));
+    this.#handleEffects(
+      member,
+      node.takeSnapshot(appliedIndex, appliedIndex - Math.floor(snapshotEntries / 2)),
+    );
   }
 
   #clientTimer(client: number, generation: number): void {
-    const asking = present(this.#clients[client], `no client ${client}`);
+    const state = present(this.#clients[client], `no client ${client}`);
     const { member: number, timeoutUs } = present(this.#model.clients[client], `no client ${client}`);
-    if (asking.generation !== generation) return;
-    if (asking.data !== EMPTY_DATA) {
-      this.#answer(client, "timeout");
+    if (state.generation !== generation) return;
+    if (state.data !== EMPTY_DATA) {
+      this.#finishOperation(client, "timeout");
       return;
     }
-    asking.operations += 1;
-    asking.data = asking.operations * this.#clients.length + client;
-    asking.sentUs = this.nowUs;
-    asking.generation += 1;
-    this.#simulation.after(timeoutUs, this.#simulation.kinds.client, client, asking.generation);
+    state.operations += 1;
+    state.data = state.operations * this.#clients.length + client;
+    state.sentUs = this.nowUs;
+    state.generation += 1;
+    this.#simulation.after(timeoutUs, this.#simulation.kinds.client, client, state.generation);
     const member = this.#member(number);
-    if (member.running === undefined) this.#answer(client, "refused");
-    else this.#take(member, member.running.propose([asking.data]));
+    if (member.running === undefined) this.#finishOperation(client, "refused");
+    else this.#handleEffects(member, member.running.propose([state.data]));
   }
 
-  #refuse(dropped: readonly number[]): void {
+  #rejectDropped(dropped: readonly number[]): void {
     for (const data of dropped) {
       const client = this.#clientOf(data);
-      if (this.#clients[client]?.data === data) this.#answer(client, "refused");
+      if (this.#clients[client]?.data === data) this.#finishOperation(client, "refused");
     }
   }
 
-  #answer(client: number, outcome: BareOutcome): void {
-    const asking = present(this.#clients[client], `no client ${client}`);
+  #finishOperation(client: number, outcome: BareOutcome): void {
+    const state = present(this.#clients[client], `no client ${client}`);
     const { thinkUs } = present(this.#model.clients[client], `no client ${client}`);
-    asking.data = EMPTY_DATA;
-    asking.generation += 1;
-    this.#simulation.after(thinkUs, this.#simulation.kinds.client, client, asking.generation);
-    this.#observer.answered?.(client, asking.sentUs, outcome);
+    state.data = EMPTY_DATA;
+    state.generation += 1;
+    this.#simulation.after(thinkUs, this.#simulation.kinds.client, client, state.generation);
+    this.#observer.answered?.(client, state.sentUs, outcome);
   }
 
-  #planned(number: number): void {
+  #injectFault(number: number): void {
     const fault = present(this.#model.plan[number], `no fault ${number} in the plan`);
     const { kinds } = this.#simulation;
     if (fault.type === "cut") {
-      this.#line(raftId(fault.from), raftId(fault.to)).cuts += 1;
+      this.#link(raftId(fault.from), raftId(fault.to)).cuts += 1;
       this.#simulation.after(fault.forUs, kinds.heal, fault.from, fault.to);
       return;
     }
@@ -386,8 +393,8 @@ export class BareGroup implements QuietGroup {
     member.appliedIndex = snapshot?.index ?? 0;
     member.term = node.term;
     this.#observer.changed?.(member.number, node);
-    const part = this.#phases.uniform(member.number, member.incarnation);
-    this.#putTick(member, this.nowUs + this.tickUs + Math.floor(part * this.#model.phaseSpreadUs));
+    const fraction = this.#phases.uniform(member.number, member.incarnation);
+    this.#scheduleTick(member, this.nowUs + this.tickUs + Math.floor(fraction * this.#model.phaseSpreadUs));
   }
 
   #config(id: MemberId): RaftConfig {
@@ -407,8 +414,8 @@ export class BareGroup implements QuietGroup {
     return data % this.#clients.length;
   }
 
-  #line(from: MemberId, to: MemberId): BareLine {
-    return (this.#lines[from - 1] as readonly BareLine[])[to - 1] as BareLine;
+  #link(from: MemberId, to: MemberId): BareLink {
+    return (this.#links[from - 1] as readonly BareLink[])[to - 1] as BareLink;
   }
 
   #member(number: MemberNumber): Member {

@@ -1,4 +1,4 @@
-/** What a group of bare Raft members is set up with, as plain data, and what can be seen of it. */
+/** The settings of a bare Raft group as plain data, and the interface for observing it. */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { MemberNumber, PathModel } from "../../src/etcd/model.js";
@@ -6,26 +6,35 @@ import type { RaftNode } from "../../src/raft/node.js";
 import type { RaftConfig } from "../../src/raft/types.js";
 
 export interface BareGroupModel {
-  /** All of them voters and up from the beginning. */
+  /** Number of members. All are voters and start at time 0. */
   readonly members: number;
   readonly tickUs: Micros;
-  /** Each process' first tick comes after a drawn part of this span; 0: everybody ticks at the same moments. */
+  /**
+   * Each process's first tick is delayed by a random fraction of this span. With 0, all members tick
+   * simultaneously.
+   */
   readonly phaseSpreadUs: Micros;
-  /** Of the protocol, what differs from etcd's defaults. */
+  /** Raft settings that differ from etcd's defaults. */
   readonly raft?: Partial<Omit<RaftConfig, "id" | "voters" | "drawElectionTicks">>;
-  /** By member from, member to. */
+  /** Indexed by sending member, then by receiving member. */
   readonly paths: readonly (readonly PathModel[])[];
-  /** One fsync, of whatever is to be written when it starts. */
+  /** The duration of one fsync, which covers all writes made before it starts. */
   readonly fsyncUs: Micros;
-  /** Entries applied between snapshots; half as many are kept behind one for slow followers. */
+  /**
+   * Number of entries applied between snapshots. Half as many are retained before a snapshot for slow
+   * followers.
+   */
   readonly snapshotEntries: number;
   readonly clients: readonly BareClient[];
   readonly plan: readonly BareFault[];
-  /** Leave quiet time out. Changes nothing that an observer sees. */
+  /** Enables idle fast-forward, which does not change anything that an observer sees. */
   readonly skips: boolean;
 }
 
-/** Proposes at its member, waits until that member has applied it or a time has passed, thinks, and proposes again. */
+/**
+ * A client that proposes through one member, waits until that member applies the entry or the timeout
+ * expires, pauses, and repeats.
+ */
 export interface BareClient {
   readonly member: MemberNumber;
   readonly firstUs: Micros;
@@ -34,14 +43,17 @@ export interface BareClient {
 }
 
 export type BareFault =
-  /** Of a member, or of whoever leads then: it loses what its disk has not, and starts again later. Nothing if nobody is to be crashed. */
+  /**
+   * Crashes a member, or the leader at that time. The member loses its unsynced state and restarts later.
+   * Nothing happens if there is no leader or the member is already down.
+   */
   | {
       readonly type: "crash";
       readonly atUs: Micros;
       readonly member: MemberNumber | "leader";
       readonly downUs: Micros;
     }
-  /** Everything from one to the other is lost, what is under way included. */
+  /** Drops all messages in one direction, including those in flight. */
   | {
       readonly type: "cut";
       readonly atUs: Micros;
@@ -52,11 +64,11 @@ export type BareFault =
 
 export type BareOutcome = "applied" | "refused" | "timeout";
 
-/** Is told what can be seen of a group; the clock is the group's `nowUs`. */
+/** Receives the observable events of a group. The time of an event is the group's `nowUs`. */
 export interface BareObserver {
-  /** The member's role, term or leader is another than before, or the member has started. */
+  /** Called when the member starts and when its role, term or known leader changes. */
   changed?(member: MemberNumber, node: RaftNode): void;
-  /** The member has applied an entry; after a restart again. */
+  /** Called when the member applies an entry, and again if it reapplies the entry after a restart. */
   applied?(member: MemberNumber, index: number, term: number, data: number): void;
   answered?(client: number, sentUs: Micros, outcome: BareOutcome): void;
   crashed?(member: MemberNumber): void;

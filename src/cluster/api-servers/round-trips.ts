@@ -60,7 +60,7 @@ export class RoundTrips {
     const { sim, store, network, noise, model } = this.#core;
     if (request.epoch !== request.client.epoch) return;
     if (request.client.inbox.paused) {
-      request.client.inbox.take(() => this.#send(request));
+      request.client.inbox.runOrQueue(() => this.#send(request));
       return;
     }
     if (this.#ideal) {
@@ -203,7 +203,7 @@ export class RoundTrips {
   #tellClient(request: Request, outcome: RequestOutcome): void {
     const { client, epoch, done } = request;
     if (epoch !== client.epoch) return;
-    if (client.inbox.paused) client.inbox.take(() => this.#tellClient(request, outcome));
+    if (client.inbox.paused) client.inbox.runOrQueue(() => this.#tellClient(request, outcome));
     else done?.(outcome);
   }
 

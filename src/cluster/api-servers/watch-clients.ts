@@ -4,7 +4,7 @@
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import type { Clock } from "../core.js";
 import type { ApiChange } from "../store/writes.js";
 import { RelistBackoff, relistedUs } from "./reconnection.js";
@@ -33,14 +33,14 @@ interface Component {
 
 export class WatchClients {
   readonly #sim: Clock;
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   readonly #changes: readonly ApiChange[];
   readonly #components: Component[] = [];
   /** Some watch is broken. */
   #gaps = 0;
   #numbers = 0;
 
-  constructor(sim: Clock, draws: CountedDraws, changes: readonly ApiChange[]) {
+  constructor(sim: Clock, draws: CounterBasedStream, changes: readonly ApiChange[]) {
     this.#sim = sim;
     this.#draws = draws;
     this.#changes = changes;

@@ -82,7 +82,7 @@ export class ControllerManager implements LeaderCallbacks {
       (subject, detail) => {
         const { crew, inbox } = this.#process(Math.floor(subject / SUBJECTS));
         if (!inbox.paused) crew.handlers[name](subject % SUBJECTS, detail);
-        else inbox.take(() => crew.handlers[name](subject % SUBJECTS, detail));
+        else inbox.runOrQueue(() => crew.handlers[name](subject % SUBJECTS, detail));
       },
     ]);
     return Object.fromEntries(entries) as CrewHandlers;
@@ -126,7 +126,7 @@ export class ControllerManager implements LeaderCallbacks {
 
   #tell(worker: Process, change: ApiChange): void {
     if (worker.inbox.paused) {
-      worker.inbox.take(() => this.#tell(worker, change));
+      worker.inbox.runOrQueue(() => this.#tell(worker, change));
       return;
     }
     for (const controller of worker.crew.controllers) {
@@ -202,7 +202,7 @@ class CrewClock implements Clock {
     this.#sim.after(delay, kind, this.#subjects + subject, detail);
   }
 
-  nothingBefore(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
-    return this.#sim.nothingBefore(ignored);
+  idleUntil(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
+    return this.#sim.idleUntil(ignored);
   }
 }

@@ -5,7 +5,7 @@
 import { assert, present, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { FailureModel, FailureTarget } from "../model.js";
@@ -72,7 +72,7 @@ export interface FailureTargets {
 export class Failures {
   readonly #core: ClusterCore;
   readonly #targets: FailureTargets;
-  readonly #draws: readonly CountedDraws[];
+  readonly #draws: readonly CounterBasedStream[];
   /** Processes by name: how many failures hold each down. */
   readonly #down = new Map<string, number>();
   /** The same for those that are paused. */

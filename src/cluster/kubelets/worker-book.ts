@@ -3,8 +3,8 @@
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { IdMap } from "../../engine/id-map.js";
-import type { CountedDraws } from "../../engine/random.js";
-import { drawnUs } from "../../engine/variates.js";
+import type { CounterBasedStream } from "../../engine/random.js";
+import { sampleDelayUs } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { PodWorker } from "./pod-worker.js";
@@ -24,7 +24,7 @@ export class WorkerBook {
   /** By stage, then workload: of the revision asked about last. */
   readonly #draws = new Map<
     string,
-    Map<string, { readonly revision: number; readonly draws: CountedDraws }>
+    Map<string, { readonly revision: number; readonly draws: CounterBasedStream }>
   >();
 
   constructor(core: ClusterCore) {
@@ -77,11 +77,11 @@ export class WorkerBook {
       Math.max(0, ordinal),
       incarnation * STARTS_MAX + (worker.starts % STARTS_MAX),
     );
-    return drawnUs(variate, bits);
+    return sampleDelayUs(variate, bits);
   }
 
   /** Each revision of a Deployment counts its pods anew. */
-  #drawsFor({ workload, revision }: PodRecord, stage: string): CountedDraws {
+  #drawsFor({ workload, revision }: PodRecord, stage: string): CounterBasedStream {
     let ofStage = this.#draws.get(stage);
     if (ofStage === undefined) {
       ofStage = new Map();

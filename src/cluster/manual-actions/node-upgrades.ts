@@ -1,7 +1,7 @@
 /** Nodes that people take out one after the other: drained, off for a while, on again, uncordoned. */
 
 import { SECOND } from "../../base/units/time.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { ActorStep } from "../model.js";
@@ -24,7 +24,7 @@ export class NodeUpgrades {
   readonly #core: ClusterCore;
   readonly #kubectl: Kubectl;
   readonly #machines: Machines;
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   #runs = 0;
   /** By node: how often it was upgraded. */
   readonly #counts: number[] = [];

@@ -5,9 +5,9 @@
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import type { CountedDraws } from "../../engine/random.js";
+import { DelayTable } from "../../engine/delay-table.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile, scaled } from "../../engine/variates.js";
-import { WholeDelays } from "../../engine/whole-delays.js";
 import { linkBetween } from "../../topology/topology.js";
 import type { ClusterCore, Network } from "../core.js";
 import type { SlowLine } from "../model.js";
@@ -36,9 +36,9 @@ interface DirectedLink {
   /** Everything takes so many times as long now. */
   latency: number;
   readonly slowness: SlowLine[];
-  readonly delays: CountedDraws;
+  readonly delays: CounterBasedStream;
   /** Of `oneWayUs`, for as long as nothing slows the line. */
-  readonly usual: WholeDelays;
+  readonly usual: DelayTable;
   /** When the last message left whose latency was drawn in turn, and how many had left at that moment with it. */
   momentUs: Micros;
   nth: number;
@@ -85,7 +85,7 @@ export class NetworkState implements Network {
           latency: 1,
           slowness: [],
           delays: core.streams.counted(`noise/${name}`),
-          usual: WholeDelays.of(oneWayUs),
+          usual: DelayTable.of(oneWayUs),
           momentUs: Number.NEGATIVE_INFINITY,
           nth: 0,
           cuts: 0,

@@ -14,7 +14,7 @@
  */
 import { assert } from "../../base/assert.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { retryWaitUs } from "../api-servers/retry-backoff.js";
 import type { ClusterCore } from "../core.js";
 import { Heartbeat, type HeartbeatRules, type Pin } from "./heartbeat.js";
@@ -248,6 +248,12 @@ function reportRules(core: ClusterCore): HeartbeatRules {
   };
 }
 
-function jittered(period: Micros, jitter: number, draws: CountedDraws, node: number, k: number): Micros {
+function jittered(
+  period: Micros,
+  jitter: number,
+  draws: CounterBasedStream,
+  node: number,
+  k: number,
+): Micros {
   return Math.round(period * (1 + jitter * draws.uniform(node, k)));
 }

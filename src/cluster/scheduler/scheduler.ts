@@ -73,7 +73,7 @@ export class Scheduler {
     this.#client = core.api.client("kube-scheduler", () => this.#centre, clientQps, clientBurst);
     core.api.onDispatch((centre, change) => {
       if (this.#known === undefined || centre !== this.#centre) return;
-      if (this.#inbox.paused) this.#inbox.take(() => this.#see(change));
+      if (this.#inbox.paused) this.#inbox.runOrQueue(() => this.#see(change));
       else this.#see(change);
     }, "kube-scheduler");
   }
@@ -88,10 +88,12 @@ export class Scheduler {
   }
 
   readonly handlers = {
-    "scheduler-cycle": (_: number, generation: number) => this.#inbox.take(() => this.#cycle(generation)),
-    "scheduler-decided": (_: number, generation: number) => this.#inbox.take(() => this.#decided(generation)),
+    "scheduler-cycle": (_: number, generation: number) =>
+      this.#inbox.runOrQueue(() => this.#cycle(generation)),
+    "scheduler-decided": (_: number, generation: number) =>
+      this.#inbox.runOrQueue(() => this.#decided(generation)),
     "scheduler-flush": (what: number, generation: number) =>
-      this.#inbox.take(() => {
+      this.#inbox.runOrQueue(() => {
         if (generation !== this.#generation) return;
         if (what === BACKOFF) this.#flushBackoff();
         else if (what === UNSCHEDULABLE) this.#flushUnschedulable();

@@ -2,7 +2,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import { linkBetween } from "../../topology/topology.js";
 import type { Model } from "../model.js";
@@ -13,11 +13,11 @@ const STEPS = 1024;
 
 /** The draws of one request after another, in sequence. One that decides nothing is passed over, which costs nothing. */
 export class RequestDraws {
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   #nth = 0;
   #used = 0;
 
-  constructor(draws: CountedDraws) {
+  constructor(draws: CounterBasedStream) {
     this.#draws = draws;
   }
 

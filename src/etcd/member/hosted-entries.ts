@@ -30,7 +30,7 @@ export class HostedEntries {
   propose(entry: number): void {
     const { inbox, loop } = this.#server;
     if (inbox.paused) {
-      inbox.take(() => this.propose(entry));
+      inbox.runOrQueue(() => this.propose(entry));
       return;
     }
     if (loop.node.leader === NONE) this.#hold(entry);

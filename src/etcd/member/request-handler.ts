@@ -4,7 +4,7 @@
  */
 
 import type { Micros } from "../../base/units/time.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import { NONE } from "../../raft/types.js";
 import type { LoggedRequest, Outcome, RangeRequest, Request, Response, TxnRequest } from "../requests.js";
@@ -30,7 +30,7 @@ export class RequestHandler {
   readonly watches: WatchStreams;
   readonly #group: GroupContext;
   readonly #server: Server;
-  readonly #handling: CountedDraws;
+  readonly #handling: CounterBasedStream;
   #handled = 0;
   /** Requests of connections made before the process was ready. */
   #early: (() => void)[] = [];

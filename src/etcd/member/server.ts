@@ -287,7 +287,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   received(message: Message, beat?: Beat): void {
     if (this.inbox.paused) {
       // Bound: for a closure, room would be made with every message.
-      this.inbox.take(this.received.bind(this, message, beat));
+      this.inbox.runOrQueue(this.received.bind(this, message, beat));
       return;
     }
     this.#group.observer.received?.(this.member, message);
@@ -295,12 +295,12 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   unreachable(member: MemberNumber): void {
-    this.inbox.take(() => this.loop.reportUnreachable(raftId(member)));
+    this.inbox.runOrQueue(() => this.loop.reportUnreachable(raftId(member)));
   }
 
   snapshotSent(member: MemberNumber, isDelivered: boolean): void {
     if (this.inbox.paused) {
-      this.inbox.take(() => this.snapshotSent(member, isDelivered));
+      this.inbox.runOrQueue(() => this.snapshotSent(member, isDelivered));
       return;
     }
     this.#snapshots.finished(member, isDelivered);

@@ -1,7 +1,7 @@
 /** The clients of a cell: what they ask, whom, and how fast. Each asks one member until that fails, then the next in turn. */
 
 import type { Micros } from "../../base/units/time.js";
-import type { CountedDraws, RandomStreams } from "../../engine/random.js";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import { quantile, type Variate } from "../../engine/variates.js";
 import type { ClientHost, Sleeper } from "../clients/client.js";
 import { type ClientRecord, type RecordSink, type Target, targetOf } from "../clients/client-record.js";
@@ -72,7 +72,7 @@ function operationsOf({ name, op, key, valueBytes }: ClientPlan): (number: numbe
 }
 
 /** Whole µs, at least 1: a client that never rests would stop the clock. */
-function drawnUs(variate: Variate, draws: CountedDraws, number: number): Micros {
+function drawnUs(variate: Variate, draws: CounterBasedStream, number: number): Micros {
   const u = variate.kind === "constant" ? 0 : draws.uniform(number, DRAW.pause);
   return Math.max(1, Math.round(quantile(variate, u)));
 }
@@ -102,7 +102,7 @@ interface OpenLoop {
   readonly everyUs: Variate;
   readonly members: Members;
   readonly operation: (number: number) => PlannedOperation;
-  readonly draws: CountedDraws;
+  readonly draws: CounterBasedStream;
   readonly sink: RecordSink;
 }
 

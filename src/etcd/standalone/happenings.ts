@@ -1,7 +1,7 @@
 /** The events of a cell as they occur: when, to whom, until when, and what came of them. */
 import { assert, present } from "../../base/assert.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { CountedDraws, RandomStreams } from "../../engine/random.js";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import { quantile, type Variate } from "../../engine/variates.js";
 import type { EventPlan, StudyCell } from "./model.js";
 import type { OccurrenceRow } from "./results.js";
@@ -45,7 +45,7 @@ export interface HappeningsHost {
 export class Happenings {
   readonly #cell: StudyCell;
   readonly #host: HappeningsHost;
-  readonly #draws: readonly CountedDraws[];
+  readonly #draws: readonly CounterBasedStream[];
   readonly #all: Occurrence[] = [];
   /** Occurrences so far, by event. */
   readonly #counts: number[];
@@ -183,7 +183,7 @@ export class Happenings {
     return present(this.#cell.events[index], `there is no event ${index}`);
   }
 
-  #drawsOf(index: number): CountedDraws {
+  #drawsOf(index: number): CounterBasedStream {
     return present(this.#draws[index], `there is no event ${index}`);
   }
 }

@@ -2,8 +2,8 @@
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { DelaySequence } from "../../engine/delay-sequence.js";
-import type { CountedDraws, RandomStreams } from "../../engine/random.js";
-import { drawnUs, mean, quantile, upperBound, variance } from "../../engine/variates.js";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
+import { mean, quantile, sampleDelayUs, upperBound, variance } from "../../engine/variates.js";
 import type { HostId, PathModel } from "../model.js";
 import type { Beat } from "./types.js";
 
@@ -29,9 +29,9 @@ export class TcpPath {
   #variate: PathModel["oneWayUs"] = { kind: "constant", value: 0 };
   #isConstant = true;
   readonly #delays: DelaySequence;
-  readonly #beatDraws: CountedDraws;
-  readonly #lossDraws: CountedDraws;
-  readonly #beatLossDraws: CountedDraws;
+  readonly #beatDraws: CounterBasedStream;
+  readonly #lossDraws: CounterBasedStream;
+  readonly #beatLossDraws: CounterBasedStream;
   #losses = 0;
 
   constructor(from: HostId, to: HostId, model: PathModel, streams: RandomStreams) {
@@ -58,7 +58,7 @@ export class TcpPath {
   delayUs(beat?: Beat): Micros {
     if (this.#isConstant) return this.meanUs;
     if (beat === undefined) return this.#delays.nextUs(this.#variate);
-    return drawnUs(this.#variate, this.#beatDraws.bits(beat.tick, beat.incarnation));
+    return sampleDelayUs(this.#variate, this.#beatDraws.bits(beat.tick, beat.incarnation));
   }
 
   /** The delay at a uniform that was drawn elsewhere, whole µs. */

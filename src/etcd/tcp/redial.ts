@@ -4,7 +4,7 @@
  */
 
 import type { Micros } from "../../base/units/time.js";
-import type { CountedDraws, RandomStreams } from "../../engine/random.js";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import type { HostId } from "../model.js";
 import type { EndHost } from "./end.js";
 import type { DialRequest, DialTimes, Handshakes } from "./handshake.js";
@@ -76,11 +76,11 @@ export class RefusedDials {
 /** The dials of one caller. */
 class DialRow {
   readonly request: RedialRequest;
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   /** Names the row among those of these two hosts. */
   readonly #number: number;
 
-  constructor(request: RedialRequest, draws: CountedDraws, number: number) {
+  constructor(request: RedialRequest, draws: CounterBasedStream, number: number) {
     this.request = request;
     this.#draws = draws;
     this.#number = number;

@@ -1,5 +1,5 @@
 import { assert } from "../../base/assert.js";
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import { DryRunShortcuts, NO_SHORTCUTS, type Shortcuts } from "../fast/dry-run-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import {
@@ -46,11 +46,16 @@ export class PostFilterRunner {
   readonly #plugins: readonly Plugin[];
   readonly #filters: FilterRunner;
   readonly #context: Victims;
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   /** undefined: every scan is literal, or a plugin is a user's. */
   readonly #shortcuts: DryRunShortcuts | undefined;
 
-  constructor(plugins: readonly Plugin[], filters: FilterRunner, context: Victims, draws: CountedDraws) {
+  constructor(
+    plugins: readonly Plugin[],
+    filters: FilterRunner,
+    context: Victims,
+    draws: CounterBasedStream,
+  ) {
     if (context.literalScan !== true && plugins.every(hasShelvedPostFilter))
       this.#shortcuts = new DryRunShortcuts(context.cache, context.nominator);
     this.#plugins = plugins;

@@ -1,4 +1,4 @@
-import type { CountedDraws } from "../../engine/random.js";
+import type { CounterBasedStream } from "../../engine/random.js";
 import type { EquallyGood } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import { podNumber } from "./pod-number.js";
@@ -8,11 +8,11 @@ import type { PodInfo, ProfileSpec } from "./types.js";
 export class TieBreak {
   readonly #cache: SchedulerCache;
   readonly #rule: ProfileSpec["tieBreak"];
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   /** Reused. */
   #best = new Int32Array(0);
 
-  constructor(cache: SchedulerCache, rule: ProfileSpec["tieBreak"], draws: CountedDraws) {
+  constructor(cache: SchedulerCache, rule: ProfileSpec["tieBreak"], draws: CounterBasedStream) {
     this.#cache = cache;
     this.#rule = rule;
     this.#draws = draws;

@@ -1,13 +1,13 @@
 /** The node lifecycle controller's shortcuts beside a twin that visits every node in every pass and skips no tick. */
 import { describe, expect, it } from "vitest";
-import { type CountedDraws, RandomStreams } from "../../../src/engine/random.js";
+import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import { NodeHarness } from "../node-harness.js";
 
 const END = 1_500;
 const LIVES = 24;
 
 /** Outages of nodes' power and network and of the API, changes of the leader: the same for both twins of a seed. */
-function script(harness: NodeHarness, zones: readonly number[], draws: CountedDraws): void {
+function script(harness: NodeHarness, zones: readonly number[], draws: CounterBasedStream): void {
   const nodes = zones.reduce((sum, count) => sum + count, 0);
   for (let node = 0; node < nodes; node++) {
     harness.pod(node);

@@ -5,7 +5,7 @@
  */
 import { assert, unreachable } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
-import type { CountedDraws, RandomStreams } from "../../../src/engine/random.js";
+import type { CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import { quantile, type Variate } from "../../../src/engine/variates.js";
 import type { ClientHost } from "../../../src/etcd/clients/client.js";
 import type { ClientOperation, ClientRecord, Target } from "../../../src/etcd/clients/client-record.js";
@@ -86,7 +86,7 @@ export class MixedClient {
 
 class MixedCourse implements Course {
   readonly #options: MixedOptions;
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   readonly #kinds: readonly MixedOperation[];
   /** Running sums of the kinds' weights. */
   readonly #sums: readonly number[];

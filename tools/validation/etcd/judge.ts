@@ -5,7 +5,7 @@
  */
 
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
-import { type CountedDraws, RandomStreams } from "../../../src/engine/random.js";
+import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import type { Columns, Law, Rule, Statistic, Value } from "./statistic.js";
 
 /** Share of true models that fail a file by chance. */
@@ -70,7 +70,7 @@ export function judge(statistics: readonly Statistic[], simulated: Columns, addr
 
 /** Draws of one statistic, and how many resamples. */
 interface Chance {
-  readonly draws: CountedDraws;
+  readonly draws: CounterBasedStream;
   readonly count: number;
 }
 

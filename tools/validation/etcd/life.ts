@@ -4,7 +4,7 @@
  */
 
 import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
-import { type CountedDraws, RandomStreams } from "../../../src/engine/random.js";
+import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import type { CallResult, ClientHost } from "../../../src/etcd/clients/client.js";
 import {
   type ClientRecord,
@@ -40,7 +40,7 @@ export class Life {
   readonly setup: Setup;
   /** Since it was last cleared. */
   log: LogLine[] = [];
-  readonly #draws: CountedDraws;
+  readonly #draws: CounterBasedStream;
   readonly #clients = new Map<string, ClientHost>();
   #drawn = 0;
 

@@ -2,7 +2,7 @@
  * What the published GPU packing policies share: a pod fits where single cards can take it, the best score takes it, and
  * among equal scores the node of the lowest rank, drawn once a run; then the policy's own choice of cards.
  */
-import type { CountedDraws } from "../../../engine/random.js";
+import type { CounterBasedStream } from "../../../engine/random.js";
 import { bestAlone } from "../../framework/normalize.js";
 import { podNumber } from "../../framework/pod-number.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection, SchedulerView } from "../../framework/types.js";
@@ -124,7 +124,7 @@ class KnownScores {
 
 type RankOf = (view: SchedulerView, node: number) => number;
 
-function ranks(given: GpuPolicyArgs["nodeRanks"], draws: CountedDraws): RankOf {
+function ranks(given: GpuPolicyArgs["nodeRanks"], draws: CounterBasedStream): RankOf {
   if (given !== undefined) return (view, node) => given[view.node(node).name] ?? Number.POSITIVE_INFINITY;
   const drawn: number[] = [];
   return (_view, node) => {

@@ -1,0 +1,71 @@
+/**
+ * Fast sampling of delays in whole µs, which the simulation needs for every message and every disk write.
+ *
+ * A log-normal quantile is expensive to compute, but the quantile function is nearly straight over a short
+ * interval. The table stores the chord of each interval and a bound on its error. If the value on the chord
+ * is far enough from a rounding boundary, it rounds to the same integer as the exact value. Otherwise the
+ * exact value is computed.
+ */
+import type { Micros } from "../base/units/time.js";
+import { normalQuantile } from "./special-functions.js";
+import { quantile, sampleDelayUs, type Variate } from "./variates.js";
+
+/** The high bits of a random number select the interval, and these low bits give the position within it. */
+const OFFSET_BITS = 24;
+const VALUES_PER_INTERVAL = 2 ** OFFSET_BITS;
+const INTERVALS = 2 ** (32 - OFFSET_BITS);
+/** An upper bound, with a wide margin, on the relative floating-point error of a quantile. */
+const ROUNDING = 1e-12;
+
+/** Returns the same delay as {@link sampleDelayUs} for every random number. */
+export class DelayTable {
+  readonly variate: Variate;
+  /**
+   * Three numbers per interval: the chord's start value, its slope, and how close to an integer a value on
+   * the chord must be to be trusted. A tolerance of 0 means that the chord is never used.
+   */
+  readonly #chords = new Float64Array(3 * INTERVALS);
+
+  static readonly #cache = new WeakMap<Variate, DelayTable>();
+
+  /** Returns the cached table for a distribution. Building it costs about as much as a thousand samples. */
+  static of(variate: Variate): DelayTable {
+    let delays = DelayTable.#cache.get(variate);
+    if (delays === undefined) {
+      delays = new DelayTable(variate);
+      DelayTable.#cache.set(variate, delays);
+    }
+    return delays;
+  }
+
+  private constructor(variate: Variate) {
+    this.variate = variate;
+    if (variate.kind !== "logNormal") return;
+    for (let interval = 1; interval < INTERVALS - 1; interval++) {
+      // exp(μ + σz) has an inflection point at z = −σ, so the interval that contains it gets no chord.
+      const isBelow = normalQuantile((interval + 1) / INTERVALS) < -variate.sigma;
+      if (isBelow || normalQuantile(interval / INTERVALS) > -variate.sigma) this.#computeChord(interval);
+    }
+  }
+
+  /** Returns the delay for a result of `CounterBasedStream.bits`. */
+  us(bits: number): Micros {
+    const chords = this.#chords;
+    const at = 3 * (bits >>> OFFSET_BITS);
+    const estimate = (chords[at] as number) + (chords[at + 1] as number) * (bits & (VALUES_PER_INTERVAL - 1));
+    const rounded = Math.floor(estimate + 0.5);
+    return Math.abs(estimate - rounded) < (chords[at + 2] as number)
+      ? rounded
+      : sampleDelayUs(this.variate, bits);
+  }
+
+  /** A convex or concave curve is never more than twice as far from its chord as it is at the midpoint. */
+  #computeChord(interval: number): void {
+    const from = quantile(this.variate, interval / INTERVALS);
+    const to = quantile(this.variate, (interval + 1) / INTERVALS);
+    const midpointError = Math.abs(quantile(this.variate, (interval + 0.5) / INTERVALS) - (from + to) / 2);
+    this.#chords[3 * interval] = from;
+    this.#chords[3 * interval + 1] = (to - from) / VALUES_PER_INTERVAL;
+    this.#chords[3 * interval + 2] = 0.5 - 2 * midpointError - ROUNDING * to;
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * The Raft side of idle fast-forward.
+ *
+ * A group is idle when every running follower has the leader's whole log and receives its heartbeats.
+ * Simulating such a group tick by tick is expensive, yet ticks, heartbeats and their responses change only
+ * counters. This file detects the idle state and advances those counters by any number of ticks
+ * arithmetically. The result equals, field by field, what the ticks and messages would have produced (see
+ * test/raft/idle.test.ts).
+ *
+ * For the ticks that it skips, the host must guarantee that:
+ * - each member ticks once per tick of the leader;
+ * - the round trip of a heartbeat takes less than one tick;
+ * - nothing else happens to any member;
+ * - at the start and at the end, the leader is about to tick and no message is in flight.
+ */
+import { assert } from "../base/assert.js";
+import { isVoter } from "./configuration.js";
+import type { RaftCore } from "./core.js";
+import type { Progress } from "./progress.js";
+import { NONE } from "./types.js";
+
+/**
+ * Whether `leader`, which is about to tick, and `followers` are idle and will stay idle under heartbeats
+ * alone. `followers` are the running members, which must be connected to the leader in both directions. All
+ * other members of the configuration must be silent.
+ */
+export function isIdle(leader: RaftCore, followers: readonly RaftCore[]): boolean {
+  return (
+    isLeaderIdle(leader) &&
+    followers.every((one) => isCaughtUp(leader, one)) &&
+    keepsQuorum(leader, followers)
+  );
+}
+
+/**
+ * Returns which of the leader's next `count` ticks, counted from 1, is the last to send heartbeats, or 0 if
+ * none does.
+ */
+export function lastHeartbeatWithin(leader: RaftCore, count: number): number {
+  return Math.max(0, count - ((leader.heartbeatElapsed + count) % leader.config.heartbeatTicks));
+}
+
+/**
+ * Advances the leader by `count` ticks in which `followers` respond to every heartbeat. If responses take
+ * longer than a tick, `responded` lists the followers whose response has arrived since the last quorum check.
+ */
+export function skipTicksAsLeader(
+  leader: RaftCore,
+  followers: readonly RaftCore[],
+  count: number,
+  responded: readonly RaftCore[] = followers,
+): void {
+  assert(Number.isSafeInteger(count) && count > 0, `${count} quiet ticks`);
+  assert(isIdle(leader, followers), `member ${leader.id} leads no quiet group`);
+  const { electionTicks, heartbeatTicks, checkQuorum } = leader.config;
+  const lastHeartbeat = lastHeartbeatWithin(leader, count);
+  leader.heartbeatElapsed = (leader.heartbeatElapsed + count) % heartbeatTicks;
+  leader.electionElapsed = (leader.electionElapsed + count) % electionTicks;
+  // The quorum check runs in the tick in which `electionElapsed` wraps to 0, before that tick's heartbeats.
+  const lastCheck = checkQuorum ? count - leader.electionElapsed : 0;
+  for (const progress of leader.progress) {
+    if (lastCheck > 0) progress.recentActive = false;
+    if (lastHeartbeat > 0 && lastHeartbeat >= lastCheck && includesMember(responded, progress))
+      progress.recentActive = true;
+  }
+}
+
+/**
+ * Advances a follower by `count` ticks. `ticksSinceHeartbeat` of them come after the last heartbeat arrived;
+ * it is undefined if no heartbeat arrived.
+ */
+export function skipTicksAsFollower(
+  follower: RaftCore,
+  count: number,
+  ticksSinceHeartbeat: number | undefined,
+): void {
+  assert(follower.role === "follower" && follower.leader !== NONE, `member ${follower.id} follows nobody`);
+  follower.electionElapsed = ticksSinceHeartbeat ?? follower.electionElapsed + count;
+  assert(
+    follower.electionElapsed < follower.config.electionTicks || !isVoter(follower.configuration, follower.id),
+    `member ${follower.id} would have campaigned in its quiet time`,
+  );
+}
+
+/**
+ * Whether the leader has no pending write, read, unapplied entry, configuration change or leadership
+ * transfer.
+ */
+function isLeaderIdle(leader: RaftCore): boolean {
+  return (
+    leader.role === "leader" &&
+    leader.leadTransferee === NONE &&
+    leader.reads.isEmpty &&
+    !leader.configuration.autoLeave &&
+    hasNoPendingWork(leader)
+  );
+}
+
+function hasNoPendingWork(core: RaftCore): boolean {
+  const { log, wal } = core;
+  return wal.durableSequence === wal.writeSequence && core.deliveredIndex === log.commitIndex;
+}
+
+/**
+ * Whether the follower is fully caught up, so that a heartbeat and its response carry no new information, and
+ * heartbeats arrive often enough to prevent its election timeout.
+ */
+function isCaughtUp(leader: RaftCore, follower: RaftCore): boolean {
+  const { electionTicks, heartbeatTicks } = leader.config;
+  const progress = leader.progressOf(follower.id);
+  // A heartbeat arrives less than a tick after it is sent, which adds at most one tick between two arrivals.
+  const ticksToFirst = heartbeatTicks - leader.heartbeatElapsed;
+  return (
+    follower.role === "follower" &&
+    follower.term === leader.term &&
+    follower.leader === leader.id &&
+    hasNoPendingWork(follower) &&
+    progress?.state === "replicate" &&
+    progress.matchIndex === leader.log.lastIndex &&
+    progress.inflights.count === 0 &&
+    follower.log.commitIndex === leader.log.commitIndex &&
+    follower.electionElapsed + ticksToFirst < follower.config.electionTicks &&
+    heartbeatTicks + 1 < electionTicks &&
+    electionTicks === follower.config.electionTicks
+  );
+}
+
+/**
+ * Whether every quorum check will pass. The first may depend on earlier responses, and the later ones depend
+ * on `followers`.
+ */
+function keepsQuorum(leader: RaftCore, followers: readonly RaftCore[]): boolean {
+  if (!leader.config.checkQuorum) return true;
+  const { progress } = leader;
+  const isWon = (isActive: (one: Progress) => boolean) =>
+    leader.quorumVote((i) => {
+      const one = progress[i] as Progress;
+      return one.id === leader.id || isActive(one) ? "granted" : "refused";
+    }) === "won";
+  return isWon((one) => one.recentActive) && isWon((one) => includesMember(followers, one));
+}
+
+function includesMember(cores: readonly RaftCore[], progress: Progress): boolean {
+  for (const core of cores) if (core.id === progress.id) return true;
+  return false;
+}
