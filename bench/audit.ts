@@ -13,7 +13,7 @@ import { interleaved, measurements } from "./report.js";
 const ROUNDS = 8;
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const { study } = loadScenario(file, fileSource());
-if (study === undefined) throw new Error("the flagship scenario compiles");
+if (study === undefined) throw new Error("the main scenario does not compile");
 for (const policy of study.policies) {
   const digests = new Set<string>();
   let steps = 0;

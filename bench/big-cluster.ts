@@ -2,23 +2,20 @@
  * A benchmark cluster with nodes in several zones, filled to about 80 % with pods of many classes. Pods then
  * arrive and depart. The same arguments always give the same cluster.
  */
-import type { Affinity, Labels, PodSpec, Taint } from "../src/kube/api/objects.js";
-import type { Decision, PodInfo, PodShape, ProfileSpec } from "../src/policies/framework/types.js";
-import {
-  compileMatchLabels,
-  compileNode,
-  compileShape,
-  defaultProfile,
-  emptyPodSpec,
-  Nominator,
-  RandomStreams,
-  ResourceTable,
-  SchedulerCache,
-  SchedulingFramework,
-  shelfWith,
-} from "./scheduling.js";
 
-type Framework = InstanceType<typeof SchedulingFramework>;
+import { RandomStreams } from "../src/engine/random.js";
+import type { Affinity, Labels, PodSpec, Taint } from "../src/kube/api/objects.js";
+import { emptyPodSpec } from "../src/kube/api/pods.js";
+import { compileMatchLabels } from "../src/kube/api/selectors.js";
+import { SchedulerCache } from "../src/policies/framework/cache.js";
+import { SchedulingFramework } from "../src/policies/framework/framework.js";
+import { compileNode } from "../src/policies/framework/node.js";
+import { Nominator } from "../src/policies/framework/nominator.js";
+import { ResourceTable } from "../src/policies/framework/resources.js";
+import { compileShape } from "../src/policies/framework/shape.js";
+import type { Decision, PodInfo, PodShape, ProfileSpec } from "../src/policies/framework/types.js";
+import { defaultProfile } from "../src/policies/profiles.js";
+import { shelfWith } from "../src/policies/registry.js";
 
 /** The allocatable resources of every node. */
 export const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };
@@ -46,7 +43,7 @@ export function profileFor(plugins: PluginSet, percentageOfNodesToScore = 100): 
 }
 
 export class BigCluster {
-  readonly cache: InstanceType<typeof SchedulerCache>;
+  readonly cache: SchedulerCache;
   readonly #resources = new ResourceTable();
   readonly #nominator = new Nominator();
   readonly #random;
@@ -74,7 +71,7 @@ export class BigCluster {
     }
   }
 
-  framework(plugins: PluginSet, literalScan: boolean, percentageOfNodesToScore = 100): Framework {
+  framework(plugins: PluginSet, literalScan: boolean, percentageOfNodesToScore = 100): SchedulingFramework {
     return new SchedulingFramework(profileFor(plugins, percentageOfNodesToScore), shelfWith(), {
       cache: this.cache,
       nominator: this.#nominator,
@@ -168,7 +165,7 @@ export class BigCluster {
 function swapRemove<T>(list: T[], at: number): T {
   const taken = list[at];
   const last = list.pop();
-  if (taken === undefined || last === undefined) throw new Error("there is a pod to leave");
+  if (taken === undefined || last === undefined) throw new Error("no pod to remove");
   if (at < list.length) list[at] = last;
   return taken;
 }

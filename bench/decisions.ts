@@ -33,20 +33,20 @@ const COMPARED = 12;
 type Growth = Record<"small" | "whole" | "resources" | "scan", number>;
 
 const program = compiled("scan.cpp");
-if (program === undefined) console.log("(no g++ here: without the scan in C++)");
+if (program === undefined) console.log("(g++ is not installed: the C++ baseline is skipped)");
 console.log(
-  `All nodes scored, 1,000 classes, µs: the default profile on 1,000 and ${formatNumber(LARGEST)} nodes; there resources alone, and C++`,
+  `µs per decision, all nodes scored, 1,000 pod classes: the default profile on 1,000 and ${formatNumber(LARGEST)} nodes, then resource plugins only and C++ on the larger cluster`,
 );
 const growths: Growth[] = [];
 for (const perCent of PER_CENT_IN_USE) growths.push(await againstSize(perCent));
 const mean = (of: keyof Growth): number =>
   growths.reduce((sum, growth) => sum + growth[of], 0) / growths.length;
 console.log(
-  `  their mean:  ${describeGrowth({ small: mean("small"), whole: mean("whole"), resources: mean("resources"), scan: mean("scan") })}`,
+  `  mean:        ${describeGrowth({ small: mean("small"), whole: mean("whole"), resources: mean("resources"), scan: mean("scan") })}`,
 );
 program?.remove();
 console.log(
-  "The default profile at 82 %, µs: all nodes scored, and kube-scheduler's sample of them, each with its literal scan",
+  "µs per decision of the default profile at 82 % CPU, scoring all nodes or kube-scheduler's sample: fast scan and reference scan",
 );
 for (const classes of CLASSES) for (const nodes of SIZES) await againstReferenceScan(nodes, classes);
 
@@ -72,7 +72,7 @@ async function againstSize(perCentInUse: number): Promise<Growth> {
   const [a = 0, b = 0, c = 0, d = 0] = Object.values(medianUs);
   const growth = { small: a, whole: b, resources: c, scan: d };
   const { refused, decisions } = whole.counters;
-  const line = `  ${perCentInUse} % in use: ${describeGrowth(growth)}; ${Math.round((100 * refused) / decisions)} % of the pods refused`;
+  const line = `  ${perCentInUse} % in use: ${describeGrowth(growth)}; ${Math.round((100 * refused) / decisions)} % of the pods unschedulable`;
   report({ nodes: LARGEST, classes, perCentInUse }, medianUs, rounds, [whole, resources], line);
   return growth;
 }
@@ -111,7 +111,7 @@ async function againstReferenceScan(nodes: number, classes: number): Promise<voi
       medianUs,
       rounds,
       [search, late],
-      `${what}: ${formatNumber(a)}, literal ${formatNumber(b)} (${formatNumber(b / a)}x)`,
+      `${what}: ${formatNumber(a)}, reference ${formatNumber(b)} (${formatNumber(b / a)}x)`,
     );
   }
 }

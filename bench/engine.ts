@@ -111,7 +111,7 @@ function compare(size: number): void {
   }
   const [a, b] = [median(ours), median(baseline)];
   console.log(
-    `${String(size).padStart(8)} waiting: event list ${a.toFixed(0)} ns a hold, objects ${b.toFixed(0)} ns, ` +
+    `${String(size).padStart(8)} waiting: event list ${a.toFixed(0)} ns per hold, objects ${b.toFixed(0)} ns, ` +
       `${(b / a).toFixed(2)} times as fast`,
   );
 }
@@ -132,7 +132,7 @@ async function operationsOf(scenario: string, limit: number): Promise<Float64Arr
   const { simulate } = await import("../src/cluster/simulate.js");
   const { study } = loadScenario(fileURLToPath(packageFile(`bench/${scenario}`)), fileSource());
   const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(`${scenario} compiles`);
+  if (study === undefined || policy === undefined) throw new Error(`${scenario} does not compile`);
   const byList = new Map<object, number[]>();
   const record = (list: object, operation: number): void => {
     const operations = byList.get(list) ?? [];
@@ -172,7 +172,7 @@ async function compareOnRun(scenario: string, list: string, operations: Float64A
     return ns;
   };
   const program = compiled("queue.cpp");
-  const replayed = (list: Pick<InstanceType<typeof EventList>, "push" | "pop">): number => {
+  const replayed = (list: Pick<EventList, "push" | "pop">): number => {
     const event = { time: 0, kind: 0, subject: 0, detail: 0 };
     let sequence = 0;
     const pop = (): number => {
@@ -207,7 +207,7 @@ async function compareOnRun(scenario: string, list: string, operations: Float64A
   measurements.push({ bench: "engine", of, medianUs, rounds: 15, counters: {}, agrees });
   const words = Object.entries(results).map(([name, ns]) => `${name} ${formatNumber(ns)} ns`);
   console.log(
-    `${scenario}, ${formatNumber(operations.length)} of ${list}: ${words.join(", ")} an operation${agrees ? "" : "; THE ORDER DIFFERS"}`,
+    `${scenario}, ${formatNumber(operations.length)} of ${list}: ${words.join(", ")} per operation${agrees ? "" : "; THE ORDER DIFFERS"}`,
   );
   if (!agrees) process.exitCode = 1;
 }

@@ -2,21 +2,20 @@
  * Measures how long it takes to fill an empty cluster of three zones with Deployments of 100 pods, under the
  * default topology spread.
  */
+
+import { RandomStreams } from "../src/engine/random.js";
+import { emptyPodSpec } from "../src/kube/api/pods.js";
+import { compileMatchLabels } from "../src/kube/api/selectors.js";
+import { SchedulerCache } from "../src/policies/framework/cache.js";
+import { SchedulingFramework } from "../src/policies/framework/framework.js";
+import { compileNode } from "../src/policies/framework/node.js";
+import { Nominator } from "../src/policies/framework/nominator.js";
+import { ResourceTable } from "../src/policies/framework/resources.js";
+import { compileShape } from "../src/policies/framework/shape.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
+import { defaultProfile } from "../src/policies/profiles.js";
+import { shelfWith } from "../src/policies/registry.js";
 import { cpuSeconds } from "./measure.js";
-import {
-  compileMatchLabels,
-  compileNode,
-  compileShape,
-  defaultProfile,
-  emptyPodSpec,
-  Nominator,
-  RandomStreams,
-  ResourceTable,
-  SchedulerCache,
-  SchedulingFramework,
-  shelfWith,
-} from "./scheduling.js";
 
 const NANO = 10n ** 9n;
 const MEBIBYTE = 2n ** 20n;
@@ -77,7 +76,7 @@ export function requestsOf(deployment: number): { readonly cpuMilli: number; rea
   return { cpuMilli: 100 + 50 * (deployment % 10), mebibytes: 256 + 128 * (deployment % 20) };
 }
 
-function shapeOf(deployment: number, resources: InstanceType<typeof ResourceTable>) {
+function shapeOf(deployment: number, resources: ResourceTable) {
   const app = `app-${deployment}`;
   const { cpuMilli, mebibytes } = requestsOf(deployment);
   const requests = {

@@ -11,7 +11,7 @@ import { cpuSeconds, formatNumber } from "./measure.js";
 
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const { study } = loadScenario(file, fileSource());
-if (study === undefined) throw new Error("the flagship scenario compiles");
+if (study === undefined) throw new Error("the main scenario does not compile");
 const { model, policies } = study;
 for (const policy of policies) {
   let steps = 0;

@@ -52,8 +52,8 @@ const rounds = Array.from({ length: ROUNDS }, () => ({ computed: hour(false), li
 const computed = median(rounds.map((round) => round.computed));
 const literal = median(rounds.map((round) => round.literal));
 console.log(
-  `quiet hour of 1,002 nodes: ${formatNumber(1000 * computed)} ms of CPU, event by event ${formatNumber(1000 * literal)} ms: ` +
-    `${formatNumber(literal / computed)} times as fast, ${digests.size === 1 ? "the same digest" : "ANOTHER DIGEST"}`,
+  `idle hour of 1,002 nodes: ${formatNumber(1000 * computed)} ms of CPU, event by event ${formatNumber(1000 * literal)} ms: ` +
+    `${formatNumber(literal / computed)} times as fast, ${digests.size === 1 ? "the same digest" : "DIGESTS DIFFER"}`,
 );
 if (digests.size > 1) process.exitCode = 1;
 
@@ -65,7 +65,7 @@ const seconds = cpuSeconds(() => {
   steps = simulate(month.model, month.policy, 0).steps;
 });
 console.log(
-  `its month with 1.5 node failures a day: ${formatNumber(seconds)} s of CPU for ${formatNumber(steps)} events`,
+  `one month with 1.5 node failures a day: ${formatNumber(seconds)} s of CPU for ${formatNumber(steps)} events`,
 );
 
 const { model, policy } = clusterModel(`${30 * MONTHS}d`, failures);
@@ -77,4 +77,4 @@ const daysMs = Array.from({ length: MONTHS }, (_, nth) => {
   const days = (untilUs - cluster.sim.now) / DAY_US;
   return (1000 * cpuSeconds(() => cluster.sim.run(untilUs))) / days;
 });
-console.log(`a day after the first, month by month: ${daysMs.map(formatNumber).join(", ")} ms of CPU`);
+console.log(`one simulated day in each month: ${daysMs.map(formatNumber).join(", ")} ms of CPU`);

@@ -130,11 +130,11 @@ function report(
   const speed = (hours * 3600) / median(rounds.map((round) => round.seconds));
   const cost = median(rounds.map((round) => round.nanosecondsAStep));
   console.log(
-    `idle five ${label}, event by event: ${formatNumber(speed)} times as fast as real time, ${formatNumber(cost)} ns an event, ` +
+    `five idle ${label}, event by event: ${formatNumber(speed)} times as fast as real time, ${formatNumber(cost)} ns an event, ` +
       `${formatNumber(cost / bare)} times an event that does nothing (${formatNumber(bare)} ns)`,
   );
   if (speed >= TIMES_REAL_TIME_MIN) return;
-  console.error(`less than the ${formatNumber(TIMES_REAL_TIME_MIN)} times that are promised`);
+  console.error(`below the target of ${formatNumber(TIMES_REAL_TIME_MIN)} times real time`);
   process.exitCode = 1;
 }
 
@@ -151,7 +151,7 @@ report(
   rounds.map((round) => round.bareMembers),
 );
 report(
-  "members of etcd",
+  "etcd members",
   6,
   rounds.map((round) => round.etcd),
 );
@@ -167,7 +167,7 @@ const etcdYear = runEtcdCrashes(HOURS_A_YEAR, true);
 const etcdHours = runEtcdCrashes(6, false);
 const etcdWhole = (etcdHours.seconds * HOURS_A_YEAR) / 6;
 console.log(
-  `year of members of etcd with as many: ${formatNumber(etcdYear.seconds)} s of CPU and ${formatNumber(etcdYear.steps)} events for ` +
+  `year of etcd members with hourly leader crashes: ${formatNumber(etcdYear.seconds)} s of CPU and ${formatNumber(etcdYear.steps)} events for ` +
     `${formatNumber(etcdYear.elections)} crashes and ${formatNumber(etcdYear.written)} writes; event by event it would be ` +
     `${formatNumber(etcdWhole)} s (from six hours): ${formatNumber(etcdWhole / etcdYear.seconds)} times as fast`,
 );

@@ -22,19 +22,23 @@ const ALL = [
   "idle",
   "flagship",
   "audit",
-  "way",
+  "request-path",
   "page",
 ];
 /** Arguments that individual benches read themselves. */
-const OWN_WORDS = ["small", "study"];
+const BENCH_ARGUMENTS = ["small", "study"];
+/** Released names of benches that were renamed. */
+const ALIASES = { way: "request-path" };
 const { values, positionals } = parseArgs({
   options: { json: { type: "string" }, rounds: { type: "string" } },
   allowPositionals: true,
 });
-const wanted = positionals.filter((name) => !OWN_WORDS.includes(name));
+const wanted = positionals
+  .filter((name) => !BENCH_ARGUMENTS.includes(name))
+  .map((name) => ALIASES[name] ?? name);
 const unknown = wanted.filter((name) => !ALL.includes(name));
 if (unknown.length > 0) {
-  console.error(`no bench is named ${unknown.join(", ")}; there are ${ALL.join(", ")}`);
+  console.error(`unknown bench ${unknown.join(", ")}; expected one of ${ALL.join(", ")}`);
   process.exit(2);
 }
 if (values.rounds !== undefined && !(Number.isInteger(Number(values.rounds)) && Number(values.rounds) >= 5)) {

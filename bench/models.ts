@@ -21,7 +21,7 @@ export function modelOf(spec: object, apps: readonly object[]) {
   const parsed = parseScenario("scenario.yaml", source).scenario;
   const study = parsed && compile(parsed, source).study;
   const policy = study?.policies[0];
-  if (study === undefined || policy === undefined) throw new Error("the bench's scenario compiles");
+  if (study === undefined || policy === undefined) throw new Error("the bench's scenario does not compile");
   return { model: study.model, policy };
 }
 

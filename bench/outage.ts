@@ -97,7 +97,7 @@ const CASES: Readonly<Record<string, OutageCase>> = {
     ],
     sharedObjects: [PRIORITY],
   },
-  "important pods that wait for their zone": {
+  "high-priority pods that wait for their zone": {
     app: (name, nth) => [
       deployment(name, REPLICAS, small(nth), nth % 4 === 0 ? { ...HIGH, ...zoneSpread(name) } : {}),
     ],

@@ -1,7 +1,7 @@
 // The baseline for the event list: std::priority_queue of (time, sequence).
 //   g++ -O2 -o queue queue.cpp && ./queue FILE
-// FILE: 64-bit integers: the time of an event put in, or -1 for one taken out. Prints ns of CPU time an operation, and a sum that
-// depends on the order in which events came out.
+// FILE holds 64-bit integers: the time of a pushed event, or -1 for a pop.
+// Prints the CPU time per operation in ns, and a checksum of the order in which events were popped.
 #include <cstdint>
 #include <cstdio>
 #include <ctime>

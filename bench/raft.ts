@@ -32,7 +32,7 @@ class IdleGroup {
     );
     this.#applyEffects(1, this.#node(1).campaign());
     this.#deliver();
-    if (this.#node(1).role !== "leader") throw new Error("the first member leads");
+    if (this.#node(1).role !== "leader") throw new Error("the first member did not become leader");
   }
 
   /** Ticks every member once. */

@@ -17,7 +17,7 @@ const ROUNDS = 9;
 const REPLICATIONS = 4;
 const problems = new Problems();
 const from = fileSource();
-const study = parseStudy(fileURLToPath(packageFile("bench/whole-way/study.yaml")), from, problems);
+const study = parseStudy(fileURLToPath(packageFile("bench/request-path/study.yaml")), from, problems);
 const digests = new Set<string>();
 const counters: Record<string, number> = {};
 /** For each variant, a function that returns the CPU time of a run in µs. */
@@ -29,7 +29,7 @@ for (const variant of study?.variants ?? []) {
   const [axis] = study?.axes ?? [];
   const name = axis?.values[variant.values[0] ?? -1]?.text;
   if (compiled === undefined || policy === undefined || name === undefined) {
-    throw new Error("whole-way/study.yaml compiles");
+    throw new Error("request-path/study.yaml does not compile");
   }
   contenders[name] = () => {
     const seconds = cpuSeconds(() => {
@@ -47,4 +47,4 @@ const agrees = digests.size === REPLICATIONS * Object.keys(contenders).length;
 const of = { scenario: study?.base.scenario.metadata.name ?? "" };
 measurements.push({ bench: "way", of, medianUs, rounds: ROUNDS, counters, agrees });
 const ratio = (medianUs.whole ?? 0) / (medianUs["as-it-stands"] ?? 1);
-console.log(`the whole way takes ${ratio.toFixed(2)} times the CPU time of the flagship as it stands`);
+console.log(`the full request path takes ${ratio.toFixed(2)} times the CPU time of the unchanged scenario`);

@@ -1,9 +1,13 @@
-// The baseline in C++: one pass over all nodes a decision, which knows room for cpu, memory and pods, the least allocated
-// share and the balance of the two, as kube-scheduler's default profile weighs them. No vector instructions.
+// The C++ baseline: one loop over all nodes per decision, without vector instructions. It checks free CPU, memory and
+// pod slots, and scores least allocated and balanced allocation with the weights of kube-scheduler's default profile.
 //   g++ -O2 -fno-tree-vectorize -o scan scan.cpp && ./scan FILE
-// FILE: 64-bit integers: nodes; cpu, memory and pods of each node; then of each node cpu, memory and pods in use; decisions;
-// then of each decision the pod's cpu and memory, the node chosen or -1, the number of feasible nodes, the node that a pod leaves
-// after it, and that pod's cpu and memory. Prints ns of CPU time a decision, and how many decisions it would take otherwise.
+// FILE holds 64-bit integers, in this order:
+//   - the number of nodes, and the allocatable CPU, memory and pods that all nodes have
+//   - for each node, the requested CPU, memory and pods
+//   - the number of decisions
+//   - for each decision, the pod's CPU and memory, the chosen node or -1, the number of feasible nodes, the node that
+//     a pod leaves afterwards, and that pod's CPU and memory
+// Prints the CPU time per decision in ns, and the number of decisions in which it disagrees.
 #include <cmath>
 #include <cstdint>
 #include <cstdio>

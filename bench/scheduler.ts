@@ -11,23 +11,21 @@
  */
 
 import { parseQuantity } from "../src/base/units/quantity.js";
+import { RandomStreams } from "../src/engine/random.js";
 import type { Affinity, PodSpec, TopologySpreadConstraint } from "../src/kube/api/objects.js";
+import { emptyPodSpec } from "../src/kube/api/pods.js";
+import { SchedulerCache } from "../src/policies/framework/cache.js";
+import { SchedulingFramework } from "../src/policies/framework/framework.js";
+import { compileNode } from "../src/policies/framework/node.js";
+import { Nominator } from "../src/policies/framework/nominator.js";
+import { ResourceTable } from "../src/policies/framework/resources.js";
+import { compileShape } from "../src/policies/framework/shape.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
+import { defaultProfile } from "../src/policies/profiles.js";
+import { shelfWith } from "../src/policies/registry.js";
 import { fill } from "./filling.js";
 import { cpuSeconds, formatNumber } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
-import {
-  compileNode,
-  compileShape,
-  defaultProfile,
-  emptyPodSpec,
-  Nominator,
-  RandomStreams,
-  ResourceTable,
-  SchedulerCache,
-  SchedulingFramework,
-  shelfWith,
-} from "./scheduling.js";
 
 const SIZES = [100, 500, 1_000, 5_000];
 const KINDS = ["basic", "spread", "anti-affinity"] as const;
@@ -66,7 +64,7 @@ const ZONES = 3;
 
 function quantity(text: string): bigint {
   const parsed = parseQuantity(text);
-  if (parsed === undefined) throw new Error(`${text} is no quantity`);
+  if (parsed === undefined) throw new Error(`${text} is not a quantity`);
   return parsed;
 }
 
@@ -136,7 +134,7 @@ function framework(kind: Kind, nodes: number, percentageOfNodesToScore: number):
   let created = 0;
   const decide = (): void => {
     const shape = shapes[Math.floor(created / GROUP)];
-    if (shape === undefined) throw new Error("every pod has a group");
+    if (shape === undefined) throw new Error("the pod has no group");
     const id = created++;
     const pod: PodInfo = {
       id,
@@ -194,7 +192,7 @@ function plainLoop(count: number): number {
       best = node;
       bestScore = score;
     }
-    if (best === undefined) throw new Error("there is room");
+    if (best === undefined) throw new Error("no node fits");
     best.cpuMilli += cpuMilli;
     best.memoryBytes += memoryBytes;
     best.pods++;
@@ -210,7 +208,7 @@ function perDecision(decide: () => void): number {
 }
 
 console.log(
-  "decisions a CPU second (x: times kube-scheduler's own framework; cost: a decision's, 100 nodes = 1)",
+  "decisions per CPU second (x: relative to kube-scheduler's framework; cost: relative to 100 nodes)",
 );
 for (const kind of KINDS) {
   let smallest: readonly [number, number] | undefined;
@@ -229,7 +227,7 @@ for (const kind of KINDS) {
 }
 
 console.log(
-  "from empty, the cluster's making included (growth: ten times the nodes and pods, 10 = no dearer a pod)",
+  "filling an empty cluster, including its creation (growth: for ten times the nodes and pods; 10 is linear)",
 );
 const FILLS = 5;
 const FILLED = [

@@ -24,7 +24,7 @@ const FRACTION_MIN = 0.02;
 for (const run of RUNS) {
   const { study } = loadScenario(fileURLToPath(packageFile(`bench/${run}`)), fileSource());
   const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(`${run} compiles`);
+  if (study === undefined || policy === undefined) throw new Error(`${run} does not compile`);
   const { model } = study;
   const session = new Session();
   session.connect();

@@ -41,7 +41,7 @@ interface Span {
 }
 
 const { study: flagship } = loadScenario(SCENARIO, fileSource());
-if (flagship === undefined) throw new Error("the flagship scenario compiles");
+if (flagship === undefined) throw new Error("the main scenario does not compile");
 const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
 try {
   const contest = process.argv.includes("study") ? byShards() : byPolicies(flagship);

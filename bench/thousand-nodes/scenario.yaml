@@ -1,4 +1,4 @@
-# For benches: ten thousand pods start on 1,002 nodes in three centres, as fast as the control plane lets them.
+# Benchmark: ten thousand pods start on 1,002 nodes in three centres, as fast as the control plane allows.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: thousand-nodes }

@@ -78,7 +78,7 @@ function load(library, file, overrides) {
   return study;
 }
 
-/** A little beyond the first failure or roll-out; half the run where neither is written. */
+/** Ends shortly after the first failure or rollout, or at half the run if the scenario plans neither. */
 export function shortHorizonUs(model) {
   const moments = [
     ...model.rollouts.map((rollout) => rollout.atUs),

@@ -1,12 +1,12 @@
 /**
- * Are the digests of the shipped scenarios equal on Node.js 20, 22 and 24, and those of test/digests.json?
+ * Checks that the shipped scenarios give the digests of test/digests.json on Node.js 20, 22 and 24.
  *
  *   npm run digests                      compare under three versions of Node.js (fetched into a temporary folder)
- *   npm run digests -- --versions 22     ... under others
- *   npm run digests -- --write           write test/digests.json anew, with the Node.js at hand
- *   npm run digests -- --print           this Node.js' rows as JSON
+ *   npm run digests -- --versions 22     compare under other versions
+ *   npm run digests -- --write           regenerate test/digests.json with the current Node.js
+ *   npm run digests -- --print           print the digests of the current Node.js as JSON
  *
- * Exits 1 where two digests of one run differ.
+ * Exits with 1 if two digests of one run differ.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -34,7 +34,7 @@ const VALUES = {
 /**
  * Enums with more values than this (such as signals) are treated as plain strings, to keep the table small.
  */
-const WORDS_MAX = 10;
+const ENUM_VALUES_MAX = 10;
 const WIDTH_MAX = 128;
 
 const [openapiFile, newerFile] = process.argv.slice(2);
@@ -68,10 +68,10 @@ function visit(name) {
   const fields = new Map();
   types.set(name, []);
   for (const [key, schema] of Object.entries(definitions[name]?.properties ?? {})) {
-    fields.set(key, isServers(name, key) ? "open" : typeOf(schema));
+    fields.set(key, isServerOwned(name, key) ? "open" : typeOf(schema));
   }
   for (const { name: key, type } of newer.get(name) ?? []) {
-    if (!fields.has(key)) fields.set(key, isServers(name, key) ? "open" : newerTypeOf(type));
+    if (!fields.has(key)) fields.set(key, isServerOwned(name, key) ? "open" : newerTypeOf(type));
   }
   const sorted = [...fields].sort(([a], [b]) => (a < b ? -1 : 1));
   types.set(
@@ -82,7 +82,7 @@ function visit(name) {
 }
 
 /** True for fields that only the API server writes. */
-function isServers(type, field) {
+function isServerOwned(type, field) {
   return field === "managedFields" || (field === "status" && !type.endsWith(".Node"));
 }
 
@@ -93,7 +93,7 @@ function typeOf(schema) {
     return schema.additionalProperties === undefined ? "open" : `{${typeOf(schema.additionalProperties)}}`;
   }
   const words = schema.enum ?? [];
-  if (words.length > 0 && words.length <= WORDS_MAX && !words.includes("")) return words.join("|");
+  if (words.length > 0 && words.length <= ENUM_VALUES_MAX && !words.includes("")) return words.join("|");
   return schema.type === "integer" ? schema.format : schema.type;
 }
 

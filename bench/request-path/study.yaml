@@ -1,12 +1,12 @@
-# Question: what does the flagship's run cost when the whole way of a request is set up, and not the pods alone?
+# Question: how much more CPU does the main scenario need when the whole request path is modelled?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
-metadata: { name: whole-way }
+metadata: { name: request-path }
 spec:
   base: ../../scenarios/production-centre-lost/scenario.yaml
   primary: { metric: availability, of: service/shop/frontend }
   vary:
-    way:
+    path:
       as-it-stands: {}
       whole:
         spec.metrics: { latency: true }
