@@ -1,5 +1,6 @@
 /** Load and autoscalers of one cluster: here only where the scenario speaks of them. */
-import type { MetricValue, Replication, SeriesTable } from "../base/metrics/replication.js";
+import type { Measurement } from "../base/metrics/metric-table.js";
+import type { Replication, SeriesTable } from "../base/metrics/replication.js";
 import { HorizontalController } from "./autoscaling/horizontal.js";
 import { HorizontalResults } from "./autoscaling/horizontal-results.js";
 import { Karpenter } from "./autoscaling/karpenter.js";
@@ -20,7 +21,7 @@ import type { ShareListener, Traffic } from "./traffic/traffic.js";
 
 /** What a part adds to the tables of a run. */
 interface Results {
-  metrics(): MetricValue[];
+  metrics(): Measurement[];
   series(horizonUs: number): SeriesTable;
 }
 

@@ -1,12 +1,12 @@
 /** What a scenario file must hold beyond its shape and can be judged by the file alone. */
 import { SECOND } from "../base/units/time.js";
-import { closestOf, type Problems } from "../kube/read/problems.js";
+import type { Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { ETCD_DEFAULTS, STUDY_DEFAULTS } from "./defaults.js";
 import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
-import { boundExpected, boundValue, OBJECTIVE_METRICS, objectiveMetric } from "./objectives.js";
+import { checkObjectiveFields } from "./objectives.js";
 import { durationUs } from "./scalars.js";
 import type { FailureWritten } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
@@ -32,7 +32,7 @@ export function checkScenario(
   checkLeaderElection(spec, report);
   checkIdeal(spec, report);
   for (const [index, failure] of (spec.failures ?? []).entries()) checkFailure(failure, index, spec, report);
-  checkObjectives(spec, report);
+  checkObjectiveFields(spec.objectives ?? [], report);
   checkIsolation(spec.isolation ?? [], (path, message, more) =>
     report(["isolation", ...path], message, more),
   );
@@ -265,31 +265,6 @@ function checkFailure(failure: FailureWritten, index: number, spec: ScenarioSpec
 
 function lastStrikeUs(every: string, count: number, start: string | undefined): number {
   return durationUs(start ?? every) + (count - 1) * durationUs(every);
-}
-
-function checkObjectives(spec: ScenarioSpec, report: Report): void {
-  for (const [index, objective] of (spec.objectives ?? []).entries()) {
-    const path = ["objectives", index];
-    const metric = objectiveMetric(objective.metric);
-    if (metric === undefined) {
-      const names = OBJECTIVE_METRICS.map(({ name }) => name);
-      const suggestion = closestOf(objective.metric, names);
-      const message =
-        suggestion === undefined ? `expected a metric: ${names.join(", ")}` : "expected a metric";
-      report([...path, "metric"], message, { value: objective.metric, suggestion });
-      continue;
-    }
-    const field = objective.atLeast === undefined ? "atMost" : "atLeast";
-    const bound = objective.atLeast ?? objective.atMost;
-    if (bound !== undefined && boundValue(metric.unit, bound) === undefined) {
-      report([...path, field], boundExpected(metric.unit), { value: bound });
-    }
-    const kind = (objective.of ?? "cluster").split("/")[0] ?? "";
-    if (!metric.of.includes(kind)) {
-      const message = `expected ${metric.name} of one of ${metric.of.join(", ")}`;
-      report([...path, "of"], message, { value: objective.of, suggestion: closestOf(kind, metric.of) });
-    }
-  }
 }
 
 function checkPolicies(spec: ScenarioSpec, report: Report): void {

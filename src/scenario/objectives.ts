@@ -1,152 +1,14 @@
-/** Objectives: promises about a metric of the results, held against a study's summary. */
-import { parseDuration, SECOND } from "../base/units/time.js";
+/** Validates and compiles objectives: bounds on any metric of the metric table. */
+import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.js";
+import { METRICS, type Metric, type MetricTable } from "../base/metrics/metric-table.js";
+import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
+import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.js";
+import { DOMAINS } from "../cluster/isolation/rules/words.js";
+import { closestOf } from "../kube/read/problems.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { ObjectiveWritten } from "./schema/scenario.js";
 
-export type ObjectiveUnit = "share" | "s" | "pods" | "requests" | "money" | "times";
-
-/** What an objective may be about. Names and units are those of summary.csv. */
-export interface ObjectiveMetric {
-  readonly name: string;
-  readonly unit: ObjectiveUnit;
-  /** What `of` may begin with; the rest of it may hold `*`. */
-  readonly of: readonly string[];
-  readonly description: string;
-}
-
-const CLUSTER = ["cluster"];
-const WORKLOADS = ["deployment", "statefulset", "daemonset", "replicaset", "replicationcontroller"];
-
-export const OBJECTIVE_METRICS: readonly ObjectiveMetric[] = [
-  {
-    name: "availability",
-    unit: "share",
-    of: ["service", ...CLUSTER],
-    description: "Share of requests answered, warm-up left out.",
-  },
-  {
-    name: "requestsLost",
-    unit: "requests",
-    of: ["service"],
-    description: "Requests that nobody answered.",
-  },
-  {
-    name: "responseTime",
-    unit: "s",
-    of: ["service"],
-    description: "Mean time to an answer; with `workload.load` only.",
-  },
-  { name: "responseTimeP95", unit: "s", of: ["service"], description: "The same, 95th percentile." },
-  { name: "responseTimeP99", unit: "s", of: ["service"], description: "The same, 99th percentile." },
-  {
-    name: "latencyP50",
-    unit: "s",
-    of: ["service"],
-    description:
-      "Time that the network takes of an answered request, median; service/shop/web/metro: of the users of one centre.",
-  },
-  { name: "latencyP99", unit: "s", of: ["service"], description: "The same, 99th percentile." },
-  {
-    name: "rto",
-    unit: "s",
-    of: WORKLOADS,
-    description:
-      "The workload's longest time from a fault until its users' success share is back for good; one that never is misses its objective.",
-  },
-  {
-    name: "fullCapacity",
-    unit: "s",
-    of: WORKLOADS,
-    description:
-      "The workload's longest time from a fault until all pods that it lost are back or replaced; one that never is misses its objective.",
-  },
-  {
-    name: "podsPending",
-    unit: "pods",
-    of: CLUSTER,
-    description: "Pods that wait for a node, mean over time.",
-  },
-  { name: "podsPendingMax", unit: "pods", of: CLUSTER, description: "The most that ever waited." },
-  { name: "podsPendingAtEnd", unit: "pods", of: CLUSTER, description: "Pods that still wait at the end." },
-  { name: "podsPlaced", unit: "pods", of: CLUSTER, description: "Pods bound to a node." },
-  {
-    name: "schedulingWaitMean",
-    unit: "s",
-    of: CLUSTER,
-    description: "A pod's creation to its binding, mean.",
-  },
-  { name: "schedulingWaitP99", unit: "s", of: CLUSTER, description: "The same, 99th percentile." },
-  { name: "schedulingWaitMax", unit: "s", of: CLUSTER, description: "The same, longest." },
-  {
-    name: "startupP99",
-    unit: "s",
-    of: CLUSTER,
-    description: "A pod's creation to its first readiness, 99th percentile.",
-  },
-  {
-    name: "utilisation",
-    unit: "share",
-    of: ["resource"],
-    description: "Requested share of a resource (resource/cpu), mean over time.",
-  },
-  {
-    name: "violation",
-    unit: "s",
-    of: ["isolation"],
-    description: "Time in which a required rule of `spec.isolation` was broken, summed over its workloads.",
-  },
-  {
-    name: "violationWorst",
-    unit: "pods",
-    of: ["isolation"],
-    description: "The most pods of a workload that stood wrong, or that one loss would have cost too many.",
-  },
-  {
-    name: "preferenceKept",
-    unit: "share",
-    of: ["isolation"],
-    description: "Of a preferred rule: the share of the time in which it was kept.",
-  },
-  {
-    name: "blastRadius",
-    unit: "share",
-    of: ["site", "centre", "rack", "node"],
-    description:
-      "The largest share of a workload's pods that one site, centre, rack or node ever had: centre/deployment/shop/web.",
-  },
-  {
-    name: "cost",
-    unit: "money",
-    of: CLUSTER,
-    description: "Node-hours after the warm-up times the `price` of their pools.",
-  },
-  {
-    name: "nodeScalingReversals",
-    unit: "times",
-    of: CLUSTER,
-    description: "How often the autoscaler of nodes gave back after it had ordered, or ordered again.",
-  },
-  {
-    name: "scalingReversals",
-    unit: "times",
-    of: ["deployment", "statefulset", "replicaset"],
-    description: "How often a HorizontalPodAutoscaler turned back: down after up, or up after down.",
-  },
-  { name: "utilisationMax", unit: "share", of: ["resource"], description: "The same, highest." },
-  { name: "utilisationAtEnd", unit: "share", of: ["resource"], description: "The same, at the end." },
-];
-
-/** Those that are summed up where somebody asks for them. */
-export const LATENCY_METRICS: readonly string[] = ["latencyP50", "latencyP99"];
-
-/** Those that only an audit of isolation knows. */
-export const ISOLATION_METRICS: readonly string[] = [
-  "violation",
-  "violationWorst",
-  "preferenceKept",
-  "blastRadius",
-];
-
-/** One promise. Exactly one bound is given, in the metric's unit (spans in seconds, shares from 0 to 1). */
+/** A bound on the mean of a metric. Exactly one bound is given, in the metric's unit. */
 export interface Objective {
   readonly metric: string;
   /** `cluster`, `service/shop/frontend`, `deployment/shop/*`. */
@@ -155,50 +17,147 @@ export interface Objective {
   readonly atMost?: number;
 }
 
-export function objectiveMetric(name: string): ObjectiveMetric | undefined {
-  return OBJECTIVE_METRICS.find((metric) => metric.name === name);
+/** Records a validation error at a path below `spec`. */
+type Report = (
+  path: YamlPath,
+  message: string,
+  more: { readonly value?: unknown; readonly suggestion?: string | undefined },
+) => void;
+
+/** Converts the bounds to their metrics' units. Leaves out the objectives that {@link checkObjectiveFields} rejects. */
+export function compileObjectives(
+  written: readonly ObjectiveWritten[],
+  metrics: MetricTable = METRICS.Scenario,
+): Objective[] {
+  return written.flatMap(({ metric, of = "cluster", atLeast, atMost }) => {
+    const unit = metrics.find(metric)?.unit;
+    const bound = atLeast ?? atMost;
+    const value = unit === undefined || bound === undefined ? undefined : BOUND_FORMATS[unit].parse(bound);
+    if (value === undefined) return [];
+    return [{ metric, of, ...(atLeast === undefined ? { atMost: value } : { atLeast: value }) }];
+  });
 }
 
-/** What a bound of this unit looks like, for messages. */
-export function boundExpected(unit: ObjectiveUnit): string {
-  switch (unit) {
-    case "share":
-      return 'expected a share between 0 and 1, or a percentage such as "99.5%"';
-    case "s":
-      return 'expected a duration such as "90s"';
-    default:
-      return "expected a number of at least 0";
-  }
-}
-
-/** The bound in the metric's unit; undefined where it is none. */
-export function boundValue(unit: ObjectiveUnit, written: number | string): number | undefined {
-  switch (unit) {
-    case "share":
-      return shareValue(written);
-    case "s": {
-      const spanUs = typeof written === "string" ? parseDuration(written) : undefined;
-      return spanUs === undefined || spanUs < 0 ? undefined : spanUs / SECOND;
+/** Reports unknown metrics, bounds in the wrong unit, and subjects of a kind that the metric is not measured on. */
+export function checkObjectiveFields(
+  written: readonly ObjectiveWritten[],
+  report: Report,
+  metrics: MetricTable = METRICS.Scenario,
+): void {
+  for (const [index, objective] of written.entries()) {
+    const path = ["objectives", index];
+    const metric = metrics.find(objective.metric);
+    if (metric === undefined) {
+      const names = metrics.all.map(({ name }) => name);
+      const suggestion = closestOf(objective.metric, names);
+      const message =
+        suggestion === undefined ? `expected a metric: ${names.join(", ")}` : "expected a metric";
+      report([...path, "metric"], message, { value: objective.metric, suggestion });
+      continue;
     }
-    default:
-      return typeof written === "number" && written >= 0 ? written : undefined;
+    const bound = objective.atLeast ?? objective.atMost;
+    const format = BOUND_FORMATS[metric.unit];
+    if (bound !== undefined && format.parse(bound) === undefined) {
+      const field = objective.atLeast === undefined ? "atMost" : "atLeast";
+      report([...path, field], `expected ${format.expected}`, { value: bound });
+    }
+    const prefix = (objective.of ?? "cluster").split("/")[0] ?? "";
+    const prefixes = subjectPrefixes(metric);
+    if (!prefixes.includes(prefix)) {
+      const message = `expected ${metric.name} of one of ${prefixes.join(", ")}`;
+      report([...path, "of"], message, { value: objective.of, suggestion: closestOf(prefix, prefixes) });
+    }
   }
 }
 
-function shareValue(written: number | string): number | undefined {
+/** Whether one of the objectives is on a metric that exists only if this measurement is turned on. */
+export function needsMeasurement(
+  objectives: readonly { readonly metric: string }[],
+  measurement: OptionalMeasurement,
+): boolean {
+  return objectives.some(({ metric }) => METRICS.Scenario.find(metric)?.needs === measurement);
+}
+
+/** The words that an objective's `of` may begin with. The rest of it may contain `*`. */
+export function subjectPrefixes({ subjects }: Metric): string[] {
+  return [...new Set(subjects.flatMap((kind) => SUBJECT_PREFIXES[kind]))];
+}
+
+const SCALABLE_KINDS = ["deployment", "statefulset", "replicaset", "replicationcontroller"];
+
+const SUBJECT_PREFIXES: Readonly<Record<SubjectKind, readonly string[]>> = {
+  cluster: ["cluster"],
+  service: ["service"],
+  serviceFromCentre: ["service"],
+  workload: [...SCALABLE_KINDS, "daemonset", "job", "pod", "arrival"],
+  scalableWorkload: SCALABLE_KINDS,
+  job: ["job"],
+  workloadByDomain: DOMAINS,
+  resource: ["resource"],
+  pool: ["pool"],
+  isolation: ["isolation"],
+  etcd: ["etcd"],
+  etcdObjects: ["etcd"],
+  group: ["group"],
+  clients: ["clients"],
+  client: ["client"],
+  event: ["event"],
+};
+
+/** How a bound is written in a file. */
+interface BoundFormat {
+  /** Completes "expected ..." in a validation error. */
+  readonly expected: string;
+  /** Returns the bound in the metric's unit, or undefined if it is not valid. */
+  parse(written: number | string): number | undefined;
+}
+
+const NUMBER: BoundFormat = {
+  expected: "a number of at least 0",
+  parse: (written) => (typeof written === "number" && written >= 0 ? written : undefined),
+};
+
+export const BOUND_FORMATS: Readonly<Record<MetricUnit, BoundFormat>> = {
+  share: { expected: 'a fraction between 0 and 1, or a percentage such as "99.5%"', parse: parseFraction },
+  s: durationFormat("90s", SECOND),
+  ms: durationFormat("250ms", MILLISECOND),
+  cores: quantityFormat("500m", (quantity) => milliValue(quantity) / 1_000),
+  bytes: quantityFormat("512Mi", wholeValue),
+  pods: NUMBER,
+  nodes: NUMBER,
+  requests: NUMBER,
+  operations: NUMBER,
+  writes: NUMBER,
+  times: NUMBER,
+  changes: NUMBER,
+  terms: NUMBER,
+  hours: NUMBER,
+  money: NUMBER,
+};
+
+function parseFraction(written: number | string): number | undefined {
   const percent = typeof written === "string" ? /^([0-9]+(?:\.[0-9]+)?)%$/.exec(written) : null;
   const value =
     typeof written === "number" ? written : percent === null ? Number.NaN : Number(percent[1]) / 100;
   return value >= 0 && value <= 1 ? value : undefined;
 }
 
-/** The objectives of a checked scenario, in its order. */
-export function compileObjectives(written: readonly ObjectiveWritten[]): Objective[] {
-  return written.flatMap(({ metric, of = "cluster", atLeast, atMost }) => {
-    const unit = objectiveMetric(metric)?.unit;
-    const bound = atLeast ?? atMost;
-    const value = unit === undefined || bound === undefined ? undefined : boundValue(unit, bound);
-    if (value === undefined) return [];
-    return [{ metric, of, ...(atLeast === undefined ? { atMost: value } : { atLeast: value }) }];
-  });
+function durationFormat(example: string, unitUs: Micros): BoundFormat {
+  return {
+    expected: `a duration such as "${example}"`,
+    parse(written) {
+      const durationUs = typeof written === "string" ? parseDuration(written) : undefined;
+      return durationUs === undefined || durationUs < 0 ? undefined : durationUs / unitUs;
+    },
+  };
+}
+
+function quantityFormat(example: string, inUnit: (quantity: Quantity) => number): BoundFormat {
+  return {
+    expected: `a quantity such as "${example}"`,
+    parse(written) {
+      const quantity = parseQuantity(String(written));
+      return quantity === undefined || quantity < 0n ? undefined : inUnit(quantity);
+    },
+  };
 }

@@ -2,23 +2,17 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { OBJECTIVE_METRICS } from "../../src/scenario/objectives.js";
 import { scenarioReference } from "../../tools/docs/field-reference.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
 const FILE = "docs/reference/scenario.md";
 const text = readFileSync(FILE, "utf8");
-const GENERATED = "## Objectives\n";
+const GENERATED = "## All fields\n";
 
 describe("docs/reference/scenario.md", () => {
   // The tables are made from the schema: `npx vitest run test/scenario/docs.test.ts -u` writes them anew.
-  it("lists every objective's metric and every field with its default, as the schema has them", async () => {
-    const start = text.indexOf("|---|---|---|---|\n", text.indexOf(GENERATED)) + "|---|---|---|---|\n".length;
-    const metrics = OBJECTIVE_METRICS.map(
-      ({ name, of, unit, description }) =>
-        `| \`${name}\` | ${of.map((kind) => `\`${kind === "cluster" ? kind : `${kind}/…`}\``).join(", ")} | ${unit} | ${description} |\n`,
-    ).join("");
-    const whole = `${text.slice(0, start)}${metrics}\n## All fields\n\n${scenarioReference()}`;
+  it("lists every field with its default, as the schema has them", async () => {
+    const whole = `${text.slice(0, text.indexOf(GENERATED))}${GENERATED}\n${scenarioReference()}`;
     await expect(whole).toMatchFileSnapshot(`../../${FILE}`);
   });
 

@@ -313,7 +313,7 @@ const MISTAKES: readonly Mistake[] = [
     "atLeast: 0.9",
     "atLeast: 90s",
     [
-      'scenario.yaml:36:16: spec.objectives[0].atLeast: expected a share between 0 and 1, or a percentage such as "99.5%", got "90s"',
+      'scenario.yaml:36:16: spec.objectives[0].atLeast: expected a fraction between 0 and 1, or a percentage such as "99.5%", got "90s"',
     ],
   ],
   [

@@ -2,7 +2,9 @@
  * Promises held against a study's summary: an objective bounds a metric's mean over the replications. In its `of`, `*`
  * stands for any characters.
  */
+
 import { assert } from "../../base/assert.js";
+import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { SummaryRow } from "../statistics/summary.js";
 
@@ -43,13 +45,15 @@ export function evaluateObjectives(
   });
 }
 
-/** Figures of a recovery: a run in which nothing was lost has none. */
-const OF_RECOVERY: readonly string[] = ["rto", "fullCapacity"];
-
-/** Is it a promise about recovering, of which these runs have nothing to say? */
-export function isUntried({ metric, of }: Objective, summary: readonly SummaryRow[]): boolean {
+/** Whether the objective is about the effect of a failure, and no failure had that effect in these runs. */
+export function isUntried(
+  { metric, of }: Objective,
+  summary: readonly SummaryRow[],
+  metrics: MetricTable = METRICS.Scenario,
+): boolean {
+  if (metrics.find(metric)?.onlyAfterFailure !== true) return false;
   const matches = globMatcher(of);
-  return OF_RECOVERY.includes(metric) && !summary.some((row) => row.metric === metric && matches(row.of));
+  return !summary.some((row) => row.metric === metric && matches(row.of));
 }
 
 function verdictOf(objective: Objective, row: SummaryRow): Verdict {

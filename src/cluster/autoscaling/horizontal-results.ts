@@ -1,6 +1,8 @@
 /** Replicas over time of what autoscalers scale, and how often they changed their mind. */
+
 import { Level } from "../../base/metrics/level.js";
-import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
@@ -35,15 +37,15 @@ export class HorizontalResults {
     controller.onScaling((scaled, from, to) => this.#note(scaled, Math.sign(to - from), to, now()));
   }
 
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     const { horizonUs } = this.#model;
     return this.#records.flatMap(({ scaled, replicas, scalings, reversals }) => {
       const of = scaled.target.workload;
       return [
-        { metric: "replicas", of, value: replicas.mean(horizonUs) ?? replicas.value, unit: "pods" },
-        { metric: "replicasMax", of, value: replicas.max, unit: "pods" },
-        { metric: "scalings", of, value: scalings, unit: "times" },
-        { metric: "scalingReversals", of, value: reversals, unit: "times" },
+        measurement("replicas", of, replicas.mean(horizonUs) ?? replicas.value),
+        measurement("replicasMax", of, replicas.max),
+        measurement("scalings", of, scalings),
+        measurement("scalingReversals", of, reversals),
       ];
     });
   }

@@ -1,6 +1,8 @@
 /** Machines paid for over time, by pool, and what they cost. */
+
 import { Level } from "../../base/metrics/level.js";
-import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import { HOUR, type Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
@@ -29,25 +31,22 @@ export class NodeResults {
     groups.onSize((group) => this.#note(groups.groups.indexOf(group), group.size, now()));
   }
 
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     const { horizonUs } = this.#model;
     let cost = 0;
-    const values = this.#groups.groups.flatMap(({ model }, i): MetricValue[] => {
+    const values = this.#groups.groups.flatMap(({ model }, i): Measurement[] => {
       const size = this.#sizes[i];
       if (size === undefined) return [];
       const hours = size.integral(horizonUs) / HOUR;
       cost += hours * model.price;
       const of = `pool/${model.name}`;
-      return [
-        { metric: "nodeHours", of, value: hours, unit: "hours" },
-        { metric: "nodesMax", of, value: size.max, unit: "nodes" },
-      ];
+      return [measurement("nodeHours", of, hours), measurement("nodesMax", of, size.max)];
     });
     return [
       ...values,
-      { metric: "cost", of: "cluster", value: cost, unit: "money" },
-      { metric: "nodeScalings", of: "cluster", value: this.#scalings, unit: "times" },
-      { metric: "nodeScalingReversals", of: "cluster", value: this.#reversals, unit: "times" },
+      measurement("cost", "cluster", cost),
+      measurement("nodeScalings", "cluster", this.#scalings),
+      measurement("nodeScalingReversals", "cluster", this.#reversals),
     ];
   }
 

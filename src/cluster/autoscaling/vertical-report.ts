@@ -1,6 +1,7 @@
 /** What pods of each workload with a cost should request, as the VerticalPodAutoscaler would say; nobody acts on it. */
 
-import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
 import { MINUTE } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { cpuRequestOf } from "../load/load-amounts.js";
@@ -33,23 +34,20 @@ export class VerticalReport {
     }
   }
 
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     return [...this.#histories].flatMap(([of, history]) => {
       const found = history.recommend();
       if (found === undefined) return [];
       const rows = (
-        name: string,
-        unit: string,
+        name: "cpu" | "memory",
         { target, lowerBound, upperBound }: Recommendation,
-      ): MetricValue[] => [
-        { metric: `${name}Recommended`, of, value: target, unit },
-        { metric: `${name}RecommendedLow`, of, value: lowerBound, unit },
-        // After a moment's watching the bound is far away; none is no figure.
-        ...(Number.isFinite(upperBound)
-          ? [{ metric: `${name}RecommendedHigh`, of, value: upperBound, unit }]
-          : []),
+      ): Measurement[] => [
+        measurement(`${name}Recommended`, of, target),
+        measurement(`${name}RecommendedLow`, of, lowerBound),
+        // The upper bound is infinite while the usage history is very short.
+        ...(Number.isFinite(upperBound) ? [measurement(`${name}RecommendedHigh`, of, upperBound)] : []),
       ];
-      return [...rows("cpu", "cores", found.cpu), ...rows("memory", "bytes", found.memory)];
+      return [...rows("cpu", found.cpu), ...rows("memory", found.memory)];
     });
   }
 

@@ -3,7 +3,8 @@
  * refuses wait for its next round.
  */
 
-import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { measurement } from "../../base/metrics/metric-table.js";
+import type { Replication } from "../../base/metrics/replication.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { NodeInfo } from "../../policies/framework/types.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
@@ -31,7 +32,7 @@ export class Descheduler {
 
   /** The run's tables with what it did. */
   addTo(run: Replication): Replication {
-    const value: MetricValue = { metric: "descheduled", of: "cluster", value: this.#evictions, unit: "pods" };
+    const value = measurement("descheduled", "cluster", this.#evictions);
     return { ...run, metrics: [...run.metrics, value] };
   }
 

@@ -1,15 +1,15 @@
 /** The audit's tables as figures that objectives can bound. */
 
 import type { IsolationTables } from "../../base/metrics/isolation.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { SECOND } from "../../base/units/time.js";
 import type { IsolationRule } from "./rules/rules.js";
 
 export function isolationMetrics(
   { rules, blastRadius, nodesUsed, observedUs }: IsolationTables,
   declared: readonly IsolationRule[],
-): MetricValue[] {
-  const values = declared.flatMap(({ name, level }): MetricValue[] => {
+): Measurement[] {
+  const values = declared.flatMap(({ name, level }): Measurement[] => {
     const own = rules.filter(({ rule, source }) => source === "scenario" && rule === name);
     const of = `isolation/${name}`;
     const seconds = own.reduce((sum, { violatedUs }) => sum + violatedUs, 0) / SECOND;
@@ -18,17 +18,14 @@ export function isolationMetrics(
       const workloads = new Set(own.map(({ workload }) => workload)).size;
       const observed = (workloads * observedUs) / SECOND;
       const value = observed === 0 ? 1 : 1 - seconds / observed;
-      return [{ metric: "preferenceKept", of, value, unit: "share" }];
+      return [measurement("preferenceKept", of, value)];
     }
     const worst = Math.max(0, ...own.map(({ worstPods }) => worstPods));
-    return [
-      { metric: "violation", of, value: seconds, unit: "s" },
-      { metric: "violationWorst", of, value: worst, unit: "pods" },
-    ];
+    return [measurement("violation", of, seconds), measurement("violationWorst", of, worst)];
   });
-  const radii = blastRadius.map(({ workload, over, worstShare }): MetricValue => {
-    return { metric: "blastRadius", of: `${over}/${workload}`, value: worstShare, unit: "share" };
+  const radii = blastRadius.map(({ workload, over, worstShare }): Measurement => {
+    return measurement("blastRadius", `${over}/${workload}`, worstShare);
   });
-  const used: MetricValue = { metric: "nodesUsed", of: "cluster", value: nodesUsed, unit: "nodes" };
+  const used = measurement("nodesUsed", "cluster", nodesUsed);
   return [...values, ...radii, used];
 }

@@ -1,5 +1,6 @@
 /** What a run says of load: series over time, and metrics since the warm-up. */
-import type { MetricValue, Replication, SeriesTable } from "../../base/metrics/replication.js";
+import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
+import type { Replication, SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model.js";
@@ -26,11 +27,11 @@ export class LoadResults {
     load.onStep((atUs) => this.#note(atUs, atUs > model.warmUpUs));
   }
 
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     const times = this.#load.services.flatMap(({ name, times }, i) => {
       const of = `service/${name}`;
-      const add = (metric: string, us: number | undefined): MetricValue[] =>
-        us === undefined ? [] : [{ metric, of, value: us / SECOND, unit: "s" }];
+      const add = (metric: MetricName, us: number | undefined): Measurement[] =>
+        us === undefined ? [] : [measurement(metric, of, us / SECOND)];
       return [
         ...add("responseTime", times.meanUs),
         ...add("responseTimeP95", times.quantileUs(0.95)),
@@ -38,10 +39,7 @@ export class LoadResults {
         ...(times.meanUs === undefined ? [] : add("responseTimeMax", this.#responseMaxUs[i])),
       ];
     });
-    return [
-      ...times,
-      { metric: "restartsByOverload", of: "cluster", value: this.#probes.restarts, unit: "times" },
-    ];
+    return [...times, measurement("restartsByOverload", "cluster", this.#probes.restarts)];
   }
 
   series(horizonUs: Micros): SeriesTable {
@@ -63,7 +61,7 @@ export class LoadResults {
 /** The replication with more metrics, and more columns beside its series, which have the same grid. */
 export function withMore(
   replication: Replication,
-  metrics: readonly MetricValue[],
+  metrics: readonly Measurement[],
   more: readonly SeriesTable[],
 ): Replication {
   const { series } = replication;

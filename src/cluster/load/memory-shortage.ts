@@ -3,7 +3,8 @@
  * that has nothing left, those with the highest score; every 10 s the kubelet looks and evicts one pod where little is left.
  */
 
-import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
 import { wholeValue } from "../../base/units/quantity.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { qosClassOf } from "../../kube/api/qos.js";
@@ -56,10 +57,10 @@ export class MemoryShortage {
     return [...costs].some((cost) => cost.memoryBytes > 0 || cost.memoryPerRequestBytes > 0);
   }
 
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     return [
-      { metric: "memoryKills", of: "cluster", value: this.#kills, unit: "times" },
-      { metric: "memoryEvictions", of: "cluster", value: this.#evictions, unit: "pods" },
+      measurement("memoryKills", "cluster", this.#kills),
+      measurement("memoryEvictions", "cluster", this.#evictions),
     ];
   }
 

@@ -3,8 +3,10 @@
  * (the recovery point), and for how long nothing could be written. Writes come at a constant rate, so that the state between
  * two changes of the network is arithmetic.
  */
+
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { Replication } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DataModel } from "../model.js";
@@ -155,23 +157,19 @@ function waitedUs({ model: { source }, cutSinceUs }: Item, fromUs: Micros, toUs:
   return Math.max(0, ...waits);
 }
 
-function metricsOf({ model: { of, writesPerSecond }, losses, stoppedUs }: Item): MetricValue[] {
+function metricsOf({ model: { of, writesPerSecond }, losses, stoppedUs }: Item): Measurement[] {
   const worstUs = Math.max(0, ...losses.map(({ missingUs }) => missingUs));
-  const stopped: MetricValue = { metric: "writesStopped", of, value: stoppedUs / SECOND, unit: "s" };
+  const stopped = measurement("writesStopped", of, stoppedUs / SECOND);
   if (worstUs === Number.POSITIVE_INFINITY) {
     // All that was ever written, or what came after the last backup: at least this run's.
     const atUs = losses.find(({ missingUs }) => missingUs === worstUs)?.atUs ?? 0;
     const seconds = atUs / SECOND;
     return [
-      { metric: "rpo", of, value: seconds, unit: "s", censored: true },
-      { metric: "writesLost", of, value: seconds * writesPerSecond, unit: "writes", censored: true },
+      measurement("rpo", of, seconds, true),
+      measurement("writesLost", of, seconds * writesPerSecond, true),
       stopped,
     ];
   }
   const seconds = worstUs / SECOND;
-  return [
-    { metric: "rpo", of, value: seconds, unit: "s" },
-    { metric: "writesLost", of, value: seconds * writesPerSecond, unit: "writes" },
-    stopped,
-  ];
+  return [measurement("rpo", of, seconds), measurement("writesLost", of, seconds * writesPerSecond), stopped];
 }

@@ -1,6 +1,8 @@
 /** Acknowledged writes that etcd has really lost, because it went on from a backup or from one member's copy. */
+
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { Replication } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 
 export interface EtcdLoss {
@@ -24,9 +26,9 @@ export class EtcdLosses {
     if (this.#losses.length === 0) return tables;
     const lostUs = this.#losses.map(({ sinceUs, untilUs, writes }) => (writes === 0 ? 0 : untilUs - sinceUs));
     const writes = this.#losses.reduce((sum, loss) => sum + loss.writes, 0);
-    const metrics: MetricValue[] = [
-      { metric: "rpo", of: "etcd/objects", value: Math.max(...lostUs) / SECOND, unit: "s" },
-      { metric: "writesLost", of: "etcd/objects", value: writes, unit: "writes" },
+    const metrics: Measurement[] = [
+      measurement("rpo", "etcd/objects", Math.max(...lostUs) / SECOND),
+      measurement("writesLost", "etcd/objects", writes),
     ];
     const conditions = this.#losses.map(
       (loss, nth): ConditionRow => ({

@@ -1,7 +1,8 @@
 /** What became of each pod, and how long pods waited for a node and to be Ready. */
 
+import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
 import { Quantiles } from "../../base/metrics/quantiles.js";
-import type { MetricValue, PodRow } from "../../base/metrics/replication.js";
+import type { PodRow } from "../../base/metrics/replication.js";
 import { Tally } from "../../base/metrics/tally.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -48,33 +49,32 @@ export class PodOutcomes {
     return this.#store.pods.map((pod) => this.#row(pod));
   }
 
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     const { pods } = this.#store;
     const startupP99 = this.#starts.quantile(0.99);
     const placed = pods.reduce((sum, { boundUs }) => (boundUs >= 0 ? sum + 1 : sum), 0);
     const of = "cluster";
     return [
       ...this.#waitMetrics(),
-      ...(startupP99 === undefined ? [] : [{ metric: "startupP99", of, value: startupP99, unit: "s" }]),
-      { metric: "podsCreated", of, value: pods.length, unit: "pods" },
-      { metric: "podsPlaced", of, value: placed, unit: "pods" },
+      ...(startupP99 === undefined ? [] : [measurement("startupP99", of, startupP99)]),
+      measurement("podsCreated", of, pods.length),
+      measurement("podsPlaced", of, placed),
     ];
   }
 
   /** How long after the run's start each Job was complete; censored: it was not. */
-  completions(): MetricValue[] {
+  completions(): Measurement[] {
     const completedUs = new Map<number, Micros>();
     for (const { owner, phase, endedUs } of this.#store.pods) {
       if (owner.kind !== "Job" || phase !== "Succeeded") continue;
       completedUs.set(owner.id, Math.max(endedUs, completedUs.get(owner.id) ?? 0));
     }
-    return this.#store.jobs.flatMap(({ id, workload, finished }): MetricValue[] => {
-      const completion = { metric: "completion", of: workload };
+    return this.#store.jobs.flatMap(({ id, workload, finished }): Measurement[] => {
       if (finished !== "Complete")
-        return [{ ...completion, value: this.#model.horizonUs / SECOND, unit: "s", censored: true }];
+        return [measurement("completion", workload, this.#model.horizonUs / SECOND, true)];
       const atUs = completedUs.get(id);
       // One that was finished before the run has nothing to tell.
-      return atUs === undefined ? [] : [{ ...completion, value: atUs / SECOND, unit: "s" }];
+      return atUs === undefined ? [] : [measurement("completion", workload, atUs / SECOND)];
     });
   }
 
@@ -83,7 +83,7 @@ export class PodOutcomes {
    * wait is censored then, the 99th percentile where it falls among such pods, and the mean where they are more than a few
    * (else it takes them as they stand, as a lower bound).
    */
-  #waitMetrics(): MetricValue[] {
+  #waitMetrics(): Measurement[] {
     const { warmUpUs, horizonUs } = this.#model;
     const longest = this.#waitTally.max ?? 0;
     const open = new Tally();
@@ -98,16 +98,14 @@ export class PodOutcomes {
     const [known = 0, others = 0] = [this.#waitTally.mean, open.mean];
     const mean = open.count === 0 ? known : known + ((others - known) * open.count) / count;
     const share = open.count / count;
-    const metrics: readonly [metric: string, value: number | undefined, censored: boolean][] = [
+    const metrics: readonly [metric: MetricName, value: number | undefined, censored: boolean][] = [
       ["schedulingWaitMean", mean, share > OPEN_SHARE_OF_MEAN],
       // Those that wait are the longest: a 99th percentile that falls among them is at least the shortest of them.
       ["schedulingWaitP99", share > 0.01 ? open.min : this.#waits.quantile(0.99), share > 0.01],
       ["schedulingWaitMax", open.max ?? longest, open.count > 0],
     ];
     return metrics.flatMap(([metric, value, censored]) =>
-      value === undefined
-        ? []
-        : [{ metric, of: "cluster", value, unit: "s", ...(censored ? { censored } : {}) }],
+      value === undefined ? [] : [measurement(metric, "cluster", value, censored)],
     );
   }
 

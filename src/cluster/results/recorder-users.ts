@@ -1,5 +1,5 @@
 /** How the users of each service were answered: the share over time, by service and by the workloads behind it, and the totals. */
-import type { MetricValue } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterStore } from "../store/store.js";
 import { mergeHistories, type ShareHistory } from "./recovery-time.js";
@@ -85,8 +85,8 @@ export class AnsweredUsers {
   }
 
   /** Availability and lost requests, of the cluster and of each service. */
-  metrics(horizonUs: Micros): MetricValue[] {
-    const values: MetricValue[] = [];
+  metrics(horizonUs: Micros): Measurement[] {
+    const values: Measurement[] = [];
     let allRequested = 0;
     let allAnswered = 0;
     for (const { id, name } of this.#services) {
@@ -95,13 +95,12 @@ export class AnsweredUsers {
       const answered = this.#traffic.answered(id, horizonUs);
       allRequested += requested;
       allAnswered += answered;
-      if (requested > 0)
-        values.push({ metric: "availability", of, value: answered / requested, unit: "share" });
-      values.push({ metric: "requestsLost", of, value: requested - answered, unit: "requests" });
+      if (requested > 0) values.push(measurement("availability", of, answered / requested));
+      values.push(measurement("requestsLost", of, requested - answered));
     }
     if (allRequested === 0) return values;
     const value = allAnswered / allRequested;
-    return [{ metric: "availability", of: "cluster", value, unit: "share" }, ...values];
+    return [measurement("availability", "cluster", value), ...values];
   }
 
   #behind(workload: string): AskedService[] {

@@ -5,7 +5,8 @@
  */
 
 import { unreachable } from "../../base/assert.js";
-import type { MetricValue, Replication, StageName } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { Replication, StageName } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import type { Taint } from "../../kube/api/objects.js";
@@ -28,14 +29,10 @@ import { SplitBrains } from "./split-brains.js";
 import { Usage } from "./usage.js";
 import { UserTrails } from "./user-trails.js";
 
-/** How often each happened after the warm-up: metrics of the cluster. */
-class Counts {
-  evictions = 0;
-  preemptions = 0;
-  unschedulableAttempts = 0;
-  bindings = 0;
-  leaderChanges = 0;
-}
+/** The cluster's metrics that count events after the warm-up, in the order of their rows. */
+const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings", "leaderChanges"] as const;
+
+type CountedMetric = (typeof COUNTED)[number];
 
 export class ClusterRecorder implements Observer {
   /** Told of containers that start and end, whatever the API knows of it. */
@@ -54,7 +51,7 @@ export class ClusterRecorder implements Observer {
   readonly #conditions: Conditions;
   readonly #earlyStops: EarlyStops;
   readonly #splitBrains = new SplitBrains();
-  readonly #counts = new Counts();
+  readonly #counts = new Map<CountedMetric, number>();
   readonly #ready = new IdSet();
   readonly #ended = new IdSet();
   readonly #nodeReady = new Map<number, NodeReady>();
@@ -149,18 +146,13 @@ export class ClusterRecorder implements Observer {
     };
   }
 
-  #countMetrics(): MetricValue[] {
-    return Object.entries(this.#counts).map(([metric, value]) => ({
-      metric,
-      of: "cluster",
-      value,
-      unit: metric === "leaderChanges" ? "changes" : "times",
-    }));
+  #countMetrics(): Measurement[] {
+    return COUNTED.map((metric) => measurement(metric, "cluster", this.#counts.get(metric) ?? 0));
   }
 
   /** One more, unless it is still the warm-up. */
-  #count(name: keyof Counts): void {
-    if (this.#now() >= this.#model.warmUpUs) this.#counts[name]++;
+  #count(name: CountedMetric): void {
+    if (this.#now() >= this.#model.warmUpUs) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
   }
 
   // What the store holds.

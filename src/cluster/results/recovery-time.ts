@@ -1,5 +1,6 @@
 /** How long users were without service after a fault, from the share of their requests that was answered. */
-import { type FailureRow, type MetricValue, STAGES } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import { type FailureRow, STAGES } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model.js";
 
@@ -128,12 +129,12 @@ export function mergeHistories(histories: readonly ShareHistory[]): ShareHistory
  * Each workload's worst RTO of the run, and when its failure reached each stage. A censored one is a lower bound, so
  * the worst is the longest of all, and itself a lower bound where any was still below its level in sight of the horizon.
  */
-export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micros): MetricValue[] {
+export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   return [...userMetrics(failures), ...capacityMetrics(failures, horizonUs)];
 }
 
 /** Each workload's longest way back to all its replicas; censored where some are missing at the end. */
-function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): MetricValue[] {
+function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   const longest = new Map<string, { readonly us: Micros; readonly censored: boolean }>();
   for (const { workload, atUs, capacity } of failures) {
     // Nobody makes the bare pods of a stream of arrivals again.
@@ -143,16 +144,12 @@ function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Me
     const censored = capacity.fullUs === null || before?.censored === true;
     longest.set(workload, { us: Math.max(us, before?.us ?? 0), censored });
   }
-  return Array.from(longest, ([of, { us, censored }]) => ({
-    metric: "fullCapacity",
-    of,
-    value: us / SECOND,
-    unit: "s",
-    ...(censored ? { censored } : {}),
-  }));
+  return Array.from(longest, ([of, { us, censored }]) =>
+    measurement("fullCapacity", of, us / SECOND, censored),
+  );
 }
 
-function userMetrics(failures: readonly FailureRow[]): MetricValue[] {
+function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   const byWorkload = new Map<string, FailureRow[]>();
   for (const row of failures) {
     if (!row.censored && row.rtoUs === null) continue; // nobody asks for this workload, or it was down already
@@ -165,20 +162,15 @@ function userMetrics(failures: readonly FailureRow[]): MetricValue[] {
     const row = rows.reduce((worst, other) => (lengthOf(other) > lengthOf(worst) ? other : worst));
     // A fault that cost nothing until the horizon, however near that is, says nothing against the others.
     if (!rows.some(isTouched)) {
-      return [{ metric: "rto", of: workload, value: 0, unit: "s", untouched: true }];
+      return [{ ...measurement("rto", workload, 0), untouched: true }];
     }
     const telling = rows.filter((one) => one.rtoUs !== null || lengthOf(one) > 0);
-    const rto: MetricValue = {
-      metric: "rto",
-      of: workload,
-      value: lengthOf(row) / SECOND,
-      unit: "s",
-      ...((telling.length === 0 ? rows : telling).some((one) => one.censored) ? { censored: true } : {}),
-    };
-    const stages = STAGES.flatMap((stage): MetricValue[] => {
+    const censored = (telling.length === 0 ? rows : telling).some((one) => one.censored);
+    const rto = measurement("rto", workload, lengthOf(row) / SECOND, censored);
+    const stages = STAGES.flatMap((stage): Measurement[] => {
       const at = row.stages[stage];
       if (at === null || stage === "recovered") return [];
-      return [{ metric: `rto.${stage}`, of: workload, value: at / SECOND, unit: "s" }];
+      return [measurement(`rto.${stage}`, workload, at / SECOND)];
     });
     return [rto, ...stages];
   });

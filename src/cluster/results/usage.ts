@@ -1,7 +1,8 @@
 /** Levels of the whole cluster over time: pods pending and ready, nodes ready, what is allocated of each resource. */
 
 import { Level } from "../../base/metrics/level.js";
-import type { MetricValue, SeriesTable } from "../../base/metrics/replication.js";
+import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
 import type { Micros } from "../../base/units/time.js";
@@ -98,31 +99,26 @@ export class Usage {
   }
 
   /** Metrics of the whole cluster over the time after the warm-up. */
-  metrics(horizonUs: Micros): MetricValue[] {
-    const values: MetricValue[] = [];
-    const add = (metric: string, value: number, unit: string): void => {
-      values.push({ metric, of: "cluster", value, unit });
+  metrics(horizonUs: Micros): Measurement[] {
+    const values: Measurement[] = [];
+    const add = (metric: MetricName, value: number): void => {
+      values.push(measurement(metric, "cluster", value));
     };
     const [pending, ready, nodes] = this.#levels as [Level, Level, Level];
-    add("podsPending", pending.mean(horizonUs) ?? 0, "pods");
-    add("podsPendingMax", pending.max, "pods");
-    add("podsPendingAtEnd", pending.value, "pods");
-    add("podsReady", ready.mean(horizonUs) ?? 0, "pods");
-    add("nodesReady", nodes.mean(horizonUs) ?? 0, "nodes");
+    add("podsPending", pending.mean(horizonUs) ?? 0);
+    add("podsPendingMax", pending.max);
+    add("podsPendingAtEnd", pending.value);
+    add("podsReady", ready.mean(horizonUs) ?? 0);
+    add("nodesReady", nodes.mean(horizonUs) ?? 0);
     this.#resources.forEach((name, i) => {
       const share = this.#shares?.[i];
       const capacity = share === undefined ? (this.#capacity[i] as number) : 1;
       const level = share ?? (this.#allocated[i] as Level);
       if (capacity === 0) return;
       const of = `resource/${name}`;
-      values.push({
-        metric: "utilisation",
-        of,
-        value: (level.mean(horizonUs) ?? 0) / capacity,
-        unit: "share",
-      });
-      values.push({ metric: "utilisationMax", of, value: level.max / capacity, unit: "share" });
-      values.push({ metric: "utilisationAtEnd", of, value: level.value / capacity, unit: "share" });
+      values.push(measurement("utilisation", of, (level.mean(horizonUs) ?? 0) / capacity));
+      values.push(measurement("utilisationMax", of, level.max / capacity));
+      values.push(measurement("utilisationAtEnd", of, level.value / capacity));
     });
     return values;
   }

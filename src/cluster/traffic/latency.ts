@@ -2,7 +2,7 @@
  * How long the network keeps users waiting, by service and home centre: lines, hops, doors, lookups, and the calls that a pod
  * makes before it answers. Which ways were used, and how much, is summed up while the run goes on; the times are drawn at its end.
  */
-import type { MetricValue } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Traffic } from "./traffic.js";
@@ -113,7 +113,7 @@ export class Latency {
   }
 
   /** Median and 99th percentile of the answered requests, for each service and for each home centre of its users. */
-  metrics(): MetricValue[] {
+  metrics(): Measurement[] {
     for (const ways of this.#ways.values()) this.#settle(ways);
     const { model, store } = this.#core;
     return model.traffic.flatMap(({ namespace, service, ratePerSecond, kept = 0 }) => {
@@ -212,13 +212,10 @@ interface Samples {
   readonly weight: number;
 }
 
-function figures(of: string, samples: readonly Samples[]): MetricValue[] {
+function figures(of: string, samples: readonly Samples[]): Measurement[] {
   const [p50, p99] = quantilesOf(samples, 0.5, 0.99);
   if (p50 === undefined || p99 === undefined) return [];
-  return [
-    { metric: "latencyP50", of, value: p50 / SECOND, unit: "s" },
-    { metric: "latencyP99", of, value: p99 / SECOND, unit: "s" },
-  ];
+  return [measurement("latencyP50", of, p50 / SECOND), measurement("latencyP99", of, p99 / SECOND)];
 }
 
 /** For each of two ascending shares the smallest value up to which there is so much of all weight; none without values. */

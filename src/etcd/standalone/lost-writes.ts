@@ -3,7 +3,7 @@
  * then is looked for in that member's history, as soon as it answers.
  */
 
-import type { MetricValue } from "../../base/metrics/replication.js";
+import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { MemberNumber } from "../model.js";
 import type { EtcdWorld } from "../world.js";
@@ -63,11 +63,11 @@ export class LostWrites {
   }
 
   /** Only where a group was made anew. */
-  metrics(): MetricValue[] {
+  metrics(): Measurement<EtcdMetricName>[] {
     if (this.#recoveries === 0) return [];
     return [
-      { metric: "lostWrites", of: "clients", value: this.#lost.size, unit: "writes" },
-      { metric: "lostAge", of: "clients", value: this.#oldestUs / MILLISECOND, unit: "ms" },
+      etcdMeasurement("lostWrites", "clients", this.#lost.size),
+      etcdMeasurement("lostAge", "clients", this.#oldestUs / MILLISECOND),
     ];
   }
 

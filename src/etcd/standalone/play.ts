@@ -1,6 +1,7 @@
 /** Plays one cell of a study once: the same cell, seed and replication give the same run, wherever it is played. */
+
 import { present } from "../../base/assert.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
+import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { RunDigest } from "../../engine/digest.js";
 import type { ClientHost } from "../clients/client.js";
@@ -100,7 +101,7 @@ class Run {
   }
 
   /** At the horizon, once. */
-  metrics(): MetricValue[] {
+  metrics(): Measurement<EtcdMetricName>[] {
     return [
       ...this.#groupMetrics(),
       ...this.#service.metrics(),
@@ -133,22 +134,18 @@ class Run {
     });
   }
 
-  #groupMetrics(): MetricValue[] {
+  #groupMetrics(): Measurement<EtcdMetricName>[] {
     const { warmUpUs } = this.#cell;
     const counted = this.elections.filter(({ atUs }) => atUs >= warmUpUs);
-    const times = (metric: string, value: number): MetricValue => ({
-      metric,
-      of: "group",
-      value,
-      unit: "times",
-    });
+    const times = (metric: EtcdMetricName, value: number): Measurement<EtcdMetricName> =>
+      etcdMeasurement(metric, "group", value);
     return [
       times("elections", counted.length),
       times("falseElections", counted.filter(({ cause }) => cause === "unnecessary").length),
       times("leaderChanges", counted.filter(({ leader, before }) => leader !== before).length),
       times("campaigns", this.#leadership.campaigns),
-      { metric: "terms", of: "group", value: this.#leadership.terms, unit: "terms" },
-      { metric: "leaderless", of: "group", value: this.#leadership.leaderlessUs / SECOND, unit: "s" },
+      etcdMeasurement("terms", "group", this.#leadership.terms),
+      etcdMeasurement("leaderless", "group", this.#leadership.leaderlessUs / SECOND),
     ];
   }
 
@@ -160,9 +157,13 @@ class Run {
 }
 
 /** How long each occurrence took to get over, the mean and the longest; a lower bound where one was not got over. */
-function eventMetrics(name: string, rows: readonly OccurrenceRow[], horizonUs: Micros): MetricValue[] {
+function eventMetrics(
+  name: string,
+  rows: readonly OccurrenceRow[],
+  horizonUs: Micros,
+): Measurement<EtcdMetricName>[] {
   const of = `event/${name}`;
-  const count: MetricValue = { metric: "occurrences", of, value: rows.length, unit: "times" };
+  const count = etcdMeasurement("occurrences", of, rows.length);
   if (rows.length === 0) return [count];
   return [
     count,
@@ -182,15 +183,15 @@ function eventMetrics(name: string, rows: readonly OccurrenceRow[], horizonUs: M
 }
 
 function spanMetrics(
-  metric: string,
+  metric: "timeToLeader" | "timeToWrite",
   of: string,
   spans: readonly { readonly us: Micros | null; readonly atUs: Micros }[],
   horizonUs: Micros,
-): MetricValue[] {
+): Measurement<EtcdMetricName>[] {
   const known = spans.map(({ us, atUs }) => us ?? horizonUs - atUs);
-  const isOpen = spans.some(({ us }) => us === null) ? { censored: true } : {};
+  const isOpen = spans.some(({ us }) => us === null);
   const mean = known.reduce((sum, us) => sum + us, 0) / known.length;
-  const figures: [string, number][] = [[metric, mean]];
+  const figures: [EtcdMetricName, number][] = [[metric, mean]];
   if (known.length > 1) figures.push([`${metric}Max`, Math.max(...known)]);
-  return figures.map(([name, us]) => ({ metric: name, of, value: us / SECOND, unit: "s", ...isOpen }));
+  return figures.map(([name, us]) => etcdMeasurement(name, of, us / SECOND, isOpen));
 }

@@ -1,7 +1,7 @@
 /** What clients got: how long they were without answers, how fast the answers were, how old, and which writes are gone. */
 
+import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
 import { Quantiles } from "../../base/metrics/quantiles.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import type { ClientRecord, RecordSink } from "../clients/client-record.js";
 import { numberOf } from "./clients.js";
@@ -155,7 +155,7 @@ export class Service implements RecordSink {
   }
 
   /** At the horizon, once. */
-  metrics(): MetricValue[] {
+  metrics(): Measurement<EtcdMetricName>[] {
     const { horizonUs } = this.#cell;
     const pooled = [...this.#pooled].flatMap(([op, outages]) =>
       outageMetrics(outages, `${KINDS[op]}Outage`, "clients", horizonUs),
@@ -174,30 +174,34 @@ export class Service implements RecordSink {
   }
 }
 
-function outageMetrics(outages: Outages, metric: string, of: string, horizonUs: Micros): MetricValue[] {
+function outageMetrics(
+  outages: Outages,
+  metric: "outage" | `${(typeof KINDS)[keyof typeof KINDS]}Outage`,
+  of: string,
+  horizonUs: Micros,
+): Measurement<EtcdMetricName>[] {
+  // An outage that is still going on at the horizon may turn out to be the longest.
   const isOpen = outages.end(horizonUs);
-  const longest = { metric: `${metric}Longest`, of, value: outages.longestUs / SECOND, unit: "s" };
-  // An outage under way at the horizon may be the longest of all.
   return [
-    { metric, of, value: outages.totalUs / SECOND, unit: "s" },
-    isOpen ? { ...longest, censored: true } : longest,
+    etcdMeasurement(metric, of, outages.totalUs / SECOND),
+    etcdMeasurement(`${metric}Longest`, of, outages.longestUs / SECOND, isOpen),
   ];
 }
 
-function clientMetrics(tally: ClientTally): MetricValue[] {
+function clientMetrics(tally: ClientTally): Measurement<EtcdMetricName>[] {
   const of = `client/${tally.plan.name}`;
   const { finished, answered, latencies, ages, stale } = tally;
-  const metrics: MetricValue[] = [{ metric: "operations", of, value: finished, unit: "operations" }];
-  if (finished > 0) metrics.push({ metric: "answered", of, value: answered / finished, unit: "share" });
-  const add = (metric: string, us: number | undefined, span: Micros, unit: string): void => {
-    if (us !== undefined) metrics.push({ metric, of, value: us / span, unit });
+  const metrics: Measurement<EtcdMetricName>[] = [etcdMeasurement("operations", of, finished)];
+  if (finished > 0) metrics.push(etcdMeasurement("answered", of, answered / finished));
+  const add = (metric: EtcdMetricName, us: number | undefined, span: Micros): void => {
+    if (us !== undefined) metrics.push(etcdMeasurement(metric, of, us / span));
   };
-  add("latencyP50", latencies.quantile(0.5), MILLISECOND, "ms");
-  add("latencyP99", latencies.quantile(0.99), MILLISECOND, "ms");
+  add("latencyP50", latencies.quantile(0.5), MILLISECOND);
+  add("latencyP99", latencies.quantile(0.99), MILLISECOND);
   if (ages.count > 0) {
-    metrics.push({ metric: "staleReads", of, value: stale / ages.count, unit: "share" });
-    add("staleAgeP99", ages.quantile(0.99), SECOND, "s");
-    add("staleAgeMax", ages.quantile(1), SECOND, "s");
+    metrics.push(etcdMeasurement("staleReads", of, stale / ages.count));
+    add("staleAgeP99", ages.quantile(0.99), SECOND);
+    add("staleAgeMax", ages.quantile(1), SECOND);
   }
   return metrics;
 }

@@ -1,12 +1,12 @@
 /** What can be judged of a scenario only when it has been compiled: schedulers asked for, subjects of objectives. */
 
+import { METRICS } from "../../base/metrics/metric-table.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
 import { DOMAINS } from "../../cluster/isolation/rules/words.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import type { Model, StudyModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { namePattern } from "../names.js";
-import { objectiveMetric } from "../objectives.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { Scenario } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
@@ -101,7 +101,7 @@ export function checkObjectives(
       const message = "expected a node pool with a price, without which nothing costs anything";
       addProblem(place, ["objectives", index, "metric"], { message }, problems);
     }
-    if (of === "cluster" || objectiveMetric(metric) === undefined) continue;
+    if (of === "cluster" || METRICS.Scenario.find(metric) === undefined) continue;
     const [known, what] = subjectsOf(of, scenario, model);
     const shape = namePattern(of);
     // Nothing is known where a manifest cannot be read, which is said elsewhere.
@@ -131,6 +131,16 @@ function subjectsOf(
   if (kind === "resource") {
     const resources = new Set(model.topology.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)));
     return [[...resources].map((name) => `resource/${name}`), "a resource of the nodes"];
+  }
+  if (kind === "pool") {
+    const pools = model.autoscaling?.nodes?.groups ?? [];
+    return [pools.map(({ name }) => `pool/${name}`), "a node pool with a price or with autoscaling"];
+  }
+  if (kind === "arrival")
+    return [model.arrivals.map(({ name }) => `arrival/${name}`), "a stream of arrivals"];
+  if (kind === "etcd") {
+    const isInData = model.data?.some((item) => item.of === "etcd") === true;
+    return [[...(isInData ? ["etcd"] : []), "etcd/objects"], "an item of spec.data, or etcd/objects"];
   }
   if (kind === "isolation") {
     const rules = model.isolation?.rules ?? [];

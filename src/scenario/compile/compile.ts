@@ -9,7 +9,7 @@ import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { CONTROLLER_MANAGER_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";
 import { compileDiscovery } from "../discovery.js";
-import { compileObjectives, ISOLATION_METRICS, LATENCY_METRICS, type Objective } from "../objectives.js";
+import { compileObjectives, needsMeasurement, type Objective } from "../objectives.js";
 import { durationUs } from "../scalars.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
 import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
@@ -264,7 +264,7 @@ function isolate(
   plain: Isolated,
   { place, problems }: ObjectContext,
 ): Isolated & Pick<Model, "isolation"> {
-  const measured = objectives.some(({ metric }) => ISOLATION_METRICS.includes(metric));
+  const measured = needsMeasurement(objectives, "isolationAudit");
   if (isolation === undefined && !measured) return plain;
   const coreManager = kubelet?.cpuManagerPolicy === "static";
   return compileIsolation(
@@ -277,5 +277,5 @@ function isolate(
 }
 
 function asksForLatency({ metrics, objectives = [] }: ScenarioFile["scenario"]["spec"]): boolean {
-  return metrics?.latency === true || objectives.some(({ metric }) => LATENCY_METRICS.includes(metric));
+  return metrics?.latency === true || needsMeasurement(objectives, "latency");
 }

@@ -1,0 +1,513 @@
+/** The metric table's section for Scenarios. A metric covers the time after the warm-up unless it says otherwise. */
+import type { MetricDefinition } from "./metric-definition.js";
+
+export const SCENARIO_METRICS = {
+  // Requests and recovery
+  availability: {
+    unit: "share",
+    subjects: ["cluster", "service"],
+    label: "Success rate",
+    description: "The fraction of requests that succeeded. It is absent if there were no requests.",
+    better: "higher",
+    show: { summary: "always", details: "always", report: "always" },
+  },
+  requestsLost: {
+    unit: "requests",
+    subjects: ["service"],
+    label: "Failed requests",
+    description: "The number of requests that failed.",
+    better: "lower",
+  },
+  rto: {
+    unit: "s",
+    subjects: ["workload"],
+    label: "Recovery time (RTO)",
+    description:
+      "The time from a failure until the workload's success rate has recovered and stays there. With several failures, the longest counts. Only workloads that receive traffic have it.",
+    better: "lower",
+    show: { summary: "always", details: "always", report: "always" },
+    onlyAfterFailure: true,
+  },
+  "rto.etcdLeader": recoveryStage("etcd has a leader", "etcd has a leader again"),
+  "rto.kcmLeader": recoveryStage(
+    "kube-controller-manager has a leader",
+    "kube-controller-manager has a leader again",
+  ),
+  "rto.schedulerLeader": recoveryStage("kube-scheduler has a leader", "kube-scheduler has a leader again"),
+  "rto.nodeUnknown": recoveryStage(
+    "the node is marked NotReady",
+    "the Ready condition of the first affected node becomes Unknown",
+  ),
+  "rto.endpointsOut": recoveryStage(
+    "lost endpoints are removed",
+    "the last lost endpoint is removed from the EndpointSlices",
+  ),
+  "rto.noExecute": recoveryStage(
+    "the node is tainted NoExecute",
+    "the first affected node gets a NoExecute taint",
+  ),
+  "rto.evicted": recoveryStage("the first pod is evicted", "the workload's first pod is marked for deletion"),
+  "rto.replacementCreated": recoveryStage("replacements are created", "the last replacement pod is created"),
+  "rto.scheduled": recoveryStage("replacements are scheduled", "the last replacement pod is bound to a node"),
+  "rto.started": recoveryStage("replacements are Ready", "the last replacement pod is Ready"),
+  "rto.endpointsIn": recoveryStage(
+    "replacements receive traffic",
+    "kube-proxy has the last replacement pod as an endpoint",
+  ),
+  responseTime: {
+    unit: "s",
+    subjects: ["service"],
+    label: "Response time, mean",
+    description:
+      "The mean response time of successful requests, including queueing. Requires `workload.load`.",
+    better: "lower",
+  },
+  responseTimeP95: {
+    unit: "s",
+    subjects: ["service"],
+    label: "Response time, p95",
+    description: "The 95th percentile of the response time of successful requests. Requires `workload.load`.",
+    better: "lower",
+  },
+  responseTimeP99: {
+    unit: "s",
+    subjects: ["service"],
+    label: "Response time, p99",
+    description: "The 99th percentile of the response time of successful requests. Requires `workload.load`.",
+    better: "lower",
+    show: { summary: "always", report: "always" },
+  },
+  responseTimeMax: {
+    unit: "s",
+    subjects: ["service"],
+    label: "Response time, peak",
+    description:
+      "The highest mean response time in any one step of the load model. Requires `workload.load`.",
+    better: "lower",
+  },
+  latencyP50: {
+    unit: "s",
+    subjects: ["service", "serviceFromCentre"],
+    label: "Network latency, median",
+    description:
+      "The median time that a successful request spends in the network. Requires `metrics.latency` or an objective on this metric.",
+    better: "lower",
+    needs: "latency",
+  },
+  latencyP99: {
+    unit: "s",
+    subjects: ["service", "serviceFromCentre"],
+    label: "Network latency, p99",
+    description:
+      "The 99th percentile of the time that a successful request spends in the network. Requires `metrics.latency` or an objective on this metric.",
+    better: "lower",
+    needs: "latency",
+  },
+  fullCapacity: {
+    unit: "s",
+    subjects: ["workload"],
+    label: "Time to full capacity",
+    description:
+      "The time from a failure until every pod that the workload lost is back or replaced. With several failures, the longest counts. Only workloads that lost pods have it.",
+    better: "lower",
+    show: { summary: "always", report: "always" },
+    onlyAfterFailure: true,
+  },
+
+  // Data
+  rpo: {
+    unit: "s",
+    subjects: ["workload", "etcd", "etcdObjects"],
+    label: "Data loss (RPO)",
+    description:
+      "The period of acknowledged writes that no surviving copy had when the primary was lost. With several losses, the longest counts; it is censored if no copy survived. Each item of `spec.data` has it, and `etcd/objects` has it after etcd was restored from a backup or from one member.",
+    better: "lower",
+    onlyAfterFailure: true,
+  },
+  writesLost: {
+    unit: "writes",
+    subjects: ["workload", "etcd", "etcdObjects"],
+    label: "Lost writes",
+    description:
+      "The number of acknowledged writes that no surviving copy had when the primary was lost. Each item of `spec.data` has it, and `etcd/objects` has it after etcd was restored from a backup or from one member.",
+    better: "lower",
+    onlyAfterFailure: true,
+  },
+  writesStopped: {
+    unit: "s",
+    subjects: ["workload", "etcd"],
+    label: "Time without writes",
+    description: "The total time during which an item of `spec.data` could not accept writes.",
+    better: "lower",
+  },
+
+  // Pods and scheduling
+  podsCreated: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Pods created",
+    description:
+      "The number of pods in the whole run, including the warm-up and the pods that exist at the start.",
+    better: "neither",
+  },
+  podsPlaced: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Pods scheduled",
+    description:
+      "The number of pods that were bound to a node at some time in the whole run, including the warm-up.",
+    better: "higher",
+    show: { summary: "withoutTraffic", details: "always", report: "always" },
+  },
+  podsPending: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Pending pods, mean",
+    description: "The number of pods that wait for a node, averaged over time.",
+    better: "lower",
+    show: { details: "always" },
+  },
+  podsPendingMax: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Pending pods, peak",
+    description: "The highest number of pods that waited for a node at the same time.",
+    better: "lower",
+  },
+  podsPendingAtEnd: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Pending pods at the end",
+    description: "The number of pods that still wait for a node when the run ends.",
+    better: "lower",
+    show: { summary: "always", details: "always", report: "always" },
+  },
+  podsReady: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Ready pods, mean",
+    description: "The number of Ready pods, averaged over time.",
+    better: "higher",
+  },
+  schedulingWaitMean: {
+    unit: "s",
+    subjects: ["cluster"],
+    label: "Scheduling wait, mean",
+    description: "The mean time from a pod's creation until it is bound to a node.",
+    better: "lower",
+  },
+  schedulingWaitP99: {
+    unit: "s",
+    subjects: ["cluster"],
+    label: "Scheduling wait, p99",
+    description: "The 99th percentile of the time from a pod's creation until it is bound to a node.",
+    better: "lower",
+    show: { details: "always", report: "always" },
+  },
+  schedulingWaitMax: {
+    unit: "s",
+    subjects: ["cluster"],
+    label: "Scheduling wait, longest",
+    description: "The longest time from a pod's creation until it is bound to a node.",
+    better: "lower",
+  },
+  startupP99: {
+    unit: "s",
+    subjects: ["cluster"],
+    label: "Pod startup time, p99",
+    description: "The 99th percentile of the time from a pod's creation until it is first Ready.",
+    better: "lower",
+  },
+  bindings: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Bindings",
+    description: "The number of times that a pod was bound to a node.",
+    better: "neither",
+  },
+  unschedulableAttempts: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Failed scheduling attempts",
+    description: "The number of scheduling attempts that found no node for the pod.",
+    better: "lower",
+  },
+  completion: {
+    unit: "s",
+    subjects: ["job"],
+    label: "Job completion time",
+    description:
+      "The time from the start of the run until the Job's last pod succeeded. It is censored if the Job did not complete.",
+    better: "lower",
+  },
+
+  // Nodes and resources
+  nodesReady: {
+    unit: "nodes",
+    subjects: ["cluster"],
+    label: "Ready nodes, mean",
+    description: "The number of Ready nodes, averaged over time.",
+    better: "higher",
+  },
+  utilisation: {
+    unit: "share",
+    subjects: ["resource"],
+    label: "Requested, mean",
+    description:
+      "The requests of all bound pods as a fraction of the nodes' allocatable amount of the resource, averaged over time.",
+    better: "neither",
+    show: { summary: "withTraffic", details: "always" },
+  },
+  utilisationMax: {
+    unit: "share",
+    subjects: ["resource"],
+    label: "Requested, peak",
+    description:
+      "The highest fraction of the nodes' allocatable amount of the resource that bound pods requested at one time.",
+    better: "neither",
+  },
+  utilisationAtEnd: {
+    unit: "share",
+    subjects: ["resource"],
+    label: "Requested at the end",
+    description:
+      "The fraction of the nodes' allocatable amount of the resource that bound pods request when the run ends.",
+    better: "neither",
+    show: { summary: "withoutTraffic", details: "withoutTraffic" },
+  },
+
+  // Disruptions
+  evictions: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Taint evictions",
+    description:
+      "The number of pods that were evicted because of a NoExecute taint that they did not tolerate, or no longer tolerated.",
+    better: "lower",
+    show: { details: "ifNonZero" },
+  },
+  preemptions: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Preemptions",
+    description: "The number of pods that the scheduler preempted in favour of pods with a higher priority.",
+    better: "lower",
+    show: { details: "ifNonZero" },
+  },
+  descheduled: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Descheduler evictions",
+    description: "The number of pods that the descheduler evicted. Requires `spec.descheduler`.",
+    better: "lower",
+  },
+  restartsByOverload: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Restarts under overload",
+    description:
+      "The number of container restarts caused by liveness probes that failed because the pod was overloaded. Requires `workload.load`.",
+    better: "lower",
+  },
+  memoryKills: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "OOM kills",
+    description:
+      "The number of times that a container was OOM-killed. Requires memory use in `workload.load`.",
+    better: "lower",
+  },
+  memoryEvictions: {
+    unit: "pods",
+    subjects: ["cluster"],
+    label: "Memory-pressure evictions",
+    description:
+      "The number of pods that a kubelet evicted under memory pressure. Requires memory use in `workload.load`.",
+    better: "lower",
+  },
+  leaderChanges: {
+    unit: "changes",
+    subjects: ["cluster"],
+    label: "Leader changes",
+    description: "The number of times that etcd, kube-controller-manager or kube-scheduler got a new leader.",
+    better: "lower",
+  },
+
+  // Autoscaling and cost
+  replicas: {
+    unit: "pods",
+    subjects: ["scalableWorkload"],
+    label: "Replicas, mean",
+    description:
+      "The workload's desired number of replicas, averaged over time. Requires a HorizontalPodAutoscaler.",
+    better: "neither",
+  },
+  replicasMax: {
+    unit: "pods",
+    subjects: ["scalableWorkload"],
+    label: "Replicas, peak",
+    description: "The workload's highest desired number of replicas. Requires a HorizontalPodAutoscaler.",
+    better: "neither",
+  },
+  scalings: {
+    unit: "times",
+    subjects: ["scalableWorkload"],
+    label: "Scaling events",
+    description: "The number of times that a HorizontalPodAutoscaler changed the workload's replicas.",
+    better: "neither",
+  },
+  scalingReversals: {
+    unit: "times",
+    subjects: ["scalableWorkload"],
+    label: "Scaling reversals",
+    description:
+      "The number of times that a HorizontalPodAutoscaler scaled the workload down after scaling it up, or up after scaling it down.",
+    better: "lower",
+  },
+  cpuRecommended: {
+    unit: "cores",
+    subjects: ["workload"],
+    label: "Recommended CPU request",
+    description:
+      "The CPU request per pod that the VerticalPodAutoscaler would recommend. Requires `autoscaling.vertical`.",
+    better: "neither",
+  },
+  cpuRecommendedLow: {
+    unit: "cores",
+    subjects: ["workload"],
+    label: "Recommended CPU request, lower bound",
+    description:
+      "The lower bound of the VerticalPodAutoscaler's CPU recommendation. Requires `autoscaling.vertical`.",
+    better: "neither",
+  },
+  cpuRecommendedHigh: {
+    unit: "cores",
+    subjects: ["workload"],
+    label: "Recommended CPU request, upper bound",
+    description:
+      "The upper bound of the VerticalPodAutoscaler's CPU recommendation. It is absent while the usage history is too short. Requires `autoscaling.vertical`.",
+    better: "neither",
+  },
+  memoryRecommended: {
+    unit: "bytes",
+    subjects: ["workload"],
+    label: "Recommended memory request",
+    description:
+      "The memory request per pod that the VerticalPodAutoscaler would recommend. Requires `autoscaling.vertical`.",
+    better: "neither",
+  },
+  memoryRecommendedLow: {
+    unit: "bytes",
+    subjects: ["workload"],
+    label: "Recommended memory request, lower bound",
+    description:
+      "The lower bound of the VerticalPodAutoscaler's memory recommendation. Requires `autoscaling.vertical`.",
+    better: "neither",
+  },
+  memoryRecommendedHigh: {
+    unit: "bytes",
+    subjects: ["workload"],
+    label: "Recommended memory request, upper bound",
+    description:
+      "The upper bound of the VerticalPodAutoscaler's memory recommendation. It is absent while the usage history is too short. Requires `autoscaling.vertical`.",
+    better: "neither",
+  },
+  nodeHours: {
+    unit: "hours",
+    subjects: ["pool"],
+    label: "Node-hours",
+    description:
+      "The node-hours of the pool that are paid for. Requires a node pool with a price or with autoscaling.",
+    better: "lower",
+  },
+  nodesMax: {
+    unit: "nodes",
+    subjects: ["pool"],
+    label: "Pool size, peak",
+    description:
+      "The highest number of nodes in the pool. Requires a node pool with a price or with autoscaling.",
+    better: "neither",
+  },
+  nodeScalings: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Node scaling events",
+    description:
+      "The number of times that the size of a node pool changed. Requires a node pool with a price or with autoscaling.",
+    better: "neither",
+  },
+  nodeScalingReversals: {
+    unit: "times",
+    subjects: ["cluster"],
+    label: "Node scaling reversals",
+    description:
+      "The number of times that the cluster autoscaler removed nodes after adding some, or added nodes after removing some. Requires a node pool with a price or with autoscaling.",
+    better: "lower",
+  },
+  cost: {
+    unit: "money",
+    subjects: ["cluster"],
+    label: "Node cost",
+    description:
+      "The node-hours of each pool multiplied by its `price`, summed over the pools. Requires a node pool with a price.",
+    better: "lower",
+    show: { summary: "ifNonZero", report: "always" },
+  },
+
+  // Isolation
+  violation: {
+    unit: "s",
+    subjects: ["isolation"],
+    label: "Time in violation",
+    description:
+      "The time during which a required rule of `spec.isolation` was violated, summed over the rule's workloads.",
+    better: "lower",
+    needs: "isolationAudit",
+  },
+  violationWorst: {
+    unit: "pods",
+    subjects: ["isolation"],
+    label: "Pods in violation, peak",
+    description:
+      "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time: misplaced pods, or pods that one failure would have taken beyond what the rule allows.",
+    better: "lower",
+    needs: "isolationAudit",
+  },
+  preferenceKept: {
+    unit: "share",
+    subjects: ["isolation"],
+    label: "Preference satisfied",
+    description: "The fraction of the time during which a preferred rule of `spec.isolation` was satisfied.",
+    better: "higher",
+    needs: "isolationAudit",
+  },
+  blastRadius: {
+    unit: "share",
+    subjects: ["workloadByDomain"],
+    label: "Blast radius",
+    description:
+      "The largest fraction of a workload's pods that was ever in one site, centre, rack or node. Requires `spec.isolation` or an objective on this metric.",
+    better: "lower",
+    needs: "isolationAudit",
+  },
+  nodesUsed: {
+    unit: "nodes",
+    subjects: ["cluster"],
+    label: "Nodes in use, mean",
+    description:
+      "The number of nodes that run a pod other than DaemonSet pods, averaged over time. Requires `spec.isolation` or an objective on this metric.",
+    better: "neither",
+    needs: "isolationAudit",
+  },
+} satisfies Record<string, MetricDefinition>;
+
+function recoveryStage(label: string, event: string): MetricDefinition {
+  return {
+    unit: "s",
+    subjects: ["workload"],
+    label: `Time until ${label}`,
+    description: `The time from the failure with the workload's longest RTO until ${event}. It is absent if the recovery did not include that stage.`,
+    better: "lower",
+    onlyAfterFailure: true,
+  };
+}

@@ -1,0 +1,16 @@
+// `npx vitest run test/base/metrics/docs.test.ts -u` writes the generated tables again.
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { METRICS } from "../../../src/base/metrics/metric-table.js";
+import { withGenerated } from "../../../tools/docs/markdown.js";
+import { boundReference, metricReference } from "../../../tools/docs/metric-reference.js";
+
+describe("the manual", () => {
+  it("lists every metric of the metric table", async () => {
+    const file = "docs/reference/metrics.md";
+    let page = withGenerated(readFileSync(file, "utf8"), "bounds", boundReference());
+    for (const [kind, table] of Object.entries(METRICS))
+      page = withGenerated(page, kind, metricReference(table));
+    await expect(page).toMatchFileSnapshot(`../../../${file}`);
+  });
+});

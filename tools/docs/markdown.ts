@@ -1,0 +1,17 @@
+/** Helpers for the generated parts of the manual. */
+import { assert } from "../../src/base/assert.js";
+
+export function markdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string =>
+    `|${cells.map((cell) => (cell === "" ? " " : ` ${cell.replaceAll("|", "\\|")} `)).join("|")}|\n`;
+  return `${line(header)}|${"---|".repeat(header.length)}\n${rows.map(line).join("")}`;
+}
+
+/** Replaces the text between the lines `<!-- generated: NAME -->` and `<!-- end -->` of a page. */
+export function withGenerated(page: string, name: string, text: string): string {
+  const marker = `<!-- generated: ${name} -->\n`;
+  const start = page.indexOf(marker);
+  const end = page.indexOf("<!-- end -->", start);
+  assert(start >= 0 && end >= 0, `the page has no generated section "${name}"`);
+  return `${page.slice(0, start)}${marker}\n${text}\n${page.slice(end)}`;
+}
