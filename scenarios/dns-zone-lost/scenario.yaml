@@ -28,7 +28,7 @@ spec:
 
   network:
     dns: { lookups: 50% }
-    doors:
+    entryPoints:
       - { name: shop.example, kind: dns, ttl: 30s }
 
   workload:

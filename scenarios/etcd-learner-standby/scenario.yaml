@@ -25,8 +25,8 @@ spec:
   clients:
     # 200 writes a second where the fast majority is; the remote centre's own writer shows when it can write again.
     - { name: production, centre: production, every: 5ms }
-    - { name: remote, centre: remote-dr, asks: remote-dr-0, failover: false, every: 50ms }
-    - { name: reader, centre: remote-dr, op: serializableRead, asks: remote-dr-0, failover: false, pause: 100ms, reads: production }
+    - { name: remote, centre: remote-dr, endpoint: remote-dr-0, failover: false, every: 50ms }
+    - { name: reader, centre: remote-dr, op: serializableRead, endpoint: remote-dr-0, failover: false, pause: 100ms, reads: production }
 
   events:
     - { name: lead, kind: moveLeader, scope: { member: production-0 }, at: 3s }

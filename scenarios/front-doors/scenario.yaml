@@ -29,7 +29,7 @@ spec:
     scheduler: { instances: [local-dr, remote-dr] }
 
   network:
-    doors:
+    entryPoints:
       - { name: shop, kind: vrrp, in: [production, local-dr], advert: 1s }
 
   workload:

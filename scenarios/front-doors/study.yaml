@@ -7,12 +7,12 @@ spec:
   vary:
     front-door:
       vrrp: {}
-      name: { spec.network.doors: [{ name: shop, kind: dns, ttl: 60s }] }
-      bgp: { spec.network.doors: [{ name: shop, kind: bgp, in: [production, local-dr] }] }
-      bgp-with-bfd: { spec.network.doors: [{ name: shop, kind: bgp, in: [production, local-dr], bfd: {} }] }
-      balancer: { spec.network.doors: [{ name: shop, kind: balancer, in: [local-dr], to: [production, local-dr] }] }
-      nginx: { spec.network.doors: [{ name: shop, kind: nginx, in: [local-dr], to: [production, local-dr], connectTimeout: 1s }] }
-      node-ports: { spec.network.doors: [{ name: shop, kind: nodePort, in: [production, local-dr] }] }
+      name: { spec.network.entryPoints: [{ name: shop, kind: dns, ttl: 60s }] }
+      bgp: { spec.network.entryPoints: [{ name: shop, kind: bgp, in: [production, local-dr] }] }
+      bgp-with-bfd: { spec.network.entryPoints: [{ name: shop, kind: bgp, in: [production, local-dr], bfd: {} }] }
+      balancer: { spec.network.entryPoints: [{ name: shop, kind: loadBalancer, in: [local-dr], to: [production, local-dr] }] }
+      nginx: { spec.network.entryPoints: [{ name: shop, kind: nginx, in: [local-dr], to: [production, local-dr], connectTimeout: 1s }] }
+      node-ports: { spec.network.entryPoints: [{ name: shop, kind: nodePort, in: [production, local-dr] }] }
   primary: { metric: rto, of: deployment/shop/web }
   also: [{ metric: availability, of: service/shop/web }]
   replications: 20

@@ -39,4 +39,4 @@ spec:
     - name: on-call
       when: { etcdMemberDownFor: 5m }
       after: { logNormal: { median: 3m, p90: 8m } }
-      do: [{ removeMember: seen }, { promote: etcd-local-dr-1 }]
+      do: [{ removeMember: observed }, { promote: etcd-local-dr-1 }]

@@ -179,7 +179,7 @@ export class Cluster {
       policy,
       shelf,
       () => disruptionBudgets(store),
-      options.literalScan,
+      options.referenceScan ?? options.literalScan,
       (pod) => this.elasticity.cpuMilliOf(pod),
     );
     const { controllerManager, scheduler } = model.controlPlane;

@@ -3,6 +3,7 @@
  * whole µs, places are dense ids of the topology. Defaults and their sources stand in scenario/defaults.ts.
  */
 
+import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Micros } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import type { KubernetesObject, PodTemplate } from "../kube/api/objects.js";
@@ -20,6 +21,8 @@ import type { IsolationModel } from "./isolation/rules/model.js";
 import type { LoadModel } from "./load/rules/model.js";
 
 export interface Model {
+  /** The file's own words for centres and sites, if it has any. They affect no result. */
+  readonly terms?: TopologyTerms;
   readonly name: string;
   /** The study's seed; a replication's streams are rooted at `<seed>/<replication>`. */
   readonly seed: string;
@@ -477,6 +480,8 @@ export interface RunOptions {
   /** Quiet time is played event by event, each autoscaler's pass is made and each response time computed: the twin of the fast ways. */
   readonly literal?: boolean;
   /** Each scheduling attempt asks each plugin about each node, as a twin that the scan by groups is held to. */
+  readonly referenceScan?: boolean;
+  /** @deprecated Use `referenceScan`. */
   readonly literalScan?: boolean;
 }
 

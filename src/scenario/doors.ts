@@ -24,7 +24,7 @@ import {
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 const check = z.strictObject({
-  every: optional(positiveDuration, "From one check to the next.", "dns 10s, balancer and others 2s"),
+  every: optional(positiveDuration, "From one check to the next.", "dns 10s, loadBalancer and others 2s"),
   timeout: optional(positiveDuration, "How long a check waits for an answer.", "dns 4s, others: as `every`"),
   failures: optional(wholeNumber(1, 100), "So many failed checks in a row are a loss.", 3),
   successes: optional(wholeNumber(1, 100), "So many good ones in a row are a return.", "dns 3, others 2"),
@@ -51,19 +51,19 @@ const ejection = z.strictObject({
 export const door = z.strictObject({
   name: name.describe("Unique; for results and failures."),
   kind: oneOf(["dns", "vrrp", "bgp", "balancer", "nginx", "nodePort", "ingress"]).describe(
-    "dns: a name that leads to the nearest centre that is found well. vrrp: an address that one host has at a time (keepalived). bgp: an address that all hosts announce (BIRD). balancer: shares connections out among nodes that answer its checks (HAProxy, a cloud's). nginx: the same without checks, as a plain nginx does it. nodePort: node addresses that nobody checks. ingress: proxies that run as pods.",
+    "dns: a name that leads to the nearest centre that is found well. vrrp: an address that one host has at a time (keepalived). bgp: an address that all hosts announce (BIRD). loadBalancer: shares connections out among nodes that answer its checks (HAProxy, a cloud's). nginx: the same without checks, as a plain nginx does it. nodePort: node addresses that nobody checks. ingress: proxies that run as pods.",
   ),
   in: optional(
     z.array(name).min(1),
-    "Centres. vrrp, bgp, balancer, nginx: one host in each, the first has the address; a centre may stand there twice. dns: where it may lead. nodePort: whose nodes. Default: all centres.",
+    "Centres. vrrp, bgp, loadBalancer, nginx: one host in each, the first has the address; a centre may stand there twice. dns: where it may lead. nodePort: whose nodes. Default: all centres.",
   ),
   nodes: optional(
     z.array(name).min(1),
-    "vrrp, bgp, balancer, nginx: nodes of the cluster that it runs on, in place of machines of its own in `in`.",
+    "vrrp, bgp, loadBalancer, nginx: nodes of the cluster that it runs on, in place of machines of its own in `in`.",
   ),
   check: optional(
     check,
-    "dns, balancer: how losses are noticed. vrrp, bgp: a script that gives the address away when nothing behind the host answers; default: none.",
+    "dns, loadBalancer: how losses are noticed. vrrp, bgp: a script that gives the address away when nothing behind the host answers; default: none.",
   ),
   ttl: optional(duration, "dns: how long users' resolvers keep an answer.", DOOR_DEFAULTS.ttl),
   advert: optional(positiveDuration, "vrrp: advert_int.", DOOR_DEFAULTS.advert),
@@ -87,10 +87,13 @@ export const door = z.strictObject({
   ),
   hostCapacity: optional(
     positiveRate,
-    "vrrp, bgp, balancer, nginx: requests that one host carries; what is more is lost. Default: any number.",
+    "vrrp, bgp, loadBalancer, nginx: requests that one host carries; what is more is lost. Default: any number.",
   ),
-  to: optional(z.array(name).min(1), "balancer, nginx: centres whose nodes it sends to; default: its own."),
-  redispatch: optional(flag, "balancer: what a dead node does not take goes to another one.", false),
+  to: optional(
+    z.array(name).min(1),
+    "loadBalancer, nginx: centres whose nodes it sends to; default: its own.",
+  ),
+  redispatch: optional(flag, "loadBalancer: what a dead node does not take goes to another one.", false),
   workload: optional(
     z.string().min(1),
     "ingress: the proxies, such as deployment/ingress/nginx; a Service has to select them.",

@@ -1,5 +1,7 @@
 /** Building blocks of the scenario's schemas: optional fields with their defaults, alternatives, words. */
+
 import { z } from "zod";
+import { documentedKey, documentedValue } from "./spellings.js";
 
 /** A field that may be left out: what it is, and what then holds. */
 export function optional<Schema extends z.ZodType>(schema: Schema, description: string, fallback?: unknown) {
@@ -10,7 +12,7 @@ export const flag = z.boolean({ error: "expected true or false" });
 export const trueOnly = z.literal(true, { error: "expected true" });
 
 export function oneOf<const Words extends readonly [string, ...string[]]>(words: Words) {
-  return z.enum(words, { error: `expected ${orList(words)}` });
+  return z.enum(words, { error: `expected ${orList(words.map(documentedValue))}` });
 }
 
 function orList(words: readonly string[]): string {
@@ -24,7 +26,7 @@ export const stringMap = z.record(
 
 /** An object of which exactly one field is given; editors learn it from minProperties and maxProperties. */
 export function exactlyOne<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
-  const keys = Object.keys(shape);
+  const keys = Object.keys(shape).map(documentedKey);
   return z
     .strictObject(shape)
     .refine((value) => keysGiven(value).length === 1, { error: `expected exactly one of ${keys.join(", ")}` })

@@ -1,6 +1,8 @@
 /** The formats as JSON Schemas, for editors and `seatrial schema`. */
+
 import { z } from "zod";
 import { etcdStudySchema } from "./etcd-study/schema.js";
+import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.js";
 import { SCENARIO_API_VERSION, scenarioSchema } from "./schema/scenario.js";
 import { studySchema } from "./schema/study.js";
 
@@ -19,8 +21,17 @@ export function etcdStudyJsonSchema(): Readonly<Record<string, unknown>> {
   return jsonSchemaOf(etcdStudySchema, "etcd-study", "Seatrial study of etcd");
 }
 
+/** A format with only its documented names, for the field reference. */
+export function documentedJsonSchema(format: z.ZodType): JsonSchema {
+  return documentedSchema(generated(format));
+}
+
+function generated(format: z.ZodType): JsonSchema {
+  return z.toJSONSchema(format, { target: "draft-2020-12", io: "input" });
+}
+
 function jsonSchemaOf(format: z.ZodType, file: string, title: string): Readonly<Record<string, unknown>> {
-  const schema = z.toJSONSchema(format, { target: "draft-2020-12", io: "input" });
+  const schema = schemaWithAliases(generated(format));
   return {
     $schema: schema.$schema,
     $id: `https://${SCENARIO_API_VERSION}/${file}.schema.json`,

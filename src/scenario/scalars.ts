@@ -87,7 +87,9 @@ export const policyName = text(
 ).meta({ title: "name" });
 
 /** The path of a request, without its query. */
-export const urlPath = text(/^\/[^?#\s]*$/, 'expected a path that begins with "/"').meta({ title: "path" });
+export const urlPath = text(/^\/[^?#\s]*$/, 'expected a path that begins with "/"').meta({
+  title: "URL path",
+});
 
 /** `namespace/name`, or a name in the namespace `default`. */
 export const namespacedName = text(REFERENCE_PATTERN, 'expected "namespace/name"').meta({
@@ -106,11 +108,14 @@ export function fullReference(written: string): string {
   return rest.length > 1 ? written : `${kind}/default/${rest[0]}`;
 }
 
+/** Marks the fields that name files, so that `mapPaths` finds them. */
+export const FILE_PATH_TITLE = "path";
+
 /** A path, relative to the scenario file. */
 export const path = z
   .string({ error: "expected a path, relative to this file" })
   .min(1, { error: "expected a path, relative to this file" })
-  .meta({ title: "path" });
+  .meta({ title: FILE_PATH_TITLE });
 
 export function wholeNumber(min: number, max?: number) {
   const error = `expected a whole number ${max === undefined ? `of at least ${min}` : `from ${min} to ${max}`}`;

@@ -1,5 +1,8 @@
 /** Fields of a document set by path: what a sweep or a study does to the file that it starts from. */
+import type { z } from "zod";
 import type { YamlPath } from "../kube/read/yaml-document.js";
+import { pathInData } from "./aliases.js";
+import { isSameStep } from "./spellings.js";
 
 /** One field set. */
 export interface Setting {
@@ -12,12 +15,13 @@ export interface Setting {
 
 /** The data with fields set; a setting that finds no list or mapping on its way sets nothing and is told of. */
 export function withSettings(
+  schema: z.ZodType,
   spec: unknown,
   settings: readonly Setting[],
   missed: (setting: Setting) => void,
 ): unknown {
   return settings.reduce((data, setting) => {
-    const changed = withValue(data, setting.path, setting.value);
+    const changed = withValue(data, pathInData(schema, data, setting.path), setting.value);
     if (changed === undefined) missed(setting);
     return changed ?? data;
   }, spec);
@@ -27,7 +31,7 @@ export function withSettings(
 export function writtenAt(settings: readonly Setting[]): (path: YamlPath) => YamlPath {
   return (path) => {
     const setting = settings.findLast(({ path: set }) =>
-      set.every((step, index) => path[index + 1] === step),
+      set.every((step, index) => isSameStep(path[index + 1], step)),
     );
     return setting === undefined ? path : [...setting.writtenAt, ...path.slice(setting.path.length + 1)];
   };

@@ -2,14 +2,18 @@
  * Holds a document to a schema and says what is wrong in the author's terms: one problem for each mistake, with its
  * place, what was expected, and what was probably meant.
  */
-import { z } from "zod";
+
+import type { z } from "zod";
 import { Field, formatPath, unquotedHint } from "../kube/read/field.js";
 import { closestOf, Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
+import { suggestedKeys, suggestedValues, withStoredNames } from "./aliases.js";
+import { schemasAt } from "./schema-walk.js";
+import { documentedValue, isSameStep, pathAsWritten } from "./spellings.js";
 
 /** A part of a document, for messages: `at` is its path from the document's root. */
 export interface Place {
-  readonly document: Pick<YamlDocument, "file" | "positionOf">;
+  readonly document: Pick<YamlDocument, "file" | "positionOf"> & Partial<Pick<YamlDocument, "data">>;
   readonly at: YamlPath;
   /** Where the author wrote what is now at a path (from the root), where that is another place of the document. */
   readonly writtenAt?: ((path: YamlPath) => YamlPath) | undefined;
@@ -17,7 +21,7 @@ export interface Place {
 
 /**
  * The data as the schema's type, or undefined with every mistake added to `problems`. Fields whose value is null count
- * as left out, as in Kubernetes.
+ * as left out, as in Kubernetes. Keys and values may have any spelling of `spellings.ts`.
  */
 export function checkShape<Schema extends z.ZodType>(
   schema: Schema,
@@ -25,9 +29,14 @@ export function checkShape<Schema extends z.ZodType>(
   place: Place,
   problems: Problems,
 ): z.infer<Schema> | undefined {
-  const data = withoutNulls(written);
+  let hasDuplicates = false;
+  const data = withStoredNames(schema, withoutNulls(written), ({ path, first }) => {
+    hasDuplicates = true;
+    const message = `expected only one of ${first} and ${path.at(-1)}: they are the same field`;
+    addProblem(place, path, { message }, problems);
+  });
   const result = schema.safeParse(data, { error: plainMessage });
-  if (result.success) return result.data;
+  if (result.success) return hasDuplicates ? undefined : result.data;
   const mistakes = result.error.issues.flatMap((issue) => mistakesOf(issue, schema, data, []));
   for (const mistake of mistakes.filter((candidate) => !followsFromSlip(candidate, mistakes))) {
     addProblem(place, mistake.path, mistake, problems);
@@ -48,7 +57,7 @@ export function addProblem(
   problems: Problems,
 ): void {
   const here = [...place.at, ...below];
-  const path = place.writtenAt?.(here) ?? here;
+  const path = pathAsWritten(place.document.data, place.writtenAt?.(here) ?? here);
   problems.add({
     file: place.document.file,
     ...place.document.positionOf(path),
@@ -143,7 +152,7 @@ function plainMessage(issue: z.core.$ZodRawIssue): string {
     case "unrecognized_keys":
       return UNKNOWN_FIELD;
     case "invalid_value":
-      return `expected ${issue.values.map(String).join(", ")}`;
+      return `expected ${issue.values.map(String).map(documentedValue).join(", ")}`;
     default:
       return "expected something else here";
   }
@@ -163,12 +172,12 @@ function followsFromSlip({ path, message }: Mistake, mistakes: readonly Mistake[
     const meant = [...slip.path.slice(0, -1), slip.suggestion];
     if (message.endsWith(MISSING)) return samePath(path, meant);
     const needed = /^expected exactly one of (.*)$/.exec(message)?.[1]?.split(/, | and /) ?? [];
-    return samePath(path, meant.slice(0, -1)) && needed.includes(slip.suggestion);
+    return samePath(path, meant.slice(0, -1)) && needed.some((key) => isSameStep(key, slip.suggestion));
   });
 }
 
 function samePath(a: YamlPath, b: YamlPath): boolean {
-  return a.length === b.length && a.every((step, index) => step === b[index]);
+  return a.length === b.length && a.every((step, index) => isSameStep(step, b[index]));
 }
 
 const UNKNOWN_FIELD = "unknown field";
@@ -180,9 +189,7 @@ function mistakesOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, a
   const value = valueAt(data, path);
   switch (issue.code) {
     case "unrecognized_keys": {
-      const known = schemasAt(schema, path).flatMap((found) =>
-        found instanceof z.ZodObject ? Object.keys(found.shape) : [],
-      );
+      const known = suggestedKeys(schemasAt(schema, path));
       return issue.keys.map((key) => ({
         path: [...path, key],
         message: UNKNOWN_FIELD,
@@ -197,7 +204,8 @@ function mistakesOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, a
     case "invalid_key":
       return [{ path, message: issue.issues[0]?.message ?? issue.message, value: path.at(-1) }];
     case "invalid_value": {
-      const suggestion = typeof value === "string" ? closestOf(value, issue.values.map(String)) : undefined;
+      const suggestion =
+        typeof value === "string" ? closestOf(value, suggestedValues(issue.values.map(String))) : undefined;
       return [{ ...mistake(path, issue.message, value), suggestion }];
     }
     case "invalid_type": {
@@ -241,25 +249,8 @@ export function findPlace(
 ): { readonly isThere: boolean; readonly depth: number; readonly known: readonly string[] } {
   for (const [depth] of path.entries()) {
     if (schemasAt(schema, path.slice(0, depth + 1)).length > 0) continue;
-    const known = schemasAt(schema, path.slice(0, depth)).flatMap((found) =>
-      found instanceof z.ZodObject ? Object.keys(found.shape) : [],
-    );
+    const known = suggestedKeys(schemasAt(schema, path.slice(0, depth)));
     return { isThere: false, depth, known };
   }
   return { isThere: true, depth: path.length, known: [] };
-}
-
-/** The schemas (several below a union) that hold the value at `path`. */
-function schemasAt(schema: z.core.$ZodType, path: YamlPath): z.core.$ZodType[] {
-  if (schema instanceof z.ZodOptional) return schemasAt(schema.unwrap(), path);
-  if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => schemasAt(option, path));
-  const [step, ...rest] = path;
-  if (step === undefined) return [schema];
-  if (schema instanceof z.ZodObject) {
-    const inner = schema.shape[step] as z.core.$ZodType | undefined;
-    return inner === undefined ? [] : schemasAt(inner, rest);
-  }
-  if (schema instanceof z.ZodArray) return schemasAt(schema.element, rest);
-  if (schema instanceof z.ZodRecord) return schemasAt(schema.valueType, rest);
-  return [];
 }

@@ -13,8 +13,9 @@ import { pathBeside } from "./paths.js";
 import { parseScenario, type ScenarioFile } from "./scenario.js";
 import { scenarioSchema } from "./schema/scenario.js";
 import { type AxisWritten, type StudyWritten, studySchema } from "./schema/study.js";
-import { type Setting, withSettings } from "./settings.js";
+import { parsePath, type Setting, withSettings } from "./settings.js";
 import { addProblem, checkShape, findPlace, type Place } from "./shape.js";
+import { isSameStep, pathAsWritten } from "./spellings.js";
 
 /** More would be a mistake of the file rather than a study. */
 const VARIANTS_MAX = 10_000;
@@ -109,7 +110,7 @@ export function variantScenario(
 ): ScenarioFile | undefined {
   const { base, document } = study;
   const own = new Problems();
-  const data = withSettings(base.document.data, settings, (setting) => {
+  const data = withSettings(scenarioSchema, base.document.data, settings, (setting) => {
     const message = `expected the path of something that ${base.file} has`;
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
@@ -133,14 +134,14 @@ export function atStudy(
   problem: Problem,
 ): Problem {
   if (problem.file !== base.file) return problem;
-  const setting = settings.findLast(({ path }) => isWithin(problem.path, formatPath(path)));
+  const steps = parsePath(problem.path) ?? [];
+  const setting = settings.findLast(({ path }) =>
+    path.every((step, index) => isSameStep(step, steps[index])),
+  );
   if (setting === undefined) return problem;
   const { line, column } = document.positionOf(setting.writtenAt);
-  return { ...problem, file: document.file, line, column };
-}
-
-function isWithin(path: string, above: string): boolean {
-  return path === above || path.startsWith(`${above}.`) || path.startsWith(`${above}[`);
+  const path = formatPath([...setting.path, ...steps.slice(setting.path.length)]);
+  return { ...problem, file: document.file, line, column, path };
 }
 
 /** By variant and axis the place of a value: all first values, then the others as the design combines them. */
@@ -265,7 +266,7 @@ function pathIn(text: string, data: unknown): YamlPath | string {
       next = index;
     }
     path.push(next);
-    here = childOf(here, next);
+    here = childOf(here, pathAsWritten(here, [next])[0] ?? next);
   }
   return path;
 }

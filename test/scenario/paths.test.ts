@@ -1,7 +1,8 @@
 import { posix, win32 } from "node:path";
 import { describe, expect, it } from "vitest";
 import { namesOf } from "../../src/kube/read/files.js";
-import { pathBeside, pathInFolder } from "../../src/scenario/paths.js";
+import { mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.js";
+import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 
 describe("Paths of a scenario", () => {
   it.each([
@@ -32,5 +33,43 @@ describe("A path of the user's", () => {
   it("is elsewhere looked for with slashes too, after a file of that very name", () => {
     expect(namesOf("base", "a\\b.yaml", posix)).toEqual(["base/a\\b.yaml", "base/a/b.yaml"]);
     expect(namesOf("base", "/a/b.yaml", posix)).toEqual(["/a/b.yaml"]);
+  });
+});
+
+describe("mapPaths", () => {
+  const scenario = (folder: string) =>
+    scenarioSchema.parse({
+      apiVersion: "seatrial.dev/v1alpha1",
+      kind: "Scenario",
+      metadata: { name: "paths" },
+      spec: {
+        horizon: "1m",
+        controlPlane: { scheduler: { configuration: `${folder}scheduler.yaml` } },
+        network: { container: { file: `${folder}net.yaml` } },
+        workload: {
+          manifests: [`${folder}manifests`],
+          objects: [{ kind: "ConfigMap", data: { file: "unchanged" } }],
+          arrivals: [
+            { job: `${folder}job.yaml`, process: { every: "1s" } },
+            { classes: [{ pods: `${folder}pods.yaml` }], process: { every: "1s" } },
+          ],
+          traces: [
+            { openb: { nodes: `${folder}nodes.csv`, pods: `${folder}pods.csv`, spacing: "1s" } },
+            { tasks: { file: `${folder}tasks.csv` } },
+          ],
+          traffic: [
+            { host: "shop", path: "/cart", from: { a: "1/s" }, shape: { series: `${folder}day.csv` } },
+          ],
+        },
+        policies: [
+          "default",
+          { name: "a", file: `${folder}a.ts` },
+          { name: "b", configuration: `${folder}b.yaml` },
+        ],
+      },
+    });
+
+  it("changes every field that the schema declares as a file path, and no other", () => {
+    expect(mapPaths(scenarioSchema, scenario(""), (path) => `../${path}`)).toEqual(scenario("../"));
   });
 });

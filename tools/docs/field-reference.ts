@@ -1,5 +1,8 @@
 /** The reference parts of docs/reference/scenario.md, docs/how-to/sweep-parameters.md and docs/how-to/study-etcd.md: a table for each mapping of a format, made from its schema. */
-import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../src/scenario/json-schema.js";
+import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
+import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
+import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
+import { studySchema } from "../../src/scenario/schema/study.js";
 
 /** The parts of a JSON Schema that matter here. */
 interface Schema {
@@ -22,17 +25,17 @@ interface Schema {
 
 /** Markdown: each mapping with its fields, their types, meanings and defaults. */
 export function scenarioReference(): string {
-  return referenceOf(scenarioJsonSchema());
+  return referenceOf(documentedJsonSchema(scenarioSchema));
 }
 
 /** The same of studies. */
 export function studyReference(): string {
-  return referenceOf(studyJsonSchema());
+  return referenceOf(documentedJsonSchema(studySchema));
 }
 
 /** The same of studies of etcd; distributions are explained with scenarios. */
 export function etcdStudyReference(): string {
-  const { $defs: _, ...schema } = etcdStudyJsonSchema();
+  const { $defs: _, ...schema } = documentedJsonSchema(etcdStudySchema);
   return referenceOf(schema);
 }
 

@@ -53,38 +53,3 @@ export function withLoss(
   const objectives = spec.objectives ?? [{ metric: "podsPendingAtEnd", atMost: 0 }];
   return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, failures, objectives } };
 }
-
-const PATHS: ReadonlySet<string> = new Set(["job", "pods", "nodes", "file", "configuration"]);
-
-/** The scenario with its paths as they are from another folder; `moved` turns one path. */
-export function withPaths(scenario: Scenario, moved: (path: string) => string): Scenario {
-  const { workload, policies, controlPlane } = scenario.spec;
-  const turned = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(turned);
-    if (typeof value !== "object" || value === null) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, inner]) => [
-        key,
-        PATHS.has(key) && typeof inner === "string" ? moved(inner) : turned(inner),
-      ]),
-    );
-  };
-  const spec = {
-    ...scenario.spec,
-    ...(workload === undefined
-      ? {}
-      : {
-          workload: {
-            ...workload,
-            manifests: (workload.manifests ?? []).map(moved),
-            arrivals: turned(workload.arrivals ?? []),
-            traces: turned(workload.traces ?? []),
-          },
-        }),
-    ...(policies === undefined ? {} : { policies: turned(policies) }),
-    ...(controlPlane?.scheduler === undefined
-      ? {}
-      : { controlPlane: { ...controlPlane, scheduler: turned(controlPlane.scheduler) } }),
-  };
-  return { ...scenario, spec } as Scenario;
-}

@@ -133,7 +133,7 @@ function overridesOf(options: ScenarioOptions) {
     ...(options.traces === undefined ? {} : { tracesFolder: options.traces }),
     options: {
       ...(options.check === true ? { checkInvariants: true } : {}),
-      ...(options.literalScan === true ? { literalScan: true } : {}),
+      ...(options.referenceScan === true ? { referenceScan: true } : {}),
     },
   };
 }

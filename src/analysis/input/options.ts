@@ -14,7 +14,7 @@ export interface ScenarioOptions {
   /** Checks every invariant after every event. */
   readonly check?: boolean;
   /** Uses the scheduler's reference scan instead of its fast paths. */
-  readonly literalScan?: boolean;
+  readonly referenceScan?: boolean;
 }
 
 export interface ExperimentInputOptions extends ScenarioOptions {

@@ -1,4 +1,4 @@
-/** `seatrial believe`: one node over time, as kubelet, node controller, scheduler, proxies and users see it. */
+/** `seatrial views`: one node over time, as kubelet, node controller, scheduler, proxies and users see it. */
 import type { Command } from "commander";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
@@ -15,8 +15,8 @@ import type { Terminal } from "./terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial believe production-centre-lost production-web-0
-  seatrial believe scenario.yaml local-dr-web-3 --replication 2 --json`;
+  seatrial views production-centre-lost production-web-0
+  seatrial views scenario.yaml local-dr-web-3 --replication 2 --json`;
 
 interface Options {
   readonly policy?: string;
@@ -26,9 +26,9 @@ interface Options {
   readonly quiet?: boolean;
 }
 
-export function addBelieveCommand(program: Command, run: Run): void {
+export function addViewsCommand(program: Command, run: Run): void {
   program
-    .command("believe")
+    .command("views")
     .summary("one node over time, as each part of the cluster sees it")
     .description(
       "Plays one replication and prints how kubelet, node controller, scheduler, proxies and users see a node, each from what has reached it: a line for each change.",

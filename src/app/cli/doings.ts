@@ -22,7 +22,7 @@ export function addDoingsOptions(command: Command): Command {
     .option("--drain <node>", "cordon the node, its pods look for another (repeatable)", collect)
     .option(
       "--without-centre <zone>",
-      "a zone is lost: its nodes stay listed, unreachable (repeatable)",
+      "a zone is lost: its nodes stay listed, unreachable (repeatable; also --without-zone)",
       collect,
     )
     .option("--nodes-deleted", "with --without-centre: its Node objects are deleted, as clouds do");

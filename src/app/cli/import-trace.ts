@@ -46,7 +46,7 @@ interface Options {
   readonly nodes?: number;
   readonly from?: Micros;
   readonly span?: Micros;
-  readonly share?: number;
+  readonly fraction?: number;
   readonly skipBadRows?: boolean;
   readonly force?: boolean;
 }
@@ -75,7 +75,7 @@ export function addTraceCommands(command: Command, run: Run): void {
       )
       .option("--from <duration>", "leave out what arrives before, e.g. 24h", positiveDuration)
       .option("--span <duration>", "only what arrives within so long, e.g. 6h", positiveDuration)
-      .option("--share <percent>", "only so many of the tasks, evenly chosen, e.g. 1%", share)
+      .option("--fraction <percent>", "only so many of the tasks, evenly chosen, e.g. 1%", share)
       .option("--skip-bad-rows", "leave out rows that are not as published, and name them")
       .option("--force", "overwrite files that are there already")
       .action((files: readonly string[], options: Options) =>
@@ -227,12 +227,12 @@ class TaskTable {
   readonly #asked = { cpu: new Asked(), memory: new Asked() };
   readonly #machine: Machine;
 
-  constructor(folder: string, { from = 0, span, share = 1, cpu, memory }: Options) {
+  constructor(folder: string, { from = 0, span, fraction = 1, cpu, memory }: Options) {
     this.#machine = { cpuMilli: cpu, memoryMib: memory };
     this.#folder = folder;
     this.#fromSeconds = from / SECOND;
     this.#untilSeconds = span === undefined ? Number.POSITIVE_INFINITY : (from + span) / SECOND;
-    this.#share = share;
+    this.#share = fraction;
     mkdirSync(folder, { recursive: true });
     this.#file = openSync(this.#partial, "w");
     this.#write(TASKS_HEADER);

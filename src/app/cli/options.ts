@@ -16,7 +16,7 @@ export interface StudyOptions {
   readonly workers: number;
   readonly heap?: number;
   readonly check?: boolean;
-  readonly literalScan?: boolean;
+  readonly referenceScan?: boolean;
   readonly out?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -46,7 +46,7 @@ export function addStudyOptions(command: Command): Command {
     .option("--traces <dir>", "folder with the files that the scenario's traces name");
   return addWorkerOptions(command)
     .option("--check", "check every invariant of the model after every event (slow)")
-    .option("--literal-scan", "ask every plugin about every node for each pod (slow, the same results)")
+    .option("--reference-scan", "ask every plugin about every node for each pod (slow, the same results)")
     .option("--json", "the results as JSON on the standard output, in place of the table")
     .option("--quiet", "no progress, no table, no warnings; only errors");
 }

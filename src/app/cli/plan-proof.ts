@@ -1,11 +1,12 @@
 /** The proof of a plan: the answer and one node less of each pool, simulated under what may be lost. */
+
 import { dirname, join, posix, relative } from "node:path";
 import type { Counts, PlanEstate } from "../../analysis/capacity/estate.js";
 import { bindingOfRuns } from "../../analysis/capacity/pending.js";
 import type { Answers, PlanTask } from "../../analysis/capacity/plan.js";
 import { strandedPods } from "../../analysis/capacity/stranded.js";
 import type { Loss } from "../../analysis/capacity/survivals.js";
-import { withCounts, withLoss, withPaths } from "../../analysis/capacity/variant.js";
+import { withCounts, withLoss } from "../../analysis/capacity/variant.js";
 import { writeFiles } from "../../analysis/input/files.js";
 import { type CompiledStudy, compileStudy, type OpenedScenario } from "../../analysis/input/open-scenario.js";
 import { globMatcher } from "../../analysis/runner/objectives.js";
@@ -15,7 +16,9 @@ import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { Proof } from "../../report/terminal/plan.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
+import { withDocumentedNames } from "../../scenario/aliases.js";
+import { mapPaths } from "../../scenario/paths.js";
+import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
 import { poolOf, type StudyOptions } from "./options.js";
 import { runUntilDecided } from "./plan-runs.js";
 import { reportFailures } from "./run-study.js";
@@ -215,8 +218,14 @@ export class Prover {
     const moved = (path: string): string =>
       posix.isAbsolute(path) ? path : relative(dirname(file), join(from, path)).replaceAll("\\", "/");
     const { seed } = this.#base.study.model;
-    const { plan, ...spec } = withPaths(variant, moved).spec;
-    const text = writeYaml({ ...variant, spec: { ...spec, seed } });
+    const { plan, ...spec } = mapPaths(scenarioSchema, variant, moved).spec;
+    const text = writeYaml(
+      withDocumentedNames(
+        scenarioSchema,
+        { ...variant, spec: { ...spec, seed } },
+        this.#base.study.model.terms,
+      ),
+    );
     writeFiles(this.#folder, [{ path: relative(this.#folder, file), text }]);
     const policy = this.#opened.policies[0]?.argument ?? "default";
     const words = ["npx", "seatrial", "run", file, "--policy", policy, "--replication", String(replication)];

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Undecided } from "../../analysis/capacity/certainty.js";
 import { bindingOfRuns } from "../../analysis/capacity/pending.js";
-import { SURVIVALS } from "../../analysis/capacity/survivals.js";
+import { SURVIVALS, type Survival } from "../../analysis/capacity/survivals.js";
 import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
 import { kindOfFile } from "../../analysis/input/file-kind.js";
 import { userFiles, writeFiles } from "../../analysis/input/files.js";
@@ -31,6 +31,7 @@ import { counted } from "../../base/text-table.js";
 import { VERSION } from "../../base/version.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
+import { storedValue } from "../../scenario/spellings.js";
 import { EXIT } from "./exit.js";
 import { type Interruptible, interruptible } from "./interrupt.js";
 import { nameOf } from "./names.js";
@@ -69,9 +70,9 @@ export function addPlanCommand(program: Command, run: Run): void {
     .addOption(wholeNumber("--min <n>", "fewest nodes to consider (default: spec.plan.min)", 0))
     .addOption(wholeNumber("--max <n>", "most nodes to consider (default: spec.plan.max)", 0))
     .addOption(
-      new Option("--survive <loss...>", "everything keeps running with any one of these lost").choices(
-        SURVIVALS,
-      ),
+      new Option("--survive <loss...>", "everything keeps running with any one of these lost")
+        .choices(SURVIVALS)
+        .argParser(survivals),
     )
     .option("--drained <n>", "... while so many nodes are drained for maintenance", wholeNumberOf)
     .option("--growth <share>", "how many months the nodes last at such a growth a month, e.g. 4%", shareOf)
@@ -95,6 +96,12 @@ export function addPlanCommand(program: Command, run: Run): void {
     .action((file: string, options: PlanOptions) =>
       run((terminal) => keepingWorkers(() => plan(file, options, terminal))),
     );
+}
+
+function survivals(text: string, before: readonly Survival[] = []): readonly Survival[] {
+  const survival = storedValue(text, SURVIVALS);
+  if (survival === undefined) throw new InvalidArgumentError(`Allowed choices are ${SURVIVALS.join(", ")}.`);
+  return [...before, survival];
 }
 
 function wholeNumberOf(text: string): number {

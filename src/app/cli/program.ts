@@ -1,8 +1,10 @@
 /** The command line as a whole: its commands, and how each of their ends becomes an exit code. */
+
 import { Command, CommanderError } from "commander";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
+import { addFlagAliases, withDocumentedCommand } from "./aliases.js";
 import { EXIT } from "./exit.js";
 import type { Terminal } from "./terminal.js";
 
@@ -23,7 +25,7 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
   ["merge", async () => (await import("./merge.js")).addMergeCommand],
   ["plan", async () => (await import("./plan.js")).addPlanCommand],
   ["worst", async () => (await import("./worst.js")).addWorstCommand],
-  ["believe", async () => (await import("./believe.js")).addBelieveCommand],
+  ["views", async () => (await import("./believe.js")).addViewsCommand],
   ["etcd", async () => (await import("./etcd.js")).addEtcdCommand],
   ["explain", async () => (await import("./explain.js")).addExplainCommand],
   ["schedule", async () => (await import("./schedule.js")).addScheduleCommand],
@@ -59,11 +61,13 @@ export async function main(words: readonly string[], terminal: Terminal): Promis
     .showHelpAfterError("(--help shows what is expected)")
     .addHelpText("after", EXIT_CODES);
   try {
-    const named = COMMANDS.get(words[0] ?? "");
+    const documented = withDocumentedCommand(words);
+    const named = COMMANDS.get(documented[0] ?? "");
     // Who names none gets help or a guess, which take all of them.
     const wanted = named === undefined ? [...COMMANDS.values()] : [named];
     for (const add of await Promise.all(wanted.map((load) => load()))) add(program, run);
-    await program.parseAsync(words, { from: "user" });
+    addFlagAliases(program);
+    await program.parseAsync(documented, { from: "user" });
     return code;
   } catch (error) {
     return exitCodeOf(error, words, terminal);

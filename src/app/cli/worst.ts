@@ -22,14 +22,14 @@ import type { Terminal } from "./terminal.js";
 
 interface WorstOptions extends StudyOptions {
   readonly tries: number;
-  readonly most: number;
+  readonly maxFailures: number;
   readonly out?: string;
 }
 
 const EXAMPLES = `
 Examples:
   seatrial worst scenario.yaml                      one to three failures, forty schedules each
-  seatrial worst scenario.yaml --tries 200 --most 4
+  seatrial worst scenario.yaml --tries 200 --max-failures 4
 The schedule that is found is a study: seatrial run results/worst.yaml --variant 0`;
 
 /** Schedules judged side by side; the same whatever the number of workers, so that the same one is found. */
@@ -47,7 +47,7 @@ export function addWorstCommand(program: Command, run: Run): void {
     .argument("<file>", "scenario file, a folder with one, or the name of a shipped one");
   addStudyOptions(command)
     .addOption(wholeNumber("--tries <n>", "schedules of each length", 1).default(40))
-    .addOption(wholeNumber("--most <n>", "the longest schedule", 1).default(3))
+    .addOption(wholeNumber("--max-failures <n>", "the longest schedule", 1).default(3))
     .option("--out <file>", "where the schedule goes", "results/worst.yaml")
     .addHelpText("after", EXAMPLES)
     .action((file: string, options: WorstOptions) =>
@@ -114,7 +114,7 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
       fromUs: warmUpUs + (horizonUs - warmUpUs) / 10,
       toUs: warmUpUs + (horizonUs - warmUpUs) / 2,
       tries: options.tries,
-      most: options.most,
+      most: options.maxFailures,
       batch: BATCH,
     },
     async (schedules) => {
@@ -126,7 +126,7 @@ async function searchWorst(file: string, options: WorstOptions, terminal: Termin
   if (worst === undefined) {
     for (const { metric, of } of neverTried)
       terminal.err(`warning: ${metric} of ${of}: not judged, no run has such a figure`);
-    terminal.out(`None of ${tried} schedules of up to ${options.most} failures breaks an objective.`);
+    terminal.out(`None of ${tried} schedules of up to ${options.maxFailures} failures breaks an objective.`);
     return EXIT.fine;
   }
   const [detail = ""] = await missedBy([worst.failures]);

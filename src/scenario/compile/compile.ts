@@ -7,6 +7,7 @@ import type { FileSource } from "../../kube/read/files.js";
 import { type Problem, Problems } from "../../kube/read/problems.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { topologyTermsOf } from "../aliases.js";
 import { CONTROLLER_MANAGER_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";
 import { compileDiscovery } from "../discovery.js";
 import { compileObjectives, needsMeasurement, type Objective } from "../objectives.js";
@@ -14,6 +15,7 @@ import { durationUs } from "../scalars.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
 import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
 import { compileDescheduler } from "../schema/descheduler.js";
+import { scenarioSchema } from "../schema/scenario.js";
 import { type Place, placeBelow } from "../shape.js";
 import { checkStandby } from "../standby.js";
 import { usersOfServices } from "../traffic.js";
@@ -169,7 +171,7 @@ function ownConfiguration(
 }
 
 function compileModel(
-  { scenario }: ScenarioFile,
+  { scenario, document }: ScenarioFile,
   own: SchedulerConfiguration,
   overrides: CompileOverrides,
   outer: ObjectContext,
@@ -226,8 +228,10 @@ function compileModel(
       return policy && withTypicalPods([policy], isolated.arrivals)[0];
     },
   };
+  const terms = topologyTermsOf(scenarioSchema, document.data);
   return {
     name: metadata.name,
+    ...(terms === undefined ? {} : { terms }),
     seed: overrides.seed ?? String(spec.seed ?? STUDY_DEFAULTS.seed),
     warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? STUDY_DEFAULTS.warmUp), horizonUs),
     horizonUs,

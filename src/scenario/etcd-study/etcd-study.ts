@@ -104,7 +104,7 @@ function readCell(
 ): StudyCell | undefined {
   const { sweep: _, ...base } = fieldOf(document.data, "spec") as Readonly<Record<string, unknown>>;
   const place: Place = { document, at: ["spec"], writtenAt: writtenAt(settings) };
-  const spec = withSettings(base, settings, (setting) => {
+  const spec = withSettings(etcdCellSchema, base, settings, (setting) => {
     const message = "expected the path of something that the file has";
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });

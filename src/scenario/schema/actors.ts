@@ -23,7 +23,7 @@ const someNodes = z.union(
         .optional(),
     }),
   ],
-  { error: 'expected {node | rack | centre | site | nodeOf: NAME}, or "seen": what `when` has seen' },
+  { error: 'expected {node | rack | centre | site | nodeOf: NAME}, or "observed": what `when` has observed' },
 );
 const nodes = someNodes.optional();
 
@@ -63,8 +63,8 @@ const step = exactlyOne({
     .describe("etcdctl member promote, for a learner; tried again each second until the group agrees.")
     .optional(),
   removeMember: z
-    .union([z.literal("seen"), name], { error: 'expected a member of etcd, or "seen"' })
-    .describe('etcdctl member remove; "seen": those that are down.')
+    .union([z.literal("seen"), name], { error: 'expected a member of etcd, or "observed"' })
+    .describe('etcdctl member remove; "observed": those that are down.')
     .optional(),
   addMember: name
     .describe("etcdctl member add, for one that was removed: it starts with an empty disk.")

@@ -91,8 +91,8 @@ export const isolationRule = withExactlyOneOf(
       "Of a namespace: requests of all its pods together, by resource, or a share of what the nodes have; pods counts pods.",
     ),
     preempts: optional(
-      z.literal("nobody", { error: "expected nobody" }),
-      "nobody: no pod is evicted to make room for these.",
+      z.literal("nobody", { error: "expected never" }),
+      "never: these pods preempt no other pod.",
     ),
     compute: optional(
       oneOf(COMPUTE_PROMISES),

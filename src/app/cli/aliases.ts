@@ -1,0 +1,45 @@
+/** Other spellings of commands and flags. They work like the documented ones, but the help does not list them. */
+import { type Command, Option } from "commander";
+
+/** Each alias with the command that it runs. */
+export const COMMAND_ALIASES: ReadonlyMap<string, string> = new Map([["believe", "views"]]);
+
+/** Each documented flag with its aliases, in every command that has the flag. */
+export const FLAG_ALIASES: ReadonlyMap<string, readonly string[]> = new Map([
+  ["--fraction", ["--share"]],
+  ["--max-failures", ["--most"]],
+  ["--reference-scan", ["--literal-scan"]],
+  ["--without-centre", ["--without-zone", "--without-center"]],
+]);
+
+/** The command line with its command under the documented name, also after `help`. */
+export function withDocumentedCommand(words: readonly string[]): readonly string[] {
+  const position = words[0] === "help" ? 1 : 0;
+  const command = COMMAND_ALIASES.get(words[position] ?? "");
+  return command === undefined ? words : words.with(position, command);
+}
+
+/** Adds the aliases of the flags of a command and its subcommands. */
+export function addFlagAliases(command: Command): void {
+  for (const option of [...command.options]) {
+    for (const alias of FLAG_ALIASES.get(option.long ?? "") ?? [])
+      command.addOption(new FlagAlias(alias, option));
+  }
+  for (const subcommand of command.commands) addFlagAliases(subcommand);
+}
+
+/** A hidden flag that parses its value like the documented one and stores it under that one's name. */
+class FlagAlias extends Option {
+  readonly #documented: Option;
+
+  constructor(alias: string, documented: Option) {
+    super(documented.flags.replace(documented.long ?? "", alias));
+    this.#documented = documented;
+    if (documented.parseArg !== undefined) this.argParser(documented.parseArg);
+    this.hideHelp();
+  }
+
+  override attributeName(): string {
+    return this.#documented.attributeName();
+  }
+}

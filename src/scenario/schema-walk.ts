@@ -1,0 +1,63 @@
+/** Walks plain data together with the zod schema that describes it. */
+import { z } from "zod";
+import type { YamlPath } from "../kube/read/yaml-document.js";
+import { storedKey } from "./spellings.js";
+
+export type Schemas = readonly z.core.$ZodType[];
+
+/** The schemas that a value of `schema` may match: itself, or the options of a union. */
+export function alternativesOf(schema: z.core.$ZodType): Schemas {
+  if (schema instanceof z.ZodOptional) return alternativesOf(schema.unwrap());
+  if (schema instanceof z.ZodUnion) return schema.options.flatMap(alternativesOf);
+  return [schema];
+}
+
+/** The stored names of the fields of these schemas. Records, whose keys are the user's own, have none. */
+export function fieldsOf(schemas: Schemas): string[] {
+  return schemas.flatMap((schema) => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : []));
+}
+
+/** The schemas of one field (in any spelling), list item or record entry. */
+export function schemasBelow(schemas: Schemas, step: string | number): Schemas {
+  return schemas.flatMap((schema) => {
+    if (schema instanceof z.ZodArray) return alternativesOf(schema.element);
+    if (schema instanceof z.ZodRecord) return alternativesOf(schema.valueType);
+    if (!(schema instanceof z.ZodObject)) return [];
+    const key = storedKey(String(step), Object.keys(schema.shape));
+    return key === undefined ? [] : alternativesOf(schema.shape[key] as z.core.$ZodType);
+  });
+}
+
+/** The schemas of the value at `path`; none if the format has no such place. */
+export function schemasAt(schema: z.core.$ZodType, path: YamlPath): Schemas {
+  return path.reduce(schemasBelow, alternativesOf(schema));
+}
+
+export interface DataMapper {
+  /** Returns the new key of a mapping's entry, or undefined to drop the entry. `path` is that of the mapping. */
+  readonly key?: (key: string, mapping: object, schemas: Schemas, path: YamlPath) => string | undefined;
+  readonly text: (text: string, schemas: Schemas) => string;
+}
+
+/** A copy of `data` with its keys and strings mapped. Parts that the schema does not describe are kept as they are. */
+export function mapData(schema: z.core.$ZodType, data: unknown, mapper: DataMapper): unknown {
+  const visit = (value: unknown, schemas: Schemas, path: YamlPath): unknown => {
+    if (typeof value === "string") return mapper.text(value, schemas);
+    if (typeof value !== "object" || value === null) return value;
+    const isList = Array.isArray(value);
+    const matching = schemas.filter((one) =>
+      isList ? one instanceof z.ZodArray : one instanceof z.ZodObject || one instanceof z.ZodRecord,
+    );
+    if (matching.length === 0) return value;
+    const below = (child: unknown, step: string | number): unknown =>
+      visit(child, schemasBelow(matching, step), [...path, step]);
+    if (isList) return value.map(below);
+    return Object.fromEntries(
+      Object.entries(value).flatMap(([key, child]) => {
+        const mapped = mapper.key === undefined ? key : mapper.key(key, value, matching, path);
+        return mapped === undefined ? [] : [[mapped, below(child, key)]];
+      }),
+    );
+  };
+  return visit(data, alternativesOf(schema), []);
+}

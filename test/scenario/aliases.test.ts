@@ -1,0 +1,213 @@
+import { Ajv2020 } from "ajv/dist/2020.js";
+import { describe, expect, it } from "vitest";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { withDocumentedNames } from "../../src/scenario/aliases.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
+import { etcdStudyJsonSchema, scenarioJsonSchema } from "../../src/scenario/json-schema.js";
+import { parseScenario } from "../../src/scenario/scenario.js";
+import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
+import { RENAMED_KEYS, RENAMED_VALUES } from "../../src/scenario/spellings.js";
+import { parseStudy, variantScenario } from "../../src/scenario/study.js";
+import { etcdStudyReference, scenarioReference } from "../../tools/docs/field-reference.js";
+import { memory } from "./support.js";
+
+const RELEASED = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: spellings }
+spec:
+  horizon: 10m
+  topology:
+    sites:
+      - name: metro
+        centres:
+          - name: north
+            nodePools:
+              - { name: web, count: 2, allocatable: { cpu: 4 }, labels: { zone: a, region: b, doors: c } }
+          - name: south
+    latency: { withinCentre: 1ms, sameSite: 2ms }
+  controlPlane:
+    etcd: { tickPhase: drawn }
+    apiServer: { clients: ownCentre }
+  network:
+    doors:
+      - { name: shop, kind: balancer, in: [north] }
+  failures:
+    - { kind: power, scope: { centre: north }, at: 2m }
+    - { kind: crash, scope: { door: shop-north-0 }, at: 3m }
+  plan: { survive: [anyCentre, anySite], mayWait: ["batch/*"] }
+`;
+
+const STANDARD = RELEASED.replace("    doors:", "    entryPoints:")
+  .replace("door:", "entryPoint:")
+  .replace("balancer", "loadBalancer")
+  .replace("drawn", "random")
+  .replace("mayWait", "allowPending");
+const ZONES = STANDARD.replaceAll("centre", "zone")
+  .replaceAll("Centre", "Zone")
+  .replaceAll("site", "region")
+  .replaceAll("Site", "Region");
+const CENTERS = STANDARD.replaceAll("entre", "enter");
+
+const load = (text: string) => loadScenario("s.yaml", memory({ "s.yaml": text }));
+const errors = (text: string) => load(text).problems.list().map(formatProblem);
+const dataOf = (text: string) => readYaml(text, "s.yaml", new Problems())[0]?.data;
+const validate = new Ajv2020({ strictTypes: false }).compile(scenarioJsonSchema());
+
+describe("the spellings of a scenario", () => {
+  it.each([
+    ["released", RELEASED, undefined],
+    ["standard", STANDARD, undefined],
+    ["zone and region", ZONES, { centre: "zone", site: "region" }],
+    ["center", CENTERS, { centre: "center", site: "site" }],
+  ])("compile to the same model with %s names, and satisfy the JSON Schema", (_, text, expectedTerms) => {
+    expect(errors(text)).toEqual([]);
+    const { terms, ...model } = load(text).study?.model ?? {};
+    expect(model).toEqual(load(RELEASED).study?.model);
+    expect(terms).toEqual(expectedTerms);
+    expect(validate(dataOf(text))).toBe(true);
+  });
+
+  it("leave the user's own keys alone", () => {
+    const { topology } = load(ZONES).scenario?.scenario.spec ?? {};
+    expect(topology?.sites?.[0]?.centres[0]?.nodePools?.[0]?.labels).toEqual({
+      zone: "a",
+      region: "b",
+      doors: "c",
+    });
+  });
+
+  it.each([
+    [
+      "  failures:",
+      "    doors: []\n  failures:",
+      "s.yaml:21:5: spec.network.doors: expected only one of entryPoints and doors",
+    ],
+    [
+      "{ zone: north }",
+      "{ zone: north, center: south }",
+      "s.yaml:22:52: spec.failures[0].scope.center: expected only one of zone and center",
+    ],
+  ])("are an error when one field has two", (from, to, error) => {
+    const text = ZONES.replace(from, to);
+    expect(errors(text)).toEqual([`${error}: they are the same field`]);
+    expect(validate(dataOf(text))).toBe(false);
+  });
+
+  it("do not make a required field optional", () => {
+    const text = ZONES.replace("    latency:", "      - name: empty\n    latency:");
+    expect(errors(text)).toEqual([expect.stringContaining("but it is missing")]);
+    expect(validate(dataOf(text))).toBe(false);
+  });
+
+  it.each([
+    [ZONES, "count: 2", "count: -2", "s.yaml:12:37: spec.topology.regions[0].zones[0].nodePools[0].count: "],
+    [ZONES, "zone: north", "zone: nort", "s.yaml:22:37: spec.failures[0].scope.zone: "],
+    [ZONES, "in: [north]", "in: [north, west]", "s.yaml:20:55: spec.network.entryPoints[0].in[1]: "],
+    [RELEASED, "in: [north]", "in: [north, west]", "s.yaml:20:51: spec.network.doors[0].in[1]: "],
+  ])("are repeated in errors, at the right line", (text, from, to, start) => {
+    expect(errors(text.replace(from, to))).toEqual([expect.stringContaining(start)]);
+  });
+
+  it.each([
+    ["zones:", "zoens:", "zones"],
+    ["entryPoints:", "entryPonts:", "entryPoints"],
+    ["loadBalancer", "loadbalancer", "loadBalancer"],
+  ])("are suggested for a typo in %s", (from, to, meant) => {
+    expect(errors(ZONES.replace(from, to))).toEqual([expect.stringContaining(`did you mean "${meant}"?`)]);
+  });
+
+  it("are written back as documented, in the user's terms", () => {
+    const { scenario, study } = load(ZONES);
+    expect(withDocumentedNames(scenarioSchema, scenario?.scenario, study?.model.terms)).toEqual(
+      dataOf(ZONES),
+    );
+    const released = parseScenario("s.yaml", memory({ "s.yaml": RELEASED })).scenario?.scenario;
+    expect(withDocumentedNames(scenarioSchema, released)).toEqual(dataOf(STANDARD));
+  });
+});
+
+describe("a replaced name", () => {
+  const schemas = JSON.stringify([scenarioJsonSchema(), etcdStudyJsonSchema()]);
+  const tables = scenarioReference() + etcdStudyReference();
+
+  it.each([
+    ...RENAMED_KEYS,
+  ])("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
+    expect(schemas).toContain(`"description":"Deprecated: use ${standard}."`);
+    expect(tables).toContain(`\n| \`${standard}\` |`);
+    expect(tables).not.toContain(`\n| \`${old}\` |`);
+  });
+
+  it.each([
+    ...RENAMED_VALUES,
+  ])("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
+    expect(schemas).toMatch(new RegExp(`"enum":\\[[^\\]]*"${old}"[^\\]]*\\],"deprecated":true`));
+    expect(tables).toContain(`\`${standard}\``);
+    expect(tables).not.toContain(`\`${old}\``);
+  });
+});
+
+describe("the paths that a study varies", () => {
+  const variants = (base: string, vary: string) => {
+    const text = `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: study }
+spec:
+  base: s.yaml
+  primary: { metric: podsPending }
+  vary:
+    ${vary}
+`;
+    const problems = new Problems();
+    const study = parseStudy("study.yaml", memory({ "study.yaml": text, "s.yaml": base }), problems);
+    const specs = study?.variants.map((variant) => variantScenario(study, variant, problems)?.scenario.spec);
+    return { specs, errors: problems.list().map(formatProblem) };
+  };
+
+  it.each([
+    [RELEASED, "regions[metro].zones[north]"],
+    [ZONES, "sites[metro].centres[north]"],
+    [ZONES, "regions[0].centers[0]"],
+  ])("may be spelled differently from the base", (base, path) => {
+    const { specs, errors } = variants(base, `spec.topology.${path}.nodePools[web].count: [3, 4]`);
+    expect(errors).toEqual([]);
+    expect(specs?.map((spec) => spec?.topology?.sites?.[0]?.centres[0]?.nodePools?.[0]?.count)).toEqual([
+      3, 4,
+    ]);
+  });
+
+  it("are named as the study spells them in an error", () => {
+    expect(variants(RELEASED, "spec.network.entryPoints[shop].kind: [dsn]").errors).toEqual([
+      expect.stringMatching(/^study\.yaml:8:43: spec\.network\.entryPoints\[0\]\.kind: expected dns, /),
+    ]);
+  });
+});
+
+describe("an EtcdStudy", () => {
+  const text = `apiVersion: seatrial.dev/v1alpha1
+kind: EtcdStudy
+metadata: { name: etcd }
+spec:
+  horizon: 1m
+  network: { centres: [a, b], betweenCentres: { oneWay: 1ms } }
+  members: [{ name: m0, centre: a }, { name: m1, centre: a }, { name: m2, centre: b }]
+  clients: [{ name: writer, centre: a, asks: m0 }]
+  events: [{ kind: isolate, scope: { centre: b }, at: 10s }]
+  sweep: [{ path: network.betweenCentres.oneWay, values: [2ms, 3ms] }]
+`;
+  const loaded = (yaml: string) => loadEtcdStudy("e.yaml", memory({ "e.yaml": yaml }));
+
+  it("accepts zones, whichever spelling its sweep uses", () => {
+    const zones = text
+      .replaceAll("centre", "zone")
+      .replace("betweenCentres", "betweenZones")
+      .replace("asks", "endpoint");
+    expect(loaded(zones).problems.list().map(formatProblem)).toEqual([]);
+    expect(loaded(zones).study).toEqual(loaded(text).study);
+    expect(loaded(zones.replace("zone: b }]", "zone: c }]")).problems.list().map(formatProblem)).toEqual([
+      expect.stringMatching(/^e\.yaml:7:\d+: spec\.members\[2\]\.zone: /),
+    ]);
+  });
+});
