@@ -12,7 +12,7 @@ import { Simulation } from "../src/engine/simulation.js";
 import { SequentialWriter } from "../src/etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS } from "../src/etcd/model.js";
-import { EtcdWorld } from "../src/etcd/world.js";
+import { EtcdSimulation } from "../src/etcd/simulation.js";
 import { BareGroup } from "../tools/bare-raft/group.js";
 import { cpuSeconds, formatNumber, median } from "./measure.js";
 
@@ -83,7 +83,7 @@ function etcdModel(skips: boolean): import("../src/etcd/model.js").EtcdModel {
 
 /** Simulates five idle etcd members event by event, starting after their leader is elected. */
 function runEtcdIdle(hours: number) {
-  const world = new EtcdWorld(etcdModel(false), "bench/1");
+  const world = new EtcdSimulation(etcdModel(false), "bench/1");
   world.group.start();
   world.run(10 * SECOND);
   const before = world.simulation.steps;
@@ -93,7 +93,7 @@ function runEtcdIdle(hours: number) {
 
 /** Simulates the failures of {@link crashing} on a full etcd group. */
 function runEtcdCrashes(hours: number, skips: boolean) {
-  const world = new EtcdWorld(etcdModel(skips), "bench/1");
+  const world = new EtcdSimulation(etcdModel(skips), "bench/1");
   let [elections, written] = [0, 0];
   world.group.start();
   new SequentialWriter(world.clientHost(5), {

@@ -1,32 +1,38 @@
-/** The events of this room, by name, and the part of a simulation that it needs: whoever hosts it wires the handlers. */
+/**
+ * The event kinds of the etcd model and the clock interface that it needs. The hosting simulation registers
+ * the handlers.
+ */
 import type { Handlers, Simulation } from "../engine/simulation.js";
 
 export const ETCD_EVENTS = [
-  /** A TCP segment's content arrives: slot of the arrival. */
+  /** A TCP segment arrives. The arguments are (sending endpoint, epoch). */
   "tcp-arrive",
-  /** A retransmission, dial or keep-alive timer of a connection: (connection, generation). */
+  /** A retransmission, dial or keep-alive timer fires. The arguments are (endpoint and timer, generation). */
   "tcp-timer",
-  /** A timer of a member's peer transport (redials, stream keep-alives): (member, code). */
+  /** A timer of a member's peer transport fires, such as a redial. The arguments are (member, slot). */
   "peer-timer",
-  /** (member, incarnation). */
+  /** A member ticks. The arguments are (member, incarnation). */
   "member-tick",
-  /** What the member's raft loop was writing is on disk: (member, incarnation). */
+  /** The fsync of a member's raft loop completes. The arguments are (member, incarnation). */
   "member-saved",
-  /** A timer of a member's own (boot, publish, read retry, lease check, backend commit): (member, slot). */
+  /**
+   * A member's timer fires (boot, publish, read retry, lease check and so on). The arguments are (member,
+   * slot).
+   */
   "member-timer",
-  /** A client's own timer (think time, attempt timeout, next operation): (client, slot). */
+  /** A client's timer fires (think time, timeout, next operation). The arguments are (client, slot). */
   "client-timer",
-  /** Something that the study's author planned: (number, 0). */
+  /** An action scheduled with `EtcdWorld.at` runs. The argument is its slot. */
   "etcd-planned",
 ] as const;
 
 export type EtcdEvent = (typeof ETCD_EVENTS)[number];
 
-/** The clock as this room sees it; a simulation with more kinds of events will do. */
+/** The part of a simulation that the etcd model uses. The simulation may have additional event kinds. */
 export type EtcdClock = Pick<
   Simulation<EtcdEvent>,
   "now" | "schedule" | "after" | "kinds" | "idleUntil" | "nextTime" | "nextTimeExcept"
 >;
 
-/** Handlers of some of the room's events. */
+/** Handlers for a subset of the etcd events. */
 export type EtcdHandlers<Name extends EtcdEvent> = Pick<Handlers<EtcdEvent>, Name>;

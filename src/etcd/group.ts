@@ -1,4 +1,7 @@
-/** A group of etcd members on a network: what can be done to it, and where its events go. */
+/**
+ * A group of etcd members on a network. It provides the operations on the members and dispatches their
+ * events.
+ */
 import { present } from "../base/assert.js";
 import type { Variate } from "../base/units/variate.js";
 import type { RandomStreams } from "../engine/random.js";
@@ -6,6 +9,7 @@ import { SlotTable } from "../engine/slots.js";
 import type { Snapshot } from "../raft/types.js";
 import { CLIENT_PURPOSE } from "./clients/client.js";
 import type { EtcdClock, EtcdHandlers } from "./events.js";
+import type { Backup, EtcdGroupControl, EtcdObserver, StartOptions } from "./group-types.js";
 import { Member } from "./member/member.js";
 import type { GroupContext, Proposal } from "./member/process-types.js";
 import { type BeatNetwork, MemberTicks } from "./member-ticks.js";
@@ -15,14 +19,13 @@ import { PeerTimers } from "./peers/timers.js";
 import type { PeerUpcalls } from "./peers/types.js";
 import type { StoreSnapshot } from "./store/store.js";
 import type { Socket, SocketOwner } from "./tcp/types.js";
-import type { Backup, EtcdGroupFace, EtcdObserver, StartOptions } from "./world-types.js";
 
 interface Timer {
   readonly incarnation: number;
   readonly action: () => void;
 }
 
-export class EtcdGroup implements EtcdGroupFace, GroupContext {
+export class EtcdGroup implements EtcdGroupControl, GroupContext {
   readonly clock: EtcdClock;
   readonly network: BeatNetwork;
   readonly ticks: MemberTicks;
@@ -34,10 +37,10 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
   readonly #proposals: Proposal[] = [];
   readonly #timers = new SlotTable<Timer>();
   readonly #peerTimers: PeerTimers;
-  /** Of snapshots on their way; gone with them. */
-  readonly #contents = new WeakMap<Snapshot, StoreSnapshot>();
-  #numbers = 0;
-  /** By member, where it is not the model's. */
+  /** The data of snapshots in flight, which is garbage-collected with them. */
+  readonly #snapshotData = new WeakMap<Snapshot, StoreSnapshot>();
+  #lastId = 0;
+  /** Per-member overrides of the model's fsync time. */
   readonly #fsyncs: (Variate | undefined)[] = [];
 
   constructor(
@@ -54,7 +57,7 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
     this.observer = observer;
     this.#peerTimers = new PeerTimers(clock);
     this.handlers = {
-      "member-tick": (member, incarnation) => this.ticks.due(member, incarnation),
+      "member-tick": (member, incarnation) => this.ticks.handleTick(member, incarnation),
       "member-saved": (member, incarnation) => {
         const one = this.#member(member);
         if (one.incarnation !== incarnation) return;
@@ -71,19 +74,19 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
     this.members = model.members.map(
       (_, number) => new Member(this, number, (member, upcalls) => this.#makePeers(member, upcalls)),
     );
-    // Who listens to every message is told of every message.
-    const isOverheard = observer.sent !== undefined || observer.received !== undefined;
-    const skips = model.skips === true && !isOverheard;
+    // An observer of messages must see every heartbeat, so it disables idle fast-forward.
+    const observesMessages = observer.sent !== undefined || observer.received !== undefined;
+    const skips = model.skips === true && !observesMessages;
     this.ticks = new MemberTicks(clock, network, this.members, model, skips);
   }
 
   start(): void {
-    const draws = this.streams.counted("etcd/start");
+    const stream = this.streams.counted("etcd/start");
     for (const member of this.members) {
       if (member.model.joinsLater === true) continue;
       const spread = this.model.tickPhase === "together" ? TOGETHER_SPREAD_US : this.model.heartbeatUs;
-      const drawn = Math.floor(draws.uniform(member.number) * spread);
-      this.#start(member, {}, member.model.firstTickOffsetUs ?? drawn);
+      const offsetUs = Math.floor(stream.uniform(member.number) * spread);
+      this.#start(member, {}, member.model.firstTickOffsetUs ?? offsetUs);
     }
   }
 
@@ -126,7 +129,10 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
     return this.#member(member);
   }
 
-  /** The member's disk is another one from now on, as to its fsyncs; undefined: the model's. One under way ends as it began. */
+  /**
+   * Sets the member's fsync time, or restores the model's if `fsyncUs` is undefined. A running fsync is not
+   * affected.
+   */
   setFsync(member: MemberNumber, fsyncUs: Variate | undefined): void {
     this.#fsyncs[this.#member(member).number] = fsyncUs;
   }
@@ -135,7 +141,7 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
     return this.#member(member).databaseFile();
   }
 
-  // What the processes ask for.
+  // The GroupContext interface, which the member processes use.
 
   fsyncOf(member: MemberNumber): Variate {
     return this.#fsyncs[member] ?? this.model.costs.fsyncUs;
@@ -153,16 +159,16 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
     return data > 0 ? this.#proposals[data - 1] : undefined;
   }
 
-  keepContent(snapshot: Snapshot, content: StoreSnapshot): void {
-    this.#contents.set(snapshot, content);
+  attachSnapshotData(snapshot: Snapshot, content: StoreSnapshot): void {
+    this.#snapshotData.set(snapshot, content);
   }
 
-  contentOf(snapshot: Snapshot): StoreSnapshot {
-    return present(this.#contents.get(snapshot), "what was sent has a content");
+  snapshotDataOf(snapshot: Snapshot): StoreSnapshot {
+    return present(this.#snapshotData.get(snapshot), "what was sent has a content");
   }
 
-  nextNumber(): number {
-    return ++this.#numbers;
+  nextId(): number {
+    return ++this.#lastId;
   }
 
   after(member: MemberNumber, incarnation: number, delayUs: number, action: () => void): void {
@@ -178,7 +184,7 @@ export class EtcdGroup implements EtcdGroupFace, GroupContext {
     if (this.#member(member).incarnation === incarnation) this.kill(member);
   }
 
-  /** `bootUs`: undefined for as long as such a start takes. */
+  /** If `bootUs` is undefined, the boot time is sampled from the model. */
   #start(member: Member, options: StartOptions, bootUs: number | undefined): void {
     const delay = member.start(options, bootUs);
     const { incarnation } = member;

@@ -1,41 +1,47 @@
-/** The members' ticks on the event list, and what may be left out of them: quiet-time.ts in a group on a TCP network. */
+/**
+ * Schedules the members' ticks, and implements idle fast-forward (idle-fast-forward.ts) for a group on a TCP
+ * network.
+ */
 import { present } from "../base/assert.js";
 import type { Micros } from "../base/units/time.js";
 import type { RaftNode } from "../raft/node.js";
 import type { MemberId } from "../raft/types.js";
-import { BeatForecast, type BeatLines } from "./beat-forecast.js";
 import type { EtcdClock } from "./events.js";
+import { HeartbeatForecast, type HeartbeatLinks } from "./heartbeat-forecast.js";
+import { fastForwardIdle, type IdleFollower, type IdleGroup } from "./idle-fast-forward.js";
 import type { Member } from "./member/member.js";
 import type { Server } from "./member/server.js";
 import { type EtcdModel, type HostId, type MemberNumber, raftId } from "./model.js";
-import { passQuietTime, type QuietFollower, type QuietGroup } from "./quiet-time.js";
 import type { Network } from "./tcp/types.js";
 
-/** What is asked of the network beside its sockets. */
-export interface BeatNetwork extends Network, BeatLines {
+/** What fast-forward needs from the network in addition to sockets. */
+export interface BeatNetwork extends Network, HeartbeatLinks {
   isStale(kind: number, subject: number, detail: number): boolean;
 }
 
 interface Ticker {
   readonly member: Member;
   nextUs: Micros;
-  /** When its tick was put on the list, as a count of such moments. */
+  /** The order in which the members' pending ticks were scheduled. */
   order: number;
-  /** Of the ticks of a process that stands still one is kept, the others are dropped (time.Ticker). */
+  /**
+   * Whether a tick was missed while the process was paused. Like Go's time.Ticker, one is kept and the rest
+   * are dropped.
+   */
   isMissed: boolean;
 }
 
-export class MemberTicks implements QuietGroup {
+export class MemberTicks implements IdleGroup {
   readonly tickUs: Micros;
-  /** Rounds that were left out. */
-  roundsPassed = 0;
+  /** Number of rounds that idle fast-forward skipped. */
+  roundsSkipped = 0;
   readonly #clock: EtcdClock;
   readonly #network: BeatNetwork;
   readonly #tickers: readonly Ticker[];
-  readonly #forecast: BeatForecast;
+  readonly #forecast: HeartbeatForecast;
   readonly #skips: boolean;
-  #orders = 0;
-  /** No process ticks earlier. */
+  #scheduledCount = 0;
+  /** A lower bound on the time of the next tick of any running process. */
   #firstTickUs = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -48,7 +54,7 @@ export class MemberTicks implements QuietGroup {
     this.#clock = clock;
     this.#network = network;
     this.tickUs = model.heartbeatUs;
-    this.#forecast = new BeatForecast(network, model);
+    this.#forecast = new HeartbeatForecast(network, model);
     this.#skips = skips;
     this.#tickers = members.map((member) => ({ member, nextUs: 0, order: 0, isMissed: false }));
   }
@@ -57,29 +63,29 @@ export class MemberTicks implements QuietGroup {
     return this.#clock.now;
   }
 
-  /** A process' first tick is put on the list. */
+  /** Schedules the first tick of a process. */
   start(member: MemberNumber): void {
     this.#ticker(member).isMissed = false;
-    this.#put(this.#ticker(member), this.nowUs + this.tickUs);
+    this.#scheduleTick(this.#ticker(member), this.nowUs + this.tickUs);
   }
 
-  /** A tick has come: the process ticks now, unless it is of another process or was put off. */
-  due(number: MemberNumber, incarnation: number): void {
+  /** Handles a tick event, unless it belongs to an earlier incarnation or the tick was rescheduled. */
+  handleTick(number: MemberNumber, incarnation: number): void {
     const ticker = this.#ticker(number);
     const { server } = ticker.member;
     if (server === undefined || ticker.member.incarnation !== incarnation || ticker.nextUs !== this.nowUs)
       return;
     if (ticker.member.inbox.paused) {
       ticker.isMissed = true;
-      this.#put(ticker, this.nowUs + this.tickUs);
+      this.#scheduleTick(ticker, this.nowUs + this.tickUs);
       return;
     }
-    if (this.#skips && server.loop.node.role === "leader" && this.#passQuietTime(ticker)) return;
-    this.#put(ticker, this.nowUs + this.tickUs);
+    if (this.#skips && server.loop.node.role === "leader" && this.#fastForwardIdle(ticker)) return;
+    this.#scheduleTick(ticker, this.nowUs + this.tickUs);
     server.tick();
   }
 
-  /** A process that a signal had stopped goes on. */
+  /** Delivers the missed tick, if any, when a paused process resumes. */
   resumed(member: MemberNumber): void {
     const ticker = this.#ticker(member);
     if (!ticker.isMissed) return;
@@ -87,86 +93,98 @@ export class MemberTicks implements QuietGroup {
     ticker.member.server?.tick();
   }
 
-  quietUntilUs(): Micros {
+  idleUntilUs(): Micros {
     return this.#clock.idleUntil(this.#isIgnored);
   }
 
   /**
-   * Where the next event is the tick of a leader whose group is quiet: the time of the earliest event that is more than a tick
-   * or what follows from one. Until then nothing can be seen of the group, and whoever runs it may leave it alone.
+   * If the next event is the leader's tick and the group is idle, returns the time at which the group stops
+   * being idle. Nothing observable happens before then, so the hosting simulation need not advance the group.
+   * Returns undefined if the group is not idle.
    */
-  restsUntilUs(): Micros | undefined {
-    const leader = this.#skips && this.#clock.nextTime >= this.#firstTickUs ? this.#leaderNext() : undefined;
-    return leader === undefined ? undefined : this.#restUnder(leader);
+  nextActivityUs(): Micros | undefined {
+    const leader =
+      this.#skips && this.#clock.nextTime >= this.#firstTickUs ? this.#leaderTickingNext() : undefined;
+    return leader === undefined ? undefined : this.#nextActivityUnder(leader);
   }
 
-  #restUnder(leader: Ticker): Micros | undefined {
+  #nextActivityUnder(leader: Ticker): Micros | undefined {
     const { nextTime } = this.#clock;
     const others = this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
     const { node } = serverOf(leader).loop;
-    const isQuiet =
+    const isGroupIdle =
       others.every((one) => one.nextUs <= nextTime + this.tickUs) &&
-      this.#canPass(leader, others) &&
+      this.#canSkip(leader, others) &&
       node.isIdleWith(others.map((one) => serverOf(one).loop.node));
-    if (!isQuiet) return undefined;
+    if (!isGroupIdle) return undefined;
     const otherUs = this.#clock.nextTimeExcept(this.#isIgnored);
-    const most = Math.ceil((otherUs - nextTime) / this.tickUs);
-    const rounds = this.roundsInTime(node.id, most);
-    return rounds === most ? otherUs : nextTime + rounds * this.tickUs;
+    const maxRounds = Math.ceil((otherUs - nextTime) / this.tickUs);
+    const rounds = this.roundsOnTime(node.id, maxRounds);
+    return rounds === maxRounds ? otherUs : nextTime + rounds * this.tickUs;
   }
 
-  roundsInTime(leader: MemberId, most: number): number {
+  roundsOnTime(leader: MemberId, maxRounds: number): number {
     const { incarnation, server } = this.#ticker(leader - 1).member;
     const { ticks } = present(server, "a leader has a process").loop;
-    return this.#forecast.inTime(this.#hostOf(leader), { incarnation, tick: ticks }, most);
+    return this.#forecast.roundsOnTime(this.#hostOf(leader), { incarnation, tick: ticks }, maxRounds);
   }
 
   heartbeatDelayUs(leader: MemberId, follower: MemberId, tick: number): Micros {
     const { incarnation, server } = this.#ticker(leader - 1).member;
     const { ticks } = present(server, "a leader has a process").loop;
     const beat = { incarnation, tick: ticks + tick };
-    return this.#network.beatDelayUs(this.#hostOf(leader), this.#hostOf(follower), beat);
+    return this.#network.heartbeatDelayUs(this.#hostOf(leader), this.#hostOf(follower), beat);
   }
 
   readonly #isIgnored = (kind: number, subject: number, detail: number): boolean =>
     kind === this.#clock.kinds["member-tick"] || this.#network.isStale(kind, subject, detail);
 
-  /** Who leads, and ticks at the time of the next event. */
-  #leaderNext(): Ticker | undefined {
+  /** Returns the leader's ticker if the leader ticks at the time of the next event. */
+  #leaderTickingNext(): Ticker | undefined {
     const timeUs = this.#clock.nextTime;
     for (const ticker of this.#tickers)
       if (ticker.nextUs === timeUs && ticker.member.server?.loop.node.role === "leader") return ticker;
     return undefined;
   }
 
-  #passQuietTime(leader: Ticker): boolean {
-    if (this.quietUntilUs() <= this.nowUs + this.tickUs) return false;
+  #fastForwardIdle(leader: Ticker): boolean {
+    if (this.idleUntilUs() <= this.nowUs + this.tickUs) return false;
     const others = this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
-    if (!this.#canPass(leader, others)) return false;
+    if (!this.#canSkip(leader, others)) return false;
     const { node } = serverOf(leader).loop;
-    const rounds = passQuietTime(this, node, others.map(followerOf));
+    const rounds = fastForwardIdle(this, node, others.map(followerOf));
     if (rounds === 0) return false;
-    this.roundsPassed += rounds;
+    this.roundsSkipped += rounds;
     const { tickUs } = this;
     const lastUs = this.nowUs + (rounds - 1) * tickUs;
     for (const one of others) {
       const [from, to] = [leader.member.number, one.member.number];
-      const answeredUs = lastUs + this.heartbeatDelayUs(node.id, raftId(to), rounds);
-      const answer = { incarnation: leader.member.incarnation, tick: serverOf(leader).loop.ticks + rounds };
-      const backUs = this.#network.beatDelayUs(one.member.model.host, leader.member.model.host, answer);
-      serverOf(leader).peers.passedBeats(to, rounds, tickUs, lastUs, answeredUs);
-      serverOf(one).peers.passedBeats(from, rounds, tickUs, answeredUs, answeredUs + backUs);
+      const respondedUs = lastUs + this.heartbeatDelayUs(node.id, raftId(to), rounds);
+      const responseId = {
+        incarnation: leader.member.incarnation,
+        tick: serverOf(leader).loop.ticks + rounds,
+      };
+      const backUs = this.#network.heartbeatDelayUs(
+        one.member.model.host,
+        leader.member.model.host,
+        responseId,
+      );
+      serverOf(leader).peers.recordSkippedHeartbeats(to, rounds, tickUs, lastUs, respondedUs);
+      serverOf(one).peers.recordSkippedHeartbeats(from, rounds, tickUs, respondedUs, respondedUs + backUs);
     }
     for (const ticker of [leader, ...others].sort((a, b) => a.order - b.order)) {
       const { server } = ticker.member;
-      present(server, "it is up").passedTicks(rounds);
-      this.#put(ticker, ticker.nextUs + rounds * tickUs);
+      present(server, "it is up").skipTicks(rounds);
+      this.#scheduleTick(ticker, ticker.nextUs + rounds * tickUs);
     }
     return true;
   }
 
-  /** What the transport has to say: streams stand with whoever is up, and whoever is not is not reached at all. */
-  #canPass(leader: Ticker, others: readonly Ticker[]): boolean {
+  /**
+   * Whether the transport allows skipping: the leader has healthy streams with every running member, and no
+   * connection to any member that is down.
+   */
+  #canSkip(leader: Ticker, others: readonly Ticker[]): boolean {
     if (this.#tickers.some(({ member }) => member.inbox.paused)) return false;
     const { peers, loop } = serverOf(leader);
     const from = leader.member.number;
@@ -179,21 +197,21 @@ export class MemberTicks implements QuietGroup {
     return others.every((one) => {
       const to = one.member.number;
       const back = serverOf(one).peers;
-      const line = [leader.member.model.host, one.member.model.host] as const;
-      // In rounds that are in time nothing takes longer than a tick.
-      const spreadUs = Math.min(this.#network.slowestUs(...line), this.tickUs);
+      const link = [leader.member.model.host, one.member.model.host] as const;
+      // In rounds that are on time, no message takes longer than a tick.
+      const spreadUs = Math.min(this.#network.maxDelayUs(...link), this.tickUs);
       return (
         peers.isClean(to) &&
         back.isClean(from) &&
-        peers.canPassBeats(to, this.tickUs, 0) &&
-        back.canPassBeats(from, this.tickUs, spreadUs)
+        peers.canSkipHeartbeats(to, this.tickUs, 0) &&
+        back.canSkipHeartbeats(from, this.tickUs, spreadUs)
       );
     });
   }
 
-  #put(ticker: Ticker, atUs: Micros): void {
+  #scheduleTick(ticker: Ticker, atUs: Micros): void {
     ticker.nextUs = atUs;
-    ticker.order = ++this.#orders;
+    ticker.order = ++this.#scheduledCount;
     this.#firstTickUs = atUs;
     for (const { member, nextUs } of this.#tickers)
       if (member.server !== undefined && nextUs < this.#firstTickUs) this.#firstTickUs = nextUs;
@@ -210,7 +228,7 @@ export class MemberTicks implements QuietGroup {
   }
 }
 
-function followerOf(ticker: Ticker): QuietFollower {
+function followerOf(ticker: Ticker): IdleFollower {
   return { node: serverOf(ticker).loop.node, nextTickUs: ticker.nextUs };
 }
 
@@ -218,7 +236,7 @@ function serverOf({ member }: Ticker): Server {
   return present(member.server, "it is up");
 }
 
-/** The leader has given up sending it anything but heartbeats. */
+/** Whether the leader is probing the member, and so sends it only heartbeats until it responds. */
 function isProbed(leader: RaftNode, id: MemberId): boolean {
   const progress = leader.progress(id);
   return progress?.state === "probe";

@@ -1,125 +1,136 @@
 /**
- * The wall of this room: what a group of etcd members, its network and its disks are set up with, as plain data, and the
- * numbers that etcd 3.5 itself fixes. Everything that has a time is whole µs.
+ * The settings of an etcd group, its network and its disks as plain data, and the constants of etcd 3.5. All
+ * times are whole µs.
  */
 import { MILLISECOND, type Micros, SECOND } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 
-/** A host's number: its place in {@link EtcdModel.hosts}. */
+/** An index into {@link EtcdModel.hosts}. */
 export type HostId = number;
 
-/** A member's number: its place in {@link EtcdModel.members}. Its Raft identity is one more ({@link raftId}). */
+/** An index into {@link EtcdModel.members}. The member's Raft id is one higher (see {@link raftId}). */
 export type MemberNumber = number;
 
-/** Where a process runs: each member and each group of clients has one of its own. */
+/** A machine. Each member and each group of clients runs on its own host. */
 export interface HostModel {
   readonly name: string;
-  /** The centre's name. */
+  /** The name of the host's centre. */
   readonly centre: string;
 }
 
-/** One direction between two hosts. */
+/** One direction of the network between two hosts. */
 export interface PathModel {
-  /** Of a packet, µs. Order within a connection is kept whatever is drawn. */
+  /** The delay of a packet in µs. A connection delivers in order regardless of the sampled delays. */
   readonly oneWayUs: Variate;
-  /** The chance that a packet is lost, 0 to 1. */
+  /** The probability that a packet is lost, from 0 to 1. */
   readonly loss: number;
 }
 
 export interface MemberModel {
   readonly name: string;
   readonly host: HostId;
-  /** Not a founder: it is empty and down until it was added and started. */
+  /** Whether the member is not an initial member. It is then empty and down until it is added and started. */
   readonly joinsLater?: boolean;
-  /** A founder without a vote. */
+  /** Whether an initial member is a learner. */
   readonly isLearner?: boolean;
   /**
-   * Where the phase is known: the first process of this founder ticks this long after the multiples of a tick counted
-   * from the group's start. Absent: as {@link EtcdModel.tickPhase} says, as for all later processes.
+   * A fixed tick phase for this member's first process, which then ticks this long after each multiple of the
+   * tick interval from the group's start. By default, {@link EtcdModel.tickPhase} decides.
    */
   readonly firstTickOffsetUs?: Micros;
 }
 
-/** What takes time at a member besides the network. */
+/** The processing times of a member, excluding the network. */
 export interface EtcdCosts {
-  /** Handling of one client request at the member, gateway and client process included, µs; half of it before, half after. */
+  /**
+   * The time in µs to handle one client request, including the gateway and the client process. Half passes
+   * before the request is processed and half afterwards.
+   */
   readonly requestUs: Variate;
-  /** One write-ahead log fsync, µs. */
+  /** The duration of one write-ahead log fsync in µs. */
   readonly fsyncUs: Variate;
-  /** Applying one entry, µs. */
+  /** The time to apply one entry. */
   readonly applyUs: number;
-  /** From the start of the process until it dials its peers, µs: opening database and log. */
+  /**
+   * The time in µs from process start to dialling the peers, which is spent opening the database and the log.
+   */
   readonly bootUs: Variate;
 }
 
 export interface EtcdModel {
   readonly hosts: readonly HostModel[];
-  /** By host from, host to. */
+  /** Indexed by sending host, then by receiving host. */
   readonly paths: readonly (readonly PathModel[])[];
   readonly members: readonly MemberModel[];
-  /** One tick (--heartbeat-interval). */
+  /** The tick interval (--heartbeat-interval). */
   readonly heartbeatUs: Micros;
-  /** --election-timeout; divided by the tick, rounded down. */
+  /** The election timeout (--election-timeout). It is rounded down to whole ticks. */
   readonly electionUs: Micros;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
-  /** "safe" is etcd's; "lease-based" is for comparison. */
+  /** etcd uses "safe". "lease-based" is available for comparison. */
   readonly readOnlyOption: "safe" | "lease-based";
   /**
-   * The tick's phase at each start of a process: "together": founders start within {@link TOGETHER_SPREAD_US} of each
-   * other; "drawn": uniform in a tick.
+   * The tick phases of the initial members. With "together", they start within {@link TOGETHER_SPREAD_US} of
+   * each other. With "drawn", each phase is uniformly distributed over one tick.
    */
   readonly tickPhase: "together" | "drawn";
   readonly costs: EtcdCosts;
-  /** Entries applied between snapshots (--snapshot-count). */
+  /** Number of entries applied between snapshots (--snapshot-count). */
   readonly snapshotCount: number;
-  /** Entries kept behind a snapshot for slow followers. */
+  /** Number of entries retained before a snapshot for slow followers. */
   readonly snapshotCatchUpEntries: number;
-  /** Of the backend, bytes (--quota-backend-bytes). */
+  /** The size limit of the backend (--quota-backend-bytes). */
   readonly quotaBytes: number;
   readonly strictReconfigCheck: boolean;
-  /** Learners at a time (--max-learners). */
+  /** Maximum number of learners (--max-learners). */
   readonly maxLearners: number;
-  /** Absent: etcd's own {@link ETCD_LIMITS}.applyGapMax; less makes a member that applies slowly refuse sooner. */
+  /**
+   * Defaults to `applyGapMax` of {@link ETCD_LIMITS}. A lower value makes a slow member reject proposals
+   * sooner.
+   */
   readonly applyGapMax?: number;
-  /** Leave quiet time out; changes nothing that can be observed, but for messages between members. */
+  /** Enables idle fast-forward, which changes nothing observable except that heartbeats are not sent. */
   readonly skips?: boolean;
 }
 
-/** Members started together tick within so much of each other (reference measurements: 1 to 13 ms for a whole run). */
+/**
+ * The spread of tick phases among members that start together. The reference measurements showed 1 to 13 ms
+ * over a whole run.
+ */
 export const TOGETHER_SPREAD_US: Micros = 13 * MILLISECOND;
 
-/** etcd 3.5.30's own numbers, from its source. */
+/** Constants from the source of etcd 3.5.30. */
 export const ETCD_LIMITS = {
-  /** Between two peers' dials of one stream, at least. */
+  /** The minimum interval between two dials of a peer stream. */
   redialUs: 100 * MILLISECOND,
-  /** Dial of a peer: this and the election timeout. */
+  /** The timeout for dialling a peer is this plus the election timeout. */
   dialBaseUs: SECOND,
-  /** Keep-alive message on an idle stream. */
+  /** The interval of keep-alive messages on a stream. */
   streamHeartbeatUs: Math.round((5 * SECOND) / 3),
-  /** Request timeout: this and twice the election timeout. */
+  /** The request timeout is this plus twice the election timeout. */
   requestBaseUs: 5 * SECOND,
-  /** A ReadIndex that has no answer is sent again. */
+  /** The delay before an unanswered ReadIndex request is sent again. */
   readIndexRetryUs: 500 * MILLISECOND,
-  /** Committed entries that wait to be applied; with more, proposals are refused. */
+  /** Proposals are rejected while more than this many committed entries wait to be applied. */
   applyGapMax: 5000,
-  /** The backend's transaction is committed so often. */
+  /** The interval between backend commits. */
   backendIntervalUs: 100 * MILLISECOND,
-  /** Bytes of one client request. */
+  /** The maximum size of a client request. */
   requestBytesMax: 1.5 * 1024 * 1024,
-  /** Bytes of one append message. */
+  /** The maximum size of an append message. */
   appendBytesMax: 1024 * 1024,
-  /** Expired leases are looked for so often. */
+  /** The interval between checks for expired leases. */
   leaseCheckUs: 500 * MILLISECOND,
-  /** A change of members wants the quorum connected for this long ("healthy"). */
+  /** A membership change requires that a quorum has been connected for this long (the health interval). */
   healthyUs: 5 * SECOND,
-  /** After a snapshot has been sent, the log is not compacted for this long. */
+  /** After a snapshot is delivered, the sender does not compact its log for this long. */
   releaseDelayUs: 30 * SECOND,
-  /** A learner may be promoted when it has this share of the leader's log. */
+  /** A learner may be promoted once it has this fraction of the leader's log. */
   learnerReadyShare: 0.9,
 } as const;
 
-/** Defaults of etcd 3.5. */
+/** The defaults of etcd 3.5. */
 export const ETCD_MODEL_DEFAULTS = {
   heartbeatUs: 100 * MILLISECOND,
   electionUs: 1000 * MILLISECOND,
@@ -134,12 +145,12 @@ export const ETCD_MODEL_DEFAULTS = {
   maxLearners: 1,
 } as const;
 
-/** Raft's identity of a member: a positive integer. */
+/** Returns a member's Raft id, which is a positive integer. */
 export function raftId(member: MemberNumber): number {
   return member + 1;
 }
 
-/** etcd's own limit on a request (server/config: 5 s + 2 × election timeout). */
+/** Returns etcd's request timeout: 5 s plus twice the election timeout (server/config). */
 export function requestTimeoutUs(model: Pick<EtcdModel, "electionUs">): Micros {
   return ETCD_LIMITS.requestBaseUs + 2 * model.electionUs;
 }

@@ -1,17 +1,20 @@
 /**
- * What clients ask of a member and what they are told: etcd's v3 API in its own words, without authentication. Requests
- * and responses are immutable; those that go through the log are the log's content ({@link LoggedRequest}).
+ * The requests and responses of etcd's v3 API, with etcd's names and without authentication. They are
+ * immutable, and the requests that go through the log are stored in it as they are ({@link LoggedRequest}).
  */
 import type { MemberNumber } from "./model.js";
 
-/** A key or the end of a range; ranges are half open, ordered bytewise by UTF-16 code unit; "\0" as the end: all keys from `key` on. */
+/**
+ * A key or the end of a range. Keys are ordered by UTF-16 code unit and ranges are half-open. The end "\0"
+ * includes all keys from `key` on.
+ */
 export type Key = string;
 
 export interface PutRequest {
   readonly type: "put";
   readonly key: Key;
   readonly value: string;
-  /** Bytes that the value stands for, when it is longer than its text. */
+  /** The simulated size of the value, if it is larger than the length of its text. */
   readonly bytes?: number;
   readonly lease?: number;
 }
@@ -20,10 +23,10 @@ export interface RangeRequest {
   readonly type: "range";
   readonly key: Key;
   readonly rangeEnd?: Key;
-  /** 0 or absent: the latest. */
+  /** The revision to read. 0 or absent means the latest. */
   readonly revision?: number;
   readonly limit?: number;
-  /** Answered from this member's own state without asking anybody. */
+  /** Whether the member serves the read from its local state without consulting the leader. */
   readonly serializable?: boolean;
 }
 
@@ -33,7 +36,7 @@ export interface DeleteRangeRequest {
   readonly rangeEnd?: Key;
 }
 
-/** `target` is compared with the key's own; a missing key has revisions and version 0. */
+/** Compares the key's `target` field with `operand`. The revisions and the version of a missing key are 0. */
 export interface Compare {
   readonly key: Key;
   readonly target: "value" | "version" | "createRevision" | "modRevision" | "lease";
@@ -57,9 +60,9 @@ export interface CompactRequest {
 
 export interface LeaseGrantRequest {
   readonly type: "leaseGrant";
-  /** Seconds. */
+  /** The time to live in seconds. */
   readonly ttl: number;
-  /** 0: the member chooses. */
+  /** With 0, the member chooses the id. */
   readonly id: number;
 }
 
@@ -68,7 +71,7 @@ export interface LeaseRevokeRequest {
   readonly id: number;
 }
 
-/** Handled by the leader's lessor, not by the log; a follower passes it on. */
+/** The leader's lessor handles this request without the log. Followers forward it. */
 export interface LeaseKeepAliveRequest {
   readonly type: "leaseKeepAlive";
   readonly id: number;
@@ -107,7 +110,7 @@ export interface MemberListRequest {
   readonly serializable?: boolean;
 }
 
-/** Only the leader takes it. */
+/** Only the leader accepts this request. */
 export interface MoveLeaderRequest {
   readonly type: "moveLeader";
   readonly target: MemberNumber;
@@ -117,24 +120,27 @@ export interface StatusRequest {
   readonly type: "status";
 }
 
-/** Drops the backend's free pages: brings its size down to what is in use. */
+/** Releases the backend's free pages, which shrinks the file to the size in use. */
 export interface DefragmentRequest {
   readonly type: "defragment";
 }
 
-/** From `startRevision` (0: from now on) every change of the range, in order of revision. Events come as {@link WatchResponse}s with the request's number. */
+/**
+ * Watches every change in the range from `startRevision` (0 means from now), in revision order. Events arrive
+ * as {@link WatchResponse}s that carry the request's number.
+ */
 export interface WatchRequest {
   readonly type: "watch";
   readonly key: Key;
   readonly rangeEnd?: Key;
   readonly startRevision: number;
-  /** Empty responses that tell the member's revision, every ten minutes when idle. */
+  /** Requests an empty response with the member's revision every ten minutes while there are no events. */
   readonly progressNotify?: boolean;
 }
 
 export interface WatchCancelRequest {
   readonly type: "watchCancel";
-  /** The number of the watch's request. */
+  /** The number of the request that created the watch. */
   readonly watch: number;
 }
 
@@ -159,13 +165,13 @@ export type Request =
   | WatchRequest
   | WatchCancelRequest;
 
-/** What a member proposes of its own accord. */
+/** The request with which a member announces that it has started. */
 export interface PublishRequest {
   readonly type: "publish";
   readonly member: MemberNumber;
 }
 
-/** The requests that are entries of the log. Changes of members are Raft's own kind of entry. */
+/** The requests that become log entries. Membership changes use Raft's own entry type instead. */
 export type LoggedRequest =
   | PutRequest
   | DeleteRangeRequest
@@ -176,7 +182,7 @@ export type LoggedRequest =
   | AlarmRequest
   | PublishRequest;
 
-/** gRPC's codes, as far as etcd uses them here. */
+/** The gRPC status codes that this model returns. */
 export type ErrorCode =
   | "Unavailable"
   | "DeadlineExceeded"
@@ -193,15 +199,15 @@ export interface KeyValue {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  /** 0: none. */
+  /** The lease id, or 0 for none. */
   readonly lease: number;
 }
 
-/** Who answered and how far it was. */
+/** Identifies the responding member and its progress. */
 export interface ResponseHeader {
   readonly member: MemberNumber;
   readonly term: number;
-  /** The store's revision when the answer was made. */
+  /** The store's revision when the response was produced. */
   readonly revision: number;
 }
 
@@ -213,11 +219,11 @@ export type TxnResult =
 export interface MemberView {
   readonly member: MemberNumber;
   readonly isLearner: boolean;
-  /** It has published itself. */
+  /** Whether the member has published itself. */
   readonly isStarted: boolean;
 }
 
-/** The outcome of applying or answering, without the header. */
+/** The body of a response, without the header. */
 export type Outcome =
   | { readonly type: "put" }
   | { readonly type: "range"; readonly kvs: readonly KeyValue[]; readonly count: number }
@@ -226,7 +232,7 @@ export type Outcome =
   | { readonly type: "compact" }
   | {
       readonly type: "lease";
-      readonly id: number /** Seconds; -1: there is no such lease. */;
+      readonly id: number /** `ttl` is in seconds, or -1 if there is no such lease. */;
       readonly ttl: number;
     }
   | { readonly type: "alarm"; readonly members: readonly MemberNumber[] }
@@ -243,7 +249,7 @@ export type Outcome =
   | { readonly type: "defragmented" }
   | { readonly type: "watchCreated" }
   | {
-      readonly type: "watchCanceled" /** Above 0: the watch asked for revisions that are compacted. */;
+      readonly type: "watchCanceled" /** `compactRevision` is positive if the watch requested compacted revisions. */;
       readonly compactRevision: number;
     }
   | { readonly type: "published" }
@@ -259,18 +265,18 @@ export interface WatchEvent {
   readonly kv: KeyValue;
 }
 
-/** Some events of one watch: all those of a revision together, or none. */
+/** Events for one watch. The events of one revision are never split across responses. */
 export interface WatchResponse {
   readonly header: ResponseHeader;
   readonly watch: number;
   readonly events: readonly WatchEvent[];
 }
 
-/** What travels on a client's connection. */
+/** A message on a client connection. */
 export type ClientMessage =
   | { readonly type: "request"; readonly number: number; readonly request: Request }
   | { readonly type: "response"; readonly number: number; readonly response: Response }
   | { readonly type: "watch"; readonly response: WatchResponse };
 
-/** Bytes of a response without values: status line, headers, JSON around it. */
+/** The size of a response without its values: status line, headers and JSON envelope. */
 export const RESPONSE_BYTES = 300;

@@ -6,7 +6,7 @@ import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
 import { SequentialWriter } from "../../src/etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../src/etcd/model.js";
-import { EtcdWorld } from "../../src/etcd/world.js";
+import { EtcdSimulation } from "../../src/etcd/simulation.js";
 
 const END = 150 * SECOND;
 
@@ -26,15 +26,15 @@ function life(seed: number, skips: boolean) {
   const count = [3, 5, 5, 7][dice.below(4)] as number;
   const model = modelOf(dice, count, skips);
   const lines: string[] = [];
-  let world: EtcdWorld | undefined;
+  let world: EtcdSimulation | undefined;
   const note = (text: string) => lines.push(`${world?.now ?? 0} ${text}`);
-  const made = new EtcdWorld(model, `quiet-lives/${seed}`, {
+  const made = new EtcdSimulation(model, `quiet-lives/${seed}`, {
     process: (m, isUp) => note(`m${m} ${isUp ? "up" : "down"}`),
     ready: (m) => note(`m${m} ready`),
     role: (m, role, before, term) => note(`m${m} ${role}, was ${before}, term ${term}`),
     leader: (m, leader, term) => note(`m${m} follows ${leader} in term ${term}`),
     applied: (m, index) => note(`m${m} applied ${index}`),
-    happened: (m, what) => note(`m${m} ${what}`),
+    internalEvent: (m, what) => note(`m${m} ${what}`),
   });
   world = made;
   made.group.start();
@@ -46,7 +46,7 @@ function life(seed: number, skips: boolean) {
     for (let m = 0; m < count; m++) note(made.group.member(m).server?.loop.node.describe() ?? "down");
   }
   const isLossless = model.paths.every((paths) => paths.every(({ loss }) => loss === 0));
-  return { lines, rounds: made.group.ticks.roundsPassed, isLossless };
+  return { lines, rounds: made.group.ticks.roundsSkipped, isLossless };
 }
 
 function modelOf(dice: RandomStream, count: number, skips: boolean): EtcdModel {
@@ -68,7 +68,12 @@ function modelOf(dice: RandomStream, count: number, skips: boolean): EtcdModel {
   };
 }
 
-function addWriter(world: EtcdWorld, dice: RandomStream, count: number, note: (text: string) => void): void {
+function addWriter(
+  world: EtcdSimulation,
+  dice: RandomStream,
+  count: number,
+  note: (text: string) => void,
+): void {
   const host = world.clientHost(count);
   const member = dice.below(count);
   new SequentialWriter(host, {
@@ -82,7 +87,7 @@ function addWriter(world: EtcdWorld, dice: RandomStream, count: number, note: (t
 }
 
 /** A death with a restart, a power failure, or a cut in one or both directions. */
-function plan(world: EtcdWorld, dice: RandomStream, count: number): void {
+function plan(world: EtcdSimulation, dice: RandomStream, count: number): void {
   const { group, network } = world;
   const atUs = 8 * SECOND + dice.below(END - 10 * SECOND);
   const forUs = SECOND + dice.below([3, 15, 60][dice.below(3)] as number) * SECOND;
@@ -108,7 +113,7 @@ function plan(world: EtcdWorld, dice: RandomStream, count: number): void {
             [one, other],
             [other, one],
           ];
-    for (const [from, to] of directions) network.cut(from as number, to as number);
+    for (const [from, to] of directions) network.partition(from as number, to as number);
     world.at(world.now + forUs, () => {
       for (const [from, to] of directions) network.heal(from as number, to as number);
     });

@@ -1,8 +1,8 @@
 /** Whole groups in the cases that were measured (reference etcd.md §2, "What was surprising"), and runs as such. */
 import { describe, expect, it } from "vitest";
 import { RunDigest } from "../../src/engine/digest.js";
+import type { EtcdObserver } from "../../src/etcd/group-types.js";
 import type { EtcdModel } from "../../src/etcd/model.js";
-import type { EtcdObserver } from "../../src/etcd/world-types.js";
 import { Lab, MS, modelOf, S, type Waiting } from "./groups.js";
 
 interface Change {

@@ -3,10 +3,10 @@
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
 import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
+import type { EtcdObserver } from "../../src/etcd/group-types.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../../src/etcd/model.js";
 import type { Outcome, Request, Response } from "../../src/etcd/requests.js";
-import { EtcdWorld } from "../../src/etcd/world.js";
-import type { EtcdObserver } from "../../src/etcd/world-types.js";
+import { EtcdSimulation } from "../../src/etcd/simulation.js";
 
 export const MS = MILLISECOND;
 export const S = SECOND;
@@ -51,18 +51,18 @@ export interface Answered {
 }
 
 export class Lab {
-  readonly world: EtcdWorld;
+  readonly world: EtcdSimulation;
   readonly client: ClientHost;
   readonly model: EtcdModel;
 
   constructor(model: EtcdModel, seed = "lab", observer: EtcdObserver = {}) {
     this.model = model;
-    this.world = new EtcdWorld(model, seed, observer);
+    this.world = new EtcdSimulation(model, seed, observer);
     this.client = this.world.clientHost(model.hosts.length - 1);
     this.world.group.start();
   }
 
-  get group(): EtcdWorld["group"] {
+  get group(): EtcdSimulation["group"] {
     return this.world.group;
   }
 
@@ -144,7 +144,7 @@ export class Lab {
   }
 
   cut(from: MemberNumber, to: MemberNumber): void {
-    this.world.network.cut(this.group.hostOf(from), this.group.hostOf(to));
+    this.world.network.partition(this.group.hostOf(from), this.group.hostOf(to));
   }
 }
 

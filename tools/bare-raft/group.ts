@@ -10,9 +10,9 @@ import { assert, present } from "../../src/base/assert.js";
 import type { Micros } from "../../src/base/units/time.js";
 import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
 import { Simulation } from "../../src/engine/simulation.js";
+import { fastForwardIdle, type IdleFollower, type IdleGroup } from "../../src/etcd/idle-fast-forward.js";
 import { type MemberNumber, raftId } from "../../src/etcd/model.js";
-import { passQuietTime, type QuietFollower, type QuietGroup } from "../../src/etcd/quiet-time.js";
-import type { Beat } from "../../src/etcd/tcp/types.js";
+import type { HeartbeatId } from "../../src/etcd/tcp/types.js";
 import { RaftNode } from "../../src/raft/node.js";
 import type { DurableImage, Effects, Entry, MemberId, Message, RaftConfig } from "../../src/raft/types.js";
 import { EMPTY_DATA, ETCD_RAFT_DEFAULTS, NONE } from "../../src/raft/types.js";
@@ -42,10 +42,10 @@ const BARE_EVENTS = [
 interface PendingMessage {
   readonly message: Message;
   readonly sendAfter: number;
-  readonly heartbeatId: Beat | undefined;
+  readonly heartbeatId: HeartbeatId | undefined;
 }
 
-class Member implements QuietFollower {
+class Member implements IdleFollower {
   readonly number: MemberNumber;
   running: RaftNode | undefined;
   image: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
@@ -81,7 +81,7 @@ interface ClientState {
   operations: number;
 }
 
-export class BareGroup implements QuietGroup {
+export class BareGroup implements IdleGroup {
   readonly tickUs: Micros;
   /** Number of rounds that idle fast-forward skipped. */
   roundsSkipped = 0;
@@ -95,7 +95,7 @@ export class BareGroup implements QuietGroup {
   readonly #clients: readonly ClientState[];
   /** The messages in flight and their heartbeat ids, indexed by slot. */
   readonly #messages: (Message | undefined)[] = [];
-  readonly #heartbeatIds: (Beat | undefined)[] = [];
+  readonly #heartbeatIds: (HeartbeatId | undefined)[] = [];
   readonly #freeSlots: number[] = [];
   #tickOrders = 0;
 
@@ -162,11 +162,11 @@ export class BareGroup implements QuietGroup {
 
   // The IdleGroup interface. Everything that can happen to this group is an event of its own simulation.
 
-  quietUntilUs(): Micros {
+  idleUntilUs(): Micros {
     return this.#simulation.idleUntil(this.#isSkippable);
   }
 
-  roundsInTime(leader: MemberId, maxRounds: number): number {
+  roundsOnTime(leader: MemberId, maxRounds: number): number {
     let slowest = 0;
     for (const { number } of this.#members) {
       const to = raftId(number);
@@ -200,7 +200,7 @@ export class BareGroup implements QuietGroup {
 
   #fastForwardIdle(leader: Member): boolean {
     const followers = this.#members.filter((one) => one.running !== undefined && one !== leader);
-    const rounds = passQuietTime(this, leader.node, followers);
+    const rounds = fastForwardIdle(this, leader.node, followers);
     if (rounds === 0) return false;
     this.roundsSkipped += rounds;
     // Simultaneous events run in the order in which they were scheduled, so keep that order.
@@ -223,7 +223,7 @@ export class BareGroup implements QuietGroup {
    * Carries out the effects of a member's step. `heartbeatId` identifies the tick or message that caused the
    * step.
    */
-  #handleEffects(member: Member, effects: Effects, heartbeatId?: Beat): void {
+  #handleEffects(member: Member, effects: Effects, heartbeatId?: HeartbeatId): void {
     const { messages, sendAfter } = effects;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i] as Message;
@@ -242,7 +242,7 @@ export class BareGroup implements QuietGroup {
     if (effects.committed.length > 0) this.#applyAll(member, effects.committed);
   }
 
-  #send(message: Message, heartbeatId: Beat | undefined): void {
+  #send(message: Message, heartbeatId: HeartbeatId | undefined): void {
     const link = this.#link(message.from, message.to);
     const isResponse = message.type === "HeartbeatResponse";
     const hasHeartbeatId = heartbeatId !== undefined && (isResponse || message.type === "Heartbeat");

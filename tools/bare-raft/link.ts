@@ -7,7 +7,7 @@ import type { Micros } from "../../src/base/units/time.js";
 import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
 import { quantile, upperBound } from "../../src/engine/variates.js";
 import type { PathModel } from "../../src/etcd/model.js";
-import type { Beat } from "../../src/etcd/tcp/types.js";
+import type { HeartbeatId } from "../../src/etcd/tcp/types.js";
 
 /** The delay that {@link BareLink} returns for a lost message. */
 export const LOST = -1;
@@ -53,7 +53,7 @@ export class BareLink {
   }
 
   /** Returns the delay in µs of a heartbeat or its response, or {@link LOST}. It ignores partitions. */
-  heartbeatDelayUs(heartbeatId: Beat, isResponse: boolean): Micros {
+  heartbeatDelayUs(heartbeatId: HeartbeatId, isResponse: boolean): Micros {
     if (this.#constantUs !== undefined) return this.#constantUs;
     const nth = 2 * heartbeatId.tick + (isResponse ? 1 : 0);
     const { oneWayUs, loss } = this.#path;

@@ -1,5 +1,5 @@
 /** What a run of lives has been through: every kind of fault, every turn of the protocol, and how often. */
-import type { TcpTally } from "../../src/etcd/tcp/end.js";
+import type { TcpCounters } from "../../src/etcd/tcp/endpoint.js";
 
 /** Kinds of faults, as they are counted: only where they took hold. */
 export const FAULT_KINDS = [
@@ -97,7 +97,7 @@ export const TURNS = [
 export type FaultKind = (typeof FAULT_KINDS)[number];
 export type Turn = (typeof TURNS)[number];
 
-const TCP_TURNS: Readonly<Record<keyof TcpTally, string>> = {
+const TCP_TURNS: Readonly<Record<keyof TcpCounters, string>> = {
   retransmissions: "TCP retransmission",
   fastRetransmissions: "TCP fast retransmission",
   resets: "TCP reset",
@@ -129,9 +129,9 @@ export class Counter {
     this.counts.turns[turn] = (this.counts.turns[turn] ?? 0) + 1;
   }
 
-  tcp(tally: TcpTally): void {
+  tcp(tally: TcpCounters): void {
     for (const [name, turn] of Object.entries(TCP_TURNS))
-      this.counts.turns[turn] = (this.counts.turns[turn] ?? 0) + tally[name as keyof TcpTally];
+      this.counts.turns[turn] = (this.counts.turns[turn] ?? 0) + tally[name as keyof TcpCounters];
   }
 }
 

@@ -6,7 +6,7 @@ import { targetOf } from "../../src/etcd/clients/client-record.js";
 import { OpenLoopWriter } from "../../src/etcd/clients/workloads.js";
 import { type HostId, type MemberNumber, raftId } from "../../src/etcd/model.js";
 import type { Outcome, Request } from "../../src/etcd/requests.js";
-import type { EtcdWorld } from "../../src/etcd/world.js";
+import type { EtcdSimulation } from "../../src/etcd/simulation.js";
 import { membersOf } from "../../src/raft/configuration.js";
 import type { Counter, FaultKind } from "./counts.js";
 import type { LifeObserver } from "./observer.js";
@@ -26,7 +26,7 @@ const NOBODY: MemberNumber = -1;
 
 export class Faults {
   readonly #plan: LifePlan;
-  readonly #world: EtcdWorld;
+  readonly #world: EtcdSimulation;
   readonly #observer: LifeObserver;
   readonly #counter: Counter;
   readonly #sink: RecordSink;
@@ -43,7 +43,13 @@ export class Faults {
   #isHealed = false;
   #isOver = false;
 
-  constructor(plan: LifePlan, world: EtcdWorld, observer: LifeObserver, counter: Counter, sink: RecordSink) {
+  constructor(
+    plan: LifePlan,
+    world: EtcdSimulation,
+    observer: LifeObserver,
+    counter: Counter,
+    sink: RecordSink,
+  ) {
     this.#plan = plan;
     this.#world = world;
     this.#observer = observer;
@@ -270,7 +276,7 @@ export class Faults {
 
   #cutFor(lines: readonly (readonly [HostId, HostId])[], forUs: Micros): void {
     const { network } = this.#world;
-    for (const [from, to] of lines) network.cut(from, to);
+    for (const [from, to] of lines) network.partition(from, to);
     this.#later(forUs, () => {
       for (const [from, to] of lines) network.heal(from, to);
     });

@@ -4,7 +4,7 @@ import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { ClientHost } from "../../src/etcd/clients/client.js";
 import { type ClientRecord, History, outcomeClass, targetOf } from "../../src/etcd/clients/client-record.js";
 import type { HostId, MemberNumber } from "../../src/etcd/model.js";
-import { EtcdWorld } from "../../src/etcd/world.js";
+import { EtcdSimulation } from "../../src/etcd/simulation.js";
 import { RaftViolation } from "../../src/raft/checkers.js";
 import { LeaseHolder } from "./clients/lease-holder.js";
 import { MixedClient } from "./clients/mixed-client.js";
@@ -53,7 +53,7 @@ export function playLife(plan: LifePlan): LifeResult {
   } catch (error) {
     finding = { ...findingOf(error), atUs: life.world.now };
   }
-  life.counter.tcp(life.world.network.tally);
+  life.counter.tcp(life.world.network.counters);
   return {
     finding,
     counts: life.counter.counts,
@@ -102,7 +102,7 @@ class LifeHistory extends History {
 class Life {
   readonly counter = new Counter();
   readonly history = new LifeHistory();
-  readonly world: EtcdWorld;
+  readonly world: EtcdSimulation;
   healedAfterUs = 0;
   undecided = 0;
   readonly #plan: LifePlan;
@@ -121,7 +121,7 @@ class Life {
   constructor(plan: LifePlan) {
     this.#plan = plan;
     this.#observer = new LifeObserver(plan.model, this.counter, this.#truth);
-    this.world = new EtcdWorld(plan.model, plan.seed, this.#observer.callbacks);
+    this.world = new EtcdSimulation(plan.model, plan.seed, this.#observer.callbacks);
     this.#observer.attach(this.world);
     if (plan.plant !== undefined) plant(this.world, plan.plant);
     this.#countUntold();

@@ -2,10 +2,10 @@
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { EtcdEvent } from "../../src/etcd/events.js";
+import type { EtcdObserver, InternalEvent } from "../../src/etcd/group-types.js";
 import { type EtcdModel, type MemberNumber, raftId } from "../../src/etcd/model.js";
 import type { LoggedRequest } from "../../src/etcd/requests.js";
-import type { EtcdWorld } from "../../src/etcd/world.js";
-import type { EtcdObserver, Happening } from "../../src/etcd/world-types.js";
+import type { EtcdSimulation } from "../../src/etcd/simulation.js";
 import { RaftInvariants } from "../../src/raft/checkers.js";
 import { changeConfiguration, simpleConfiguration } from "../../src/raft/configuration.js";
 import type { RaftNode } from "../../src/raft/node.js";
@@ -18,7 +18,7 @@ import { LifeViolation } from "./violation.js";
 /** State machines are compared at every so manieth index. */
 const COMPARED_EVERY = 64;
 
-const HAPPENINGS: Readonly<Record<Happening, Turn>> = {
+const HAPPENINGS: Readonly<Record<InternalEvent, Turn>> = {
   proposalHeld: "proposal held without a leader",
   proposalRefused: "proposal refused in a transfer",
   tooManyRequests: "too many requests",
@@ -55,7 +55,7 @@ export class LifeObserver {
   readonly #lastContexts: number[] = [];
   #configuration: Configuration;
   #configuredIndex = 0;
-  #world: EtcdWorld | undefined;
+  #world: EtcdSimulation | undefined;
 
   constructor(model: EtcdModel, counter: Counter, truth: Truth) {
     this.#model = model;
@@ -73,7 +73,7 @@ export class LifeObserver {
   }
 
   /** Looks on from now on. */
-  attach(world: EtcdWorld): void {
+  attach(world: EtcdSimulation): void {
     this.#world = world;
     world.simulation.observe((kind, subject) => this.#afterEvent(kind, subject));
   }
@@ -91,7 +91,7 @@ export class LifeObserver {
     sent: (member, message) => this.#sent(member, message),
     received: (member, message) => this.#received(member, message),
     wrote: (_, request, events) => this.#truth.wrote(request, events),
-    happened: (member, what) => {
+    internalEvent: (member, what) => {
       // Before the log forgets entries, what is committed of them is noted.
       if (what === "snapshotTaken") this.#look(member);
       this.#counter.turn(HAPPENINGS[what]);

@@ -5,13 +5,13 @@
 import { unreachable } from "../../src/base/assert.js";
 import type { Member } from "../../src/etcd/member/member.js";
 import type { Server } from "../../src/etcd/member/server.js";
+import type { EtcdSimulation } from "../../src/etcd/simulation.js";
 import type { WatchHistory } from "../../src/etcd/store/watch.js";
-import type { EtcdWorld } from "../../src/etcd/world.js";
 import { type DurableImage, type Message, NONE } from "../../src/raft/types.js";
 import type { PlantName } from "./plan.js";
 
 /** From now on all processes of the world have the defect. */
-export function plant(world: EtcdWorld, name: PlantName): void {
+export function plant(world: EtcdSimulation, name: PlantName): void {
   for (const member of world.group.members) {
     const boot: Member["boot"] = member.boot.bind(member);
     member.boot = (options) => {
@@ -119,8 +119,8 @@ function endLeasesAtOnce(server: Server): void {
 /** Watches that look for what a snapshot brought begin one revision too late. */
 function skipARevision(server: Server): void {
   const { watches } = server;
-  const moveTo = watches.moveTo.bind(watches);
-  watches.moveTo = (history) => {
+  const moveTo = watches.switchHistory.bind(watches);
+  watches.switchHistory = (history) => {
     const late: WatchHistory = {
       get revision() {
         return history.revision;

@@ -10,7 +10,7 @@ import { targetOf } from "../../etcd/clients/client-record.js";
 import { LatencyProbe } from "../../etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../../etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/model.js";
-import { EtcdWorld } from "../../etcd/world.js";
+import { EtcdSimulation } from "../../etcd/simulation.js";
 import { linkBetween } from "../../topology/topology.js";
 
 const WRITES = 200;
@@ -48,7 +48,7 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
     tickPhase: "together",
     costs: MEASURED_COSTS,
   };
-  const world = new EtcdWorld(model, `${seed}/commit-latency`);
+  const world = new EtcdSimulation(model, `${seed}/commit-latency`);
   world.group.start();
   const run = (us: Micros): void => void world.run(world.simulation.now + us);
   const lead = (): void => {

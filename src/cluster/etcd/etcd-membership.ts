@@ -2,8 +2,8 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { EtcdGroup } from "../../etcd/group.js";
+import type { Backup } from "../../etcd/group-types.js";
 import type { MemberAddRequest, MemberPromoteRequest, MemberRemoveRequest } from "../../etcd/requests.js";
-import type { Backup } from "../../etcd/world-types.js";
 import { membersOf } from "../../raft/configuration.js";
 import type { Configuration } from "../../raft/types.js";
 import type { ApiServers } from "../api-servers/api-servers.js";

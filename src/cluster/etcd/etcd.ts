@@ -3,7 +3,7 @@
  *
  * They have an event list of their own. While they are busy, their next event wakes the cluster, so that what they do is
  * heard at its moment. While all there is are ticks and heartbeats of a group that agrees, nobody is woken, and the members
- * stay behind; whoever touches them first brings them up to now, and the quiet time is computed (`etcd/quiet-time.ts`).
+ * stay behind; whoever touches them first brings them up to now, and the quiet time is computed (`etcd/idle-fast-forward.ts`).
  */
 import { present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
@@ -73,7 +73,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     this.#group = new EtcdGroup(this.#sim, this.#tcp, model, core.streams, {
       applied: (member, index) => this.#applied(member, index, 0),
       hosted: (member, index, data) => this.#applied(member, index, data),
-      happened: (member, what) => {
+      internalEvent: (member, what) => {
         if (what === "snapshotInstalled") this.#installed.push(member);
       },
       role: () => {
@@ -120,7 +120,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
 
   advance(): void {
     // Asked only now that their next event is due: mostly a write has come before that.
-    const restUs = this.#literal ? undefined : this.#group.ticks.restsUntilUs();
+    const restUs = this.#literal ? undefined : this.#group.ticks.nextActivityUs();
     if (restUs !== undefined && restUs - this.#aheadUs > this.#core.sim.now) {
       this.nextUs = restUs - this.#aheadUs;
       return;
@@ -236,13 +236,13 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   /** Its peer certificate has expired: what connects it to the others stands, until it breaks. */
   expire(id: number): void {
     this.#expired[id] = (this.#expired[id] as number) + 1;
-    this.#touch(() => this.#tcp.bar(id));
+    this.#touch(() => this.#tcp.blockDials(id));
   }
 
   /** Undoes one {@link expire}. */
   renew(id: number): void {
     this.#expired[id] = (this.#expired[id] as number) - 1;
-    this.#touch(() => this.#tcp.unbar(id));
+    this.#touch(() => this.#tcp.unblockDials(id));
   }
 
   readonly handlers = {
@@ -384,7 +384,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
         const line = present(this.#lines[from * members.length + to], "a line between two members");
         const [a, b] = [centre, this.memberCentre(to)];
         const isCut = this.#network.isCut(a, b);
-        if (isCut && !line.isCut) this.#tcp.cut(from, to);
+        if (isCut && !line.isCut) this.#tcp.partition(from, to);
         if (!isCut && line.isCut) this.#tcp.heal(from, to);
         line.isCut = isCut;
         const path = this.#network.path(a, b);

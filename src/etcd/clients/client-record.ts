@@ -1,23 +1,27 @@
-/** What a client did and what became of it: the history that every check and every measured figure is made of. */
+/**
+ * The history of client operations and their outcomes, on which all consistency checks and client metrics are
+ * based.
+ */
 import type { Micros } from "../../base/units/time.js";
 import type { EtcdModel, HostId, MemberNumber } from "../model.js";
 import type { Request, Response } from "../requests.js";
 import type { CallResult } from "./client.js";
 
-/** A member and where it is asked. */
+/** A member and the host at which clients reach it. */
 export interface Target {
   readonly member: MemberNumber;
   readonly host: HostId;
 }
 
-/** The member as a client addresses it. */
 export function targetOf(model: Pick<EtcdModel, "members">, member: MemberNumber): Target {
   const host = model.members[member]?.host;
   if (host === undefined) throw new RangeError(`there is no member ${member}`);
   return { member, host };
 }
 
-/** "lin" and "ser": linearizable and serializable reads; "cas": a compare-and-swap transaction. */
+/**
+ * "lin" is a linearizable read, "ser" is a serializable read, and "cas" is a compare-and-swap transaction.
+ */
 export type ClientOperation =
   | "put"
   | "lin"
@@ -28,52 +32,56 @@ export type ClientOperation =
   | "leaseKeepAlive"
   | "leaseRevoke";
 
-/** One operation of one client. Written when it begins and completed when it ends; immutable to everybody else. */
+/**
+ * One operation of one client. The client creates the record when the operation starts and completes it at
+ * the end.
+ */
 export interface ClientRecord {
   readonly client: string;
-  /** Whom it asked. */
+  /** The member that the request was sent to. */
   readonly member: MemberNumber;
   readonly op: ClientOperation;
-  /** Counts this client's operations from 0. */
+  /** The client's sequence number for the operation, counted from 0. */
   readonly number: number;
   readonly key: string;
-  /** What a write writes; "" for what writes nothing. */
+  /** The value written, or "" if the operation writes none. */
   readonly value: string;
   readonly request: Request;
   readonly startUs: Micros;
-  /** Undefined: still in flight. */
+  /** Undefined while the operation is in flight. */
   readonly endUs: Micros | undefined;
-  /** It was answered, and not by an error. */
+  /** Whether the operation received a successful response. */
   readonly ok: boolean;
-  /** An error's message, "timeout", or why its connection was over. */
+  /** The error message, "timeout", or the reason why the connection closed. */
   readonly error: string | undefined;
-  /** Known to have left the client; false only when it is known that it has not. */
+  /** False only if the request is known not to have left the client. */
   readonly isSent: boolean;
   readonly response: Response | undefined;
 }
 
 /**
- * What is known of an operation's effect. "failed": it has none and never will have. "unknown": it may have taken effect,
- * or may yet. An operation that only reads and was not answered has "failed".
+ * What is known about an operation's effect. "failed" means that it has no effect and never will. "unknown"
+ * means that it may have taken effect or may still do so. A read that ends without success counts as
+ * "failed".
  */
 export type OutcomeClass = "ok" | "failed" | "unknown";
 
-/** What the client may conclude about the operation's effect; one in flight is unknown. */
+/** Returns what the client can conclude about the operation's effect. An operation in flight is "unknown". */
 export function outcomeClass(record: ClientRecord): OutcomeClass {
   if (record.ok) return "ok";
   if (record.op === "lin" || record.op === "ser") return record.endUs === undefined ? "unknown" : "failed";
   if (record.endUs !== undefined && !record.isSent) return "failed";
   const outcome = record.response?.outcome;
-  return outcome?.type === "error" && isRefusal(outcome.code, outcome.message) ? "failed" : "unknown";
+  return outcome?.type === "error" && isDefiniteFailure(outcome.code, outcome.message) ? "failed" : "unknown";
 }
 
 /**
- * Whether an error says that the request has no effect. These codes come from checks before the request is proposed, or
- * from its application without a change. "Unavailable" and "DeadlineExceeded" mostly say that nobody knows. "database
- * space exceeded" is the trap among the "ResourceExhausted": the write that raises the alarm is applied and answered
- * with that error all the same (quotaApplierV3 in etcd 3.5's server/etcdserver/apply.go).
+ * Whether an error proves that the request had no effect. Such errors come from checks before the request is
+ * proposed, or from applying it without a change. "Unavailable" and "DeadlineExceeded" usually leave the
+ * outcome unknown. So does "database space exceeded": the write that raises the alarm is applied and still
+ * returns that error (quotaApplierV3 in etcd 3.5's server/etcdserver/apply.go).
  */
-function isRefusal(code: string, message: string): boolean {
+function isDefiniteFailure(code: string, message: string): boolean {
   switch (code) {
     case "InvalidArgument":
     case "FailedPrecondition":
@@ -89,22 +97,26 @@ function isRefusal(code: string, message: string): boolean {
         message.includes("unhealthy cluster")
       );
     case "Unknown":
-      // The member asked leads and is handing over: Raft did not take it. A follower would have passed it on unheard.
+      // The leader rejected the proposal during a leadership transfer. A follower would have forwarded it and
+      // returned no error.
       return message === "raft proposal dropped";
     default:
       return false;
   }
 }
 
-/** Where records go. */
+/** Receives the records of operations. */
 export interface RecordSink {
-  /** An operation begins; the record is completed later, in place. */
+  /** Called when an operation starts. The same record is completed in place later. */
   begun?(record: ClientRecord): void;
-  /** It ended, before its client goes on. */
+  /** Called when an operation ends, before the client starts its next one. */
   ended?(record: ClientRecord): void;
 }
 
-/** Records in the order in which the operations began, those in flight included. Several clients may share one. */
+/**
+ * Collects records in the order in which operations started, including those in flight. Several clients may
+ * share one history.
+ */
 export class History implements RecordSink {
   readonly records: ClientRecord[] = [];
 
@@ -113,7 +125,7 @@ export class History implements RecordSink {
   }
 }
 
-/** A record in the hands of the client that makes it. */
+/** The mutable record that a client keeps for its operation. */
 export class OperationRecord implements ClientRecord {
   endUs: Micros | undefined = undefined;
   ok = false;

@@ -1,7 +1,8 @@
 /**
- * A client process of etcd as one of HTTP/1.1 with kept connections: a call in flight has a connection to itself, a free
- * one is kept and used again (the last used first), and where none is free one is dialled and the request goes out with
- * the end of the handshake. A call that runs out of time takes its connection with it, so its answer is never seen.
+ * An etcd client process, modelled on HTTP/1.1 with connection pooling. Each call in flight has its own
+ * connection. Idle connections are reused, most recently used first. If none is idle, the client dials a new
+ * one and sends the request when the handshake completes. A timeout closes the call's connection, so a late
+ * response is never seen.
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -18,42 +19,47 @@ import type {
 } from "../requests.js";
 import type { CloseReason, Network, Socket, SocketOwner } from "../tcp/types.js";
 
-/** What a client's dial says it wants: a member tells clients from members by it. */
+/** The purpose that a client passes when it dials, by which a member distinguishes clients from peers. */
 export const CLIENT_PURPOSE = { type: "client" } as const;
 
-/** Bytes of a request without the value: path, headers and the JSON around it, roughly what was measured. */
+/** Approximate measured size of a request without its value: path, headers and JSON envelope. */
 export const REQUEST_BYTES = 150;
 
-/** How a call ended. `isSent` false: the request never left this host, so it cannot have had an effect. */
+/**
+ * The result of a call. If `isSent` is false, the request never left this host and cannot have had an effect.
+ */
 export type CallResult =
   | { readonly type: "response"; readonly response: Response }
   | { readonly type: "timeout"; readonly isSent: boolean }
   | { readonly type: "connection"; readonly reason: CloseReason; readonly isSent: boolean };
 
-/** Why a watch is over. */
+/** The reason why a watch ended. */
 export type WatchEnd =
   | { readonly type: "connection"; readonly reason: CloseReason }
-  /** Not accepted within its time. */
+  /** The watch was not created before the timeout. */
   | { readonly type: "timeout" }
-  /** The member ended it; above 0: what it asked for is compacted up to that revision. */
+  /**
+   * The member cancelled the watch. A positive `compactRevision` means that the requested revisions were
+   * compacted.
+   */
   | { readonly type: "canceled"; readonly compactRevision: number }
   | { readonly type: "error"; readonly code: ErrorCode; readonly message: string };
 
-/** What is told of a watch, from the event loop only. Nothing after `ended`. */
+/** Callbacks for a watch. They are called only from the event loop, and never after `ended`. */
 export interface WatchListener {
   created?(response: Response): void;
-  /** Events in order, or none: the member's revision only. */
+  /** Receives events in order. A response without events is a progress notification. */
   events(response: WatchResponse): void;
   ended(end: WatchEnd): void;
 }
 
-/** A watch that stands or is being made. */
+/** A watch that is open or being created. */
 export interface Watch {
-  /** Ends it from this side by closing its connection; its listener hears nothing more. */
+  /** Closes the watch's connection. The listener receives no further calls. */
   close(): void;
 }
 
-/** Something that wants to be woken at a time of its own. */
+/** The target of a client timer. */
 export interface Sleeper {
   wake(): void;
 }
@@ -61,17 +67,22 @@ export interface Sleeper {
 const TIMED_OUT: CallResult = { type: "timeout", isSent: true };
 const TIMED_OUT_UNSENT: CallResult = { type: "timeout", isSent: false };
 
-/** One client process on a host of its own. The world hands its "client-timer" events to {@link timer}. */
+/**
+ * One client process on its own host. The simulation routes its "client-timer" events to {@link handleTimer}.
+ */
 export class ClientHost {
   readonly host: HostId;
-  /** The subject of this client's events. */
+  /** The `subject` of this client's events. */
   readonly subject: number;
   readonly #clock: EtcdClock;
   readonly #network: Network;
   readonly #timerKind: number;
   readonly #sleepers = new SlotTable<Sleeper>();
-  /** Connections without a call, by the member's host, the last used last; some may have closed since. */
-  readonly #kept: Connection[][] = [];
+  /**
+   * Idle connections by member host, with the most recently used last. Some may have closed since they were
+   * used.
+   */
+  readonly #pool: Connection[][] = [];
   #calls = 0;
 
   constructor(clock: EtcdClock, network: Network, host: HostId, subject: number) {
@@ -86,26 +97,31 @@ export class ClientHost {
     return this.#clock.now;
   }
 
-  /** Wakes it once at `atUs`. It cannot be called off: a sleeper that has changed its mind sleeps on. */
+  /**
+   * Calls `sleeper.wake` once at `atUs`. Timers cannot be cancelled, so the sleeper must ignore stale ones.
+   */
   wakeAt(atUs: Micros, sleeper: Sleeper): void {
     this.#clock.schedule(atUs, this.#timerKind, this.subject, this.#sleepers.put(sleeper));
   }
 
-  /** Handler of this client's "client-timer" events. */
-  timer(detail: number): void {
+  /** Handles a "client-timer" event of this client. */
+  handleTimer(detail: number): void {
     this.#sleepers.take(detail).wake();
   }
 
   /**
-   * Asks the member on `memberHost`. `done` is called once, from the event loop. `timeoutUs` covers the dial;
-   * Infinity: no limit but the network's.
+   * Sends a request to the member on `memberHost`, and calls `done` once from the event loop. `timeoutUs`
+   * includes the dial. With Infinity, only the network's own timeouts apply.
    */
   call(memberHost: HostId, request: Request, timeoutUs: Micros, done: (result: CallResult) => void): void {
     assert(timeoutUs > 0, "a call has some time");
     this.#connection(memberHost).begin(++this.#calls, request, this.#clock.now + timeoutUs, done);
   }
 
-  /** Watches at the member on `memberHost`, on a connection of its own that must be dialled and accepted within `timeoutUs`. */
+  /**
+   * Opens a watch on the member at `memberHost`, using a dedicated connection. The dial and the creation of
+   * the watch must complete within `timeoutUs`.
+   */
   watch(memberHost: HostId, request: WatchRequest, timeoutUs: Micros, listener: WatchListener): Watch {
     assert(timeoutUs > 0, "a watch has some time to be made");
     const watch = new WatchConnection(++this.#calls, request, listener);
@@ -115,21 +131,21 @@ export class ClientHost {
   }
 
   #connection(memberHost: HostId): Connection {
-    let kept = this.#kept[memberHost];
-    if (kept === undefined) {
-      kept = [];
-      this.#kept[memberHost] = kept;
+    let pool = this.#pool[memberHost];
+    if (pool === undefined) {
+      pool = [];
+      this.#pool[memberHost] = pool;
     }
-    for (let last = kept.pop(); last !== undefined; last = kept.pop()) {
+    for (let last = pool.pop(); last !== undefined; last = pool.pop()) {
       if (last.isOpen) return last;
     }
-    const connection = new Connection(this, kept);
+    const connection = new Connection(this, pool);
     connection.open(this.#network.dial(this.host, memberHost, CLIENT_PURPOSE, 0, connection));
     return connection;
   }
 }
 
-/** Of a request on the wire, values included. */
+/** Returns the size of a request on the wire, including its values. */
 export function requestBytes(request: Request): number {
   let bytes = REQUEST_BYTES;
   if (request.type === "put") bytes += valueBytes(request);
@@ -144,27 +160,28 @@ function valueBytes(operation: Request): number {
   return operation.type === "put" ? (operation.bytes ?? operation.value.length) : 0;
 }
 
-/** A connection to one member with at most one call on it. */
+/** A connection to one member that carries at most one call at a time. */
 class Connection implements SocketOwner, Sleeper {
   readonly #client: ClientHost;
-  /** Where it waits between two calls. */
-  readonly #kept: Connection[];
+  /** The pool to which the connection returns between calls. */
+  readonly #pool: Connection[];
   #socket: Socket | undefined;
   #isConnected = false;
-  /** The call in flight: its number (0: none), its request as long as it is unsent, its end. */
+  /** The call in flight: its number (0 if there is none), its request until it is sent, and its callback. */
   #number = 0;
   #unsent: Request | undefined;
   #done: ((result: CallResult) => void) | undefined;
   #deadlineUs: Micros = Number.POSITIVE_INFINITY;
   /**
-   * The earliest timer that is set, Infinity: none. A timer outlives its call and is set again for the call it finds,
-   * so that calls that are answered in time cost one event in a timeout's time, not one each.
+   * The time of the earliest pending timer, or Infinity. A timer outlives its call and is re-armed for
+   * whichever call is in flight when it fires. Successful calls therefore cost one event per timeout period
+   * instead of one each.
    */
   #timerAtUs: Micros = Number.POSITIVE_INFINITY;
 
-  constructor(client: ClientHost, kept: Connection[]) {
+  constructor(client: ClientHost, pool: Connection[]) {
     this.#client = client;
-    this.#kept = kept;
+    this.#pool = pool;
   }
 
   get isOpen(): boolean {
@@ -228,19 +245,20 @@ class Connection implements SocketOwner, Sleeper {
     this.#socket?.send(message, requestBytes(request));
   }
 
-  /** The connection is given back before the call's owner hears, whose next call may then use it. */
-  #finish(result: CallResult, isKept: boolean): void {
+  /**
+   * Returns the connection to the pool before calling `done`, so that the caller's next call can reuse it.
+   */
+  #finish(result: CallResult, isReusable: boolean): void {
     const done = this.#done;
     this.#number = 0;
     this.#unsent = undefined;
     this.#done = undefined;
     this.#deadlineUs = Number.POSITIVE_INFINITY;
-    if (isKept) this.#kept.push(this);
+    if (isReusable) this.#pool.push(this);
     done?.(result);
   }
 }
 
-/** A connection that carries one watch. */
 class WatchConnection implements SocketOwner, Sleeper, Watch {
   readonly #number: number;
   readonly #request: WatchRequest;
@@ -289,7 +307,7 @@ class WatchConnection implements SocketOwner, Sleeper, Watch {
     this.#listener.ended({ type: "connection", reason });
   }
 
-  /** The time to be made is over. */
+  /** Handles the timeout for creating the watch. */
   wake(): void {
     if (!this.#isCreated && this.#socket !== undefined) this.#end({ type: "timeout" });
   }

@@ -1,7 +1,8 @@
 /**
- * What clients do all day: write and read one operation after the other, or at fixed times without waiting. Every
- * operation is recorded (see client-record.ts). A workload starts when it is made, or at `startUs`, and ends with `stop()`;
- * what is in flight then still ends and is recorded.
+ * Client workloads. Sequential clients run one operation at a time, and open-loop clients start operations at
+ * fixed times without waiting. Every operation is recorded (see client-record.ts). A workload starts when it
+ * is created, or at `startUs`, and runs until `stop()`. Operations in flight at that point still finish and
+ * are recorded.
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -15,60 +16,66 @@ import {
   type Target,
 } from "./client-record.js";
 
-/** What an operation is to be. */
+/** An operation that a client is about to start. */
 export interface PlannedOperation {
   readonly op: ClientOperation;
   readonly key: string;
-  /** "" for what writes nothing. */
+  /** The value to write, or "" if the operation writes none. */
   readonly value: string;
   readonly request: Request;
 }
 
-/** What every workload is told. */
+/** The options common to all workloads. */
 export interface WorkloadOptions {
-  /** The client's name: in its records, its values, its draws. */
+  /** The client's name, which appears in its records, its values and the addresses of its random streams. */
   readonly client: string;
   readonly sink: RecordSink;
-  /** Of each operation, the dial included. */
+  /** The timeout of each operation, including the dial. */
   readonly timeoutUs: Micros;
-  /** The first operation; absent: at once. */
+  /** The time of the first operation. By default it starts immediately. */
   readonly startUs?: Micros | undefined;
 }
 
 export interface SequentialOptions extends WorkloadOptions {
   readonly target: Target;
-  /** From an answer to the next operation. */
+  /** The delay between a success and the next operation. */
   readonly pauseAfterOkUs: Micros;
-  /** From a failure to the next operation. */
+  /** The delay between a failure and the next operation. */
   readonly pauseAfterFailureUs: Micros;
-  /** Operations at most; absent: until stopped. */
+  /** Maximum number of operations. By default the client runs until it is stopped. */
   readonly count?: number | undefined;
 }
 
-/** Keys and values by operation number; each value is written once, so that reads can tell writes apart. */
+/**
+ * Keys and values as functions of the operation number. Each value is written only once, so a read identifies
+ * the write that it saw.
+ */
 export interface WriteOptions {
-  /** Absent: the client's name. */
+  /** The default key is the client's name. */
   readonly keyFor?: ((number: number) => string) | undefined;
-  /** Absent: the client's name and the number. */
+  /** The default value is the client's name followed by the operation number. */
   readonly valueFor?: ((number: number) => string) | undefined;
-  /** What a value stands for, when it is longer than its text. */
+  /** The simulated size of a value, if it is larger than the length of its text. */
   readonly valueBytes?: number | undefined;
 }
 
-/** What a client does next, and where, one operation after the other. Asked in order of the numbers. */
-export interface Course {
-  /** Asked before the operation of the same number. */
+/**
+ * Decides a sequential client's next operation and its target. It is called with increasing operation
+ * numbers.
+ */
+export interface OperationSource {
+  /** Called before `operation` with the same number. */
   target(number: number): Target;
   operation(number: number): PlannedOperation;
-  /** Learns how an operation ended; returns the time from then to the next one. */
+  /** Receives the finished operation and returns the delay before the next one. */
   ended(record: ClientRecord): Micros;
 }
 
-/** One operation at a time. */
+/** A client that runs one operation at a time. */
 export class SequentialClient implements Sleeper {
   readonly #host: ClientHost;
   readonly #options: WorkloadOptions & { readonly count?: number | undefined };
-  readonly #course: Course;
+  readonly #source: OperationSource;
   readonly #ended = (result: CallResult): void => this.#end(result);
   #record: OperationRecord | undefined;
   #number = 0;
@@ -77,20 +84,20 @@ export class SequentialClient implements Sleeper {
   constructor(
     host: ClientHost,
     options: WorkloadOptions & { readonly count?: number | undefined },
-    course: Course,
+    source: OperationSource,
   ) {
     this.#host = host;
     this.#options = options;
-    this.#course = course;
+    this.#source = source;
     host.wakeAt(options.startUs ?? host.now, this);
   }
 
-  /** Operations begun. */
+  /** Number of operations started. */
   get begun(): number {
     return this.#number;
   }
 
-  /** Nothing more will happen. */
+  /** Whether the last operation has ended. */
   get isFinished(): boolean {
     return this.#record === undefined && (this.#isStopped || this.#number === this.#options.count);
   }
@@ -103,8 +110,8 @@ export class SequentialClient implements Sleeper {
     if (this.#isStopped || this.#number === this.#options.count) return;
     const { client, sink, timeoutUs } = this.#options;
     const number = this.#number++;
-    const target = this.#course.target(number);
-    const record = recordOf(client, target, this.#course.operation(number), number, this.#host.now);
+    const target = this.#source.target(number);
+    const record = recordOf(client, target, this.#source.operation(number), number, this.#host.now);
     this.#record = record;
     sink.begun?.(record);
     this.#host.call(target.host, record.request, timeoutUs, this.#ended);
@@ -115,7 +122,7 @@ export class SequentialClient implements Sleeper {
     assert(record !== undefined, "an operation ends once");
     this.#record = undefined;
     record.end(this.#host.now, result);
-    const pauseUs = this.#course.ended(record);
+    const pauseUs = this.#source.ended(record);
     this.#options.sink.ended?.(record);
     if (this.#isStopped || this.#number === this.#options.count) return;
     if (pauseUs === 0) this.wake();
@@ -123,14 +130,14 @@ export class SequentialClient implements Sleeper {
   }
 }
 
-/** Puts, one at a time, through one member. */
+/** Sends one put at a time through one member. */
 export class SequentialWriter extends SequentialClient {
   constructor(host: ClientHost, options: SequentialOptions & WriteOptions) {
-    super(host, options, steadyCourse(options, putsOf(options)));
+    super(host, options, fixedTargetSource(options, putsOf(options)));
   }
 }
 
-/** Reads of one key, one at a time, from one member. */
+/** Reads one key from one member, one read at a time. */
 export class SequentialReader extends SequentialClient {
   constructor(
     host: ClientHost,
@@ -140,12 +147,15 @@ export class SequentialReader extends SequentialClient {
     super(
       host,
       options,
-      steadyCourse(options, () => read),
+      fixedTargetSource(options, () => read),
     );
   }
 }
 
-/** The clients that the failure measurements used: what is not answered in time is given up, and soon tried again. */
+/**
+ * Creates a writer like those in the reference failure measurements, which abandon a request on timeout and
+ * retry soon afterwards.
+ */
 export function retryWriter(
   host: ClientHost,
   options: WorkloadOptions & WriteOptions & { readonly target: Target; readonly pauseAfterOkUs?: Micros },
@@ -153,7 +163,7 @@ export function retryWriter(
   return new SequentialWriter(host, { pauseAfterOkUs: 10_000, pauseAfterFailureUs: 5_000, ...options });
 }
 
-/** Several sequential writers through one member, without pause, each with a name and a key of its own. */
+/** Several sequential writers that use one member without pausing. Each has its own name and key. */
 export class ConcurrentWriters {
   readonly writers: readonly SequentialWriter[];
 
@@ -163,11 +173,11 @@ export class ConcurrentWriters {
       readonly target: Target;
       readonly writers: number;
       readonly valueBytes?: number | undefined;
-      /** From a failure to the next attempt; above 0. */
+      /** The delay between a failure and the next attempt. It must be positive. */
       readonly pauseAfterFailureUs: Micros;
     },
   ) {
-    // A refusal can come at once: without a pause the clock would stand still.
+    // A request can fail immediately, so without a pause the clock would never advance.
     assert(options.pauseAfterFailureUs > 0, "writers rest after a failure");
     this.writers = Array.from(
       { length: options.writers },
@@ -183,13 +193,13 @@ export class ConcurrentWriters {
 
 export interface OpenLoopOptions extends WorkloadOptions, WriteOptions {
   readonly target: Target;
-  /** From one put to the next. */
+  /** The interval between puts. */
   readonly intervalUs: Micros;
-  /** Puts at most; absent: until stopped. */
+  /** Maximum number of puts. By default the writer runs until it is stopped. */
   readonly count?: number | undefined;
 }
 
-/** Puts at fixed times, answered or not. */
+/** Sends puts at a fixed interval without waiting for responses. */
 export class OpenLoopWriter implements Sleeper {
   readonly #host: ClientHost;
   readonly #options: OpenLoopOptions;
@@ -210,7 +220,7 @@ export class OpenLoopWriter implements Sleeper {
     return this.#number;
   }
 
-  /** Nothing more will happen. */
+  /** Whether the last operation has ended. */
   get isFinished(): boolean {
     return this.#inFlight === 0 && (this.#isStopped || this.#number === this.#options.count);
   }
@@ -235,9 +245,9 @@ export class OpenLoopWriter implements Sleeper {
   }
 }
 
-/** So many operations one at a time, for their latencies. */
+/** Measures the latency of a fixed number of sequential operations. */
 export class LatencyProbe {
-  /** Of each operation in turn, µs; -1: failed or not answered in time. */
+  /** The latency of each operation in order, or -1 for one that failed or timed out. */
   readonly latenciesUs: Micros[] = [];
   readonly #client: SequentialClient;
 
@@ -247,12 +257,14 @@ export class LatencyProbe {
       readonly target: Target;
       readonly op: "put" | "lin" | "ser";
       readonly count: number;
-      /** Between two operations; absent: none. After a failure at least 5 ms. */
+      /**
+       * The delay between operations. The default is 0, but a failure is always followed by at least 5 ms.
+       */
       readonly pauseUs?: Micros;
-      /** What is read or written; absent: the client's name. */
+      /** The key to read or write. The default is the client's name. */
       readonly key?: string;
       readonly valueBytes?: number | undefined;
-      /** All operations have ended. */
+      /** Called when all operations have ended. */
       readonly done?: () => void;
     },
   ) {
@@ -264,11 +276,11 @@ export class LatencyProbe {
       },
     };
     const read = readOf(key, options.op === "ser");
-    const course = steadyCourse(
+    const source = fixedTargetSource(
       { target: options.target, pauseAfterOkUs: pauseUs, pauseAfterFailureUs: Math.max(pauseUs, 5_000) },
       options.op === "put" ? putsOf({ ...options, keyFor: () => key }) : () => read,
     );
-    this.#client = new SequentialClient(host, { ...options, sink }, course);
+    this.#client = new SequentialClient(host, { ...options, sink }, source);
   }
 
   get isFinished(): boolean {
@@ -280,7 +292,7 @@ export class LatencyProbe {
   }
 }
 
-/** The record of an operation that begins. */
+/** Creates the record for an operation that is starting. */
 export function recordOf(
   client: string,
   target: Target,
@@ -292,17 +304,17 @@ export function recordOf(
   return new OperationRecord(client, target.member, op, number, key, value, request, startUs);
 }
 
-/** A read of one key, the same each time. */
+/** Returns a read of one key, which can be reused for any number of operations. */
 export function readOf(key: string, isSerializable: boolean): PlannedOperation {
   return isSerializable
     ? { op: "ser", key, value: "", request: { type: "range", key, serializable: true } }
     : { op: "lin", key, value: "", request: { type: "range", key } };
 }
 
-function steadyCourse(
+function fixedTargetSource(
   options: Pick<SequentialOptions, "target" | "pauseAfterOkUs" | "pauseAfterFailureUs">,
   operation: (number: number) => PlannedOperation,
-): Course {
+): OperationSource {
   const { target, pauseAfterOkUs, pauseAfterFailureUs } = options;
   return {
     target: () => target,

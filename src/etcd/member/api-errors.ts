@@ -1,20 +1,26 @@
-/** What a member's server tells clients when it cannot answer; etcd 3.5's own codes and words (api/v3rpc/rpctypes). */
+/**
+ * The errors that a member's server returns to clients, with the codes and messages of etcd 3.5
+ * (api/v3rpc/rpctypes).
+ */
 import type { ErrorCode, Outcome } from "../requests.js";
 
 function error(code: ErrorCode, message: string): Outcome {
   return Object.freeze({ type: "error", code, message });
 }
 
-/** Its time is up while it is held, not proposed yet: no leader was known. */
+/** The request timed out before it was proposed, because no leader was known. */
 export const CONTEXT_DEADLINE = error("DeadlineExceeded", "context deadline exceeded");
-/** Proposed, or asked, and nothing came of it in time. */
+/** The proposal or read request got no result in time. */
 export const REQUEST_TIMED_OUT = error("Unavailable", "etcdserver: request timed out");
-/** As before, and the leader of that time is gone. */
+/** The request timed out, and the leader changed after it was proposed. */
 export const TIMED_OUT_LEADER_FAILED = error(
   "Unavailable",
   "etcdserver: request timed out, possibly due to previous leader failure",
 );
-/** As before, and the connection with the leader, or at a leader with a quorum, has not stood all that time. */
+/**
+ * The request timed out, and the connection to the leader (or, on the leader, to a quorum) was not up the
+ * whole time.
+ */
 export const TIMED_OUT_CONNECTION_LOST = error(
   "Unavailable",
   "etcdserver: request timed out, possibly due to connection lost",
@@ -22,7 +28,7 @@ export const TIMED_OUT_CONNECTION_LOST = error(
 export const LEADER_CHANGED = error("Unavailable", "etcdserver: leader changed");
 export const TOO_MANY_REQUESTS = error("ResourceExhausted", "etcdserver: too many requests");
 export const REQUEST_TOO_LARGE = error("InvalidArgument", "etcdserver: request is too large");
-/** The leader is handing over. */
+/** A leadership transfer is in progress. */
 export const PROPOSAL_DROPPED = error("Unknown", "raft proposal dropped");
 export const NOT_SUPPORTED_FOR_LEARNER = error("Unavailable", "etcdserver: rpc not supported for learner");
 export const NOT_LEADER = error("FailedPrecondition", "etcdserver: not leader");
@@ -50,6 +56,6 @@ export const TOO_MANY_LEARNERS = error(
   "FailedPrecondition",
   "etcdserver: too many learner members in cluster",
 );
-/** A leader that cannot make sure that it still is one. */
+/** The leader could not confirm its leadership. */
 export const NOT_PRIMARY = error("Unknown", "not a primary lessor");
-export const LEASE_GONE = error("NotFound", "etcdserver: requested lease not found");
+export const LEASE_NOT_FOUND = error("NotFound", "etcdserver: requested lease not found");

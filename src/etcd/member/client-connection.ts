@@ -1,4 +1,4 @@
-/** One connection of a client at a member: requests one after the other, and the watches opened on it. */
+/** The server side of one client connection, with its pending requests and its watches. */
 import { assert } from "../../base/assert.js";
 import {
   type ClientMessage,
@@ -13,9 +13,9 @@ import type { RequestHandler } from "./request-handler.js";
 export class ClientConnection implements SocketOwner {
   readonly #api: RequestHandler;
   readonly #socket: Socket;
-  /** How to give up what is being answered, by the request's number. */
+  /** The function that cancels each pending request, by request number. */
   readonly #cancels = new Map<number, () => void>();
-  /** By the number of the request that made them. */
+  /** Watch ids, by the number of the request that created the watch. */
   readonly #watches = new Map<number, number>();
 
   constructor(api: RequestHandler, socket: Socket) {
@@ -27,9 +27,9 @@ export class ClientConnection implements SocketOwner {
     const message = item as ClientMessage;
     assert(message.type === "request", "clients send requests");
     const { number, request } = message;
-    const cancel = this.#api.take(request, (outcome, revision) => {
+    const cancel = this.#api.handleRequest(request, (outcome, revision) => {
       this.#cancels.delete(number);
-      this.#answer(number, request, outcome, revision);
+      this.#respond(number, request, outcome, revision);
     });
     this.#cancels.set(number, cancel);
   }
@@ -41,10 +41,10 @@ export class ClientConnection implements SocketOwner {
     this.#watches.clear();
   }
 
-  #answer(number: number, request: Request, outcome: Outcome, revision: number): void {
+  #respond(number: number, request: Request, outcome: Outcome, revision: number): void {
     if (!this.#socket.isOpen) return;
     if (request.type === "watch" && outcome.type === "watchCreated") {
-      // A watch begins when it is made, not when it was asked for.
+      // A watch starts at the revision at which it is created, not the one at which it was requested.
       this.#open(number, request, this.#api.revision);
       return;
     }

@@ -1,7 +1,7 @@
 /**
- * Entries that mean something only to whoever runs the group inside a larger simulation and keeps the state machine itself
- * (Kubernetes' objects): positive whole numbers, in the log as negative ones. Whoever proposes has a time limit of its own, so
- * nothing is kept of what was proposed but what waits for a leader.
+ * Log entries for a hosting simulation that keeps its own state machine, such as the Kubernetes objects. The
+ * entries are positive integers, which are negated in the log to distinguish them from etcd's own requests.
+ * The proposer has its own timeout, so only entries that wait for a leader are tracked here.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -10,7 +10,7 @@ import { requestTimeoutUs } from "../model.js";
 import type { GroupContext } from "./process-types.js";
 import type { Server } from "./server.js";
 
-interface Held {
+interface HeldEntry {
   readonly entry: number;
   readonly sinceUs: Micros;
 }
@@ -19,7 +19,7 @@ export class HostedEntries {
   readonly #group: GroupContext;
   readonly #server: Server;
   readonly #timeoutUs: Micros;
-  #held: Held[] = [];
+  #held: HeldEntry[] = [];
 
   constructor(group: GroupContext, server: Server) {
     this.#group = group;
@@ -37,15 +37,18 @@ export class HostedEntries {
     else loop.propose(-entry);
   }
 
-  /** Raft took it back: there is no leader, or this one is handing over. Only the former is worth waiting for. */
-  refused(entry: number): void {
+  /**
+   * Handles an entry that Raft dropped. It is retried if there was no leader, but not if a leadership
+   * transfer was in progress.
+   */
+  onDropped(entry: number): void {
     if (this.#server.loop.node.leader === NONE) this.#hold(entry);
   }
 
-  /** This process' raft knows a leader: what was held for less than a request's time limit is proposed. */
-  leaderKnown(): void {
+  /** Proposes the held entries that are younger than the request timeout, once Raft knows a leader. */
+  onLeaderKnown(): void {
     if (this.#held.length === 0) return;
-    // Not from within a step of Raft.
+    // Defer the proposals, because this is called from within a Raft step.
     this.#server.after(0, () => {
       if (this.#server.loop.node.leader === NONE) return;
       const oldestUs = this.#group.clock.now - this.#timeoutUs;

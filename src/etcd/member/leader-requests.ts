@@ -1,6 +1,6 @@
 /**
- * What the leader alone can answer and a follower passes on: how long leases live, and whether a learner may be promoted.
- * Also the leader's look at leases whose time is up.
+ * Requests that only the leader can answer and that followers forward: lease renewal and TTL, and learner
+ * promotion. This file also has the leader's check for expired leases.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -17,13 +17,13 @@ import {
 } from "../requests.js";
 import * as errors from "./api-errors.js";
 import type { GroupContext } from "./process-types.js";
-import type { Answer } from "./proposals.js";
+import type { Respond } from "./proposals.js";
 import type { Server } from "./server.js";
 
-/** A follower that could not reach the leader tries again after this long. */
+/** The delay before a follower retries a request that it could not forward to the leader. */
 const FORWARD_RETRY_US = 50_000;
-/** A keep-alive waits for the revocation of its lease; how often it looks. */
-const REVOCATION_LOOK_US = 10_000;
+/** How often a keep-alive for an expired lease checks whether the lease has been revoked. */
+const REVOCATION_POLL_US = 10_000;
 
 export class LeaderRequests {
   readonly #group: GroupContext;
@@ -36,32 +36,35 @@ export class LeaderRequests {
     this.#timeoutUs = requestTimeoutUs(group.model);
   }
 
-  /** Asks the leader as a client would, over and over until the request's time is up; `here` once this member leads itself. */
-  forward(request: Request, here: () => void, answer: Answer): void {
-    this.#forward(request, this.#group.clock.now + this.#timeoutUs, here, answer);
+  /**
+   * Sends the request to the leader as a client would, retrying until the request timeout. Calls
+   * `handleLocally` instead if this member becomes the leader.
+   */
+  forward(request: Request, handleLocally: () => void, respond: Respond): void {
+    this.#forward(request, this.#group.clock.now + this.#timeoutUs, handleLocally, respond);
   }
 
-  #forward(request: Request, deadlineUs: Micros, here: () => void, answer: Answer): void {
+  #forward(request: Request, deadlineUs: Micros, handleLocally: () => void, respond: Respond): void {
     const { clock, network } = this.#group;
-    const again = (): void => {
-      if (clock.now >= deadlineUs) answer(errors.REQUEST_TIMED_OUT);
+    const retry = (): void => {
+      if (clock.now >= deadlineUs) respond(errors.REQUEST_TIMED_OUT);
       else
         this.#server.after(FORWARD_RETRY_US, () => {
-          if (this.#server.isLeader && this.#server.store.leases.isPrimary) here();
-          else this.#forward(request, deadlineUs, here, answer);
+          if (this.#server.isLeader && this.#server.store.leases.isPrimary) handleLocally();
+          else this.#forward(request, deadlineUs, handleLocally, respond);
         });
     };
     const { leader, member } = this.#server;
     if (leader === NONE || leader === raftId(member)) {
-      again();
+      retry();
       return;
     }
     let isDone = false;
     const done = (outcome: Outcome | undefined): void => {
       if (isDone) return;
       isDone = true;
-      if (outcome === undefined) again();
-      else answer(outcome);
+      if (outcome === undefined) retry();
+      else respond(outcome);
     };
     const from = this.#group.hostOf(member);
     const timeoutUs = Math.max(1, deadlineUs - clock.now);
@@ -89,7 +92,7 @@ export class LeaseRequests {
   readonly #group: GroupContext;
   readonly #server: Server;
   readonly #leader: LeaderRequests;
-  #isWatching = false;
+  #isCheckScheduled = false;
 
   constructor(group: GroupContext, server: Server, leader: LeaderRequests) {
     this.#group = group;
@@ -97,31 +100,34 @@ export class LeaseRequests {
     this.#leader = leader;
   }
 
-  handle(request: LeaseKeepAliveRequest | LeaseTimeToLiveRequest, answer: Answer): void {
+  handle(request: LeaseKeepAliveRequest | LeaseTimeToLiveRequest, respond: Respond): void {
     const { store, isLeader } = this.#server;
-    const here = (): void => this.handle(request, answer);
-    if (!isLeader || !store.leases.isPrimary) this.#leader.forward(request, here, answer);
-    else if (request.type === "leaseTimeToLive") this.#timeToLive(request, here, answer);
+    const handleLocally = (): void => this.handle(request, respond);
+    if (!isLeader || !store.leases.isPrimary) this.#leader.forward(request, handleLocally, respond);
+    else if (request.type === "leaseTimeToLive") this.#timeToLive(request, handleLocally, respond);
     else
       this.#server.ensureLeadership((isLeader) => {
-        if (isLeader) this.#keepAlive(request, here, answer);
-        else answer(errors.NOT_PRIMARY);
+        if (isLeader) this.#keepAlive(request, handleLocally, respond);
+        else respond(errors.NOT_PRIMARY);
       });
   }
 
-  /** While this member is primary and there are leases, it looks for those that ended: every 500 ms of its process. */
-  watchEnds(): void {
+  /**
+   * Checks for expired leases every 500 ms, counted from the start of the process, while this member is the
+   * primary lessor and has leases.
+   */
+  scheduleExpiryCheck(): void {
     const { leases } = this.#server.store;
-    if (this.#isWatching || !leases.isPrimary || leases.count === 0) return;
-    this.#isWatching = true;
+    if (this.#isCheckScheduled || !leases.isPrimary || leases.count === 0) return;
+    this.#isCheckScheduled = true;
     const { clock } = this.#group;
     const { leaseCheckUs } = ETCD_LIMITS;
     const delayUs = leaseCheckUs - ((clock.now - this.#server.startedUs) % leaseCheckUs);
     this.#server.after(delayUs, () => {
-      this.#isWatching = false;
+      this.#isCheckScheduled = false;
       const expired = this.#server.store.leases.expired(clock.now);
       if (expired.length > 0) this.#server.ensureLeadership((isLeader) => isLeader && this.#revoke(expired));
-      this.watchEnds();
+      this.scheduleExpiryCheck();
     });
   }
 
@@ -130,21 +136,21 @@ export class LeaseRequests {
       this.#server.handler.proposals.propose({ type: "leaseRevoke", id }, () => undefined);
   }
 
-  #timeToLive({ id }: LeaseTimeToLiveRequest, here: () => void, answer: Answer): void {
-    const left = this.#server.store.leases.timeToLive(id, this.#group.clock.now);
-    if (left === "notPrimary") this.#server.after(FORWARD_RETRY_US, here);
-    else answer({ type: "lease", id, ttl: left === "notFound" ? -1 : left.ttl });
+  #timeToLive({ id }: LeaseTimeToLiveRequest, handleLocally: () => void, respond: Respond): void {
+    const remaining = this.#server.store.leases.timeToLive(id, this.#group.clock.now);
+    if (remaining === "notPrimary") this.#server.after(FORWARD_RETRY_US, handleLocally);
+    else respond({ type: "lease", id, ttl: remaining === "notFound" ? -1 : remaining.ttl });
   }
 
-  #keepAlive({ id }: LeaseKeepAliveRequest, here: () => void, answer: Answer): void {
+  #keepAlive({ id }: LeaseKeepAliveRequest, handleLocally: () => void, respond: Respond): void {
     const renewed = this.#server.store.leases.renew(id, this.#group.clock.now);
-    if (typeof renewed === "number") answer({ type: "lease", id, ttl: renewed });
-    else if (renewed === "notFound") answer(errors.LEASE_GONE);
-    else this.#server.after(REVOCATION_LOOK_US, here);
+    if (typeof renewed === "number") respond({ type: "lease", id, ttl: renewed });
+    else if (renewed === "notFound") respond(errors.LEASE_NOT_FOUND);
+    else this.#server.after(REVOCATION_POLL_US, handleLocally);
   }
 }
 
-/** An answer of a member that was no leader after all: the asker tries again. */
+/** Whether the error may be due to a change of leader, so that the request should be retried. */
 function isTransient(outcome: Outcome): boolean {
   return outcome.type === "error" && outcome.code === "Unavailable";
 }

@@ -1,4 +1,4 @@
-/** A member: its disk, which outlives its processes, and the process that runs now, if one does. */
+/** An etcd member: its disk, which survives restarts, and its current process, if one is running. */
 import { assert, present } from "../../base/assert.js";
 import { Inbox } from "../../engine/paused-process.js";
 import { quantile } from "../../engine/variates.js";
@@ -13,48 +13,57 @@ import {
   type RaftConfig,
   type Role,
 } from "../../raft/types.js";
+import type { Backup, MemberState, StartOptions } from "../group-types.js";
 import { ETCD_LIMITS, type MemberModel, type MemberNumber, raftId } from "../model.js";
 import type { PeerTransport, PeerUpcalls } from "../peers/types.js";
 import { Store, type StoreSnapshot } from "../store/store.js";
-import type { Backup, MemberFace, StartOptions } from "../world-types.js";
 import type { GroupContext } from "./process-types.js";
 import type { TornWrite } from "./raft-loop.js";
-import { Server, type StoreBase } from "./server.js";
+import { Server, type StoreCheckpoint } from "./server.js";
 
-/** Entries of about this size fill an append message, for Raft's limit by count. */
+/**
+ * The assumed entry size, used to convert etcd's byte limit for an append message into Raft's limit on
+ * entries.
+ */
 const ENTRY_BYTES_ASSUMED = 256;
 
-/** What is on a member's disk while no process runs. */
+/** The contents of a member's disk while no process is running. */
 interface Disk {
   image: DurableImage;
   /**
-   * The state machine as of `appliedIndex`. A process that starts would make the same of the database file and the log;
-   * where less than that survived, it is made anew.
+   * The state machine at `appliedIndex`, which a starting process would rebuild from the database file and
+   * the log. It is rebuilt at an earlier index if less than that survived the crash.
    */
   store: Store;
   appliedIndex: number;
-  /** Through here the database file had it. */
+  /** The index through which the database file was committed. */
   backendIndex: number;
-  /** States from which it can be made anew: among them that of the snapshot in the image, if there is one. */
-  bases: readonly StoreBase[];
+  /**
+   * Saved states from which the store can be rebuilt. They include the state of the image's snapshot, if it
+   * has one.
+   */
+  bases: readonly StoreCheckpoint[];
 }
 
-const BLANK: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
+const EMPTY_IMAGE: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
 
-export class Member implements MemberFace {
+export class Member implements MemberState {
   readonly number: MemberNumber;
   readonly model: MemberModel;
   readonly #group: GroupContext;
   readonly #makePeers: (member: MemberNumber, upcalls: PeerUpcalls) => PeerTransport;
-  readonly #founders: { readonly voters: readonly MemberId[]; readonly learners: readonly MemberId[] };
+  readonly #initialMembers: { readonly voters: readonly MemberId[]; readonly learners: readonly MemberId[] };
   #disk: Disk;
   #server: Server | undefined;
-  /** A process that boots counts as up, as its host knows it; it has no server yet. */
+  /** A booting process counts as up, although it has no server yet. */
   #isBooting = false;
   #hasPower = true;
-  /** What reaches its process, which a signal may have stopped. */
+  /** The input to the process, which is queued while the process is paused. */
   readonly inbox = new Inbox();
-  /** Raised at every start and every end of a process: what belongs to another one is stale. */
+  /**
+   * Incremented whenever a process starts or exits, so that the events of an earlier process can be
+   * recognised as stale.
+   */
   incarnation = 0;
 
   constructor(
@@ -66,12 +75,12 @@ export class Member implements MemberFace {
     this.number = number;
     this.model = present(group.model.members[number], `there is no member ${number}`);
     this.#makePeers = makePeers;
-    const founders = group.model.members.flatMap((one, m) =>
+    const initialMembers = group.model.members.flatMap((one, m) =>
       one.joinsLater === true ? [] : [{ one, id: raftId(m) }],
     );
-    this.#founders = {
-      voters: founders.filter(({ one }) => one.isLearner !== true).map(({ id }) => id),
-      learners: founders.filter(({ one }) => one.isLearner === true).map(({ id }) => id),
+    this.#initialMembers = {
+      voters: initialMembers.filter(({ one }) => one.isLearner !== true).map(({ id }) => id),
+      learners: initialMembers.filter(({ one }) => one.isLearner === true).map(({ id }) => id),
     };
     this.#disk = this.#emptyDisk();
   }
@@ -125,12 +134,18 @@ export class Member implements MemberFace {
     return this.#server?.store;
   }
 
-  /** What its disk holds; while a process runs, what a crash now would leave of it. */
+  /**
+   * The contents of the disk. While a process is running, this is what would remain if the process were
+   * killed.
+   */
   get image(): DurableImage {
     return this.#server?.loop.image(true) ?? this.#disk.image;
   }
 
-  /** A process starts and boots; {@link boot} is due after the µs returned: `bootUs`, or as long as such a start takes. */
+  /**
+   * Starts a process and returns the delay in µs after which the caller must call {@link boot}. The delay is
+   * `bootUs` or, by default, a sampled boot time.
+   */
   start(options: StartOptions, bootUs: number | undefined): number {
     assert(!this.isUp && this.#hasPower, `${this.name} cannot be started: it runs, or has no power`);
     this.incarnation++;
@@ -139,15 +154,16 @@ export class Member implements MemberFace {
     if (options.restore !== undefined) this.#restore(options.restore.backup, options.restore.members);
     if (options.forceNewCluster === true) this.#forceNewCluster();
     this.#group.observer.process?.(this.number, true);
-    return bootUs ?? this.#drawBootUs();
+    return bootUs ?? this.#sampleBootUs();
   }
 
-  /** Database and log are open: the process takes part from now on. */
+  /** Completes the boot. The database and the log are open, and the process starts to participate. */
   boot(options: StartOptions): Server {
     const { image, store, appliedIndex, bases } = this.#disk;
     this.#isBooting = false;
     const config = this.#config();
-    // With --force-new-cluster the removals are in the log, but not in force when it looks at who there is.
+    // With --force-new-cluster, the removals are in the log but are not yet in effect when etcd counts its
+    // members.
     const startsAlone =
       membersOf(configurationOf(image, config)).length === 1 && options.forceNewCluster !== true;
     const { number: member, incarnation } = this;
@@ -170,21 +186,21 @@ export class Member implements MemberFace {
     return server;
   }
 
-  /** The process dies; its kernel lives and has what was written. */
+  /** Kills the process. The kernel keeps running, so unsynced writes survive. */
   kill(): void {
     if (!this.isUp) return;
-    this.#end(true);
+    this.#endProcess(true);
     this.#group.network.exit(this.model.host);
   }
 
-  /** Power fails: what was not synced is gone, of the write under way some of its entries may be there. */
+  /** Cuts the power. Unsynced writes are lost, although a prefix of the write in progress may survive. */
   powerOff(): void {
     if (!this.#hasPower) return;
     this.#hasPower = false;
     if (this.isUp) {
-      const draws = this.#group.streams.counted(`etcd/${this.name}/torn`);
-      const entries = Math.floor(draws.uniform(this.incarnation) * TORN_ENTRIES);
-      this.#end(false, { share: draws.uniform(this.incarnation, 1), entries });
+      const stream = this.#group.streams.counted(`etcd/${this.name}/torn`);
+      const entries = Math.floor(stream.uniform(this.incarnation) * TORN_ENTRIES_LIMIT);
+      this.#endProcess(false, { fraction: stream.uniform(this.incarnation, 1), entries });
     }
     this.#group.network.powerOff(this.model.host);
   }
@@ -195,7 +211,10 @@ export class Member implements MemberFace {
     this.#group.network.powerOn(this.model.host);
   }
 
-  /** As etcd's snapshot save, or a copy of the file: the state as of the last backend commit. */
+  /**
+   * Returns the state at the last backend commit, like `etcdctl snapshot save` or a copy of the database
+   * file.
+   */
   databaseFile(): Backup {
     const server = this.#server;
     const disk = server === undefined ? this.#disk : diskOf(server, true);
@@ -203,14 +222,14 @@ export class Member implements MemberFace {
     return { revision: store.revision, takenUs: this.#group.clock.now, store: store.snapshot() };
   }
 
-  #drawBootUs(): number {
+  #sampleBootUs(): number {
     const { bootUs } = this.#group.model.costs;
     if (bootUs.kind === "constant") return Math.round(bootUs.value);
-    const draws = this.#group.streams.counted(`etcd/${this.name}/boot`);
-    return Math.round(quantile(bootUs, draws.uniform(this.incarnation)));
+    const stream = this.#group.streams.counted(`etcd/${this.name}/boot`);
+    return Math.round(quantile(bootUs, stream.uniform(this.incarnation)));
   }
 
-  #end(keepsWritten: boolean, torn?: TornWrite): void {
+  #endProcess(keepsWritten: boolean, torn?: TornWrite): void {
     const server = this.#server;
     this.incarnation++;
     this.inbox.clear();
@@ -220,27 +239,27 @@ export class Member implements MemberFace {
       server.stop();
       server.store.leases.demote();
       this.#disk = diskOf(server, keepsWritten, torn);
-      this.#takeInstalled();
-      this.#keepCommitted(Math.max(this.#disk.image.hardState.commitIndex, this.#disk.backendIndex));
+      this.#applySavedSnapshot();
+      this.#rollBackTo(Math.max(this.#disk.image.hardState.commitIndex, this.#disk.backendIndex));
     }
     this.#group.observer.process?.(this.number, false);
   }
 
-  /** The disk has a snapshot that the state machine had not come to. */
-  #takeInstalled(): void {
+  /** Restores the store from a snapshot that was saved to disk but not yet applied. */
+  #applySavedSnapshot(): void {
     const disk = this.#disk;
     const { snapshot } = disk.image;
     if (snapshot === undefined || snapshot.index <= disk.appliedIndex) return;
     const { index } = snapshot;
-    const content = this.#group.contentOf(snapshot);
+    const content = this.#group.snapshotDataOf(snapshot);
     disk.store = Store.restore(content, this.#group.model);
     disk.bases = [{ index, store: content }];
     disk.appliedIndex = index;
     disk.backendIndex = index;
   }
 
-  /** The disk knows of no commit beyond `commitIndex`: the state is that of there, until the group tells more. */
-  #keepCommitted(commitIndex: number): void {
+  /** Rolls the state machine back to `commitIndex`, the highest commit index that survived on disk. */
+  #rollBackTo(commitIndex: number): void {
     const disk = this.#disk;
     const known = Math.min(commitIndex, lastIndexOf(disk.image));
     disk.image = { ...disk.image, hardState: { ...disk.image.hardState, commitIndex: known } };
@@ -250,7 +269,10 @@ export class Member implements MemberFace {
     disk.backendIndex = Math.min(disk.backendIndex, known);
   }
 
-  /** The member alone, with what its log and its database know to be committed; the others are removed from the group. */
+  /**
+   * Keeps the entries that the log or the database records as committed, and appends changes that remove all
+   * other members.
+   */
   #forceNewCluster(): void {
     const disk = this.#disk;
     const { hardState, snapshot } = disk.image;
@@ -274,13 +296,16 @@ export class Member implements MemberFace {
     disk.image = snapshot === undefined ? image : { ...image, snapshot };
   }
 
-  /** A data directory made of a saved database: a new group of these members, its log beginning with a snapshot. */
+  /**
+   * Creates a data directory from a backup. The given members form a new group, whose log starts with a
+   * snapshot.
+   */
   #restore(backup: Backup, members: readonly MemberNumber[]): void {
     assert(members.includes(this.number), `${this.name} is none of the restored group's members`);
     const voters = members.map(raftId).sort((a, b) => a - b);
     const index = voters.length;
     const snapshot = { index, term: 1, configuration: { ...simpleConfiguration(voters, []) } };
-    // The store counts entries from the new log's beginning.
+    // The applied index is relative to the new log.
     const base: StoreSnapshot = { ...backup.store, appliedIndex: index, published: [] };
     this.#disk = {
       image: { hardState: { term: 1, votedFor: NONE, commitIndex: index }, snapshot, entries: [] },
@@ -291,27 +316,28 @@ export class Member implements MemberFace {
     };
   }
 
-  /** The state machine as of an index: what there is, or made anew from the log. */
+  /** Returns the state machine at `index`. It replays the log if the current store is further ahead. */
   #stateAt({ store, appliedIndex, bases, image }: Disk, index: number): Store {
     if (appliedIndex === index) return store;
     const from = image.snapshot?.index ?? 0;
     assert(index < appliedIndex && index >= from, `no state at ${index} between ${from} and ${appliedIndex}`);
     const base = bases.find((one) => one.index === from)?.store;
     assert(base !== undefined || from === 0, `no state at ${from}, where the log begins`);
-    const made = base === undefined ? new Store(this.#group.model) : Store.restore(base, this.#group.model);
+    const rebuilt =
+      base === undefined ? new Store(this.#group.model) : Store.restore(base, this.#group.model);
     for (const entry of image.entries) {
       if (entry.index > index) break;
       for (const { type, member } of entry.change?.changes ?? [])
-        if (type === "remove") made.unpublish(member - 1);
+        if (type === "remove") rebuilt.unpublish(member - 1);
       const request = entry.change === undefined ? this.#group.proposal(entry.data)?.request : undefined;
-      if (request !== undefined) made.apply(request, entry.index, this.#group.clock.now);
+      if (request !== undefined) rebuilt.apply(request, entry.index, this.#group.clock.now);
     }
-    return made;
+    return rebuilt;
   }
 
   #emptyDisk(): Disk {
     return {
-      image: BLANK,
+      image: EMPTY_IMAGE,
       store: new Store(this.#group.model),
       appliedIndex: 0,
       backendIndex: 0,
@@ -323,44 +349,44 @@ export class Member implements MemberFace {
     const { model, streams } = this.#group;
     const { heartbeatUs, electionUs, preVote, checkQuorum, readOnlyOption } = model;
     const electionTicks = Math.floor(electionUs / heartbeatUs);
-    const draws = streams.counted(`etcd/${this.name}/election-timeout`);
+    const stream = streams.counted(`etcd/${this.name}/election-timeout`);
     const { incarnation } = this;
     return {
       id: raftId(this.number),
-      // Not first: see docs/internals/performance.md, "Compiling".
+      // Keep this spread after the first property; see "Compiling" in docs/internals/performance.md.
       ...ETCD_RAFT_DEFAULTS,
-      voters: this.#founders.voters,
-      learners: this.#founders.learners,
+      voters: this.#initialMembers.voters,
+      learners: this.#initialMembers.learners,
       electionTicks,
       preVote,
       checkQuorum,
       readOnlyOption,
       appliesStableOnly: true,
       entriesPerMessageMax: Math.floor(ETCD_LIMITS.appendBytesMax / ENTRY_BYTES_ASSUMED),
-      // `nth` begins anew with each process, so the process is part of the address.
+      // `nth` restarts at 0 in each process, so the incarnation is part of the counter.
       drawElectionTicks: (_, term, nth) =>
         electionTicks +
-        Math.floor(draws.uniform(term, incarnation * DRAWS_PER_PROCESS + nth) * electionTicks),
+        Math.floor(stream.uniform(term, incarnation * SAMPLES_PER_PROCESS + nth) * electionTicks),
     };
   }
 }
 
-/** More draws than a process makes in one term. */
-const DRAWS_PER_PROCESS = 1_000_000;
-/** Entries of one write that a power failure may let through. */
-const TORN_ENTRIES = 4;
+/** An upper bound on the election timeouts that one process samples in one term. */
+const SAMPLES_PER_PROCESS = 1_000_000;
+/** An exclusive upper bound on the entries of a torn record that survive a power failure. */
+const TORN_ENTRIES_LIMIT = 4;
 
 function lastIndexOf(image: DurableImage): number {
   return image.entries[image.entries.length - 1]?.index ?? image.snapshot?.index ?? 0;
 }
 
-/** What a crash of this process leaves on its member's disk. */
+/** Returns what remains on the member's disk if this process crashes. */
 function diskOf(server: Server, keepsWritten: boolean, torn?: TornWrite): Disk {
   const { store, appliedIndex, backendIndex, bases } = server;
   return { image: server.loop.image(keepsWritten, torn), store, appliedIndex, backendIndex, bases };
 }
 
-/** Who takes part according to what the disk knows to be committed. */
+/** Returns the latest configuration that the disk records as committed. */
 function configurationOf(image: DurableImage, config: RaftConfig): Configuration {
   let configuration =
     image.snapshot?.configuration ?? simpleConfiguration(config.voters, config.learners ?? []);

@@ -1,13 +1,13 @@
-/** How long Raft's messages are on the wire. */
+/** The sizes of Raft messages on the wire. */
 import type { Message } from "../../raft/types.js";
 import type { GroupContext } from "./process-types.js";
 
-/** A raft message without entries, protobuf and framing, about. */
+/** Approximate size of a Raft message without entries, including protobuf encoding and framing. */
 export const MESSAGE_BYTES = 60;
-/** An entry around its data. */
+/** The overhead of an entry in addition to its data. */
 const ENTRY_BYTES = 20;
 
-/** Of any message but a snapshot, whose length is the database's. */
+/** Returns the size of a message. It does not apply to snapshots, which are as large as the database. */
 export function messageBytes(message: Message, group: Pick<GroupContext, "proposal">): number {
   let bytes = MESSAGE_BYTES;
   const { type } = message;

@@ -1,41 +1,43 @@
-/** The messages of a batch, in order. Its places are used again: each write leads to more than a dozen messages. */
+/**
+ * The messages of one batch, in order. The slots are reused because every write causes more than a dozen
+ * messages.
+ */
 import type { Message } from "../../raft/types.js";
-import type { Beat } from "../tcp/types.js";
+import type { HeartbeatId } from "../tcp/types.js";
 
-/** A message that waits to leave. */
-export interface Letter {
+export interface QueuedMessage {
   message: Message;
-  /** The write it waits for; 0: none. */
+  /** The write that must be durable before the message is sent, or 0 for none. */
   after: number;
-  beat: Beat | undefined;
-  /** It has left, or a later one says all that it would. */
-  isSettled: boolean;
+  beat: HeartbeatId | undefined;
+  /** Whether the message was sent or was superseded by a later one. */
+  isDone: boolean;
 }
 
 export class Outbox {
   size = 0;
-  readonly #letters: Letter[] = [];
-  #acknowledgement: Letter | undefined;
+  readonly #messages: QueuedMessage[] = [];
+  #acknowledgement: QueuedMessage | undefined;
 
-  add(message: Message, after: number, beat: Beat | undefined): Letter {
-    if (this.size === this.#letters.length) this.#letters.push({ message, after, beat, isSettled: false });
-    const letter = this.at(this.size++);
-    letter.message = message;
-    letter.after = after;
-    letter.beat = beat;
-    letter.isSettled = false;
-    return letter;
+  add(message: Message, after: number, beat: HeartbeatId | undefined): QueuedMessage {
+    if (this.size === this.#messages.length) this.#messages.push({ message, after, beat, isDone: false });
+    const queued = this.at(this.size++);
+    queued.message = message;
+    queued.after = after;
+    queued.beat = beat;
+    queued.isDone = false;
+    return queued;
   }
 
-  /** Of several acknowledgements in a batch the last is sent. */
-  acknowledge(message: Message, after: number): void {
-    if (this.#acknowledgement !== undefined) this.#acknowledgement.isSettled = true;
+  /** Adds an acknowledgement. Only the last acknowledgement in a batch is sent. */
+  addAcknowledgement(message: Message, after: number): void {
+    if (this.#acknowledgement !== undefined) this.#acknowledgement.isDone = true;
     this.#acknowledgement = this.add(message, after, undefined);
   }
 
-  /** Below {@link size}; valid until {@link clear}. */
-  at(place: number): Letter {
-    return this.#letters[place] as Letter;
+  /** `position` must be below {@link size}. The result is valid until {@link clear} is called. */
+  at(position: number): QueuedMessage {
+    return this.#messages[position] as QueuedMessage;
   }
 
   clear(): void {

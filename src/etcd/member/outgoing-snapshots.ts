@@ -1,31 +1,37 @@
-/** The databases that one process sends to peers far behind (etcd 3.5: sendMergedSnap), and for how long its log waits for them. */
+/**
+ * Sends database snapshots to peers that are far behind, and delays log compaction meanwhile (sendMergedSnap
+ * in etcd 3.5).
+ */
 import { membersOf } from "../../raft/configuration.js";
 import type { InstallSnapshot } from "../../raft/types.js";
 import { ETCD_LIMITS, type MemberNumber } from "../model.js";
 import type { GroupContext } from "./process-types.js";
 import type { Server } from "./server.js";
 
-/** That wait for the state machine, at most (maxInFlightMsgSnap). */
+/** Maximum number of snapshots that wait for the state machine (maxInFlightMsgSnap). */
 const WAITING_MAX = 16;
 
 export class OutgoingSnapshots {
   readonly #group: GroupContext;
   readonly #server: Server;
-  /** Until the state machine has got to their index. */
+  /** Snapshots that wait until the state machine has applied their index. */
   #waiting: InstallSnapshot[] = [];
-  /** Those on their way, by peer. */
-  readonly #sent = new Map<MemberNumber, number>();
-  /** Those on their way, or there for less than the release delay: the log is not compacted. */
-  #held = 0;
+  /** Number of snapshots in flight, by peer. */
+  readonly #inFlight = new Map<MemberNumber, number>();
+  /**
+   * Number of snapshots that are in flight or arrived less than the release delay ago. They block log
+   * compaction.
+   */
+  #blockingCount = 0;
 
   constructor(group: GroupContext, server: Server) {
     this.#group = group;
     this.#server = server;
   }
 
-  /** Whether what was sent still needs the log behind it. */
-  get holdsLog(): boolean {
-    return this.#held > 0;
+  /** Whether the log must be kept for the recipient of a snapshot. */
+  get blocksCompaction(): boolean {
+    return this.#blockingCount > 0;
   }
 
   add(message: InstallSnapshot): void {
@@ -34,8 +40,9 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * One goes out when the state machine has just its index. One that comes too late for that, because this member no
-   * longer led when its batch was through, has nobody to wait for it.
+   * Sends the snapshots whose index the state machine has just reached. A snapshot whose index has already
+   * been passed is dropped. That happens only if this member lost its leadership before the batch finished,
+   * so nothing waits for it.
    */
   sendDue(): void {
     const waiting = this.#waiting;
@@ -45,25 +52,25 @@ export class OutgoingSnapshots {
     for (const message of waiting) {
       const { to, snapshot } = message;
       if (snapshot.index !== appliedIndex || !membersOf(configuration).includes(to)) continue;
-      this.#held++;
-      this.#sent.set(to - 1, (this.#sent.get(to - 1) ?? 0) + 1);
-      this.#group.keepContent(snapshot, store.snapshot());
+      this.#blockingCount++;
+      this.#inFlight.set(to - 1, (this.#inFlight.get(to - 1) ?? 0) + 1);
+      this.#group.attachSnapshotData(snapshot, store.snapshot());
       peers.send(message, store.backendBytes);
     }
   }
 
-  /** The transport is through with one. */
+  /** Handles the transport's report that a snapshot was delivered or failed. */
   finished(member: MemberNumber, isDelivered: boolean): void {
-    const left = this.#sent.get(member) ?? 0;
-    if (left === 0) return;
-    this.#sent.set(member, left - 1);
-    if (isDelivered) this.#server.after(ETCD_LIMITS.releaseDelayUs, () => this.#held--);
-    else this.#held--;
+    const remaining = this.#inFlight.get(member) ?? 0;
+    if (remaining === 0) return;
+    this.#inFlight.set(member, remaining - 1);
+    if (isDelivered) this.#server.after(ETCD_LIMITS.releaseDelayUs, () => this.#blockingCount--);
+    else this.#blockingCount--;
   }
 
-  /** What was on its way to the peer is given up without a report. */
+  /** Forgets the snapshots in flight to a removed peer, for which no report will arrive. */
   removed(member: MemberNumber): void {
-    this.#held -= this.#sent.get(member) ?? 0;
-    this.#sent.delete(member);
+    this.#blockingCount -= this.#inFlight.get(member) ?? 0;
+    this.#inFlight.delete(member);
   }
 }

@@ -1,25 +1,25 @@
-/** What one process of a member needs of the group around it. */
+/** The interface between a member's process and its group. */
 
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { RandomStreams } from "../../engine/random.js";
 import type { ConfigurationChange, Snapshot } from "../../raft/types.js";
 import type { EtcdClock } from "../events.js";
+import type { EtcdObserver } from "../group-types.js";
 import type { EtcdModel, HostId, MemberNumber } from "../model.js";
 import type { LoggedRequest } from "../requests.js";
 import type { StoreSnapshot } from "../store/store.js";
 import type { Network } from "../tcp/types.js";
-import type { EtcdObserver } from "../world-types.js";
 
-/** What an entry of the log stands for, and whose it is. */
+/** The content of a log entry and the process that proposed it. */
 export interface Proposal {
-  /** undefined: a change of members. */
+  /** Undefined for a membership change. */
   readonly request: LoggedRequest | undefined;
   readonly change: ConfigurationChange | undefined;
   readonly member: MemberNumber;
-  /** The process that waits for it. */
+  /** The incarnation of the process that waits for the result. */
   readonly incarnation: number;
-  /** What that process knows it by. */
+  /** That process's id for the request. */
   readonly id: number;
   readonly bytes: number;
 }
@@ -31,20 +31,20 @@ export interface GroupContext {
   readonly streams: RandomStreams;
   readonly observer: EtcdObserver;
   hostOf(member: MemberNumber): HostId;
-  /** How long a write-ahead log fsync of this member takes now, µs. */
+  /** Returns the current distribution of the member's write-ahead log fsync time in µs. */
   fsyncOf(member: MemberNumber): Variate;
-  /** Keeps a proposal and returns the data of its entry. */
+  /** Stores a proposal and returns the number that represents it in the log. */
   propose(proposal: Proposal): number;
   proposal(data: number): Proposal | undefined;
-  /** What goes with a snapshot of Raft's that is sent: the state machine as of its index. */
-  keepContent(snapshot: Snapshot, content: StoreSnapshot): void;
-  contentOf(snapshot: Snapshot): StoreSnapshot;
-  /** A number never given before. */
-  nextNumber(): number;
-  /** Runs `action` unless the process is another one by then. */
+  /** Attaches the state machine's data to a Raft snapshot that is being sent. */
+  attachSnapshotData(snapshot: Snapshot, content: StoreSnapshot): void;
+  snapshotDataOf(snapshot: Snapshot): StoreSnapshot;
+  /** Returns a number that is unique within the group. */
+  nextId(): number;
+  /** Runs `action` after the delay, unless the process has exited by then. */
   after(member: MemberNumber, incarnation: number, delayUs: Micros, action: () => void): void;
-  /** "member-saved" for this process after `delayUs`. */
+  /** Schedules a "member-saved" event for this process. */
   saveAfter(member: MemberNumber, incarnation: number, delayUs: Micros): void;
-  /** The process found itself removed from the group and ends. */
+  /** Exits a process that has found itself removed from the group. */
   exitRemoved(member: MemberNumber, incarnation: number): void;
 }

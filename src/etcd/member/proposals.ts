@@ -1,6 +1,7 @@
 /**
- * A process' requests that go through the log, from the client to the entry applied. Without a known leader they are held
- * and proposed later; what is sent towards a dead leader is lost, and ends with the request timeout.
+ * Tracks a process's requests that go through the log, from their arrival until their entry is applied. While
+ * no leader is known, requests are held and proposed later. A request that is forwarded to a dead leader is
+ * lost and times out.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -13,20 +14,19 @@ import type { GroupContext, Proposal } from "./process-types.js";
 import { isConnectedSince, quorumOf } from "./reconfiguration.js";
 import type { Server } from "./server.js";
 
-/** Bytes of a proposal around its value. */
+/** The overhead of a proposal in addition to its key and value. */
 const PROPOSAL_BYTES = 60;
 
-export type Answer = (outcome: Outcome) => void;
-/** Gives up what is being answered. */
+export type Respond = (outcome: Outcome) => void;
+/** Cancels a pending request. */
 export type Cancel = () => void;
 
-/** A request being answered. */
-interface Pending {
-  readonly answer: Answer;
+interface PendingRequest {
+  readonly answer: Respond;
   readonly request: LoggedRequest | undefined;
   readonly change: ConfigurationChange | undefined;
   readonly sinceUs: Micros;
-  /** Its data in the log; 0: held until a leader is known. */
+  /** The number that represents the request in the log, or 0 while it waits for a leader. */
   data: number;
 }
 
@@ -35,13 +35,13 @@ export class Proposals {
   readonly #server: Server;
   readonly #timeoutUs: Micros;
   readonly #applyGapMax: number;
-  /** By number, in order of their beginning; all have the same timeout. */
-  readonly #requests = new Map<number, Pending>();
-  /** Changes of members end with their client's patience only (EtcdServer.configure). */
-  readonly #changes = new Map<number, Pending>();
-  /** Numbers of those that wait for a leader; some may have been given up since. */
+  /** Pending requests by id, in order of arrival. They all have the same timeout. */
+  readonly #requests = new Map<number, PendingRequest>();
+  /** Membership changes have no server-side timeout (EtcdServer.configure). */
+  readonly #changes = new Map<number, PendingRequest>();
+  /** Ids of the requests that wait for a leader. Some may have been cancelled since. */
   #held: number[] = [];
-  #isSweeping = false;
+  #isCheckScheduled = false;
 
   constructor(group: GroupContext, server: Server) {
     this.#group = group;
@@ -50,94 +50,109 @@ export class Proposals {
     this.#applyGapMax = group.model.applyGapMax ?? ETCD_LIMITS.applyGapMax;
   }
 
-  /** `answer` is called once, unless the request is given up: with what applying it comes to, or with why it was not. */
-  propose(request: LoggedRequest, answer: Answer): Cancel | undefined {
+  /**
+   * Proposes a request. Unless it is cancelled, `respond` is called once with the result of applying it or
+   * with an error.
+   */
+  propose(request: LoggedRequest, respond: Respond): Cancel | undefined {
     const { committedIndex, appliedIndex } = this.#server;
-    // Members publish themselves by the older API, which does not look at that.
+    // Members publish themselves through the v2 API, which does not check the apply gap.
     if (request.type !== "publish" && committedIndex > appliedIndex + this.#applyGapMax) {
-      this.#group.observer.happened?.(this.#server.member, "tooManyRequests");
-      answer(errors.TOO_MANY_REQUESTS);
+      this.#group.observer.internalEvent?.(this.#server.member, "tooManyRequests");
+      respond(errors.TOO_MANY_REQUESTS);
       return undefined;
     }
     if (bytesOf(request) > ETCD_LIMITS.requestBytesMax) {
-      answer(errors.REQUEST_TOO_LARGE);
+      respond(errors.REQUEST_TOO_LARGE);
       return undefined;
     }
-    const cancel = this.#begin(this.#requests, { answer, request, change: undefined });
-    this.#sweepLater();
+    const cancel = this.#begin(this.#requests, { answer: respond, request, change: undefined });
+    this.#scheduleTimeoutCheck();
     return cancel;
   }
 
-  proposeChange(change: ConfigurationChange, answer: Answer): Cancel {
-    return this.#begin(this.#changes, { answer, request: undefined, change });
+  proposeChange(change: ConfigurationChange, respond: Respond): Cancel {
+    return this.#begin(this.#changes, { answer: respond, request: undefined, change });
   }
 
-  /** This process' raft knows a leader: what was held is proposed. */
-  leaderKnown(): void {
+  /** Proposes the held requests once Raft knows a leader. */
+  onLeaderKnown(): void {
     if (this.#held.length === 0) return;
-    // Not from within a step of Raft.
+    // Defer the proposals, because this is called from within a Raft step.
     this.#server.after(0, () => {
       if (this.#server.loop.node.leader === NONE) return;
       const held = this.#held;
       this.#held = [];
       for (const id of held) {
         const pending = this.#pending(id);
-        if (pending !== undefined && pending.data === 0) this.#hand(id, pending);
+        if (pending !== undefined && pending.data === 0) this.#submit(id, pending);
       }
     });
   }
 
-  /** Raft took a proposal of this process back: there is no leader, or this one is handing over. */
-  refused(id: number): void {
+  /**
+   * Handles a proposal that Raft dropped because there is no leader or a leadership transfer is in progress.
+   */
+  onDropped(id: number): void {
     const pending = this.#pending(id);
     if (pending === undefined) return;
     if (this.#server.loop.node.leader === NONE) {
       pending.data = 0;
       this.#hold(id);
     } else {
-      this.#group.observer.happened?.(this.#server.member, "proposalRefused");
+      this.#group.observer.internalEvent?.(this.#server.member, "proposalRefused");
       this.#finish(id, errors.PROPOSAL_DROPPED);
     }
   }
 
-  /** An entry was applied; if it is one of this process' own, its client is answered. */
-  applied(proposal: Proposal, outcome: Outcome): void {
+  /** Responds to the client if the applied entry was proposed by this process. */
+  onApplied(proposal: Proposal, outcome: Outcome): void {
     const { member, incarnation } = this.#server;
     if (proposal.member !== member || proposal.incarnation !== incarnation) return;
     this.#finish(proposal.id, outcome);
   }
 
-  /** As applied, but the database went over its quota: the alarm is raised first. */
-  appliedOverQuota(proposal: Proposal, outcome: Outcome): void {
-    this.raiseAlarm(() => this.applied(proposal, outcome));
+  /**
+   * Like {@link onApplied} for an entry that exceeded the quota. The alarm is raised before the response is
+   * sent.
+   */
+  onAppliedOverQuota(proposal: Proposal, outcome: Outcome): void {
+    this.raiseAlarm(() => this.onApplied(proposal, outcome));
   }
 
-  /** This member's space is out. `then` is called when the group knows, or was not to be told in time. */
+  /**
+   * Proposes the NOSPACE alarm for this member. `then` is called when the alarm is applied or its proposal
+   * fails.
+   */
   raiseAlarm(then: () => void): Cancel | undefined {
     const { member } = this.#server;
     return this.propose({ type: "alarm", action: "activate", alarm: "nospace", member }, then);
   }
 
-  #pending(id: number): Pending | undefined {
+  #pending(id: number): PendingRequest | undefined {
     return this.#requests.get(id) ?? this.#changes.get(id);
   }
 
-  #begin(among: Map<number, Pending>, what: Pick<Pending, "answer" | "request" | "change">): Cancel {
-    const id = this.#group.nextNumber();
-    const pending: Pending = { ...what, sinceUs: this.#group.clock.now, data: 0 };
-    among.set(id, pending);
+  #begin(
+    requests: Map<number, PendingRequest>,
+    fields: Pick<PendingRequest, "answer" | "request" | "change">,
+  ): Cancel {
+    const id = this.#group.nextId();
+    const pending: PendingRequest = { ...fields, sinceUs: this.#group.clock.now, data: 0 };
+    requests.set(id, pending);
     if (this.#server.loop.node.leader === NONE) this.#hold(id);
-    else this.#hand(id, pending);
-    // Who waits no longer is not proposed any more; what was proposed stays so.
-    return () => among.delete(id);
+    else this.#submit(id, pending);
+    // Cancelling prevents a held request from being proposed, but cannot withdraw one that was already
+    // proposed.
+    return () => requests.delete(id);
   }
 
   #hold(id: number): void {
     this.#held.push(id);
-    this.#group.observer.happened?.(this.#server.member, "proposalHeld");
+    this.#group.observer.internalEvent?.(this.#server.member, "proposalHeld");
   }
 
-  #hand(id: number, pending: Pending): void {
+  #submit(id: number, pending: PendingRequest): void {
     const { request, change } = pending;
     const { member, incarnation, loop } = this.#server;
     const bytes = request === undefined ? PROPOSAL_BYTES : bytesOf(request);
@@ -154,24 +169,24 @@ export class Proposals {
     pending.answer(outcome);
   }
 
-  /** One timer for all: the timeouts end in the order of the requests. */
-  #sweepLater(): void {
-    if (this.#isSweeping) return;
+  /** One timer serves all requests, because they time out in order of arrival. */
+  #scheduleTimeoutCheck(): void {
+    if (this.#isCheckScheduled) return;
     const first = this.#requests.values().next().value;
     if (first === undefined) return;
-    this.#isSweeping = true;
+    this.#isCheckScheduled = true;
     this.#server.after(Math.max(0, first.sinceUs + this.#timeoutUs - this.#group.clock.now), () => {
-      this.#isSweeping = false;
-      this.#sweep();
-      this.#sweepLater();
+      this.#isCheckScheduled = false;
+      this.#expireRequests();
+      this.#scheduleTimeoutCheck();
     });
   }
 
-  #sweep(): void {
+  #expireRequests(): void {
     const before = this.#group.clock.now - this.#timeoutUs;
     for (const [id, pending] of this.#requests) {
       if (pending.sinceUs > before) return;
-      if (pending.data > 0) this.#finish(id, this.#timedOut(pending.sinceUs));
+      if (pending.data > 0) this.#finish(id, this.#timeoutError(pending.sinceUs));
       else {
         this.#held = this.#held.filter((held) => held !== id);
         this.#finish(id, errors.CONTEXT_DEADLINE);
@@ -179,8 +194,11 @@ export class Proposals {
     }
   }
 
-  /** Why a proposal made at `sinceUs` may have come to nothing, as far as this member can tell (parseProposeCtxErr). */
-  #timedOut(sinceUs: Micros): Outcome {
+  /**
+   * Chooses the timeout error for a proposal made at `sinceUs`, from what this member knows
+   * (parseProposeCtxErr).
+   */
+  #timeoutError(sinceUs: Micros): Outcome {
     const { leader, leadElectedUs, peers, configuration, member, isLeader } = this.#server;
     const lostUs = leadElectedUs - 2 * this.#server.loop.electionTicks * this.#group.model.heartbeatUs;
     if (sinceUs > lostUs && sinceUs < leadElectedUs) return errors.TIMED_OUT_LEADER_FAILED;

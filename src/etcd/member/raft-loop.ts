@@ -1,7 +1,8 @@
 /**
- * One process' raft loop, as etcd's server runs it: a loop that takes what Raft wants done in batches ("Ready"), one at a
- * time. While the loop waits for the disk, messages are still stepped, but what follows from them leaves with the next
- * batch. A leader's messages leave before the batch is saved, everybody else's after it.
+ * The raft loop of one process, as in etcd's server. It handles Raft's output in batches (etcd's `Ready`),
+ * one at a time. While it waits for the disk, incoming messages are still stepped, but their effects go into
+ * the next batch. A leader sends its messages before it saves the batch, and every other member sends them
+ * afterwards.
  */
 import { RaftNode } from "../../raft/node.js";
 import type {
@@ -15,48 +16,54 @@ import type {
   Snapshot,
 } from "../../raft/types.js";
 import { NONE } from "../../raft/types.js";
-import type { Beat } from "../tcp/types.js";
+import type { HeartbeatId } from "../tcp/types.js";
 import { Outbox } from "./outbox.js";
 
-/** What the loop needs of its process. */
+/** What the loop needs from its process. */
 export interface RaftLoopHost {
-  /** Starts an fsync; {@link RaftLoop.saved} is called when it is done. */
+  /** Starts an fsync. The host calls {@link RaftLoop.saved} when it completes. */
   save(): void;
   /**
-   * Hands a message to the transport, which tells the loop nothing before it returns. `beat`: it was made by that tick of this loop, or
-   * answers a message of another's tick.
+   * Passes a message to the transport, which must not call back into the loop before it returns.
+   * `heartbeatId` is set for a heartbeat that a tick produced and for the response to one.
    */
-  send(message: Message, beat: Beat | undefined): void;
-  /** The role or the leader as of the batch that is handled now. */
+  send(message: Message, beat: HeartbeatId | undefined): void;
+  /** Reports the role and the leader as of the current batch. */
   softState(role: Role, leader: number): void;
-  /** The last read that Raft confirmed since the batch before. */
+  /** Reports the last read that Raft confirmed since the previous batch. */
   readState(context: number, index: number): void;
-  /** To be applied in order; `snapshot` first. */
+  /** Applies `snapshot`, if there is one, and then the entries in order. */
   apply(snapshot: Snapshot | undefined, entries: readonly Entry[]): void;
-  /** The host's own proposals that Raft refused. `isChange` tells changes of members. */
+  /** Reports one of this host's proposals that Raft dropped. */
   dropped(data: number): void;
-  /** The role, or the campaign, or the leader that the member knows has changed, at this moment; for whoever records it. */
+  /**
+   * Reports a change of role or leader, or a new campaign, as soon as it happens and without waiting for a
+   * batch.
+   */
   changed(role: Role, roleBefore: Role, leader: number, leaderBefore: number): void;
-  /** Raft is about to take a tick: the loop is not blocked. */
+  /** Called just before Raft ticks, which shows that the loop is not blocked. */
   ticked?(): void;
 }
 
-/** How much of a batch survives that was being written when the power failed. */
+/** How much survives of a batch that was being written when the power failed. */
 export interface TornWrite {
-  /** From 0 to below 1: of its records (votes and terms, runs of entries, snapshots), the first ones. */
-  readonly share: number;
-  /** Of the record after those, so many entries. */
+  /**
+   * The fraction of its records (hard states, runs of entries, snapshots) that survive, in [0, 1). They form
+   * a prefix.
+   */
+  readonly fraction: number;
+  /** How many entries of the next record survive. */
   readonly entries: number;
 }
 
-const WHOLLY_LOST: TornWrite = { share: 0, entries: 0 };
-const NOTHING: readonly Entry[] = [];
+const NOTHING_SURVIVES: TornWrite = { fraction: 0, entries: 0 };
+const NO_ENTRIES: readonly Entry[] = [];
 
 export class RaftLoop {
   readonly node: RaftNode;
   readonly #host: RaftLoopHost;
   readonly #incarnation: number;
-  /** E, the election timeout in ticks. */
+  /** The election timeout in ticks. */
   readonly electionTicks: number;
   #outgoing = new Outbox();
   #committed: Entry[] | undefined;
@@ -64,25 +71,31 @@ export class RaftLoop {
   #readContext = -1;
   #readIndex = 0;
   #softStateChanged = false;
-  /** The write that the disk is busy with; 0: the loop is free. */
+  /** The sequence number of the write being synced, or 0 if the loop is not waiting for the disk. */
   #saving = 0;
-  /** Messages of the batch being saved, which leave after it. Takes turns with {@link #outgoing}. */
+  /**
+   * Messages of the batch being saved, which are sent afterwards. This buffer is swapped with {@link
+   * #outgoing} for each batch.
+   */
   #held = new Outbox();
   #missedTick = false;
-  /** A snapshot of the batch being saved and what is committed behind it: applied once they are on the disk. */
+  /**
+   * The snapshot of the batch being saved and the committed entries after it. They are applied once the batch
+   * is durable.
+   */
   #waitingSnapshot: Snapshot | undefined;
-  #waitingCommitted: readonly Entry[] = NOTHING;
+  #waitingCommitted: readonly Entry[] = NO_ENTRIES;
   #isHandling = false;
   #role: Role = "follower";
   #leader = NONE;
   #term: number;
-  /** Ticks of this process. */
+  /** Number of ticks in this process. */
   ticks = 0;
-  /** The commit index as of the batch handled last. */
+  /** The commit index of the most recent batch. */
   #batchCommitIndex: number;
   /**
-   * The commit index that the disk has. A hard state in which only that has changed stays in the process' own buffer
-   * until something else is written (raft.MustSync, and the page writer of etcd's write-ahead log).
+   * The commit index on disk. A hard state in which only the commit index changed stays in the process's
+   * buffer until something else is written (raft.MustSync and the page writer of etcd's write-ahead log).
    */
   #savedCommitIndex: number;
 
@@ -102,12 +115,15 @@ export class RaftLoop {
     this.#term = image.hardState.term;
   }
 
-  /** What the disk knows to be committed and the state machine has not, is applied. Once, before anything else. */
+  /**
+   * Applies the committed entries on disk that the state machine lacks. Call it once, before any other
+   * method.
+   */
   start(): void {
     this.#step(this.node.persisted(this.node.durableSequence), undefined);
   }
 
-  /** The ticker fired. While the loop waits for the disk one tick is kept, others are missed. */
+  /** Handles a tick. While the loop waits for the disk, one tick is kept and further ones are dropped. */
   tick(): void {
     if (this.#saving > 0) {
       this.#missedTick = true;
@@ -116,13 +132,13 @@ export class RaftLoop {
     this.#tick();
   }
 
-  /** Several ticks at once: the fast-forward of a process that has just found its peers. */
+  /** Runs several ticks at once, as etcd does to shorten the first election timeout after a start. */
   advanceTicks(count: number): void {
     for (let i = 0; i < count; i++) this.#tick();
   }
 
-  /** `beat`: of the leader's process, where the message came of one; an answer keeps it. */
-  receive(message: Message, beat: Beat | undefined): void {
+  /** `heartbeatId` identifies a heartbeat, and is passed on to the response. */
+  receive(message: Message, beat: HeartbeatId | undefined): void {
     this.#step(
       this.node.receive(message),
       beat !== undefined && message.type === "Heartbeat" ? beat : undefined,
@@ -157,20 +173,21 @@ export class RaftLoop {
     this.#step(this.node.reportSnapshot(member, isDelivered), undefined);
   }
 
-  /** Nothing, if one that was installed meanwhile reaches further. */
+  /** Does nothing if a later snapshot was installed in the meantime. */
   takeSnapshot(index: number, compactThrough: number): void {
     if (index <= (this.node.snapshot?.index ?? 0)) return;
     this.#step(this.node.takeSnapshot(index, compactThrough), undefined);
   }
 
-  /** The fsync is done. */
+  /** Handles the completion of the fsync. */
   saved(): void {
     const sequence = this.#saving;
     this.#saving = 0;
     this.#savedCommitIndex = this.#batchCommitIndex;
-    // What is committed by this fsync, and what applying leads to, belongs to the next batch: this one's messages go first.
+    // Send this batch's messages first. Entries that this fsync commits, and the effects of applying them,
+    // belong to the next batch.
     this.#isHandling = true;
-    this.#absorb(this.node.persisted(sequence), undefined);
+    this.#addToBatch(this.node.persisted(sequence), undefined);
     this.#applyWaiting();
     this.#isHandling = false;
     this.#sendHeld();
@@ -182,15 +199,16 @@ export class RaftLoop {
   }
 
   /**
-   * What a crash leaves: with `keepsWritten` (a process died, the kernel lives) also the batch being written; else what
-   * was synced, and of that batch perhaps some first part (`torn`).
+   * Returns what a crash leaves on disk. With `keepsWritten` (the process died but the kernel did not), this
+   * includes the batch being written. Otherwise it is the synced data and the prefix of that batch given by
+   * `torn`.
    */
-  image(keepsWritten: boolean, torn: TornWrite = WHOLLY_LOST): DurableImage {
+  image(keepsWritten: boolean, torn: TornWrite = NOTHING_SURVIVES): DurableImage {
     const { node } = this;
     const { durableSequence } = node;
     const isWriting = keepsWritten && this.#saving > 0;
     const pending = this.#saving > 0 ? this.#saving - durableSequence : 0;
-    const survived = isWriting ? pending : Math.min(pending, Math.floor(torn.share * (pending + 1)));
+    const survived = isWriting ? pending : Math.min(pending, Math.floor(torn.fraction * (pending + 1)));
     const image = node.durableImage(durableSequence + survived, survived < pending ? torn.entries : 0);
     const { entries, snapshot, hardState } = image;
     const last = entries[entries.length - 1]?.index ?? snapshot?.index ?? 0;
@@ -199,7 +217,7 @@ export class RaftLoop {
     return { ...image, hardState: { ...hardState, commitIndex } };
   }
 
-  /** Whether the loop waits for the disk. */
+  /** Whether the loop is waiting for the disk. */
   get isSaving(): boolean {
     return this.#saving > 0;
   }
@@ -212,17 +230,20 @@ export class RaftLoop {
     this.#step(this.node.tick(), beat);
   }
 
-  #step(effects: Effects, beat: Beat | undefined): void {
-    if (this.#isBatchOfMessages(effects)) {
-      this.#sendAtOnce(effects, beat);
+  #step(effects: Effects, beat: HeartbeatId | undefined): void {
+    if (this.#hasOnlyMessages(effects)) {
+      this.#sendImmediately(effects, beat);
       return;
     }
-    this.#absorb(effects, beat);
+    this.#addToBatch(effects, beat);
     this.#handleReady();
   }
 
-  /** The step's messages are all there is in the batch, and the loop is free to take it: so it is with heartbeats. */
-  #isBatchOfMessages(effects: Effects): boolean {
+  /**
+   * Whether the step produced only messages and the loop is free to send them. This is the fast path for
+   * heartbeats.
+   */
+  #hasOnlyMessages(effects: Effects): boolean {
     return (
       !this.#isHandling &&
       this.#saving === 0 &&
@@ -237,19 +258,19 @@ export class RaftLoop {
     );
   }
 
-  #sendAtOnce({ messages }: Effects, beat: Beat | undefined): void {
+  #sendImmediately({ messages }: Effects, beat: HeartbeatId | undefined): void {
     if (messages.length === 0) return;
     this.#batchCommitIndex = this.node.commitIndex;
     this.#isHandling = true;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i] as Message;
-      this.#host.send(message, beat !== undefined && isBeat(message) ? beat : undefined);
+      this.#host.send(message, beat !== undefined && isHeartbeatOrResponse(message) ? beat : undefined);
     }
     this.#isHandling = false;
   }
 
-  /** Copies a step's effects into the batch that is being collected. */
-  #absorb(effects: Effects, beat: Beat | undefined): void {
+  /** Adds a step's effects to the next batch. */
+  #addToBatch(effects: Effects, beat: HeartbeatId | undefined): void {
     const { messages, sendAfter, committed, dropped, readStates } = effects;
     let isPreCampaign = false;
     for (let i = 0; i < messages.length; i++) {
@@ -257,8 +278,13 @@ export class RaftLoop {
       const { type } = message;
       if (type === "PreVote") isPreCampaign = true;
       const after = sendAfter[i] as number;
-      if (type === "AppendEntriesResponse") this.#outgoing.acknowledge(message, after);
-      else this.#outgoing.add(message, after, beat !== undefined && isBeat(message) ? beat : undefined);
+      if (type === "AppendEntriesResponse") this.#outgoing.addAcknowledgement(message, after);
+      else
+        this.#outgoing.add(
+          message,
+          after,
+          beat !== undefined && isHeartbeatOrResponse(message) ? beat : undefined,
+        );
     }
     if (effects.snapshot !== undefined) {
       this.#snapshot = effects.snapshot;
@@ -268,7 +294,7 @@ export class RaftLoop {
       if (this.#committed === undefined) this.#committed = [committed[i] as Entry];
       else this.#committed.push(committed[i] as Entry);
     }
-    // Asked before it is read: a read beyond an array's end is slow, and most steps come by here.
+    // Check the length first, because an out-of-bounds read is slow in V8 and most steps pass through here.
     const last = readStates.length > 0 ? readStates[readStates.length - 1] : undefined;
     if (last !== undefined) {
       this.#readContext = last.context;
@@ -276,11 +302,11 @@ export class RaftLoop {
     }
     if (effects.softStateChanged) this.#softStateChanged = true;
     if (effects.softStateChanged || isPreCampaign || this.node.term !== this.#term)
-      this.#noteChange(isPreCampaign);
+      this.#reportChange(isPreCampaign);
     for (let i = 0; i < dropped.length; i++) this.#host.dropped(dropped[i] as number);
   }
 
-  #noteChange(isPreCampaign: boolean): void {
+  #reportChange(isPreCampaign: boolean): void {
     const { role, leader, term } = this.node;
     const roleBefore = this.#role;
     const leaderBefore = this.#leader;
@@ -292,11 +318,11 @@ export class RaftLoop {
       this.#host.changed(role, roleBefore, leader, leaderBefore);
   }
 
-  /** Takes batch after batch until there is none, or until one waits for the disk. */
+  /** Handles batches until none is left or one has to wait for the disk. */
   #handleReady(): void {
     if (this.#isHandling) return;
     this.#isHandling = true;
-    while (this.#saving === 0 && this.#hasReady()) this.#handleOne();
+    while (this.#saving === 0 && this.#hasReady()) this.#handleBatch();
     this.#isHandling = false;
   }
 
@@ -311,11 +337,11 @@ export class RaftLoop {
     );
   }
 
-  #handleOne(): void {
+  #handleBatch(): void {
     const { node } = this;
     const host = this.#host;
     const outgoing = this.#outgoing;
-    const committed = this.#committed ?? NOTHING;
+    const committed = this.#committed ?? NO_ENTRIES;
     const snapshot = this.#snapshot;
     const readContext = this.#readContext;
     const isLeader = node.role === "leader";
@@ -331,10 +357,10 @@ export class RaftLoop {
       host.softState(node.role, node.leader);
     }
     if (readContext >= 0) host.readState(readContext, this.#readIndex);
-    // A leader sends at once what does not wait for a write of its own.
+    // A leader immediately sends the messages that do not depend on a pending write.
     if (isLeader) this.#sendThrough(node.durableSequence);
     if (snapshot !== undefined) {
-      // Raft has written what it installed, so this batch is saved.
+      // Raft writes a snapshot when it installs it, so this batch always has an fsync.
       this.#waitingSnapshot = snapshot;
       this.#waitingCommitted = committed;
     } else if (committed.length > 0) host.apply(undefined, committed);
@@ -342,14 +368,14 @@ export class RaftLoop {
     else this.#sendHeld();
   }
 
-  /** Those held that wait for no later write than this. */
+  /** Sends the held messages that depend on no write later than `write`. */
   #sendThrough(write: number): void {
     const held = this.#held;
     for (let i = 0; i < held.size; i++) {
-      const letter = held.at(i);
-      if (letter.isSettled || letter.after > write) continue;
-      letter.isSettled = true;
-      this.#host.send(letter.message, letter.beat);
+      const queued = held.at(i);
+      if (queued.isDone || queued.after > write) continue;
+      queued.isDone = true;
+      this.#host.send(queued.message, queued.beat);
     }
   }
 
@@ -358,7 +384,7 @@ export class RaftLoop {
     if (snapshot === undefined) return;
     const committed = this.#waitingCommitted;
     this.#waitingSnapshot = undefined;
-    this.#waitingCommitted = NOTHING;
+    this.#waitingCommitted = NO_ENTRIES;
     this.#host.apply(snapshot, committed);
   }
 
@@ -368,9 +394,9 @@ export class RaftLoop {
   }
 }
 
-/** Whether it is among what each tick of a leader leads to. */
-function isBeat(message: Message): boolean {
-  // Read once: messages are of many shapes, which makes each read a search.
+/** Whether the message is a heartbeat or a heartbeat response. */
+function isHeartbeatOrResponse(message: Message): boolean {
+  // Read `type` once, because messages have many shapes and each access is a megamorphic lookup.
   const { type } = message;
   return type === "Heartbeat" || type === "HeartbeatResponse";
 }

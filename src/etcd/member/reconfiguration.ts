@@ -1,16 +1,16 @@
 /**
- * Whether a change of members is let through: etcd's strict reconfiguration check, which refuses what would leave fewer
- * than a quorum of started or connected members (server/etcdserver/api/membership and server.go of 3.5).
+ * etcd's strict reconfiguration check, which rejects a membership change that would leave less than a quorum
+ * of started or connected members (server/etcdserver/api/membership and server.go in 3.5).
  */
 import type { Micros } from "../../base/units/time.js";
 import type { MemberNumber } from "../model.js";
 import type { PeerTransport } from "../peers/types.js";
 
-/** Voters as the answering member sees them. */
-export interface VotersSeen {
-  /** Voters now. */
+/** The voters according to the member that handles the request. */
+export interface VoterCounts {
+  /** The current number of voters. */
   readonly voters: number;
-  /** Of them, those that have published themselves. */
+  /** How many of them have published themselves. */
   readonly started: number;
 }
 
@@ -18,36 +18,39 @@ export function quorumOf(members: number): number {
   return Math.floor(members / 2) + 1;
 }
 
-/** A voter may be added: with it, the started ones are still a quorum; or it is the second of two. */
-export function isReadyToAddVoter({ voters, started }: VotersSeen): boolean {
+/**
+ * A voter may be added if the started voters still form a quorum afterwards, or if the group grows from one
+ * member to two.
+ */
+export function isReadyToAddVoter({ voters, started }: VoterCounts): boolean {
   const members = voters + 1;
   return (started === 1 && members === 2) || started >= quorumOf(members);
 }
 
-/** `others`: the voters without the one to be removed. */
-export function isReadyToRemoveVoter(others: VotersSeen): boolean {
+/** `others` counts the voters except the one to be removed. */
+export function isReadyToRemoveVoter(others: VoterCounts): boolean {
   return others.started >= quorumOf(others.voters);
 }
 
 /** The learner counts as started. */
-export function isReadyToPromote({ voters, started }: VotersSeen): boolean {
+export function isReadyToPromote({ voters, started }: VoterCounts): boolean {
   return started + 1 >= quorumOf(voters + 1);
 }
 
 /**
- * `connected`: voters with which a connection has stood for the health interval, this member included. The new one
- * counts as not connected; a group of one may grow all the same.
+ * `connected` counts the voters, including this member, that have been connected for the whole health
+ * interval. The new member counts as disconnected, but a single-member group may always grow.
  */
 export function isConnectedAfterAdding(connected: number, voters: number): boolean {
   return voters === 1 || connected >= quorumOf(voters + 1);
 }
 
-/** A connected voter is removed: the rest of the connected must be a quorum of the rest. */
+/** Whether the remaining connected voters form a quorum after a connected voter is removed. */
 export function isConnectedAfterRemoving(connected: number, voters: number): boolean {
   return connected - 1 >= 1 + Math.floor((voters - 1) / 2);
 }
 
-/** Whether a connection with the other member has stood since before `sinceUs`. */
+/** Whether the other member has been connected since before `sinceUs`. */
 export function isConnectedSince(
   peers: Pick<PeerTransport, "activeSinceUs">,
   member: MemberNumber,

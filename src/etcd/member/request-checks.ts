@@ -1,48 +1,50 @@
-/** What a member's API looks at before it proposes or answers a request (etcd 3.5: api/v3rpc/key.go). */
+/**
+ * The checks that a member's API makes before it proposes or serves a request (api/v3rpc/key.go in etcd 3.5).
+ */
 import type { Key, Outcome, Request, TxnOperation, TxnRequest } from "../requests.js";
-import { DUPLICATE_KEY, EMPTY_KEY, type Refusal, TOO_MANY_OPERATIONS } from "../store/store-errors.js";
+import { DUPLICATE_KEY, EMPTY_KEY, type ErrorOutcome, TOO_MANY_OPERATIONS } from "../store/store-errors.js";
 
-/** Operations of one branch, and compares, at most (--max-txn-ops). */
+/** Maximum number of compares, and of operations in each branch (--max-txn-ops). */
 export const TXN_OPERATIONS_MAX = 128;
 
 /**
- * Whether a request's key is in the half-open range; no end: the key alone; the end "\0": every key from `key` on.
+ * Whether `candidate` is in the half-open range from `key` to `rangeEnd`. Without an end, the range contains
+ * only `key`. The end "\0" includes every key from `key` on.
  */
 export function isInRange(candidate: Key, key: Key, rangeEnd: Key | undefined): boolean {
   if (rangeEnd === undefined || rangeEnd === "") return candidate === key;
   return candidate >= key && (rangeEnd === "\0" || candidate < rangeEnd);
 }
 
-/** Why a request is refused before it is proposed; undefined: it is not. */
-export function refusalOf(request: Request): Refusal | undefined {
+/** Returns the validation error for a request, or undefined if it is valid. */
+export function validateRequest(request: Request): ErrorOutcome | undefined {
   switch (request.type) {
     case "put":
     case "range":
     case "deleteRange":
       return request.key === "" ? EMPTY_KEY : undefined;
     case "txn":
-      return txnRefusal(request);
+      return validateTxn(request);
     default:
       return undefined;
   }
 }
 
-/** Such a transaction needs no log: it is answered like a range, after a ReadIndex or at once. */
+/** A read-only transaction bypasses the log and is served like a range request. */
 export function isReadOnlyTxn(request: TxnRequest): boolean {
   return request.success.every(isRange) && request.failure.every(isRange);
 }
 
-/** A read-only transaction all of whose ranges are serializable needs no ReadIndex either. */
+/** A read-only transaction needs no ReadIndex round if all its ranges are serializable. */
 export function isSerializableTxn(request: TxnRequest): boolean {
   return request.success.every(isSerializable) && request.failure.every(isSerializable);
 }
 
-/** Whether the outcome of a request that went through the log is an error. */
-export function isRefusal(outcome: Outcome): outcome is Refusal {
+export function isErrorOutcome(outcome: Outcome): outcome is ErrorOutcome {
   return outcome.type === "error";
 }
 
-function txnRefusal(request: TxnRequest): Refusal | undefined {
+function validateTxn(request: TxnRequest): ErrorOutcome | undefined {
   const { compare, success, failure } = request;
   if (Math.max(compare.length, success.length, failure.length) > TXN_OPERATIONS_MAX)
     return TOO_MANY_OPERATIONS;
@@ -52,7 +54,7 @@ function txnRefusal(request: TxnRequest): Refusal | undefined {
   return hasDuplicateKey(success) || hasDuplicateKey(failure) ? DUPLICATE_KEY : undefined;
 }
 
-/** A branch may put a key once, and not delete what it puts; deletes may overlap. */
+/** A branch may put each key only once and may not delete a key that it puts. Deletes may overlap. */
 function hasDuplicateKey(operations: readonly TxnOperation[]): boolean {
   const puts = new Set<Key>();
   for (const operation of operations) {

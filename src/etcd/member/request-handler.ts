@@ -1,6 +1,6 @@
 /**
- * A process' face to clients: takes requests, has them go through the log, asks for a read index or answers at once. What
- * takes more than a few lines has a file of its own.
+ * The client API of one process. It routes each request through the log, through a ReadIndex round, or to an
+ * immediate response. The more involved request types are handled in separate files.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -15,12 +15,12 @@ import { ClientConnection } from "./client-connection.js";
 import { LeaderRequests, LeaseRequests } from "./leader-requests.js";
 import { MemberRequests } from "./member-requests.js";
 import type { GroupContext } from "./process-types.js";
-import { type Answer, type Cancel, Proposals } from "./proposals.js";
-import { isReadOnlyTxn, isSerializableTxn, refusalOf } from "./request-checks.js";
+import { type Cancel, Proposals, type Respond } from "./proposals.js";
+import { isReadOnlyTxn, isSerializableTxn, validateRequest } from "./request-checks.js";
 import type { Server } from "./server.js";
 import { WatchStreams } from "./watch-streams.js";
 
-/** A member that could not publish itself because its proposal was refused tries again after this long; etcd at once. */
+/** The delay before a failed publish proposal is retried. The real etcd retries immediately. */
 const PUBLISH_RETRY_US = 10_000;
 
 export class RequestHandler {
@@ -30,9 +30,9 @@ export class RequestHandler {
   readonly watches: WatchStreams;
   readonly #group: GroupContext;
   readonly #server: Server;
-  readonly #handling: CounterBasedStream;
+  readonly #handlingStream: CounterBasedStream;
   #handled = 0;
-  /** Requests of connections made before the process was ready. */
+  /** Requests that arrived before the process was ready. */
   #early: (() => void)[] = [];
 
   constructor(group: GroupContext, server: Server) {
@@ -43,41 +43,48 @@ export class RequestHandler {
     this.leases = new LeaseRequests(group, server, leader);
     this.members = new MemberRequests(group, server, leader);
     this.watches = new WatchStreams(group, server);
-    this.#handling = group.streams.counted(`etcd/${group.model.members[server.member]?.name}/request`);
+    this.#handlingStream = group.streams.counted(`etcd/${group.model.members[server.member]?.name}/request`);
   }
 
-  /** A client's connection. */
+  /** Accepts a client connection. */
   accept(socket: Socket): SocketOwner {
     return new ClientConnection(this, socket);
   }
 
-  /** Makes the member known through the log; it is ready once that is applied. Again and again until it succeeds. */
+  /**
+   * Publishes the member through the log, retrying until it succeeds. The member is ready once that entry is
+   * applied.
+   */
   publish(): void {
     const { member } = this.#server;
     this.proposals.propose({ type: "publish", member }, (outcome) => {
-      if (outcome.type === "published") this.#ready();
-      // A refusal comes from within a step of Raft.
+      if (outcome.type === "published") this.#becomeReady();
+      // Defer the retry, because a dropped proposal is reported from within a Raft step.
       else this.#server.after(PUBLISH_RETRY_US, () => this.publish());
     });
   }
 
-  /** A request has come in; its handling takes half the request's time before, half after. Answered with the store's revision as of the outcome. */
-  take(request: Request, answer: (outcome: Outcome, revision: number) => void): Cancel {
+  /**
+   * Handles an incoming request. Half of the handling time passes before the request is processed and half
+   * afterwards. `respond` receives the outcome and the store's revision at that outcome.
+   */
+  handleRequest(request: Request, respond: (outcome: Outcome, revision: number) => void): Cancel {
     let isCanceled = false;
     let cancel: Cancel | undefined;
-    const half = this.#halfHandlingUs();
+    const halfUs = this.#halfHandlingUs();
     const begin = (): void => {
       if (isCanceled) return;
       cancel = this.#handle(request, (outcome) => {
         if (isCanceled) return;
-        // The answer names the revision it was made at, whatever is applied until it leaves.
+        // The response carries the revision at which it was produced, even if more entries are applied before
+        // it is sent.
         const { revision } = this.#server.store;
-        this.#server.after(half, () => {
-          if (!isCanceled) answer(outcome, revision);
+        this.#server.after(halfUs, () => {
+          if (!isCanceled) respond(outcome, revision);
         });
       });
     };
-    this.#server.after(half, () => {
+    this.#server.after(halfUs, () => {
       if (this.#server.isReady) begin();
       else this.#early.push(begin);
     });
@@ -87,7 +94,7 @@ export class RequestHandler {
     };
   }
 
-  /** The store's, now. */
+  /** The store's current revision. */
   get revision(): number {
     return this.#server.store.revision;
   }
@@ -100,11 +107,13 @@ export class RequestHandler {
   #halfHandlingUs(): Micros {
     const { requestUs } = this.#group.model.costs;
     const u =
-      requestUs.kind === "constant" ? 0 : this.#handling.uniform(this.#server.incarnation, ++this.#handled);
+      requestUs.kind === "constant"
+        ? 0
+        : this.#handlingStream.uniform(this.#server.incarnation, ++this.#handled);
     return Math.round(quantile(requestUs, u) / 2);
   }
 
-  #ready(): void {
+  #becomeReady(): void {
     this.#server.isReady = true;
     this.#group.observer.ready?.(this.#server.member);
     const early = this.#early;
@@ -112,102 +121,105 @@ export class RequestHandler {
     for (const begin of early) begin();
   }
 
-  /** Returns how to give the request up, where that makes a difference. */
-  #handle(request: Request, answer: Answer): Cancel | undefined {
-    const refusal = refusalOf(request) ?? this.#learnerRefusal(request);
-    if (refusal !== undefined) {
-      answer(refusal);
+  /** Returns a function that cancels the request, if cancelling can have any effect. */
+  #handle(request: Request, respond: Respond): Cancel | undefined {
+    const error = validateRequest(request) ?? this.#checkLearner(request);
+    if (error !== undefined) {
+      respond(error);
       return undefined;
     }
     switch (request.type) {
       case "range":
-        return this.#range(request, answer);
+        return this.#range(request, respond);
       case "txn":
-        return isReadOnlyTxn(request) ? this.#readTxn(request, answer) : this.#write(request, answer);
+        return isReadOnlyTxn(request) ? this.#readTxn(request, respond) : this.#write(request, respond);
       case "put":
       case "deleteRange":
       case "leaseRevoke":
       case "compact":
       case "alarm":
-        return this.#write(request, answer);
+        return this.#write(request, respond);
       case "leaseGrant":
-        // Whoever does not name its lease is given a name by the member.
-        return this.#write(request.id === 0 ? { ...request, id: this.#group.nextNumber() } : request, answer);
+        // The member chooses the lease id if the client did not.
+        return this.#write(request.id === 0 ? { ...request, id: this.#group.nextId() } : request, respond);
       case "memberAdd":
       case "memberRemove":
       case "memberPromote":
-        return this.members.change(request, answer);
+        return this.members.change(request, respond);
       default:
-        this.#answerHere(request, answer);
+        this.#handleUncancellable(request, respond);
         return undefined;
     }
   }
 
-  /** Requests that are not given up. */
-  #answerHere(
+  /** Handles the requests that cannot be cancelled. */
+  #handleUncancellable(
     request: Extract<
       Request,
       | { readonly type: "leaseKeepAlive" | "leaseTimeToLive" | "memberList" | "moveLeader" | "status" }
       | { readonly type: "defragment" | "watch" | "watchCancel" }
     >,
-    answer: Answer,
+    respond: Respond,
   ): void {
     switch (request.type) {
       case "leaseKeepAlive":
       case "leaseTimeToLive":
-        this.leases.handle(request, answer);
+        this.leases.handle(request, respond);
         return;
       case "memberList":
-        if (request.serializable === true) answer(this.members.list());
-        else this.#afterReadIndex(answer, () => this.members.list());
+        if (request.serializable === true) respond(this.members.list());
+        else this.#afterReadIndex(respond, () => this.members.list());
         return;
       case "moveLeader":
-        this.members.moveLeader(request.target, answer);
+        this.members.moveLeader(request.target, respond);
         return;
       case "status":
-        answer(this.#status());
+        respond(this.#status());
         return;
       case "defragment":
         this.#server.store.defragment();
-        answer({ type: "defragmented" });
+        respond({ type: "defragmented" });
         return;
       case "watch":
-        answer({ type: "watchCreated" });
+        respond({ type: "watchCreated" });
         return;
       case "watchCancel":
-        answer({ type: "watchCanceled", compactRevision: 0 });
+        respond({ type: "watchCanceled", compactRevision: 0 });
         return;
     }
   }
 
-  #learnerRefusal(request: Request): Outcome | undefined {
+  #checkLearner(request: Request): Outcome | undefined {
     if (!this.#server.isLearner) return undefined;
     const isLocal = request.type === "status" || (request.type === "range" && request.serializable === true);
     return isLocal ? undefined : errors.NOT_SUPPORTED_FOR_LEARNER;
   }
 
-  #range(request: RangeRequest, answer: Answer): undefined {
-    if (request.serializable === true) answer(this.#server.store.range(request));
-    else this.#afterReadIndex(answer, () => this.#server.store.range(request));
+  #range(request: RangeRequest, respond: Respond): undefined {
+    if (request.serializable === true) respond(this.#server.store.range(request));
+    else this.#afterReadIndex(respond, () => this.#server.store.range(request));
   }
 
-  #readTxn(request: TxnRequest, answer: Answer): undefined {
-    if (isSerializableTxn(request)) answer(this.#server.store.readTxn(request));
-    else this.#afterReadIndex(answer, () => this.#server.store.readTxn(request));
+  #readTxn(request: TxnRequest, respond: Respond): undefined {
+    if (isSerializableTxn(request)) respond(this.#server.store.readTxn(request));
+    else this.#afterReadIndex(respond, () => this.#server.store.readTxn(request));
   }
 
-  #afterReadIndex(answer: Answer, read: () => Outcome): void {
+  #afterReadIndex(respond: Respond, read: () => Outcome): void {
     this.#server.reads.add((failure) => {
-      if (failure === undefined) answer(read());
-      else answer(failure === "timeout" ? errors.REQUEST_TIMED_OUT : errors.LEADER_CHANGED);
+      if (failure === undefined) respond(read());
+      else respond(failure === "timeout" ? errors.REQUEST_TIMED_OUT : errors.LEADER_CHANGED);
     });
   }
 
-  /** What does not fit into this member's database is refused, once the group knows of it. */
-  #write(request: LoggedRequest, answer: Answer): Cancel | undefined {
+  /**
+   * Proposes a write. If it exceeds this member's quota, the alarm is raised first and the write is then
+   * rejected.
+   */
+  #write(request: LoggedRequest, respond: Respond): Cancel | undefined {
     const { proposals } = this;
-    if (this.#server.store.quotaAvailable(request)) return proposals.propose(request, answer);
-    return proposals.raiseAlarm(() => answer(NO_SPACE));
+    if (this.#server.store.quotaAvailable(request)) return proposals.propose(request, respond);
+    return proposals.raiseAlarm(() => respond(NO_SPACE));
   }
 
   #status(): Outcome {

@@ -1,6 +1,6 @@
 /**
- * One process of an etcd member from the moment its boot is over: raft loop, state machine and API together. It dies with
- * the process; what lives on is on the member's disk (member.ts).
+ * The server of one etcd process after it has booted: the raft loop, the state machine and the API. It is
+ * discarded when the process exits, and only the member's disk survives (see member.ts).
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -23,7 +23,7 @@ import { ETCD_LIMITS, type MemberNumber, raftId, requestTimeoutUs } from "../mod
 import type { PeerTransport, PeerUpcalls } from "../peers/types.js";
 import { Store, type StoreSnapshot } from "../store/store.js";
 import { WatchHub } from "../store/watch.js";
-import type { Beat } from "../tcp/types.js";
+import type { HeartbeatId } from "../tcp/types.js";
 import { HostedEntries } from "./hosted-entries.js";
 import { MESSAGE_BYTES, messageBytes } from "./message-bytes.js";
 import { OutgoingSnapshots } from "./outgoing-snapshots.js";
@@ -32,23 +32,27 @@ import { RaftLoop, type RaftLoopHost } from "./raft-loop.js";
 import { ReadLoop } from "./read-loop.js";
 import { RequestHandler } from "./request-handler.js";
 
-/** A loop that ticked within so many ticks is not blocked (server.go, isActive). */
+/** The raft loop counts as active if it ticked within this many ticks (isActive in server.go). */
 const ACTIVE_TICKS = 3;
-/** Applying takes this long at least before it is an event of its own, µs. */
+/** A batch that takes less than this to apply is applied immediately instead of in a separate event. */
 const APPLY_EVENT_US = 200;
 /**
- * From a database received and saved to its state in use: opened, read, the old one closed. Medians of 170 and 188 ms were
- * measured with 1,000 and 5,000 keys of 1 kB (catch-up by snapshot), what follows included.
+ * The time from saving a received database to using it, which includes opening and reading it and closing the
+ * old one. The measured medians for catch-up by snapshot, including the steps that follow, were 170 and 188
+ * ms with 1,000 and 5,000 keys of 1 kB.
  */
 const RESTORE_US = 180_000;
-/** A process that was removed from its group ends so much later (server.go: 10 × 100 ms). */
+/** The delay before a removed member exits (10 × 100 ms in server.go). */
 const REMOVED_EXIT_US = 1_000_000;
-/** Waits for peers, to fast-forward the election timer, how often it looks, and for how long. */
-const PEER_LOOK_US = 50_000;
-const PEER_LOOKS = 100;
+/**
+ * The interval and the number of polls while a new process waits for peers before advancing its election
+ * timer.
+ */
+const PEER_POLL_US = 50_000;
+const PEER_POLLS_MAX = 100;
 
-/** The state machine as of an index, kept as a file. */
-export interface StoreBase {
+/** A saved copy of the state machine at an index. */
+export interface StoreCheckpoint {
   readonly index: number;
   readonly store: StoreSnapshot;
 }
@@ -58,7 +62,6 @@ interface Batch {
   readonly entries: readonly Entry[];
 }
 
-/** What a process is started with. */
 export interface ServerSetup {
   readonly member: MemberNumber;
   readonly incarnation: number;
@@ -66,20 +69,22 @@ export interface ServerSetup {
   readonly config: RaftConfig;
   readonly image: DurableImage;
   readonly store: Store;
-  /** Of `store`. */
+  /** The applied index of `store`. */
   readonly appliedIndex: number;
-  /** The states that the disk has, of which one is that at the beginning of the image's log; none: that is empty. */
-  readonly bases: readonly StoreBase[];
-  /** It starts empty, to be told by the others what there is. */
+  /**
+   * The saved states on disk. One is the state at the start of the image's log, unless that state is empty.
+   */
+  readonly bases: readonly StoreCheckpoint[];
+  /** Whether the member starts with an empty disk and must learn the group's state from its peers. */
   readonly isJoining: boolean;
-  /** As the only member: it takes itself for a group of one at its start. */
+  /** Whether the member starts as the only member of its group. */
   readonly startsAlone: boolean;
 }
 
 export class Server implements RaftLoopHost, PeerUpcalls {
   readonly member: MemberNumber;
   readonly incarnation: number;
-  /** What reaches the process: at once, or when it goes on after a signal stopped it. */
+  /** The input to the process, which is queued while the process is paused. */
   readonly inbox: Inbox;
   readonly loop: RaftLoop;
   readonly peers: PeerTransport;
@@ -87,17 +92,20 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   readonly hosted: HostedEntries;
   readonly reads: ReadLoop;
   store: Store;
-  /** The states at the log's beginning now and before: the disk has the later one only once it is written. */
-  bases: readonly StoreBase[];
+  /**
+   * The saved states at the current and the previous start of the log. Both are kept because the newer
+   * snapshot may not be durable yet.
+   */
+  bases: readonly StoreCheckpoint[];
   watches: WatchHub;
   appliedIndex: number;
-  /** As of the last batch handed out to be applied; the API's word. */
+  /** The commit index of the last batch handed over for applying, which is the value that the API reports. */
   committedIndex: number;
-  /** Whom this process' API takes for the leader: a Raft identity, or NONE. */
+  /** The Raft id of the leader according to this process's API, or NONE. */
   leader = NONE;
-  /** When this process last began to lead; -Infinity: never. */
+  /** When this process last became leader, or -Infinity if it never did. */
   leadElectedUs = Number.NEGATIVE_INFINITY;
-  /** It has published itself: it answers clients. */
+  /** Whether the member has published itself and serves clients. */
   isReady = false;
   readonly #group: GroupContext;
   readonly #fsyncs: DelaySequence;
@@ -105,15 +113,15 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   #isJoining: boolean;
   #queue: Batch[] = [];
   #isApplying = false;
-  /** Index of the last snapshot, taken or installed. */
+  /** Index of the last snapshot that was taken or installed. */
   #snapshotIndex: number;
   readonly #snapshots: OutgoingSnapshots;
-  /** Applied through here when the backend was last committed, and the number of that commit's interval. */
+  /** The applied index at the last backend commit, and the number of that commit's interval. */
   #backendIndex: number;
   #backendInterval: number;
-  /** The loop's last tick. */
+  /** The time of the loop's last tick. */
   #tickedUs: Micros;
-  /** When this process' boot was over: backend commits and looks at leases are counted from then. */
+  /** When this process finished booting. Backend commits and lease checks are timed from this moment. */
   readonly startedUs: Micros;
 
   constructor(group: GroupContext, setup: ServerSetup, makePeers: (upcalls: PeerUpcalls) => PeerTransport) {
@@ -133,14 +141,14 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.#startsAlone = setup.startsAlone;
     this.#isJoining = setup.isJoining;
     this.#snapshotIndex = setup.image.snapshot?.index ?? 0;
-    const draws = group.streams.counted(`etcd/${group.model.members[this.member]?.name}/fsync`);
-    this.#fsyncs = new DelaySequence((nth) => draws.bits(setup.incarnation, nth + 1));
+    const stream = group.streams.counted(`etcd/${group.model.members[this.member]?.name}/fsync`);
+    this.#fsyncs = new DelaySequence((nth) => stream.bits(setup.incarnation, nth + 1));
     this.loop = new RaftLoop(setup.config, setup.image, setup.appliedIndex, setup.incarnation, this);
     this.peers = makePeers(this);
     this.reads = new ReadLoop(
       {
-        ask: (context) => this.loop.readIndex(context),
-        nextContext: () => group.nextNumber(),
+        requestReadIndex: (context) => this.loop.readIndex(context),
+        nextContext: () => group.nextId(),
         nowUs: () => group.clock.now,
         after: (delayUs, action) => this.after(delayUs, action),
       },
@@ -151,14 +159,15 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.hosted = new HostedEntries(group, this);
   }
 
-  /** The loop turns, peers are dialled, the member makes itself known. */
+  /** Dials the peers, starts the raft loop and publishes the member. */
   start(): void {
     for (const id of membersOf(this.configuration)) this.#addPeer(id);
     this.peers.start();
     this.loop.start();
-    if (this.appliedIndex > 0 && !membersOf(this.configuration).includes(raftId(this.member))) this.#leave();
+    if (this.appliedIndex > 0 && !membersOf(this.configuration).includes(raftId(this.member)))
+      this.#exitIfRemoved();
     if (this.#startsAlone) this.loop.advanceTicks(this.#electionTicks - 1);
-    else this.#lookForPeers(PEER_LOOKS);
+    else this.#waitForPeers(PEER_POLLS_MAX);
     this.handler.publish();
   }
 
@@ -167,9 +176,10 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * The ticker fired. A member that joins knows of no group and cannot campaign before it was told of one; here it begins
-   * with the founders' configuration, in which it may have a part, so that its ticks do not count until it is in a term.
-   * From then on they must: it holds itself bound to the leader that it heard, and nothing but ticks ends that.
+   * Handles a tick. In etcd, a joining member has no configuration and cannot campaign until a leader
+   * contacts it. Here it starts with the initial configuration, which may include it, so its ticks are
+   * ignored until it has a term. After that they must count, because only ticks end the lease during which it
+   * ignores vote requests.
    */
   tick(): void {
     if (this.#isJoining && this.loop.node.term === 0) return;
@@ -177,8 +187,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.loop.tick();
   }
 
-  /** So many ticks were left out in which nothing happened. */
-  passedTicks(count: number): void {
+  /** Accounts for ticks that idle fast-forward skipped. */
+  skipTicks(count: number): void {
     this.loop.ticks += count;
     this.#tickedUs += count * this.#group.model.heartbeatUs;
   }
@@ -194,9 +204,9 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * Whether this member leads, asked before something is done that a leader alone may do: a loop that has ticked lately is
-   * believed; one that waits for its disk may not have heard of its successor, and asks as a read does (etcd's
-   * ensureLeadership). `then` may be called at once.
+   * Confirms leadership before a leader-only action, like etcd's ensureLeadership. A loop that ticked
+   * recently is trusted. A loop that is blocked on its disk may have missed a new leader, so it runs a
+   * ReadIndex round. `then` may be called synchronously.
    */
   ensureLeadership(then: (isLeader: boolean) => void): void {
     if (this.#group.clock.now < this.#tickedUs + ACTIVE_TICKS * this.#group.model.heartbeatUs) then(true);
@@ -210,7 +220,10 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     return this.leader === raftId(this.member);
   }
 
-  /** The index through which the database file has the state: the backend commits at fixed intervals from its opening. */
+  /**
+   * The index through which the database file is up to date. The backend commits at fixed intervals after it
+   * is opened.
+   */
   get backendIndex(): number {
     return this.#interval() > this.#backendInterval ? this.appliedIndex : this.#backendIndex;
   }
@@ -219,7 +232,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.#group.after(this.member, this.incarnation, delayUs, action);
   }
 
-  // What the raft loop asks for.
+  // The RaftLoopHost interface.
 
   ticked(): void {
     this.#tickedUs = this.#group.clock.now;
@@ -227,13 +240,13 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   save(): void {
     const fsyncUs = this.#group.fsyncOf(this.member);
-    const takesUs = fsyncUs.kind === "constant" ? Math.round(fsyncUs.value) : this.#fsyncs.nextUs(fsyncUs);
-    this.#group.saveAfter(this.member, this.incarnation, Math.max(1, takesUs));
+    const durationUs = fsyncUs.kind === "constant" ? Math.round(fsyncUs.value) : this.#fsyncs.nextUs(fsyncUs);
+    this.#group.saveAfter(this.member, this.incarnation, Math.max(1, durationUs));
   }
 
-  send(message: Message, beat: Beat | undefined): void {
+  send(message: Message, beat: HeartbeatId | undefined): void {
     this.#group.observer.sent?.(this.member, message);
-    // What goes with a beat is a heartbeat or its answer.
+    // A message with a heartbeat id is always a heartbeat or a response, so its type need not be read.
     if (beat === undefined && message.type === "InstallSnapshot") {
       this.#snapshots.add(message);
       return;
@@ -249,8 +262,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     if (leader !== leaderBefore) {
       observer.leader?.(this.member, leader === NONE ? undefined : leader - 1, term);
       if (leader === NONE) return;
-      this.handler.proposals.leaderKnown();
-      this.hosted.leaderKnown();
+      this.handler.proposals.onLeaderKnown();
+      this.hosted.onLeaderKnown();
     }
   }
 
@@ -274,19 +287,19 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   dropped(data: number): void {
     if (data < 0) {
-      this.hosted.refused(-data);
+      this.hosted.onDropped(-data);
       return;
     }
     const proposal = this.#group.proposal(data);
     if (proposal !== undefined && proposal.incarnation === this.incarnation)
-      this.handler.proposals.refused(proposal.id);
+      this.handler.proposals.onDropped(proposal.id);
   }
 
-  // What the transport tells.
+  // The PeerUpcalls interface.
 
-  received(message: Message, beat?: Beat): void {
+  received(message: Message, beat?: HeartbeatId): void {
     if (this.inbox.paused) {
-      // Bound: for a closure, room would be made with every message.
+      // Use `bind`, because a closure would make V8 allocate a context for every message.
       this.inbox.runOrQueue(this.received.bind(this, message, beat));
       return;
     }
@@ -304,14 +317,14 @@ export class Server implements RaftLoopHost, PeerUpcalls {
       return;
     }
     this.#snapshots.finished(member, isDelivered);
-    this.#group.observer.happened?.(this.member, isDelivered ? "snapshotDelivered" : "snapshotFailed");
+    this.#group.observer.internalEvent?.(this.member, isDelivered ? "snapshotDelivered" : "snapshotFailed");
     this.loop.reportSnapshot(raftId(member), isDelivered);
   }
 
   // The state machine.
 
   #applyFrom(first: Batch | undefined): void {
-    // What is applied may have Raft hand out more, which waits for its turn.
+    // Applying may cause Raft to return more entries, which are queued behind these.
     this.#isApplying = true;
     for (let batch = first; batch !== undefined; batch = this.#queue.shift()) {
       const { applyUs } = this.#group.model.costs;
@@ -331,7 +344,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   #applyBatch({ snapshot, entries }: Batch): void {
-    this.#noteBackend();
+    this.#commitBackendIfDue();
     if (snapshot !== undefined) this.#install(snapshot);
     for (const entry of entries) {
       if (entry.index <= this.appliedIndex) continue;
@@ -353,14 +366,14 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     observer.applied?.(this.member, entry.index, proposal?.request);
     if (entry.change !== undefined) {
       this.#applyChange(entry.change);
-      if (proposal !== undefined) this.handler.proposals.applied(proposal, this.handler.members.list());
+      if (proposal !== undefined) this.handler.proposals.onApplied(proposal, this.handler.members.list());
       return;
     }
     if (proposal?.request === undefined) {
       this.reads.firstCommitInTerm();
       if (this.isLeader) {
         this.store.leases.promote(this.#group.model.electionUs, this.#group.clock.now);
-        this.handler.leases.watchEnds();
+        this.handler.leases.scheduleExpiryCheck();
       }
       return;
     }
@@ -370,29 +383,29 @@ export class Server implements RaftLoopHost, PeerUpcalls {
       observer.wrote?.(this.member, proposal.request, events);
       if (this.watches.count > 0) this.handler.watches.notify(events);
     }
-    if (raisesAlarm) this.handler.proposals.appliedOverQuota(proposal, outcome);
-    else this.handler.proposals.applied(proposal, outcome);
-    if (outcome.type === "lease") this.handler.leases.watchEnds();
+    if (raisesAlarm) this.handler.proposals.onAppliedOverQuota(proposal, outcome);
+    else this.handler.proposals.onApplied(proposal, outcome);
+    if (outcome.type === "lease") this.handler.leases.scheduleExpiryCheck();
   }
 
   #applyChange(change: ConfigurationChange): void {
     for (const { type, member } of change.changes) {
       if (type === "remove") {
         this.store.unpublish(member - 1);
-        if (member === raftId(this.member)) this.#leave();
+        if (member === raftId(this.member)) this.#exitIfRemoved();
         else this.#removePeer(member - 1);
       } else if (type !== "update") this.#addPeer(member);
     }
   }
 
   #install(snapshot: Snapshot): void {
-    this.#group.observer.happened?.(this.member, "snapshotInstalled");
+    this.#group.observer.internalEvent?.(this.member, "snapshotInstalled");
     const { index } = snapshot;
-    const store = this.#group.contentOf(snapshot);
+    const store = this.#group.snapshotDataOf(snapshot);
     this.store.leases.demote();
     this.store = Store.restore(store, this.#group.model);
     this.bases = [{ index, store }];
-    this.watches.moveTo(this.store);
+    this.watches.switchHistory(this.store);
     this.handler.watches.sync();
     this.appliedIndex = index;
     this.#snapshotIndex = index;
@@ -408,20 +421,21 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     const { snapshotCount, snapshotCatchUpEntries } = this.#group.model;
     const index = this.appliedIndex;
     if (index - this.#snapshotIndex <= snapshotCount) return;
-    this.#group.observer.happened?.(this.member, "snapshotTaken");
+    this.#group.observer.internalEvent?.(this.member, "snapshotTaken");
     this.#snapshotIndex = index;
-    // The backend is committed first, so that it is never behind the log's beginning.
+    // The backend is committed first, so that it is never behind the start of the log.
     this.#backendIndex = index;
     this.bases = [...this.bases.slice(-1), { index, store: this.store.snapshot() }];
-    const keep = this.#snapshots.holdsLog ? 0 : index - snapshotCatchUpEntries;
+    const keep = this.#snapshots.blocksCompaction ? 0 : index - snapshotCatchUpEntries;
     this.loop.takeSnapshot(index, Math.max(keep, 0));
   }
 
   /**
-   * It is no member any more: etcd's server stops itself. Members keep their numbers here, so one that joins anew finds
-   * its own removal in the log; it stays.
+   * Stops the process after its removal from the group, as etcd's server does. Member ids are reused in this
+   * model, so a member that rejoins replays its own earlier removal. It keeps running if it is a member again
+   * when the delay ends.
    */
-  #leave(): void {
+  #exitIfRemoved(): void {
     this.after(REMOVED_EXIT_US, () => {
       if (membersOf(this.configuration).includes(raftId(this.member))) return;
       this.#group.exitRemoved(this.member, this.incarnation);
@@ -441,14 +455,17 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     return this.loop.electionTicks;
   }
 
-  /** With at least two peers connected the timer is advanced, so that a restarted group elects fast. */
-  #lookForPeers(looks: number): void {
-    if (looks === 0) return;
-    this.after(PEER_LOOK_US, () => {
+  /**
+   * Advances the election timer once at least two peers are connected, so that a restarted group elects a
+   * leader quickly.
+   */
+  #waitForPeers(pollsLeft: number): void {
+    if (pollsLeft === 0) return;
+    this.after(PEER_POLL_US, () => {
       if (this.peers.activePeers > 1 && !this.#isJoining) {
-        this.#group.observer.happened?.(this.member, "timerAdvanced");
+        this.#group.observer.internalEvent?.(this.member, "timerAdvanced");
         this.loop.advanceTicks(this.#electionTicks - 2);
-      } else this.#lookForPeers(looks - 1);
+      } else this.#waitForPeers(pollsLeft - 1);
     });
   }
 
@@ -456,7 +473,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     return Math.floor((this.#group.clock.now - this.startedUs) / ETCD_LIMITS.backendIntervalUs);
   }
 
-  #noteBackend(): void {
+  #commitBackendIfDue(): void {
     const interval = this.#interval();
     if (interval === this.#backendInterval) return;
     this.#backendInterval = interval;

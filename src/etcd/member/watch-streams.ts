@@ -1,4 +1,4 @@
-/** A process' watches and the connections that they were made on. */
+/** Delivers the events of a process's watches to the connections on which they were created. */
 
 import type { ClientMessage, Outcome, Response, WatchEvent, WatchRequest } from "../requests.js";
 import { RESPONSE_BYTES } from "../requests.js";
@@ -9,14 +9,14 @@ import type { Server } from "./server.js";
 
 interface Stream {
   readonly socket: Socket;
-  /** Of the request that made the watch. */
+  /** The number of the request that created the watch. */
   readonly number: number;
 }
 
 export class WatchStreams {
   readonly #group: GroupContext;
   readonly #server: Server;
-  /** By the watch's number. */
+  /** Indexed by watch id. */
   readonly #streams = new Map<number, Stream>();
   #isSyncing = false;
 
@@ -25,14 +25,17 @@ export class WatchStreams {
     this.#server = server;
   }
 
-  /** Opens a watch for a request on a connection; it is known by the number returned, or was refused. */
+  /**
+   * Opens a watch for a request on a connection. Returns the watch id, or the outcome that rejects the
+   * request.
+   */
   open(request: WatchRequest, socket: Socket, number: number): number | Outcome {
-    const watch = this.#group.nextNumber();
+    const watch = this.#group.nextId();
     const outcome = this.#server.watches.create(watch, request);
     if (outcome.type !== "watchCreated") return outcome;
     this.#streams.set(watch, { socket, number });
     this.sync();
-    if (request.progressNotify === true) this.#tellProgressLater(watch);
+    if (request.progressNotify === true) this.#scheduleProgress(watch);
     return watch;
   }
 
@@ -41,31 +44,31 @@ export class WatchStreams {
     this.#server.watches.cancel(watch);
   }
 
-  /** All changes of one revision. */
+  /** Delivers all changes of one revision to the watches that match them. */
   notify(events: readonly WatchEvent[]): void {
     for (const delivery of this.#server.watches.notify(events)) this.#deliver(delivery);
   }
 
-  /** While watches are behind, they are brought up a piece at a time. */
+  /** Catches up unsynced watches in periodic batches until none is left. */
   sync(): void {
     if (this.#isSyncing || this.#server.watches.unsyncedCount === 0) return;
     this.#isSyncing = true;
     this.#server.after(WATCH_SYNC_US, () => {
       this.#isSyncing = false;
       for (const delivery of this.#server.watches.sync()) {
-        const what = delivery.compactRevision > 0 ? "watchCompacted" : "watchBroughtUp";
-        this.#group.observer.happened?.(this.#server.member, what);
+        const event = delivery.compactRevision > 0 ? "watchCompacted" : "watchBroughtUp";
+        this.#group.observer.internalEvent?.(this.#server.member, event);
         this.#deliver(delivery);
       }
       this.sync();
     });
   }
 
-  #tellProgressLater(watch: number): void {
+  #scheduleProgress(watch: number): void {
     this.#server.after(WATCH_PROGRESS_US, () => {
       if (!this.#streams.has(watch)) return;
       for (const delivery of this.#server.watches.progress([watch])) this.#deliver(delivery);
-      this.#tellProgressLater(watch);
+      this.#scheduleProgress(watch);
     });
   }
 

@@ -1,32 +1,31 @@
 /**
- * A member's transport to its peers: etcd 3.5's rafthttp. Between two members stand four streams, two each way, each
- * dialled by the one who reads it; without a stream messages go by requests of their own (peer.go, stream.go, pipeline.go,
- * snapshot_sender.go at v3.5.30).
+ * A member's transport to its peers, modelled on rafthttp in etcd 3.5. Two members have four streams between
+ * them, two in each direction, and each stream is dialled by its reader. Without a stream, messages are sent
+ * as individual HTTP requests (peer.go, stream.go, pipeline.go and snapshot_sender.go at v3.5.30).
  */
 import { assert, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { InstallSnapshot, Message } from "../../raft/types.js";
 import { ETCD_LIMITS, type EtcdModel, type HostId, type MemberNumber } from "../model.js";
-import type { Beat, Network, Socket, SocketOwner } from "../tcp/types.js";
-import { Pipeline, POST_KEPT_US, PostServer, SnapshotPost } from "./pipeline.js";
-import { StreamReader, StreamWriter } from "./stream.js";
-import type { PeerTimers } from "./timers.js";
-import type { PeerTransport, PeerUpcalls } from "./types.js";
+import type { HeartbeatId, Network, Socket, SocketOwner } from "../tcp/types.js";
+import { Pipeline, POST_IDLE_TIMEOUT_US, PostServer, SnapshotPost } from "./pipeline.js";
 import {
-  ANSWER_HEAD_BYTES,
   type PeerContext,
   PeerPurpose,
   PeerStatus,
+  RESPONSE_HEADER_BYTES,
   STREAM_ACCEPTED,
   STREAM_GONE,
   STREAM_REFUSED,
   type StreamChannel,
-} from "./words.js";
+} from "./protocol.js";
+import { StreamReader, StreamWriter } from "./stream.js";
+import type { PeerTimers } from "./timers.js";
+import type { PeerTransport, PeerUpcalls } from "./types.js";
 
-/** What a process' transport is made with. */
 export interface HttpPeersSetup {
   readonly network: Network;
-  /** One for the whole group. */
+  /** Shared by the whole group. */
   readonly timers: PeerTimers;
   readonly model: Pick<EtcdModel, "electionUs">;
   readonly self: MemberNumber;
@@ -34,20 +33,24 @@ export interface HttpPeersSetup {
   readonly upcalls: PeerUpcalls;
 }
 
-/** Whether a connection was dialled by a peer's transport: such are for {@link HttpPeers.accept}. */
+/**
+ * Whether a peer's transport dialled the connection, in which case it belongs to {@link HttpPeers.accept}.
+ */
 export function isPeerPurpose(purpose: NonNullable<unknown>): purpose is PeerPurpose {
   return purpose instanceof PeerPurpose;
 }
 
 /**
- * One process' transport. The process listens on its host itself and hands to `accept` what peers dial. It draws
- * nothing: delays are the network's.
+ * The transport of one process. The process listens on its host and passes peer connections to `accept`. The
+ * transport uses no random numbers; all delays come from the network.
  */
 export class HttpPeers implements PeerTransport {
   readonly #network: Network;
   readonly #context: PeerContext;
   readonly #peers = new Map<MemberNumber, Peer>();
-  /** Members that are no peers (yet): they asked for a stream before this member knew them, and are answered by requests. */
+  /**
+   * Members that requested a stream before this member knew them as peers. Messages to them use the pipeline.
+   */
   readonly #remotes = new Map<MemberNumber, Remote>();
   readonly #removed = new Set<MemberNumber>();
   #isStarted = false;
@@ -91,7 +94,9 @@ export class HttpPeers implements PeerTransport {
     if (this.#isStarted) peer.start();
   }
 
-  /** A member that this one does not count as a peer yet: messages to it go by requests, no streams are read. */
+  /**
+   * Adds a member that is not yet a peer. Messages to it use the pipeline, and no streams are read from it.
+   */
   addRemote(member: MemberNumber, host: HostId): void {
     if (this.#peers.has(member) || this.#remotes.has(member)) return;
     this.#remotes.set(member, new Remote(this.#context, member, host));
@@ -105,7 +110,7 @@ export class HttpPeers implements PeerTransport {
     this.#remotes.delete(member);
   }
 
-  send(message: Message, bytes: number, beat?: Beat): void {
+  send(message: Message, bytes: number, beat?: HeartbeatId): void {
     const member = message.to - 1;
     const peer = this.#peers.get(member);
     if (peer !== undefined) peer.send(message, bytes, beat);
@@ -126,19 +131,25 @@ export class HttpPeers implements PeerTransport {
     return this.#peers.get(member)?.isClean === true;
   }
 
-  canPassBeats(member: MemberNumber, everyUs: Micros, spreadUs: Micros): boolean {
-    return this.#peers.get(member)?.writer("message").canPass(everyUs, spreadUs) === true;
+  canSkipHeartbeats(member: MemberNumber, everyUs: Micros, spreadUs: Micros): boolean {
+    return this.#peers.get(member)?.writer("message").canSkip(everyUs, spreadUs) === true;
   }
 
-  passedBeats(member: MemberNumber, beats: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void {
-    this.#peers.get(member)?.writer("message").passed(beats, everyUs, lastUs, arriveUs);
+  recordSkippedHeartbeats(
+    member: MemberNumber,
+    count: number,
+    everyUs: Micros,
+    lastUs: Micros,
+    arriveUs: Micros,
+  ): void {
+    this.#peers.get(member)?.writer("message").recordSkipped(count, everyUs, lastUs, arriveUs);
   }
 
   isSilent(member: MemberNumber): boolean {
     return this.#peers.get(member)?.isSilent === true;
   }
 
-  /** A peer has dialled this process: who hears of the connection. */
+  /** Accepts a connection that a peer dialled and returns its handler. */
   accept(socket: Socket, purpose: NonNullable<unknown>): SocketOwner {
     assert(isPeerPurpose(purpose), "a connection dialled by a peer's transport");
     const { channel, from } = purpose;
@@ -148,16 +159,16 @@ export class HttpPeers implements PeerTransport {
         return this.#streamOwner(channel, from);
       case "post":
       case "snapshot": {
-        // A database is on its way for as long as it takes: only what is idle is closed.
-        const keptUs = channel === "post" ? POST_KEPT_US : Number.POSITIVE_INFINITY;
-        return new PostServer(this.#context, socket, keptUs, () => !this.#removed.has(from));
+        // A snapshot may take arbitrarily long to arrive, so only pipeline connections have an idle timeout.
+        const idleTimeoutUs = channel === "post" ? POST_IDLE_TIMEOUT_US : Number.POSITIVE_INFINITY;
+        return new PostServer(this.#context, socket, idleTimeoutUs, () => !this.#removed.has(from));
       }
       default:
         return unreachable(channel);
     }
   }
 
-  /** The one item that a stream's reader sends is its request. */
+  /** The only item that a stream's reader sends is its request. */
   #streamOwner(channel: StreamChannel, from: MemberNumber): SocketOwner {
     return {
       received: (socket) => {
@@ -165,10 +176,10 @@ export class HttpPeers implements PeerTransport {
         if (peer === undefined) {
           const isRemoved = this.#removed.has(from);
           if (!isRemoved) this.addRemote(from, socket.remote);
-          socket.send(isRemoved ? STREAM_GONE : STREAM_REFUSED, ANSWER_HEAD_BYTES);
+          socket.send(isRemoved ? STREAM_GONE : STREAM_REFUSED, RESPONSE_HEADER_BYTES);
           return;
         }
-        socket.send(STREAM_ACCEPTED, ANSWER_HEAD_BYTES);
+        socket.send(STREAM_ACCEPTED, RESPONSE_HEADER_BYTES);
         peer.writer(channel).attach(socket);
       },
       closed: (socket) => this.#peers.get(from)?.writer(channel).closed(socket),
@@ -176,7 +187,7 @@ export class HttpPeers implements PeerTransport {
   }
 }
 
-/** Everything to and from one other member. */
+/** All channels to and from one other member. */
 class Peer {
   readonly status: PeerStatus;
   readonly #context: PeerContext;
@@ -233,19 +244,22 @@ class Peer {
     return channel === "append" ? this.#appends : this.#messages;
   }
 
-  /** Appends go by their own stream if it stands; everything by the other one if that stands; else by a request. */
-  send(message: Message, bytes: number, beat: Beat | undefined): void {
+  /**
+   * Sends appends on the append stream if it is connected. Otherwise, and for other messages, it uses the
+   * message stream, or the pipeline if that is not connected either.
+   */
+  send(message: Message, bytes: number, beat: HeartbeatId | undefined): void {
     const { type } = message;
     if (type === "InstallSnapshot") {
       this.#sendSnapshot(message, bytes);
       return;
     }
-    let isTaken: boolean;
+    let isAccepted: boolean;
     if (type === "AppendEntries" && this.#appends.isWorking)
-      isTaken = this.#appends.send(message, bytes, beat);
-    else if (this.#messages.isWorking) isTaken = this.#messages.send(message, bytes, beat);
-    else isTaken = this.#pipeline.send({ message, bytes, beat });
-    if (!isTaken) this.#context.after(0, this.#reportUnreachable);
+      isAccepted = this.#appends.send(message, bytes, beat);
+    else if (this.#messages.isWorking) isAccepted = this.#messages.send(message, bytes, beat);
+    else isAccepted = this.#pipeline.send({ message, bytes, beat });
+    if (!isAccepted) this.#context.after(0, this.#reportUnreachable);
   }
 
   readonly #reportUnreachable = (): void => this.#context.upcalls.unreachable(this.#member);
@@ -266,8 +280,8 @@ class Remote {
     this.#pipeline = new Pipeline(context, member, host, new PeerStatus(context));
   }
 
-  /** What finds no room is dropped without a word. */
-  send(message: Message, bytes: number, beat: Beat | undefined): void {
+  /** Silently drops the message if the pipeline's buffer is full. */
+  send(message: Message, bytes: number, beat: HeartbeatId | undefined): void {
     this.#pipeline.send({ message, bytes, beat });
   }
 

@@ -1,39 +1,48 @@
-/** Messages by requests of their own: what a member falls back on without a stream, and how it sends a database. */
+/**
+ * Sends messages as individual HTTP requests. A member uses this when it has no stream to a peer, and for
+ * snapshots.
+ */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { InstallSnapshot, Message } from "../../raft/types.js";
 import type { HostId, MemberNumber } from "../model.js";
-import type { Beat, Socket, SocketOwner } from "../tcp/types.js";
+import type { HeartbeatId, Socket, SocketOwner } from "../tcp/types.js";
 import {
-  ANSWER_HEAD_BYTES,
-  type Outgoing,
+  type OutgoingMessage,
   type PeerContext,
   PeerPurpose,
   type PeerStatus,
+  POST_ACCEPTED,
   POST_REFUSED,
-  POST_TAKEN,
-  REQUEST_HEAD_BYTES,
-} from "./words.js";
+  REQUEST_HEADER_BYTES,
+  RESPONSE_HEADER_BYTES,
+} from "./protocol.js";
 
-/** Requests under way to one peer (rafthttp, connPerPipeline), and messages that wait for one of them (pipelineBufSize). */
+/**
+ * Maximum concurrent requests to one peer (connPerPipeline in rafthttp) and maximum queued messages
+ * (pipelineBufSize).
+ */
 const WORKERS = 4;
 const BUFFER = 64;
-/** A kept connection without a request is closed after this long by the side that answers: its listener's read deadline (rafthttp, ConnReadTimeout). */
-export const POST_KEPT_US: Micros = 5 * SECOND;
+/**
+ * The server closes an idle connection after this long, because of its listener's read deadline
+ * (ConnReadTimeout in rafthttp).
+ */
+export const POST_IDLE_TIMEOUT_US: Micros = 5 * SECOND;
 
 export class Pipeline {
   readonly #context: PeerContext;
   readonly #member: MemberNumber;
   readonly #host: HostId;
   readonly #status: PeerStatus;
-  /** Without a worker. */
-  readonly #waiting: Outgoing[] = [];
-  /** With a worker, without a connection. */
-  readonly #unconnected: Outgoing[] = [];
+  /** Messages that wait for a worker. */
+  readonly #waiting: OutgoingMessage[] = [];
+  /** Messages that have a worker and wait for a connection. */
+  readonly #unconnected: OutgoingMessage[] = [];
   readonly #connections = new Set<PostConnection>();
-  /** The one used last is used first, as Go's HTTP client does. */
-  readonly #kept: PostConnection[] = [];
-  #working = 0;
+  /** Idle connections. As in Go's HTTP client, the most recently used one is reused first. */
+  readonly #idle: PostConnection[] = [];
+  #busyWorkers = 0;
 
   constructor(context: PeerContext, member: MemberNumber, host: HostId, status: PeerStatus) {
     this.#context = context;
@@ -42,14 +51,14 @@ export class Pipeline {
     this.#status = status;
   }
 
-  /** No request is under way, no connection stands. */
+  /** Whether there is no request in flight and no connection. */
   get isIdle(): boolean {
-    return this.#working === 0 && this.#connections.size === 0;
+    return this.#busyWorkers === 0 && this.#connections.size === 0;
   }
 
-  /** False: the buffer is full. */
-  send(outgoing: Outgoing): boolean {
-    if (this.#working < WORKERS) this.#work(outgoing);
+  /** Returns false if the buffer is full. */
+  send(outgoing: OutgoingMessage): boolean {
+    if (this.#busyWorkers < WORKERS) this.#startRequest(outgoing);
     else if (this.#waiting.length < BUFFER) this.#waiting.push(outgoing);
     else return false;
     return true;
@@ -58,24 +67,24 @@ export class Pipeline {
   stop(): void {
     this.#waiting.length = 0;
     this.#unconnected.length = 0;
-    this.#kept.length = 0;
+    this.#idle.length = 0;
     for (const connection of this.#connections) connection.close();
     this.#connections.clear();
   }
 
-  #work(outgoing: Outgoing): void {
-    this.#working++;
-    const kept = this.#kept.pop();
-    if (kept !== undefined) {
-      kept.post(outgoing);
+  #startRequest(outgoing: OutgoingMessage): void {
+    this.#busyWorkers++;
+    const idle = this.#idle.pop();
+    if (idle !== undefined) {
+      idle.post(outgoing);
       return;
     }
     this.#unconnected.push(outgoing);
     const connection = new PostConnection({
-      isFree: () => this.#isFree(connection),
-      answered: (isTaken) => {
-        this.#finished(isTaken);
-        if (!isTaken) this.#context.upcalls.removed?.();
+      onIdle: () => this.#onIdle(connection),
+      onResponse: (isAccepted) => {
+        this.#finished(isAccepted);
+        if (!isAccepted) this.#context.upcalls.removed?.();
       },
       closed: (wasPosting, wasConnected) => this.#closed(connection, wasPosting, wasConnected),
     });
@@ -83,36 +92,36 @@ export class Pipeline {
     connection.dial(this.#context, this.#host, outgoing.beat);
   }
 
-  #isFree(connection: PostConnection): void {
+  #onIdle(connection: PostConnection): void {
     const next = this.#unconnected.shift();
-    if (next === undefined) this.#kept.push(connection);
+    if (next === undefined) this.#idle.push(connection);
     else connection.post(next);
   }
 
   #closed(connection: PostConnection, wasPosting: boolean, wasConnected: boolean): void {
     this.#connections.delete(connection);
-    const place = this.#kept.indexOf(connection);
-    if (place >= 0) this.#kept.splice(place, 1);
-    // A failed dial is told to one of those who wait for a connection.
+    const position = this.#idle.indexOf(connection);
+    if (position >= 0) this.#idle.splice(position, 1);
+    // A failed dial fails the oldest message that waits for a connection.
     if (wasPosting || (!wasConnected && this.#unconnected.shift() !== undefined)) this.#finished(false);
   }
 
-  #finished(isTaken: boolean): void {
-    this.#working--;
-    if (isTaken) this.#status.activate();
+  #finished(isAccepted: boolean): void {
+    this.#busyWorkers--;
+    if (isAccepted) this.#status.activate();
     else {
       this.#status.deactivate();
       this.#context.upcalls.unreachable(this.#member);
     }
     const next = this.#waiting.shift();
-    if (next !== undefined) this.#work(next);
+    if (next !== undefined) this.#startRequest(next);
   }
 }
 
 interface PostOwner {
-  /** It is dialled, or its request was answered. */
-  isFree(): void;
-  answered(isTaken: boolean): void;
+  /** Called when the connection is established and after each response. */
+  onIdle(): void;
+  onResponse(isAccepted: boolean): void;
   closed(wasPosting: boolean, wasConnected: boolean): void;
 }
 
@@ -126,13 +135,13 @@ class PostConnection implements SocketOwner {
     this.#owner = owner;
   }
 
-  dial(context: PeerContext, host: HostId, beat: Beat | undefined): void {
+  dial(context: PeerContext, host: HostId, beat: HeartbeatId | undefined): void {
     this.#socket = context.dial(host, new PeerPurpose("post", context.self), this, beat);
   }
 
-  post({ message, bytes, beat }: Outgoing): void {
+  post({ message, bytes, beat }: OutgoingMessage): void {
     this.#isPosting = true;
-    this.#socket?.send(message, bytes + REQUEST_HEAD_BYTES, beat);
+    this.#socket?.send(message, bytes + REQUEST_HEADER_BYTES, beat);
   }
 
   close(): void {
@@ -141,13 +150,13 @@ class PostConnection implements SocketOwner {
 
   connected(): void {
     this.#isConnected = true;
-    this.#owner.isFree();
+    this.#owner.onIdle();
   }
 
-  received(_socket: Socket, answer: NonNullable<unknown>): void {
+  received(_socket: Socket, response: NonNullable<unknown>): void {
     this.#isPosting = false;
-    this.#owner.isFree();
-    this.#owner.answered(answer === POST_TAKEN);
+    this.#owner.onIdle();
+    this.#owner.onResponse(response === POST_ACCEPTED);
   }
 
   closed(): void {
@@ -155,28 +164,28 @@ class PostConnection implements SocketOwner {
   }
 }
 
-/** The answering side of one connection for posts or for a database. */
+/** The server side of one pipeline or snapshot connection. */
 export class PostServer implements SocketOwner {
   readonly #context: PeerContext;
-  readonly #keptUs: Micros;
-  readonly #isWelcome: () => boolean;
+  readonly #idleTimeoutUs: Micros;
+  readonly #isSenderAllowed: () => boolean;
   #lastUsedUs: Micros;
   #isClosed = false;
 
-  /** `keptUs`: without a request for this long it is closed; Infinity: never. */
-  constructor(context: PeerContext, socket: Socket, keptUs: Micros, isWelcome: () => boolean) {
+  /** The connection is closed after `idleTimeoutUs` without a request, or never if that is Infinity. */
+  constructor(context: PeerContext, socket: Socket, idleTimeoutUs: Micros, isSenderAllowed: () => boolean) {
     this.#context = context;
-    this.#keptUs = keptUs;
-    this.#isWelcome = isWelcome;
+    this.#idleTimeoutUs = idleTimeoutUs;
+    this.#isSenderAllowed = isSenderAllowed;
     this.#lastUsedUs = context.nowUs;
-    if (keptUs < Number.POSITIVE_INFINITY) this.#closeLater(socket, keptUs);
+    if (idleTimeoutUs < Number.POSITIVE_INFINITY) this.#closeLater(socket, idleTimeoutUs);
   }
 
-  received(socket: Socket, item: NonNullable<unknown>, beat?: Beat): void {
+  received(socket: Socket, item: NonNullable<unknown>, beat?: HeartbeatId): void {
     this.#lastUsedUs = this.#context.nowUs;
-    const isTaken = this.#isWelcome();
-    if (isTaken) this.#context.upcalls.received(item as Message, beat);
-    if (socket.isOpen) socket.send(isTaken ? POST_TAKEN : POST_REFUSED, ANSWER_HEAD_BYTES);
+    const isAccepted = this.#isSenderAllowed();
+    if (isAccepted) this.#context.upcalls.received(item as Message, beat);
+    if (socket.isOpen) socket.send(isAccepted ? POST_ACCEPTED : POST_REFUSED, RESPONSE_HEADER_BYTES);
   }
 
   closed(): void {
@@ -186,14 +195,14 @@ export class PostServer implements SocketOwner {
   #closeLater(socket: Socket, delayUs: Micros): void {
     this.#context.after(delayUs, () => {
       if (this.#isClosed || !socket.isOpen) return;
-      const leftUs = this.#lastUsedUs + this.#keptUs - this.#context.nowUs;
-      if (leftUs > 0) this.#closeLater(socket, leftUs);
+      const remainingUs = this.#lastUsedUs + this.#idleTimeoutUs - this.#context.nowUs;
+      if (remainingUs > 0) this.#closeLater(socket, remainingUs);
       else socket.close();
     });
   }
 }
 
-/** One database on its way to a peer. */
+/** The transfer of one snapshot to a peer. */
 export class SnapshotPost implements SocketOwner {
   readonly #context: PeerContext;
   readonly #member: MemberNumber;
@@ -228,12 +237,12 @@ export class SnapshotPost implements SocketOwner {
   }
 
   connected(socket: Socket): void {
-    socket.send(this.#message, this.#bytes + REQUEST_HEAD_BYTES);
+    socket.send(this.#message, this.#bytes + REQUEST_HEADER_BYTES);
   }
 
-  received(socket: Socket, answer: NonNullable<unknown>): void {
+  received(socket: Socket, response: NonNullable<unknown>): void {
     socket.close();
-    this.#end(answer === POST_TAKEN);
+    this.#end(response === POST_ACCEPTED);
   }
 
   closed(): void {

@@ -1,86 +1,95 @@
-/** The long-lived streams between two members: the writer at the one who sends, the reader, who dials, at the other. */
+/**
+ * The long-lived streams between two members. The sending member has the writer, and the receiving member has
+ * the reader, which dials.
+ */
 
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import type { Message } from "../../raft/types.js";
 import { ETCD_LIMITS, type HostId, type MemberNumber } from "../model.js";
-import type { Beat, CloseReason, Redialler, Socket } from "../tcp/types.js";
+import type { CloseReason, HeartbeatId, Redialler, Socket } from "../tcp/types.js";
 import {
-  type Outgoing,
+  type OutgoingMessage,
   type PeerContext,
   PeerPurpose,
   type PeerStatus,
-  REQUEST_HEAD_BYTES,
+  REQUEST_HEADER_BYTES,
   STREAM_ACCEPTED,
   STREAM_GONE,
   STREAM_REFUSED,
   STREAM_REQUEST,
   type StreamChannel,
-} from "./words.js";
+} from "./protocol.js";
 
-/** Messages that wait for a writer whose connection takes no more (rafthttp, streamBufSize). */
+/** Maximum number of messages queued for a blocked writer (streamBufSize in rafthttp). */
 const STREAM_BUFFER = 4096;
-/** A link's keep-alive with its frame. */
+/** The size of a link heartbeat, including its frame. */
 const LINK_HEARTBEAT_BYTES = 20;
-/** Frame of a message in a chunked answer. */
+/** The framing overhead of a message in a chunked response. */
 const FRAME_BYTES = 16;
 /**
- * What a kernel takes of a connection from which nothing comes back: Linux' first send buffer (87,040 bytes) less its
- * bookkeeping. Beyond it a write blocks.
+ * How many unacknowledged bytes the kernel accepts before a write blocks. This is Linux's initial send buffer
+ * (87,040 bytes) minus its bookkeeping overhead.
  */
 const SEND_BUFFER_BYTES = 55_000;
-/** A write that blocks for this long fails: the deadline of connections that a peer's listener accepted (rafthttp, ConnWriteTimeout). */
-const WRITE_LIMIT_US: Micros = 5 * SECOND;
-/** With the second refusal whatever the process that has ended sent last has arrived. */
-const REFUSALS_SURE = 2;
-/** How often a blocked writer looks. */
-const BLOCKED_LOOK_US: Micros = 50 * MILLISECOND;
+/**
+ * A write fails after blocking for this long, which is the deadline on connections accepted by a peer
+ * listener (ConnWriteTimeout in rafthttp).
+ */
+const WRITE_TIMEOUT_US: Micros = 5 * SECOND;
+/** After this many refused dials, the last data that the exited process sent has certainly arrived. */
+const REFUSALS_BEFORE_SKIPPING = 2;
+/** How often a blocked writer retries. */
+const BLOCKED_POLL_US: Micros = 50 * MILLISECOND;
 
 /** The sending side of one stream. */
 export class StreamWriter {
   readonly #context: PeerContext;
   readonly #member: MemberNumber;
   readonly #status: PeerStatus;
-  /** First keep-alive of the writer's own ticker, which runs from its start whatever is attached. */
-  readonly #firstPulseUs: Micros;
+  /**
+   * The time of the first link heartbeat. The ticker runs from the writer's creation, whether or not a
+   * connection is attached.
+   */
+  readonly #firstPingUs: Micros;
   #socket: Socket | undefined;
-  #blocked: Outgoing[] = [];
+  #blocked: OutgoingMessage[] = [];
   #blockedSinceUs: Micros = 0;
 
   constructor(context: PeerContext, member: MemberNumber, status: PeerStatus) {
     this.#context = context;
     this.#member = member;
     this.#status = status;
-    this.#firstPulseUs = context.nowUs + ETCD_LIMITS.streamHeartbeatUs;
+    this.#firstPingUs = context.nowUs + ETCD_LIMITS.streamHeartbeatUs;
   }
 
   get isWorking(): boolean {
     return this.#socket !== undefined;
   }
 
-  /** Whether what is sent now arrives without anything to wait for. */
+  /** Whether a message sent now is transmitted without waiting. */
   get isClean(): boolean {
     return this.#socket?.isClean === true && this.#blocked.length === 0;
   }
 
-  canPass(everyUs: Micros, spreadUs: Micros): boolean {
-    return this.#socket?.canPass(everyUs, spreadUs) === true;
+  canSkip(everyUs: Micros, spreadUs: Micros): boolean {
+    return this.#socket?.canSkip(everyUs, spreadUs) === true;
   }
 
-  passed(messages: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void {
-    this.#socket?.passed(messages, everyUs, lastUs, arriveUs);
+  recordSkipped(messages: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void {
+    this.#socket?.recordSkipped(messages, everyUs, lastUs, arriveUs);
   }
 
-  /** A peer's reader is there; it takes the place of the one before. */
+  /** Attaches a connection from the peer's reader, replacing the previous one. */
   attach(socket: Socket): void {
     this.#socket?.close();
-    if (this.#blocked.length > 0) this.#drop();
+    if (this.#blocked.length > 0) this.#dropBlocked();
     this.#socket = socket;
     this.#status.activate();
-    socket.pulse(ETCD_LIMITS.streamHeartbeatUs, this.#firstPulseUs, LINK_HEARTBEAT_BYTES);
+    socket.ping(ETCD_LIMITS.streamHeartbeatUs, this.#firstPingUs, LINK_HEARTBEAT_BYTES);
   }
 
-  /** False: there is no room. Only while it is working. */
-  send(message: Message, bytes: number, beat: Beat | undefined): boolean {
+  /** Returns false if the buffer is full. Call it only while `isWorking` is true. */
+  send(message: Message, bytes: number, beat: HeartbeatId | undefined): boolean {
     if (this.#blocked.length === 0 && !this.#isFull()) {
       this.#socket?.send(message, bytes + FRAME_BYTES, beat);
       return true;
@@ -89,14 +98,14 @@ export class StreamWriter {
     this.#blocked.push({ message, bytes, beat });
     if (this.#blocked.length === 1) {
       this.#blockedSinceUs = this.#context.nowUs;
-      this.#lookLater(this.#socket);
+      this.#retryBlockedLater(this.#socket);
     }
     return true;
   }
 
-  /** The connection is over, as its kernel says. */
+  /** Handles the kernel's report that the connection has closed. */
   closed(socket: Socket): void {
-    if (socket === this.#socket) this.#break();
+    if (socket === this.#socket) this.#disconnect();
   }
 
   stop(): void {
@@ -110,12 +119,12 @@ export class StreamWriter {
     return socket?.isStalled === true && socket.unacknowledgedBytes > SEND_BUFFER_BYTES;
   }
 
-  #lookLater(socket: Socket | undefined): void {
-    this.#context.after(BLOCKED_LOOK_US, () => {
+  #retryBlockedLater(socket: Socket | undefined): void {
+    this.#context.after(BLOCKED_POLL_US, () => {
       if (socket === undefined || socket !== this.#socket || this.#blocked.length === 0) return;
       let sent = 0;
       for (; sent < this.#blocked.length && !this.#isFull(); sent++) {
-        const { message, bytes, beat } = this.#blocked[sent] as Outgoing;
+        const { message, bytes, beat } = this.#blocked[sent] as OutgoingMessage;
         socket.send(message, bytes + FRAME_BYTES, beat);
       }
       if (sent > 0) {
@@ -123,31 +132,31 @@ export class StreamWriter {
         this.#blockedSinceUs = this.#context.nowUs;
       }
       if (this.#blocked.length === 0) return;
-      if (this.#context.nowUs - this.#blockedSinceUs < WRITE_LIMIT_US) {
-        this.#lookLater(socket);
+      if (this.#context.nowUs - this.#blockedSinceUs < WRITE_TIMEOUT_US) {
+        this.#retryBlockedLater(socket);
         return;
       }
       socket.close();
-      this.#break();
+      this.#disconnect();
     });
   }
 
-  #break(): void {
+  #disconnect(): void {
     this.#socket = undefined;
     this.#blocked = [];
     this.#status.deactivate();
     this.#context.upcalls.unreachable(this.#member);
   }
 
-  #drop(): void {
+  #dropBlocked(): void {
     this.#blocked = [];
     this.#context.after(0, () => this.#context.upcalls.unreachable(this.#member));
   }
 }
 
 /**
- * The receiving side: dials, asks for the stream, and dials again whenever it breaks. It has no deadline for reading: a
- * connection that is silent is noticed by TCP's keep-alive alone.
+ * The receiving side of a stream. It dials, requests the stream, and redials whenever the stream breaks. It
+ * has no read deadline, so only TCP keep-alive detects a silent connection.
  */
 export class StreamReader implements Redialler {
   readonly #context: PeerContext;
@@ -155,12 +164,15 @@ export class StreamReader implements Redialler {
   readonly #host: HostId;
   readonly #status: PeerStatus;
   #socket: Socket | undefined;
-  /** Of the last try after the first: they are at least {@link ETCD_LIMITS.redialUs} apart. */
+  /** The time of the last retry. Retries are at least {@link ETCD_LIMITS.redialUs} apart. */
   #lastRetryUs: Micros = Number.NEGATIVE_INFINITY;
-  /** Dials that were refused one after the other. */
+  /** Number of consecutive refused dials. */
   #refusals = 0;
-  /** Ends the dials that are known to be refused, while it is among them. */
-  #endRefused: (() => void) | undefined;
+  /**
+   * Cancels the series of dials that the network is skipping because they are certain to be refused, if there
+   * is one.
+   */
+  #cancelRedial: (() => void) | undefined;
   #isStopped = false;
 
   constructor(context: PeerContext, channel: StreamChannel, host: HostId, status: PeerStatus) {
@@ -176,48 +188,48 @@ export class StreamReader implements Redialler {
 
   stop(): void {
     this.#isStopped = true;
-    this.#endRefused?.();
+    this.#cancelRedial?.();
     this.#socket?.close();
     this.#socket = undefined;
   }
 
   dialled(socket: Socket, sinceUs: Micros): void {
-    this.#endRefused = undefined;
+    this.#cancelRedial = undefined;
     this.#socket = socket;
     this.#lastRetryUs = sinceUs;
   }
 
   resumed(nextUs: Micros): void {
-    this.#endRefused = undefined;
+    this.#cancelRedial = undefined;
     this.#startAt(nextUs);
   }
 
   connected(socket: Socket): void {
     this.#refusals = 0;
-    socket.send(STREAM_REQUEST, REQUEST_HEAD_BYTES);
+    socket.send(STREAM_REQUEST, REQUEST_HEADER_BYTES);
   }
 
-  received(socket: Socket, item: NonNullable<unknown>, beat?: Beat): void {
+  received(socket: Socket, item: NonNullable<unknown>, beat?: HeartbeatId): void {
     if (item === STREAM_ACCEPTED) this.#status.activate();
     else if (item === STREAM_REFUSED || item === STREAM_GONE) {
       socket.close();
-      this.#again();
+      this.#reconnect();
       if (item === STREAM_GONE) this.#context.upcalls.removed?.();
     } else this.#context.upcalls.received(item as Message, beat);
   }
 
   closed(_socket: Socket, reason: CloseReason): void {
     this.#refusals = reason === "refused" ? this.#refusals + 1 : 0;
-    this.#again();
+    this.#reconnect();
   }
 
-  #again(): void {
+  #reconnect(): void {
     this.#socket = undefined;
     this.#status.deactivate();
     const atUs = Math.max(this.#context.nowUs, this.#lastRetryUs + ETCD_LIMITS.redialUs);
-    if (this.#refusals >= REFUSALS_SURE && !this.#isStopped)
-      this.#endRefused = this.#context.redial(this.#host, this.#purpose, this, atUs);
-    if (this.#endRefused === undefined) this.#startAt(atUs);
+    if (this.#refusals >= REFUSALS_BEFORE_SKIPPING && !this.#isStopped)
+      this.#cancelRedial = this.#context.redial(this.#host, this.#purpose, this, atUs);
+    if (this.#cancelRedial === undefined) this.#startAt(atUs);
   }
 
   #startAt(atUs: Micros): void {

@@ -1,10 +1,13 @@
-/** Delayed actions of the members' transports: the owner of "peer-timer". */
+/** Handles the "peer-timer" events, which run the delayed actions of the members' transports. */
 
 import type { Micros } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
 import type { EtcdClock, EtcdHandlers } from "../events.js";
 
-/** One for a whole group; wire its `handlers` into the simulation that `clock` is of. Whoever puts an action in checks when it runs that it is still wanted. */
+/**
+ * One instance serves the whole group. Register its `handlers` with the simulation behind `clock`. Timers
+ * cannot be cancelled, so each action must check that it is still needed.
+ */
 export class PeerTimers {
   readonly handlers: EtcdHandlers<"peer-timer">;
   readonly #clock: EtcdClock;

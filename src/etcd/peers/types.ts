@@ -1,42 +1,69 @@
-/** How a member's raft loop talks to the other members: the face of etcd's rafthttp. */
+/** The interface between a member's raft loop and its peer transport, modelled on etcd's rafthttp. */
 
 import type { Micros } from "../../base/units/time.js";
 import type { Message } from "../../raft/types.js";
 import type { HostId, MemberNumber } from "../model.js";
-import type { Beat } from "../tcp/types.js";
+import type { HeartbeatId } from "../tcp/types.js";
 
-/** What a process hears from its transport; never from within one of the transport's own methods. */
+/**
+ * Callbacks from the transport to the process. They are never called from within one of the transport's
+ * methods.
+ */
 export interface PeerUpcalls {
-  /** `beat`: the one the message was sent with. */
-  received(message: Message, beat?: Beat): void;
-  /** A message to the member could not be sent, or its connection broke: the leader goes back to probing it. */
+  /** `heartbeatId` is the one that the message was sent with. */
+  received(message: Message, beat?: HeartbeatId): void;
+  /**
+   * A message to the member could not be sent, or its connection broke. A leader goes back to probing the
+   * member.
+   */
   unreachable(member: MemberNumber): void;
   snapshotSent(member: MemberNumber, isDelivered: boolean): void;
-  /** A peer said that this member has been removed from the group; etcd ends itself then. */
+  /** A peer reported that this member was removed from the group. The real etcd then exits. */
   removed?(): void;
 }
 
-/** One process' transport: made when the process starts, dead with it. */
+/** The transport of one process, with the same lifetime as the process. */
 export interface PeerTransport {
-  /** Dials what there is to dial. */
+  /** Dials the streams from all known peers. */
   start(): void;
-  /** The process ends; its host's sockets are closed by whoever ended it. No timer of it does anything afterwards. */
+  /**
+   * Disables the transport's timers when the process exits. The caller is responsible for closing the host's
+   * sockets.
+   */
   stop(): void;
   addPeer(member: MemberNumber, host: HostId): void;
-  /** Closes everything to and from it. */
+  /** Closes all connections to and from the peer. */
   removePeer(member: MemberNumber): void;
-  /** Never blocks; what cannot be sent is dropped and reported unreachable, as etcd does. `bytes` is the message's length. */
-  send(message: Message, bytes: number, beat?: Beat | undefined): void;
-  /** Whether what is sent to the member now goes by its streams, without anything to wait for. */
+  /**
+   * Sends a message of size `bytes` without blocking. As in etcd, a message that cannot be sent is dropped
+   * and the peer is reported unreachable.
+   */
+  send(message: Message, bytes: number, beat?: HeartbeatId | undefined): void;
+  /** Whether both streams to the member are connected and would transmit a message without waiting. */
   isClean(member: MemberNumber): boolean;
-  /** Whether heartbeats, or answers to them, every `everyUs`, up to `spreadUs` earlier or later, can be left out. */
-  canPassBeats(member: MemberNumber, everyUs: Micros, spreadUs: Micros): boolean;
-  /** So many were left out; the last would have left at `lastUs` and arrived at `arriveUs`. */
-  passedBeats(member: MemberNumber, beats: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void;
-  /** Whether the member is not reached and nothing is under way to it: a heartbeat more that fails changes nothing. */
+  /**
+   * Whether heartbeats (or responses) can be skipped if they are sent every `everyUs` with a jitter of up to
+   * `spreadUs`.
+   */
+  canSkipHeartbeats(member: MemberNumber, everyUs: Micros, spreadUs: Micros): boolean;
+  /**
+   * Records that `count` heartbeats (or responses) were skipped. The last would have been sent at `lastUs`
+   * and arrived at `arriveUs`.
+   */
+  recordSkippedHeartbeats(
+    member: MemberNumber,
+    count: number,
+    everyUs: Micros,
+    lastUs: Micros,
+    arriveUs: Micros,
+  ): void;
+  /**
+   * Whether the member is disconnected and nothing is in flight to it, so that another failed heartbeat would
+   * change nothing.
+   */
   isSilent(member: MemberNumber): boolean;
-  /** The other members with which a stream stands. */
+  /** Number of peers that are currently connected. */
   readonly activePeers: number;
-  /** Since when a stream stands with this member; undefined: none stands. */
+  /** Returns the time since which the member has been connected, or undefined if it is not connected. */
   activeSinceUs(member: MemberNumber): Micros | undefined;
 }

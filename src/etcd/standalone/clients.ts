@@ -6,7 +6,7 @@ import { quantile, type Variate } from "../../engine/variates.js";
 import type { ClientHost, Sleeper } from "../clients/client.js";
 import { type ClientRecord, type RecordSink, type Target, targetOf } from "../clients/client-record.js";
 import {
-  type Course,
+  type OperationSource,
   type PlannedOperation,
   readOf,
   recordOf,
@@ -42,7 +42,7 @@ export function startClient(
     );
     return;
   }
-  const course: Course = {
+  const course: OperationSource = {
     target: () => members.current,
     operation,
     ended: (record) => {

@@ -1,8 +1,8 @@
 /** Does to a group what events say, and undoes it. What is struck twice is well again when both have ended. */
 import { unreachable } from "../../base/assert.js";
+import type { Backup, StartOptions } from "../group-types.js";
 import type { HostId, MemberNumber, PathModel } from "../model.js";
-import type { EtcdWorld } from "../world.js";
-import type { Backup, StartOptions } from "../world-types.js";
+import type { EtcdSimulation } from "../simulation.js";
 import type { Deed, Occurrence } from "./happenings.js";
 import type { StudyAction, StudyCell, StudyLink, StudyScope } from "./model.js";
 import type { Operator } from "./operator.js";
@@ -17,7 +17,7 @@ interface Struck {
 
 export class Faults {
   readonly #cell: StudyCell;
-  readonly #world: EtcdWorld;
+  readonly #world: EtcdSimulation;
   readonly #operator: Operator;
   /** A group was made anew of a member's copy; told with that member. */
   readonly #recovering: (member: MemberNumber) => void;
@@ -32,7 +32,7 @@ export class Faults {
 
   constructor(
     cell: StudyCell,
-    world: EtcdWorld,
+    world: EtcdSimulation,
     operator: Operator,
     recovering: (member: MemberNumber) => void,
   ) {
@@ -184,7 +184,7 @@ export class Faults {
 
   #cut(links: readonly StudyLink[]): () => void {
     const { network } = this.#world;
-    for (const [from, to] of links) network.cut(from, to);
+    for (const [from, to] of links) network.partition(from, to);
     return () => {
       for (const [from, to] of links) network.heal(from, to);
     };

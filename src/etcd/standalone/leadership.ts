@@ -6,7 +6,7 @@ import { assert, present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Role } from "../../raft/types.js";
 import type { EtcdModel, MemberNumber } from "../model.js";
-import type { EtcdWorld } from "../world.js";
+import type { EtcdSimulation } from "../simulation.js";
 import type { ElectionCause, ElectionRow } from "./results.js";
 
 interface Campaign {
@@ -19,7 +19,7 @@ export class Leadership {
   readonly #warmUpUs: Micros;
   /** Told when somebody leads with a quorum. */
   readonly #hasLeader: () => void;
-  #world: EtcdWorld | undefined;
+  #world: EtcdSimulation | undefined;
   /** Who leads with a quorum around it. */
   #leader: MemberNumber | undefined;
   #leaderlessSinceUs: Micros = 0;
@@ -46,7 +46,7 @@ export class Leadership {
   }
 
   /** Before the group starts. */
-  attach(world: EtcdWorld): void {
+  attach(world: EtcdSimulation): void {
     this.#world = world;
   }
 
@@ -115,7 +115,7 @@ export class Leadership {
     if (leader !== undefined) this.#hasLeader();
   }
 
-  get #there(): EtcdWorld {
+  get #there(): EtcdSimulation {
     return present(this.#world, "attached before the group starts");
   }
 
@@ -190,7 +190,7 @@ export class Leadership {
       const other = id - 1;
       if (group.member(other).server === undefined) continue;
       const [from, to] = [group.hostOf(member), group.hostOf(other)];
-      if (from === to || (network.carries(from, to) && network.carries(to, from))) count++;
+      if (from === to || (network.isReachable(from, to) && network.isReachable(to, from))) count++;
     }
     return 2 * count > voters.length;
   }

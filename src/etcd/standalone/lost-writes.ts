@@ -6,7 +6,7 @@
 import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { MemberNumber } from "../model.js";
-import type { EtcdWorld } from "../world.js";
+import type { EtcdSimulation } from "../simulation.js";
 import { numberOf } from "./clients.js";
 import type { Leadership } from "./leadership.js";
 import type { StudyCell } from "./model.js";
@@ -21,7 +21,7 @@ interface Recovery {
 
 export class LostWrites {
   readonly #cell: StudyCell;
-  readonly #world: EtcdWorld;
+  readonly #world: EtcdSimulation;
   readonly #service: Service;
   readonly #leadership: Leadership;
   #recovery: Recovery | undefined;
@@ -30,7 +30,7 @@ export class LostWrites {
   readonly #lost = new Set<string>();
   #oldestUs: Micros = 0;
 
-  constructor(cell: StudyCell, world: EtcdWorld, service: Service, leadership: Leadership) {
+  constructor(cell: StudyCell, world: EtcdSimulation, service: Service, leadership: Leadership) {
     this.#cell = cell;
     this.#world = world;
     this.#service = service;

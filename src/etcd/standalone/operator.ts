@@ -5,7 +5,7 @@ import type { ClientHost } from "../clients/client.js";
 import { targetOf } from "../clients/client-record.js";
 import { type MemberNumber, requestTimeoutUs } from "../model.js";
 import type { Request } from "../requests.js";
-import type { EtcdWorld } from "../world.js";
+import type { EtcdSimulation } from "../simulation.js";
 import type { Occurrence } from "./happenings.js";
 import type { Leadership } from "./leadership.js";
 import type { StudyAction, StudyCell } from "./model.js";
@@ -17,11 +17,11 @@ const RETRY_US: Micros = SECOND;
 
 export class Operator {
   readonly #cell: StudyCell;
-  readonly #world: EtcdWorld;
+  readonly #world: EtcdSimulation;
   readonly #leadership: Leadership;
   readonly #host: ClientHost;
 
-  constructor(cell: StudyCell, world: EtcdWorld, leadership: Leadership) {
+  constructor(cell: StudyCell, world: EtcdSimulation, leadership: Leadership) {
     this.#cell = cell;
     this.#world = world;
     this.#leadership = leadership;

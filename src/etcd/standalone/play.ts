@@ -6,7 +6,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { RunDigest } from "../../engine/digest.js";
 import type { ClientHost } from "../clients/client.js";
 import type { MemberNumber } from "../model.js";
-import { EtcdWorld } from "../world.js";
+import { EtcdSimulation } from "../simulation.js";
 import { startClient } from "./clients.js";
 import { Faults } from "./faults.js";
 import { Happenings } from "./happenings.js";
@@ -36,7 +36,7 @@ export function playCell(study: EtcdStudyModel, cellIndex: number, replication: 
 
 class Run {
   readonly #cell: StudyCell;
-  readonly #world: EtcdWorld;
+  readonly #world: EtcdSimulation;
   readonly #leadership: Leadership;
   readonly #service: Service;
   readonly #happenings: Happenings;
@@ -47,7 +47,7 @@ class Run {
     this.#cell = cell;
     const leadership = new Leadership(cell.etcd, cell.warmUpUs, () => this.#happenings.hasLeader());
     this.#leadership = leadership;
-    this.#world = new EtcdWorld(cell.etcd, seed, {
+    this.#world = new EtcdSimulation(cell.etcd, seed, {
       role: (member, role, before, term) => {
         leadership.role(member, role, before, term);
         this.#mix(DIGEST.role, member, ROLES[role], term);

@@ -1,47 +1,59 @@
-/** How large the database file (bbolt) is, and what a request is charged against its quota. */
+/** Estimates the size of the bbolt database file, and the cost of a request against the quota. */
 import { assert } from "../../base/assert.js";
 import type { DeleteRangeRequest, PutRequest, RangeRequest, Request } from "../requests.js";
 
-/** A page, and the file of a member that has stored nothing yet. */
+/** The page size, and the number of pages in an empty database. */
 const PAGE_BYTES = 4096;
 const EMPTY_PAGES = 5;
 
-/** Leaves are filled so far when keys come in ascending order, as revisions do (server/mvcc/backend: UnsafeSeqPut). */
-const FILL = 0.9;
+/**
+ * The fill ratio of leaf pages when keys are inserted in ascending order, as revisions are (UnsafeSeqPut in
+ * server/mvcc/backend).
+ */
+const FILL_RATIO = 0.9;
 
-/** Per kept revision besides key and value: bbolt's leaf element (16), the revision as a key (17), protobuf's tags and numbers (about 15). */
+/**
+ * The overhead per stored revision: bbolt's leaf element (16 bytes), the revision key (17) and protobuf tags
+ * and integers (about 15).
+ */
 const REVISION_OVERHEAD_BYTES = 48;
 
-/** Per lease: leaf element, identity and value. */
+/** The size of a lease: leaf element, id and value. */
 export const LEASE_BYTES = 40;
 
-/** What quota.go charges beyond key and value, and for a lease. */
+/** What quota.go charges for a put in addition to its key and value, and what it charges for a lease. */
 const QUOTA_PUT_OVERHEAD_BYTES = 256;
 const QUOTA_LEASE_BYTES = 64;
 
-/** Bytes in use and bytes taken: freed pages are used again, but the file never shrinks unless it is defragmented. */
+/**
+ * Tracks the bytes in use and the file size. Freed pages are reused, but the file shrinks only when it is
+ * defragmented.
+ */
 export class BackendSize {
   #used = 0;
-  #most = 0;
+  #peak = 0;
 
-  /** Of the file, whole pages. An approximation from above: bbolt's copies of pages on their way are not counted. */
+  /**
+   * The approximate file size, rounded up to whole pages. It does not include bbolt's temporary copy-on-write
+   * pages.
+   */
   get bytes(): number {
-    return (EMPTY_PAGES + Math.ceil(this.#most / FILL / PAGE_BYTES)) * PAGE_BYTES;
+    return (EMPTY_PAGES + Math.ceil(this.#peak / FILL_RATIO / PAGE_BYTES)) * PAGE_BYTES;
   }
 
-  /** Of the entries in use. */
+  /** The bytes of live data. */
   get used(): number {
     return this.#used;
   }
 
-  /** The most that was ever in use since the last defragmentation. */
-  get most(): number {
-    return this.#most;
+  /** The peak bytes in use since the last defragmentation. */
+  get peak(): number {
+    return this.#peak;
   }
 
   add(bytes: number): void {
     this.#used += bytes;
-    if (this.#used > this.#most) this.#most = this.#used;
+    if (this.#used > this.#peak) this.#peak = this.#used;
   }
 
   free(bytes: number): void {
@@ -49,27 +61,27 @@ export class BackendSize {
   }
 
   defragment(): void {
-    this.#most = this.#used;
+    this.#peak = this.#used;
   }
 
-  /** A copy of the file has its free pages too. */
-  restoreMost(most: number): void {
-    assert(most >= this.#used, "no more is in use than ever was");
-    this.#most = most;
+  /** Restores the peak, because a copy of the file includes its free pages. */
+  restorePeak(peak: number): void {
+    assert(peak >= this.#used, "no more is in use than ever was");
+    this.#peak = peak;
   }
 }
 
-/** Bytes that one revision of a key takes. */
+/** Returns the bytes that one revision of a key occupies. */
 export function revisionBytes(keyBytes: number, valueBytes: number): number {
   return REVISION_OVERHEAD_BYTES + keyBytes + valueBytes;
 }
 
-/** Bytes of a put's value: those it stands for, or its text's. */
+/** Returns the simulated size of a put's value, which is at least the length of its text. */
 export function valueBytes(request: PutRequest): number {
   return Math.max(request.bytes ?? 0, request.value.length);
 }
 
-/** What a request is charged before it is applied; 0: it takes no space (server/etcdserver/quota.go). */
+/** Returns the quota cost of a request, or 0 if it uses no space (server/etcdserver/quota.go). */
 export function quotaCost(request: Request | { readonly type: "publish" }): number {
   switch (request.type) {
     case "put":

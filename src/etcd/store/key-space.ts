@@ -1,14 +1,15 @@
 /**
- * The multi-version key space (etcd 3.5: server/mvcc). A revision is one request that changed something; within it the
- * changes have an order, and each key changes at most once. Every change since the last compaction is kept, so that the
- * past can be read and watched. A deletion leaves a tombstone: a {@link KeyValue} of version 0.
+ * The multi-version key space (server/mvcc in etcd 3.5). Each request that changes something creates one
+ * revision. The changes within a revision are ordered, and each key changes at most once. All changes since
+ * the last compaction are kept, so that past revisions can be read and watched. A deletion leaves a
+ * tombstone, which is a {@link KeyValue} with version 0.
  */
 import { assert } from "../../base/assert.js";
 import type { Key, KeyValue, WatchEvent } from "../requests.js";
 import { type BackendSize, revisionBytes } from "./backend-size.js";
-import { COMPACTED, FUTURE_REVISION, type Refusal } from "./store-errors.js";
+import { COMPACTED, type ErrorOutcome, FUTURE_REVISION } from "./store-errors.js";
 
-/** Who keeps track of the keys that a lease holds. */
+/** Tracks which keys are attached to each lease. */
 export interface LeaseKeys {
   attach(lease: number, key: Key): void;
   detach(lease: number, key: Key): void;
@@ -16,11 +17,11 @@ export interface LeaseKeys {
 
 export interface RangeResult {
   readonly kvs: readonly KeyValue[];
-  /** Of all keys in the range, the limit notwithstanding. */
+  /** The number of keys in the range, regardless of the limit. */
   readonly count: number;
 }
 
-/** The changes kept, in order, with the bytes of each, and where they stand. Never altered. */
+/** An immutable copy of the key space: its revisions, and the retained changes in order with their sizes. */
 export interface KeySpaceSnapshot {
   readonly revision: number;
   readonly compactRevision: number;
@@ -28,30 +29,30 @@ export interface KeySpaceSnapshot {
   readonly changeBytes: readonly number[];
 }
 
-/** One key: its last change, and those before it as far as they are kept, oldest first. */
+/** The latest change to one key, and its retained earlier changes, oldest first. */
 interface KeyHistory {
   readonly key: Key;
   latest: KeyValue;
   past: KeyValue[] | undefined;
 }
 
-/** So few new keys are moved into their places one at a time; more are merged in one pass over all keys. */
+/** Up to this many new keys are inserted individually. More are merged in a single pass over all keys. */
 const INSERTED_ONE_BY_ONE = 8;
 
-const NOTHING: RangeResult = Object.freeze({ kvs: Object.freeze([]), count: 0 });
+const EMPTY_RANGE: RangeResult = Object.freeze({ kvs: Object.freeze([]), count: 0 });
 const NO_EVENTS: readonly WatchEvent[] = Object.freeze([]);
 
 export class KeySpace {
   #revision = 1;
   #compactRevision = -1;
   readonly #histories = new Map<Key, KeyHistory>();
-  /** By (revision, order within it). */
+  /** Sorted by revision, then by order within the revision. */
   #changes: KeyValue[] = [];
-  /** Of each of the changes. */
+  /** The size of each element of `#changes`. */
   #changeBytes: number[] = [];
-  /** Changes of finished revisions. */
+  /** How many of `#changes` belong to finished revisions. */
   #committed = 0;
-  /** By key; lacks those in `#unsorted`. */
+  /** Sorted by key. It excludes the keys in `#unsorted`. */
   #sorted: KeyHistory[] = [];
   #unsorted: KeyHistory[] = [];
   readonly #leases: LeaseKeys;
@@ -62,31 +63,34 @@ export class KeySpace {
     this.#size = size;
   }
 
-  /** Of the last change; a new store has 1. */
+  /** The revision of the last change, or 1 in a new store. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** Nothing before it can be read; -1: nothing was ever compacted. */
+  /** The oldest readable revision, or -1 if the key space was never compacted. */
   get compactRevision(): number {
     return this.#compactRevision;
   }
 
-  /** The key as it is now, what is being written included; undefined: there is no such key. */
+  /**
+   * Returns the key's current value, including changes by the request in progress, or undefined if it does
+   * not exist.
+   */
   get(key: Key): KeyValue | undefined {
     const latest = this.#histories.get(key)?.latest;
     return latest === undefined || latest.version === 0 ? undefined : latest;
   }
 
-  /** `revision` 0: now. `limit` 0: all. */
-  range(key: Key, rangeEnd: Key | undefined, revision: number, limit: number): RangeResult | Refusal {
+  /** A `revision` of 0 reads the latest one, and a `limit` of 0 means no limit. */
+  range(key: Key, rangeEnd: Key | undefined, revision: number, limit: number): RangeResult | ErrorOutcome {
     const now = this.#writingRevision();
     if (revision > now) return FUTURE_REVISION;
     const at = revision <= 0 ? now : revision;
     if (at < this.#compactRevision) return COMPACTED;
     if (rangeEnd === undefined || rangeEnd === "") {
       const kv = valueAt(this.#histories.get(key), at);
-      return kv === undefined ? NOTHING : { kvs: [kv], count: 1 };
+      return kv === undefined ? EMPTY_RANGE : { kvs: [kv], count: 1 };
     }
     const kvs: KeyValue[] = [];
     let count = 0;
@@ -101,7 +105,7 @@ export class KeySpace {
     return { kvs, count };
   }
 
-  /** Part of the revision being written. `bytes` of the value. */
+  /** Adds a put to the revision being written. `bytes` is the size of the value. */
   put(key: Key, value: string, bytes: number, lease: number): void {
     const revision = this.#revision + 1;
     const history = this.#histories.get(key);
@@ -120,7 +124,7 @@ export class KeySpace {
     this.#record(history, kv, revisionBytes(key.length, bytes));
   }
 
-  /** Part of the revision being written. Returns how many keys it deleted. */
+  /** Adds a range deletion to the revision being written, and returns the number of deleted keys. */
   deleteRange(key: Key, rangeEnd: Key | undefined): number {
     if (rangeEnd === undefined || rangeEnd === "") {
       return this.#delete(this.#histories.get(key)) ? 1 : 0;
@@ -132,7 +136,10 @@ export class KeySpace {
     return deleted;
   }
 
-  /** The request is done: if it changed something, that is the next revision. Returns what watches see of it. */
+  /**
+   * Finishes the current request, which creates the next revision if anything changed. Returns the watch
+   * events.
+   */
   commit(): readonly WatchEvent[] {
     if (this.#committed === this.#changes.length) return NO_EVENTS;
     this.#revision++;
@@ -143,10 +150,10 @@ export class KeySpace {
   }
 
   /**
-   * Forgets what was overwritten or deleted before `revision`; what could be read at it stays, and so does a deletion of
-   * that very revision (etcd from 3.5.16 on), so that a watch may start there.
+   * Discards the versions that are not readable at `revision` or later. A deletion at exactly that revision
+   * is kept (as in etcd 3.5.16 and later), so that a watch can start there.
    */
-  compact(revision: number): Refusal | undefined {
+  compact(revision: number): ErrorOutcome | undefined {
     assert(this.#committed === this.#changes.length, "nothing is compacted in the midst of a request");
     if (revision <= this.#compactRevision) return COMPACTED;
     if (revision > this.#revision) return FUTURE_REVISION;
@@ -173,7 +180,7 @@ export class KeySpace {
     return undefined;
   }
 
-  /** Every change kept from a revision on, in order. */
+  /** Returns all retained changes from `revision` on, in order. */
   eventsFrom(revision: number): readonly WatchEvent[] {
     const events: WatchEvent[] = [];
     for (let i = firstChangeFrom(this.#changes, revision); i < this.#committed; i++)
@@ -181,7 +188,7 @@ export class KeySpace {
     return events;
   }
 
-  /** Every change kept up to a revision, in order. */
+  /** Yields all retained changes through `revision`, in order. */
   *changesThrough(revision: number): Generator<KeyValue> {
     for (const kv of this.#changes) {
       if (kv.modRevision > revision) return;
@@ -199,7 +206,7 @@ export class KeySpace {
     };
   }
 
-  /** Into an empty key space whose leases are already there. */
+  /** Restores a snapshot into an empty key space. The leases must have been restored first. */
   restore(snapshot: KeySpaceSnapshot): void {
     assert(this.#changes.length === 0, "a snapshot is restored into an empty key space");
     snapshot.changes.forEach((kv, i) => {
@@ -212,7 +219,9 @@ export class KeySpace {
       if (latest.lease !== 0) this.#leases.attach(latest.lease, latest.key);
   }
 
-  /** The revision that a read sees: within a request that has written, its own. */
+  /**
+   * Returns the revision that reads see. Within a request that has written, it is that request's revision.
+   */
   #writingRevision(): number {
     return this.#committed === this.#changes.length ? this.#revision : this.#revision + 1;
   }
@@ -229,9 +238,9 @@ export class KeySpace {
 
   #record(history: KeyHistory | undefined, kv: KeyValue, bytes: number): void {
     if (history === undefined) {
-      const made: KeyHistory = { key: kv.key, latest: kv, past: undefined };
-      this.#histories.set(kv.key, made);
-      this.#unsorted.push(made);
+      const created: KeyHistory = { key: kv.key, latest: kv, past: undefined };
+      this.#histories.set(kv.key, created);
+      this.#unsorted.push(created);
     } else {
       assert(history.latest.modRevision < kv.modRevision, "a request changes a key at most once");
       if (history.past === undefined) history.past = [history.latest];
@@ -243,7 +252,10 @@ export class KeySpace {
     this.#size.add(bytes);
   }
 
-  /** Whether a change at or before the compacted revision stays; brings the key's own history up to date with it. */
+  /**
+   * Returns whether a change at or before the compaction revision is retained, and trims the key's history to
+   * match.
+   */
   #isKept(kv: KeyValue, revision: number): boolean {
     const history = this.#histories.get(kv.key);
     if (history === undefined) return false;
@@ -252,13 +264,13 @@ export class KeySpace {
       let last = 0;
       while (last + 1 < past.length && (past[last + 1] as KeyValue).modRevision <= revision) last++;
       if (last + 1 === past.length && history.latest.modRevision <= revision) history.past = undefined;
-      else if (isForgotten(past[last] as KeyValue, revision)) last++;
+      else if (isObsoleteTombstone(past[last] as KeyValue, revision)) last++;
       if (last === past.length) history.past = undefined;
       else if (last > 0 && history.past !== undefined) history.past = past.slice(last);
     }
     if (history.past !== undefined) return history.past[0] === kv;
     if (history.latest !== kv) return false;
-    if (!isForgotten(kv, revision)) return true;
+    if (!isObsoleteTombstone(kv, revision)) return true;
     this.#histories.delete(kv.key);
     return false;
   }
@@ -278,7 +290,6 @@ export class KeySpace {
   }
 }
 
-/** A key's value at a revision. */
 function valueAt(history: KeyHistory | undefined, revision: number): KeyValue | undefined {
   if (history === undefined) return undefined;
   const { latest, past } = history;
@@ -288,12 +299,12 @@ function valueAt(history: KeyHistory | undefined, revision: number): KeyValue | 
   return kv === undefined || kv.version === 0 ? undefined : kv;
 }
 
-/** A deletion before the compacted revision leaves nothing that could be read. */
-function isForgotten(kv: KeyValue, revision: number): boolean {
+/** Whether the change is a tombstone before the compaction revision, which no read or watch can observe. */
+function isObsoleteTombstone(kv: KeyValue, revision: number): boolean {
   return kv.version === 0 && kv.modRevision < revision;
 }
 
-/** The place of the first change at or after a revision. */
+/** Returns the position of the first change at or after `revision`. */
 function firstChangeFrom(changes: readonly KeyValue[], revision: number): number {
   let low = 0;
   let high = changes.length;
@@ -320,7 +331,7 @@ function endOf(sorted: readonly KeyHistory[], rangeEnd: Key): number {
   return rangeEnd === "\0" ? sorted.length : lowerBound(sorted, rangeEnd);
 }
 
-/** Two sorted lists without a key in common. */
+/** Merges two sorted lists that have no key in common. */
 function merge(a: readonly KeyHistory[], b: readonly KeyHistory[]): KeyHistory[] {
   const merged: KeyHistory[] = [];
   let i = 0;

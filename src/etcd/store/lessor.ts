@@ -1,42 +1,51 @@
 /**
- * Leases (etcd 3.5: server/lease/lessor.go). Every member knows which leases there are and for how long each was granted:
- * that is in the log. When one ends is known to the primary alone (the leader, once it has applied the first entry of
- * its term): not in the log, so a new leader gives every lease its full time again. Checkpoints of the remaining time
- * are off in 3.5 unless asked for, and not modelled.
+ * Leases (server/lease/lessor.go in etcd 3.5). Every member knows the leases and their granted TTLs from the
+ * log. Only the primary lessor, which is the leader once it has applied the first entry of its term, knows
+ * their expiry times. A new leader therefore gives every lease its full TTL again. Lease checkpoints are off
+ * by default in 3.5 and are not modelled.
  */
 import { assert, present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { type EtcdModel, requestTimeoutUs } from "../model.js";
 import type { Key } from "../requests.js";
-import { LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TTL_TOO_LARGE, type Refusal } from "./store-errors.js";
+import { type ErrorOutcome, LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TTL_TOO_LARGE } from "./store-errors.js";
 
-/** Leases revoked per second, about; a check every 500 ms takes half as many. */
+/**
+ * The approximate maximum number of leases revoked per second. Each check, every 500 ms, revokes up to half
+ * as many.
+ */
 export const LEASE_REVOKE_RATE = 1000;
 
-/** Seconds. */
+/** The maximum TTL in seconds. */
 const TTL_MAX = 9_000_000_000;
 
-/** What a lessor takes of a model. */
+/** The settings that a lessor needs. */
 export type LessorModel = Pick<EtcdModel, "electionUs" | "heartbeatUs">;
 
-/** A lease as every member stores it. */
+/** The replicated part of a lease. */
 export interface GrantedLease {
   readonly id: number;
-  /** Seconds. */
+  /** The granted time to live in seconds. */
   readonly ttl: number;
 }
 
 interface Lease extends GrantedLease {
   readonly keys: Set<Key>;
-  /** Infinity on members that are not primary. */
+  /** Infinity unless this member is the primary. */
   expiryUs: Micros;
-  /** When the lease is next looked at: at its end, and again a while later as long as its revocation is not applied. */
+  /** When the lease is next checked: at its expiry, and then periodically until its revocation is applied. */
   lookUs: Micros;
-  /** The time of its one valid item in the queue, never after `lookUs`; Infinity: none. */
+  /**
+   * The time of the lease's only valid queue item, which is never after `checkUs`. It is Infinity if there is
+   * no such item.
+   */
   queuedUs: Micros;
 }
 
-/** Shortest time to live, seconds: one and a half election timeouts, in whole ticks first, then rounded up. */
+/**
+ * Returns the minimum TTL in seconds: 1.5 election timeouts, rounded down to whole ticks and then up to whole
+ * seconds.
+ */
 export function minLeaseTtl(model: LessorModel): number {
   const ticks = Math.floor((3 * Math.floor(model.electionUs / model.heartbeatUs)) / 2);
   return Math.ceil((ticks * model.heartbeatUs) / SECOND);
@@ -46,7 +55,7 @@ export class Lessor {
   readonly #leases = new Map<number, Lease>();
   readonly #minTtl: number;
   readonly #retryUs: Micros;
-  readonly #queue = new LookQueue();
+  readonly #queue = new ExpiryQueue();
   #isPrimary = false;
 
   constructor(model: LessorModel) {
@@ -66,25 +75,25 @@ export class Lessor {
     return this.#leases.has(id);
   }
 
-  /** By identity. */
+  /** Returns the leases sorted by id. */
   granted(): readonly GrantedLease[] {
     return [...this.#leases.values()].map(({ id, ttl }) => ({ id, ttl })).sort((a, b) => a.id - b.id);
   }
 
-  /** The keys that a lease holds, sorted: every member has to delete them in the same order. */
+  /** Returns a lease's keys. They are sorted because every member must delete them in the same order. */
   keysOf(id: number): readonly Key[] {
     const lease = this.#leases.get(id);
     return lease === undefined ? [] : [...lease.keys].sort();
   }
 
-  grant(id: number, ttl: number, nowUs: Micros): GrantedLease | Refusal {
+  grant(id: number, ttl: number, nowUs: Micros): GrantedLease | ErrorOutcome {
     if (id === 0) return LEASE_NOT_FOUND;
     if (ttl > TTL_MAX) return LEASE_TTL_TOO_LARGE;
     if (this.#leases.has(id)) return LEASE_EXISTS;
     return this.restore(id, ttl, nowUs);
   }
 
-  /** As {@link grant}, of what was granted before. */
+  /** Adds a previously granted lease without the checks of {@link grant}. */
   restore(id: number, ttl: number, nowUs: Micros): GrantedLease {
     const lease = {
       id,
@@ -99,7 +108,7 @@ export class Lessor {
     return lease;
   }
 
-  /** Its keys were deleted in the same step. */
+  /** The caller must delete the lease's keys in the same step. */
   remove(id: number): void {
     this.#leases.delete(id);
   }
@@ -113,9 +122,9 @@ export class Lessor {
   }
 
   /**
-   * A lease lives on for its full time from now: that time in seconds. "expiring": its time was up and its revocation is
-   * on its way; the answer has to wait until that is applied (then there is no such lease) or this member is primary no
-   * longer.
+   * Extends a lease by its full TTL from now, and returns that TTL in seconds. "expiring" means that the
+   * lease has expired and its revocation is pending. The caller must then wait until the revocation is
+   * applied or this member is no longer the primary.
    */
   renew(id: number, nowUs: Micros): number | "notFound" | "notPrimary" | "expiring" {
     if (!this.#isPrimary) return "notPrimary";
@@ -126,7 +135,10 @@ export class Lessor {
     return lease.ttl;
   }
 
-  /** Whole seconds left, rounded towards zero and negative when overdue, and those granted. The primary alone knows. */
+  /**
+   * Returns the remaining and the granted TTL in seconds. The remaining time is rounded towards zero and is
+   * negative for an overdue lease. Only the primary can answer.
+   */
   timeToLive(
     id: number,
     nowUs: Micros,
@@ -139,16 +151,17 @@ export class Lessor {
   }
 
   /**
-   * This member leads and has applied the first entry of its term: every lease gets its full time from now, and `extendUs`
-   * (the election timeout) besides. With very many leases their ends are moved apart.
+   * Makes this member the primary, after it has applied the first entry of its term as leader. Every lease
+   * gets its full TTL from now, plus `extendUs` (the election timeout). If there are very many leases, their
+   * expiries are spread out.
    */
   promote(extendUs: Micros, nowUs: Micros): void {
     this.#isPrimary = true;
     for (const lease of this.#leases.values()) this.#refresh(lease, nowUs, extendUs);
-    if (this.#leases.size >= LEASE_REVOKE_RATE) this.#spread(extendUs, nowUs);
+    if (this.#leases.size >= LEASE_REVOKE_RATE) this.#spreadExpiries(extendUs, nowUs);
   }
 
-  /** This member does not lead (any more). */
+  /** Stops tracking expiries when this member is not the leader. */
   demote(): void {
     if (!this.#isPrimary) return;
     this.#isPrimary = false;
@@ -160,14 +173,14 @@ export class Lessor {
     }
   }
 
-  /** No lease is due before this moment: until then nobody needs to ask for {@link expired}. Infinity: none is. */
+  /** The earliest time at which {@link expired} can return a lease, or Infinity if none is pending. */
   get nextDueUs(): Micros {
     return this.#queue.firstUs;
   }
 
   /**
-   * The leases whose time is up, at most `limit`, first the one longest due. Each is named once and, unless it was revoked
-   * by then, again after the request timeout. Asked for every 500 ms.
+   * Returns up to `limit` expired leases, longest overdue first. A lease that is not revoked is returned
+   * again after the request timeout. The server calls this every 500 ms.
    */
   expired(nowUs: Micros, limit: number = LEASE_REVOKE_RATE / 2): readonly number[] {
     if (this.#queue.firstUs > nowUs) return [];
@@ -177,7 +190,8 @@ export class Lessor {
       const lease = this.#leases.get(id);
       if (lease === undefined || lease.queuedUs !== atUs) continue;
       lease.queuedUs = Number.POSITIVE_INFINITY;
-      // An item that came too early goes back to its place, so that those in between come first.
+      // An item that is earlier than the lease's check time is queued again, so that leases due in between
+      // come first.
       if (lease.lookUs === atUs) {
         lease.lookUs = nowUs + this.#retryUs;
         found.push(id);
@@ -190,7 +204,8 @@ export class Lessor {
   #refresh(lease: Lease, nowUs: Micros, extendUs: Micros): void {
     lease.expiryUs = nowUs + extendUs + lease.ttl * SECOND;
     lease.lookUs = lease.expiryUs;
-    // A later look needs no new item: the item there is will find that it came too early.
+    // A later check needs no new queue item, because the existing item is queued again when it turns out to
+    // be early.
     if (lease.lookUs < lease.queuedUs) this.#enqueue(lease);
   }
 
@@ -200,10 +215,11 @@ export class Lessor {
   }
 
   /**
-   * After a long time without a leader all leases would end in the same second. Each window of a second keeps three
-   * quarters of the revoke rate; what is beyond is put off in proportion. The window then ends with the last one put off.
+   * Spreads out expiries, because after a long time without a leader all leases would expire in the same
+   * second. Each one-second window keeps up to three quarters of the revoke rate. Further leases are delayed
+   * proportionally, and the window then extends to the last delayed lease.
    */
-  #spread(extendUs: Micros, nowUs: Micros): void {
+  #spreadExpiries(extendUs: Micros, nowUs: Micros): void {
     const byExpiry = [...this.#leases.values()].sort((a, b) => a.expiryUs - b.expiryUs || a.id - b.id);
     const perSecond = Math.floor((3 * LEASE_REVOKE_RATE) / 4);
     let baseUs = present(byExpiry[0], "there are leases to spread").expiryUs - nowUs;
@@ -226,8 +242,8 @@ export class Lessor {
   }
 }
 
-/** A binary heap by (time, lease). */
-class LookQueue {
+/** A binary min-heap ordered by (time, lease id). */
+class ExpiryQueue {
   readonly #atUs: Micros[] = [];
   readonly #ids: number[] = [];
 
@@ -259,12 +275,12 @@ class LookQueue {
     const first = { atUs: this.#atUs.pop() as number, id: this.#ids.pop() as number };
     let parent = 0;
     for (;;) {
-      let least = parent;
+      let smallest = parent;
       for (let child = 2 * parent + 1; child <= 2 * parent + 2; child++)
-        if (child < last && this.#isBefore(child, least)) least = child;
-      if (least === parent) return first;
-      this.#swap(parent, least);
-      parent = least;
+        if (child < last && this.#isBefore(child, smallest)) smallest = child;
+      if (smallest === parent) return first;
+      this.#swap(parent, smallest);
+      parent = smallest;
     }
   }
 

@@ -1,7 +1,8 @@
 /**
- * etcd's state machine: keys, leases, alarms and the members that have published themselves, changed by the log alone
- * (etcd 3.5: server/etcdserver/apply.go). Members that applied the same entries hold the same; what a member knows for
- * itself (when leases end, how large its database file is) is not part of it. No clock: times are handed in.
+ * etcd's state machine: keys, leases, alarms and published members, which change only through the log
+ * (server/etcdserver/apply.go in etcd 3.5). Members that applied the same entries have the same state, apart
+ * from local values such as lease expiry times and the size of the database file. The store has no clock;
+ * callers pass in the time.
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -28,35 +29,37 @@ import type {
 import { BackendSize, LEASE_BYTES, quotaCost, valueBytes } from "./backend-size.js";
 import { KeySpace, type KeySpaceSnapshot } from "./key-space.js";
 import { type GrantedLease, Lessor, type LessorModel } from "./lessor.js";
-import { COMPACTED, FUTURE_REVISION, LEASE_NOT_FOUND, NO_SPACE, type Refusal } from "./store-errors.js";
+import { COMPACTED, type ErrorOutcome, FUTURE_REVISION, LEASE_NOT_FOUND, NO_SPACE } from "./store-errors.js";
 
-/** What a store takes of a model: an {@link EtcdModel} will do. */
+/** The part of an {@link EtcdModel} that a store needs. */
 export type StoreModel = LessorModel & Pick<EtcdModel, "quotaBytes">;
 
-/** What applying an entry comes to. */
-export interface Applied {
+/** The result of applying an entry. */
+export interface ApplyResult {
   readonly outcome: Outcome;
-  /** All changes of one revision (`modRevision` of each), in order; empty: the revision is the same as before. */
+  /** The changes of the new revision, in order. It is empty if the revision did not change. */
   readonly events: readonly WatchEvent[];
-  /** This member's database went over its quota with it: it proposes the alarm, and answers only then. */
+  /**
+   * Whether the entry exceeded this member's quota. The member then proposes the alarm before it responds.
+   */
   readonly raisesAlarm: boolean;
 }
 
-/** A whole store as immutable data. */
+/** An immutable copy of a whole store. */
 export interface StoreSnapshot {
-  /** Index of the last entry applied. */
+  /** Index of the last applied entry. */
   readonly appliedIndex: number;
   readonly keySpace: KeySpaceSnapshot;
-  /** By identity. */
+  /** Sorted by id. */
   readonly leases: readonly GrantedLease[];
-  /** Ascending. */
+  /** The members with an active alarm, in ascending order. */
   readonly alarms: readonly MemberNumber[];
-  /** Ascending. */
+  /** The published members, in ascending order. */
   readonly published: readonly MemberNumber[];
-  /** Bytes of the database file that holds it. */
+  /** The size of the database file. */
   readonly backendBytes: number;
-  /** The most that was in use in that file. */
-  readonly backendMost: number;
+  /** The peak bytes in use in that file. */
+  readonly backendPeakBytes: number;
 }
 
 const PUT: Outcome = Object.freeze({ type: "put" });
@@ -80,7 +83,7 @@ export class Store {
     this.#keys = new KeySpace(this.leases, this.#size);
   }
 
-  /** A store as it was; its member is not the primary of its leases. */
+  /** Creates a store from a snapshot. Its lessor is not the primary. */
   static restore(snapshot: StoreSnapshot, model: StoreModel): Store {
     const store = new Store(model);
     for (const { id, ttl } of snapshot.leases) {
@@ -90,51 +93,53 @@ export class Store {
     store.#keys.restore(snapshot.keySpace);
     for (const member of snapshot.alarms) store.#alarms.add(member);
     for (const member of snapshot.published) store.#published.add(member);
-    store.#size.restoreMost(snapshot.backendMost);
+    store.#size.restorePeak(snapshot.backendPeakBytes);
     store.#appliedIndex = snapshot.appliedIndex;
     return store;
   }
 
-  /** Of the last change; 1 in a new store. */
+  /** The revision of the last change, or 1 in a new store. */
   get revision(): number {
     return this.#keys.revision;
   }
 
-  /** -1: nothing was ever compacted. */
+  /** The oldest readable revision, or -1 if the store was never compacted. */
   get compactRevision(): number {
     return this.#keys.compactRevision;
   }
 
-  /** Of this member's database file. */
+  /** The size of this member's database file. */
   get backendBytes(): number {
     return this.#size.bytes;
   }
 
-  /** Of the last request applied; entries without a request may lie behind it. */
+  /** The index of the last applied request. Later entries without a request are not counted. */
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
 
-  /** Members that raised the alarm that space is out; while there is one, nothing is written that takes space. */
+  /**
+   * The members that raised the NOSPACE alarm. While there is one, all writes that need space are rejected.
+   */
   get alarms(): ReadonlySet<MemberNumber> {
     return this.#alarms;
   }
 
-  /** Members that are known to have started. */
+  /** The members that have announced their start through the log. */
   get published(): ReadonlySet<MemberNumber> {
     return this.#published;
   }
 
-  /** A member was removed: one that comes back under its number has not started yet. */
+  /** Forgets a removed member, so that a new member with the same number counts as not started. */
   unpublish(member: MemberNumber): void {
     this.#published.delete(member);
   }
 
   /**
-   * Applies a committed entry, each once and in order. The request passed {@link import("../member/request-checks.js").refusalOf}
-   * before it was proposed.
+   * Applies a committed entry. Each entry must be applied once, in order. The request must have passed {@link
+   * import("../member/request-checks.js").validateRequest} before it was proposed.
    */
-  apply(request: LoggedRequest, index: number, nowUs: Micros): Applied {
+  apply(request: LoggedRequest, index: number, nowUs: Micros): ApplyResult {
     assert(index > this.#appliedIndex, "an entry is applied once, after those before it");
     this.#appliedIndex = index;
     switch (request.type) {
@@ -145,16 +150,16 @@ export class Store {
       case "txn":
         return this.#txn(request);
       case "compact":
-        return quietly(this.#keys.compact(request.revision) ?? COMPACT);
+        return withoutEvents(this.#keys.compact(request.revision) ?? COMPACT);
       case "leaseGrant":
         return this.#grant(request, nowUs);
       case "leaseRevoke":
         return this.#revoke(request.id);
       case "alarm":
-        return quietly(this.#alarm(request));
+        return withoutEvents(this.#alarm(request));
       case "publish":
         this.#published.add(request.member);
-        return quietly(PUBLISHED);
+        return withoutEvents(PUBLISHED);
     }
   }
 
@@ -164,29 +169,32 @@ export class Store {
     return "type" in result ? result : { type: "range", kvs: result.kvs, count: result.count };
   }
 
-  /** The key as it is now. */
+  /** Returns the key's current value. */
   get(key: Key): KeyValue | undefined {
     return this.#keys.get(key);
   }
 
-  /** A transaction that reads only: it does not go through the log. */
+  /** Runs a read-only transaction, which does not go through the log. */
   readTxn(request: TxnRequest): Outcome {
     assert(isReadOnlyTxn(request), "a transaction that writes goes through the log");
     return this.#txn(request).outcome;
   }
 
-  /** Every change kept from a revision on, in order: what a watch that starts there has missed. */
+  /** Returns all retained changes from `revision` on, in order, so that a watch can catch up. */
   eventsFrom(revision: number): readonly WatchEvent[] {
     return this.#keys.eventsFrom(revision);
   }
 
-  /** Whether a request fits into this member's database; asked before it is proposed too, and then without raising anything here. */
+  /**
+   * Whether a request fits within this member's quota. It has no side effects, so it is also used before
+   * proposing.
+   */
   quotaAvailable(request: Request | LoggedRequest): boolean {
     const cost = quotaCost(request);
     return cost === 0 || this.#size.bytes + cost < this.#quotaBytes;
   }
 
-  /** Gives this member's free pages back. */
+  /** Releases the free pages of this member's database. */
   defragment(): void {
     this.#size.defragment();
   }
@@ -199,11 +207,11 @@ export class Store {
       alarms: [...this.#alarms].sort(ascending),
       published: [...this.#published].sort(ascending),
       backendBytes: this.#size.bytes,
-      backendMost: this.#size.most,
+      backendPeakBytes: this.#size.peak,
     };
   }
 
-  /** Over all that members have in common; 53 bits. Walks the whole store. */
+  /** Returns a hash, as a safe integer, of all replicated state. It traverses the whole store. */
   digest(): number {
     const digest = new RunDigest();
     digest.add(this.revision);
@@ -220,8 +228,11 @@ export class Store {
     return toNumber(digest);
   }
 
-  /** etcd's HashKV: over the keys' history up to a revision (0: the latest), equal on all members at the same compacted revision. */
-  hashKv(revision: number): number | Refusal {
+  /**
+   * etcd's HashKV: a hash of the key history through `revision` (0 means the latest). It is equal on all
+   * members with the same compaction revision.
+   */
+  hashKv(revision: number): number | ErrorOutcome {
     if (revision > 0 && revision < this.compactRevision) return COMPACTED;
     if (revision > this.revision) return FUTURE_REVISION;
     const digest = new RunDigest();
@@ -230,50 +241,53 @@ export class Store {
     return toNumber(digest);
   }
 
-  #put(request: PutRequest): Applied {
-    if (this.#alarms.size > 0) return quietly(NO_SPACE);
-    if (!this.#hasLeaseOf(request)) return quietly(LEASE_NOT_FOUND);
+  #put(request: PutRequest): ApplyResult {
+    if (this.#alarms.size > 0) return withoutEvents(NO_SPACE);
+    if (!this.#hasLeaseOf(request)) return withoutEvents(LEASE_NOT_FOUND);
     const isAvailable = this.quotaAvailable(request);
     this.#write(request);
-    return this.#done(PUT, isAvailable);
+    return this.#commit(PUT, isAvailable);
   }
 
-  #deleteRange(request: DeleteRangeRequest): Applied {
+  #deleteRange(request: DeleteRangeRequest): ApplyResult {
     const deleted = this.#keys.deleteRange(request.key, request.rangeEnd);
-    return this.#done({ type: "deleteRange", deleted }, true);
+    return this.#commit({ type: "deleteRange", deleted }, true);
   }
 
-  /** All that could fail is looked at before anything is written, in the branch that is taken. */
-  #txn(request: TxnRequest): Applied {
-    if (this.#alarms.size > 0 && quotaCost(request) > 0) return quietly(NO_SPACE);
+  /** Checks the chosen branch for every possible error before it writes anything. */
+  #txn(request: TxnRequest): ApplyResult {
+    if (this.#alarms.size > 0 && quotaCost(request) > 0) return withoutEvents(NO_SPACE);
     const isAvailable = this.quotaAvailable(request);
-    const succeeded = request.compare.every((compare) => this.#holds(compare));
+    const succeeded = request.compare.every((compare) => this.#evaluateCompare(compare));
     const branch = succeeded ? request.success : request.failure;
-    const refusal = this.#branchRefusal(branch);
-    if (refusal !== undefined) return quietly(refusal);
-    const results = branch.map((operation) => this.#operate(operation));
-    return this.#done({ type: "txn", succeeded, results }, isAvailable);
+    const error = this.#checkBranch(branch);
+    if (error !== undefined) return withoutEvents(error);
+    const results = branch.map((operation) => this.#applyOperation(operation));
+    return this.#commit({ type: "txn", succeeded, results }, isAvailable);
   }
 
-  #grant(request: LeaseGrantRequest, nowUs: Micros): Applied {
-    if (this.#alarms.size > 0) return quietly(NO_SPACE);
+  #grant(request: LeaseGrantRequest, nowUs: Micros): ApplyResult {
+    if (this.#alarms.size > 0) return withoutEvents(NO_SPACE);
     const isAvailable = this.quotaAvailable(request);
     const lease = this.leases.grant(request.id, request.ttl, nowUs);
-    if ("type" in lease) return quietly(lease);
+    if ("type" in lease) return withoutEvents(lease);
     this.#size.add(LEASE_BYTES);
-    return this.#done({ type: "lease", id: lease.id, ttl: lease.ttl }, isAvailable);
+    return this.#commit({ type: "lease", id: lease.id, ttl: lease.ttl }, isAvailable);
   }
 
-  /** The keys go with the lease, in one revision. */
-  #revoke(id: number): Applied {
-    if (!this.leases.has(id)) return quietly(LEASE_NOT_FOUND);
+  /** Deletes the lease and all its keys in one revision. */
+  #revoke(id: number): ApplyResult {
+    if (!this.leases.has(id)) return withoutEvents(LEASE_NOT_FOUND);
     for (const key of this.leases.keysOf(id)) this.#keys.deleteRange(key, undefined);
     this.leases.remove(id);
     this.#size.free(LEASE_BYTES);
-    return this.#done({ type: "lease", id, ttl: -1 }, true);
+    return this.#commit({ type: "lease", id, ttl: -1 }, true);
   }
 
-  /** The members named: all that raised it, or the one it was raised or taken back for. */
+  /**
+   * The outcome lists all members with an alarm for "get", and otherwise the member whose alarm was set or
+   * cleared.
+   */
   #alarm(request: AlarmRequest): Outcome {
     const { action, member } = request;
     if (action === "get") return { type: "alarm", members: [...this.#alarms].sort(ascending) };
@@ -282,8 +296,11 @@ export class Store {
     return { type: "alarm", members: [member] };
   }
 
-  /** Over its quota the member has applied the request all the same, as all others have, but answers that it did not. */
-  #done(outcome: Outcome, isAvailable: boolean): Applied {
+  /**
+   * Commits the request. A member over its quota still applies it, like all other members, but returns an
+   * error.
+   */
+  #commit(outcome: Outcome, isAvailable: boolean): ApplyResult {
     const events = this.#keys.commit();
     return { outcome: isAvailable ? outcome : NO_SPACE, events, raisesAlarm: !isAvailable };
   }
@@ -296,7 +313,7 @@ export class Store {
     return request.lease === undefined || request.lease === 0 || this.leases.has(request.lease);
   }
 
-  #branchRefusal(branch: readonly TxnOperation[]): Refusal | undefined {
+  #checkBranch(branch: readonly TxnOperation[]): ErrorOutcome | undefined {
     for (const operation of branch)
       if (operation.type === "put" && !this.#hasLeaseOf(operation)) return LEASE_NOT_FOUND;
     for (const operation of branch) {
@@ -308,7 +325,7 @@ export class Store {
     return undefined;
   }
 
-  #operate(operation: TxnOperation): TxnResult {
+  #applyOperation(operation: TxnOperation): TxnResult {
     switch (operation.type) {
       case "put":
         this.#write(operation);
@@ -323,31 +340,31 @@ export class Store {
     }
   }
 
-  /** A key that is not there has zeros; its value equals none and differs from none. */
-  #holds(compare: Compare): boolean {
+  /** The numeric fields of a missing key are 0. Any comparison with its value is false, even "notEqual". */
+  #evaluateCompare(compare: Compare): boolean {
     const kv = this.#keys.get(compare.key);
     const { target, operand } = compare;
     if (target === "value") {
       if (kv === undefined) return false;
-      return compares(compare.result, kv.value, typeof operand === "string" ? operand : "");
+      return compareValues(compare.result, kv.value, typeof operand === "string" ? operand : "");
     }
     const number = kv === undefined ? 0 : kv[target];
-    return compares(compare.result, number, typeof operand === "number" ? operand : 0);
+    return compareValues(compare.result, number, typeof operand === "number" ? operand : 0);
   }
 }
 
-/** 0 is the default and less than 0 no quota at all, as with --quota-backend-bytes. */
+/** As with --quota-backend-bytes, 0 selects the default and a negative value disables the quota. */
 function effectiveQuota(quotaBytes: number): number {
   if (quotaBytes < 0) return Number.POSITIVE_INFINITY;
   return quotaBytes === 0 ? ETCD_MODEL_DEFAULTS.quotaBytes : quotaBytes;
 }
 
-/** An outcome without a change. */
-function quietly(outcome: Outcome): Applied {
+/** Wraps an outcome that creates no new revision. */
+function withoutEvents(outcome: Outcome): ApplyResult {
   return { outcome, events: NO_EVENTS, raisesAlarm: false };
 }
 
-function compares<T extends string | number>(result: Compare["result"], a: T, b: T): boolean {
+function compareValues<T extends string | number>(result: Compare["result"], a: T, b: T): boolean {
   switch (result) {
     case "equal":
       return a === b;

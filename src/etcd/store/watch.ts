@@ -1,38 +1,42 @@
 /**
- * The watches of one process (etcd 3.5: server/mvcc/watchable_store.go, watcher_group.go). A watch is in sync, and then
- * hears of every change as it is applied, or it is behind, and is brought up from history by {@link WatchHub.sync}, which
- * the process calls every 100 ms while some are. They die with the process. A client that reads too slowly is not
- * modelled: what is delivered is taken.
+ * The watches of one process (server/mvcc/watchable_store.go and watcher_group.go in etcd 3.5). A synced
+ * watch receives every change as it is applied. An unsynced watch is caught up from history by {@link
+ * WatchHub.sync}, which the process calls every 100 ms while there are any. Watches end with the process.
+ * Slow clients are not modelled, so every delivery is accepted.
  *
- * Deliveries to different watches come in the order in which the watches were made, where etcd's order is a map's.
+ * Deliveries to different watches are ordered by the creation of the watches, whereas etcd uses the iteration
+ * order of a map.
  */
 import { assert } from "../../base/assert.js";
 import { MILLISECOND, MINUTE, type Micros } from "../../base/units/time.js";
 import { isInRange } from "../member/request-checks.js";
 import type { Key, Outcome, WatchEvent, WatchRequest } from "../requests.js";
 
-/** Watches behind are looked after so often. */
+/** The interval at which unsynced watches are caught up. */
 export const WATCH_SYNC_US: Micros = 100 * MILLISECOND;
 
-/** Progress is told so often, and up to a tenth of it later, drawn for each stream of watches (v3rpc/watch.go). */
+/**
+ * The interval of progress notifications. etcd adds a random jitter of up to 10% for each watch stream
+ * (v3rpc/watch.go).
+ */
 export const WATCH_PROGRESS_US: Micros = 10 * MINUTE;
 
-/** Watches brought up at a time, and revisions for one of them at a time. */
+/** The maximum number of watches in one sync, and of revisions per watch in one sync. */
 const SYNC_WATCHES_MAX = 512;
 const SYNC_REVISIONS_MAX = 1000;
 
-/** Something for one watch. */
+/** A response to send to one watch. */
 export interface WatchDelivery {
   readonly watch: number;
-  /** Whole revisions, in order. Empty: it tells of progress, or that the watch is over. */
+  /** Complete revisions, in order. It is empty for a progress notification or a cancellation. */
   readonly events: readonly WatchEvent[];
-  /** The store's, for the response's header. */
+  /** The store's revision, for the response header. */
   readonly revision: number;
-  /** Above 0: the watch wanted revisions that are compacted, and is over. */
+  /** Positive if the watch was cancelled because it needs compacted revisions. */
   readonly compactRevision: number;
 }
 
-/** What a watch may have missed: a {@link import("./store.js").Store}. */
+/** The history from which watches catch up. {@link import("./store.js").Store} implements it. */
 export interface WatchHistory {
   readonly revision: number;
   readonly compactRevision: number;
@@ -41,18 +45,18 @@ export interface WatchHistory {
 
 interface Watcher {
   readonly watch: number;
-  /** Its place in the order of deliveries. */
+  /** The creation order, which determines the order of deliveries. */
   readonly order: number;
   readonly key: Key;
   readonly rangeEnd: Key | undefined;
-  /** Where it was asked to begin; 0: when it was made. */
+  /** The requested start revision. 0 means from the creation of the watch. */
   readonly startRevision: number;
-  /** Revisions below are not for it (any more). */
+  /** The lowest revision that the watch still needs. */
   nextRevision: number;
   isSynced: boolean;
   readonly wantsProgress: boolean;
-  /** No event went to it since progress was last told. */
-  isQuiet: boolean;
+  /** Whether the watch has received no event since the last progress check. */
+  isIdle: boolean;
 }
 
 const CREATED: Outcome = Object.freeze({ type: "watchCreated" });
@@ -62,11 +66,11 @@ const NO_DELIVERIES: readonly WatchDelivery[] = Object.freeze([]);
 
 export class WatchHub {
   readonly #watchers = new Map<number, Watcher>();
-  /** Those of one key in sync, and those of a range, each in the order in which they came into sync. */
+  /** The synced watches on single keys and on ranges, in the order in which they became synced. */
   readonly #byKey = new Map<Key, Watcher[]>();
   readonly #ranges: Watcher[] = [];
   #unsynced: Watcher[] = [];
-  #made = 0;
+  #createdCount = 0;
   #history: WatchHistory;
 
   constructor(history: WatchHistory) {
@@ -77,7 +81,7 @@ export class WatchHub {
     return this.#watchers.size;
   }
 
-  /** Watches that {@link sync} has to look after. */
+  /** Number of watches that {@link sync} still has to catch up. */
   get unsyncedCount(): number {
     return this.#unsynced.length;
   }
@@ -86,24 +90,24 @@ export class WatchHub {
     return this.#watchers.has(watch);
   }
 
-  /** A new watch; `watch` is a number of the caller's, used for no other one. */
+  /** Creates a watch. The caller chooses `watch`, which must be a unique id. */
   create(watch: number, request: WatchRequest): Outcome {
     assert(!this.#watchers.has(watch), "watches have numbers of their own");
     const { rangeEnd, startRevision } = request;
     const { revision } = this.#history;
-    // The smallest key stands for none.
+    // An empty key is replaced by the smallest key.
     const key = request.key === "" ? "\0" : request.key;
     if (startRevision < 0 || isEmptyRange(key, rangeEnd)) return REFUSED;
     const watcher: Watcher = {
       watch,
-      order: this.#made++,
+      order: this.#createdCount++,
       key,
       rangeEnd,
       startRevision,
       nextRevision: startRevision === 0 ? revision + 1 : startRevision,
       isSynced: false,
       wantsProgress: request.progressNotify === true,
-      isQuiet: true,
+      isIdle: true,
     };
     this.#watchers.set(watch, watcher);
     if (watcher.nextRevision > revision) this.#enterSynced(watcher);
@@ -111,7 +115,7 @@ export class WatchHub {
     return CREATED;
   }
 
-  /** Whether there was such a watch. */
+  /** Returns whether the watch existed. */
   cancel(watch: number): boolean {
     const watcher = this.#watchers.get(watch);
     if (watcher === undefined) return false;
@@ -121,7 +125,10 @@ export class WatchHub {
     return true;
   }
 
-  /** A revision was applied: its changes, all of them, go to every watch in sync that wants some. */
+  /**
+   * Returns the deliveries to synced watches for a newly applied revision. `events` must be all of its
+   * changes.
+   */
   notify(events: readonly WatchEvent[]): readonly WatchDelivery[] {
     const revision = events[0]?.kv.modRevision;
     if (revision === undefined || (this.#byKey.size === 0 && this.#ranges.length === 0)) return NO_DELIVERIES;
@@ -135,15 +142,15 @@ export class WatchHub {
     const deliveries: WatchDelivery[] = [];
     for (const [watcher, batch] of inOrder(batches)) {
       watcher.nextRevision = revision + 1;
-      watcher.isQuiet = false;
+      watcher.isIdle = false;
       deliveries.push({ watch: watcher.watch, events: batch, revision, compactRevision: 0 });
     }
     return deliveries;
   }
 
   /**
-   * Brings watches that are behind up to the store, a thousand revisions each at a time, and ends those whose revisions
-   * are compacted.
+   * Catches up unsynced watches by up to 1,000 revisions each, and cancels those that need compacted
+   * revisions.
    */
   sync(): readonly WatchDelivery[] {
     if (this.#unsynced.length === 0) return NO_DELIVERIES;
@@ -165,7 +172,7 @@ export class WatchHub {
       const more = batch.moreRevision;
       watcher.nextRevision = more > 0 ? more : Math.max(revision + 1, watcher.nextRevision);
       if (batch.events.length > 0) {
-        watcher.isQuiet = false;
+        watcher.isIdle = false;
         deliveries.push({ watch: watcher.watch, events: batch.events, revision, compactRevision: 0 });
       }
       if (more > 0) this.#unsynced.push(watcher);
@@ -174,8 +181,8 @@ export class WatchHub {
     return deliveries;
   }
 
-  /** The store was replaced by another member's snapshot: every watch has to look again for what it missed. */
-  moveTo(history: WatchHistory): void {
+  /** Switches to a store that was restored from another member's snapshot. Every watch becomes unsynced. */
+  switchHistory(history: WatchHistory): void {
     this.#history = history;
     const behind = [...this.#watchers.values()].filter((watcher) => watcher.isSynced);
     for (const watcher of behind) {
@@ -187,8 +194,8 @@ export class WatchHub {
   }
 
   /**
-   * Tells those watches that asked for it, are in sync and were told of nothing since the last time how far the store is.
-   * `watches`: those of one stream; absent: all.
+   * Returns progress notifications for the synced watches that requested them and had no events since the
+   * last call. `watches` selects those of one stream; the default is all.
    */
   progress(watches: Iterable<number> = this.#watchers.keys()): readonly WatchDelivery[] {
     const { revision } = this.#history;
@@ -196,16 +203,16 @@ export class WatchHub {
     for (const watch of watches) {
       const watcher = this.#watchers.get(watch);
       if (watcher === undefined || !watcher.wantsProgress) continue;
-      if (watcher.isQuiet && watcher.isSynced && watcher.startRevision <= revision)
+      if (watcher.isIdle && watcher.isSynced && watcher.startRevision <= revision)
         deliveries.push({ watch, events: NO_EVENTS, revision, compactRevision: 0 });
-      watcher.isQuiet = true;
+      watcher.isIdle = true;
     }
     return deliveries;
   }
 
   #enterSynced(watcher: Watcher): void {
     watcher.isSynced = true;
-    if (isOfRange(watcher)) {
+    if (isRangeWatch(watcher)) {
       this.#ranges.push(watcher);
       return;
     }
@@ -215,7 +222,7 @@ export class WatchHub {
   }
 
   #leaveSynced(watcher: Watcher): void {
-    if (isOfRange(watcher)) {
+    if (isRangeWatch(watcher)) {
       remove(this.#ranges, watcher);
       return;
     }
@@ -225,7 +232,7 @@ export class WatchHub {
   }
 }
 
-function isOfRange(watcher: Watcher): boolean {
+function isRangeWatch(watcher: Watcher): boolean {
   return watcher.rangeEnd !== undefined && watcher.rangeEnd !== "";
 }
 
@@ -244,7 +251,10 @@ function inOrder(batches: Map<Watcher, WatchEvent[]>): Iterable<[Watcher, WatchE
   return batches.size === 1 ? batches : [...batches].sort(([a], [b]) => a.order - b.order);
 }
 
-/** What a watch has missed, and the revision from which there is more than fits; 0: that was all. */
+/**
+ * Returns the next batch of events that a watch has missed. `moreRevision` is the first revision that did not
+ * fit, or 0 if all did.
+ */
 function eventsFor(
   watcher: Watcher,
   events: readonly WatchEvent[],
@@ -266,7 +276,7 @@ function eventsFor(
 }
 
 function remove(list: Watcher[], watcher: Watcher): void {
-  const place = list.indexOf(watcher);
-  assert(place >= 0, "a watch is where its state says");
-  list.splice(place, 1);
+  const position = list.indexOf(watcher);
+  assert(position >= 0, "a watch is where its state says");
+  list.splice(position, 1);
 }

@@ -1,118 +1,138 @@
-/** The connections that kernels know: found by the number of an end or by their hosts, and the ways in which they end. */
+/**
+ * The table of TCP connections, indexed by endpoint id and by pair of hosts, and the ways in which a
+ * connection ends.
+ */
 import type { HostId } from "../model.js";
-import { type EndHost, TcpEnd } from "./end.js";
+import { type Kernel, TcpEndpoint } from "./endpoint.js";
 import type { KeepAlive } from "./keep-alive.js";
-import { type Dial, EndState, EndTimer, FIN } from "./kernel.js";
+import { type Dial, EndpointState, EndpointTimer, FIN } from "./kernel.js";
 import type { TcpPath } from "./path.js";
 import type { CloseReason, SocketOwner } from "./types.js";
 
 export class Connections {
-  /** By their number in events; undefined: free. */
-  readonly ends: (TcpEnd | undefined)[] = [];
-  readonly #kernel: EndHost;
+  /** Indexed by endpoint id. Free ids hold undefined. */
+  readonly endpoints: (TcpEndpoint | undefined)[] = [];
+  readonly #kernel: Kernel;
   readonly #keepAlive: KeepAlive;
   readonly #hosts: number;
-  readonly #freeEnds: number[] = [];
-  /** By the two hosts (smaller × hosts + larger), by the dialling end, in order of dials. */
-  readonly #diallers: Set<TcpEnd>[];
+  readonly #freeIds: number[] = [];
+  /** The dialling endpoints in dial order, for each pair of hosts (at index smaller × hosts + larger). */
+  readonly #diallers: Set<TcpEndpoint>[];
 
-  /** `hosts`: how many there are. */
-  constructor(kernel: EndHost, keepAlive: KeepAlive, hosts: number) {
+  /** `hosts` is the number of hosts. */
+  constructor(kernel: Kernel, keepAlive: KeepAlive, hosts: number) {
     this.#kernel = kernel;
     this.#keepAlive = keepAlive;
     this.#hosts = hosts;
-    this.#diallers = Array.from({ length: hosts * hosts }, () => new Set<TcpEnd>());
+    this.#diallers = Array.from({ length: hosts * hosts }, () => new Set<TcpEndpoint>());
   }
 
-  /** Both ends of a new connection; returns the dialling one. `path`: from it to the other, and `back`. */
-  add(path: TcpPath, back: TcpPath, owner: SocketOwner, dial: Dial): TcpEnd {
-    const dialler = this.#newEnd(path, back, true);
-    const dialled = this.#newEnd(back, path, false);
-    dialler.other = dialled;
-    dialled.other = dialler;
+  /**
+   * Creates both endpoints of a connection and returns the dialling one. `path` leads from it to the other.
+   */
+  add(path: TcpPath, reversePath: TcpPath, owner: SocketOwner, dial: Dial): TcpEndpoint {
+    const dialler = this.#newEndpoint(path, reversePath, true);
+    const dialled = this.#newEndpoint(reversePath, path, false);
+    dialler.peer = dialled;
+    dialled.peer = dialler;
     dialler.owner = owner;
     dialler.dial = dial;
     this.#between(path.from, path.to).add(dialler);
     return dialler;
   }
 
-  #newEnd(path: TcpPath, back: TcpPath, isDialler: boolean): TcpEnd {
-    const id = this.#freeEnds.pop() ?? this.ends.length;
-    const end = new TcpEnd(id, this.#kernel, path, back, isDialler);
-    end.heardUs = this.#kernel.clock.now;
-    end.healthySinceUs = this.#kernel.clock.now;
-    this.ends[id] = end;
-    return end;
+  #newEndpoint(path: TcpPath, reversePath: TcpPath, isDialler: boolean): TcpEndpoint {
+    const id = this.#freeIds.pop() ?? this.endpoints.length;
+    const endpoint = new TcpEndpoint(id, this.#kernel, path, reversePath, isDialler);
+    endpoint.receivedUs = this.#kernel.clock.now;
+    endpoint.healthySinceUs = this.#kernel.clock.now;
+    this.endpoints[id] = endpoint;
+    return endpoint;
   }
 
-  #between(a: HostId, b: HostId): Set<TcpEnd> {
-    return this.#diallers[Math.min(a, b) * this.#hosts + Math.max(a, b)] as Set<TcpEnd>;
+  #between(a: HostId, b: HostId): Set<TcpEndpoint> {
+    return this.#diallers[Math.min(a, b) * this.#hosts + Math.max(a, b)] as Set<TcpEndpoint>;
   }
 
-  /** The ends on a host, by the other host, then in order of dials. */
-  endsOn(host: HostId): TcpEnd[] {
-    return Array.from({ length: this.#hosts }, (_, other) => this.endsFrom(host, other)).flat();
+  /** Returns the endpoints on a host, sorted by remote host and then in dial order. */
+  endpointsOn(host: HostId): TcpEndpoint[] {
+    return Array.from({ length: this.#hosts }, (_, other) => this.endpointsFrom(host, other)).flat();
   }
 
-  /** The ends on a host that send to another, in order of dials. */
-  endsFrom(host: HostId, to: HostId): TcpEnd[] {
-    const ends: TcpEnd[] = [];
+  /** Returns the endpoints on `host` that are connected to `to`, in dial order. */
+  endpointsFrom(host: HostId, to: HostId): TcpEndpoint[] {
+    const endpoints: TcpEndpoint[] = [];
     for (const dialler of this.#between(host, to)) {
-      if (dialler.local === host) ends.push(dialler);
-      if (dialler.remote === host) ends.push(dialler.other);
+      if (dialler.local === host) endpoints.push(dialler);
+      if (dialler.remote === host) endpoints.push(dialler.peer);
     }
-    return ends;
+    return endpoints;
   }
 
-  /** A process closes its end, or leaves it behind: what was handed over still arrives, then a goodbye. */
-  leave(end: TcpEnd): void {
-    if (end.state === EndState.GONE || end.state === EndState.ORPHAN) return;
-    if (end.state === EndState.CONNECTING || end.other.state === EndState.GONE) {
-      this.remove(end);
+  /**
+   * Closes an endpoint when its process closes it or exits. Queued data is still delivered, followed by a
+   * FIN.
+   */
+  close(endpoint: TcpEndpoint): void {
+    if (endpoint.state === EndpointState.GONE || endpoint.state === EndpointState.ORPHAN) return;
+    if (endpoint.state === EndpointState.CONNECTING || endpoint.peer.state === EndpointState.GONE) {
+      this.remove(endpoint);
       return;
     }
-    end.state = EndState.ORPHAN;
-    end.owner = undefined;
-    for (const timer of [EndTimer.KEEP_ALIVE, EndTimer.PROBE, EndTimer.PROBE_ANSWER, EndTimer.PULSE])
-      end.timers.disarm(timer);
-    end.push(FIN, 0, undefined);
+    endpoint.state = EndpointState.ORPHAN;
+    endpoint.owner = undefined;
+    for (const timer of [
+      EndpointTimer.KEEP_ALIVE,
+      EndpointTimer.PROBE,
+      EndpointTimer.PROBE_ANSWER,
+      EndpointTimer.PULSE,
+    ])
+      endpoint.timers.disarm(timer);
+    endpoint.push(FIN, 0, undefined);
   }
 
-  /** Nothing answered this end for too long: its kernel forgets the connection, the other end's has to find out. */
-  giveUp(end: TcpEnd): void {
-    this.#kernel.tally.timeouts++;
-    const { owner, other } = end;
-    end.vanish();
-    if (other.state === EndState.GONE || other.state === EndState.CONNECTING) this.remove(end);
+  /** Drops the endpoint after a timeout. The other endpoint is not notified and must detect this itself. */
+  timeOut(endpoint: TcpEndpoint): void {
+    this.#kernel.counters.timeouts++;
+    const { owner, peer } = endpoint;
+    endpoint.drop();
+    if (peer.state === EndpointState.GONE || peer.state === EndpointState.CONNECTING) this.remove(endpoint);
     else {
-      this.#keepAlive.watch(other);
-      other.pulses.play(this.#kernel.clock.now);
+      this.#keepAlive.startTimer(peer);
+      peer.pings.startSending(this.#kernel.clock.now);
     }
-    owner?.closed(end, "timeout");
+    owner?.closed(endpoint, "timeout");
   }
 
-  /** The other host does not know the connection of this sender, and says so if it can: a reset is on its way. */
-  answerUnknown(sender: TcpEnd): void {
-    if (!sender.back.carries || sender.state === EndState.GONE || sender.timers.isArmed(EndTimer.RESET))
+  /**
+   * Sends a reset to `sender`, whose connection the other host does not know, provided that the reverse path
+   * is up.
+   */
+  sendReset(sender: TcpEndpoint): void {
+    if (
+      !sender.back.isUp ||
+      sender.state === EndpointState.GONE ||
+      sender.timers.isArmed(EndpointTimer.RESET)
+    )
       return;
-    sender.timers.arm(EndTimer.RESET, this.#kernel.clock.now + sender.back.delayUs());
+    sender.timers.arm(EndpointTimer.RESET, this.#kernel.clock.now + sender.back.delayUs());
   }
 
-  /** The connection is over for both ends; the owner of `told`, if any, hears why. */
-  destroy(told: TcpEnd, reason: CloseReason): void {
-    const { owner } = told;
-    this.remove(told);
-    owner?.closed(told, reason);
+  /** Removes the connection and passes the reason to the owner of `notified`, if it has one. */
+  destroy(notified: TcpEndpoint, reason: CloseReason): void {
+    const { owner } = notified;
+    this.remove(notified);
+    owner?.closed(notified, reason);
   }
 
-  /** Neither kernel knows the connection any more. */
-  remove(end: TcpEnd): void {
-    const dialler = end.isDialler ? end : end.other;
+  /** Removes both endpoints of a connection. */
+  remove(endpoint: TcpEndpoint): void {
+    const dialler = endpoint.isDialler ? endpoint : endpoint.peer;
     if (!this.#between(dialler.local, dialler.remote).delete(dialler)) return;
-    for (const one of [dialler, dialler.other]) {
-      one.forget();
-      this.ends[one.id] = undefined;
-      this.#freeEnds.push(one.id);
+    for (const one of [dialler, dialler.peer]) {
+      one.discard();
+      this.endpoints[one.id] = undefined;
+      this.#freeIds.push(one.id);
     }
   }
 }

@@ -1,107 +1,113 @@
 /**
- * How connections come about: a first packet (SYN), tried again after waits that double, its answer, and the last packet,
- * with which the dialled process gets its end. A host on which nobody takes dials refuses.
+ * The TCP three-way handshake.
+ *
+ * How long a dial takes decides how soon members reconnect after a failure, so each packet is simulated. The
+ * SYN is retransmitted with exponential backoff. When the SYN-ACK arrives, the dialling process can send, and
+ * the final ACK gives the listening process its socket. A host without a listener refuses the connection.
  */
 import { assert, present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { HostId } from "../model.js";
 import type { Connections } from "./connections.js";
-import type { EndHost, TcpEnd } from "./end.js";
+import type { Kernel, TcpEndpoint } from "./endpoint.js";
 import type { KeepAlive } from "./keep-alive.js";
-import { ACCEPT, type Dial, EndState, EndTimer } from "./kernel.js";
+import { ACCEPT, type Dial, EndpointState, EndpointTimer } from "./kernel.js";
 import { kernelTimerUs, type TcpPath } from "./path.js";
-import type { Beat, Listener, Socket, SocketOwner } from "./types.js";
+import type { HeartbeatId, Listener, Socket, SocketOwner } from "./types.js";
 
-/** Wait before a lost handshake is tried again; it doubles (RFC 6298). */
-const SYN_AGAIN_US: Micros = SECOND;
-/** Tries after the first (net.ipv4.tcp_syn_retries): after 1, 3, 7, 15, 31 and 63 s; the dial is given up after 127. */
+/** The initial SYN retransmission timeout, which doubles with each retry (RFC 6298). */
+const SYN_TIMEOUT_US: Micros = SECOND;
+/**
+ * net.ipv4.tcp_syn_retries. The retries are sent after 1, 3, 7, 15, 31 and 63 s, and the dial fails after 127
+ * s.
+ */
 const SYN_RETRIES = 6;
 
-/** What a process asks for when it dials. */
+/** The parameters of a dial. */
 export interface DialRequest {
   readonly path: TcpPath;
   readonly back: TcpPath;
   readonly purpose: NonNullable<unknown>;
-  /** 0: the kernel's own limit. */
+  /** With 0, only the kernel's SYN retry limit applies. */
   readonly timeoutUs: Micros;
   readonly owner: SocketOwner;
 }
 
-/** When the first packet of a dial leaves and arrives, and when its answer is back. */
+/** When a dial's SYN is sent, when it arrives, and when the response arrives. */
 export interface DialTimes {
   readonly sentUs: Micros;
   readonly arriveUs: Micros;
-  readonly answerUs: Micros;
+  readonly responseUs: Micros;
 }
 
 export class Handshakes {
-  readonly #kernel: EndHost;
+  readonly #kernel: Kernel;
   readonly #connections: Connections;
   readonly #keepAlive: KeepAlive;
   readonly #listeners: (Listener | undefined)[] = [];
-  /** Processes that ended, by host: tells one process from the next. */
+  /** Number of process exits on each host, which distinguishes one process from the next. */
   readonly #exits: number[];
-  /** By host: how often it is barred, see {@link bar}. */
-  readonly #bars: number[];
+  /** Number of active {@link blockDials} calls for each host. */
+  readonly #blockCounts: number[];
 
-  /** `hosts`: how many there are. */
-  constructor(kernel: EndHost, connections: Connections, keepAlive: KeepAlive, hosts: number) {
+  /** `hosts` is the number of hosts. */
+  constructor(kernel: Kernel, connections: Connections, keepAlive: KeepAlive, hosts: number) {
     this.#kernel = kernel;
     this.#connections = connections;
     this.#keepAlive = keepAlive;
     this.#exits = Array.from({ length: hosts }, () => 0);
-    this.#bars = Array.from({ length: hosts }, () => 0);
+    this.#blockCounts = Array.from({ length: hosts }, () => 0);
   }
 
-  // Who takes dials.
+  // Listeners.
 
   listen(host: HostId, listener: Listener): void {
     this.#listeners[host] = listener;
   }
 
-  /** The host's process is no more. */
+  /** Removes the listener when the host's process exits. */
   exit(host: HostId): void {
     this.#listeners[host] = undefined;
     this.#exits[host] = (this.#exits[host] as number) + 1;
   }
 
-  /** Every dial to this host or from it is refused, until as many {@link unbar}. */
-  bar(host: HostId): void {
-    this.#bars[host] = (this.#bars[host] as number) + 1;
+  /** Refuses every dial to or from this host until a matching call of {@link unblockDials}. */
+  blockDials(host: HostId): void {
+    this.#blockCounts[host] = (this.#blockCounts[host] as number) + 1;
   }
 
-  unbar(host: HostId): void {
-    this.#bars[host] = (this.#bars[host] as number) - 1;
-    assert((this.#bars[host] as number) >= 0, "a host is barred before it is let in again");
+  unblockDials(host: HostId): void {
+    this.#blockCounts[host] = (this.#blockCounts[host] as number) - 1;
+    assert((this.#blockCounts[host] as number) >= 0, "a host is barred before it is let in again");
   }
 
-  takesDials({ from, to }: TcpPath): boolean {
-    return this.#listeners[to] !== undefined && this.#bars[from] === 0 && this.#bars[to] === 0;
+  acceptsDials({ from, to }: TcpPath): boolean {
+    return this.#listeners[to] !== undefined && this.#blockCounts[from] === 0 && this.#blockCounts[to] === 0;
   }
 
-  // A dial, from its first packet to its last.
+  // The packets of a dial, in order.
 
-  dial({ path, back, purpose, timeoutUs, owner }: DialRequest, beat: Beat | undefined): Socket {
+  dial({ path, back, purpose, timeoutUs, owner }: DialRequest, beat: HeartbeatId | undefined): Socket {
     const dialler = this.#connections.add(path, back, owner, { purpose, beat, tries: 0, listenerRun: -1 });
     this.sendSyn(dialler);
-    if (timeoutUs > 0) dialler.timers.arm(EndTimer.DIAL_LIMIT, this.#kernel.clock.now + timeoutUs);
+    if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_LIMIT, this.#kernel.clock.now + timeoutUs);
     return dialler;
   }
 
-  /** As {@link dial}, for one that is under way: its times until now were computed. */
-  takeUp({ path, back, purpose, timeoutUs, owner }: DialRequest, times: DialTimes): Socket {
+  /** Like {@link dial}, for a skipped dial that is already in progress with the given times. */
+  resumeDial({ path, back, purpose, timeoutUs, owner }: DialRequest, times: DialTimes): Socket {
     const { now } = this.#kernel.clock;
     const dial = { purpose, beat: undefined, tries: 1, listenerRun: -1 };
     const dialler = this.#connections.add(path, back, owner, dial);
-    if (times.arriveUs >= now) dialler.timers.arm(EndTimer.SYN, times.arriveUs);
-    else dialler.timers.arm(EndTimer.SYN_ANSWER, times.answerUs);
-    dialler.timers.arm(EndTimer.SYN_AGAIN, Math.max(now, kernelTimerUs(times.sentUs, SYN_AGAIN_US)));
-    if (timeoutUs > 0) dialler.timers.arm(EndTimer.DIAL_LIMIT, times.sentUs + timeoutUs);
+    if (times.arriveUs >= now) dialler.timers.arm(EndpointTimer.SYN, times.arriveUs);
+    else dialler.timers.arm(EndpointTimer.SYN_ANSWER, times.responseUs);
+    dialler.timers.arm(EndpointTimer.SYN_AGAIN, Math.max(now, kernelTimerUs(times.sentUs, SYN_TIMEOUT_US)));
+    if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_LIMIT, times.sentUs + timeoutUs);
     return dialler;
   }
 
-  /** The first packet leaves, for the first time or again. */
-  sendSyn(dialler: TcpEnd): void {
+  /** Sends or retransmits the SYN. */
+  sendSyn(dialler: TcpEndpoint): void {
     const { now } = this.#kernel.clock;
     const dial = dialOf(dialler);
     if (dial.tries > SYN_RETRIES) {
@@ -109,55 +115,62 @@ export class Handshakes {
       return;
     }
     dial.tries++;
-    if (dialler.path.carries && !dialler.path.losesDial(beatOf(dial)))
-      dialler.timers.arm(EndTimer.SYN, now + dialler.path.delayUs(beatOf(dial)));
-    dialler.timers.arm(EndTimer.SYN_AGAIN, kernelTimerUs(now, SYN_AGAIN_US * 2 ** (dial.tries - 1)));
+    if (dialler.path.isUp && !dialler.path.losesDial(heartbeatIdOf(dial)))
+      dialler.timers.arm(EndpointTimer.SYN, now + dialler.path.delayUs(heartbeatIdOf(dial)));
+    dialler.timers.arm(EndpointTimer.SYN_AGAIN, kernelTimerUs(now, SYN_TIMEOUT_US * 2 ** (dial.tries - 1)));
   }
 
-  /** It reaches the other host. */
-  synArrives(dialler: TcpEnd): void {
+  /** Handles the arrival of the SYN at the other host. */
+  synArrives(dialler: TcpEndpoint): void {
     const dial = dialOf(dialler);
-    dial.listenerRun = this.takesDials(dialler.path) ? (this.#exits[dialler.remote] as number) : -1;
-    if (dialler.back.carries && !dialler.back.losesDial(beatOf(dial)))
-      dialler.timers.arm(EndTimer.SYN_ANSWER, this.#kernel.clock.now + dialler.back.delayUs(beatOf(dial)));
+    dial.listenerRun = this.acceptsDials(dialler.path) ? (this.#exits[dialler.remote] as number) : -1;
+    if (dialler.back.isUp && !dialler.back.losesDial(heartbeatIdOf(dial)))
+      dialler.timers.arm(
+        EndpointTimer.SYN_ANSWER,
+        this.#kernel.clock.now + dialler.back.delayUs(heartbeatIdOf(dial)),
+      );
   }
 
-  /** The answer is back: the connection stands for who dialled, or is refused. */
-  synAnswered(dialler: TcpEnd): void {
+  /** Handles the response to the SYN, which either opens the dialling endpoint or refuses the connection. */
+  synResponseArrives(dialler: TcpEndpoint): void {
     if (dialOf(dialler).listenerRun === -1) {
-      this.#kernel.tally.refusals++;
+      this.#kernel.counters.refusals++;
       this.#connections.destroy(dialler, "refused");
       return;
     }
-    for (const timer of [EndTimer.SYN, EndTimer.SYN_AGAIN, EndTimer.DIAL_LIMIT]) dialler.timers.disarm(timer);
-    dialler.state = EndState.OPEN;
+    for (const timer of [EndpointTimer.SYN, EndpointTimer.SYN_AGAIN, EndpointTimer.DIAL_LIMIT])
+      dialler.timers.disarm(timer);
+    dialler.state = EndpointState.OPEN;
     dialler.push(ACCEPT, 0, undefined);
-    dialler.heardUs = this.#kernel.clock.now;
+    dialler.receivedUs = this.#kernel.clock.now;
     dialler.owner?.connected?.(dialler);
   }
 
-  /** The last packet reaches the dialled end: whether the process that was asked still takes it. */
-  accept(dialled: TcpEnd): boolean {
-    if (dialled.state !== EndState.CONNECTING) return false;
-    const { purpose, listenerRun } = dialOf(dialled.other);
+  /**
+   * Handles the final ACK at the dialled endpoint. Returns whether the process that received the SYN is still
+   * there to accept the connection.
+   */
+  accept(dialled: TcpEndpoint): boolean {
+    if (dialled.state !== EndpointState.CONNECTING) return false;
+    const { purpose, listenerRun } = dialOf(dialled.peer);
     const listener = this.#listeners[dialled.local];
     if (listener === undefined || listenerRun !== this.#exits[dialled.local]) {
-      dialled.vanish();
+      dialled.drop();
       return false;
     }
-    dialled.state = EndState.OPEN;
-    dialled.heardUs = this.#kernel.clock.now;
+    dialled.state = EndpointState.OPEN;
+    dialled.receivedUs = this.#kernel.clock.now;
     dialled.owner = listener.accept(dialled, purpose);
-    if (!dialled.isHealthy) this.#keepAlive.watch(dialled);
+    if (!dialled.isHealthy) this.#keepAlive.startTimer(dialled);
     return true;
   }
 }
 
-function dialOf(dialler: TcpEnd): Dial {
+function dialOf(dialler: TcpEndpoint): Dial {
   return present(dialler.dial, "an end that dials");
 }
 
-/** A dial's first try is of its beat, where it has one; later ones are like all other packets. */
-function beatOf({ beat, tries }: Dial): Beat | undefined {
+/** Only the first SYN uses the dial's heartbeat id. Retries use the path's ordinary random sequence. */
+function heartbeatIdOf({ beat, tries }: Dial): HeartbeatId | undefined {
   return tries === 1 ? beat : undefined;
 }

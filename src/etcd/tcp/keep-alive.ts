@@ -1,91 +1,99 @@
 /**
- * Keep-alive: who has heard nothing for long asks whether the other end is still there, and gives up when no answer comes.
- * Nothing is simulated while a probe would be answered as a matter of course.
+ * TCP keep-alive. An endpoint that has received nothing for a long time sends probes, and drops the
+ * connection if they go unanswered. This is how an idle connection detects a power failure or a partition.
+ *
+ * Probes on a healthy connection always succeed, so they are not simulated. The timer starts when something
+ * goes wrong, at the point in its cycle that it would have reached.
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
-import type { EndHost, TcpEnd } from "./end.js";
-import { EndState, EndTimer } from "./kernel.js";
+import type { Kernel, TcpEndpoint } from "./endpoint.js";
+import { EndpointState, EndpointTimer } from "./kernel.js";
 import { kernelTimerUs } from "./path.js";
 
-// Go's defaults since 1.23, as the measured etcd was built.
+// These are Go's defaults since 1.23, which the measured etcd binary used.
 
-/** Silence before a first probe, at the dialling end and at the other. */
-const DIALLED_IDLE_US: Micros = 30 * SECOND;
+/** The idle time before the first probe, on the dialling and on the accepting endpoint. */
+const DIALLER_IDLE_US: Micros = 30 * SECOND;
 const ACCEPTED_IDLE_US: Micros = 15 * SECOND;
-/** Between two probes. */
+/** The interval between probes. */
 const INTERVAL_US: Micros = 15 * SECOND;
-/** Unanswered ones after which the connection is given up. */
-const PROBES = 9;
+/** The number of unanswered probes after which the connection is dropped. */
+const PROBES_MAX = 9;
 
 export class KeepAlive {
-  readonly #kernel: EndHost;
+  readonly #kernel: Kernel;
 
-  constructor(kernel: EndHost) {
+  constructor(kernel: Kernel) {
     this.#kernel = kernel;
   }
 
-  /** A path of this end's connection is about to be cut: what it heard of pulses, which were computed until now, is written down. */
-  noteHeardPulses(end: TcpEnd): void {
-    if (end.state !== EndState.OPEN) return;
+  /**
+   * Records when the endpoint last received a ping or the ACK of one. Call it just before a path goes down,
+   * because pings are not simulated until then.
+   */
+  recordReceivedPings(endpoint: TcpEndpoint): void {
+    if (endpoint.state !== EndpointState.OPEN) return;
     const { now } = this.#kernel.clock;
-    const answerUs = end.pulses.lastUs(end.healthySinceUs, now) + end.path.meanUs + end.back.meanUs;
-    const pulseUs = end.other.pulses.lastUs(end.healthySinceUs, now) + end.back.meanUs;
-    for (const heardUs of [answerUs, pulseUs])
-      if (heardUs <= now) end.heardUs = Math.max(end.heardUs, heardUs);
+    const ackUs =
+      endpoint.pings.lastUs(endpoint.healthySinceUs, now) + endpoint.path.meanUs + endpoint.back.meanUs;
+    const pingUs = endpoint.peer.pings.lastUs(endpoint.healthySinceUs, now) + endpoint.back.meanUs;
+    for (const receivedUs of [ackUs, pingUs])
+      if (receivedUs <= now) endpoint.receivedUs = Math.max(endpoint.receivedUs, receivedUs);
   }
 
-  /** Something is wrong with this end's connection: from now on its silence is measured. */
-  watch(end: TcpEnd): void {
-    if (end.state !== EndState.OPEN || end.timers.isArmed(EndTimer.KEEP_ALIVE)) return;
+  /** Starts the keep-alive timer when something goes wrong with the endpoint's connection. */
+  startTimer(endpoint: TcpEndpoint): void {
+    if (endpoint.state !== EndpointState.OPEN || endpoint.timers.isArmed(EndpointTimer.KEEP_ALIVE)) return;
     const { now } = this.#kernel.clock;
-    const idleUs = idleOf(end);
-    const silentUs = Math.max(0, now - end.lastHeardUs);
-    // Silent for longer than that means that probes were answered all the time.
-    end.heardUs = now - (silentUs % idleUs);
-    end.probes = 0;
-    end.timers.arm(EndTimer.KEEP_ALIVE, kernelTimerUs(end.heardUs, idleUs));
+    const idleUs = idleOf(endpoint);
+    const silentUs = Math.max(0, now - endpoint.lastReceivedUs);
+    // A longer silence means that probes were sent and answered after each idle period.
+    endpoint.receivedUs = now - (silentUs % idleUs);
+    endpoint.probes = 0;
+    endpoint.timers.arm(EndpointTimer.KEEP_ALIVE, kernelTimerUs(endpoint.receivedUs, idleUs));
   }
 
-  /** It is time to look whether this end has been silent for too long. */
-  check(end: TcpEnd): void {
-    if (end.isClean) return;
+  /** Handles the keep-alive timer, and sends a probe if the endpoint has been idle long enough. */
+  check(endpoint: TcpEndpoint): void {
+    if (endpoint.isClean) return;
     const { now } = this.#kernel.clock;
-    const idleUs = idleOf(end);
-    if (end.hasUnacknowledged) {
-      // Retransmissions ask already.
-      end.timers.arm(EndTimer.KEEP_ALIVE, kernelTimerUs(now, idleUs));
+    const idleUs = idleOf(endpoint);
+    if (endpoint.hasUnacknowledged) {
+      // No probe is sent while data is being retransmitted.
+      endpoint.timers.arm(EndpointTimer.KEEP_ALIVE, kernelTimerUs(now, idleUs));
       return;
     }
-    const heardUs = end.lastHeardUs;
-    if (now - heardUs < idleUs) {
-      end.probes = 0;
-      end.timers.arm(EndTimer.KEEP_ALIVE, kernelTimerUs(heardUs, idleUs));
+    const receivedUs = endpoint.lastReceivedUs;
+    if (now - receivedUs < idleUs) {
+      endpoint.probes = 0;
+      endpoint.timers.arm(EndpointTimer.KEEP_ALIVE, kernelTimerUs(receivedUs, idleUs));
       return;
     }
-    if (end.probes === PROBES) {
-      this.#kernel.giveUp(end);
+    if (endpoint.probes === PROBES_MAX) {
+      this.#kernel.timeOut(endpoint);
       return;
     }
-    end.probes++;
-    this.#kernel.tally.keepAliveProbes++;
-    if (end.path.carries && !end.path.loses(1)) end.timers.arm(EndTimer.PROBE, now + end.path.delayUs());
-    end.timers.arm(EndTimer.KEEP_ALIVE, kernelTimerUs(now, INTERVAL_US));
+    endpoint.probes++;
+    this.#kernel.counters.keepAliveProbes++;
+    if (endpoint.path.isUp && !endpoint.path.loses(1))
+      endpoint.timers.arm(EndpointTimer.PROBE, now + endpoint.path.delayUs());
+    endpoint.timers.arm(EndpointTimer.KEEP_ALIVE, kernelTimerUs(now, INTERVAL_US));
   }
 
-  /** A probe of this end reaches the other host. */
-  probeArrives(end: TcpEnd): void {
-    if (end.other.state === EndState.GONE) this.#kernel.answerUnknown(end);
-    else if (end.back.carries && !end.back.loses(1))
-      end.timers.arm(EndTimer.PROBE_ANSWER, this.#kernel.clock.now + end.back.delayUs());
+  /** Handles the arrival of this endpoint's probe at the other host. */
+  probeArrives(endpoint: TcpEndpoint): void {
+    if (endpoint.peer.state === EndpointState.GONE) this.#kernel.sendReset(endpoint);
+    else if (endpoint.back.isUp && !endpoint.back.loses(1))
+      endpoint.timers.arm(EndpointTimer.PROBE_ANSWER, this.#kernel.clock.now + endpoint.back.delayUs());
   }
 
-  /** The answer is back. */
-  probeAnswered(end: TcpEnd): void {
-    end.probes = 0;
-    end.heardUs = this.#kernel.clock.now;
+  /** Handles the response to a probe. */
+  probeAnswered(endpoint: TcpEndpoint): void {
+    endpoint.probes = 0;
+    endpoint.receivedUs = this.#kernel.clock.now;
   }
 }
 
-function idleOf(end: TcpEnd): Micros {
-  return end.isDialler ? DIALLED_IDLE_US : ACCEPTED_IDLE_US;
+function idleOf(endpoint: TcpEndpoint): Micros {
+  return endpoint.isDialler ? DIALLER_IDLE_US : ACCEPTED_IDLE_US;
 }

@@ -1,30 +1,30 @@
-/** What the kernel's side of a connection is made of: states and timers of an end, segments, dials. */
+/** The kernel-side data of a connection: endpoint states, timers, segments and dials. */
 import type { Micros } from "../../base/units/time.js";
-import type { Beat } from "./types.js";
+import type { HeartbeatId } from "./types.js";
 
-/** What an end is to its own kernel. */
-export const EndState = {
-  /** Dialling, or being dialled and not yet accepted. */
+/** The state of an endpoint in its own kernel. */
+export const EndpointState = {
+  /** The handshake is in progress. */
   CONNECTING: 0,
-  /** A process holds it. */
+  /** A process holds the socket. */
   OPEN: 1,
-  /** Closed by its process or left behind by it: the kernel still sends what is queued. */
+  /** The process closed the socket or exited, and the kernel is still sending the queued data. */
   ORPHAN: 2,
-  /** Its kernel does not know it. */
+  /** The kernel no longer knows the connection. */
   GONE: 3,
 } as const;
 
-/** Timers of an end; a stamp of each says whether an event is still wanted. */
-export const EndTimer = {
+/** The timers of an endpoint. Each has a generation number that identifies its current event. */
+export const EndpointTimer = {
   RETRANSMIT: 0,
-  /** The retransmitted head arrives. */
+  /** The retransmitted head arrives at the other host. */
   HEAD: 1,
-  /** Its acknowledgement is back. */
+  /** The ACK of the retransmitted head arrives. */
   ACK: 2,
-  /** Three later packets told of a loss. */
+  /** The third duplicate ACK arrives. */
   FAST: 3,
   PULSE: 4,
-  /** The other end's kernel does not know the connection: its word of that arrives here. */
+  /** A reset arrives, because the other kernel does not know the connection. */
   RESET: 5,
   KEEP_ALIVE: 6,
   PROBE: 7,
@@ -36,45 +36,48 @@ export const EndTimer = {
   COUNT: 16,
 } as const;
 
-/** What is in a segment that no process reads. */
+/** The contents of control segments, which are never delivered to a process. */
 export const ACCEPT: NonNullable<unknown> = Object.freeze({ segment: "last of the handshake" });
 export const FIN: NonNullable<unknown> = Object.freeze({ segment: "goodbye" });
-/** In a segment that is in no use. */
-export const NOTHING: NonNullable<unknown> = Object.freeze({ segment: "nothing" });
-export const PULSE: NonNullable<unknown> = Object.freeze({ segment: "pulse" });
+/** The content of an unused segment. */
+export const UNUSED: NonNullable<unknown> = Object.freeze({ segment: "nothing" });
+export const PING: NonNullable<unknown> = Object.freeze({ segment: "pulse" });
 
-/** The clock and the event list that all ends of a network share. */
-export interface EndEvents {
+/** The clock and the event list that all endpoints of a network share. */
+export interface KernelEvents {
   readonly clock: { readonly now: Micros };
-  /** A number never used before. */
-  stamp(): number;
-  scheduleArrival(atUs: Micros, end: number, stamp: number): void;
-  scheduleTimer(atUs: Micros, end: number, timer: number, stamp: number): void;
+  /** Returns a generation number that has not been used before. */
+  generation(): number;
+  scheduleArrival(atUs: Micros, endpoint: number, generation: number): void;
+  scheduleTimer(atUs: Micros, endpoint: number, timer: number, generation: number): void;
 }
 
-/** An item with its place in time. */
+/** An item in a send queue, with its timing. */
 export interface Segment {
   item: NonNullable<unknown>;
   packets: number;
   bytes: number;
-  beat: Beat | undefined;
-  /** When it left last, or will leave. */
+  beat: HeartbeatId | undefined;
+  /** When the segment was last sent, or will be sent. */
   sentUs: Micros;
   arriveUs: Micros;
-  /** When its acknowledgement is back, as far as is known; Infinity: never. */
+  /** When its ACK is expected to arrive, or Infinity if none is expected. */
   ackUs: Micros;
-  /** Arrives (or did) behind a hole, where the receiver keeps it until the hole is filled. */
+  /** Whether it arrives after a lost segment, so that the receiver buffers it until the hole is filled. */
   isBehindHole: boolean;
-  /** It was lost once: the draw of its beat is used up. */
+  /** Whether it was already lost once. Its heartbeat id decides only the first transmission. */
   wasLost: boolean;
 }
 
-/** What a dialling end asks for. */
+/** The state of a dial. */
 export interface Dial {
   readonly purpose: NonNullable<unknown>;
-  /** The first try belongs to a tick. */
-  readonly beat: Beat | undefined;
+  /** If the dial is for a heartbeat, this determines the delay and loss of the first attempt. */
+  readonly beat: HeartbeatId | undefined;
   tries: number;
-  /** The process that was there when the handshake's first packet came: the host's count of exits; -1: none listened. */
+  /**
+   * Identifies the process that was listening when the SYN arrived, by the host's exit count. It is -1 if
+   * none was.
+   */
   listenerRun: number;
 }

@@ -1,47 +1,53 @@
-/** One direction between two hosts, as the kernel of either sees it: whether it carries, how long a packet takes, which are lost. */
+/**
+ * One direction between two hosts: whether it is up, how long packets take, and which are lost. This file
+ * also computes Linux's retransmission timeout and the granularity of its timers.
+ */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { DelaySequence } from "../../engine/delay-sequence.js";
 import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import { mean, quantile, sampleDelayUs, upperBound, variance } from "../../engine/variates.js";
 import type { HostId, PathModel } from "../model.js";
-import type { Beat } from "./types.js";
+import type { HeartbeatId } from "./types.js";
 
-/** A tick of Linux' timers at 250 Hz, which distributions' kernels have: no wait is finer. */
+/**
+ * One Linux timer tick at 250 Hz, which is common in distribution kernels. No timer is more precise than
+ * this.
+ */
 const JIFFY_US: Micros = 4 * MILLISECOND;
 
-/** Linux' least variance term of a retransmission timeout (TCP_RTO_MIN). */
-const RTO_VARIANCE_LEAST_US: Micros = 200 * MILLISECOND;
+/** The minimum variance term of Linux's retransmission timeout (TCP_RTO_MIN). */
+const RTO_MIN_US: Micros = 200 * MILLISECOND;
 
 export class TcpPath {
   readonly from: HostId;
   readonly to: HostId;
-  /** Whether packets pass now: not cut, both hosts powered. Kept by the network. */
-  carries = true;
-  cuts = 0;
-  /** Of a packet, 0 to 1. */
+  /** Whether the path is not partitioned and both hosts are powered. TcpNetwork maintains this value. */
+  isUp = true;
+  partitions = 0;
+  /** The probability that a packet is lost, from 0 to 1. */
   loss = 0;
-  /** Expected one-way delay, whole µs. */
+  /** The mean one-way delay in whole µs. */
   meanUs: Micros = 0;
   varianceUs2 = 0;
-  /** No packet takes longer. */
-  slowestUs: Micros = 0;
+  /** The maximum delay of a packet. */
+  maxDelayUs: Micros = 0;
   #variate: PathModel["oneWayUs"] = { kind: "constant", value: 0 };
   #isConstant = true;
   readonly #delays: DelaySequence;
-  readonly #beatDraws: CounterBasedStream;
-  readonly #lossDraws: CounterBasedStream;
-  readonly #beatLossDraws: CounterBasedStream;
+  readonly #heartbeatDelayStream: CounterBasedStream;
+  readonly #lossStream: CounterBasedStream;
+  readonly #heartbeatLossStream: CounterBasedStream;
   #losses = 0;
 
   constructor(from: HostId, to: HostId, model: PathModel, streams: RandomStreams) {
     this.from = from;
     this.to = to;
-    const draws = streams.counted(`tcp-delay/${from}/${to}`);
-    this.#delays = new DelaySequence((nth) => draws.bits(nth, 0));
-    this.#beatDraws = streams.counted(`tcp-beat/${from}/${to}`);
-    this.#lossDraws = streams.counted(`tcp-loss/${from}/${to}`);
-    this.#beatLossDraws = streams.counted(`tcp-beat-loss/${from}/${to}`);
+    const stream = streams.counted(`tcp-delay/${from}/${to}`);
+    this.#delays = new DelaySequence((nth) => stream.bits(nth, 0));
+    this.#heartbeatDelayStream = streams.counted(`tcp-beat/${from}/${to}`);
+    this.#lossStream = streams.counted(`tcp-loss/${from}/${to}`);
+    this.#heartbeatLossStream = streams.counted(`tcp-beat-loss/${from}/${to}`);
     this.set(model);
   }
 
@@ -51,60 +57,72 @@ export class TcpPath {
     this.#isConstant = model.oneWayUs.kind === "constant";
     this.meanUs = Math.max(0, Math.round(mean(model.oneWayUs)));
     this.varianceUs2 = variance(model.oneWayUs);
-    this.slowestUs = Math.max(0, Math.round(upperBound(model.oneWayUs)));
+    this.maxDelayUs = Math.max(0, Math.round(upperBound(model.oneWayUs)));
   }
 
-  /** One packet's (or one train of packets') delay, whole µs. A beat's is drawn from its number, any other from the path's sequence. */
-  delayUs(beat?: Beat): Micros {
+  /**
+   * Returns the delay of one packet or burst of packets in whole µs. A heartbeat's delay is a function of its
+   * id; all other delays come from the path's random sequence.
+   */
+  delayUs(beat?: HeartbeatId): Micros {
     if (this.#isConstant) return this.meanUs;
     if (beat === undefined) return this.#delays.nextUs(this.#variate);
-    return sampleDelayUs(this.#variate, this.#beatDraws.bits(beat.tick, beat.incarnation));
+    return sampleDelayUs(this.#variate, this.#heartbeatDelayStream.bits(beat.tick, beat.incarnation));
   }
 
-  /** The delay at a uniform that was drawn elsewhere, whole µs. */
+  /** Returns the delay in whole µs for a uniform number that the caller sampled. */
   delayAt(u: number): Micros {
     return Math.max(0, Math.round(quantile(this.#variate, u)));
   }
 
-  /** Whether the item of this beat, a packet, is lost. */
-  losesBeat(beat: Beat): boolean {
-    return this.loss > 0 && this.#beatLossDraws.uniform(beat.tick, beat.incarnation) < this.loss;
+  /** Whether the packet with this heartbeat id is lost. */
+  losesHeartbeat(beat: HeartbeatId): boolean {
+    return this.loss > 0 && this.#heartbeatLossStream.uniform(beat.tick, beat.incarnation) < this.loss;
   }
 
-  /** Whether a packet of a handshake is lost; `beat`: of the item that it is for. */
-  losesDial(beat: Beat | undefined): boolean {
-    return beat === undefined ? this.loses(1) : this.losesBeat(beat);
+  /**
+   * Whether a handshake packet is lost. `heartbeatId` is that of the item for which the connection is
+   * dialled.
+   */
+  losesDial(beat: HeartbeatId | undefined): boolean {
+    return beat === undefined ? this.loses(1) : this.losesHeartbeat(beat);
   }
 
-  /** Whether at least one of so many packets is lost. Draws only where packets can be. */
+  /**
+   * Whether at least one of `packets` packets is lost. It consumes a random number only if the path is lossy.
+   */
   loses(packets: number): boolean {
     if (this.loss <= 0) return false;
-    // Multiplied out: the last bit of a power depends on the engine's version.
-    let pass = 1;
-    for (let i = 0; i < packets; i++) pass *= 1 - this.loss;
-    return this.#lossDraws.uniform(this.#losses++) >= pass;
+    // Multiply in a loop, because the last bit of `**` depends on the V8 version.
+    let deliveryProbability = 1;
+    for (let i = 0; i < packets; i++) deliveryProbability *= 1 - this.loss;
+    return this.#lossStream.uniform(this.#losses++) >= deliveryProbability;
   }
 }
 
 /**
- * Linux' retransmission timeout on a line that has been measured for a while: the round trip and four deviations of it, at
- * least 200 ms, in whole ticks: 204 ms at a round trip of 2.5 ms, 232 ms at 30.7.
+ * Returns Linux's retransmission timeout on an established connection: the round-trip time plus the larger of
+ * four standard deviations and 200 ms, rounded up to whole jiffies. That is 204 ms for a round trip of 2.5
+ * ms, and 232 ms for 30.7 ms.
  */
-export function retransmissionTimeoutUs(path: TcpPath, back: TcpPath): Micros {
-  const deviation = path.varianceUs2 + back.varianceUs2;
+export function retransmissionTimeoutUs(path: TcpPath, reversePath: TcpPath): Micros {
+  const deviation = path.varianceUs2 + reversePath.varianceUs2;
   const variation = deviation === 0 ? 0 : 4 * Math.sqrt(deviation);
-  const timeoutUs = path.meanUs + back.meanUs + Math.max(RTO_VARIANCE_LEAST_US, variation);
+  const timeoutUs = path.meanUs + reversePath.meanUs + Math.max(RTO_MIN_US, variation);
   return Math.ceil(timeoutUs / JIFFY_US) * JIFFY_US;
 }
 
 /**
- * When a kernel's timer that is set at a moment for a wait fires. Linux keeps timers in a wheel whose levels are eight times
- * as coarse each (kernel/time/timer.c): waits below 63 ticks fire on a tick, below 504 on every eighth tick, below 4032
- * on every 64th, longer ones on every 512th, always the next one. That is why a retransmission after 3.3 s comes up to
- * 256 ms late, and why the measured returns from a black hole follow 0.21 s × (2^k − 1) on average only.
+ * Returns when a kernel timer fires that is set at `setUs` for `waitUs`. Each level of Linux's timer wheel is
+ * eight times coarser than the previous one (kernel/time/timer.c). Waits below 63 jiffies are rounded up to
+ * the next jiffy, those below 504 to a multiple of 8, those below 4032 to a multiple of 64, and longer ones
+ * to a multiple of 512.
+ *
+ * A retransmission after 3.3 s can therefore be up to 256 ms late, which is why the measured recovery times
+ * after a partition follow 0.21 s × (2^k − 1) only on average.
  */
 export function kernelTimerUs(setUs: Micros, waitUs: Micros): Micros {
   const ticks = waitUs / JIFFY_US;
-  const grainUs = JIFFY_US * (ticks < 63 ? 1 : ticks < 504 ? 8 : ticks < 4032 ? 64 : 512);
-  return (Math.floor((setUs + waitUs) / grainUs) + 1) * grainUs;
+  const granularityUs = JIFFY_US * (ticks < 63 ? 1 : ticks < 504 ? 8 : ticks < 4032 ? 64 : 512);
+  return (Math.floor((setUs + waitUs) / granularityUs) + 1) * granularityUs;
 }

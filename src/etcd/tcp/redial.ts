@@ -1,107 +1,117 @@
 /**
- * Dials of a host that refuses them, again and again: nothing comes of one until somebody listens there, so they cost no
- * events until then. What would be under way at that moment is computed from the number of the dial.
+ * Skips repeated dials to a host that refuses them.
+ *
+ * Each stream reader redials a dead member ten times per second, and none of these dials has any effect until
+ * a process listens there again. They therefore cost no events. When something changes, the dial that would
+ * be in progress is computed from its number and continues as an ordinary dial.
  */
 
 import type { Micros } from "../../base/units/time.js";
 import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import type { HostId } from "../model.js";
-import type { EndHost } from "./end.js";
+import type { Kernel } from "./endpoint.js";
 import type { DialRequest, DialTimes, Handshakes } from "./handshake.js";
 import type { Redialler } from "./types.js";
 
-/** The same dial, every `everyUs` from `firstUs` on. */
+/** A dial that is repeated every `everyUs`, starting at `firstUs`. */
 export interface RedialRequest extends DialRequest {
   readonly owner: Redialler;
   readonly firstUs: Micros;
   readonly everyUs: Micros;
 }
 
-/** All such dials of a network. */
+/** All series of skipped dials in a network. */
 export class RefusedDials {
-  readonly #kernel: EndHost;
+  readonly #kernel: Kernel;
   readonly #handshakes: Handshakes;
   readonly #streams: RandomStreams;
-  /** In the order in which they began. */
-  readonly #rows = new Set<DialRow>();
+  /** In the order in which they started. */
+  readonly #series = new Set<DialSeries>();
   #begun = 0;
 
-  constructor(kernel: EndHost, handshakes: Handshakes, streams: RandomStreams) {
+  constructor(kernel: Kernel, handshakes: Handshakes, streams: RandomStreams) {
     this.#kernel = kernel;
     this.#handshakes = handshakes;
     this.#streams = streams;
   }
 
-  /** Returns what ends them; undefined, and nothing begins, where it is not certain that each is refused before the next one. */
+  /**
+   * Starts skipping dials and returns a function that cancels them. It returns undefined and starts nothing
+   * unless each dial is certain to be refused before the next one starts.
+   */
   begin(request: RedialRequest): (() => void) | undefined {
-    const { path, back, everyUs } = request;
-    // One that is lost comes to nothing, too.
-    const isOverInTime = path.carries && back.carries && path.slowestUs + back.slowestUs < everyUs;
-    if (!isOverInTime || this.#handshakes.takesDials(path)) return undefined;
-    const draws = this.#streams.counted(`tcp-redial/${path.from}/${path.to}`);
-    const row = new DialRow(request, draws, ++this.#begun);
-    this.#rows.add(row);
-    return () => this.#rows.delete(row);
+    const { path, back: reversePath, everyUs } = request;
+    // Packet loss does not matter, because a lost dial has no effect either.
+    const endsBeforeNext =
+      path.isUp && reversePath.isUp && path.maxDelayUs + reversePath.maxDelayUs < everyUs;
+    if (!endsBeforeNext || this.#handshakes.acceptsDials(path)) return undefined;
+    const stream = this.#streams.counted(`tcp-redial/${path.from}/${path.to}`);
+    const series = new DialSeries(request, stream, ++this.#begun);
+    this.#series.add(series);
+    return () => this.#series.delete(series);
   }
 
-  /** Who dialled from this host is no more. */
-  forget(host: HostId): void {
-    for (const row of this.#rows) if (row.request.path.from === host) this.#rows.delete(row);
+  /** Cancels the dials from a host whose process has exited. */
+  cancelFrom(host: HostId): void {
+    for (const series of this.#series) if (series.request.path.from === host) this.#series.delete(series);
   }
 
-  /** Something is about to change for these: from now on they are dials like others, the one under way included. */
-  play(isConcerned: (request: RedialRequest) => boolean): void {
-    for (const row of this.#rows) {
-      if (!isConcerned(row.request)) continue;
-      this.#rows.delete(row);
-      this.#playRow(row);
+  /**
+   * Stops skipping the matching dials because something is about to change. The dial in progress becomes an
+   * ordinary dial.
+   */
+  stopSkipping(isAffected: (request: RedialRequest) => boolean): void {
+    for (const series of this.#series) {
+      if (!isAffected(series.request)) continue;
+      this.#series.delete(series);
+      this.#resumeSeries(series);
     }
   }
 
-  #playRow(row: DialRow): void {
-    const { request } = row;
+  #resumeSeries(series: DialSeries): void {
+    const { request } = series;
     const { now } = this.#kernel.clock;
-    const begun = row.begunBefore(now);
-    const last = begun > 0 ? row.timesOf(begun) : undefined;
-    if (last === undefined || last.answerUs <= now) {
-      this.#kernel.tally.refusals += begun;
-      request.owner.resumed(row.startOf(begun + 1));
+    const begun = series.begunBefore(now);
+    const last = begun > 0 ? series.timesOf(begun) : undefined;
+    if (last === undefined || last.responseUs <= now) {
+      this.#kernel.counters.refusals += begun;
+      request.owner.resumed(series.startOf(begun + 1));
     } else {
-      this.#kernel.tally.refusals += begun - 1;
-      request.owner.dialled(this.#handshakes.takeUp(request, last), last.sentUs);
+      this.#kernel.counters.refusals += begun - 1;
+      request.owner.dialled(this.#handshakes.resumeDial(request, last), last.sentUs);
     }
   }
 }
 
-/** The dials of one caller. */
-class DialRow {
+/** The repeated dials of one caller. */
+class DialSeries {
   readonly request: RedialRequest;
-  readonly #draws: CounterBasedStream;
-  /** Names the row among those of these two hosts. */
+  readonly #stream: CounterBasedStream;
+  /** Distinguishes this series from others between the same two hosts. */
   readonly #number: number;
 
-  constructor(request: RedialRequest, draws: CounterBasedStream, number: number) {
+  constructor(request: RedialRequest, stream: CounterBasedStream, number: number) {
     this.request = request;
-    this.#draws = draws;
+    this.#stream = stream;
     this.#number = number;
   }
 
-  /** Dials that began before `nowUs`. */
+  /** Returns the number of dials that started before `nowUs`. */
   begunBefore(nowUs: Micros): number {
     return Math.max(0, Math.ceil((nowUs - this.request.firstUs) / this.request.everyUs));
   }
 
-  /** When the `n`-th begins, from 1. */
+  /** Returns the start time of dial `n`, counted from 1. */
   startOf(n: number): Micros {
     return this.request.firstUs + (n - 1) * this.request.everyUs;
   }
 
-  /** Of the `n`-th, from 1, with the delays that the paths have now. */
+  /** Returns the times of dial `n`, counted from 1, using the paths' current delays. */
   timesOf(n: number): DialTimes {
-    const { path, back } = this.request;
+    const { path, back: reversePath } = this.request;
     const sentUs = this.startOf(n);
-    const arriveUs = sentUs + path.delayAt(this.#draws.uniform(2 * n, this.#number));
-    const answerUs = arriveUs + back.delayAt(this.#draws.uniform(2 * n + 1, this.#number));
-    return { sentUs, arriveUs, answerUs };
+    const arriveUs = sentUs + path.delayAt(this.#stream.uniform(2 * n, this.#number));
+    const responseUs = arriveUs + reversePath.delayAt(this.#stream.uniform(2 * n + 1, this.#number));
+    return { sentUs, arriveUs, responseUs };
   }
 }

@@ -1,74 +1,83 @@
-/** When what is unacknowledged is sent again: the one timer of RFC 6298, as Linux' tcp_timer.c and tcp_output.c set it. */
+/**
+ * The retransmission timer of RFC 6298, as Linux sets it in tcp_timer.c and tcp_output.c. Its exponential
+ * backoff decides how long a connection stays stalled after a partition has healed.
+ */
 import { type Micros, SECOND } from "../../base/units/time.js";
-import { EndTimer } from "./kernel.js";
+import { EndpointTimer } from "./kernel.js";
 import { kernelTimerUs, retransmissionTimeoutUs, type TcpPath } from "./path.js";
-import type { EndTimers } from "./timers.js";
+import type { EndpointTimers } from "./timers.js";
 
-/** Longest wait between two retransmissions (TCP_RTO_MAX). */
-const WAIT_MAX_US: Micros = 120 * SECOND;
+/** The maximum interval between retransmissions (TCP_RTO_MAX). */
+const RTO_MAX_US: Micros = 120 * SECOND;
 
-/** Retransmissions of one item before the connection is given up (net.ipv4.tcp_retries2), and of an orphan's (tcp_orphan_retries 0). */
+/**
+ * The number of retransmissions before a connection is dropped (net.ipv4.tcp_retries2), and the limit for an
+ * orphan (tcp_orphan_retries = 0).
+ */
 const TRIES_MAX = 15;
 const ORPHAN_TRIES_MAX = 8;
 
-/** Two ticks of a kernel with 250 a second (TCP_TIMEOUT_MIN), beside two round trips, until a loss probe. */
+/**
+ * A loss probe is due after two round trips plus this time, which is two jiffies at 250 Hz (TCP_TIMEOUT_MIN).
+ */
 const PROBE_EXTRA_US: Micros = 8_000;
 
 export class RetransmissionTimer {
-  /** Retransmissions since it was started. */
+  /** Number of retransmissions since the timer was started. */
   tries = 0;
-  readonly #timers: EndTimers;
+  readonly #timers: EndpointTimers;
   readonly #path: TcpPath;
-  readonly #back: TcpPath;
-  /** As it was set last before a first retransmission. */
+  readonly #reversePath: TcpPath;
+  /** The current deadline for the first retransmission. */
   #dueUs: Micros = 0;
 
-  constructor(timers: EndTimers, path: TcpPath, back: TcpPath) {
+  constructor(timers: EndpointTimers, path: TcpPath, reversePath: TcpPath) {
     this.#timers = timers;
     this.#path = path;
-    this.#back = back;
+    this.#reversePath = reversePath;
   }
 
-  /** For what left at `sentUs`. */
+  /** Starts the timer for a segment that was sent at `sentUs`. */
   start(sentUs: Micros, now: Micros): void {
     this.tries = 0;
-    this.#set(Math.max(now, kernelTimerUs(sentUs, retransmissionTimeoutUs(this.#path, this.#back))));
+    this.#set(Math.max(now, kernelTimerUs(sentUs, retransmissionTimeoutUs(this.#path, this.#reversePath))));
   }
 
-  /** Whether the timeout of what left at `sentUs` is over. */
-  isOver(sentUs: Micros, now: Micros): boolean {
-    return sentUs + retransmissionTimeoutUs(this.#path, this.#back) <= now;
+  /** Whether the timeout has expired for a segment that was sent at `sentUs`. */
+  hasExpired(sentUs: Micros, now: Micros): boolean {
+    return sentUs + retransmissionTimeoutUs(this.#path, this.#reversePath) <= now;
   }
 
-  /** Whether there are no tries left; `isHeld`: a process holds the socket. */
-  isExhausted(isHeld: boolean): boolean {
-    return this.tries === (isHeld ? TRIES_MAX : ORPHAN_TRIES_MAX);
+  /** Whether no retries are left. `isOpen` is false for an orphan, which has a lower limit. */
+  isExhausted(isOpen: boolean): boolean {
+    return this.tries === (isOpen ? TRIES_MAX : ORPHAN_TRIES_MAX);
   }
 
   /**
-   * New data sets the timer anew, to two round trips and two ticks once the head's own timeout is over (Linux'
-   * tcp_schedule_loss_probe): as long as something new leaves in shorter intervals nothing is sent again.
+   * Re-arms the timer when new data is sent, to two round trips plus two jiffies from now if that is later
+   * than the current deadline (tcp_schedule_loss_probe in Linux). While new data is sent at shorter
+   * intervals, nothing is retransmitted.
    */
   postpone(now: Micros): void {
-    const probeUs = 2 * (this.#path.meanUs + this.#back.meanUs) + PROBE_EXTRA_US;
+    const probeUs = 2 * (this.#path.meanUs + this.#reversePath.meanUs) + PROBE_EXTRA_US;
     const dueUs = kernelTimerUs(now, probeUs);
-    if (this.#timers.isArmed(EndTimer.RETRANSMIT) && dueUs > this.#dueUs) this.#set(dueUs);
+    if (this.#timers.isArmed(EndpointTimer.RETRANSMIT) && dueUs > this.#dueUs) this.#set(dueUs);
   }
 
-  /** Something was sent again: the wait for its answer is twice as long as the last one. */
+  /** Doubles the timeout after a retransmission. */
   backOff(now: Micros): void {
     this.tries++;
-    const waitUs = retransmissionTimeoutUs(this.#path, this.#back) * 2 ** this.tries;
-    this.#timers.arm(EndTimer.RETRANSMIT, kernelTimerUs(now, Math.min(waitUs, WAIT_MAX_US)));
+    const waitUs = retransmissionTimeoutUs(this.#path, this.#reversePath) * 2 ** this.tries;
+    this.#timers.arm(EndpointTimer.RETRANSMIT, kernelTimerUs(now, Math.min(waitUs, RTO_MAX_US)));
   }
 
   stop(): void {
     this.tries = 0;
-    this.#timers.disarm(EndTimer.RETRANSMIT);
+    this.#timers.disarm(EndpointTimer.RETRANSMIT);
   }
 
   #set(dueUs: Micros): void {
     this.#dueUs = dueUs;
-    this.#timers.arm(EndTimer.RETRANSMIT, dueUs);
+    this.#timers.arm(EndpointTimer.RETRANSMIT, dueUs);
   }
 }

@@ -1,76 +1,82 @@
 /**
- * What an end was handed and does not know to have arrived, in order. A segment knows when its acknowledgement is back, so
- * acknowledgements cost no events: they are looked at when somebody asks.
+ * The unacknowledged segments of an endpoint, in order. An event for each ACK would double the cost of a
+ * message, so each segment stores the time of its ACK instead, and acknowledged segments are removed lazily.
  */
 import type { Micros } from "../../base/units/time.js";
-import { NOTHING, type Segment } from "./kernel.js";
-import type { Beat } from "./types.js";
+import { type Segment, UNUSED } from "./kernel.js";
+import type { HeartbeatId } from "./types.js";
 import { packetsOf } from "./window.js";
 
-/** Segments forgotten at a time. */
-const FORGET_BATCH = 64;
+/** Acknowledged segments are removed from the array in batches of at least this size. */
+const DROP_BATCH = 64;
 
 export class SendQueue {
-  /** When an acknowledgement came back last. */
+  /** When the last ACK arrived. */
   lastAckUs: Micros = 0;
-  // In order: [0, #acked) to be forgotten, [#acked, #delivered) arrived and unacknowledged as far as looked at,
-  // [#delivered, #pending) under way with an event each, [#pending, length) waiting for a retransmission.
+  // The array has four consecutive ranges:
+  // - [0, #acked) is acknowledged and waits to be removed.
+  // - [#acked, #delivered) has arrived but was unacknowledged when last checked.
+  // - [#delivered, #pending) is in flight, with one arrival event each.
+  // - [#pending, #length) waits for a retransmission.
   readonly #segments: Segment[] = [];
   #acked = 0;
   #delivered = 0;
   #pending = 0;
-  /** Segments behind so many are kept to be used again. */
+  /** Segment objects at and after this position are kept for reuse. */
   #length = 0;
 
   get length(): number {
     return this.#length;
   }
 
-  /** The place of the first that waits for a retransmission. */
+  /** The position of the first segment that waits for a retransmission. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** The first that is unacknowledged. */
+  /** The oldest unacknowledged segment. */
   get head(): Segment | undefined {
     return this.#acked < this.#length ? this.at(this.#acked) : undefined;
   }
 
-  /** The first that has not arrived. */
+  /** The oldest segment that has not arrived. */
   get next(): Segment | undefined {
     return this.#delivered < this.#length ? this.at(this.#delivered) : undefined;
   }
 
-  /** Whether an arrival is still to come. */
-  get isExpecting(): boolean {
+  /** Whether any segment is in flight. */
+  get hasInFlight(): boolean {
     return this.#delivered < this.#pending;
   }
 
-  /** Whether the head is missing at the other end, and nothing is under way. */
+  /** Whether the head has not arrived and nothing is in flight. */
   get isHeadMissing(): boolean {
     return this.#delivered === this.#acked && this.#pending === this.#delivered;
   }
 
-  /** Of all that are unacknowledged. */
+  /** The total size of the unacknowledged segments. */
   get bytes(): number {
     let bytes = 0;
     for (let i = this.#acked; i < this.#length; i++) bytes += this.at(i).bytes;
     return bytes;
   }
 
-  at(place: number): Segment {
-    return this.#segments[place] as Segment;
+  at(position: number): Segment {
+    return this.#segments[position] as Segment;
   }
 
-  /** Unacknowledged packets up to this place. */
-  packetsUpTo(place: number): number {
+  /** Counts the unacknowledged packets through `position`. */
+  packetsUpTo(position: number): number {
     let packets = 0;
-    for (let i = this.#acked; i <= place; i++) packets += this.at(i).packets;
+    for (let i = this.#acked; i <= position; i++) packets += this.at(i).packets;
     return packets;
   }
 
-  /** Acknowledged ones are used again: most connections have a few items on their way at a time. */
-  add(item: NonNullable<unknown>, bytes: number, beat: Beat | undefined, sentUs: Micros): Segment {
+  /**
+   * Appends a segment. It reuses acknowledged segment objects, because most connections have only a few items
+   * in flight.
+   */
+  add(item: NonNullable<unknown>, bytes: number, beat: HeartbeatId | undefined, sentUs: Micros): Segment {
     if (this.#length === this.#segments.length) this.#segments.push(blankSegment());
     const segment = this.at(this.#length++);
     segment.item = item;
@@ -85,8 +91,11 @@ export class SendQueue {
     return segment;
   }
 
-  /** One that was never added has arrived, and its acknowledgement is missing: the head now, if it left before all others. */
-  recall(segment: Segment): void {
+  /**
+   * Inserts a skipped segment that has arrived but is unacknowledged, provided that it was sent before the
+   * current head.
+   */
+  insertSkipped(segment: Segment): void {
     const { head } = this;
     if (head !== undefined && head.sentUs <= segment.sentUs) return;
     this.#segments.splice(this.#acked, 0, Object.assign(blankSegment(), segment));
@@ -95,29 +104,31 @@ export class SendQueue {
     this.#pending++;
   }
 
-  /** The first that waits is under way. */
-  launched(): void {
+  /** Marks the first waiting segment as in flight. */
+  markInFlight(): void {
     this.#pending++;
   }
 
-  /** The first that is under way has arrived; undefined: none is. */
+  /**
+   * Marks the first segment in flight as arrived and returns it, or returns undefined if none is in flight.
+   */
   arrived(): Segment | undefined {
     return this.#delivered < this.#pending ? this.#segments[this.#delivered++] : undefined;
   }
 
-  /** The first that has not arrived has done so, by a retransmission. */
-  filled(): void {
+  /** Marks the first missing segment as arrived through a retransmission. */
+  markHoleFilled(): void {
     this.#delivered++;
     this.#pending = this.#delivered;
   }
 
-  /** All that has arrived is acknowledged now. */
+  /** Marks all arrived segments as acknowledged. */
   acknowledged(now: Micros): void {
     this.#acked = this.#delivered;
     this.lastAckUs = now;
   }
 
-  /** Acknowledgements that were lost are sent again, and take so long. */
+  /** Replaces lost ACKs with new ones that take `delayUs`. */
   acknowledgeAgain(now: Micros, delayUs: Micros): void {
     for (let i = this.#acked; i < this.#pending; i++) {
       const segment = this.at(i);
@@ -126,17 +137,17 @@ export class SendQueue {
     }
   }
 
-  /** Drops what is known to be acknowledged. */
-  forget(now: Micros): void {
+  /** Removes the segments whose ACK has arrived. */
+  dropAcknowledged(now: Micros): void {
     let acked = this.#acked;
     for (; acked < this.#delivered; acked++) {
       const segment = this.at(acked);
       if (segment.ackUs > now) break;
       this.lastAckUs = segment.ackUs;
-      segment.item = NOTHING;
+      segment.item = UNUSED;
     }
     this.#acked = acked;
-    if (acked >= FORGET_BATCH) this.#segments.splice(0, acked);
+    if (acked >= DROP_BATCH) this.#segments.splice(0, acked);
     else if (acked < this.#length) return;
     this.#length -= acked;
     this.#delivered -= acked;
@@ -145,10 +156,10 @@ export class SendQueue {
   }
 
   /**
-   * As {@link forget}, where acknowledgements were lost: they are cumulative, a later one stands for the earlier ones.
-   * Whether nothing is unacknowledged any more.
+   * Like {@link dropAcknowledged} when some ACKs were lost. ACKs are cumulative, so a later one covers the
+   * earlier segments. Returns whether everything is now acknowledged.
    */
-  forgetCumulatively(now: Micros): boolean {
+  dropCumulativelyAcknowledged(now: Micros): boolean {
     for (let i = this.#delivered - 1; i >= this.#acked; i--) {
       const { ackUs } = this.at(i);
       if (ackUs > now) continue;
@@ -156,11 +167,11 @@ export class SendQueue {
       this.lastAckUs = ackUs;
       break;
     }
-    this.forget(now);
+    this.dropAcknowledged(now);
     return this.#length === 0;
   }
 
-  /** What is under way is lost, and so is what would have come to lie behind a hole. */
+  /** Loses all segments in flight, including those that would have arrived behind a hole. */
   loseSegments(now: Micros): void {
     for (let i = this.#delivered; i < this.#length; i++) {
       const segment = this.at(i);
@@ -173,7 +184,7 @@ export class SendQueue {
     for (let i = this.#acked; i < this.#length; i++) this.at(i).ackUs = Number.POSITIVE_INFINITY;
   }
 
-  /** Nothing more is sent: only what has left the host still arrives. */
+  /** Discards the unsent segments. Those that already left the host still arrive. */
   stop(now: Micros): void {
     let keep = this.#delivered;
     while (keep < this.#pending && this.at(keep).sentUs <= now) keep++;
@@ -190,10 +201,13 @@ export class SendQueue {
   }
 }
 
-/** Its times are no small integers, or V8 would compile all that reads them anew after 36 simulated minutes. */
+/**
+ * The initial times are not small integers. Otherwise V8 would deoptimise all code that reads them after 36
+ * simulated minutes, when times reach 2^31 µs.
+ */
 function blankSegment(): Segment {
   return {
-    item: NOTHING,
+    item: UNUSED,
     packets: 0,
     bytes: 0,
     beat: undefined,

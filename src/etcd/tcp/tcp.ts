@@ -1,7 +1,13 @@
 /**
- * Connections as Linux' TCP keeps them, as far as it shows: order, slow start, retransmission with its doubled waits,
- * resets, dials with a limit, keep-alive. An item on a connection that nothing is wrong with is one event, its arrival.
- * Here is what happens to hosts and to the lines between them, and which connections hear of it.
+ * A model of Linux TCP between the simulated hosts.
+ *
+ * How quickly etcd recovers from a failure often depends on TCP, but a packet-level simulation would be too
+ * slow. This model covers only the behaviour that a process can observe: ordering, slow start, retransmission
+ * with exponential backoff, resets, dial timeouts and keep-alive. An item (one application message) on a
+ * healthy connection costs a single event, its arrival.
+ *
+ * This file handles failures of hosts and links and applies them to the affected connections. Sending and
+ * retransmission are in endpoint.ts.
  */
 import { assert, present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -9,25 +15,25 @@ import type { RandomStreams } from "../../engine/random.js";
 import type { EtcdClock, EtcdHandlers } from "../events.js";
 import type { EtcdModel, HostId, PathModel } from "../model.js";
 import { Connections } from "./connections.js";
-import type { EndHost, TcpTally } from "./end.js";
+import type { Kernel, TcpCounters } from "./endpoint.js";
 import { Handshakes } from "./handshake.js";
 import { KeepAlive } from "./keep-alive.js";
-import { EndState, EndTimer } from "./kernel.js";
+import { EndpointState, EndpointTimer } from "./kernel.js";
 import { TcpPath } from "./path.js";
 import { RefusedDials } from "./redial.js";
-import type { Beat, Listener, Network, Redialler, Socket, SocketOwner } from "./types.js";
+import type { HeartbeatId, Listener, Network, Redialler, Socket, SocketOwner } from "./types.js";
 
-/** Timers are told apart by the low bits of an event's subject. */
-const TIMERS = EndTimer.COUNT;
+/** The subject of a timer event is endpoint id × TIMERS + timer. */
+const TIMERS = EndpointTimer.COUNT;
 
 /**
- * The hosts' kernels and the lines between them. Wire `handlers` into the simulation that `clock` is of. Two networks of
- * one simulation would share event names: have one.
+ * The hosts' kernels and the links between them. Register `handlers` with the simulation behind `clock`. A
+ * simulation can have only one network, because two would share the event kinds.
  */
 export class TcpNetwork implements Network {
   readonly handlers: EtcdHandlers<"tcp-arrive" | "tcp-timer">;
-  /** How often what went wrong was noticed, over all connections. */
-  readonly tally: TcpTally = {
+  /** Counts of failures and recoveries over all connections. */
+  readonly counters: TcpCounters = {
     retransmissions: 0,
     fastRetransmissions: 0,
     resets: 0,
@@ -36,18 +42,18 @@ export class TcpNetwork implements Network {
     keepAliveProbes: 0,
     timeouts: 0,
   };
-  /** Changes of a path's delays or losses. */
+  /** Incremented whenever the delay or loss of a path changes. */
   pathChanges = 0;
   readonly #clock: EtcdClock;
   readonly #hosts: number;
-  /** By host from × hosts + host to. */
+  /** Indexed by from × hosts + to. */
   readonly #paths: TcpPath[];
   readonly #isPowered: boolean[];
   readonly #keepAlive: KeepAlive;
   readonly #connections: Connections;
   readonly #handshakes: Handshakes;
   readonly #refused: RefusedDials;
-  #stamps = 0;
+  #lastGeneration = 0;
 
   constructor(clock: EtcdClock, model: Pick<EtcdModel, "hosts" | "paths">, streams: RandomStreams) {
     const hosts = model.hosts.length;
@@ -65,14 +71,14 @@ export class TcpNetwork implements Network {
     this.#connections = new Connections(kernel, this.#keepAlive, hosts);
     this.#handshakes = new Handshakes(kernel, this.#connections, this.#keepAlive, hosts);
     this.#refused = new RefusedDials(kernel, this.#handshakes, streams);
-    const { ends } = this.#connections;
+    const { endpoints } = this.#connections;
     this.handlers = {
-      "tcp-arrive": (end, epoch) => ends[end]?.arrive(epoch),
-      "tcp-timer": (subject, stamp) => this.#timer(subject, stamp),
+      "tcp-arrive": (endpoint, epoch) => endpoints[endpoint]?.arrive(epoch),
+      "tcp-timer": (subject, generation) => this.#handleTimer(subject, generation),
     };
   }
 
-  // What processes do.
+  // Operations of processes.
 
   dial(
     from: HostId,
@@ -80,11 +86,11 @@ export class TcpNetwork implements Network {
     purpose: NonNullable<unknown>,
     timeoutUs: Micros,
     owner: SocketOwner,
-    beat?: Beat,
+    beat?: HeartbeatId,
   ): Socket {
     assert(this.#isPowered[from] === true, "dialled from a host without power");
-    const [path, back] = [this.#path(from, to), this.#path(to, from)];
-    return this.#handshakes.dial({ path, back, purpose, timeoutUs, owner }, beat);
+    const [path, reversePath] = [this.#path(from, to), this.#path(to, from)];
+    return this.#handshakes.dial({ path, back: reversePath, purpose, timeoutUs, owner }, beat);
   }
 
   redial(
@@ -96,39 +102,41 @@ export class TcpNetwork implements Network {
     firstUs: Micros,
     everyUs: Micros,
   ): (() => void) | undefined {
-    const [path, back] = [this.#path(from, to), this.#path(to, from)];
-    return this.#refused.begin({ path, back, purpose, timeoutUs, owner, firstUs, everyUs });
+    const [path, reversePath] = [this.#path(from, to), this.#path(to, from)];
+    return this.#refused.begin({ path, back: reversePath, purpose, timeoutUs, owner, firstUs, everyUs });
   }
 
   listen(host: HostId, listener: Listener): void {
-    this.#refused.play(({ path }) => path.to === host);
+    this.#refused.stopSkipping(({ path }) => path.to === host);
     this.#handshakes.listen(host, listener);
   }
 
-  // What happens to hosts.
+  // Host failures.
 
   exit(host: HostId): void {
     this.#endProcess(host);
-    for (const end of this.#connections.endsOn(host)) {
-      if (end.state === EndState.OPEN) this.#connections.leave(end);
-      else if (end.state === EndState.CONNECTING && end.isDialler) this.#connections.remove(end);
+    for (const endpoint of this.#connections.endpointsOn(host)) {
+      if (endpoint.state === EndpointState.OPEN) this.#connections.close(endpoint);
+      else if (endpoint.state === EndpointState.CONNECTING && endpoint.isDialler)
+        this.#connections.remove(endpoint);
     }
   }
 
   powerOff(host: HostId): void {
     this.#endProcess(host);
-    for (const end of this.#connections.endsOn(host)) {
-      if (end.state === EndState.CONNECTING && end.isDialler) this.#connections.remove(end);
-      else end.vanish();
+    for (const endpoint of this.#connections.endpointsOn(host)) {
+      if (endpoint.state === EndpointState.CONNECTING && endpoint.isDialler)
+        this.#connections.remove(endpoint);
+      else endpoint.drop();
     }
     this.#isPowered[host] = false;
     this.#refreshHost(host);
-    for (const end of this.#connections.endsOn(host))
-      if (end.other.state === EndState.GONE) this.#connections.remove(end);
+    for (const endpoint of this.#connections.endpointsOn(host))
+      if (endpoint.peer.state === EndpointState.GONE) this.#connections.remove(endpoint);
   }
 
   #endProcess(host: HostId): void {
-    this.#refused.forget(host);
+    this.#refused.cancelFrom(host);
     this.#handshakes.exit(host);
   }
 
@@ -145,100 +153,103 @@ export class TcpNetwork implements Network {
   }
 
   /**
-   * Nothing comes of what is dialled to this host or from it, as where its certificate has expired: one end ends the
-   * handshake. Connections that stand go on.
+   * Makes all new connections to or from this host fail, as an expired certificate would. Established
+   * connections are not affected.
    */
-  bar(host: HostId): void {
-    this.#handshakes.bar(host);
+  blockDials(host: HostId): void {
+    this.#handshakes.blockDials(host);
   }
 
-  /** Undoes one {@link bar}. */
-  unbar(host: HostId): void {
-    this.#refused.play(({ path }) => path.to === host || path.from === host);
-    this.#handshakes.unbar(host);
+  /** Undoes one call of {@link blockDials}. */
+  unblockDials(host: HostId): void {
+    this.#refused.stopSkipping(({ path }) => path.to === host || path.from === host);
+    this.#handshakes.unblockDials(host);
   }
 
-  // What happens to lines.
+  // Link failures.
 
-  cut(from: HostId, to: HostId): void {
+  partition(from: HostId, to: HostId): void {
     const path = this.#path(from, to);
-    path.cuts++;
+    path.partitions++;
     this.#refresh(path);
   }
 
   heal(from: HostId, to: HostId): void {
     const path = this.#path(from, to);
-    assert(path.cuts > 0, "healed what was not cut");
-    path.cuts--;
+    assert(path.partitions > 0, "healed what was not cut");
+    path.partitions--;
     this.#refresh(path);
   }
 
   setPath(from: HostId, to: HostId, model: PathModel): void {
     const path = this.#path(from, to);
-    this.#playRefused(path);
+    this.#stopSkippingDials(path);
     path.set(model);
     this.pathChanges++;
   }
 
-  /** A path was cut or healed, or a host's power went or came. */
+  /** Updates a path after a partition starts or heals, or after a host loses or regains power. */
   #refresh(path: TcpPath): void {
     const carries =
-      path.cuts === 0 && this.#isPowered[path.from] === true && this.#isPowered[path.to] === true;
-    if (carries === path.carries) return;
-    this.#playRefused(path);
-    if (carries) this.#restore(path);
-    else this.#interrupt(path);
+      path.partitions === 0 && this.#isPowered[path.from] === true && this.#isPowered[path.to] === true;
+    if (carries === path.isUp) return;
+    this.#stopSkippingDials(path);
+    if (carries) this.#bringUp(path);
+    else this.#bringDown(path);
   }
 
-  /** Dials over a path that is about to change. */
-  #playRefused(changed: TcpPath): void {
-    this.#refused.play(({ path, back }) => path === changed || back === changed);
+  /** Stops skipping the refused dials that use a path which is about to change. */
+  #stopSkippingDials(changed: TcpPath): void {
+    this.#refused.stopSkipping(({ path, back: reversePath }) => path === changed || reversePath === changed);
   }
 
-  #restore(path: TcpPath): void {
-    path.carries = true;
-    for (const end of this.#connections.endsFrom(path.from, path.to)) {
-      if (!end.back.carries) continue;
-      end.healthySinceUs = this.#clock.now;
-      end.other.healthySinceUs = this.#clock.now;
+  #bringUp(path: TcpPath): void {
+    path.isUp = true;
+    for (const endpoint of this.#connections.endpointsFrom(path.from, path.to)) {
+      if (!endpoint.back.isUp) continue;
+      endpoint.healthySinceUs = this.#clock.now;
+      endpoint.peer.healthySinceUs = this.#clock.now;
     }
   }
 
-  #interrupt(path: TcpPath): void {
-    const senders = this.#connections.endsFrom(path.from, path.to);
+  #bringDown(path: TcpPath): void {
+    const senders = this.#connections.endpointsFrom(path.from, path.to);
     for (const sender of senders)
-      for (const end of [sender, sender.other]) {
-        this.#keepAlive.noteHeardPulses(end);
-        end.recallPulse();
+      for (const endpoint of [sender, sender.peer]) {
+        this.#keepAlive.recordReceivedPings(endpoint);
+        endpoint.queueUnacknowledgedPing();
       }
-    path.carries = false;
-    for (const end of senders) {
-      end.forwardCut();
-      end.other.backwardCut();
-      this.#keepAlive.watch(end);
-      this.#keepAlive.watch(end.other);
-      end.pulses.play(this.#clock.now);
-      end.other.pulses.play(this.#clock.now);
+    path.isUp = false;
+    for (const endpoint of senders) {
+      endpoint.onPathDown();
+      endpoint.peer.onReversePathDown();
+      this.#keepAlive.startTimer(endpoint);
+      this.#keepAlive.startTimer(endpoint.peer);
+      endpoint.pings.startSending(this.#clock.now);
+      endpoint.peer.pings.startSending(this.#clock.now);
     }
   }
 
-  // What can be asked.
+  // Queries.
 
-  carries(from: HostId, to: HostId): boolean {
-    return this.#path(from, to).carries;
+  isReachable(from: HostId, to: HostId): boolean {
+    return this.#path(from, to).isUp;
   }
 
-  /** The delay of an item that is sent with a beat, µs: what a run that leaves the item out would have met. */
-  beatDelayUs(from: HostId, to: HostId, beat: Beat): Micros {
+  /**
+   * Returns the delay of the item with this heartbeat id, which is the same whether the item is sent or
+   * skipped.
+   */
+  beatDelayUs(from: HostId, to: HostId, beat: HeartbeatId): Micros {
     return this.#path(from, to).delayUs(beat);
   }
 
-  losesBeat(from: HostId, to: HostId, beat: Beat): boolean {
-    return this.#path(from, to).losesBeat(beat);
+  losesBeat(from: HostId, to: HostId, beat: HeartbeatId): boolean {
+    return this.#path(from, to).losesHeartbeat(beat);
   }
 
   slowestUs(from: HostId, to: HostId): Micros {
-    return this.#path(from, to).slowestUs;
+    return this.#path(from, to).maxDelayUs;
   }
 
   lossOf(from: HostId, to: HostId): number {
@@ -249,88 +260,88 @@ export class TcpNetwork implements Network {
     return present(this.#paths[from * this.#hosts + to], "a path between two of the hosts");
   }
 
-  /** Connections that a kernel still knows, for tests and figures. */
+  /** The number of connections that at least one kernel still knows, for tests and statistics. */
   get connections(): number {
-    return this.#connections.ends.filter((end) => end?.isDialler).length;
+    return this.#connections.endpoints.filter((endpoint) => endpoint?.isDialler).length;
   }
 
-  /** Whether an event of this network has become one that nobody waits for. */
+  /** Whether an event is a stale timer or arrival of this network, which will be ignored. */
   isStale(kind: number, subject: number, detail: number): boolean {
     const { kinds } = this.#clock;
-    const { ends } = this.#connections;
+    const { endpoints } = this.#connections;
     if (kind === kinds["tcp-timer"]) {
       const timer = subject % TIMERS;
-      return ends[(subject - timer) / TIMERS]?.timers.isWanted(timer, detail) !== true;
+      return endpoints[(subject - timer) / TIMERS]?.timers.isCurrent(timer, detail) !== true;
     }
-    return kind === kinds["tcp-arrive"] && ends[subject]?.isExpecting(detail) !== true;
+    return kind === kinds["tcp-arrive"] && endpoints[subject]?.isExpecting(detail) !== true;
   }
 
-  // Events.
+  // Event handling.
 
-  #makeKernel(): EndHost {
+  #makeKernel(): Kernel {
     const clock = this.#clock;
     const arrive = clock.kinds["tcp-arrive"];
     const timerKind = clock.kinds["tcp-timer"];
     return {
       clock,
-      tally: this.tally,
-      stamp: () => ++this.#stamps,
-      scheduleArrival: (atUs, end, epoch) => clock.schedule(atUs, arrive, end, epoch),
-      scheduleTimer: (atUs, end, timer, stamp) =>
-        clock.schedule(atUs, timerKind, end * TIMERS + timer, stamp),
-      accept: (end) => this.#handshakes.accept(end),
-      answerUnknown: (sender) => this.#connections.answerUnknown(sender),
-      destroy: (told, reason) => this.#connections.destroy(told, reason),
-      giveUp: (end) => this.#connections.giveUp(end),
-      leave: (end) => this.#connections.leave(end),
+      counters: this.counters,
+      generation: () => ++this.#lastGeneration,
+      scheduleArrival: (atUs, endpoint, epoch) => clock.schedule(atUs, arrive, endpoint, epoch),
+      scheduleTimer: (atUs, endpoint, timer, generation) =>
+        clock.schedule(atUs, timerKind, endpoint * TIMERS + timer, generation),
+      accept: (endpoint) => this.#handshakes.accept(endpoint),
+      sendReset: (sender) => this.#connections.sendReset(sender),
+      destroy: (notified, reason) => this.#connections.destroy(notified, reason),
+      timeOut: (endpoint) => this.#connections.timeOut(endpoint),
+      close: (endpoint) => this.#connections.close(endpoint),
     };
   }
 
-  #timer(subject: number, stamp: number): void {
+  #handleTimer(subject: number, generation: number): void {
     const timer = subject % TIMERS;
-    const end = this.#connections.ends[(subject - timer) / TIMERS];
-    if (end === undefined || !end.timers.expire(timer, stamp)) return;
+    const endpoint = this.#connections.endpoints[(subject - timer) / TIMERS];
+    if (endpoint === undefined || !endpoint.timers.expire(timer, generation)) return;
     switch (timer) {
-      case EndTimer.RETRANSMIT:
-        end.retransmit();
+      case EndpointTimer.RETRANSMIT:
+        endpoint.retransmit();
         break;
-      case EndTimer.HEAD:
-        end.headArrives();
+      case EndpointTimer.HEAD:
+        endpoint.headArrives();
         break;
-      case EndTimer.ACK:
-        end.acknowledged();
+      case EndpointTimer.ACK:
+        endpoint.acknowledged();
         break;
-      case EndTimer.FAST:
-        end.fastRetransmit();
+      case EndpointTimer.FAST:
+        endpoint.fastRetransmit();
         break;
-      case EndTimer.PULSE:
-        end.pulseDue();
+      case EndpointTimer.PULSE:
+        endpoint.sendPing();
         break;
-      case EndTimer.RESET:
-        this.tally.resets++;
-        this.#connections.destroy(end, "reset");
+      case EndpointTimer.RESET:
+        this.counters.resets++;
+        this.#connections.destroy(endpoint, "reset");
         break;
-      case EndTimer.KEEP_ALIVE:
-        this.#keepAlive.check(end);
+      case EndpointTimer.KEEP_ALIVE:
+        this.#keepAlive.check(endpoint);
         break;
-      case EndTimer.PROBE:
-        this.#keepAlive.probeArrives(end);
+      case EndpointTimer.PROBE:
+        this.#keepAlive.probeArrives(endpoint);
         break;
-      case EndTimer.PROBE_ANSWER:
-        this.#keepAlive.probeAnswered(end);
+      case EndpointTimer.PROBE_ANSWER:
+        this.#keepAlive.probeAnswered(endpoint);
         break;
-      case EndTimer.SYN:
-        this.#handshakes.synArrives(end);
+      case EndpointTimer.SYN:
+        this.#handshakes.synArrives(endpoint);
         break;
-      case EndTimer.SYN_ANSWER:
-        this.#handshakes.synAnswered(end);
+      case EndpointTimer.SYN_ANSWER:
+        this.#handshakes.synResponseArrives(endpoint);
         break;
-      case EndTimer.SYN_AGAIN:
-        this.#handshakes.sendSyn(end);
+      case EndpointTimer.SYN_AGAIN:
+        this.#handshakes.sendSyn(endpoint);
         break;
-      case EndTimer.DIAL_LIMIT:
-        this.tally.dialTimeouts++;
-        this.#connections.destroy(end, "dialTimeout");
+      case EndpointTimer.DIAL_LIMIT:
+        this.counters.dialTimeouts++;
+        this.#connections.destroy(endpoint, "dialTimeout");
         break;
       default:
         assert(false, `an end's timer ${timer}`);

@@ -1,43 +1,46 @@
-/** The timers of one end. They are stamped, not cancelled: an event that has not its timer's last stamp is let go by. */
+/**
+ * The timers of one endpoint. Events cannot be cancelled, so an event is ignored unless it carries its
+ * timer's current generation.
+ */
 import type { Micros } from "../../base/units/time.js";
-import type { EndEvents } from "./kernel.js";
+import type { KernelEvents } from "./kernel.js";
 
-/** Timers are named as in `EndTimer`. */
-export class EndTimers {
-  readonly #events: EndEvents;
-  readonly #end: number;
-  /** By timer; 0 or undefined: not armed. */
-  readonly #stamps: number[] = [];
+/** A `timer` argument is a value of `EndpointTimer`. */
+export class EndpointTimers {
+  readonly #events: KernelEvents;
+  readonly #endpoint: number;
+  /** The current generation of each timer. It is 0 or undefined if the timer is not armed. */
+  readonly #generations: number[] = [];
 
-  /** `end`: its number in events. */
-  constructor(events: EndEvents, end: number) {
+  /** `endpoint` is the id that identifies the endpoint in events. */
+  constructor(events: KernelEvents, endpoint: number) {
     this.#events = events;
-    this.#end = end;
+    this.#endpoint = endpoint;
   }
 
-  /** Fires then, and no more at the time it was armed for before. */
+  /** Arms the timer for `atUs`, replacing any earlier deadline. */
   arm(timer: number, atUs: Micros): void {
-    const stamp = this.#events.stamp();
-    this.#stamps[timer] = stamp;
-    this.#events.scheduleTimer(atUs, this.#end, timer, stamp);
+    const generation = this.#events.generation();
+    this.#generations[timer] = generation;
+    this.#events.scheduleTimer(atUs, this.#endpoint, timer, generation);
   }
 
   disarm(timer: number): void {
-    this.#stamps[timer] = 0;
+    this.#generations[timer] = 0;
   }
 
   isArmed(timer: number): boolean {
-    return (this.#stamps[timer] ?? 0) !== 0;
+    return (this.#generations[timer] ?? 0) !== 0;
   }
 
-  /** Whether the event of this timer is still wanted. */
-  isWanted(timer: number, stamp: number): boolean {
-    return this.#stamps[timer] === stamp;
+  /** Whether an event with this generation belongs to the armed timer. */
+  isCurrent(timer: number, generation: number): boolean {
+    return this.#generations[timer] === generation;
   }
 
-  /** Whether the event of this timer is still wanted; it is not armed any more then. */
-  expire(timer: number, stamp: number): boolean {
-    if (!this.isWanted(timer, stamp)) return false;
+  /** Disarms the timer and returns true if the event belongs to it. Returns false for a stale event. */
+  expire(timer: number, generation: number): boolean {
+    if (!this.isCurrent(timer, generation)) return false;
     this.disarm(timer);
     return true;
   }

@@ -1,95 +1,123 @@
-/** TCP as the room's other files see it. */
+/** The TCP interface that the rest of the etcd model uses. An item is one application message. */
 import type { Micros } from "../../base/units/time.js";
 import type { HostId, PathModel } from "../model.js";
 
-/** Why a connection is over, as seen by one end. */
+/** The reason why a connection ended, as seen by one endpoint. */
 export type CloseReason =
-  /** The other end closed it or its process died: its kernel said so. */
+  /** The other side sent a FIN, because its process closed the socket or exited. */
   | "closed"
-  /** The other host does not know the connection (any more): its process is another one. */
+  /** The other host sent a reset, because it no longer knows the connection. */
   | "reset"
-  /** Nobody listens there. */
+  /** No process is listening on the other host. */
   | "refused"
-  /** No answer within the dial's time limit. */
+  /** The dial got no response before its timeout. */
   | "dialTimeout"
-  /** Retransmissions or keep-alives went unanswered for too long. */
+  /** Retransmissions or keep-alive probes went unanswered for too long. */
   | "timeout";
 
-/** One end of a connection, in the hands of a process. */
+/** A process's endpoint of a connection. */
 export interface Socket {
   readonly local: HostId;
   readonly remote: HostId;
-  /** Whether something can still be written to it, as far as this end knows. */
+  /** Whether the socket can still be written to, as far as this endpoint knows. */
   readonly isOpen: boolean;
   /**
-   * Hands over one item of `bytes` bytes, to arrive in order, once, and never if the connection breaks first. Never
-   * blocks. `beat`: the item belongs to a member's tick of that number; its delay is drawn from that number instead of
-   * the path's sequence, so that a run that leaves quiet ticks out meets the same delays. Not on a closed socket.
+   * Sends one item of size `bytes` without blocking. Items arrive once and in order, unless the connection
+   * breaks first. The socket must be open.
+   *
+   * If `heartbeatId` is given, the item's delay is a function of that id instead of the next value of the
+   * path's random sequence. A run that skips idle ticks then sees the same delays as one that does not.
    */
-  send(item: NonNullable<unknown>, bytes: number, beat?: Beat | undefined): void;
+  send(item: NonNullable<unknown>, bytes: number, beat?: HeartbeatId | undefined): void;
   /**
-   * From `startUs` on, every `periodUs`, so many bytes go out that the other end's owner never hears of: what a protocol
-   * sends to keep a link alive. Costs no events while nothing is wrong with the connection.
+   * Sends a ping of size `bytes` every `periodUs` from `startUs`, as protocols do to keep a link alive. The
+   * other endpoint's owner never sees the pings, and they cost no events while the connection is healthy.
    */
-  pulse(periodUs: Micros, startUs: Micros, bytes: number): void;
-  /** Nothing comes back for longer than it should: the kernel waits with what it is given until a retransmission is answered. */
+  ping(periodUs: Micros, startUs: Micros, bytes: number): void;
+  /**
+   * Whether unacknowledged data may have been lost, so that new data may have to wait for a retransmission to
+   * succeed.
+   */
   readonly isStalled: boolean;
-  /** Nothing is wrong with it: what is sent now arrives after the path's delay, unless it is lost by chance, and is acknowledged. */
+  /**
+   * Whether the connection is healthy and not stalled. An item sent now arrives after the path's delay and is
+   * acknowledged, unless it is randomly lost.
+   */
   readonly isClean: boolean;
-  /** Bytes handed over of which no acknowledgement is back. */
+  /** The bytes that were passed to `send` and are not yet acknowledged. */
   readonly unacknowledgedBytes: number;
-  /** Whether {@link passed} may stand for small items that leave every `everyUs`, each up to `spreadUs` earlier or later. */
-  canPass(everyUs: Micros, spreadUs: Micros): boolean;
-  /** So many small items were left out that would have been sent one by one, `everyUs` apart, the last at `lastUs`, to arrive at `arriveUs`. */
-  passed(items: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void;
-  /** Closes this end; what was handed over still arrives, then the other end hears "closed". No callback here. */
+  /**
+   * Whether {@link recordSkipped} can replace small items that are sent every `everyUs` with a jitter of up
+   * to `spreadUs`.
+   */
+  canSkip(everyUs: Micros, spreadUs: Micros): boolean;
+  /**
+   * Updates the connection as if `items` small items had been sent `everyUs` apart, with the last sent at
+   * `lastUs` and arriving at `arriveUs`.
+   */
+  recordSkipped(items: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void;
+  /**
+   * Closes this endpoint without calling its owner. Queued data is still delivered, and the other endpoint
+   * then sees "closed".
+   */
   close(): void;
 }
 
-/** The n-th tick of a process, the process being the incarnation-th of its host. */
-export interface Beat {
+/**
+ * Identifies a heartbeat, and its response, by the leader's incarnation and the number of the tick that sent
+ * it.
+ */
+export interface HeartbeatId {
   readonly incarnation: number;
   readonly tick: number;
 }
 
-/** What a socket's owner is told. Set by the owner; called from the event loop, never from within `send`, `dial` or `close`. */
+/**
+ * Callbacks for a socket. They are called from the event loop, never from within `send`, `dial` or `close`.
+ */
 export interface SocketOwner {
-  /** The dial succeeded (dialling end only). */
+  /** Called on the dialling endpoint when the dial succeeds. */
   connected?(socket: Socket): void;
-  /** `beat`: the one the item was sent with. */
-  received(socket: Socket, item: NonNullable<unknown>, beat?: Beat): void;
-  /** The connection is over; not called after this end's own `close`. */
+  /** `heartbeatId` is the one that the item was sent with. */
+  received(socket: Socket, item: NonNullable<unknown>, beat?: HeartbeatId): void;
+  /** Called when the connection ends, unless this endpoint closed it. */
   closed(socket: Socket, reason: CloseReason): void;
 }
 
-/** Who dials again and again. */
+/** The owner of a series of skipped dials (see {@link Network.redial}). */
 export interface Redialler extends SocketOwner {
-  /** The dial that began at `sinceUs` is the first of which is not known that it is refused: what becomes of it is heard as of any other. */
+  /**
+   * Called when skipping ends during the dial that started at `sinceUs`. Its outcome is reported like that of
+   * any other dial.
+   */
   dialled(socket: Socket, sinceUs: Micros): void;
-  /** As {@link dialled}, where the first such dial is still to be made, by the owner, at `nextUs`. */
+  /** Called when skipping ends between two dials. The owner must make the next dial itself at `nextUs`. */
   resumed(nextUs: Micros): void;
 }
 
-/** A process that takes connections on its host. */
+/** A process that accepts connections on its host. */
 export interface Listener {
-  /** Returns the new socket's owner. `purpose` is the dialler's. */
+  /** Returns the owner of the new socket. `purpose` is the value that the dialling process passed. */
   accept(socket: Socket, purpose: NonNullable<unknown>): SocketOwner;
 }
 
 export interface Network {
-  /** Dials; `owner.connected` or `owner.closed` follows. `timeoutUs` 0: the kernel's own limit (about two minutes). */
+  /**
+   * Dials a host, and later calls `owner.connected` or `owner.closed`. With a `timeoutUs` of 0, the kernel's
+   * limit of about two minutes applies.
+   */
   dial(
     from: HostId,
     to: HostId,
     purpose: NonNullable<unknown>,
     timeoutUs: Micros,
     owner: SocketOwner,
-    beat?: Beat,
+    beat?: HeartbeatId,
   ): Socket;
   /**
-   * Dials every `everyUs` from `firstUs` on, until a dial is not known to be refused; of the refused ones the owner does
-   * not hear, and they cost nothing. Undefined where nothing can be said beforehand: somebody listens there now, or
-   * the paths may lose packets or keep them for too long. Else what ends it, for an owner that wants no more.
+   * Dials every `everyUs` from `firstUs` for as long as the dials are certain to be refused. These dials cost
+   * no events and are not reported to the owner. Returns a function that cancels them, or undefined if their
+   * outcome is not certain: a process is listening, a path is down, or the round trip may be too long.
    */
   redial(
     from: HostId,
@@ -101,17 +129,29 @@ export interface Network {
     everyUs: Micros,
   ): (() => void) | undefined;
   listen(host: HostId, listener: Listener): void;
-  /** The host's process ends (kill -9): its kernel closes every socket of the host and refuses dials from then on. What is on its way still arrives. Owners on this host hear nothing. */
+  /**
+   * Ends the host's process, like kill -9. The kernel closes all its sockets and refuses new dials. Data in
+   * flight still arrives, and socket owners on this host are not called.
+   */
   exit(host: HostId): void;
-  /** Power fails: the host is silent, neither sends nor hears; its sockets are gone without a word. */
+  /**
+   * Cuts the host's power. It stops sending and receiving, and its sockets vanish without notifying their
+   * peers.
+   */
   powerOff(host: HostId): void;
-  /** Power is back: its kernel answers what it does not know with a reset. */
+  /** Restores the host's power. Its kernel responds to packets of old connections with a reset. */
   powerOn(host: HostId): void;
-  /** Drops everything from one host to another, what is on its way included. Counted: two cuts need two heals. */
-  cut(from: HostId, to: HostId): void;
+  /**
+   * Drops all packets from one host to another, including those in flight. Each call needs its own call of
+   * `heal`.
+   */
+  partition(from: HostId, to: HostId): void;
   heal(from: HostId, to: HostId): void;
-  /** Other delays and losses from now on. */
+  /** Changes the delay and loss of a path. */
   setPath(from: HostId, to: HostId, path: PathModel): void;
-  /** Whether packets pass now from host to host: not cut, both powered. */
-  carries(from: HostId, to: HostId): boolean;
+  /**
+   * Whether packets can currently pass from one host to another, which requires no partition and power on
+   * both hosts.
+   */
+  isReachable(from: HostId, to: HostId): boolean;
 }

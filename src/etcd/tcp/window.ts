@@ -1,57 +1,72 @@
-/** How much a sender may have on its way: slow start, counted in rounds of one round trip each instead of acknowledgements. */
+/**
+ * The sender's congestion window.
+ *
+ * Slow start delays a large transfer over a long link, such as a follower's catch-up. ACKs are not simulated
+ * as events, so the window grows in rounds of one round trip each instead of with every ACK.
+ */
 import type { Micros } from "../../base/units/time.js";
 
-/** Bytes in one packet: an Ethernet frame's 1500 less the headers with time stamps. */
+/** The payload of one packet: the Ethernet MTU of 1500 bytes minus the IP and TCP headers with timestamps. */
 const SEGMENT_BYTES = 1448;
 
-/** Packets in the first round (RFC 6928). */
+/** The initial window in packets (RFC 6928). */
 const INITIAL_WINDOW = 10;
 
 /**
- * Packets per round of a stream that has been through a stall: Linux 6.18 showed congestion windows of 30 to 36 some
- * seconds after each (30 ms round trip; 40 to 70 at 2.5 ms), however few the stream needed.
+ * The window in packets after recovery from a stall. Linux 6.18 showed congestion windows of 30 to 36 a few
+ * seconds after each stall at a round trip of 30 ms (40 to 70 at 2.5 ms), however little the stream was
+ * sending.
  */
 const RECOVERED_WINDOW = 32;
 
-/** Packets that a stream in use may have unanswered before a first stall, as {@link RECOVERED_WINDOW} after it: windows of 18 to 20 were seen. */
+/**
+ * The equivalent of {@link RECOVERED_WINDOW} for an active stream that has never stalled. Windows of 18 to 20
+ * were measured.
+ */
 const USED_WINDOW = 18;
 
-/** Linux' largest receive buffer (6 MiB), in packets. */
+/** Linux's maximum receive buffer (6 MiB), in packets. */
 const LARGEST_WINDOW = 4000;
 
-/** Pause after which the window starts small again: about a retransmission timeout beyond the round trip. */
+/**
+ * The window resets after an idle time of one round trip plus this, which approximates the retransmission
+ * timeout.
+ */
 const IDLE_US: Micros = 200_000;
 
-/** After so many packets, a round trip or more apart, a window grows no more. */
+/** When single packets are sent at least a round trip apart, the window stops changing after this many. */
 const PACKETS_REMEMBERED = 4;
 
-/** Packets that so many bytes take; at least one. */
+/** Returns the number of packets needed for `bytes`, which is at least one. */
 export function packetsOf(bytes: number): number {
   return bytes <= SEGMENT_BYTES ? 1 : Math.ceil(bytes / SEGMENT_BYTES);
 }
 
-/** Packets that so many bytes add to others that leave as one stream with them. */
+/** Returns how many more packets are needed when `bytes` are appended to a stream of `bytesBefore`. */
 export function packetsAdded(bytesBefore: number, bytes: number): number {
   return Math.ceil((bytesBefore + bytes) / SEGMENT_BYTES) - Math.ceil(bytesBefore / SEGMENT_BYTES);
 }
 
 export class SendWindow {
-  /** Packets per round. */
+  /** The window in packets per round. */
   #size = INITIAL_WINDOW;
-  /** Once what waited during a stall has left; 0: nothing to go back to. */
-  #sizeAfter = 0;
+  /** The size to restore once the backlog of a stall has been sent, or 0 for none. */
+  #sizeAfterRecovery = 0;
   #roundStartUs: Micros = Number.NEGATIVE_INFINITY;
   #usedInRound = 0;
   #lastSentUs: Micros = Number.NEGATIVE_INFINITY;
-  /** Items sent while nothing was wrong. */
+  /** Number of items sent through the window. */
   #sends = 0;
-  /** After a timeout that was answered. */
+  /** Whether the connection has recovered from a retransmission timeout. */
   #hasRecovered = false;
-  /** Bytes handed over at one instant, the last. */
+  /** The bytes written at the instant `#burstUs`. */
   #burstBytes = 0;
   #burstUs: Micros = -1;
 
-  /** Packets that so many bytes, handed over now, add to what leaves at this instant: who writes in a loop flushes once. */
+  /**
+   * Returns how many packets `bytes` add to the data sent at this instant. Writes at the same instant share
+   * packets, because the writer flushes once.
+   */
   packetsInBurst(bytes: number, nowUs: Micros): number {
     if (nowUs !== this.#burstUs) {
       this.#burstUs = nowUs;
@@ -64,76 +79,83 @@ export class SendWindow {
   }
 
   /**
-   * When the last of so many packets, handed over now, leaves: those above the window wait for the next round, and the
-   * window doubles with each round that it limits. After a pause above the retransmission timeout it is small again.
+   * Returns when the last of `packets` packets written now is sent. Packets beyond the window wait for the
+   * next round, and the window doubles in each round that it limits. It resets after an idle time longer than
+   * the retransmission timeout.
    */
   departUs(nowUs: Micros, packets: number, roundTripUs: Micros): Micros {
     if (nowUs >= this.#roundStartUs + roundTripUs) this.#newRound(nowUs, roundTripUs);
-    let left = packets;
-    while (this.#usedInRound + left > this.#size) {
-      left -= Math.max(0, this.#size - this.#usedInRound);
+    let remaining = packets;
+    while (this.#usedInRound + remaining > this.#size) {
+      remaining -= Math.max(0, this.#size - this.#usedInRound);
       this.#roundStartUs += roundTripUs;
       this.#size = Math.min(this.#size * 2, LARGEST_WINDOW);
       this.#usedInRound = 0;
     }
-    this.#usedInRound += left;
+    this.#usedInRound += remaining;
     const depart = this.#roundStartUs > nowUs ? this.#roundStartUs : nowUs;
     this.#lastSentUs = depart;
     this.#sends++;
     return depart;
   }
 
-  /** Whether so many packets may be unanswered while the first of them is so for longer than it should be. */
-  hasRoomFor(packets: number): boolean {
+  /** Whether the window allows `packets` unacknowledged packets while the connection is stalled. */
+  allows(packets: number): boolean {
     const used = this.#hasRecovered ? RECOVERED_WINDOW : this.#sends > USED_WINDOW ? USED_WINDOW : 0;
     return packets <= Math.max(this.#size, used);
   }
 
   /**
-   * Whether {@link passed} may stand for packets that leave every `everyUs`, each up to `spreadUs` earlier or later: not where
-   * the pauses between them would now and then be long enough for the window to be small again.
+   * Whether {@link recordSkipped} can replace packets that are sent every `everyUs` with a jitter of up to
+   * `spreadUs`. It cannot if only some of the gaps would be long enough to reset the window.
    */
-  canPass(everyUs: Micros, spreadUs: Micros, roundTripUs: Micros): boolean {
-    const isLarge = Math.max(this.#size, this.#sizeAfter) > INITIAL_WINDOW;
+  canSkip(everyUs: Micros, spreadUs: Micros, roundTripUs: Micros): boolean {
+    const isLarge = Math.max(this.#size, this.#sizeAfterRecovery) > INITIAL_WINDOW;
     const pauseUs = roundTripUs + IDLE_US;
     return !isLarge || everyUs + spreadUs <= pauseUs || everyUs - spreadUs > pauseUs;
   }
 
-  /** So many packets have left one by one, the last at `lastUs`. All that is remembered of them is settled by the last few. */
-  passed(packets: number, everyUs: Micros, lastUs: Micros, roundTripUs: Micros): void {
-    const few = Math.min(packets, PACKETS_REMEMBERED);
-    this.#sends += packets - few;
-    this.#lastSentUs = Math.max(this.#lastSentUs, lastUs - few * everyUs);
-    for (let i = few - 1; i >= 0; i--) this.departUs(lastUs - i * everyUs, 1, roundTripUs);
+  /**
+   * Updates the window as if `packets` packets had been sent singly, the last at `lastUs`. Only the last few
+   * affect its state.
+   */
+  recordSkipped(packets: number, everyUs: Micros, lastUs: Micros, roundTripUs: Micros): void {
+    const replayed = Math.min(packets, PACKETS_REMEMBERED);
+    this.#sends += packets - replayed;
+    this.#lastSentUs = Math.max(this.#lastSentUs, lastUs - replayed * everyUs);
+    for (let i = replayed - 1; i >= 0; i--) this.departUs(lastUs - i * everyUs, 1, roundTripUs);
   }
 
-  /** A retransmission timeout was answered at last: what waits leaves in slow start from two packets; then it is as before. */
+  /**
+   * Restarts slow start from two packets after a retransmission timeout. The previous size is restored once
+   * the backlog is sent.
+   */
   restart(nowUs: Micros): void {
-    this.#sizeAfter = Math.max(this.#size, this.#sizeAfter, RECOVERED_WINDOW);
+    this.#sizeAfterRecovery = Math.max(this.#size, this.#sizeAfterRecovery, RECOVERED_WINDOW);
     this.#size = 2;
     this.#hasRecovered = true;
-    this.#begin(nowUs);
+    this.#startRound(nowUs);
   }
 
-  /** A loss was repaired by fast retransmission: less at a time from here on (CUBIC's seven tenths). */
+  /** Reduces the window after a fast retransmit, by CUBIC's factor of 0.7. */
   shrink(nowUs: Micros): void {
     this.#size = Math.max(2, Math.ceil(this.#size * 0.7));
-    this.#begin(nowUs);
+    this.#startRound(nowUs);
   }
 
   #newRound(nowUs: Micros, roundTripUs: Micros): void {
-    if (this.#sizeAfter > 0) {
-      this.#size = Math.max(this.#size, this.#sizeAfter);
-      this.#sizeAfter = 0;
+    if (this.#sizeAfterRecovery > 0) {
+      this.#size = Math.max(this.#size, this.#sizeAfterRecovery);
+      this.#sizeAfterRecovery = 0;
     }
-    // Linux lets the window grow only while the sender uses at least half of it.
+    // Linux grows the window only while the sender uses at least half of it.
     if (nowUs - this.#lastSentUs > roundTripUs + IDLE_US) this.#size = Math.min(this.#size, INITIAL_WINDOW);
     else if (2 * this.#usedInRound >= this.#size)
       this.#size = Math.min(this.#size + this.#usedInRound, LARGEST_WINDOW);
-    this.#begin(nowUs);
+    this.#startRound(nowUs);
   }
 
-  #begin(nowUs: Micros): void {
+  #startRound(nowUs: Micros): void {
     this.#roundStartUs = nowUs;
     this.#usedInRound = 0;
   }

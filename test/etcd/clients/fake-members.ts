@@ -39,11 +39,11 @@ export class FakeSocket implements Socket {
     readonly owner: SocketOwner,
   ) {}
 
-  canPass(): boolean {
+  canSkip(): boolean {
     return false;
   }
 
-  passed(): void {}
+  recordSkipped(): void {}
 
   send(item: NonNullable<unknown>, bytes: number): void {
     if (!this.isOpen) throw new Error("sent on a socket that is not open");
@@ -52,7 +52,7 @@ export class FakeSocket implements Socket {
     this.world.later(DELAY_US, () => this.world.arrived(this, message));
   }
 
-  pulse(): void {
+  ping(): void {
     throw new Error("clients send nothing to keep a link alive");
   }
 
@@ -104,7 +104,7 @@ export class FakeWorld implements Pick<Network, "dial"> {
       "member-timer": nothing,
       "client-timer": (subject, detail) => {
         if (subject !== 7) throw new Error("a timer of another client");
-        this.client.timer(detail);
+        this.client.handleTimer(detail);
       },
       "etcd-planned": nothing,
     });

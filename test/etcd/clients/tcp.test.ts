@@ -51,7 +51,7 @@ function run(plan: readonly [number, (network: TcpNetwork, listen: () => void) =
     "member-tick": nothing,
     "member-saved": nothing,
     "member-timer": nothing,
-    "client-timer": (_subject, detail) => client.timer(detail),
+    "client-timer": (_subject, detail) => client.handleTimer(detail),
     "etcd-planned": (number) => plan[number]?.[1](network, listen),
   });
   for (const [number, [atUs]] of plan.entries()) {
@@ -108,7 +108,7 @@ describe("clients on TCP", () => {
 
   it("a black hole costs a timeout an attempt: the first was sent, those that cannot dial were not", () => {
     const { records } = run([
-      [500_000, (network) => network.cut(1, 0)],
+      [500_000, (network) => network.partition(1, 0)],
       [1_300_000, (network) => network.heal(1, 0)],
     ]);
     const failed = records.filter((record) => record.error !== undefined);

@@ -228,8 +228,8 @@ describe("What a crash leaves", () => {
     const { loop } = loopOf(3);
     // A record of the new term, and one of the entries.
     loop.receive(append(1, [7, 8, 9], 0), undefined);
-    const left = (share: number, entries: number): string => {
-      const { hardState, entries: kept } = loop.image(false, { share, entries });
+    const left = (fraction: number, entries: number): string => {
+      const { hardState, entries: kept } = loop.image(false, { fraction, entries });
       return `term ${hardState.term}: ${kept.map(({ data }) => data).join()}`;
     };
     expect(loop.image(true).entries.length).toBe(3);

@@ -16,7 +16,7 @@ class Bench {
   constructor() {
     this.loop = new ReadLoop(
       {
-        ask: (context) => this.asked.push({ atUs: this.now, context }),
+        requestReadIndex: (context) => this.asked.push({ atUs: this.now, context }),
         nextContext: () => ++this.#contexts,
         nowUs: () => this.now,
         after: (delayUs, action) => this.#timers.push({ atUs: this.now + delayUs, action }),

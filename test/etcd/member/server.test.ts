@@ -1,7 +1,7 @@
 /** One process in its group (etcd 3.5: etcdserver/server.go): start, publishing, snapshots, membership as it is applied. */
 import { describe, expect, it } from "vitest";
+import type { InternalEvent } from "../../../src/etcd/group-types.js";
 import type { EtcdModel } from "../../../src/etcd/model.js";
-import type { Happening } from "../../../src/etcd/world-types.js";
 import { constant, Lab, MS, modelOf, S } from "../groups.js";
 
 /** Snapshots every 50 entries, 10 kept behind them. */
@@ -17,14 +17,14 @@ function equalStores(lab: Lab): boolean {
 }
 
 /** Indexes of the snapshots that were sent. */
-function sentSnapshots(model: EtcdModel): { lab: Lab; sent: number[]; happened: [number, Happening][] } {
+function sentSnapshots(model: EtcdModel): { lab: Lab; sent: number[]; happened: [number, InternalEvent][] } {
   const sent: number[] = [];
-  const happened: [number, Happening][] = [];
+  const happened: [number, InternalEvent][] = [];
   const lab = new Lab(model, "snapshots", {
     sent: (_, message) => {
       if (message.type === "InstallSnapshot") sent.push(message.snapshot.index);
     },
-    happened: (member, what) => happened.push([member, what]),
+    internalEvent: (member, what) => happened.push([member, what]),
   }).settle();
   return { lab, sent, happened };
 }
@@ -62,7 +62,7 @@ describe("Start of a process", () => {
   it("A single peer is not enough for that.", () => {
     const advanced: number[] = [];
     const lab = new Lab(modelOf(3), "a", {
-      happened: (member, what) => what === "timerAdvanced" && advanced.push(member),
+      internalEvent: (member, what) => what === "timerAdvanced" && advanced.push(member),
     }).settle();
     expect(advanced.sort()).toEqual([0, 1, 2]);
     for (let m = 0; m < 3; m++) lab.group.kill(m);

@@ -50,7 +50,7 @@ class Life {
     if (what < 3) {
       this.counts.cut++;
       this.#cuts.push([from, to]);
-      network.cut(from, to);
+      network.partition(from, to);
     } else if (what < 6) {
       const healed = this.#cuts.splice(below(this.#cuts.length + 1), 1)[0];
       if (healed === undefined) return;

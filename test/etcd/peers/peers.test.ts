@@ -129,9 +129,9 @@ describe("a member whose process dies", () => {
     const { steps } = rig.simulation;
     rig.until(2990);
     expect(rig.simulation.steps - steps).toBeLessThanOrEqual(2 * 2 * 2);
-    const { refusals } = rig.network.tally;
+    const { refusals } = rig.network.counters;
     const process = rig.start(1);
-    expect(rig.network.tally.refusals - refusals).toBeGreaterThanOrEqual(2 * 17);
+    expect(rig.network.counters.refusals - refusals).toBeGreaterThanOrEqual(2 * 17);
     rig.until(3200);
     expect(rig.process(0).peers.activePeers).toBe(1);
     rig.send(heartbeat(0, 1));

@@ -2,7 +2,7 @@
 import type { MemberNumber } from "../../../src/etcd/model.js";
 import { HttpPeers } from "../../../src/etcd/peers/peers.js";
 import type { PeerUpcalls } from "../../../src/etcd/peers/types.js";
-import type { Beat } from "../../../src/etcd/tcp/types.js";
+import type { HeartbeatId } from "../../../src/etcd/tcp/types.js";
 import type { AppendEntries, Heartbeat, Message } from "../../../src/raft/types.js";
 import { MS, Rig, type RigOptions } from "../tcp/rig.js";
 
@@ -16,7 +16,7 @@ export class Process implements PeerUpcalls {
     readonly member: MemberNumber;
     readonly isDelivered: boolean;
   }[] = [];
-  lastBeat: Beat | undefined;
+  lastBeat: HeartbeatId | undefined;
   isToldOfRemoval = false;
   readonly #rig: PeersRig;
 
@@ -33,7 +33,7 @@ export class Process implements PeerUpcalls {
     });
   }
 
-  received(message: Message, beat?: Beat): void {
+  received(message: Message, beat?: HeartbeatId): void {
     this.heard.push({ at: this.#rig.nowMs, message });
     this.lastBeat = beat;
   }

@@ -2,7 +2,11 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { isReadOnlyTxn, isSerializableTxn, refusalOf } from "../../../src/etcd/member/request-checks.js";
+import {
+  isReadOnlyTxn,
+  isSerializableTxn,
+  validateRequest,
+} from "../../../src/etcd/member/request-checks.js";
 import type { KeyValue, LoggedRequest, Outcome, Request } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
 import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE } from "./naive-store.js";
@@ -11,7 +15,7 @@ const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 
 
 const log = fc.array(anyRequest, { minLength: 1, maxLength: 60 }).map((requests) =>
   // What the API refuses never reaches the log.
-  requests.filter((request) => request.type === "publish" || refusalOf(request) === undefined),
+  requests.filter((request) => request.type === "publish" || validateRequest(request) === undefined),
 );
 
 function applied(requests: readonly LoggedRequest[], store = new Store(MODEL)): Outcome[] {
@@ -351,7 +355,7 @@ describe("Before a request is proposed", () => {
     ["129 operations are refused", txn(...manyPuts), "etcdserver: too many operations in txn request"],
   ];
   it.each(cases)("%s", (_, request, message) => {
-    expect(refusalOf(request)?.message).toBe(message);
+    expect(validateRequest(request)?.message).toBe(message);
   });
 
   it("a transaction of serializable ranges asks nobody, one of other ranges the leader, any other the log", () => {

@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { refusalOf } from "../../../src/etcd/member/request-checks.js";
+import { validateRequest } from "../../../src/etcd/member/request-checks.js";
 import type { LoggedRequest, WatchEvent, WatchRequest } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
 import { type WatchDelivery, WatchHub } from "../../../src/etcd/store/watch.js";
@@ -12,7 +12,7 @@ const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 
 
 /** What the API refuses never reaches the log. */
 function isRefused(request: LoggedRequest): boolean {
-  return request.type !== "publish" && refusalOf(request) !== undefined;
+  return request.type !== "publish" && validateRequest(request) !== undefined;
 }
 
 /** A store with its watches, and what each was told. */
@@ -128,7 +128,7 @@ describe("Watches and the twin that works out what each should have seen", () =>
             const other = new Store(MODEL);
             log.forEach((request, i) => void other.apply(request, i + 1, 0));
             here.store = Store.restore(other.snapshot(), MODEL);
-            here.hub.moveTo(here.store);
+            here.hub.switchHistory(here.store);
           } else here.sync();
           listen();
           expect(here.hub.count).toBe(watches.size);
@@ -209,7 +209,7 @@ describe("A watch", () => {
     here.watch(3, { key: "a", startRevision: 6 });
     leader.put("a", "a");
     here.store = Store.restore(leader.store.snapshot(), MODEL);
-    here.hub.moveTo(here.store);
+    here.hub.switchHistory(here.store);
     here.put("a");
     expect(here.heard()).toEqual([]);
     here.sync();
@@ -221,7 +221,7 @@ describe("A watch", () => {
   it("keeps its place in the future when the store is replaced", () => {
     const here = new Process();
     here.watch(1, { key: "a", startRevision: 4 });
-    here.hub.moveTo(here.store);
+    here.hub.switchHistory(here.store);
     here.sync();
     here.put("a", "a", "a");
     expect(here.heard()).toEqual(["1: a@4"]);

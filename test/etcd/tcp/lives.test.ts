@@ -104,10 +104,10 @@ class Life {
     const what = below(10);
     if (what < 4) {
       this.counts.cut++;
-      network.cut(host, other);
+      network.partition(host, other);
       this.#cuts.push([host, other]);
       if (below(2) === 0) {
-        network.cut(other, host);
+        network.partition(other, host);
         this.#cuts.push([other, host]);
       }
     } else if (what < 8) {

@@ -38,7 +38,7 @@ function plan(rig: PeersRig, dice: RandomStream): string[] {
     ][dice.below(3)] as [number, number];
     const cut = someMs(from + 300, 1200);
     const heal = someMs(cut, 600);
-    rig.at(cut, () => rig.network.cut(a, b));
+    rig.at(cut, () => rig.network.partition(a, b));
     rig.at(heal, () => rig.network.heal(a, b));
     lines.push(`cut ${a} to ${b} ${cut} to ${heal}`);
   }

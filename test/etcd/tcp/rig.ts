@@ -142,8 +142,8 @@ export class Rig {
   }
 
   cutBoth(from: number, to: number): void {
-    this.network.cut(from, to);
-    this.network.cut(to, from);
+    this.network.partition(from, to);
+    this.network.partition(to, from);
   }
 
   healBoth(from: number, to: number): void {

@@ -95,7 +95,7 @@ describe("a dial", () => {
   it("tries again after about 1 and 3 s where its first packets are lost", () => {
     const rig = new Rig({ oneWayMs: 15 });
     rig.listen(1);
-    rig.network.cut(0, 1);
+    rig.network.partition(0, 1);
     const a = rig.dial(0, 1);
     rig.at(1500, () => rig.network.heal(0, 1));
     rig.until(5000);
@@ -296,7 +296,7 @@ describe("a cut of one direction", () => {
   it("lets items through until the first timeout, each once, and then stops the other direction as well", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a, b } = rig.pair();
-    rig.at(1000, () => rig.network.cut(1, 0));
+    rig.at(1000, () => rig.network.partition(1, 0));
     for (let n = 0; n < 8; n++) rig.at(1000 + 50 * n, () => send(a, `${n}`));
     rig.until(1900);
     // The first is unanswered at 1208 ms: what is handed over after that waits.
@@ -312,7 +312,7 @@ describe("a cut of one direction", () => {
     const rig = new Rig({ oneWayMs: 15 });
     const { a, b } = rig.pair();
     rig.at(1000, () => {
-      rig.network.cut(1, 0);
+      rig.network.partition(1, 0);
       send(a, "x");
     });
     rig.at(1005, () => rig.network.heal(1, 0));
@@ -325,7 +325,7 @@ describe("a cut of one direction", () => {
   it("lets no more than a window through", () => {
     const rig = new Rig({ oneWayMs: 15 });
     const { a, b } = rig.pair();
-    rig.at(1000, () => rig.network.cut(1, 0));
+    rig.at(1000, () => rig.network.partition(1, 0));
     for (let n = 0; n < 15; n++) rig.at(1001 + n, () => send(a, `${n}`, 1448));
     rig.until(1200);
     expect(b.heard.length).toBe(10);
@@ -377,7 +377,7 @@ describe("a process that dies", () => {
   it("and whose goodbye got lost for good leaves the other end to its keep-alive", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a } = rig.pair();
-    rig.at(1000, () => rig.network.cut(1, 0));
+    rig.at(1000, () => rig.network.partition(1, 0));
     rig.at(1001, () => rig.network.exit(1));
     rig.until(400_000);
     // Probed after 30 s of silence; no answer comes through, nine probes, 15 s apart.
@@ -432,7 +432,7 @@ describe("pulses", () => {
   it("cost nothing while nothing is wrong", () => {
     const rig = new Rig();
     const { a } = rig.pair();
-    a.socket?.pulse(1_666_667, rig.simulation.now, 20);
+    a.socket?.ping(1_666_667, rig.simulation.now, 20);
     // The dial's own timers are over by then.
     rig.until(2000);
     const steps = rig.simulation.steps;
@@ -443,7 +443,7 @@ describe("pulses", () => {
   it("set the clock of the back-off on a connection that is otherwise idle", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a, b } = rig.pair();
-    a.socket?.pulse(1_666_667, 300_000, 20);
+    a.socket?.ping(1_666_667, 300_000, 20);
     rig.at(2000, () => rig.cutBoth(0, 1));
     rig.at(4000, () => send(a, "x"));
     rig.at(4500, () => rig.healBoth(0, 1));
@@ -456,7 +456,7 @@ describe("pulses", () => {
   it("are among what was under way at a cut", () => {
     const rig = new Rig({ oneWayMs: 15 });
     const { a, b } = rig.pair();
-    a.socket?.pulse(1_000_000, 300_000, 20);
+    a.socket?.ping(1_000_000, 300_000, 20);
     rig.at(1310, () => rig.cutBoth(0, 1));
     rig.at(1400, () => send(a, "x"));
     rig.at(1500, () => rig.healBoth(0, 1));
@@ -467,7 +467,7 @@ describe("pulses", () => {
   it("tell of a dead process within a period", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a } = rig.pair();
-    a.socket?.pulse(1_666_667, 300_000, 20);
+    a.socket?.ping(1_666_667, 300_000, 20);
     rig.at(1000, () => rig.network.powerOff(1));
     rig.at(1100, () => rig.network.powerOn(1));
     rig.until(20_000);

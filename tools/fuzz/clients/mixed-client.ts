@@ -10,7 +10,7 @@ import { quantile, type Variate } from "../../../src/engine/variates.js";
 import type { ClientHost } from "../../../src/etcd/clients/client.js";
 import type { ClientOperation, ClientRecord, Target } from "../../../src/etcd/clients/client-record.js";
 import {
-  type Course,
+  type OperationSource,
   type PlannedOperation,
   readOf,
   SequentialClient,
@@ -84,7 +84,7 @@ export class MixedClient {
   }
 }
 
-class MixedCourse implements Course {
+class MixedCourse implements OperationSource {
   readonly #options: MixedOptions;
   readonly #draws: CounterBasedStream;
   readonly #kinds: readonly MixedOperation[];

@@ -12,10 +12,10 @@ import {
   type Target,
   targetOf,
 } from "../../../src/etcd/clients/client-record.js";
+import type { EtcdObserver, StartOptions } from "../../../src/etcd/group-types.js";
 import type { EtcdModel, MemberNumber } from "../../../src/etcd/model.js";
 import type { Request } from "../../../src/etcd/requests.js";
-import { EtcdWorld } from "../../../src/etcd/world.js";
-import type { EtcdObserver, StartOptions } from "../../../src/etcd/world-types.js";
+import { EtcdSimulation } from "../../../src/etcd/simulation.js";
 import { clientHostOf, modelOf, pathOf, type Setup, toUs } from "./setup.js";
 
 /** A line of a member's own log. "stepped down" only for a leader that lost its quorum. */
@@ -35,7 +35,7 @@ const PATIENCE_MS = 120_000;
 const CALL_TIMEOUT_US = 2000 * MILLISECOND;
 
 export class Life {
-  readonly world: EtcdWorld;
+  readonly world: EtcdSimulation;
   readonly model: EtcdModel;
   readonly setup: Setup;
   /** Since it was last cleared. */
@@ -47,7 +47,7 @@ export class Life {
   constructor(setup: Setup, seed: string, observer: Pick<EtcdObserver, "sent"> = {}) {
     this.setup = setup;
     this.model = modelOf(setup);
-    this.world = new EtcdWorld(this.model, seed, {
+    this.world = new EtcdSimulation(this.model, seed, {
       role: (member, role, before, term) => {
         if (role === "follower" && before !== "leader") return;
         this.#note(member, role === "follower" ? "stepped down" : role, undefined, term);
@@ -179,7 +179,7 @@ export class Life {
 
   /** Cuts or heals directed links between members. */
   cut(links: readonly Link[]): void {
-    for (const { from, to } of links) this.world.network.cut(from, to);
+    for (const { from, to } of links) this.world.network.partition(from, to);
   }
 
   heal(links: readonly Link[]): void {

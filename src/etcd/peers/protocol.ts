@@ -1,16 +1,19 @@
-/** What the parts of a member's transport say to each other over connections, and what they share. */
+/** The control messages of the peer transport, and the types that its parts share. */
 
 import type { Micros } from "../../base/units/time.js";
 import type { Message } from "../../raft/types.js";
 import type { HostId, MemberNumber } from "../model.js";
-import type { Beat, Network, Redialler, Socket, SocketOwner } from "../tcp/types.js";
+import type { HeartbeatId, Network, Redialler, Socket, SocketOwner } from "../tcp/types.js";
 import type { PeerUpcalls } from "./types.js";
 
-/** "append" carries AppendEntries only (msgAppV2), "message" everything else; "post" one message at a time, "snapshot" one database. */
+/**
+ * The "append" stream carries only AppendEntries (msgAppV2), and the "message" stream carries everything
+ * else. A "post" connection carries one message at a time, and a "snapshot" connection carries one database.
+ */
 export type PeerChannel = StreamChannel | "post" | "snapshot";
 export type StreamChannel = "append" | "message";
 
-/** What a member dials another for. */
+/** Identifies the channel and the sender when one member dials another. */
 export class PeerPurpose {
   readonly channel: PeerChannel;
   readonly from: MemberNumber;
@@ -21,42 +24,41 @@ export class PeerPurpose {
   }
 }
 
-/** A reader's GET: the one who accepted the connection writes to it from then on. */
+/** A reader's GET request, after which the accepting member writes to the connection. */
 export const STREAM_REQUEST = Object.freeze({ peer: "stream request" });
 export const STREAM_ACCEPTED = Object.freeze({ peer: "stream accepted" });
-/** The member is not known (yet). */
+/** The requesting member is not a known peer yet. */
 export const STREAM_REFUSED = Object.freeze({ peer: "stream refused" });
-/** The member was removed. */
+/** The requesting member was removed. */
 export const STREAM_GONE = Object.freeze({ peer: "stream gone" });
-export const POST_TAKEN = Object.freeze({ peer: "post taken" });
-/** The sender was removed. */
+export const POST_ACCEPTED = Object.freeze({ peer: "post taken" });
+/** The sending member was removed. */
 export const POST_REFUSED = Object.freeze({ peer: "post refused" });
 
-/** Bytes of an HTTP request's head, and of an answer's. */
-export const REQUEST_HEAD_BYTES = 400;
-export const ANSWER_HEAD_BYTES = 150;
+/** The sizes of the HTTP request and response headers. */
+export const REQUEST_HEADER_BYTES = 400;
+export const RESPONSE_HEADER_BYTES = 150;
 
-/** The part of a process that its transport's parts work in. */
+/** The services that a process provides to the parts of its transport. */
 export interface PeerContext {
   readonly nowUs: Micros;
   readonly self: MemberNumber;
   readonly upcalls: PeerUpcalls;
-  /** Nothing happens if the process has ended by then. */
+  /** Runs `action` after the delay, unless the process has exited by then. */
   after(delayUs: Micros, action: () => void): void;
-  /** `beat`: what is to be sent belongs to that tick, and so does the dial. */
-  dial(to: HostId, purpose: PeerPurpose, owner: SocketOwner, beat?: Beat): Socket;
-  /** As {@link Network.redial}, at the pace of streams. */
+  /** If the dial is for a heartbeat, `heartbeatId` determines the delay of the handshake too. */
+  dial(to: HostId, purpose: PeerPurpose, owner: SocketOwner, beat?: HeartbeatId): Socket;
+  /** Calls {@link Network.redial} with the redial interval of streams. */
   redial(to: HostId, purpose: PeerPurpose, owner: Redialler, firstUs: Micros): (() => void) | undefined;
 }
 
-/** A message that waits to be sent. */
-export interface Outgoing {
+export interface OutgoingMessage {
   readonly message: Message;
   readonly bytes: number;
-  readonly beat: Beat | undefined;
+  readonly beat: HeartbeatId | undefined;
 }
 
-/** Whether a peer is reached, as etcd keeps it: any channel's last success or failure counts. */
+/** Whether a peer is active. As in etcd, the latest success or failure on any channel decides. */
 export class PeerStatus {
   readonly #context: PeerContext;
   #sinceUs: Micros | undefined;

@@ -1,4 +1,4 @@
-/** A group of etcd members, its network and its clients on an event list of their own: what studies of etcd run. */
+/** A self-contained simulation of an etcd group with its network and clients, as used by etcd studies. */
 import { present } from "../base/assert.js";
 import type { Micros } from "../base/units/time.js";
 import { RandomStreams } from "../engine/random.js";
@@ -7,19 +7,19 @@ import { SlotTable } from "../engine/slots.js";
 import { ClientHost } from "./clients/client.js";
 import { ETCD_EVENTS, type EtcdEvent } from "./events.js";
 import { EtcdGroup } from "./group.js";
+import type { EtcdObserver } from "./group-types.js";
 import type { EtcdModel, HostId } from "./model.js";
 import { TcpNetwork } from "./tcp/tcp.js";
-import type { EtcdObserver } from "./world-types.js";
 
-export class EtcdWorld {
+export class EtcdSimulation {
   readonly simulation = new Simulation<EtcdEvent>(ETCD_EVENTS);
   readonly streams: RandomStreams;
   readonly network: TcpNetwork;
   readonly group: EtcdGroup;
   readonly #clients: ClientHost[] = [];
-  readonly #planned = new SlotTable<() => void>();
+  readonly #actions = new SlotTable<() => void>();
 
-  /** `seed` names the run: the same model and seed give the same run. */
+  /** The same model and `seed` always produce the same run. */
   constructor(model: EtcdModel, seed: string, observer: EtcdObserver = {}) {
     this.streams = new RandomStreams(seed);
     this.network = new TcpNetwork(this.simulation, model, this.streams);
@@ -27,8 +27,9 @@ export class EtcdWorld {
     this.simulation.handle({
       ...this.network.handlers,
       ...this.group.handlers,
-      "client-timer": (client, detail) => present(this.#clients[client], "a client's timer").timer(detail),
-      "etcd-planned": (slot) => this.#planned.take(slot)(),
+      "client-timer": (client, detail) =>
+        present(this.#clients[client], "a client's timer").handleTimer(detail),
+      "etcd-planned": (slot) => this.#actions.take(slot)(),
     });
   }
 
@@ -36,19 +37,19 @@ export class EtcdWorld {
     return this.simulation.now;
   }
 
-  /** A client process on a host. */
+  /** Creates a client process on a host. */
   clientHost(host: HostId): ClientHost {
     const client = new ClientHost(this.simulation, this.network, host, this.#clients.length);
     this.#clients.push(client);
     return client;
   }
 
-  /** Runs `action` at a time that has not passed. */
+  /** Schedules `action` at `timeUs`, which must not be in the past. */
   at(timeUs: Micros, action: () => void): void {
-    this.simulation.schedule(timeUs, this.simulation.kinds["etcd-planned"], this.#planned.put(action));
+    this.simulation.schedule(timeUs, this.simulation.kinds["etcd-planned"], this.#actions.put(action));
   }
 
-  /** Handles every event through `untilUs`. */
+  /** Handles all events up to and including `untilUs`. */
   run(untilUs: Micros): void {
     this.simulation.run(untilUs);
   }

@@ -1,0 +1,118 @@
+/** The interfaces for controlling and observing an etcd group from outside. */
+
+import type { Micros } from "../base/units/time.js";
+import type { Message, Role } from "../raft/types.js";
+import type { MemberNumber } from "./model.js";
+import type { LoggedRequest, WatchEvent } from "./requests.js";
+import type { Store, StoreSnapshot } from "./store/store.js";
+
+/** Special ways to start a process. By default it starts from the contents of its disk. */
+export interface StartOptions {
+  /** --force-new-cluster: the member starts alone and discards the entries after its commit index. */
+  readonly forceNewCluster?: boolean;
+  /**
+   * Restores a backup into a new group of these members (etcdutl snapshot restore). Each must be started with
+   * the same backup.
+   */
+  readonly restore?: { readonly backup: Backup; readonly members: readonly MemberNumber[] };
+  /** Starts with an empty disk, like a newly added member. */
+  readonly wiped?: boolean;
+}
+
+/** A saved database (etcdctl snapshot save) or a copy of a member's database file. */
+export interface Backup {
+  readonly revision: number;
+  readonly takenUs: Micros;
+  readonly store: StoreSnapshot;
+}
+
+/** Events inside a process that are not visible to clients or peers. */
+export type InternalEvent =
+  /** A request is held until a leader is known. */
+  | "proposalHeld"
+  /** Raft dropped a proposal although a leader was known, because of a leadership transfer. */
+  | "proposalRefused"
+  /** A proposal was rejected because too many committed entries were waiting to be applied. */
+  | "tooManyRequests"
+  /** A new process advanced its election timer after connecting to its peers. */
+  | "timerAdvanced"
+  | "snapshotTaken"
+  | "snapshotInstalled"
+  | "snapshotDelivered"
+  | "snapshotFailed"
+  /** An unsynced watch received events that it had missed. */
+  | "watchBroughtUp"
+  /** A watch was cancelled because it needed compacted revisions. */
+  | "watchCompacted";
+
+/**
+ * Optional callbacks for events in the members. They are called synchronously and must not modify the group.
+ */
+export interface EtcdObserver {
+  /** Called when a process starts or exits. */
+  process?(member: MemberNumber, isUp: boolean): void;
+  /** Called when the process has finished booting. */
+  booted?(member: MemberNumber): void;
+  /** Called when the member has published itself and starts serving clients. */
+  ready?(member: MemberNumber): void;
+  /**
+   * Called where etcd logs "became pre-candidate", "became candidate", "became leader" or "became follower".
+   */
+  role?(member: MemberNumber, role: Role, before: Role, term: number): void;
+  /** Called when the member's known leader changes, where etcd logs "elected leader" or "lost leader". */
+  leader?(member: MemberNumber, leader: MemberNumber | undefined, term: number): void;
+  /** Called when an entry is applied. `request` is undefined for Raft's own entries. */
+  applied?(member: MemberNumber, index: number, request: LoggedRequest | undefined): void;
+  /** Called when an entry of the hosting simulation is applied (see member/hosted-entries.ts). */
+  hosted?(member: MemberNumber, index: number, entry: number): void;
+  /** Called when a Raft message is passed to the transport. */
+  sent?(member: MemberNumber, message: Message): void;
+  /** Called when a Raft message has arrived, just before it is stepped. */
+  received?(member: MemberNumber, message: Message): void;
+  /** Called with all changes of a revision when an applied request changes the store. */
+  wrote?(member: MemberNumber, request: LoggedRequest, events: readonly WatchEvent[]): void;
+  /** Called for internal events that no other callback reports. */
+  internalEvent?(member: MemberNumber, event: InternalEvent): void;
+}
+
+/** The current state of a member. */
+export interface MemberState {
+  readonly number: MemberNumber;
+  readonly name: string;
+  readonly isUp: boolean;
+  /** Whether the member serves clients. */
+  readonly isReady: boolean;
+  readonly role: Role | undefined;
+  readonly term: number;
+  readonly leader: MemberNumber | undefined;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastLogIndex: number;
+  /** The member's state machine, or undefined while it is down. */
+  readonly store: Store | undefined;
+}
+
+/** The operations that can be performed on a group from outside. */
+export interface EtcdGroupControl {
+  /** Starts the initial members. */
+  start(): void;
+  /**
+   * Kills the process, like kill -9. The kernel keeps its unsynced writes and still delivers the data that it
+   * sent.
+   */
+  kill(member: MemberNumber): void;
+  /** Pauses the process, like SIGSTOP. Its kernel keeps running, and incoming data is queued. */
+  pause(member: MemberNumber): void;
+  /** Resumes the process, like SIGCONT. It then handles the queued input. */
+  resume(member: MemberNumber): void;
+  /** Cuts the member's power. Unsynced writes are lost and packets go unanswered. */
+  powerOff(member: MemberNumber): void;
+  powerOn(member: MemberNumber): void;
+  /** Starts a process from the member's disk. It boots, catches up and publishes itself. */
+  startMember(member: MemberNumber, options?: StartOptions): void;
+  /** Returns the member with the highest term among those that consider themselves leader, if any. */
+  leader(): MemberNumber | undefined;
+  member(member: MemberNumber): MemberState;
+  /** Returns a copy of the member's database file, which is current as of the last backend commit. */
+  databaseFile(member: MemberNumber): Backup;
+}
