@@ -1,9 +1,9 @@
 /** What is counted of a class of pods, against a map. */
 import { expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
+import { NodeBloomFilter } from "../../src/policies/fast/node-bloom-filter.js";
 import type { NodeCounts } from "../../src/policies/fast/node-counts.js";
 import { NodeGroups } from "../../src/policies/fast/node-groups.js";
-import { NodeSieve } from "../../src/policies/fast/node-sieve.js";
 import { PodClass } from "../../src/policies/fast/pod-class.js";
 import { Slabs } from "../../src/policies/fast/slabs.js";
 import type { PodShape } from "../../src/policies/framework/types.js";
@@ -82,11 +82,11 @@ it.each([
 
 it.each([1, 20, 700])("lets few other nodes through a sieve, of %i groups", (groups) => {
   const chance = new RandomStreams("sieve").stream("nodes");
-  const sieve = new NodeSieve(new Slabs());
+  const sieve = new NodeBloomFilter(new Slabs());
   const added = new Set(Array.from({ length: 1_000 }, () => chance.below(NODES)));
   sieve.clear(added.size, added.size / groups);
   for (const node of added) sieve.add(node, node % groups);
-  const passing = [...Array(NODES).keys()].filter((node) => sieve.passes(node, node % groups));
+  const passing = [...Array(NODES).keys()].filter((node) => sieve.mayContain(node, node % groups));
   expect(passing.filter((node) => added.has(node))).toHaveLength(added.size);
   expect(passing.length - added.size).toBeLessThan(0.02 * NODES);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { setBit } from "../../src/base/units/bits.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { CountedPlaces } from "../../src/policies/fast/counted-places.js";
+import { PositionSet } from "../../src/policies/fast/position-set.js";
 
 const POOLS = [0, 1, 2];
 
@@ -13,7 +13,7 @@ it.each([1, 32, 257, 4096, 12_288, 20_001])("counts and finds among %i places as
   const members = POOLS.map(() => new Int32Array(words));
   const of = (pool: number) => members[pool] as Int32Array;
   for (const place of order) setBit(of(poolOf[place] as number), place);
-  const counted = new CountedPlaces({ order, words, of }, POOLS.length);
+  const counted = new PositionSet({ order, words, of }, POOLS.length);
   const plain = new Set<number>();
   for (let step = 0; step < 60; step++) {
     for (let changes = 1 + (total >> chance.below(14)); changes > 0; changes--) {

@@ -2,7 +2,7 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { RoomPlaces } from "../../src/policies/fast/room-places.js";
+import { IndexedWindowFinder } from "../../src/policies/fast/indexed-window-finder.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
@@ -58,7 +58,7 @@ it("decides as the literal scan does while pods and nodes change", () => {
       podDisruptionBudgets: () => [],
     });
   const [grouped, literal] = [scheduler(false), scheduler(true)];
-  const ends = vi.spyOn(RoomPlaces.prototype, "endOf");
+  const ends = vi.spyOn(IndexedWindowFinder.prototype, "endOf");
   for (let step = 0; step < 1_400; step++) {
     const pod = cluster.pod(TEXTS[step < 100 ? 0 : chance.below(TEXTS.length)] ?? {});
     const decision = grouped.schedule(pod);

@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { EqualNodes } from "../../src/policies/fast/equal-nodes.js";
+import { TieCache } from "../../src/policies/fast/tie-cache.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
@@ -74,7 +74,7 @@ describe.each([
           },
         ),
     ) as [SchedulingFramework, SchedulingFramework];
-    const known = vi.spyOn(EqualNodes.prototype, "find");
+    const known = vi.spyOn(TieCache.prototype, "find");
     const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
     for (let step = 0; step < 900; step++) {
       // The last Deployment comes first, too: its nodes are among the many once others have caught up.

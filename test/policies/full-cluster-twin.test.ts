@@ -7,14 +7,14 @@ import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { Labels, Taint, TopologySpreadConstraint } from "../../src/kube/api/objects.js";
 import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../src/policies/args.js";
-import { BarredNodes, MOST_SETS } from "../../src/policies/fast/barred-nodes.js";
-import { GroupedScan } from "../../src/policies/fast/grouped-scan.js";
-import { NodeSieve } from "../../src/policies/fast/node-sieve.js";
-import { ShunnedHosts } from "../../src/policies/fast/plugins/affinity-hosts.js";
+import { BlockedNodes, MAX_SETS } from "../../src/policies/fast/blocked-nodes.js";
+import { FastScan } from "../../src/policies/fast/fast-scan.js";
+import { FeasibleNodeFinder } from "../../src/policies/fast/feasible-node-finder.js";
+import { LinearWindowFinder } from "../../src/policies/fast/linear-window-finder.js";
+import { NodeBloomFilter } from "../../src/policies/fast/node-bloom-filter.js";
+import { AvoidedHosts } from "../../src/policies/fast/plugins/affinity-avoided-hosts.js";
 import { SpreadExtremes } from "../../src/policies/fast/plugins/spread-extremes.js";
 import { CrowdedHosts } from "../../src/policies/fast/plugins/spread-hosts.js";
-import { RoomInOrder } from "../../src/policies/fast/room-in-order.js";
-import { TakingNodes } from "../../src/policies/fast/taking-nodes.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
@@ -200,10 +200,10 @@ const isFit = ({ name }: { readonly name: string }) => +(name === "NodeResources
 
 /** What a run has to have used: without that it would prove nothing about it. */
 const PATHS = {
-  refusals: () => vi.spyOn(TakingNodes.prototype, "refusals"),
-  barred: () => vi.spyOn(BarredNodes.prototype, "of"),
-  samples: () => vi.spyOn(RoomInOrder.prototype, "endOf"),
-  shunned: () => vi.spyOn(ShunnedHosts.prototype, "lowest"),
+  refusals: () => vi.spyOn(FeasibleNodeFinder.prototype, "refusals"),
+  barred: () => vi.spyOn(BlockedNodes.prototype, "of"),
+  samples: () => vi.spyOn(LinearWindowFinder.prototype, "endOf"),
+  shunned: () => vi.spyOn(AvoidedHosts.prototype, "lowest"),
   crowded: () => vi.spyOn(CrowdedHosts.prototype, "apart"),
   rough: () => vi.spyOn(SpreadExtremes.prototype, "settle"),
 };
@@ -277,7 +277,7 @@ it.each([
   ]);
   const life = new Life("sieves", { ...ALL, percentageOfNodesToScore }, true, deployments);
   life.scatter(1_400);
-  const sifted = vi.spyOn(NodeSieve.prototype, "clear");
+  const sifted = vi.spyOn(NodeBloomFilter.prototype, "clear");
   try {
     for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) life.step(id);
     // Before the last Deployment has had all nodes grouped anew, and after.
@@ -305,7 +305,7 @@ it("counts them right where pods shun so many kinds that not all sets are kept",
       cluster.pod({ labels: { app: `lonely-${Math.floor(i / 60)}` }, cpu: "1" }),
       i % NODES,
     );
-  const sets = MOST_SETS + 4;
+  const sets = MAX_SETS + 4;
   for (let i = 0; i < sets + 300; i++) {
     const app = `lonely-${i % kinds}`;
     const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, app) };
@@ -340,7 +340,7 @@ it("prefers a node that comes with the pod's image after such pods have been pla
 describe("a pod that no node takes", () => {
   const refused = (isOnDemand: boolean) => {
     const { cluster, schedulers } = new Life("refused", ALL, isOnDemand);
-    const walk = vi.spyOn(GroupedScan.prototype, "walk");
+    const walk = vi.spyOn(FastScan.prototype, "walk");
     const decision = schedulers[0].schedule(cluster.pod({ cpu: "13" }));
     const walks = walk.mock.calls.length;
     walk.mockRestore();

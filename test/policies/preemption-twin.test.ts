@@ -4,7 +4,7 @@ import { fromWhole } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { Labels } from "../../src/kube/api/objects.js";
 import { compileMatchLabels } from "../../src/kube/api/selectors.js";
-import { GroupedScan } from "../../src/policies/fast/grouped-scan.js";
+import { FastScan } from "../../src/policies/fast/fast-scan.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
@@ -221,7 +221,7 @@ describe.each([
   [200, 5],
 ])("%i nodes, %i per cent scored", (nodes, percentage) => {
   it.each(Array.from({ length: LIVES }, (_, life) => life))("life %i: both scans decide alike", (seed) => {
-    const searched = vi.spyOn(GroupedScan.prototype, "best");
+    const searched = vi.spyOn(FastScan.prototype, "best");
     const life = new Life(`preemption/${seed}`, nodes, percentage);
     for (let step = 0; step < STEPS; step++) life.step(true);
     life.vacateAll();

@@ -1,12 +1,12 @@
 /** The structures of the search against a look at everything. */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
-import { judgeFor } from "../../src/policies/fast/default-judge.js";
-import { kthSmallest } from "../../src/policies/fast/kth-node.js";
+import { createScorer } from "../../src/policies/fast/default-weights-scorer.js";
+import { kthSmallest } from "../../src/policies/fast/kth-smallest.js";
+import { LinearSearch } from "../../src/policies/fast/linear-search.js";
 import { NodeRows } from "../../src/policies/fast/node-rows.js";
-import { type Capacity, ResourceWorth } from "../../src/policies/fast/resource-worth.js";
-import { SampleSearch } from "../../src/policies/fast/sample-search.js";
-import { countFitting, mostOf, searchTree } from "../../src/policies/fast/tree-search.js";
+import { type Capacity, ResourceQuery } from "../../src/policies/fast/resource-query.js";
+import { countFitting, searchTree, upperBoundOf } from "../../src/policies/fast/tree-search.js";
 import { UsageTree } from "../../src/policies/fast/usage-tree.js";
 import { Winners } from "../../src/policies/fast/winners.js";
 import type { PodShape } from "../../src/policies/framework/types.js";
@@ -38,19 +38,19 @@ class TwoTrees {
     const tree = this.trees[node % 2] as UsageTree;
     if (this.#used[node] !== undefined) tree.remove(node);
     this.#used[node] = used;
-    this.#rows.tell(node, 1);
+    this.#rows.markChanged(node, 1);
     this.#rows.set(node, node % 2, this.#capacity, Float64Array.from(used), 0);
     tree.add(node, 3 * node);
   }
 
   /** Counts, bounds, the best nodes and their places are those of a look at each node. */
-  check(worth: ResourceWorth): void {
-    const judge = judgeFor(worth, this.#rows);
+  check(worth: ResourceQuery): void {
+    const judge = createScorer(worth, this.#rows);
     const totals = this.#used.map((used, node) => 7 * (node % 2) + plainScore(worth, this.#capacity, used));
     const winners = new Winners();
     this.trees.forEach((tree, i) => {
       const fitting = totals.filter((total, node) => node % 2 === i && total >= 0);
-      expect(7 * i + mostOf(tree, judge)).toBeGreaterThanOrEqual(Math.max(...fitting));
+      expect(7 * i + upperBoundOf(tree, judge)).toBeGreaterThanOrEqual(Math.max(...fitting));
       expect(countFitting(tree, judge, 100)).toBe(fitting.length);
       searchTree(tree, judge, 7 * i, winners);
     });
@@ -59,13 +59,13 @@ class TwoTrees {
     expect([...winners.all().toSorted()]).toEqual(
       [...totals.keys()].filter((node) => best >= 0 && totals[node] === best),
     );
-    expect(winners.places.subarray(0, winners.count)).toEqual(winners.all().map((node) => 3 * node));
+    expect(winners.positions.subarray(0, winners.count)).toEqual(winners.all().map((node) => 3 * node));
   }
 }
 
 /** As the two plugins have it; -Infinity where the pod does not fit. */
 function plainScore(
-  worth: ResourceWorth,
+  worth: ResourceQuery,
   { cpuMax, memoryMax }: Capacity,
   [cpu, memory, cpuNonZero, memoryNonZero]: Used,
 ): number {
@@ -135,7 +135,7 @@ describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefe
         prefersFree,
       };
       trees.check(
-        new ResourceWorth(shapeOf(cpuMilli, memoryBytes), {
+        new ResourceQuery(shapeOf(cpuMilli, memoryBytes), {
           ...(round % 11 > 0 && { fit, fitWeight: weight() }),
           ...(round % 7 > 0 && { balance: { cpuMilli, memoryBytes }, balanceWeight: weight() }),
         }),
@@ -172,7 +172,7 @@ it("makes one leaf of a branch that nodes have left", () => {
   const worth = worthOf(0, 0, true);
   const put = (node: number, step: number) => trees.put(node, [step, 2 ** 22 * step, step, 2 ** 22 * step]);
   const tree = trees.trees[0] as UsageTree;
-  const depth = (at = 0): number => (tree.below(at) < 0 ? 0 : 1 + depth(tree.below(at)));
+  const depth = (at = 0): number => (tree.firstChild(at) < 0 ? 0 : 1 + depth(tree.firstChild(at)));
   for (let node = 0; node < 2_000; node++) put(node, node < 200 ? 100 * node : 60_000);
   trees.check(worth);
   expect(depth()).toBeGreaterThan(2);
@@ -183,7 +183,7 @@ it("makes one leaf of a branch that nodes have left", () => {
 
 it("finds the best of a sample in which nodes have more in use than they have to give", () => {
   const chance = new RandomStreams("sample").stream("nodes");
-  const search = new SampleSearch();
+  const search = new LinearSearch();
   const amounts = (most: number) =>
     Float64Array.from({ length: 200 }, () => Math.round((most * chance.below(31)) / 20));
   const nodes = Int32Array.from({ length: 200 }, (_, node) => node);
@@ -214,15 +214,15 @@ function shapeOf(...requests: number[]): PodShape {
   return { requestOf: (resource: number) => requests[resource] ?? 0 } as PodShape;
 }
 
-function defaultWorthOf(cpuMilli: number, memoryBytes: number): ResourceWorth {
+function defaultWorthOf(cpuMilli: number, memoryBytes: number): ResourceQuery {
   const balance = { cpuMilli, memoryBytes };
   const fit = { cpuWeight: 1, memoryWeight: 1, prefersFree: true, ...balance };
-  return new ResourceWorth(shapeOf(cpuMilli, memoryBytes), { fit, fitWeight: 1, balance, balanceWeight: 1 });
+  return new ResourceQuery(shapeOf(cpuMilli, memoryBytes), { fit, fitWeight: 1, balance, balanceWeight: 1 });
 }
 
-function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): ResourceWorth {
+function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): ResourceQuery {
   const fit = { cpuWeight: 3, memoryWeight: 2, cpuMilli, memoryBytes, prefersFree };
-  return new ResourceWorth(shapeOf(cpuMilli, memoryBytes), {
+  return new ResourceQuery(shapeOf(cpuMilli, memoryBytes), {
     fit,
     fitWeight: 2,
     balance: { cpuMilli, memoryBytes },

@@ -1,196 +1,231 @@
 /**
- * The best of all nodes without looking at each: every node is worth what its group is worth to the pod, plus what its
- * resources are, less what a rule says of the pods on it.
+ * Finds the feasible nodes with the highest total score without scoring every node.
+ *
+ * A node's total is the sum of three parts: the base score of its group (all score plugins that do not look
+ * at resources), plus its resource score, minus a penalty for the pods on the node (for example, from
+ * spreading over hostnames). The plugins compute the base scores on one representative per group. A
+ * branch-and-bound search over each pool's usage tree then finds the best resource scores, and skips pools
+ * whose upper bound is below the best total so far. Exception nodes are scored individually.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ClusterGroups } from "./cluster-groups.js";
-import { EqualNodes } from "./equal-nodes.js";
+import { FeasibleNodeFinder, type SearchFilters } from "./feasible-node-finder.js";
 import type { FeasibleNodes } from "./feasible-nodes.js";
+import type { FixedPointScorer } from "./fixed-point-scorer.js";
+import { LinearSearch } from "./linear-search.js";
 import type { Pool } from "./pool.js";
-import { PoolPlaces } from "./pool-places.js";
+import { PoolPositions } from "./pool-positions.js";
 import { ResourcePools } from "./resource-pools.js";
-import type { ResourceWorth } from "./resource-worth.js";
-import { SampleSearch } from "./sample-search.js";
-import type { Sample } from "./sample-window.js";
-import type { ShareJudge } from "./share-judge.js";
-import { type FiltersOnSamples, TakingNodes } from "./taking-nodes.js";
-import { mostOf, searchTree } from "./tree-search.js";
-import { type Deduction, type EquallyGood, ListedEquals, type Stretch, Winners } from "./winners.js";
+import type { ResourceQuery } from "./resource-query.js";
+import type { WindowRequest } from "./scan-window.js";
+import { TieCache } from "./tie-cache.js";
+import { searchTree, upperBoundOf } from "./tree-search.js";
+import { type Deduction, ListedTies, type Stretch, type TiedNodes, Winners } from "./winners.js";
 
-/** What a search asks of the profile's plugins, which see a few nodes that stand for all. */
-export interface PluginsOnSamples extends FiltersOnSamples {
-  /** Weighted totals, resources left out. */
+/**
+ * What the search needs from the profile's plugins. They only see the representatives and the exception
+ * nodes.
+ */
+export interface SearchPlugins extends SearchFilters {
+  /** Returns the weighted totals without the resource scores. */
   score(feasible: FeasibleNodes): Float64Array;
-  /** After {@link score}: what nodes are worth less than the sample of their group, resources left out. */
+  /**
+   * Returns how much lower nodes score than their group's representative, apart from resources. Call it after
+   * {@link score}.
+   */
   less(): Deduction | undefined;
 }
 
-export interface BestNodes {
-  /** All of them have the best total. Valid until the next search. */
-  readonly equals: EquallyGood;
-  /** How many nodes would take the pod, of those looked at. */
+export interface SearchResult {
+  /** The nodes that have the best total. Valid until the next search. */
+  readonly ties: TiedNodes;
+  /** How many of the evaluated nodes are feasible. */
   readonly feasible: number;
   readonly evaluated: number;
 }
 
-/** Where at most one node in so many is worth less than its group, seldom all of the best are. */
-const LESS_RARELY = 3;
+/**
+ * If fewer than one node in this many is an exception or has a penalty, it is rare that all of the best nodes
+ * are affected.
+ */
+const OPTIMISTIC_SEARCH_RATIO = 3;
 
 export class BestNodeSearch {
   readonly #cache: SchedulerCache;
   readonly #groups: ClusterGroups;
   readonly #pools: ResourcePools;
-  /** Of the last {@link find}. */
-  readonly taking: TakingNodes;
-  /** By group: what its nodes are worth without their resources; -Infinity where the pod can't go. */
-  #own = new Float64Array(0);
-  /** By pool: no node of it has a higher total. */
+  /** The feasible nodes of the last {@link find}. */
+  readonly finder: FeasibleNodeFinder;
+  /** By group: the base score, or -Infinity if the group has no feasible node. */
+  #baseScores = new Float64Array(0);
+  /** By pool: an upper bound on the totals of its nodes. */
   #bounds = new Float64Array(0);
   readonly #winners = new Winners();
-  readonly #listed: ListedEquals;
-  readonly #equalNodes: EqualNodes;
-  /** For samples in which none of the best of all nodes stands. */
-  readonly #sampleSearch = new SampleSearch();
-  readonly #listedOfSample: ListedEquals;
+  readonly #listedTies: ListedTies;
+  readonly #equalNodes: TieCache;
+  /** Used for a scan window for which the tie cache has no answer. */
+  readonly #linearSearch = new LinearSearch();
+  readonly #windowTies: ListedTies;
 
   constructor(groups: ClusterGroups) {
     this.#groups = groups;
     this.#cache = groups.cache;
     this.#pools = ResourcePools.of(groups);
-    this.#listed = new ListedEquals(groups.cache, this.#winners);
-    const places = new PoolPlaces(groups.cache, this.#pools);
-    this.#equalNodes = new EqualNodes(groups.cache, this.#pools, places);
-    this.taking = new TakingNodes(groups, this.#pools, places);
-    this.#listedOfSample = new ListedEquals(groups.cache, this.#sampleSearch.winners);
+    this.#listedTies = new ListedTies(groups.cache, this.#winners);
+    const positions = new PoolPositions(groups.cache, this.#pools);
+    this.#equalNodes = new TieCache(groups.cache, this.#pools, positions);
+    this.finder = new FeasibleNodeFinder(groups, this.#pools, positions);
+    this.#windowTies = new ListedTies(groups.cache, this.#linearSearch.winners);
   }
 
-  /** The best of a sample, where there is one. "none": no node takes the pod. undefined: see {@link TakingNodes.find}. */
-  find(worth: ResourceWorth, plugins: PluginsOnSamples, sample?: Sample): BestNodes | "none" | undefined {
-    const { taking } = this;
-    if (!taking.find(worth, plugins, sample)) return undefined;
-    if (taking.count === 0) return "none";
-    const found = taking.feasible();
+  /**
+   * Returns the best nodes of the cluster, or of the scan window if one is requested. Returns "none" if no
+   * node is feasible, and undefined if the search does not apply (see {@link FeasibleNodeFinder.find}).
+   */
+  find(
+    worth: ResourceQuery,
+    plugins: SearchPlugins,
+    sample?: WindowRequest,
+  ): SearchResult | "none" | undefined {
+    const { finder } = this;
+    if (!finder.find(worth, plugins, sample)) return undefined;
+    if (finder.count === 0) return "none";
+    const found = finder.feasible();
     const { nodes, unnamed } = found;
     unnamed.mayOverrate =
-      taking.window === undefined && nodes.length === unnamed.samples && !this.#equalNodes.knows(worth);
-    let equals: EquallyGood | undefined;
-    // Twice at most.
-    while (equals === undefined) {
-      equals = this.#search(worth, nodes, plugins.score(found), unnamed.samples, plugins.less());
+      finder.window === undefined && nodes.length === unnamed.samples && !this.#equalNodes.isCached(worth);
+    let ties: TiedNodes | undefined;
+    // This loop runs at most twice: first with approximate totals, then with exact ones.
+    while (ties === undefined) {
+      ties = this.#search(worth, nodes, plugins.score(found), unnamed.samples, plugins.less());
       unnamed.mayOverrate = false;
     }
     return {
-      equals,
-      feasible: taking.count,
-      evaluated: taking.window?.looked ?? this.#cache.nodeOrder.length,
+      ties,
+      feasible: finder.count,
+      evaluated: finder.window?.looked ?? this.#cache.nodeOrder.length,
     };
   }
 
-  /** The first `ordinary` nodes stand for their groups, the others for themselves. undefined: it takes exact totals. */
+  /**
+   * The first `representativeCount` nodes stand for their groups, and the others are exception nodes. Returns
+   * undefined if the totals were approximate and exact ones are needed.
+   */
   #search(
-    worth: ResourceWorth,
+    worth: ResourceQuery,
     nodes: Int32Array,
     totals: Float64Array,
-    ordinary: number,
+    representativeCount: number,
     less: Deduction | undefined,
-  ): EquallyGood | undefined {
+  ): TiedNodes | undefined {
     const { of: groupOf } = this.#groups.nodes;
     const winners = this.#winners;
     const pools = this.#pools;
-    if (this.#own.length !== this.#groups.nodes.count) this.#own = new Float64Array(this.#groups.nodes.count);
-    const own = this.#own;
+    if (this.#baseScores.length !== this.#groups.nodes.count)
+      this.#baseScores = new Float64Array(this.#groups.nodes.count);
+    const own = this.#baseScores;
     for (let group = 0; group < own.length; group++) own[group] = Number.NEGATIVE_INFINITY;
-    for (let i = 0; i < ordinary; i++) own[groupOf[nodes[i] as number] as number] = totals[i] as number;
+    for (let i = 0; i < representativeCount; i++)
+      own[groupOf[nodes[i] as number] as number] = totals[i] as number;
     let most = Number.NEGATIVE_INFINITY;
-    for (let i = ordinary; i < nodes.length; i++) {
+    for (let i = representativeCount; i < nodes.length; i++) {
       const node = nodes[i] as number;
       totals[i] = (totals[i] as number) + pools.scoreOf(worth, node);
       most = Math.max(most, totals[i] as number);
     }
-    const { apart, window: sample } = this.taking;
+    const { apart, window: sample } = this.finder;
     const exceptions = { apart, most, less, sample };
     const known = this.#equalNodes.find(worth, own, exceptions);
     if (known !== undefined) return known;
     if (sample?.isOfWholeGroups === true) {
-      // How many are equally good is not known before somebody looks: as many as the sample has would be worth it.
-      this.#equalNodes.remember(worth, sample.looked);
+      // The number of ties is not known yet. Report the size of the window, which is the work that the tie
+      // cache would save.
+      this.#equalNodes.recordTies(worth, sample.looked);
       return this.#searchSample(sample, worth, own, less);
     }
-    if (!this.#searchHoping(worth, own, less)) {
+    if (!this.#searchOptimistically(worth, own, less)) {
       if (less?.isRough === true) return undefined;
       winners.begin(apart.ifAny, less, sample);
       this.#searchPools(worth, own);
     }
-    for (let i = ordinary; i < nodes.length; i++) winners.take(nodes[i] as number, totals[i] as number);
-    this.#equalNodes.remember(worth, winners.count);
-    return this.#listed;
+    for (let i = representativeCount; i < nodes.length; i++)
+      winners.add(nodes[i] as number, totals[i] as number);
+    this.#equalNodes.recordTies(worth, winners.count);
+    return this.#listedTies;
   }
 
   /**
-   * Where few nodes are apart or worth less than their group, only the best are asked about, all at once: what is known of them is far
-   * apart in memory. False where all of the best are among the few, or where those are not few.
+   * Searches as if there were no exceptions and no penalties, then drops the winners that turn out to be
+   * affected. This avoids a cache miss for each candidate. Returns false if too many nodes are affected to
+   * try, or if no winner is left.
    */
-  #searchHoping(worth: ResourceWorth, own: Float64Array, less: Deduction | undefined): boolean {
-    const { apart, window } = this.taking;
-    if ((apart.listed + (less?.listed ?? 0)) * LESS_RARELY >= this.#cache.nodeOrder.length) return false;
+  #searchOptimistically(worth: ResourceQuery, own: Float64Array, less: Deduction | undefined): boolean {
+    const { apart, window } = this.finder;
+    if ((apart.listed + (less?.listed ?? 0)) * OPTIMISTIC_SEARCH_RATIO >= this.#cache.nodeOrder.length)
+      return false;
     const winners = this.#winners;
     winners.begin(undefined, undefined, window);
     this.#searchPools(worth, own);
     return (apart.listed === 0 || winners.drop(apart)) && (less === undefined || winners.drop(less));
   }
 
-  #searchPools(worth: ResourceWorth, own: Float64Array): void {
+  #searchPools(worth: ResourceQuery, own: Float64Array): void {
     const pools = this.#pools;
     const winners = this.#winners;
     if (this.#bounds.length < pools.all.length) this.#bounds = new Float64Array(2 * pools.all.length);
     const bounds = this.#bounds;
-    const judge = pools.judgeOf(worth);
-    // The most promising pool first: then most others have nothing to offer.
+    const scorer = pools.scorerFor(worth);
+    // Search the pool with the highest bound first, so that most other pools can be skipped.
     let first: Pool | undefined;
     let most = Number.NEGATIVE_INFINITY;
     for (const pool of pools.all) {
-      const ofGroup = own[pool.group] as number;
-      const bound = ofGroup === Number.NEGATIVE_INFINITY ? ofGroup : ofGroup + mostOf(pool.tree, judge);
+      const baseScore = own[pool.group] as number;
+      const bound =
+        baseScore === Number.NEGATIVE_INFINITY ? baseScore : baseScore + upperBoundOf(pool.tree, scorer);
       bounds[pool.index] = bound;
       if (bound <= most) continue;
       first = pool;
       most = bound;
     }
-    if (first !== undefined) this.#searchPool(first, judge, own);
+    if (first !== undefined) this.#searchPool(first, scorer, own);
     for (const pool of pools.all) {
       const bound = bounds[pool.index] as number;
       if (pool !== first && bound >= winners.best && bound > Number.NEGATIVE_INFINITY)
-        this.#searchPool(pool, judge, own);
+        this.#searchPool(pool, scorer, own);
     }
   }
 
-  #searchPool({ tree, group }: Pool, judge: ShareJudge, own: Float64Array): void {
+  #searchPool({ tree, group }: Pool, scorer: FixedPointScorer, own: Float64Array): void {
     const winners = this.#winners;
     const { best, count } = winners;
-    searchTree(tree, judge, own[group] as number, winners);
-    winners.areOf(group, winners.best === best ? count : 0);
+    searchTree(tree, scorer, own[group] as number, winners);
+    winners.setGroup(group, winners.best === best ? count : 0);
   }
 
-  /** Looks at each node of the sample that takes the pod. */
+  /** Scores each feasible node of the scan window. */
   #searchSample(
-    { start, looked }: Stretch,
-    worth: ResourceWorth,
+    { start, length }: Stretch,
+    worth: ResourceQuery,
     own: Float64Array,
     less: Deduction | undefined,
-  ): EquallyGood {
+  ): TiedNodes {
     const { of: groupOf } = this.#groups.nodes;
     const order = this.#cache.nodeOrder;
-    const nodes = new Int32Array(looked);
-    const totals = new Float64Array(looked);
+    const nodes = new Int32Array(length);
+    const totals = new Float64Array(length);
     let count = 0;
-    for (let i = 0, place = start; i < looked; i++, place = place + 1 === order.length ? 0 : place + 1) {
-      const node = order[place] as number;
+    for (
+      let i = 0, position = start;
+      i < length;
+      i++, position = position + 1 === order.length ? 0 : position + 1
+    ) {
+      const node = order[position] as number;
       const total = own[groupOf[node] as number] as number;
       if (total === Number.NEGATIVE_INFINITY) continue;
       nodes[count] = node;
       totals[count++] = total;
     }
-    this.#sampleSearch.find(worth, this.#cache.columns, nodes.subarray(0, count), totals, less);
-    return this.#listedOfSample;
+    this.#linearSearch.find(worth, this.#cache.columns, nodes.subarray(0, count), totals, less);
+    return this.#windowTies;
   }
 }

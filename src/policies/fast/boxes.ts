@@ -1,7 +1,13 @@
-/** Boxes over what is in use on nodes, in rows of numbers: the low corner by axis, then the high one. */
-import { Axis, Branch, Entry, Share } from "./layout.js";
+/**
+ * Bounding boxes for the usage trees. A box bounds the resource usage of a set of nodes. It is stored in an
+ * Int32Array as its low corner followed by its high corner, with one value per {@link Axis} in each.
+ */
+import { Axis, Branch, Entry, Fraction } from "./layout.js";
 
-/** The smallest box around `count` entries in a row. Around none it has no point, and room for no pod. */
+/**
+ * Writes the smallest box around `count` consecutive entries. An empty box gets a low corner so high that no
+ * pod fits.
+ */
 export function enclose(
   boxes: Int32Array,
   at: number,
@@ -11,7 +17,7 @@ export function enclose(
 ): void {
   const end = from + count * Entry.Size;
   for (let axis = 0; axis < Axis.Count; axis++) {
-    let low = 2 * Share.All;
+    let low = 2 * Fraction.All;
     let high = -1;
     for (let i = from + axis; i < end; i += Entry.Size) {
       const value = entries[i] as number;
@@ -23,7 +29,7 @@ export function enclose(
   }
 }
 
-/** Widens the box for a point; false where it had it already. */
+/** Widens the box to include a point. Returns false if the box already contained it. */
 export function extend(boxes: Int32Array, at: number, points: Int32Array, point: number): boolean {
   let isWider = false;
   for (let axis = 0; axis < Axis.Count; axis++) {
@@ -38,34 +44,37 @@ export function extend(boxes: Int32Array, at: number, points: Int32Array, point:
   return isWider;
 }
 
-/** The smallest box around two others; false where it was that already. */
+/** Writes the smallest box around two other boxes. Returns false if the box did not change. */
 export function unite(boxes: Int32Array, at: number, first: number, second: number): boolean {
   let changes = 0;
   for (let low = 0, high = Branch.High; low < Axis.Count; low++, high++) {
-    const least = smaller(boxes[first + low] as number, boxes[second + low] as number);
+    const min = smaller(boxes[first + low] as number, boxes[second + low] as number);
     const most = larger(boxes[first + high] as number, boxes[second + high] as number);
-    changes |= (least ^ (boxes[at + low] as number)) | (most ^ (boxes[at + high] as number));
-    boxes[at + low] = least;
+    changes |= (min ^ (boxes[at + low] as number)) | (most ^ (boxes[at + high] as number));
+    boxes[at + low] = min;
     boxes[at + high] = most;
   }
   return changes !== 0;
 }
 
-/** By signs, for a guess would be wrong half of the time. */
+/**
+ * Branch-free minimum and maximum: `(a - b) >> 31` is all ones if a < b, and 0 otherwise. A branch here would
+ * be mispredicted half of the time.
+ */
 const smaller = (a: number, b: number): number => (b + ((a - b) & ((a - b) >> 31))) | 0;
 const larger = (a: number, b: number): number => (a - ((a - b) & ((a - b) >> 31))) | 0;
 
-/** Might the box be smaller without this point, which is not its only one? */
+/** Returns true if removing this point might shrink the box. The box must contain other points too. */
 export function isOnBorder(boxes: Int32Array, at: number, points: Int32Array, point: number): boolean {
   for (let axis = 0; axis < Axis.Count; axis++) {
     const value = points[point + axis] as number;
-    // A side without length stays as it is.
+    // A side of length 0 cannot shrink.
     if ((value === boxes[at + axis]) !== (value === boxes[at + Branch.High + axis])) return true;
   }
   return false;
 }
 
-/** Is the same in use on all nodes in the box? */
+/** Returns true if all nodes in the box have the same usage. */
 export function isPoint(boxes: Int32Array, at: number): boolean {
   for (let axis = 0; axis < Axis.Count; axis++)
     if (boxes[at + axis] !== boxes[at + Branch.High + axis]) return false;

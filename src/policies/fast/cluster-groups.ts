@@ -1,10 +1,11 @@
 /**
- * How many pods of which class are in which group of nodes and on which node, kept as pods and nodes come and go. Rules about
- * topology domains read it instead of walking over the cluster's pods in every attempt.
+ * Counts the pods of each class per node group and per node, and keeps the counts current as pods and nodes
+ * come and go. Rules about topology domains read these counts instead of iterating over all pods in every
+ * attempt. See node-groups.ts for node groups and pod-class.ts for pod classes.
  */
 import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
-import { KnownRoom } from "./known-room.js";
+import { FitCache } from "./fit-cache.js";
 import { NodeGroups } from "./node-groups.js";
 import { PodClasses } from "./pod-classes.js";
 
@@ -12,15 +13,15 @@ export class ClusterGroups implements CacheFollower {
   readonly cache: SchedulerCache;
   readonly nodes = new NodeGroups();
   #pods: PodClasses | undefined;
-  #room: KnownRoom | undefined;
-  /** Grows when namespaces' labels change: what selectors said of pods ends. */
+  #fitCache: FitCache | undefined;
+  /** Incremented when a namespace's labels change, which invalidates cached selector results. */
   namespacesVersion = 0;
-  /** Grows when a node joins, leaves or has other facts. */
+  /** Incremented when a node is added, removed or updated. */
   nodesVersion = 0;
   readonly #allLive = (): Iterable<NodeInfo> => this.#liveNodes();
   static readonly #byCache = new WeakMap<SchedulerCache, ClusterGroups>();
 
-  /** The one of this cache, made for whoever asks first. */
+  /** Returns the instance for this cache, and creates it on first use. */
   static of(cache: SchedulerCache): ClusterGroups {
     let groups = ClusterGroups.#byCache.get(cache);
     if (groups === undefined) {
@@ -35,7 +36,7 @@ export class ClusterGroups implements CacheFollower {
     this.cache = cache;
   }
 
-  /** Counted from when a rule first asks: a profile without rules about other pods pays nothing for them. */
+  /** Pods are counted from the first access on, so a profile without inter-pod rules does not pay for it. */
   get pods(): PodClasses {
     if (this.#pods === undefined) {
       this.#pods = new PodClasses(this.nodes);
@@ -44,19 +45,22 @@ export class ClusterGroups implements CacheFollower {
     return this.#pods;
   }
 
-  /** Kept from the first walk on. */
-  get room(): KnownRoom {
-    this.#room ??= new KnownRoom(this.cache);
-    return this.#room;
+  /** The cache of resource checks for linear scans, created on first use. */
+  get room(): FitCache {
+    this.#fitCache ??= new FitCache(this.cache);
+    return this.#fitCache;
   }
 
-  /** Are nodes told apart by all these labels? They are from now on, unless a key would leave each node alone. */
+  /**
+   * Makes the node groups distinguish these label keys from now on. Returns false if a key would give nearly
+   * every node its own group.
+   */
   ask(keys: readonly string[]): boolean {
     const { generation } = this.nodes;
-    let able = true;
-    for (const key of keys) able &&= this.nodes.ask(key, this.#allLive);
+    let areAllUsable = true;
+    for (const key of keys) areAllUsable &&= this.nodes.ask(key, this.#allLive);
     if (this.nodes.generation !== generation) this.#recount();
-    return able;
+    return areAllUsable;
   }
 
   nodeJoined(node: NodeInfo): void {

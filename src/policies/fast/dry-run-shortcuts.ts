@@ -1,18 +1,25 @@
-/** What preemption need not try, where all filters that have something to say of a pod are of the kinds whose ways are known. */
+/**
+ * Lets preemption skip dry runs whose result is already known. The shortcuts apply only if every active
+ * filter is a static plugin, the resource filter, or a built-in rule about topology domains.
+ *
+ * There are two shortcuts. A node is skipped if a domain rule rejected it and counts no lower-priority pod on
+ * it, because removing victims cannot change that result. And if no node was a candidate, the result holds
+ * for all pods of the same shape until the cache or a nomination changes.
+ */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { Nominator } from "../framework/nominator.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { Plugin, PodInfo, Rejection } from "../framework/types.js";
 import { ClusterGroups } from "./cluster-groups.js";
 
-/** Of one attempt; `PostFilterContext` says what they mean. */
-export interface Shortcuts {
+/** The shortcuts of one attempt. `PostFilterContext` documents the members. */
+export interface AttemptShortcuts {
   readonly situation: object | undefined;
   isBeyondHelp(node: number, rejection: Rejection): boolean;
 }
 
-/** Everything has to be tried. */
-export const NO_SHORTCUTS: Shortcuts = { situation: undefined, isBeyondHelp: () => false };
+/** Makes preemption try every node. */
+export const NO_SHORTCUTS: AttemptShortcuts = { situation: undefined, isBeyondHelp: () => false };
 
 interface Situation {
   readonly cacheVersion: number;
@@ -22,7 +29,7 @@ interface Situation {
 export class DryRunShortcuts {
   readonly #cache: SchedulerCache;
   readonly #nominator: Nominator;
-  /** The last one of each shape. */
+  /** The most recent situation of each shape. */
   readonly #situations = new ShapeMemory<Situation>();
 
   constructor(cache: SchedulerCache, nominator: Nominator) {
@@ -30,28 +37,34 @@ export class DryRunShortcuts {
     this.#nominator = nominator;
   }
 
-  /** `filters`: those that PreFilter has left in the pod's cycle. Valid until anything changes. */
-  of(pod: PodInfo, filters: readonly Plugin[]): Shortcuts {
-    const overDomains = filters.filter(({ grouped }) => grouped?.counts !== undefined);
-    // Facts stay as they are when pods leave, and room only grows.
+  /**
+   * `filters` are the plugins that PreFilter did not skip for this pod. The result is valid until the cluster
+   * changes.
+   */
+  of(pod: PodInfo, filters: readonly Plugin[]): AttemptShortcuts {
+    const domainFilters = filters.filter(({ grouped }) => grouped?.counts !== undefined);
+    // Removing pods does not change the result of a static plugin, and it can only increase free capacity.
     const isKnown = (plugin: Plugin): boolean =>
       plugin.nodeLabelsAsked !== undefined ||
       plugin.grouped?.tallyLacking !== undefined ||
-      overDomains.includes(plugin);
+      domainFilters.includes(plugin);
     if (!filters.every(isKnown)) return NO_SHORTCUTS;
-    const names = overDomains.map(({ name }) => name);
+    const names = domainFilters.map(({ name }) => name);
     let mayChange: Uint8Array | undefined;
     return {
       situation: this.#situationOf(pod),
       isBeyondHelp: (node, { plugin }) => {
         if (!names.includes(plugin)) return false;
-        mayChange ??= this.#whereDomainsMayChange(pod, overDomains);
+        mayChange ??= this.#markNodesWithCountedVictims(pod, domainFilters);
         return mayChange[node] === 0;
       },
     };
   }
 
-  /** Such filters look at a pod's shape, at the cache and at nominations, but not at a pod's own. */
+  /**
+   * Such filters depend on the pod's shape, the cache and the nominations. A pod that is itself nominated
+   * sees different nominations, so it gets no situation.
+   */
   #situationOf({ shape, nominatedNode }: PodInfo): Situation | undefined {
     if (nominatedNode >= 0) return undefined;
     const cacheVersion = this.#cache.version;
@@ -63,8 +76,8 @@ export class DryRunShortcuts {
     return situation;
   }
 
-  /** By node id: 1 where a rule may count a pod of a lower priority. */
-  #whereDomainsMayChange(pod: PodInfo, rules: readonly Plugin[]): Uint8Array {
+  /** Returns, by node id, 1 where a rule may count a pod of lower priority. */
+  #markNodesWithCountedVictims(pod: PodInfo, rules: readonly Plugin[]): Uint8Array {
     const groups = ClusterGroups.of(this.#cache);
     const marks = new Uint8Array(this.#cache.nodeIdsEnd);
     for (const { grouped } of rules) {

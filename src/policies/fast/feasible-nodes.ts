@@ -1,40 +1,58 @@
+/**
+ * The form in which grouped rules receive the feasible nodes of an attempt. A linear scan lists every
+ * feasible node. The best-node search lists only one representative per group and the exception nodes; the
+ * remaining feasible nodes are called represented nodes and are only counted.
+ */
 import type { NodeCounts } from "./node-counts.js";
 import type { NodeGroups } from "./node-groups.js";
 
-/** The nodes that an attempt scores, and the groups they are of. */
+/** The nodes that an attempt scores, with their groups. */
 export interface FeasibleNodes {
   readonly nodes: Int32Array;
-  /** `groupOf[i]` is the group of `nodes[i]`; may be longer. */
+  /** `groupOf[i]` is the group of `nodes[i]`. The array may be longer than `nodes`. */
   readonly groupOf: Int32Array;
-  /** How many are of each group. */
+  /** By group: the number of feasible nodes. */
   readonly counts: Int32Array;
-  /** Groups of which there is one at least, in order of their first node. */
+  /** The groups that have at least one feasible node, in the order of their first node. */
   readonly groups: readonly number[];
-  /** `samples[i]` is the first node of `groups[i]`. */
+  /** `samples[i]` is the first listed node of `groups[i]`. */
   readonly samples: readonly number[];
-  /** Absent: `nodes` are all of them. */
-  readonly unnamed?: UnnamedNodes;
+  /** The represented nodes. Absent if `nodes` lists every feasible node. */
+  readonly unnamed?: RepresentedNodes;
 }
 
-/** Feasible nodes for which a sample of their group stands. */
-export interface UnnamedNodes {
-  /** The first so many of `nodes` are samples, each of another group; they may have no room themselves. */
+/**
+ * Feasible nodes that are not listed individually, because the representative of their group stands for them.
+ */
+export interface RepresentedNodes {
+  /**
+   * The number of representatives at the start of `nodes`, at most one per group. A representative may itself
+   * lack free capacity.
+   */
   readonly samples: number;
-  /** By group. */
+  /** By group: the number of represented nodes. */
   readonly counts: Int32Array;
-  /** Where in the order of nodes the sample begins that they are of; undefined: they may stand anywhere. */
+  /** The position at which the scan window starts, or undefined if all nodes are evaluated. */
   readonly start: number | undefined;
-  /** A rule may give samples more than they are worth, if its deduction says so. All nodes are looked at then, and none is named. */
+  /**
+   * If true, a rule may overestimate the representatives' scores, provided that its penalty is marked
+   * `isRough`. This is only set when there is no scan window and no individually filtered node is feasible.
+   */
   mayOverrate: boolean;
-  /** Is this node one of them? It is live, and of a group that has a sample. */
+  /**
+   * Returns true if the node is a represented node. The node must be live, and its group must have a
+   * representative.
+   */
   includes(node: number): boolean;
-  /** Shows those of a group that has some, in no order, until `visit` says true. */
+  /**
+   * Visits the represented nodes of a group, which must have some, in any order until `visit` returns true.
+   */
   some(group: number, visit: (node: number) => boolean): void;
-  /** Is it known that none of these nodes is feasible, named or not? */
+  /** Returns true if all nodes of the list are known to be infeasible. */
   refuse(nodes: NodeCounts): boolean;
 }
 
-/** Sorts nodes by group into buffers that are reused: what it returns ends with the next call. */
+/** Sorts nodes into their groups. The buffers are reused, so a result is valid until the next call. */
 export class FeasibleSorter {
   #groupOf = new Int32Array(0);
   #counts = new Int32Array(0);

@@ -1,83 +1,100 @@
+/**
+ * Counts, for each pool and each distinct request (CPU and memory), how many nodes have enough free capacity.
+ * Every decision needs this number, and one change to a node can affect thousands of requests.
+ *
+ * Each request gets a bit. For each resource, a table maps a free amount to the bitmap of the requests that
+ * it satisfies, so the AND of two rows gives the requests that fit on a node. When a node changes, the
+ * bitmaps before and after are compared, and the counters are updated four at a time.
+ */
 import { withLength } from "../../base/units/columns.js";
-import { Steps } from "./steps.js";
+import { SortedAmounts } from "./sorted-amounts.js";
 
 const enum Requests {
-  /** With a bit for each. */
+  /** The number of 32-bit words in a bitmap that has one bit per request. */
   Words = 64,
-  /** More different ones are counted in the tree each time. */
-  Most = 32 * Words,
+  /** Requests beyond this limit are counted in the usage trees on every attempt. */
+  Max = 32 * Words,
 }
 
-/** What counts have gained lately is a byte each, so that one addition serves four. */
-const enum Lately {
-  Nothing = 128,
+/**
+ * Recent changes to the counts are stored as one byte per request, biased by 128, so that one 32-bit addition
+ * updates four requests.
+ */
+const enum Delta {
+  Zero = 128,
   Ones = 0x01010101,
-  FourNothings = Ones << 7,
-  /** After so many a byte may be at its end. */
-  Changes = 127,
+  FourZeros = Ones << 7,
+  /** After this many changes a byte could overflow, so the deltas are folded into the counts. */
+  MaxChanges = 127,
 }
 
-/** Of one pool, by request: how many nodes have room. */
+/** For one pool, by request id: the number of nodes that have enough free capacity. */
 export class PoolCounts {
   #counts = new Int32Array(0);
-  /** Of the requests of a word of bits, the n-th is in word n mod 8 of eight, and there in byte n / 8. */
-  #lately = new Int32Array(0);
+  /**
+   * The packed deltas, eight words for every 32 requests. Request n of the 32 is in word n mod 8, byte
+   * floor(n / 8).
+   */
+  #deltas = new Int32Array(0);
   #changes = 0;
 
   of(request: number): number {
-    return request < this.#counts.length ? (this.#counts[request] as number) + this.#gained(request) : 0;
+    return request < this.#counts.length ? (this.#counts[request] as number) + this.#deltaOf(request) : 0;
   }
 
   set(request: number, nodes: number): void {
     this.#reserve((request >> 5) + 1);
-    this.#counts[request] = nodes - this.#gained(request);
+    this.#counts[request] = nodes - this.#deltaOf(request);
   }
 
-  /** Before one change of a node, which concerns so many words of requests. */
+  /** Must be called before each change of a node. `words` is the length of the request bitmaps. */
   begin(words: number): void {
     this.#reserve(words);
-    if (this.#changes++ < Lately.Changes) return;
+    if (this.#changes++ < Delta.MaxChanges) return;
     for (let request = 0; request < this.#counts.length; request++) this.#counts[request] = this.of(request);
-    this.#lately.fill(Lately.FourNothings);
+    this.#deltas.fill(Delta.FourZeros);
     this.#changes = 1;
   }
 
-  /** The node had room for these requests of a word, and has now for those. */
+  /**
+   * Applies one word of a node's change: `had` and `has` are the requests that fit before and after. `(x >>
+   * bit) & Ones` extracts bits `bit`, `bit` + 8, `bit` + 16 and `bit` + 24 into the four bytes.
+   */
   change(word: number, had: number, has: number): void {
-    const lately = this.#lately;
+    const deltas = this.#deltas;
     for (let bit = 0, at = word << 3; bit < 8; bit++, at++)
-      lately[at] = (lately[at] as number) + ((has >> bit) & Lately.Ones) - ((had >> bit) & Lately.Ones);
+      deltas[at] = (deltas[at] as number) + ((has >> bit) & Delta.Ones) - ((had >> bit) & Delta.Ones);
   }
 
-  #gained(request: number): number {
-    const four = this.#lately[((request >> 5) << 3) | (request & 7)] as number;
-    return ((four >> (request & 24)) & 0xff) - Lately.Nothing;
+  #deltaOf(request: number): number {
+    const packed = this.#deltas[((request >> 5) << 3) | (request & 7)] as number;
+    return ((packed >> (request & 24)) & 0xff) - Delta.Zero;
   }
 
   #reserve(words: number): void {
-    const { length } = this.#lately;
+    const { length } = this.#deltas;
     if (length >= 8 * words) return;
     this.#counts = withLength(this.#counts, 32 * words);
-    this.#lately = withLength(this.#lately, 8 * words).fill(Lately.FourNothings, length);
+    this.#deltas = withLength(this.#deltas, 8 * words).fill(Delta.FourZeros, length);
   }
 }
 
-/** For which requests an amount of one resource is enough. */
-class Enough {
-  /** A row of bits for each number of steps, from none on. */
+/** Maps a free amount of one resource to the bitmap of the requests that it satisfies. */
+class SatisfiedRequests {
+  /** Row n is the bitmap for an amount that covers the n smallest requested amounts. Row 0 is empty. */
   rows = new Int32Array(Requests.Words);
-  readonly #steps = new Steps();
+  readonly #amounts = new SortedAmounts();
 
-  /** Where the row of so much begins; NaN is enough for none. */
+  /** Returns the offset of the row for this amount. NaN satisfies no request. */
   rowOf(amount: number): number {
-    return this.#steps.upTo(amount) * Requests.Words;
+    return this.#amounts.countUpTo(amount) * Requests.Words;
   }
 
   add(request: number, amount: number): void {
     const before = this.rowOf(amount);
-    const isNew = !this.#steps.has(amount);
-    if (isNew) this.#steps.add(amount);
-    const end = (this.#steps.count + 1) * Requests.Words;
+    const isNew = !this.#amounts.has(amount);
+    if (isNew) this.#amounts.add(amount);
+    const end = (this.#amounts.count + 1) * Requests.Words;
     if (end > this.rows.length) this.rows = withLength(this.rows, 2 * end);
     const { rows } = this;
     if (isNew) rows.copyWithin(before + Requests.Words, before, end - Requests.Words);
@@ -87,24 +104,27 @@ class Enough {
 }
 
 /**
- * How many nodes of each pool have room for a request, for every request that was asked about: counted once, then kept as nodes
- * fill and empty. A change costs an addition for four requests, however many nodes there are.
+ * A request is counted once, when it is first seen, and then updated as nodes change. The cost of a change
+ * does not depend on the number of nodes.
  */
 export class FittingCounts {
-  /** By cpu, then memory. */
+  /** Request ids by CPU, then by memory. */
   readonly #ids = new Map<number, Map<number, number>>();
   #count = 0;
-  readonly #cpu = new Enough();
-  readonly #memory = new Enough();
+  readonly #cpu = new SatisfiedRequests();
+  readonly #memory = new SatisfiedRequests();
 
-  /** The number of a request that is kept. */
+  /** Returns the id of a request, or undefined if it is not tracked. */
   idOf(cpuMilli: number, memoryBytes: number): number | undefined {
     return this.#ids.get(cpuMilli)?.get(memoryBytes);
   }
 
-  /** Keeps a new one, whose counts the caller sets in all pools. undefined: there are too many. */
+  /**
+   * Starts tracking a request and returns its id, or undefined if there are too many. The caller must set its
+   * count in every pool.
+   */
   add(cpuMilli: number, memoryBytes: number): number | undefined {
-    if (this.#count === Requests.Most) return undefined;
+    if (this.#count === Requests.Max) return undefined;
     const id = this.#count++;
     this.#ids.set(cpuMilli, (this.#ids.get(cpuMilli) ?? new Map<number, number>()).set(memoryBytes, id));
     this.#cpu.add(id, cpuMilli);
@@ -112,7 +132,10 @@ export class FittingCounts {
     return id;
   }
 
-  /** A node of the pool had so much to give, and has now so much. NaN for cpu: takes no pod. */
+  /**
+   * Updates a pool's counts after the free capacity of one of its nodes changed. A CPU amount of NaN means
+   * that the node accepts no pod.
+   */
   changed(
     pool: PoolCounts,
     cpuBefore: number,

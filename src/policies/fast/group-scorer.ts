@@ -4,51 +4,60 @@ import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
 import type { PodInfo } from "../framework/types.js";
 import type { ClusterGroups } from "./cluster-groups.js";
 import type { FeasibleNodes } from "./feasible-nodes.js";
-import type { GroupAnswers } from "./group-answers.js";
+import type { StaticPluginCache } from "./static-plugin-cache.js";
 
-/** Scores of some plugins: those of facts once a group, those with a rule for many nodes together, others node by node. */
+/**
+ * Runs score plugins in the cheapest way that each one allows: a static plugin once per node group, a plugin
+ * with a grouped rule once for all nodes, and any other plugin node by node.
+ */
 export class GroupScorer {
   readonly #cache: SchedulerCache;
   readonly #scorers: readonly ScorePlugin[];
   readonly #runner: ScoreRunner;
-  readonly #answers: GroupAnswers;
-  /** By group, reused; 0 between calls. */
-  #shared = new Float64Array(0);
+  readonly #staticResults: StaticPluginCache;
+  /** A reused buffer of weighted scores by group. It is all 0 between calls. */
+  #groupTotals = new Float64Array(0);
   #scores = new Float64Array(0);
 
   constructor(
     cache: SchedulerCache,
     scorers: readonly ScorePlugin[],
     runner: ScoreRunner,
-    answers: GroupAnswers,
+    staticResults: StaticPluginCache,
   ) {
     this.#cache = cache;
     this.#scorers = scorers;
     this.#runner = runner;
-    this.#answers = answers;
+    this.#staticResults = staticResults;
   }
 
-  /** Weighted totals, valid until the next call. What all nodes have alike may be left out. */
+  /**
+   * Returns the weighted totals, valid until the next call. A score that is equal for all nodes may be
+   * omitted.
+   */
   score(pod: PodInfo, groups: ClusterGroups, feasible: FeasibleNodes): Float64Array {
     const { nodes, groupOf } = feasible;
     const totals = this.#runner.totalsFor(nodes);
-    let isShared = false;
+    let hasGroupTotals = false;
     for (const scorer of this.#scorers) {
       const { plugin, weight } = scorer;
       if (plugin.grouped?.score !== undefined) plugin.grouped.score(feasible, totals, weight);
       else if (plugin.nodeLabelsAsked !== undefined && plugin.normalizeScore === undefined)
-        isShared = this.#scoreGroups(groups, scorer, pod, feasible) || isShared;
+        hasGroupTotals = this.#scoreGroups(groups, scorer, pod, feasible) || hasGroupTotals;
       else this.#runner.add(scorer, this.#cache, pod, nodes);
     }
-    if (!isShared) return totals;
-    const shared = this.#shared;
+    if (!hasGroupTotals) return totals;
+    const groupTotals = this.#groupTotals;
     for (let i = 0; i < nodes.length; i++)
-      totals[i] = (totals[i] as number) + (shared[groupOf[i] as number] as number);
-    shared.fill(0);
+      totals[i] = (totals[i] as number) + (groupTotals[groupOf[i] as number] as number);
+    groupTotals.fill(0);
     return totals;
   }
 
-  /** Adds what a plugin of facts says of each group: normalised over the groups, as over their nodes. False: nothing. */
+  /**
+   * Adds a static plugin's score to each group. Normalising over the groups gives the same result as
+   * normalising over their nodes. Returns false if nothing was added.
+   */
   #scoreGroups(
     { nodes }: ClusterGroups,
     { plugin, weight }: ScorePlugin,
@@ -56,37 +65,37 @@ export class GroupScorer {
     { groups, samples, nodes: feasible }: FeasibleNodes,
   ): boolean {
     const cache = this.#cache;
-    if (this.#shared.length < nodes.count) {
-      this.#shared = new Float64Array(2 * nodes.count);
+    if (this.#groupTotals.length < nodes.count) {
+      this.#groupTotals = new Float64Array(2 * nodes.count);
       this.#scores = new Float64Array(2 * nodes.count);
     }
-    const known = this.#answers.scoresOf(plugin, pod.shape, nodes);
+    const cached = this.#staticResults.scoresOf(plugin, pod.shape, nodes);
     const scores = this.#scores;
     let state: unknown;
-    let isAsked = false;
+    let hasPreScored = false;
     let isUniform = true;
     for (let i = 0; i < groups.length; i++) {
       const group = groups[i] as number;
-      let score = known[group];
+      let score = cached[group];
       if (score === undefined) {
-        if (!isAsked) {
-          const asked = plugin.preScore?.(cache, pod, feasible);
-          if (asked?.kind === "skip") return false;
-          state = asked?.state;
-          isAsked = true;
+        if (!hasPreScored) {
+          const result = plugin.preScore?.(cache, pod, feasible);
+          if (result?.kind === "skip") return false;
+          state = result?.state;
+          hasPreScored = true;
         }
         score = plugin.score?.(cache, pod, samples[i] as number, state) ?? 0;
-        known[group] = score;
+        cached[group] = score;
       }
       scores[i] = score;
       isUniform &&= score === scores[0];
     }
     if (isUniform) return false;
     normalize(plugin.normalizer ?? "none", scores, groups.length);
-    const shared = this.#shared;
+    const groupTotals = this.#groupTotals;
     for (let i = 0; i < groups.length; i++) {
       const group = groups[i] as number;
-      shared[group] = (shared[group] as number) + weight * (scores[i] as number);
+      groupTotals[group] = (groupTotals[group] as number) + weight * (scores[i] as number);
     }
     return true;
   }

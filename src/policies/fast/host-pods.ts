@@ -3,46 +3,49 @@ import type { PodClass } from "./pod-class.js";
 
 const NO_NODES: readonly number[] = [];
 
-/** How many pods of some classes are on each node. */
+/**
+ * The number of pods per node, summed over some pod classes. For a single class it reads the class's own
+ * counts without copying.
+ */
 export class HostPods {
-  /** Of a single class, whose counts are read where they are. */
+  /** The counts of the class, if there is exactly one. */
   #single: NodeCounts | undefined;
   #singleClass: PodClass | undefined;
-  /** Otherwise by node id, 0 on all that are not listed. */
+  /** The sums by node id, used if there are several classes. Nodes that are not in `#nodes` have 0. */
   #sums = new Int32Array(0);
   #nodes: number[] = [];
-  #onEach = new Int32Array(0);
+  #countsOn = new Int32Array(0);
   #counts: number[] = [];
 
-  /** Nodes that have some, each once. */
+  /** The nodes that have at least one such pod, without duplicates. */
   get nodes(): readonly number[] {
     return this.#single?.nodes ?? (this.#nodes.length === 0 ? NO_NODES : this.#nodes);
   }
 
-  /** These three as those of {@link NodeCounts}. */
-  countAt(place: number): number {
-    return this.#single?.countAt(place) ?? (this.#counts[place] as number);
+  /** `countAt`, `turns` and `nodeAt` work like the members of {@link NodeCounts} with the same names. */
+  countAt(index: number): number {
+    return this.#single?.countAt(index) ?? (this.#counts[index] as number);
   }
 
   get turns(): number {
     return this.#single?.turns ?? this.#nodes.length;
   }
 
-  nodeAt(turn: number): number {
-    return this.#single?.nodeAt(turn) ?? (this.#nodes[turn] as number);
+  nodeAt(step: number): number {
+    return this.#single?.nodeAt(step) ?? (this.#nodes[step] as number);
   }
 
-  /** Do nodes with more come first? */
+  /** True if the nodes are in descending order of their counts. */
   get isSorted(): boolean {
     return this.#single !== undefined;
   }
 
-  /** How many nodes have some. */
+  /** The number of nodes that have at least one such pod. */
   get size(): number {
     return this.#single?.size ?? this.#nodes.length;
   }
 
-  /** On the node that has most. */
+  /** The highest count on any node. */
   get most(): number {
     return this.#single?.most ?? this.#counts.reduce((most, count) => Math.max(most, count), 0);
   }
@@ -51,8 +54,8 @@ export class HostPods {
     return this.size === 0;
   }
 
-  /** No more nodes of the group have some. */
-  mostNodesIn(group: number): number {
+  /** Returns an upper bound on the number of nodes in the group that have such a pod. */
+  maxNodesIn(group: number): number {
     const { size } = this;
     return Math.min(size, this.#singleClass?.inGroup(group) ?? size);
   }
@@ -66,7 +69,7 @@ export class HostPods {
     this.#counts = [];
   }
 
-  /** Valid until pods come or go. */
+  /** Selects the classes to count. The counts are valid until a pod is added or removed. */
   set(classes: readonly PodClass[], nodeIdsEnd: number): void {
     this.clear();
     const first = classes[0];
@@ -89,22 +92,22 @@ export class HostPods {
     this.#counts = this.#nodes.map((node) => sums[node] as number);
   }
 
-  /** How many are on each of these nodes; valid until the next call. */
-  onEach(of: Int32Array, groupOf: Int32Array, nodeIdsEnd: number): Int32Array {
-    if (this.#onEach.length < of.length) this.#onEach = new Int32Array(2 * of.length);
-    const onEach = this.#onEach;
+  /** Returns the count of each given node, valid until the next call. */
+  countsOn(of: Int32Array, groupOf: Int32Array, nodeIdsEnd: number): Int32Array {
+    if (this.#countsOn.length < of.length) this.#countsOn = new Int32Array(2 * of.length);
+    const countsOn = this.#countsOn;
     const single = this.#single;
     if (single === undefined || single.size > of.length) {
-      for (let i = 0; i < of.length; i++) onEach[i] = this.on(of[i] as number, groupOf[i] as number);
-      return onEach;
+      for (let i = 0; i < of.length; i++) countsOn[i] = this.on(of[i] as number, groupOf[i] as number);
+      return countsOn;
     }
     if (this.#sums.length < nodeIdsEnd) this.#sums = new Int32Array(2 * nodeIdsEnd);
     const sums = this.#sums;
     const { nodes } = single;
     for (let i = 0; i < nodes.length; i++) sums[nodes[i] as number] = single.countAt(i);
-    for (let i = 0; i < of.length; i++) onEach[i] = sums[of[i] as number] as number;
+    for (let i = 0; i < of.length; i++) countsOn[i] = sums[of[i] as number] as number;
     for (const node of nodes) sums[node] = 0;
-    return onEach;
+    return countsOn;
   }
 
   on(node: number, group: number): number {

@@ -1,9 +1,13 @@
 /**
- * How the search's structures lie in their columns. The build writes a `const enum` out as numbers; of an imported `const` V8 loads
- * and checks the value at each use, which in these loops is more work than the arithmetic.
+ * The memory layout of the usage trees, which are stored in typed arrays. The offsets are `const enum`s
+ * because the build replaces those with number literals. V8 loads and checks an imported `const` at every
+ * use, which in these loops costs more than the arithmetic.
  */
 
-/** What is in use on a node, or bounds that on several: the order in which all rows have it. */
+/**
+ * The four dimensions of a node's usage, in the order in which all rows store them. "Used" is the sum of the
+ * pods' requests. "NonZero" is the sum that NodeResourcesFit scores, with defaults for missing requests.
+ */
 export const enum Axis {
   CpuUsed,
   MemoryUsed,
@@ -12,60 +16,78 @@ export const enum Axis {
   Count,
 }
 
-/** Amounts in trees are shares of a node in whole numbers, rounded down, and no more than all. */
-export const enum Share {
+/**
+ * Usage trees store amounts as fixed-point fractions of the node's allocatable amount, rounded down and
+ * capped at `All` (100 %). Shifting a fraction right by `Bits` gives whole percent.
+ */
+export const enum Fraction {
   Bits = 22,
   PerCent = 1 << Bits,
   All = 100 * PerCent,
-  /** A sum of two shares is less than 3 below the true one, and so near is the difference of two such sums. */
+  /**
+   * Covers the rounding error: a sum of two fractions, or the difference of two such sums, is off by less
+   * than 3.
+   */
   Margin = 4,
-  /** Twice the balance of a node whose two shares are equal, with the margin. */
+  /**
+   * Twice the balance score, in fixed point, of a node whose CPU and memory fractions are equal, plus the
+   * margin.
+   */
   Even = 2 * All + Margin,
 }
 
-/** A node in a leaf: its shares by axis, then these. */
+/** The layout of a node's entry in a leaf: its four fractions by axis, followed by these fields. */
 export const enum Entry {
   Node = 4,
-  /** In the order of nodes. */
-  Place,
+  /** The node's position in the node order. */
+  Position,
   Size,
 }
 
-/** A branch of a tree: the low corner of its box by axis, then these. It is named by where it begins. */
+/**
+ * The layout of a branch: the low corner of its box by axis, followed by these fields. A branch is identified
+ * by its offset.
+ */
 export const enum Branch {
-  /** The other corner. */
+  /** The high corner of the box. */
   High = 4,
-  Above = 8,
-  /** The first of the two below it, which are neighbours; a leaf has none. */
-  Below,
-  /** Nodes. */
+  Parent = 8,
+  /** The first child, or `BranchId.None` in a leaf. The second child directly follows the first. */
+  FirstChild,
+  /** The number of nodes. */
   Count,
-  /** Nodes with less than the border on this axis go to the first one below. */
+  /** Nodes whose value on `Axis` is less than `SplitValue` belong to the first child. */
   Axis,
-  Border,
-  /** Of a leaf: where its entries begin, for how many there is space, and 1 where its box may be wider than it has to be. */
+  SplitValue,
+  /**
+   * For a leaf: the offset of its entries, how many entries fit there, and 1 if its box may be larger than
+   * necessary.
+   */
   Block,
-  Space,
+  Capacity,
   IsLoose,
   Size,
 }
 
-/** A leaf that a search looks into has so many nodes at most: in a row they cost no more than the boxes that would tell them apart. */
+/**
+ * A search splits leaves down to `Nodes` nodes. Scanning that many consecutive entries costs no more than
+ * testing further boxes.
+ */
 export const enum Leaf {
   Nodes = 32,
-  /** A branch with so many nodes or fewer is one leaf again. */
-  Joined = 20,
+  /** A branch with this many nodes or fewer is merged back into one leaf. */
+  MergeThreshold = 20,
 }
 
-/** Names of branches. */
-export const enum At {
+/** Special branch offsets. */
+export const enum BranchId {
   None = -1,
   Root,
 }
 
-/** Scores are 0 or more. */
+/** Real scores are never negative. */
 export const enum Score {
-  NoRoom = -1,
-  /** Of each plugin, before it is weighted. */
-  Most = 100,
+  NoFit = -1,
+  /** The highest score of one plugin, before weighting. */
+  Max = 100,
 }

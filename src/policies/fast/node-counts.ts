@@ -1,79 +1,100 @@
+/**
+ * A count per node, for example of the pods of one class, that uses memory only for nodes with a count above
+ * 0. Rules need to look up one node, to find the highest count, and sometimes to iterate over all nodes in
+ * descending order of count.
+ *
+ * A hash table maps each node to its index in a list that is sorted by descending count. Counts change by 1,
+ * so one swap keeps the list sorted. If there are many nodes and the list is not being read, the nodes with
+ * count 1 are left out of the list until it is read again.
+ */
 import { NodeTable, Slot } from "./node-table.js";
 
 const enum Listing {
-  /** The place of a node that is not in the list. */
-  Nowhere = 2 ** 29,
-  /** A list of fewer costs next to nothing. */
-  ShortFromNodes = 64,
-  /** To keep the list through a change costs about as much as to pass so many slots when it is made anew. */
-  SlotsAChange = 8,
-  /** With more slots a node the table is too empty to be looked through. */
-  MostSlotsANode = 16,
+  /** The index of a node that is left out of the list. */
+  Unlisted = 2 ** 29,
+  /** A list with fewer nodes than this is cheap to maintain and is always kept complete. */
+  MinNodesToShorten = 64,
+  /** Updating the list for one change costs about as much as scanning this many slots to rebuild it. */
+  SlotsPerChange = 8,
+  /** With more slots per node than this, the table is too sparse to iterate over. */
+  MaxSlotsPerNode = 16,
 }
 
-/** Hears of a node after it got its first one, and after it lost its last. */
+/** Is notified after a node's count rose from 0 and after it fell to 0. */
 export interface NodeWatcher {
   listed(node: number): void;
   unlisted(node: number): void;
 }
 
-const NOBODY: readonly NodeWatcher[] = [];
+const NO_WATCHERS: readonly NodeWatcher[] = [];
 
-/**
- * How many of something are on which nodes, for as few nodes as there are. The table has each node's place in a list, in which nodes with
- * more come first. Where they are many and nobody reads the list, those that have one are left out of it until somebody does.
- */
 export class NodeCounts extends NodeTable {
-  /** On the node that has most. Read only. */
+  /** The highest count of any node. Callers must not change it. */
   most = 0;
-  #withSeveral = 0;
-  #isListWhole = true;
-  /** Nodes that came or went since the list was read. */
-  #unread = 0;
-  #watchers = NOBODY;
+  #countAboveOne = 0;
+  #isListComplete = true;
+  /** The number of nodes added or removed since the list was last read. */
+  #changesSinceRead = 0;
+  #watchers = NO_WATCHERS;
   readonly #nodes: number[] = [];
-  /** Beside those that have several. It never gets shorter: the rest is ones. */
+  /**
+   * The counts of the nodes that have more than 1, parallel to `#nodes`. The array never shrinks; the
+   * remaining entries are 1.
+   */
   readonly #counts: number[] = [];
-  /** By number from 2 on: how many nodes have as many or more; missing at the end: none. */
-  readonly #withMost: number[] = [0, 0, 0];
-  /** By number, where somebody has asked. */
+  /**
+   * At index n, for n of 2 or more: the number of nodes whose count is at least n. Missing entries at the end
+   * mean 0.
+   */
+  readonly #withAtLeast: number[] = [0, 0, 0];
+  /** The results of {@link above}, by threshold. */
   #above: Map<number, NodeCounts> | undefined;
 
-  /** All of them, those with more first. Valid until the next change. */
+  /** All nodes in descending order of count. Valid until the next change. */
   get nodes(): readonly number[] {
-    this.#unread = 0;
-    if (!this.#isListWhole) this.#listAll();
+    this.#changesSinceRead = 0;
+    if (!this.#isListComplete) this.#listAll();
     return this.#nodes;
   }
 
-  /** On the node at this place of {@link nodes}, or whose turn this is. */
-  countAt(place: number): number {
-    return place >= this.#withSeveral ? 1 : (this.#counts[place] as number);
+  /**
+   * Returns the count of the node at this index of {@link nodes}, or at this step of an iteration (see {@link
+   * turns}).
+   */
+  countAt(index: number): number {
+    return index >= this.#countAboveOne ? 1 : (this.#counts[index] as number);
   }
 
-  /** For who may not need all {@link nodes}: each has one of so many turns, those with more first. Valid until a change, or until the list is read. */
+  /**
+   * The number of steps in an iteration with {@link nodeAt}. It visits the nodes in descending order of count
+   * without completing the list, which suits callers that may stop early. Valid until the next change or the
+   * next read of {@link nodes}.
+   */
   get turns(): number {
-    if (this.#isListWhole) return this.size;
-    return this.size * Listing.MostSlotsANode < this.slots
+    if (this.#isListComplete) return this.size;
+    return this.size * Listing.MaxSlotsPerNode < this.slots
       ? this.nodes.length
-      : this.#withSeveral + this.slots;
+      : this.#countAboveOne + this.slots;
   }
 
-  /** Whose turn it is; -1: nobody's. */
-  nodeAt(turn: number): number {
-    if (this.#isListWhole || turn < this.#withSeveral) return this.#nodes[turn] as number;
-    const slot = turn - this.#withSeveral;
-    return this.valueIn(slot) === Listing.Nowhere ? this.nodeIn(slot) : -1;
+  /** Returns the node at this step of an iteration, or -1 if the step has none. */
+  nodeAt(step: number): number {
+    if (this.#isListComplete || step < this.#countAboveOne) return this.#nodes[step] as number;
+    const slot = step - this.#countAboveOne;
+    return this.valueIn(slot) === Listing.Unlisted ? this.nodeIn(slot) : -1;
   }
 
-  /** The nodes that have more than so many, kept from now on; its counts mean nothing. */
+  /**
+   * Returns the nodes whose count exceeds `threshold`, as a set that is kept up to date from now on. Its own
+   * counts have no meaning.
+   */
   above(most: number): NodeCounts {
     if (most === 0) return this;
     this.#above ??= new Map();
     let above = this.#above.get(most);
     if (above === undefined) {
       above = new NodeCounts(this.slabs);
-      for (const node of this.#nodes.slice(0, this.#withMost[most + 1] ?? 0)) above.add(node, 1);
+      for (const node of this.#nodes.slice(0, this.#withAtLeast[most + 1] ?? 0)) above.add(node, 1);
       this.#above.set(most, above);
     }
     return above;
@@ -94,13 +115,13 @@ export class NodeCounts extends NodeTable {
   add(node: number, delta: 1 | -1): void {
     const slot = this.slotOf(node);
     const before = this.#countIn(slot);
-    if (before === 0) this.#enter(node, slot);
-    else if (before + delta === 0) this.#leave(node, slot);
+    if (before === 0) this.#insertNode(node, slot);
+    else if (before + delta === 0) this.#deleteNode(node, slot);
     else this.#recount(node, slot, before, delta);
     if (
-      this.#isListWhole &&
-      this.size >= Listing.ShortFromNodes &&
-      this.#unread * Listing.SlotsAChange > this.slots
+      this.#isListComplete &&
+      this.size >= Listing.MinNodesToShorten &&
+      this.#changesSinceRead * Listing.SlotsPerChange > this.slots
     )
       this.#shorten();
   }
@@ -109,16 +130,16 @@ export class NodeCounts extends NodeTable {
     return this.nodeIn(slot) === Slot.Empty ? 0 : this.countAt(this.valueIn(slot));
   }
 
-  #enter(node: number, slot: number): void {
-    if (this.#isListWhole) this.#unread++;
-    this.insert(slot, node, this.#isListWhole ? this.#nodes.push(node) - 1 : Listing.Nowhere);
+  #insertNode(node: number, slot: number): void {
+    if (this.#isListComplete) this.#changesSinceRead++;
+    this.insert(slot, node, this.#isListComplete ? this.#nodes.push(node) - 1 : Listing.Unlisted);
     if (this.most === 0) this.most = 1;
     for (const watcher of this.#watchers) watcher.listed(node);
   }
 
-  #leave(node: number, slot: number): void {
-    if (this.#isListWhole) {
-      this.#unread++;
+  #deleteNode(node: number, slot: number): void {
+    if (this.#isListComplete) {
+      this.#changesSinceRead++;
       this.#moveTo(this.size - 1, slot);
       this.#nodes.pop();
     }
@@ -127,32 +148,35 @@ export class NodeCounts extends NodeTable {
     for (const watcher of this.#watchers) watcher.unlisted(node);
   }
 
-  /** The node becomes first or last of those that have as many: there it may have one more or less. */
+  /**
+   * Moves the node to the first or last index among the nodes with the same count. There its count can change
+   * by 1 without breaking the order.
+   */
   #recount(node: number, slot: number, before: number, delta: 1 | -1): void {
-    if (this.valueIn(slot) === Listing.Nowhere) this.#list(slot);
+    if (this.valueIn(slot) === Listing.Unlisted) this.#list(slot);
     const higher = Math.max(before, before + delta);
-    const withMost = this.#withMost;
-    if (higher === withMost.length) withMost.push(0);
-    const border = withMost[higher] as number;
-    const place = Math.min(border, border + delta);
-    this.#moveTo(place, slot);
-    this.#counts[place] = before + delta;
-    withMost[higher] = border + delta;
+    const withAtLeast = this.#withAtLeast;
+    if (higher === withAtLeast.length) withAtLeast.push(0);
+    const border = withAtLeast[higher] as number;
+    const index = Math.min(border, border + delta);
+    this.#moveTo(index, slot);
+    this.#counts[index] = before + delta;
+    withAtLeast[higher] = border + delta;
     this.most = this.#counts[0] as number;
-    this.#withSeveral = withMost[2] as number;
-    if (!this.#isListWhole) this.#shorten();
+    this.#countAboveOne = withAtLeast[2] as number;
+    if (!this.#isListComplete) this.#shorten();
     this.#above?.get(higher - 1)?.add(node, delta);
   }
 
-  /** The slot's node changes places with another one that has as many. */
-  #moveTo(place: number, slot: number): void {
+  /** Swaps the slot's node with the node at `index`, which has the same count. */
+  #moveTo(index: number, slot: number): void {
     const from = this.valueIn(slot);
-    if (from === place) return;
-    const other = this.#nodes[place] as number;
+    if (from === index) return;
+    const other = this.#nodes[index] as number;
     this.#nodes[from] = other;
-    this.#nodes[place] = this.nodeIn(slot);
+    this.#nodes[index] = this.nodeIn(slot);
     this.setValue(this.slotOf(other), from);
-    this.setValue(slot, place);
+    this.setValue(slot, index);
   }
 
   #list(slot: number): void {
@@ -160,15 +184,15 @@ export class NodeCounts extends NodeTable {
   }
 
   #listAll(): void {
-    this.#isListWhole = true;
+    this.#isListComplete = true;
     for (let slot = 0; slot < this.slots; slot++)
-      if (this.valueIn(slot) === Listing.Nowhere) this.#list(slot);
+      if (this.valueIn(slot) === Listing.Unlisted) this.#list(slot);
   }
 
-  /** To the nodes that have several. */
+  /** Removes the nodes with count 1 from the list. */
   #shorten(): void {
-    this.#isListWhole = false;
-    while (this.#nodes.length > this.#withSeveral)
-      this.setValue(this.slotOf(this.#nodes.pop() as number), Listing.Nowhere);
+    this.#isListComplete = false;
+    while (this.#nodes.length > this.#countAboveOne)
+      this.setValue(this.slotOf(this.#nodes.pop() as number), Listing.Unlisted);
   }
 }

@@ -1,34 +1,43 @@
+/**
+ * Partitions the live nodes into node groups. The nodes of a group have the same taints, the same
+ * `unschedulable` flag and the same value for every label key that some rule has used so far, and either all
+ * or none of them have a hostname label.
+ *
+ * Static plugins give the same result for all nodes of a group, and every topology domain other than a
+ * hostname is a union of groups. So most rules can work on a few groups instead of on all nodes. When a rule
+ * uses a new label key, all nodes are regrouped and a new generation starts.
+ */
 import { labelOf } from "../../kube/api/selectors.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { NodeInfo } from "../framework/types.js";
 
-/** More groups than this, and than a node in so many has one of its own, are no help. */
-const MOST_GROUPS = 1024;
-const NODES_A_GROUP = 4;
-
 /**
- * Live nodes that no rule asked about so far can tell apart: they agree in taints, `unschedulable`, every label key that
- * a rule has asked for, and in whether they have a hostname. Group ids are dense; a generation's keep their meaning.
+ * A label key is unusable if it yields more than this many groups and also fewer than this many nodes per
+ * group on average.
  */
+const MAX_GROUPS = 1024;
+const MIN_NODES_PER_GROUP = 4;
+
+/** Group ids are dense and keep their meaning within a generation. */
 export class NodeGroups {
-  /** By node id; -1 where the node is not live. */
+  /** The group by node id, or -1 if the node is not live. */
   of = new Int32Array(64).fill(-1);
-  /** Live nodes by group. */
+  /** By group: the number of live nodes. */
   sizes: number[] = [];
-  /** Grows when all nodes were grouped anew: whoever remembers something by group begins again. */
+  /** Incremented when the nodes are regrouped, which invalidates everything that is cached by group. */
   generation = 0;
-  /** Nodes whose hostname is another live node's too. */
+  /** The number of nodes that repeat the hostname label of another live node. */
   #sharedHostnames = 0;
-  /** Nodes that have none. */
+  /** The number of nodes without a hostname label. */
   #withoutHostname = 0;
   readonly #keys = new Set<string>();
-  /** Keys that would give nearly each node a group of its own. */
-  readonly #tooFine = new Set<string>([LABEL_HOSTNAME]);
+  /** Label keys that would give nearly every node its own group. */
+  readonly #unusableKeys = new Set<string>([LABEL_HOSTNAME]);
   readonly #ids = new Map<string, number>();
-  /** By group, any node that was in it. */
-  #samples: NodeInfo[] = [];
-  /** By group: have its nodes a hostname? */
-  #areNamed: boolean[] = [];
+  /** By group: a node that is or was in the group. */
+  #representatives: NodeInfo[] = [];
+  /** By group: whether its nodes have a hostname label. */
+  #haveHostname: boolean[] = [];
   readonly #hostnames = new Map<string, number>();
   readonly #domains = new Map<string, GroupDomains>();
 
@@ -36,7 +45,7 @@ export class NodeGroups {
     return this.sizes.length;
   }
 
-  /** Is each hostname that of one node? Then a domain of hosts is a node. */
+  /** True if no two nodes share a hostname, so that a hostname domain is a single node. */
   get hostsAreNodes(): boolean {
     return this.#sharedHostnames === 0;
   }
@@ -52,7 +61,7 @@ export class NodeGroups {
       this.of = longer;
     }
     this.#countHostname(node, 1);
-    return this.#put(node);
+    return this.#assignGroup(node);
   }
 
   remove(node: NodeInfo): void {
@@ -63,32 +72,35 @@ export class NodeGroups {
   }
 
   hasHostname(group: number): boolean {
-    return this.#areNamed[group] as boolean;
-  }
-
-  /** A node that is, or was, in the group: its taints and the labels asked for are those of all. */
-  sample(group: number): NodeInfo {
-    return this.#samples[group] as NodeInfo;
+    return this.#haveHostname[group] as boolean;
   }
 
   /**
-   * Tells nodes apart by this label from now on, and groups `nodes`, all live ones, anew where that is new. False where
-   * it would tell too many apart.
+   * Returns a node that is or was in the group. Its taints and its values for the grouping keys are those of
+   * the whole group.
+   */
+  sample(group: number): NodeInfo {
+    return this.#representatives[group] as NodeInfo;
+  }
+
+  /**
+   * Makes the groups distinguish this label key from now on. If the key is new, it regroups `nodes`, which
+   * must be all live nodes. Returns false if the key would create too many groups.
    */
   ask(key: string, nodes: () => Iterable<NodeInfo>): boolean {
     if (this.#keys.has(key)) return true;
-    if (this.#tooFine.has(key)) return false;
+    if (this.#unusableKeys.has(key)) return false;
     this.#keys.add(key);
     this.#regroup(nodes());
     const live = this.sizes.reduce((sum, size) => sum + size, 0);
-    if (this.count <= MOST_GROUPS || this.count * NODES_A_GROUP <= live) return true;
+    if (this.count <= MAX_GROUPS || this.count * MIN_NODES_PER_GROUP <= live) return true;
     this.#keys.delete(key);
-    this.#tooFine.add(key);
+    this.#unusableKeys.add(key);
     this.#regroup(nodes());
     return false;
   }
 
-  /** The groups' domains of a key that was asked for. */
+  /** Returns the topology domain of each group for a key that was passed to {@link ask}. */
   domains(key: string): GroupDomains {
     let domains = this.#domains.get(key);
     if (domains === undefined) {
@@ -102,22 +114,22 @@ export class NodeGroups {
   #regroup(nodes: Iterable<NodeInfo>): void {
     this.generation++;
     this.sizes = [];
-    this.#samples = [];
-    this.#areNamed = [];
+    this.#representatives = [];
+    this.#haveHostname = [];
     this.#ids.clear();
     this.#domains.clear();
-    for (const node of nodes) this.#put(node);
+    for (const node of nodes) this.#assignGroup(node);
   }
 
-  #put(node: NodeInfo): number {
+  #assignGroup(node: NodeInfo): number {
     const signature = this.#signature(node);
     let group = this.#ids.get(signature);
     if (group === undefined) {
       group = this.sizes.length;
       this.#ids.set(signature, group);
       this.sizes.push(0);
-      this.#samples.push(node);
-      this.#areNamed.push(labelOf(node.labels, LABEL_HOSTNAME) !== undefined);
+      this.#representatives.push(node);
+      this.#haveHostname.push(labelOf(node.labels, LABEL_HOSTNAME) !== undefined);
     }
     this.of[node.id] = group;
     this.sizes[group] = (this.sizes[group] as number) + 1;
@@ -146,10 +158,10 @@ export class NodeGroups {
   }
 }
 
-/** Topology domains of one key as small integers, by group of nodes. */
+/** Maps node groups to the topology domains of one key. Domains are small integers. */
 export class GroupDomains {
   readonly key: string;
-  /** By group; -1 where the nodes lack the key. */
+  /** The domain by group, or -1 if the group's nodes do not have the label. */
   readonly of: number[] = [];
   readonly #ids = new Map<string, number>();
 
@@ -157,7 +169,7 @@ export class GroupDomains {
     this.key = key;
   }
 
-  /** Ids given so far: every domain is below it. */
+  /** The number of domain ids assigned so far. */
   get count(): number {
     return this.#ids.size;
   }
@@ -167,7 +179,7 @@ export class GroupDomains {
     this.of.push(value === undefined ? -1 : this.ofValue(value));
   }
 
-  /** The domain of a label value, made if need be. */
+  /** Returns the domain of a label value, and assigns an id if the value is new. */
   ofValue(value: string): number {
     const known = this.#ids.get(value);
     if (known !== undefined) return known;

@@ -1,10 +1,13 @@
-/** Numbers on a few nodes, 0 on all others: what tells a node apart from its group in one attempt. */
+/**
+ * A number per node that is 0 for all but a few nodes, so that it is cheap to clear. Rules use it to record
+ * how nodes differ from their groups in one attempt.
+ */
 export class NodeMarks {
-  /** By node id. */
+  /** Indexed by node id. */
   values = new Float64Array(0);
   #marked: number[] = [];
 
-  /** All 0 again, with room for nodes below `nodeIdsEnd`. */
+  /** Resets all values to 0 and makes the array long enough for ids below `nodeIdsEnd`. */
   clear(nodeIdsEnd: number): void {
     if (this.values.length < nodeIdsEnd) this.values = new Float64Array(2 * nodeIdsEnd);
     else for (const node of this.#marked) this.values[node] = 0;
@@ -16,7 +19,7 @@ export class NodeMarks {
     this.values[node] = (this.values[node] as number) + amount;
   }
 
-  /** Sets bits. */
+  /** Sets the given bits in the node's value. */
   flag(node: number, bits: number): void {
     this.#marked.push(node);
     this.values[node] = (this.values[node] as number) | bits;

@@ -1,43 +1,46 @@
 import { withLength } from "../../base/units/columns.js";
 import { Axis } from "./layout.js";
-import type { Capacity, ResourceWorth } from "./resource-worth.js";
+import type { Capacity, ResourceQuery } from "./resource-query.js";
 
-/** A row begins with what is in use, by axis. */
+/** Offsets in a row viewed as doubles. A row starts with the node's usage by {@link Axis}. */
 const enum Amount {
   CpuFree = 4,
   MemoryFree,
   Row = 8,
 }
 
-/** Its last two amounts are four whole numbers. */
-const enum Whole {
+/** Offsets in a row viewed as 32-bit integers. These four fields occupy the last two doubles. */
+const enum IntField {
   Pool = 12,
-  News,
-  /** -1: the node takes no pod, and so is in no tree. */
+  PendingChange,
+  /** The node's leaf, or -1 if the node accepts no more pods and is therefore in no tree. */
   Leaf,
-  Seat,
+  EntryIndex,
   Row,
 }
 
-/** All that the search knows of a node, as last counted, side by side: one wait for memory brings it. */
+/**
+ * Stores everything that the search knows about a node, as of the last refresh, in one 64-byte row, so that
+ * one cache miss loads all of it.
+ */
 export class NodeRows {
   #amounts = new Float64Array(0);
-  #wholes = new Int32Array(0);
+  #ints = new Int32Array(0);
 
-  /** There has been no news of higher ones. */
+  /** One more than the highest node id that has been marked as changed. */
   nodeIdsEnd = 0;
 
-  /** The pool's place among all; -1: the node is in none. */
+  /** Returns the index of the node's pool, or -1 if it is in none. */
   poolOf(node: number): number {
-    return node < this.nodeIdsEnd ? (this.#wholes[node * Whole.Row + Whole.Pool] as number) : -1;
+    return node < this.nodeIdsEnd ? (this.#ints[node * IntField.Row + IntField.Pool] as number) : -1;
   }
 
-  /** Is it in a pool, and may have another pod? */
-  isOpen(node: number): boolean {
+  /** Returns true if the node is in a pool and has a free pod slot. */
+  acceptsPods(node: number): boolean {
     return node < this.nodeIdsEnd && this.leafOf(node) >= 0;
   }
 
-  /** Infinity, like {@link memoryFree}, where the node is in no pool. */
+  /** Like {@link memoryFree}, this returns Infinity if the node is in no pool. */
   cpuFree(node: number): number {
     return this.#amounts[node * Amount.Row + Amount.CpuFree] as number;
   }
@@ -50,16 +53,19 @@ export class NodeRows {
     return this.#amounts[node * Amount.Row + axis] as number;
   }
 
-  fits({ cpuMilli, memoryBytes }: ResourceWorth, node: number): boolean {
-    return this.isOpen(node) && cpuMilli <= this.cpuFree(node) && memoryBytes <= this.memoryFree(node);
+  fits({ cpuMilli, memoryBytes }: ResourceQuery, node: number): boolean {
+    return this.acceptsPods(node) && cpuMilli <= this.cpuFree(node) && memoryBytes <= this.memoryFree(node);
   }
 
-  /** See {@link ResourceWorth.score}. */
-  score(worth: ResourceWorth, capacity: Capacity, node: number): number {
-    return worth.score(capacity, this.#amounts, node * Amount.Row);
+  /** See {@link ResourceQuery.score}. */
+  score(query: ResourceQuery, capacity: Capacity, node: number): number {
+    return query.score(capacity, this.#amounts, node * Amount.Row);
   }
 
-  /** Of a node that there has been news of, and that is in no tree. `used` has the amounts by axis from `at` on. */
+  /**
+   * Writes the row of a node that has been marked as changed before and is currently in no tree. `used` holds
+   * its usage by axis from offset `at` on.
+   */
   set(
     node: number,
     pool: number,
@@ -73,54 +79,57 @@ export class NodeRows {
     for (let axis = 0; axis < Axis.Count; axis++) amounts[row + axis] = used[at + axis] as number;
     amounts[row + Amount.CpuFree] = cpuMax - (used[at + Axis.CpuUsed] as number);
     amounts[row + Amount.MemoryFree] = memoryMax - (used[at + Axis.MemoryUsed] as number);
-    this.#wholes[node * Whole.Row + Whole.Pool] = pool;
-    this.seat(node, isFull ? -1 : 0, 0);
+    this.#ints[node * IntField.Row + IntField.Pool] = pool;
+    this.setEntry(node, isFull ? -1 : 0, 0);
   }
 
-  /** The nodes with ids from `from` to before `end` are in no pool; news stay. */
-  clear(from = 0, end = this.#wholes.length / Whole.Row): void {
+  /** Removes the nodes with ids in `[from, end)` from their pools. Pending changes are kept. */
+  clear(from = 0, end = this.#ints.length / IntField.Row): void {
     for (let node = from; node < end; node++) {
       this.#amounts[node * Amount.Row + Amount.CpuFree] = Number.POSITIVE_INFINITY;
       this.#amounts[node * Amount.Row + Amount.MemoryFree] = Number.POSITIVE_INFINITY;
-      this.#wholes[node * Whole.Row + Whole.Pool] = -1;
-      this.seat(node, -1, 0);
+      this.#ints[node * IntField.Row + IntField.Pool] = -1;
+      this.setEntry(node, -1, 0);
     }
   }
 
-  /** Where the node is in its tree: the leaf, and which of its entries. */
-  seat(node: number, leaf: number, nth: number): void {
-    this.#wholes[node * Whole.Row + Whole.Leaf] = leaf;
-    this.#wholes[node * Whole.Row + Whole.Seat] = nth;
+  /** Records where the node is in its tree: the leaf, and the index of its entry in that leaf. */
+  setEntry(node: number, leaf: number, nth: number): void {
+    this.#ints[node * IntField.Row + IntField.Leaf] = leaf;
+    this.#ints[node * IntField.Row + IntField.EntryIndex] = nth;
   }
 
   leafOf(node: number): number {
-    return this.#wholes[node * Whole.Row + Whole.Leaf] as number;
+    return this.#ints[node * IntField.Row + IntField.Leaf] as number;
   }
 
-  seatOf(node: number): number {
-    return this.#wholes[node * Whole.Row + Whole.Seat] as number;
+  entryIndexOf(node: number): number {
+    return this.#ints[node * IntField.Row + IntField.EntryIndex] as number;
   }
 
-  /** What has happened to the node since it was counted. Of several news the greatest counts; all are above 0. True of the first. */
-  tell(node: number, news: number): boolean {
-    if (node * Whole.Row >= this.#wholes.length) this.#grow(2 * node + 64);
+  /**
+   * Records a pending change. `kind` must be above 0, and the greatest of several kinds is kept. Returns true
+   * if the node had no pending change.
+   */
+  markChanged(node: number, kind: number): boolean {
+    if (node * IntField.Row >= this.#ints.length) this.#grow(2 * node + 64);
     if (node >= this.nodeIdsEnd) this.nodeIdsEnd = node + 1;
-    const before = this.#wholes[node * Whole.Row + Whole.News] as number;
-    if (news > before) this.#wholes[node * Whole.Row + Whole.News] = news;
+    const before = this.#ints[node * IntField.Row + IntField.PendingChange] as number;
+    if (kind > before) this.#ints[node * IntField.Row + IntField.PendingChange] = kind;
     return before === 0;
   }
 
-  /** What was told since the last call. */
-  takeNews(node: number): number {
-    const news = this.#wholes[node * Whole.Row + Whole.News] as number;
-    this.#wholes[node * Whole.Row + Whole.News] = 0;
-    return news;
+  /** Returns the node's pending change and clears it. */
+  takePendingChange(node: number): number {
+    const kind = this.#ints[node * IntField.Row + IntField.PendingChange] as number;
+    this.#ints[node * IntField.Row + IntField.PendingChange] = 0;
+    return kind;
   }
 
   #grow(nodeIdsEnd: number): void {
-    const known = this.#wholes.length / Whole.Row;
-    this.#wholes = withLength(this.#wholes, nodeIdsEnd * Whole.Row);
-    this.#amounts = new Float64Array(this.#wholes.buffer);
-    this.clear(known);
+    const oldEnd = this.#ints.length / IntField.Row;
+    this.#ints = withLength(this.#ints, nodeIdsEnd * IntField.Row);
+    this.#amounts = new Float64Array(this.#ints.buffer);
+    this.clear(oldEnd);
   }
 }

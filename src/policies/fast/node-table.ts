@@ -1,37 +1,40 @@
 import type { Slabs } from "./slabs.js";
 
-/** In a slot: no node. */
+/** The node value of an empty slot. */
 export const enum Slot {
   Empty = -1,
 }
 
 const enum Hash {
-  /** Fibonacci hashing: 2^32 divided by the golden ratio. */
-  Spread = 0x9e3779b1,
-  FirstSlots = 8,
+  /** The multiplier for Fibonacci hashing: 2^32 divided by the golden ratio. */
+  Multiplier = 0x9e3779b1,
+  InitialSlots = 8,
 }
 
 /**
- * A whole number for each of some nodes: a hash table with linear probing, at most half full. It is there to be extended, not held:
- * each object on the way to a slot is a wait for memory.
+ * A hash table from node id to integer, with linear probing and a load of at most one half. It is a base
+ * class and not a field, because each extra object on the path to a slot costs a cache miss.
  */
 export class NodeTable {
-  /** How many nodes it has. Read only. */
+  /** The number of nodes in the table. Callers must not change it. */
   size = 0;
-  /** A power of two. */
-  protected slots: number = Hash.FirstSlots;
+  /** The number of slots, a power of two. */
+  protected slots: number = Hash.InitialSlots;
   #words: Int32Array;
-  /** From here on: a node, its number, and so on. */
+  /** The offset of the table in `#words`. Each slot is two words: the node and its value. */
   #start = 0;
   protected readonly slabs: Slabs;
 
   constructor(slabs: Slabs) {
     this.slabs = slabs;
     this.#words = slabs.words;
-    this.#makeSpace();
+    this.#allocate();
   }
 
-  /** The slot that the node has, or would have. It holds until a node comes or goes. */
+  /**
+   * Returns the node's slot, or the empty slot where it would be inserted. Valid until a node is inserted or
+   * deleted.
+   */
   protected slotOf(node: number): number {
     let slot = this.#home(node);
     while (this.nodeIn(slot) !== node && this.nodeIn(slot) !== Slot.Empty)
@@ -51,13 +54,15 @@ export class NodeTable {
     this.#words[this.#start + 2 * slot + 1] = value;
   }
 
-  /** `slot`: the empty one that {@link slotOf} has found. */
+  /** `slot` must be the empty slot that {@link slotOf} returned. */
   protected insert(slot: number, node: number, value: number): void {
     this.#put(slot, node, value);
     if (2 * ++this.size > this.slots) this.#grow();
   }
 
-  /** Those behind that would not be found across the gap move up. */
+  /**
+   * Backward-shift deletion: later entries that a probe would no longer reach across the gap move into it.
+   */
   protected delete(slot: number): void {
     const mask = this.slots - 1;
     let free = slot;
@@ -80,11 +85,12 @@ export class NodeTable {
     return this.#start + 2 * this.slots;
   }
 
+  /** Returns the slot where probing starts: the top log2(slots) bits of the node's hash. */
   #home(node: number): number {
-    return Math.imul(node, Hash.Spread) >>> (Math.clz32(this.slots) + 1);
+    return Math.imul(node, Hash.Multiplier) >>> (Math.clz32(this.slots) + 1);
   }
 
-  #makeSpace(): void {
+  #allocate(): void {
     this.#start = this.slabs.take(2 * this.slots);
     this.#words = this.slabs.words.fill(Slot.Empty, this.#start, this.#end);
   }
@@ -92,7 +98,7 @@ export class NodeTable {
   #grow(): void {
     const before = this.#words.subarray(this.#start, this.#end);
     this.slots *= 2;
-    this.#makeSpace();
+    this.#allocate();
     for (let at = 0; at < before.length; at += 2) {
       const node = before[at] as number;
       if (node !== Slot.Empty) this.#put(this.slotOf(node), node, before[at + 1] as number);

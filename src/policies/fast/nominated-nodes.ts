@@ -1,6 +1,7 @@
 /**
- * What nominations change in one attempt. Nominated pods only ever add a refusal, and only on their own nodes: those are asked one by one,
- * and all others are searched as if there were none.
+ * Accounts for nominated pods in the best-node search. A nominated pod can only add a rejection, and only on
+ * its own node. So those nodes are filtered individually, and all other nodes are searched as if there were
+ * no nominations.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { FilterRunner } from "../framework/filter-runner.js";
@@ -11,12 +12,15 @@ import { NodeCounts } from "./node-counts.js";
 import { Slabs } from "./slabs.js";
 
 export class NominatedNodes {
-  /** Those that would take the pod, were they not held for others. */
-  readonly held = new NodeCounts(new Slabs());
-  /** Why each of those refuses. */
+  /** The nodes that would be feasible if no pods were nominated to them. */
+  readonly reserved = new NodeCounts(new Slabs());
+  /** The rejection of each reserved node. */
   readonly #verdicts = new Map<number, Rejection>();
-  /** Of nodes that refuse it anyway, but in other words. */
-  readonly #reworded: (readonly [without: Rejection, withNominated: Rejection])[] = [];
+  /**
+   * The rejections of nodes that are infeasible anyway, but for a different reason once nominated pods are
+   * counted.
+   */
+  readonly #changedReasons: (readonly [without: Rejection, withNominated: Rejection])[] = [];
   readonly #cache: SchedulerCache;
   readonly #nominator: Nominator;
   readonly #filters: FilterRunner;
@@ -27,31 +31,34 @@ export class NominatedNodes {
     this.#filters = filters;
   }
 
-  /** Turns to a pod that no plugin refuses as a whole. */
+  /** Starts an attempt. The pod must pass PreFilter. */
   begin(pod: PodInfo): void {
-    if (this.held.size + this.#reworded.length > 0) this.#clear();
-    if (!this.#nominator.isEmpty) this.#ask(pod);
+    if (this.reserved.size + this.#changedReasons.length > 0) this.#clear();
+    if (!this.#nominator.isEmpty) this.#filterNominatedNodes(pod);
   }
 
-  /** Refuses those of the first `count` nodes that are held. */
-  judge(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
-    if (this.held.size === 0) return;
+  /** Rejects the reserved nodes among the first `count` nodes. */
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
+    if (this.reserved.size === 0) return;
     for (let i = 0; i < count; i++) verdicts[i] ??= this.#verdicts.get(nodes[i] as number);
   }
 
-  /** `tally`: of all nodes, in which only those that are held were counted with their nominations. */
-  reword(tally: RejectionTally): RejectionTally {
-    for (const [without, withNominated] of this.#reworded) tally.add(without, -1).add(withNominated, 1);
+  /**
+   * Corrects the reasons in a tally of all nodes that took nominations into account only for the reserved
+   * nodes.
+   */
+  correctReasons(tally: RejectionTally): RejectionTally {
+    for (const [without, withNominated] of this.#changedReasons) tally.add(without, -1).add(withNominated, 1);
     return tally;
   }
 
   #clear(): void {
-    for (const node of this.#verdicts.keys()) this.held.add(node, -1);
+    for (const node of this.#verdicts.keys()) this.reserved.add(node, -1);
     this.#verdicts.clear();
-    this.#reworded.length = 0;
+    this.#changedReasons.length = 0;
   }
 
-  #ask(pod: PodInfo): void {
+  #filterNominatedNodes(pod: PodInfo): void {
     const cache = this.#cache;
     const filters = this.#filters;
     const { cycle } = filters.readyWhenAsked(cache, pod);
@@ -61,9 +68,9 @@ export class NominatedNodes {
       if (verdict === undefined) continue;
       const without = filters.filterWithoutNominated(cache, cycle, pod, node);
       if (without === undefined) {
-        this.held.add(node, 1);
+        this.reserved.add(node, 1);
         this.#verdicts.set(node, verdict);
-      } else if (without !== verdict) this.#reworded.push([without, verdict]);
+      } else if (without !== verdict) this.#changedReasons.push([without, verdict]);
     }
   }
 }

@@ -1,17 +1,23 @@
 import type { PodShape } from "../framework/types.js";
+import { NodeBloomFilter } from "./node-bloom-filter.js";
 import { NodeCounts } from "./node-counts.js";
 import type { NodeGroups } from "./node-groups.js";
-import { NodeSieve } from "./node-sieve.js";
 import type { Slabs } from "./slabs.js";
 
-const enum Sifted {
-  /** The counts of fewer are as near as a sieve would be. */
-  FromNodes = 128,
-  /** Of more it would spare few looks. */
-  UpToOneIn = 8,
+const enum BloomLimits {
+  /** A class on fewer nodes gets no Bloom filter, because its hash table is just as quick to read. */
+  MinNodes = 128,
+  /**
+   * A class on more than one in this many nodes gets no Bloom filter, because the filter would save few
+   * lookups.
+   */
+  MaxOneIn = 8,
 }
 
-/** What the classes of a cluster share. Each decision reads counts by group: in slabs of their own they lie close together. */
+/**
+ * What the pod classes of a cluster share. Every decision reads the counts by group, so those get their own
+ * slabs and lie close together.
+ */
 export interface ClassContext {
   readonly groups: NodeGroups;
   readonly forNodes: Slabs;
@@ -19,22 +25,29 @@ export interface ClassContext {
   readonly forSieves: Slabs;
 }
 
-/** Pods of one namespace that no selector can tell apart: with equal labels, terminating or not. Those on live nodes are counted. */
+/**
+ * A pod class is a set of pods that no selector can distinguish: they have the same namespace and labels, and
+ * either all or none are terminating. The class counts its pods on live nodes, per node (`on`) and per node
+ * group.
+ */
 export class PodClass {
   readonly on: NodeCounts;
-  /** Groups of nodes from this one on have none. Read only. */
+  /** Groups with this id or a higher one have no pods of the class. Callers must not change it. */
   groupsEnd = 0;
-  /** None of them has, or had, a lower one. Kept by who sorts shapes into classes. */
+  /** The lowest priority of any pod that is or was in the class. `PodClasses` maintains it. */
   lowestPriority = Number.POSITIVE_INFINITY;
-  /** Counts by group, from `#start` on. */
+  /** Holds the counts by group, from offset `#start` on. */
   #words: Int32Array;
   #start = 0;
-  /** All nodes that have some pass it, as long as changes are left; then it is made anew for whoever asks. */
-  readonly #sieve: NodeSieve;
+  /**
+   * While `#changesLeft` is above 0, this contains every node that has pods of the class. After that it is
+   * rebuilt on demand.
+   */
+  readonly #bloomFilter: NodeBloomFilter;
   #changesLeft = 0;
-  #space = 0;
+  #capacity = 0;
   readonly #context: ClassContext;
-  /** Of the first pod; what else it says is not all pods'. */
+  /** The shape of the class's first pod. Only the fields that define the class hold for its other pods. */
   readonly shape: PodShape;
   readonly terminating: boolean;
 
@@ -42,7 +55,7 @@ export class PodClass {
     this.shape = shape;
     this.terminating = terminating;
     this.on = new NodeCounts(context.forNodes);
-    this.#sieve = new NodeSieve(context.forSieves);
+    this.#bloomFilter = new NodeBloomFilter(context.forSieves);
     this.#context = context;
     this.#words = context.forGroups.words;
   }
@@ -51,27 +64,30 @@ export class PodClass {
     return group < this.groupsEnd ? (this.#words[this.#start + group] as number) : 0;
   }
 
-  /** As `on.of`, for who knows the node's group and asks about several, most of which have none. */
+  /**
+   * Returns the same as `on.of(node)`, but is faster when most of the queried nodes have no pods of the
+   * class.
+   */
   onNode(node: number, group: number): number {
     if (this.#changesLeft === 0) {
       const { size } = this.on;
-      if (size < Sifted.FromNodes || size * Sifted.UpToOneIn > this.#context.groups.of.length)
+      if (size < BloomLimits.MinNodes || size * BloomLimits.MaxOneIn > this.#context.groups.of.length)
         return this.on.of(node);
-      this.#sift();
+      this.#rebuildBloomFilter();
     }
-    return this.#sieve.passes(node, group) ? this.on.of(node) : 0;
+    return this.#bloomFilter.mayContain(node, group) ? this.on.of(node) : 0;
   }
 
-  /** A pod comes to a node of the group, or leaves it. */
+  /** Records that a pod was added to or removed from a node of the group. */
   count(node: number, group: number, delta: 1 | -1): void {
     this.#addTo(group, delta);
     this.on.add(node, delta);
     if (this.#changesLeft === 0) return;
     this.#changesLeft--;
-    if (delta > 0) this.#sieve.add(node, group);
+    if (delta > 0) this.#bloomFilter.add(node, group);
   }
 
-  /** The nodes are in other groups than before. */
+  /** Recomputes the counts by group after the nodes were regrouped. */
   regroup(): void {
     this.#words.fill(0, this.#start, this.#start + this.groupsEnd);
     this.groupsEnd = 0;
@@ -79,33 +95,33 @@ export class PodClass {
     this.#forEach((_, group, pods) => this.#addTo(group, pods));
   }
 
-  #sift(): void {
+  #rebuildBloomFilter(): void {
     const { size } = this.on;
     let most = 0;
     for (let group = 0; group < this.groupsEnd; group++) most = Math.max(most, this.inGroup(group));
-    this.#sieve.clear(size, Math.min(size, most));
-    this.#forEach((node, group) => this.#sieve.add(node, group));
+    this.#bloomFilter.clear(size, Math.min(size, most));
+    this.#forEach((node, group) => this.#bloomFilter.add(node, group));
     this.#changesLeft = size;
   }
 
   #forEach(visit: (node: number, group: number, pods: number) => void): void {
     const { of } = this.#context.groups;
-    for (let turn = 0, { turns } = this.on; turn < turns; turn++) {
-      const node = this.on.nodeAt(turn);
-      if (node >= 0) visit(node, of[node] as number, this.on.countAt(turn));
+    for (let step = 0, { turns } = this.on; step < turns; step++) {
+      const node = this.on.nodeAt(step);
+      if (node >= 0) visit(node, of[node] as number, this.on.countAt(step));
     }
   }
 
   #addTo(group: number, pods: number): void {
-    if (group >= this.groupsEnd) this.#reach(group + 1);
+    if (group >= this.groupsEnd) this.#extendTo(group + 1);
     this.#words[this.#start + group] = (this.#words[this.#start + group] as number) + pods;
   }
 
-  #reach(groupsEnd: number): void {
-    if (groupsEnd > this.#space) {
+  #extendTo(groupsEnd: number): void {
+    if (groupsEnd > this.#capacity) {
       const before = this.#words.subarray(this.#start, this.#start + this.groupsEnd);
-      this.#space = Math.max(groupsEnd, 2 * this.#space);
-      this.#start = this.#context.forGroups.take(this.#space);
+      this.#capacity = Math.max(groupsEnd, 2 * this.#capacity);
+      this.#start = this.#context.forGroups.take(this.#capacity);
       this.#words = this.#context.forGroups.words;
       this.#words.set(before, this.#start);
     }

@@ -10,64 +10,84 @@ import { Slabs } from "./slabs.js";
 
 const ANY = "";
 
-/** All classes that have been seen. */
+/**
+ * Assigns pods to classes (see {@link PodClass}) and indexes the classes by label, so that a selector is
+ * tested only against classes that may match. Classes are never removed.
+ */
 export class PodClasses {
   readonly all: PodClass[] = [];
-  /** By affinity terms, too: classes of pods that have some. */
+  /** A second classification of the pods that have affinity terms, which also distinguishes those terms. */
   readonly withTerms: PodClass[] = [];
   readonly #byLabel = new LabelIndex();
-  /** By a label that one of their terms asks for; {@link ANY}: where one asks for none. */
-  readonly #byNeed = new LabelIndex();
-  /** Of pods that do not terminate, and of those that do. */
+  /**
+   * Indexes `withTerms` by one label that each term requires, or by {@link ANY} for a term that requires
+   * none.
+   */
+  readonly #byRequiredLabel = new LabelIndex();
+  /** Index 0 is for pods that are not terminating, and index 1 for those that are. */
   readonly #byShape = [new ShapeMemory<PodClass>(), new ShapeMemory<PodClass>()] as const;
   readonly #withTermsByShape = [new ShapeMemory<PodClass>(), new ShapeMemory<PodClass>()] as const;
   readonly #byKey = new Map<string, PodClass>();
-  readonly #one: PodClass[] = [];
+  readonly #singleton: PodClass[] = [];
   readonly #context: ClassContext;
 
   constructor(groups: NodeGroups) {
     this.#context = { groups, forNodes: new Slabs(), forGroups: new Slabs(), forSieves: new Slabs() };
   }
 
-  /** Where such a pod is counted. */
+  /** Returns the class of such a pod. */
   of(shape: PodShape, terminating: boolean): PodClass {
-    const known = this.#byShape[terminating ? 1 : 0];
-    return known.get(shape) ?? this.#meet(known, this.all, shape, terminating);
+    const byShape = this.#byShape[terminating ? 1 : 0];
+    return byShape.get(shape) ?? this.#register(byShape, this.all, shape, terminating);
   }
 
-  /** Where it is counted besides, with the pods that have equal affinity terms; undefined where it has none. */
+  /** Returns the pod's class in {@link withTerms}, or undefined if it has no affinity terms. */
   withTermsOf(shape: PodShape, terminating: boolean): PodClass | undefined {
     if (shape.affinityKey === "") return undefined;
-    const known = this.#withTermsByShape[terminating ? 1 : 0];
+    const byShape = this.#withTermsByShape[terminating ? 1 : 0];
     return (
-      known.get(shape) ??
-      (hasAffinity(shape) ? this.#meet(known, this.withTerms, shape, terminating) : undefined)
+      byShape.get(shape) ??
+      (hasAffinity(shape) ? this.#register(byShape, this.withTerms, shape, terminating) : undefined)
     );
   }
 
-  /** A list of this one alone, valid until the next call: one of its own would be two more waits for memory. */
+  /**
+   * Returns a shared one-element list, valid until the next call. A separate list per class would cost two
+   * more cache misses.
+   */
   asList(only: PodClass): readonly PodClass[] {
-    this.#one[0] = only;
-    return this.#one;
+    this.#singleton[0] = only;
+    return this.#singleton;
   }
 
-  /** Classes seen at this place of {@link all} or later: at least those that have all these labels. */
+  /**
+   * Returns classes from index `from` of {@link all} on. The result includes every such class that has all
+   * the labels, and may include others.
+   */
   having(labels: readonly string[], from: number): readonly PodClass[] {
     const rarest = this.#byLabel.rarest(labels);
     if (rarest === undefined) return this.all.slice(from);
-    return this.#byLabel.since(rarest, from).map((place) => this.all[place] as PodClass);
+    return this.#byLabel.since(rarest, from).map((index) => this.all[index] as PodClass);
   }
 
-  /** Of {@link withTerms}, from this place on: at least those with a term that selects pods with such labels. */
+  /**
+   * Returns classes from index `from` of {@link withTerms} on. The result includes every such class with a
+   * term that selects these labels, and may include others.
+   */
   withTermsAbout(labels: Labels, from: number): readonly PodClass[] {
     if (from === this.withTerms.length) return [];
-    const found = new Set(this.#byNeed.since(ANY, from));
+    const found = new Set(this.#byRequiredLabel.since(ANY, from));
     for (const [key, value] of Object.entries(labels))
-      for (const place of this.#byNeed.since(labelText(key, value), from)) found.add(place);
-    return [...found].map((place) => this.withTerms[place] as PodClass);
+      for (const index of this.#byRequiredLabel.since(labelText(key, value), from)) found.add(index);
+    return [...found].map((index) => this.withTerms[index] as PodClass);
   }
 
-  #meet(known: ShapeMemory<PodClass>, among: PodClass[], shape: PodShape, terminating: boolean): PodClass {
+  #register(
+    byShape: ShapeMemory<PodClass>,
+    among: PodClass[],
+    shape: PodShape,
+    terminating: boolean,
+  ): PodClass {
     const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
     const key =
       JSON.stringify([terminating, shape.namespace, labels]) + (among === this.all ? "" : shape.affinityKey);
@@ -80,29 +100,30 @@ export class PodClasses {
       else this.#indexTerms(shape, among.length - 1);
     }
     found.lowestPriority = Math.min(found.lowestPriority, shape.priority);
-    known.set(shape, found);
+    byShape.set(shape, found);
     return found;
   }
 
-  #indexLabels({ labels }: PodShape, place: number): void {
-    for (const [key, value] of Object.entries(labels)) this.#byLabel.add(labelText(key, value), place);
+  #indexLabels({ labels }: PodShape, index: number): void {
+    for (const [key, value] of Object.entries(labels)) this.#byLabel.add(labelText(key, value), index);
   }
 
-  #indexTerms(shape: PodShape, place: number): void {
+  #indexTerms(shape: PodShape, index: number): void {
     const { requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity } = shape;
     for (const terms of [requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity])
-      for (const { neededLabels } of terms) this.#byNeed.add(this.#byNeed.rarest(neededLabels) ?? ANY, place);
+      for (const { neededLabels } of terms)
+        this.#byRequiredLabel.add(this.#byRequiredLabel.rarest(neededLabels) ?? ANY, index);
   }
 }
 
-/** The classes that a test lets through; each class that may pass is tested once, when it is new. */
+/** The classes that pass a test. Each class that may pass is tested only once. */
 export class ClassSelection {
   readonly classes: PodClass[] = [];
   readonly #test: (candidate: PodClass) => boolean;
   readonly #needed: readonly string[];
   #seen = 0;
 
-  /** `needed`: labels that all have who pass, see {@link neededLabels}. */
+  /** `needed` are labels that every passing class has; see {@link neededLabels}. */
   constructor(needed: readonly string[], test: (candidate: PodClass) => boolean) {
     this.#needed = needed;
     this.#test = test;

@@ -1,17 +1,19 @@
 import type { PoolCounts } from "./fitting-counts.js";
 import type { UsageTree } from "./usage-tree.js";
 
-/** Live nodes of one group with equal amounts to give. */
+/**
+ * A pool is the set of live nodes in one node group that have the same allocatable CPU, memory and pod count.
+ */
 export interface Pool {
-  /** Its place among all pools. */
+  /** Its index in the list of all pools. */
   readonly index: number;
   readonly group: number;
   readonly podsMax: number;
-  /** Those of them that may have another pod. */
+  /** The pool's nodes that have a free pod slot. */
   readonly tree: UsageTree;
   readonly fitting: PoolCounts;
-  /** How many they are. */
+  /** The number of nodes in the pool. */
   size: number;
-  /** One of them, or -1. */
+  /** One node of the pool, or -1 if none has been chosen. */
   sample: number;
 }

@@ -4,126 +4,141 @@ import type { ScorePlugin } from "../framework/score-runner.js";
 import { ShapeMemory } from "../framework/shape-memory.js";
 import type { RejectionTally } from "../framework/tally.js";
 import type { GroupedRule, Plugin, PodInfo, PodShape, Rejection } from "../framework/types.js";
-import { BestNodeSearch, type BestNodes, type PluginsOnSamples } from "./best-node.js";
+import { BestNodeSearch, type SearchPlugins, type SearchResult } from "./best-node.js";
+import type { Shortages } from "./capacity-counts.js";
 import { ClusterGroups } from "./cluster-groups.js";
 import type { FeasibleNodes, FeasibleSorter } from "./feasible-nodes.js";
-import type { GroupAnswers } from "./group-answers.js";
 import { GroupScorer } from "./group-scorer.js";
+import { LinearSearch } from "./linear-search.js";
 import type { NodeCounts } from "./node-counts.js";
 import type { NominatedNodes } from "./nominated-nodes.js";
-import { ResourceWorth, type WorthTerms } from "./resource-worth.js";
-import type { Lacking } from "./room-counts.js";
-import { SampleSearch } from "./sample-search.js";
-import type { Sample } from "./sample-window.js";
+import { ResourceQuery, type ResourceTerms } from "./resource-query.js";
 import type { ScanPlugins } from "./scan-plugins.js";
+import type { WindowRequest } from "./scan-window.js";
+import type { StaticPluginCache } from "./static-plugin-cache.js";
 import type { Deduction } from "./winners.js";
 
-/** One profile's side of the search for the best of all nodes: what is a matter of resources, and what of groups. */
-export class ProfileSearch implements PluginsOnSamples {
+/**
+ * Connects the plugins of one profile to the best-node search. It separates the resource rules, which become
+ * a resource query for the usage trees, from the other rules, which are evaluated on the representatives of
+ * the node groups.
+ */
+export class ProfileSearch implements SearchPlugins {
   readonly #cache: SchedulerCache;
-  readonly #answers: GroupAnswers;
+  readonly #staticResults: StaticPluginCache;
   readonly #nominated: NominatedNodes;
-  /** Filters and scores by which nodes of one group differ. */
-  readonly #weighing: readonly { readonly rule: GroupedRule; readonly weight: number }[];
-  readonly #judging: readonly GroupedRule[];
-  readonly #scoring: readonly GroupedRule[];
-  readonly #onlyScoring: readonly GroupedRule[];
+  /**
+   * The filter and score rules whose results differ between the nodes of a group because of their resources.
+   */
+  readonly #resourceRules: readonly { readonly rule: GroupedRule; readonly weight: number }[];
+  readonly #filterRules: readonly GroupedRule[];
+  readonly #scoreRules: readonly GroupedRule[];
+  readonly #scoreOnlyRules: readonly GroupedRule[];
   readonly #scorer: GroupScorer;
-  /** Is there a filter that says which nodes have room? */
-  readonly #knowsRoom: boolean;
-  /** That filter, where no other one comes between it and those of facts. */
-  readonly #firstOfRoom: GroupedRule | undefined;
+  /** True if the profile has a resource filter. */
+  readonly #hasResourceFilter: boolean;
+  /** The resource filter, if it is the first grouped filter after the static ones. */
+  readonly #leadingResourceFilter: GroupedRule | undefined;
   readonly #canSearch: boolean;
-  /** False: more than a matter of cpu and memory. Shapes that ask for the same share theirs. */
-  #worths = new ShapeMemory<ResourceWorth | false>();
-  /** Of the images that nodes had when those were weighed. */
+  /**
+   * The resource query of each shape, or false if the shape depends on more than CPU and memory. Shapes with
+   * equal requests share a query.
+   */
+  #queries = new ShapeMemory<ResourceQuery | false>();
+  /** The cache's `imagesVersion` when the queries were built. */
   #imagesVersion = 0;
-  readonly #worthsByKey = new Map<string, ResourceWorth>();
+  readonly #queriesByKey = new Map<string, ResourceQuery>();
   #search: BestNodeSearch | undefined;
-  readonly #sampleSearch = new SampleSearch();
+  readonly #linearSearch = new LinearSearch();
   #pod: PodInfo | undefined;
-  #knownGroups: ClusterGroups | undefined;
-  readonly #isClosed = (group: number): boolean =>
-    this.#pod !== undefined && this.#answers.isClosed(this.#groups.nodes, this.#pod.shape, group);
+  #cachedGroups: ClusterGroups | undefined;
+  readonly #isGroupRejected = (group: number): boolean =>
+    this.#pod !== undefined && this.#staticResults.isRejected(this.#groups.nodes, this.#pod.shape, group);
 
-  /** `others`: the filters that `answers` does not speak for. */
+  /** `others` are the filters that `staticResults` does not cover. */
   constructor(
     cache: SchedulerCache,
     { scorers, scoreRunner }: ScanPlugins,
     others: readonly Plugin[],
-    answers: GroupAnswers,
+    staticResults: StaticPluginCache,
     nominated: NominatedNodes,
   ) {
     this.#nominated = nominated;
     this.#cache = cache;
-    this.#answers = answers;
+    this.#staticResults = staticResults;
     const filters = rulesOf(others.map((plugin) => ({ plugin, weight: 0 })));
     const scores = rulesOf(scorers);
-    const weighs = ({ rule }: { readonly rule: GroupedRule }) => rule.weighResources !== undefined;
-    this.#weighing = [...filters, ...scores].filter(weighs);
-    this.#judging = filters.filter((entry) => !weighs(entry)).map(({ rule }) => rule);
-    this.#scoring = scores.filter((entry) => !weighs(entry)).map(({ rule }) => rule);
-    this.#onlyScoring = this.#scoring.filter((rule) => !this.#judging.includes(rule));
+    const isResourceRule = ({ rule }: { readonly rule: GroupedRule }) => rule.weighResources !== undefined;
+    this.#resourceRules = [...filters, ...scores].filter(isResourceRule);
+    this.#filterRules = filters.filter((entry) => !isResourceRule(entry)).map(({ rule }) => rule);
+    this.#scoreRules = scores.filter((entry) => !isResourceRule(entry)).map(({ rule }) => rule);
+    this.#scoreOnlyRules = this.#scoreRules.filter((rule) => !this.#filterRules.includes(rule));
     const onGroups = scorers.filter(({ plugin }) => plugin.grouped?.weighResources === undefined);
-    this.#scorer = new GroupScorer(cache, onGroups, scoreRunner, answers);
-    this.#knowsRoom = filters.some(weighs);
+    this.#scorer = new GroupScorer(cache, onGroups, scoreRunner, staticResults);
+    this.#hasResourceFilter = filters.some(isResourceRule);
     const first = filters[0]?.rule;
-    this.#firstOfRoom = first?.tallyLacking === undefined ? undefined : first;
+    this.#leadingResourceFilter = first?.tallyLacking === undefined ? undefined : first;
     this.#canSearch =
-      this.#knowsRoom &&
+      this.#hasResourceFilter &&
       scorers.every(({ plugin }) => (plugin.grouped ?? plugin.nodeLabelsAsked) !== undefined);
   }
 
-  /** Made when the first pod asks. */
+  /** Created on first use. */
   get #groups(): ClusterGroups {
-    this.#knownGroups ??= ClusterGroups.of(this.#cache);
-    return this.#knownGroups;
-  }
-
-  /** The rules have turned to the pod. undefined: see {@link BestNodeSearch.find}, or a rule needs to look at each node. */
-  best(pod: PodInfo, sample: Sample | undefined): BestNodes | "none" | undefined {
-    const worth = this.#canSearch ? this.#worthFor(pod.shape) : undefined;
-    if (worth === undefined) return undefined;
-    this.#search ??= new BestNodeSearch(this.#groups);
-    this.#pod = pod;
-    this.#nominated.begin(pod);
-    return this.#search.find(worth, this, sample);
-  }
-
-  /** After {@link best} found none: why. undefined: each node has to be asked. */
-  refusals(): RejectionTally | undefined {
-    if (this.#firstOfRoom === undefined || this.#search === undefined) return undefined;
-    return this.#nominated.reword(this.#search.taking.refusals(this));
+    this.#cachedGroups ??= ClusterGroups.of(this.#cache);
+    return this.#cachedGroups;
   }
 
   /**
-   * Those of some nodes that have the best total, in their order; valid until the next call. All of them take the pod. undefined:
-   * resources are more than a matter of cpu and memory.
+   * The rules must have begun the attempt for this pod. Returns undefined if a rule must visit every node, or
+   * as {@link BestNodeSearch.find} does.
+   */
+  best(pod: PodInfo, sample: WindowRequest | undefined): SearchResult | "none" | undefined {
+    const query = this.#canSearch ? this.#queryFor(pod.shape) : undefined;
+    if (query === undefined) return undefined;
+    this.#search ??= new BestNodeSearch(this.#groups);
+    this.#pod = pod;
+    this.#nominated.begin(pod);
+    return this.#search.find(query, this, sample);
+  }
+
+  /**
+   * Counts the rejections after {@link best} returned "none". Returns undefined if every node must be
+   * filtered to find them.
+   */
+  refusals(): RejectionTally | undefined {
+    if (this.#leadingResourceFilter === undefined || this.#search === undefined) return undefined;
+    return this.#nominated.correctReasons(this.#search.finder.refusals(this));
+  }
+
+  /**
+   * Returns those of the given feasible nodes that have the best total, in order, valid until the next call.
+   * Returns undefined if the scores depend on more than CPU and memory.
    */
   bestAmong(pod: PodInfo, nodes: Int32Array, sorter: FeasibleSorter): Int32Array | undefined {
-    const worth = this.#knowsRoom ? this.#worthFor(pod.shape) : undefined;
-    if (worth === undefined) return undefined;
+    const query = this.#hasResourceFilter ? this.#queryFor(pod.shape) : undefined;
+    if (query === undefined) return undefined;
     const groups = this.#groups;
-    const own = this.#scorer.score(pod, groups, sorter.sort(nodes, groups.nodes));
-    const search = this.#sampleSearch;
-    return search.find(worth, this.#cache.columns, nodes, own) ? search.winners.all() : undefined;
+    const baseScores = this.#scorer.score(pod, groups, sorter.sort(nodes, groups.nodes));
+    const search = this.#linearSearch;
+    return search.find(query, this.#cache.columns, nodes, baseScores) ? search.winners.all() : undefined;
   }
 
-  judge(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void {
-    this.judgeFacts(nodes, count, verdicts);
-    for (const rule of this.#judging) rule.filter?.(nodes, count, verdicts, areOrdinary);
-    this.#nominated.judge(nodes, count, verdicts);
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void {
+    this.filterStatic(nodes, count, verdicts);
+    for (const rule of this.#filterRules) rule.filter?.(nodes, count, verdicts, areOrdinary);
+    this.#nominated.filter(nodes, count, verdicts);
   }
 
-  judgeFacts(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
+  filterStatic(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     const pod = this.#pod;
     assert(pod !== undefined, "a search is about a pod");
     const groups = this.#groups.nodes;
-    this.#answers.filter(groups, this.#cache, pod, nodes, count, verdicts);
+    this.#staticResults.filter(groups, this.#cache, pod, nodes, count, verdicts);
   }
 
-  tallyLacking(tally: RejectionTally, lacking: Lacking): void {
-    this.#firstOfRoom?.tallyLacking?.(tally, lacking);
+  tallyLacking(tally: RejectionTally, shortages: Shortages): void {
+    this.#leadingResourceFilter?.tallyLacking?.(tally, shortages);
   }
 
   score(feasible: FeasibleNodes): Float64Array {
@@ -132,50 +147,50 @@ export class ProfileSearch implements PluginsOnSamples {
     return this.#scorer.score(pod, this.#groups, feasible);
   }
 
-  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void): void {
-    for (const rule of this.#judging) rule.apart?.(visit, this.#isClosed);
-    visit(this.#nominated.held, false);
-    // A rule that the profile has for its scores alone refuses nobody.
-    for (const rule of this.#onlyScoring)
-      rule.apart?.((nodes, areRefused) => areRefused || visit(nodes, false), this.#isClosed);
+  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
+    for (const rule of this.#filterRules) rule.apart?.(visit, this.#isGroupRejected);
+    visit(this.#nominated.reserved, false);
+    // A plugin that is enabled only for scoring rejects no node.
+    for (const rule of this.#scoreOnlyRules)
+      rule.apart?.((nodes, areRejected) => areRejected || visit(nodes, false), this.#isGroupRejected);
   }
 
   less(): Deduction | undefined {
     let less: Deduction | undefined;
-    for (const rule of this.#scoring) {
+    for (const rule of this.#scoreRules) {
       const next = rule.less?.();
-      if (next !== undefined) less = less === undefined ? next : both(less, next);
+      if (next !== undefined) less = less === undefined ? next : combinePenalties(less, next);
     }
     return less;
   }
 
-  /** undefined where resources are more than a matter of cpu and memory. */
-  #worthFor(shape: PodShape): ResourceWorth | undefined {
+  /** Returns undefined if the shape's result depends on more than CPU and memory. */
+  #queryFor(shape: PodShape): ResourceQuery | undefined {
     if (this.#imagesVersion !== this.#cache.imagesVersion) {
       this.#imagesVersion = this.#cache.imagesVersion;
-      this.#worths = new ShapeMemory();
+      this.#queries = new ShapeMemory();
     }
-    let worth = this.#worths.get(shape);
-    if (worth === undefined) {
-      worth = this.#weigh(shape);
-      this.#worths.set(shape, worth);
+    let query = this.#queries.get(shape);
+    if (query === undefined) {
+      query = this.#buildQuery(shape);
+      this.#queries.set(shape, query);
     }
-    return worth === false ? undefined : worth;
+    return query === false ? undefined : query;
   }
 
-  #weigh(shape: PodShape): ResourceWorth | false {
-    const terms: WorthTerms = {};
-    for (const { rule, weight } of this.#weighing)
+  #buildQuery(shape: PodShape): ResourceQuery | false {
+    const terms: ResourceTerms = {};
+    for (const { rule, weight } of this.#resourceRules)
       if (rule.weighResources?.(terms, weight) === false) return false;
-    const made = new ResourceWorth(shape, terms);
-    if (!made.isSearchable) return false;
-    const worth = this.#worthsByKey.get(made.key) ?? made;
-    this.#worthsByKey.set(worth.key, worth);
-    return worth;
+    const built = new ResourceQuery(shape, terms);
+    if (!built.isSearchable) return false;
+    const query = this.#queriesByKey.get(built.key) ?? built;
+    this.#queriesByKey.set(query.key, query);
+    return query;
   }
 }
 
-function both(one: Deduction, other: Deduction): Deduction {
+function combinePenalties(one: Deduction, other: Deduction): Deduction {
   return {
     lists: [...one.lists, ...other.lists],
     listed: one.listed + other.listed,

@@ -1,66 +1,78 @@
+/**
+ * Sorts the live nodes into pools (see pool.ts) and keeps each pool's usage tree and capacity counts in step
+ * with the scheduler cache.
+ *
+ * Cache events only mark a node as changed. The changes are applied in one batch by `refresh` when the next
+ * search starts. Each applied change is also appended to a change log, a ring buffer from which the tie cache
+ * and the window finders update themselves.
+ */
 import { assert } from "../../base/assert.js";
 import type { CacheColumns, CacheFollower, SchedulerCache } from "../framework/cache.js";
 import { CPU, MEMORY, type NodeInfo, type PodInfo } from "../framework/types.js";
+import { CapacityCounts } from "./capacity-counts.js";
 import type { ClusterGroups } from "./cluster-groups.js";
-import { judgeFor } from "./default-judge.js";
+import { createScorer } from "./default-weights-scorer.js";
 import { PoolCounts } from "./fitting-counts.js";
+import type { FixedPointScorer } from "./fixed-point-scorer.js";
 import { Axis } from "./layout.js";
 import type { NodeGroups } from "./node-groups.js";
 import { NodeRows } from "./node-rows.js";
 import type { Pool } from "./pool.js";
-import { type Capacity, isMeasurable, type ResourceWorth } from "./resource-worth.js";
-import { RoomCounts } from "./room-counts.js";
-import type { ShareJudge } from "./share-judge.js";
+import { type Capacity, isSearchableCapacity, type ResourceQuery } from "./resource-query.js";
 import { anyNode } from "./tree-search.js";
 import { UsageTree } from "./usage-tree.js";
 import type { NodeSet } from "./winners.js";
 
-/** With more changes than this at once it costs less to count anew who fits. */
-const MOST_CHANGES = 4096;
-/** Changes that are remembered by node; a power of two. */
+/** With more pending changes than this, recounting the fitting nodes costs less than updating the counts. */
+const MAX_PENDING_CHANGES = 4096;
+/** The length of the change log, a power of two. */
 const CHANGES_KEPT = 2 ** 14;
 
-/** A change is a row of numbers: what is in use by axis, NaN where the node takes no pod, then these. */
+/**
+ * The layout of an entry in the change log: the node's usage by axis, followed by these fields. The CPU usage
+ * is NaN if the node accepts no more pods.
+ */
 export const enum Change {
   Node = 4,
-  /** Its place among all pools. */
+  /** The index of the node's pool. */
   Pool,
-  /** Of the node in their order. */
-  Place,
+  /** The node's position in the node order. */
+  Position,
   Size,
 }
 
-/** What has happened to a node: pods came or went, or it joined, left or changed itself. */
-const FILLED = 1;
-const ANOTHER = 2;
+/**
+ * The kinds of pending change: pods were added or removed, or the node itself was added, removed or updated.
+ */
+const PODS_CHANGED = 1;
+const NODE_CHANGED = 2;
 
-/** Follows the cache; what has changed is put into order when the next pod asks. */
 export class ResourcePools implements CacheFollower {
   readonly #cache: SchedulerCache;
   readonly #groups: NodeGroups;
-  /** Equal ones are one object: a judge sees at once that it has turned to it. */
+  /** Equal capacities share one object, so that a scorer can compare them by identity. */
   readonly #capacities = new Map<string, Capacity>();
-  readonly #judges = new WeakMap<ResourceWorth, ShareJudge>();
-  /** The order of nodes that trees know. */
+  readonly #scorers = new WeakMap<ResourceQuery, FixedPointScorer>();
+  /** The node order that the positions in the trees refer to. */
   #order: Int32Array | undefined;
   #pools: Pool[] = [];
   #byGroup: (Pool[] | undefined)[] = [];
-  #isLacking = false;
+  #hasUnsearchableNode = false;
   readonly #byKey = new Map<string, Pool>();
   readonly rows = new NodeRows();
-  readonly room = new RoomCounts(this.rows);
+  readonly capacityCounts = new CapacityCounts(this.rows);
   #generation = -1;
-  /** The first so many are to be looked at again, each once. */
+  /** The first `#touchedCount` entries are the nodes with pending changes, without duplicates. */
   readonly #touched: number[] = [];
   #touchedCount = 0;
-  /** What is in use on nodes where that has changed; the last changes, around. */
+  /** The change log: a ring buffer of {@link Change} entries. */
   readonly changed = new Float64Array(CHANGES_KEPT * Change.Size);
   #changes = 0;
   #membership = 0;
 
   static readonly #byGroups = new WeakMap<ClusterGroups, ResourcePools>();
 
-  /** The ones of this cluster, made for whoever asks first. */
+  /** Returns the instance for this cluster, and creates it on first use. */
   static of(groups: ClusterGroups): ResourcePools {
     let pools = ResourcePools.#byGroups.get(groups);
     if (pools === undefined) {
@@ -76,7 +88,7 @@ export class ResourcePools implements CacheFollower {
     this.#groups = nodes;
   }
 
-  /** Valid after {@link refresh}, like all that follows. */
+  /** Like all the accessors below, this is valid after {@link refresh}. */
   get all(): readonly Pool[] {
     return this.#pools;
   }
@@ -85,17 +97,17 @@ export class ResourcePools implements CacheFollower {
     return this.#byGroup[group] ?? [];
   }
 
-  /** Is there a node that can't be searched for? See {@link isMeasurable}. */
-  get isLacking(): boolean {
-    return this.#isLacking;
+  /** True if some node has a capacity that the search cannot handle; see {@link isSearchableCapacity}. */
+  get hasUnsearchableNode(): boolean {
+    return this.#hasUnsearchableNode;
   }
 
-  /** Grows when a node is in another pool than before. */
+  /** A version that is incremented when a node changes its pool. */
   get membership(): number {
     return this.#membership;
   }
 
-  /** How often something else was in use on a node. */
+  /** The number of changes that have been logged so far. */
   get changes(): number {
     return this.#changes;
   }
@@ -105,56 +117,58 @@ export class ResourcePools implements CacheFollower {
   }
 
   /**
-   * Where in {@link changed} the `nth` change from 0 is, one of the last {@link changesKept}. What it says of pools and places holds until
-   * {@link membership} or the order of nodes changes.
+   * Returns the offset in {@link changed} of change number `nth` (from 0), which must be one of the last
+   * {@link changesKept}. Its pool and position are valid until {@link membership} or the node order changes.
    */
   changedAt(nth: number): number {
     return (nth % CHANGES_KEPT) * Change.Size;
   }
 
-  /** undefined where the node is not live. */
+  /** Returns undefined if the node is not live. */
   poolOf(node: number): Pool | undefined {
     const index = this.rows.poolOf(node);
     return index < 0 ? undefined : this.#pools[index];
   }
 
-  /** What the resources of a node are worth that has room for the pod. */
-  scoreOf(worth: ResourceWorth, node: number): number {
+  /** Returns the resource score of a node that has enough free capacity for the pod. */
+  scoreOf(query: ResourceQuery, node: number): number {
     const pool = this.poolOf(node);
     assert(pool !== undefined, "a live node is in a pool");
-    return this.rows.score(worth, pool.tree.capacity, node);
+    return this.rows.score(query, pool.tree.capacity, node);
   }
 
-  /** For the trees of these pools. */
-  judgeOf(worth: ResourceWorth): ShareJudge {
-    let judge = this.#judges.get(worth);
-    if (judge === undefined) {
-      judge = judgeFor(worth, this.rows);
-      this.#judges.set(worth, judge);
+  /** Returns the cached scorer that evaluates this query on the usage trees. */
+  scorerFor(query: ResourceQuery): FixedPointScorer {
+    let scorer = this.#scorers.get(query);
+    if (scorer === undefined) {
+      scorer = createScorer(query, this.rows);
+      this.#scorers.set(query, scorer);
     }
-    return judge;
+    return scorer;
   }
 
-  /** A node of a pool that has some. */
-  anyOf(pool: Pool): number {
-    if (this.sampleOf(pool, undefined) < 0)
+  /** Returns any node of the pool, which must not be empty. */
+  anyNodeOf(pool: Pool): number {
+    if (this.representativeOf(pool, undefined) < 0)
       pool.sample = this.#cache.nodeOrder.find((node) => this.poolOf(node) === pool) ?? -1;
     return pool.sample;
   }
 
-  /** A node of the pool that is not left out; -1: none of those may have another pod. */
-  sampleOf(pool: Pool, leftOut: NodeSet | undefined): number {
-    if (pool.sample >= 0 && leftOut?.has(pool.sample) !== true) return pool.sample;
-    const node = anyNode(pool.tree, leftOut);
+  /**
+   * Returns a node of the pool that is not in `excluded`. May return -1 if no such node has a free pod slot.
+   */
+  representativeOf(pool: Pool, excluded: NodeSet | undefined): number {
+    if (pool.sample >= 0 && excluded?.has(pool.sample) !== true) return pool.sample;
+    const node = anyNode(pool.tree, excluded);
     if (node >= 0) pool.sample = node;
     return node;
   }
 
   refresh(): void {
-    if (this.#touchedCount > MOST_CHANGES) this.room.forget();
+    if (this.#touchedCount > MAX_PENDING_CHANGES) this.capacityCounts.reset();
     if (this.#generation !== this.#groups.generation) {
       this.#generation = this.#groups.generation;
-      this.#startAnew();
+      this.#rebuild();
     }
     const { columns, nodeOrder } = this.#cache;
     if (nodeOrder !== this.#order) for (const { tree } of this.#pools) tree.reorder(this.#cache);
@@ -162,54 +176,54 @@ export class ResourcePools implements CacheFollower {
     for (let i = 0; i < this.#touchedCount; i++) {
       const node = this.#touched[i] as number;
       let pool = this.poolOf(node);
-      if (this.rows.isOpen(node)) pool?.tree.remove(node);
-      if (this.rows.takeNews(node) === ANOTHER) pool = this.#changePool(node, columns);
-      // Pods may come and go on nodes that are not live.
-      if (pool !== undefined) this.#refill(pool, node, columns);
+      if (this.rows.acceptsPods(node)) pool?.tree.remove(node);
+      if (this.rows.takePendingChange(node) === NODE_CHANGED) pool = this.#changePool(node, columns);
+      // Pods can be added to and removed from nodes that are not live.
+      if (pool !== undefined) this.#updateUsage(pool, node, columns);
     }
     this.#touchedCount = 0;
   }
 
   nodeJoined(node: NodeInfo): void {
-    this.#touch(node.id, ANOTHER);
+    this.#touch(node.id, NODE_CHANGED);
   }
 
   nodeLeaves(node: NodeInfo): void {
-    this.#touch(node.id, ANOTHER);
+    this.#touch(node.id, NODE_CHANGED);
   }
 
   podJoined(_: PodInfo, node: number): void {
-    this.#touch(node, FILLED);
+    this.#touch(node, PODS_CHANGED);
   }
 
   podLeft(_: PodInfo, node: number): void {
-    this.#touch(node, FILLED);
+    this.#touch(node, PODS_CHANGED);
   }
 
   namespacesChanged(): void {
-    // Nothing here depends on them.
+    // Pools do not depend on namespaces.
   }
 
-  #touch(node: number, what: number): void {
-    if (this.rows.tell(node, what)) this.#touched[this.#touchedCount++] = node;
+  #touch(node: number, kind: number): void {
+    if (this.rows.markChanged(node, kind)) this.#touched[this.#touchedCount++] = node;
   }
 
-  #startAnew(): void {
+  #rebuild(): void {
     this.#pools = [];
     this.#byGroup = [];
-    this.#isLacking = false;
+    this.#hasUnsearchableNode = false;
     this.#byKey.clear();
     this.#membership++;
-    this.room.forget();
+    this.capacityCounts.reset();
     this.rows.clear();
-    for (const node of this.#cache.nodeOrder) this.#touch(node, ANOTHER);
+    for (const node of this.#cache.nodeOrder) this.#touch(node, NODE_CHANGED);
   }
 
-  /** Takes the node out of its pool, and returns the one that it belongs to now. */
+  /** Removes the node from its pool and returns the pool that it belongs to now. */
   #changePool(node: number, columns: CacheColumns): Pool | undefined {
     const before = this.poolOf(node);
     if (before !== undefined) {
-      this.room.change(before, node);
+      this.capacityCounts.change(before, node);
       before.size--;
       if (before.sample === node) before.sample = -1;
     }
@@ -220,9 +234,9 @@ export class ResourcePools implements CacheFollower {
     return pool;
   }
 
-  #refill(pool: Pool, node: number, columns: CacheColumns): void {
+  #updateUsage(pool: Pool, node: number, columns: CacheColumns): void {
     const { changed } = this;
-    const place = this.#cache.nodePosition(node);
+    const position = this.#cache.nodePosition(node);
     const at = this.changedAt(this.#changes++);
     const isFull = (columns.podCount[node] as number) >= pool.podsMax;
     changed[at + Axis.CpuUsed] = (columns.requested[CPU] as Float64Array)[node] as number;
@@ -231,10 +245,10 @@ export class ResourcePools implements CacheFollower {
     changed[at + Axis.MemoryNonZero] = columns.nonZeroMemoryBytes[node] as number;
     changed[at + Change.Node] = node;
     changed[at + Change.Pool] = pool.index;
-    changed[at + Change.Place] = place;
-    this.room.change(pool, node, changed, at, isFull);
+    changed[at + Change.Position] = position;
+    this.capacityCounts.change(pool, node, changed, at, isFull);
     if (isFull) changed[at + Axis.CpuUsed] = Number.NaN;
-    else pool.tree.add(node, place);
+    else pool.tree.add(node, position);
   }
 
   #poolFor(group: number, node: number, { allocatable, podsMax }: CacheColumns): Pool {
@@ -259,7 +273,7 @@ export class ResourcePools implements CacheFollower {
       this.#pools.push(pool);
       this.#byGroup[group] ??= [];
       this.#byGroup[group].push(pool);
-      this.#isLacking ||= !isMeasurable(capacity);
+      this.#hasUnsearchableNode ||= !isSearchableCapacity(capacity);
     }
     return pool;
   }

@@ -1,21 +1,22 @@
-/** The first slab is small, for most clusters are; each further one is twice as long, up to a MiB. */
-const FIRST_WORDS = 2 ** 8;
-const MOST_WORDS = 2 ** 18;
+/** The first slab is small, because most clusters are. Each further slab is twice as long, up to 1 MiB. */
+const INITIAL_WORDS = 2 ** 8;
+const MAX_WORDS = 2 ** 18;
 
 /**
- * Space for many small tables in a few long columns: a typed array of its own would be one more wait for memory on the way to each. A
- * slab is collected when the last table has left it.
+ * A bump allocator that places many small tables in a few large typed arrays (slabs). A separate typed array
+ * per table would cost one more cache miss on each access. A slab is garbage-collected when no table refers
+ * to it any more.
  */
 export class Slabs {
-  /** Where the last {@link take} found space. */
+  /** The slab that the last {@link take} allocated from. */
   words = new Int32Array(0);
   #end = 0;
 
-  /** Where so many words begin that nobody else has; they are 0. */
+  /** Allocates `length` zeroed words and returns their offset in {@link words}. */
   take(length: number): number {
     if (this.#end + length > this.words.length) {
-      const next = Math.min(MOST_WORDS, 2 * this.words.length);
-      this.words = new Int32Array(Math.max(FIRST_WORDS, next, length));
+      const next = Math.min(MAX_WORDS, 2 * this.words.length);
+      this.words = new Int32Array(Math.max(INITIAL_WORDS, next, length));
       this.#end = 0;
     }
     this.#end += length;

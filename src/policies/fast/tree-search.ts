@@ -1,140 +1,172 @@
-/** What is asked of a {@link UsageTree}, by a look at a few boxes instead of all nodes. */
+/**
+ * Queries on a {@link UsageTree}. Each one tests the bounding boxes from the root down and skips the branches
+ * that cannot matter, so it visits a few leaves instead of all nodes. The search for the best score is a
+ * depth-first branch-and-bound search.
+ */
 import { withLength } from "../../base/units/columns.js";
-import { At, Branch, Entry, Leaf, Score } from "./layout.js";
-import type { ShareJudge } from "./share-judge.js";
+import type { FixedPointScorer } from "./fixed-point-scorer.js";
+import { Branch, BranchId, Entry, Leaf, Score } from "./layout.js";
 import type { UsageTree } from "./usage-tree.js";
 import type { NodeSet, Winners } from "./winners.js";
 
-/** Of the leaf that is looked at. */
+/** A reused buffer for the entry offsets and scores of the current leaf. */
 const SCORED = new Int32Array(2 * Leaf.Nodes);
-/** Branches that wait, each with its bound: one a level at most. */
-const WAITING = new Int32Array(128);
+/**
+ * A reused stack of the branches still to be visited, each with its upper bound. It holds at most one branch
+ * per level.
+ */
+const PENDING = new Int32Array(128);
 
-/** No node of the tree scores more; -Infinity where none fits. */
-export function mostOf(tree: UsageTree, judge: ShareJudge): number {
-  judge.on(tree.capacity);
-  const most = judge.most(tree.branches, At.Root);
-  return most === Score.NoRoom ? Number.NEGATIVE_INFINITY : most;
+/** Returns an upper bound on the resource scores in the tree, or -Infinity if the pod fits on no node. */
+export function upperBoundOf(tree: UsageTree, scorer: FixedPointScorer): number {
+  scorer.useCapacity(tree.capacity);
+  const most = scorer.most(tree.branches, BranchId.Root);
+  return most === Score.NoFit ? Number.NEGATIVE_INFINITY : most;
 }
 
-/** Offers the fitting nodes that may win. `own`: what they are worth without their resources, a whole number. */
-export function searchTree(tree: UsageTree, judge: ShareJudge, own: number, winners: Winners): void {
-  judge.on(tree.capacity);
-  let least = winners.leastScore(own);
-  let stack = WAITING;
-  let at: number = At.Root;
-  let most = judge.most(tree.branches, at);
-  for (let waiting = 0; ; ) {
-    while (most < least) {
-      if (waiting === 0) return;
-      most = stack[--waiting] as number;
-      at = stack[--waiting] as number;
+/**
+ * Offers `winners` the fitting nodes that may have the best total. `baseScore` is their total without
+ * resources, an integer.
+ */
+export function searchTree(
+  tree: UsageTree,
+  scorer: FixedPointScorer,
+  baseScore: number,
+  winners: Winners,
+): void {
+  scorer.useCapacity(tree.capacity);
+  let minScore = winners.minScoreFor(baseScore);
+  let stack = PENDING;
+  let at: number = BranchId.Root;
+  let most = scorer.most(tree.branches, at);
+  for (let pending = 0; ; ) {
+    while (most < minScore) {
+      if (pending === 0) return;
+      most = stack[--pending] as number;
+      at = stack[--pending] as number;
     }
-    let below = tree.below(at);
-    if (below === At.None) {
-      below = searchLeaf(tree, judge, own, winners, at, most);
-      least = winners.leastScore(own);
-      most = Score.NoRoom;
-      if (below === At.None) continue;
+    let child = tree.firstChild(at);
+    if (child === BranchId.None) {
+      child = searchLeaf(tree, scorer, baseScore, winners, at, most);
+      minScore = winners.minScoreFor(baseScore);
+      most = Score.NoFit;
+      if (child === BranchId.None) continue;
     }
     tree.steps++;
-    const first = judge.most(tree.branches, below);
-    const second = judge.most(tree.branches, below + Branch.Size);
-    // The better one first: then the other one often has nothing to offer. By signs, for a guess would be wrong half of the time.
+    const first = scorer.most(tree.branches, child);
+    const second = scorer.most(tree.branches, child + Branch.Size);
+    // Descend into the better child first, so that the other can often be skipped. `isSecond` is all ones if
+    // the second child has the higher bound, and selects the child without a branch, which would be
+    // mispredicted half of the time. The other child stays on the stack only if its bound reaches `minScore`.
     const isSecond = (first - second) >> 31;
     const lead = (second - first) & isSecond;
-    at = below + (Branch.Size & isSecond);
+    at = child + (Branch.Size & isSecond);
     most = first + lead;
-    if (waiting === stack.length) stack = withLength(stack, 2 * waiting);
-    stack[waiting] = below + (Branch.Size & ~isSecond);
-    stack[waiting + 1] = second - lead;
-    waiting += 2 & ~((second - lead - least) >> 31);
+    if (pending === stack.length) stack = withLength(stack, 2 * pending);
+    stack[pending] = child + (Branch.Size & ~isSecond);
+    stack[pending + 1] = second - lead;
+    pending += 2 & ~((second - lead - minScore) >> 31);
   }
 }
 
-/** Offers the nodes of a leaf, none of which scores above `most`, or halves it and returns the first half. */
+/**
+ * Offers the nodes of a leaf whose upper bound is `bound` and returns `BranchId.None`, or splits the leaf and
+ * returns its first child.
+ */
 function searchLeaf(
   tree: UsageTree,
-  judge: ShareJudge,
-  own: number,
+  scorer: FixedPointScorer,
+  baseScore: number,
   winners: Winners,
   leaf: number,
   most: number,
 ): number {
   let from = tree.block(leaf);
   let left = tree.count(leaf);
-  const least = judge.least(tree.branches, leaf);
-  if (least === most) {
-    winners.offerAll(tree.entries, from, left, own + most);
-    return At.None;
+  const minScore = scorer.least(tree.branches, leaf);
+  if (minScore === most) {
+    winners.offerAll(tree.entries, from, left, baseScore + most);
+    return BranchId.None;
   }
-  const below = tree.open(leaf, Leaf.Nodes);
-  if (below !== At.None) return below;
-  // Only nodes that are alike are more than fit into one turn.
+  const child = tree.expand(leaf, Leaf.Nodes);
+  if (child !== BranchId.None) return child;
+  // The loop repeats only for a leaf of identical nodes, which cannot be split.
   for (; left > 0; left -= Leaf.Nodes, from += Leaf.Nodes * Entry.Size) {
     const count = left < Leaf.Nodes ? left : Leaf.Nodes;
-    const needed = winners.leastScore(own);
+    const needed = winners.minScoreFor(baseScore);
     const listed =
-      least < 0
-        ? judge.listFitting(tree.entries, from, count, SCORED)
-        : judge.listHopeful(tree.entries, from, count, needed, SCORED);
+      minScore < 0
+        ? scorer.listFitting(tree.entries, from, count, SCORED)
+        : scorer.listCandidates(tree.entries, from, count, needed, SCORED);
     if (listed === 0) continue;
-    const end = judge.scoreEach(tree.entries, listed, needed, SCORED);
-    winners.offerEach(tree.entries, SCORED, end, own);
+    const end = scorer.scoreEach(tree.entries, listed, needed, SCORED);
+    winners.offerEach(tree.entries, SCORED, end, baseScore);
   }
-  return At.None;
+  return BranchId.None;
 }
 
-/** How many nodes of a branch have room for the pod. Leaves with more than `most` nodes are halved where only some have. */
-export function countFitting(tree: UsageTree, judge: ShareJudge, most: number, at: number = At.Root): number {
-  judge.on(tree.capacity);
+/**
+ * Counts the nodes of a branch that have enough free capacity. A leaf with more than `maxLeafNodes` nodes is
+ * split if only some of them may fit.
+ */
+export function countFitting(
+  tree: UsageTree,
+  scorer: FixedPointScorer,
+  most: number,
+  at: number = BranchId.Root,
+): number {
+  scorer.useCapacity(tree.capacity);
   const count = tree.count(at);
-  if (judge.room(tree.branches, at) < 0) return 0;
-  if (judge.room(tree.branches, at + Branch.High) > 0) return count;
-  const below = tree.open(at, most);
-  if (below !== At.None)
-    return countFitting(tree, judge, most, below) + countFitting(tree, judge, most, below + Branch.Size);
+  if (scorer.headroom(tree.branches, at) < 0) return 0;
+  if (scorer.headroom(tree.branches, at + Branch.High) > 0) return count;
+  const child = tree.expand(at, most);
+  if (child !== BranchId.None)
+    return countFitting(tree, scorer, most, child) + countFitting(tree, scorer, most, child + Branch.Size);
   const { entries } = tree;
   let fitting = 0;
   for (let i = 0, entry = tree.block(at); i < count; i++, entry += Entry.Size) {
-    const room = judge.room(entries, entry);
-    fitting += room === 0 ? +judge.fits(entries[entry + Entry.Node] as number) : 1 + (room >> 31);
+    const headroom = scorer.headroom(entries, entry);
+    fitting += headroom === 0 ? +scorer.fits(entries[entry + Entry.Node] as number) : 1 + (headroom >> 31);
   }
   return fitting;
 }
 
-/** Shows the nodes of a branch that have room for the pod until `visit` says true, and says whether it did. */
+/**
+ * Visits the nodes of a branch that have enough free capacity until `visit` returns true. Returns true if it
+ * did.
+ */
 export function someFitting(
   tree: UsageTree,
-  judge: ShareJudge,
+  scorer: FixedPointScorer,
   visit: (node: number) => boolean,
-  at: number = At.Root,
+  at: number = BranchId.Root,
 ): boolean {
-  judge.on(tree.capacity);
-  if (judge.room(tree.branches, at) < 0) return false;
-  const below = judge.room(tree.branches, at + Branch.High) > 0 ? tree.below(at) : tree.open(at, Leaf.Nodes);
-  if (below !== At.None)
-    return someFitting(tree, judge, visit, below) || someFitting(tree, judge, visit, below + Branch.Size);
+  scorer.useCapacity(tree.capacity);
+  if (scorer.headroom(tree.branches, at) < 0) return false;
+  const child =
+    scorer.headroom(tree.branches, at + Branch.High) > 0 ? tree.firstChild(at) : tree.expand(at, Leaf.Nodes);
+  if (child !== BranchId.None)
+    return someFitting(tree, scorer, visit, child) || someFitting(tree, scorer, visit, child + Branch.Size);
   const { entries } = tree;
   for (let left = tree.count(at), entry = tree.block(at); left > 0; left--, entry += Entry.Size) {
-    const room = judge.room(entries, entry);
+    const headroom = scorer.headroom(entries, entry);
     const node = entries[entry + Entry.Node] as number;
-    if (room >= 0 && (room > 0 || judge.fits(node)) && visit(node)) return true;
+    if (headroom >= 0 && (headroom > 0 || scorer.fits(node)) && visit(node)) return true;
   }
   return false;
 }
 
-/** A node of a branch that is not left out, or -1. */
-export function anyNode(tree: UsageTree, leftOut: NodeSet | undefined, at: number = At.Root): number {
+/** Returns a node of the branch that is not in `excluded`, or -1. */
+export function anyNode(tree: UsageTree, excluded: NodeSet | undefined, at: number = BranchId.Root): number {
   const count = tree.count(at);
-  const below = tree.below(at);
-  if (count > 0 && below !== At.None) {
-    const node = anyNode(tree, leftOut, below);
-    return node < 0 ? anyNode(tree, leftOut, below + Branch.Size) : node;
+  const child = tree.firstChild(at);
+  if (count > 0 && child !== BranchId.None) {
+    const node = anyNode(tree, excluded, child);
+    return node < 0 ? anyNode(tree, excluded, child + Branch.Size) : node;
   }
   for (let i = 0; i < count; i++) {
     const node = tree.entries[tree.block(at) + i * Entry.Size + Entry.Node] as number;
-    if (leftOut?.has(node) !== true) return node;
+    if (excluded?.has(node) !== true) return node;
   }
   return -1;
 }

@@ -1,91 +1,105 @@
 /**
- * Nodes of one capacity in a tree over what is in use on them, with a bounding box at each branch. A leaf is halved when somebody looks
- * into it, not when it grows: the tree is fine where the best nodes are, and all others lie in a few large leaves. So it stays small
- * enough for the processor's caches however many nodes there are, and a node moves in a few steps.
+ * A k-d tree over the resource usage of the nodes in one pool. Each branch has a bounding box, from which a
+ * search derives score bounds for all nodes in the branch. layout.ts describes the memory layout.
+ *
+ * Every scheduled pod moves a node, so updates must be as cheap as searches. A leaf is therefore split when a
+ * search looks into it, not when it grows. The tree is deep only where the best nodes are, and all other
+ * nodes stay in a few large leaves. This keeps it small enough for the CPU caches at any cluster size, and
+ * moving a node takes only a few steps.
  */
 import { withLength } from "../../base/units/columns.js";
 import { enclose, extend, isOnBorder, isPoint, unite } from "./boxes.js";
-import { At, Axis, Branch, Entry, Leaf } from "./layout.js";
+import { fractionOf } from "./fixed-point-scorer.js";
+import { Axis, Branch, BranchId, Entry, Leaf } from "./layout.js";
 import type { NodeRows } from "./node-rows.js";
-import type { Capacity } from "./resource-worth.js";
-import { shareOf } from "./share-judge.js";
+import type { Capacity } from "./resource-query.js";
 
-/** Entries that a block has space for besides those that go by its nodes. */
+/** The spare entries that a block gets in addition to those in proportion to its nodes. */
 const SPARE = 8;
 /**
- * The best nodes are elsewhere as time goes by, and leave branches behind. After so many steps down the tree for each of its nodes it
- * is one leaf again: halving it anew costs a small part of these steps.
+ * Over time the best nodes are found in other places, which leaves deep branches that no search needs. After
+ * this many descent steps per node, plus a fixed budget, the tree is collapsed into one leaf. Splitting it
+ * again costs a small part of those steps.
  */
-const STEPS_A_NODE = 64;
-const STEPS_ANYWAY = 8192;
+const STEPS_PER_NODE = 64;
+const BASE_STEP_BUDGET = 8192;
 
-/** Of the node that is added. */
+/** A reused buffer for the entry of the node that is being added. */
 const ADDED = new Int32Array(Entry.Size);
 
 export class UsageTree {
-  /** Read only, like {@link entries}, and others after {@link add} and {@link open}. */
+  /**
+   * Callers must not change this array or {@link entries}. {@link add} and {@link expand} may replace them.
+   */
   branches = new Int32Array(Branch.Size);
   entries = new Int32Array(0);
   readonly capacity: Capacity;
   readonly #rows: NodeRows;
   #branchesEnd: number = Branch.Size;
   #entriesEnd = 0;
-  /** Down the tree, since it was one leaf; who searches it counts its own. */
+  /** The descent steps since the tree was last collapsed. Searches add their own steps. */
   steps = 0;
 
   constructor(capacity: Capacity, rows: NodeRows) {
     this.capacity = capacity;
     this.#rows = rows;
-    this.#makeLeaf(At.Root, At.None, 0, 0, 0);
+    this.#makeLeaf(BranchId.Root, BranchId.None, 0, 0, 0);
   }
 
-  /** Nodes of the branch. */
+  /** Returns the number of nodes in the branch. */
   count(at: number): number {
     return this.branches[at + Branch.Count] as number;
   }
 
-  /** The first of the two branches below; {@link At.None} of a leaf. */
-  below(at: number): number {
-    return this.branches[at + Branch.Below] as number;
+  /** Returns the branch's first child, or {@link BranchId.None} for a leaf. */
+  firstChild(at: number): number {
+    return this.branches[at + Branch.FirstChild] as number;
   }
 
-  /** Where the leaf's entries begin. */
+  /** Returns the offset of the leaf's entries. */
   block(leaf: number): number {
     return this.branches[leaf + Branch.Block] as number;
   }
 
-  /** The node is in no tree, and its row says what is in use on it. `place`: in the order of nodes. */
-  add(node: number, place: number): void {
+  /**
+   * Adds a node that is in no tree. Its row must hold its current usage. `position` is its position in the
+   * node order.
+   */
+  add(node: number, position: number): void {
     const { cpuMax, memoryMax } = this.capacity;
     const rows = this.#rows;
-    ADDED[Axis.CpuUsed] = shareOf(rows.used(node, Axis.CpuUsed), cpuMax);
-    ADDED[Axis.MemoryUsed] = shareOf(rows.used(node, Axis.MemoryUsed), memoryMax);
-    ADDED[Axis.CpuNonZero] = shareOf(rows.used(node, Axis.CpuNonZero), cpuMax);
-    ADDED[Axis.MemoryNonZero] = shareOf(rows.used(node, Axis.MemoryNonZero), memoryMax);
+    ADDED[Axis.CpuUsed] = fractionOf(rows.used(node, Axis.CpuUsed), cpuMax);
+    ADDED[Axis.MemoryUsed] = fractionOf(rows.used(node, Axis.MemoryUsed), memoryMax);
+    ADDED[Axis.CpuNonZero] = fractionOf(rows.used(node, Axis.CpuNonZero), cpuMax);
+    ADDED[Axis.MemoryNonZero] = fractionOf(rows.used(node, Axis.MemoryNonZero), memoryMax);
     ADDED[Entry.Node] = node;
-    ADDED[Entry.Place] = place;
-    if (this.steps > STEPS_ANYWAY + STEPS_A_NODE * this.count(At.Root)) this.#gather();
+    ADDED[Entry.Position] = position;
+    if (this.steps > BASE_STEP_BUDGET + STEPS_PER_NODE * this.count(BranchId.Root)) this.#collapse();
     const { branches } = this;
-    let leaf: number = At.Root;
-    for (let below = this.below(leaf); below !== At.None; below = this.below(leaf)) {
+    let leaf: number = BranchId.Root;
+    for (
+      let firstChild = this.firstChild(leaf);
+      firstChild !== BranchId.None;
+      firstChild = this.firstChild(leaf)
+    ) {
       const value = ADDED[branches[leaf + Branch.Axis] as number] as number;
-      leaf = below + (Branch.Size & ~((value - (branches[leaf + Branch.Border] as number)) >> 31));
+      leaf = firstChild + (Branch.Size & ~((value - (branches[leaf + Branch.SplitValue] as number)) >> 31));
       this.steps++;
     }
-    if (this.count(leaf) === branches[leaf + Branch.Space]) leaf = this.#makeSpace(leaf);
-    this.#seat(leaf, this.count(leaf), ADDED, 0);
-    for (let at = leaf, isWider = true; at !== At.None; at = this.#above(at)) {
+    if (this.count(leaf) === branches[leaf + Branch.Capacity]) leaf = this.#growLeaf(leaf);
+    this.#writeEntry(leaf, this.count(leaf), ADDED, 0);
+    for (let at = leaf, isWider = true; at !== BranchId.None; at = this.#parentOf(at)) {
       branches[at + Branch.Count] = (branches[at + Branch.Count] as number) + 1;
       if (isWider) isWider = extend(branches, at, ADDED, 0);
     }
   }
 
-  /** The node is in this tree. */
+  /** The node must be in this tree. */
   remove(node: number): void {
     const { branches, entries } = this;
     const leaf = this.#rows.leafOf(node);
-    const nth = this.#rows.seatOf(node);
-    for (let at = leaf; at !== At.None; at = this.#above(at))
+    const nth = this.#rows.entryIndexOf(node);
+    for (let at = leaf; at !== BranchId.None; at = this.#parentOf(at))
       branches[at + Branch.Count] = (branches[at + Branch.Count] as number) - 1;
     const left = this.count(leaf);
     const block = this.block(leaf);
@@ -95,79 +109,96 @@ export class UsageTree {
       isOnBorder(branches, leaf, entries, block + nth * Entry.Size)
     )
       branches[leaf + Branch.IsLoose] = 1;
-    if (nth < left) this.#seat(leaf, nth, entries, block + left * Entry.Size);
+    if (nth < left) this.#writeEntry(leaf, nth, entries, block + left * Entry.Size);
     let sparse = leaf;
-    while (sparse !== At.Root && this.count(this.#above(sparse)) <= Leaf.Joined) sparse = this.#above(sparse);
-    if (sparse !== leaf) this.#join(sparse);
+    while (sparse !== BranchId.Root && this.count(this.#parentOf(sparse)) <= Leaf.MergeThreshold)
+      sparse = this.#parentOf(sparse);
+    if (sparse !== leaf) this.#merge(sparse);
   }
 
-  /** Makes one leaf of a branch, if there is space: the best nodes are taken, and leave boxes that cost more than the few nodes in them. */
-  #join(at: number): void {
+  /**
+   * Merges a branch into one leaf if `entries` has space for it. As the best nodes fill up and move away,
+   * they leave boxes that cost more to test than their few nodes.
+   */
+  #merge(at: number): void {
     const block = this.#entriesEnd;
     if (block + Leaf.Nodes * Entry.Size > this.entries.length) return;
     this.#entriesEnd += Leaf.Nodes * Entry.Size;
     const count = this.count(at);
     this.#moveOut(at, block);
-    this.#makeLeaf(at, this.#above(at), block, count, Leaf.Nodes);
+    this.#makeLeaf(at, this.#parentOf(at), block, count, Leaf.Nodes);
   }
 
-  /** The entries of a branch go elsewhere; returns their end. Its leaves stay behind without nodes. */
+  /**
+   * Moves the entries of a branch to offset `to` and returns their end. The branch's old leaves remain,
+   * empty.
+   */
   #moveOut(at: number, to: number): number {
-    const below = this.below(at);
-    if (below !== At.None) return this.#moveOut(below + Branch.Size, this.#moveOut(below, to));
+    const firstChild = this.firstChild(at);
+    if (firstChild !== BranchId.None)
+      return this.#moveOut(firstChild + Branch.Size, this.#moveOut(firstChild, to));
     const length = this.count(at) * Entry.Size;
     this.entries.copyWithin(to, this.block(at), this.block(at) + length);
     this.branches[at + Branch.Count] = 0;
     return to + length;
   }
 
-  /** As {@link below}, for somebody who looks at no more than `most` nodes of a leaf: one that has more is halved, unless all are alike. */
-  open(at: number, most: number): number {
-    if (this.below(at) === At.None) {
+  /**
+   * Like {@link firstChild}, but first splits a leaf with more than `maxLeafNodes` nodes, unless all of them
+   * have the same usage.
+   */
+  expand(at: number, most: number): number {
+    if (this.firstChild(at) === BranchId.None) {
       if (this.branches[at + Branch.IsLoose] === 1) this.#tighten(at);
-      if (this.count(at) > most && !isPoint(this.branches, at)) this.#halve(at);
+      if (this.count(at) > most && !isPoint(this.branches, at)) this.#split(at);
     }
-    return this.below(at);
+    return this.firstChild(at);
   }
 
-  /** The order of nodes has changed. */
+  /** Updates the stored positions after the node order changed. */
   reorder(order: { nodePosition(node: number): number }): void {
     const { entries } = this;
     for (const leaf of this.#leaves())
       for (let left = this.count(leaf), at = this.block(leaf); left > 0; left--, at += Entry.Size)
-        entries[at + Entry.Place] = order.nodePosition(entries[at + Entry.Node] as number);
+        entries[at + Entry.Position] = order.nodePosition(entries[at + Entry.Node] as number);
   }
 
   #leaves(): number[] {
     const all: number[] = [];
-    for (let at: number = At.Root; at < this.#branchesEnd; at += Branch.Size)
-      if (this.below(at) === At.None) all.push(at);
+    for (let at: number = BranchId.Root; at < this.#branchesEnd; at += Branch.Size)
+      if (this.firstChild(at) === BranchId.None) all.push(at);
     return all;
   }
 
-  #above(at: number): number {
-    return this.branches[at + Branch.Above] as number;
+  #parentOf(at: number): number {
+    return this.branches[at + Branch.Parent] as number;
   }
 
-  #seat(leaf: number, nth: number, from: Int32Array, entry: number): void {
+  #writeEntry(leaf: number, nth: number, from: Int32Array, entry: number): void {
     const { entries } = this;
     const to = this.block(leaf) + nth * Entry.Size;
     for (let i = 0; i < Entry.Size; i++) entries[to + i] = from[entry + i] as number;
-    this.#rows.seat(from[entry + Entry.Node] as number, leaf, nth);
+    this.#rows.setEntry(from[entry + Entry.Node] as number, leaf, nth);
   }
 
   #tighten(leaf: number): void {
     const { branches } = this;
     branches[leaf + Branch.IsLoose] = 0;
     enclose(branches, leaf, this.entries, this.block(leaf), this.count(leaf));
-    let at = this.#above(leaf);
-    while (at !== At.None && unite(branches, at, this.below(at), this.below(at) + Branch.Size))
-      at = this.#above(at);
+    let at = this.#parentOf(leaf);
+    while (
+      at !== BranchId.None &&
+      unite(branches, at, this.firstChild(at), this.firstChild(at) + Branch.Size)
+    )
+      at = this.#parentOf(at);
   }
 
-  /** Across the middle of its longest side. The box is tight and no point: both halves have nodes. */
-  #halve(leaf: number): void {
-    const below = this.#branchesEnd;
+  /**
+   * Splits a leaf at the middle of its longest side. Its box must be tight and not a point, so that both
+   * halves get nodes.
+   */
+  #split(leaf: number): void {
+    const firstChild = this.#branchesEnd;
     this.#branchesEnd += 2 * Branch.Size;
     if (this.#branchesEnd > this.branches.length)
       this.branches = withLength(this.branches, 2 * this.#branchesEnd);
@@ -175,19 +206,19 @@ export class UsageTree {
     const axis = this.#longestSide(leaf);
     const low = branches[leaf + axis] as number;
     const high = branches[leaf + Branch.High + axis] as number;
-    const border = (low + high + 1) >> 1;
+    const splitValue = (low + high + 1) >> 1;
     const block = this.block(leaf);
     const count = this.count(leaf);
-    const first = partition(entries, block, count, axis, border);
-    const space = branches[leaf + Branch.Space] as number;
+    const first = partition(entries, block, count, axis, splitValue);
+    const space = branches[leaf + Branch.Capacity] as number;
     const firstSpace = Math.floor((space * first) / count);
     const secondBlock = block + firstSpace * Entry.Size;
     entries.copyWithin(secondBlock, block + first * Entry.Size, block + count * Entry.Size);
-    this.#makeLeaf(below, leaf, block, first, firstSpace);
-    this.#makeLeaf(below + Branch.Size, leaf, secondBlock, count - first, space - firstSpace);
-    branches[leaf + Branch.Below] = below;
+    this.#makeLeaf(firstChild, leaf, block, first, firstSpace);
+    this.#makeLeaf(firstChild + Branch.Size, leaf, secondBlock, count - first, space - firstSpace);
+    branches[leaf + Branch.FirstChild] = firstChild;
     branches[leaf + Branch.Axis] = axis;
-    branches[leaf + Branch.Border] = border;
+    branches[leaf + Branch.SplitValue] = splitValue;
   }
 
   #longestSide(at: number): number {
@@ -201,38 +232,41 @@ export class UsageTree {
     return found;
   }
 
-  /** Of entries that are there already. */
-  #makeLeaf(at: number, above: number, block: number, count: number, space: number): void {
+  /** Creates a leaf over entries that are already in place. */
+  #makeLeaf(at: number, parent: number, block: number, count: number, space: number): void {
     const { branches, entries } = this;
-    branches[at + Branch.Above] = above;
-    branches[at + Branch.Below] = At.None;
+    branches[at + Branch.Parent] = parent;
+    branches[at + Branch.FirstChild] = BranchId.None;
     branches[at + Branch.Count] = count;
     branches[at + Branch.Block] = block;
-    branches[at + Branch.Space] = space;
+    branches[at + Branch.Capacity] = space;
     branches[at + Branch.IsLoose] = 0;
     enclose(branches, at, entries, block, count);
     for (let nth = 0; nth < count; nth++)
-      this.#rows.seat(entries[block + nth * Entry.Size + Entry.Node] as number, at, nth);
+      this.#rows.setEntry(entries[block + nth * Entry.Size + Entry.Node] as number, at, nth);
   }
 
-  /** Moves a full leaf to a larger block behind all others; returns the leaf that has its nodes now. */
-  #makeSpace(leaf: number): number {
+  /**
+   * Moves a full leaf to a larger block at the end of `entries`, or collapses the tree if there is no space.
+   * Returns the leaf that holds its nodes afterwards.
+   */
+  #growLeaf(leaf: number): number {
     const count = this.count(leaf);
     const space = spaceFor(count);
     const to = this.#entriesEnd;
-    if (leaf === At.Root || to + space * Entry.Size > this.entries.length) {
-      this.#gather();
-      return At.Root;
+    if (leaf === BranchId.Root || to + space * Entry.Size > this.entries.length) {
+      this.#collapse();
+      return BranchId.Root;
     }
     this.#entriesEnd += space * Entry.Size;
     this.entries.copyWithin(to, this.block(leaf), this.block(leaf) + count * Entry.Size);
     this.branches[leaf + Branch.Block] = to;
-    this.branches[leaf + Branch.Space] = space;
+    this.branches[leaf + Branch.Capacity] = space;
     return leaf;
   }
 
-  /** All nodes into one leaf, which frees the blocks that leaves have moved out of. */
-  #gather(): void {
+  /** Collapses the tree into one leaf, which also frees the blocks that leaves have moved out of. */
+  #collapse(): void {
     let count = 0;
     for (const leaf of this.#leaves().sort((a, b) => this.block(a) - this.block(b))) {
       this.entries.copyWithin(
@@ -248,7 +282,7 @@ export class UsageTree {
       this.entries = withLength(this.entries.subarray(0, count * Entry.Size), 4 * this.#entriesEnd);
     this.#branchesEnd = Branch.Size;
     this.steps = 0;
-    this.#makeLeaf(At.Root, At.None, 0, count, space);
+    this.#makeLeaf(BranchId.Root, BranchId.None, 0, count, space);
   }
 }
 
@@ -256,13 +290,21 @@ function spaceFor(count: number): number {
   return count + (count >> 1) + SPARE;
 }
 
-/** Moves entries with less than the border on this axis before the others, and returns how many they are. */
-function partition(entries: Int32Array, from: number, count: number, axis: number, border: number): number {
+/**
+ * Moves the entries whose value on `axis` is less than `splitValue` to the front, and returns their number.
+ */
+function partition(
+  entries: Int32Array,
+  from: number,
+  count: number,
+  axis: number,
+  splitValue: number,
+): number {
   let low = from;
   let high = from + (count - 1) * Entry.Size;
   for (;;) {
-    while (low <= high && (entries[low + axis] as number) < border) low += Entry.Size;
-    while (low <= high && (entries[high + axis] as number) >= border) high -= Entry.Size;
+    while (low <= high && (entries[low + axis] as number) < splitValue) low += Entry.Size;
+    while (low <= high && (entries[high + axis] as number) >= splitValue) high -= Entry.Size;
     if (low > high) return (low - from) / Entry.Size;
     for (let i = 0; i < Entry.Size; i++) {
       const swapped = entries[low + i] as number;

@@ -1,161 +1,182 @@
+/**
+ * Collects the result of a best-node search: the nodes with the highest total so far. It also defines the
+ * interfaces through which the search learns about scan windows and penalties, and through which tie-breaking
+ * reads the result.
+ */
 import { withLength } from "../../base/units/columns.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import { kthSmallest } from "./kth-node.js";
+import { kthSmallest } from "./kth-smallest.js";
 import { Entry } from "./layout.js";
 
-/** Some nodes. */
 export interface NodeSet {
   has(node: number): boolean;
 }
 
-/** So many places of the order of nodes from one on, around. */
+/** A contiguous range of the node order, wrapping at the end. */
 export interface Stretch {
   readonly start: number;
-  readonly looked: number;
-  /** Is this live node at one of them? */
+  readonly length: number;
+  /** Returns true if this live node is in the range. */
   includes(node: number): boolean;
-  hasPlace(place: number): boolean;
+  hasPosition(position: number): boolean;
 }
 
-/** The first `count` nodes, each with its group. */
+/** Nodes with their groups. Only the first `count` entries of the arrays are valid. */
 export interface Candidates {
   readonly count: number;
   readonly nodes: Int32Array;
   readonly groups: Int32Array;
 }
 
-/** What nodes are worth less than the best of their group with the same resources. */
+/**
+ * The amount by which a node's total is lower than that of the best node in its group with the same
+ * resources.
+ */
 export interface Deduction {
-  /** Of nodes in none of them it is 0. */
+  /** The nodes that may have a penalty. It is 0 for all other nodes. */
   readonly lists: readonly (readonly number[])[];
-  /** Their lengths together. */
+  /** The total length of the lists. */
   readonly listed: number;
-  /** Never below 0. */
+  /** Returns the node's penalty, which is never negative. */
   of(node: number): number;
-  /** Sets `marks[i]` to 1 where the i-th is worth less. They take the pod, and no search is under way. */
+  /**
+   * Sets `marks[i]` to 1 if the i-th candidate has a penalty. The candidates must be feasible, and no tree
+   * search may be in progress.
+   */
   mark(candidates: Candidates, marks: Uint8Array): void;
-  /** Samples may be overrated: any node may be worth less, and only {@link mark} knows. */
+  /**
+   * True if the representatives' scores may be overestimates. Any node may then have a penalty, and only
+   * {@link mark} can tell.
+   */
   readonly isRough: boolean;
 }
 
-/** Nodes among which chance decides, or a rule for equals. */
-export interface EquallyGood {
+/** The nodes that share the best total. The tie-break chooses among them. */
+export interface TiedNodes {
   readonly count: number;
-  /** The `k`-th from 0, in the order of nodes, counted from the place `start` and around. Called once. */
+  /**
+   * Returns the `k`-th tied node (from 0) in node order, counting from position `start` and wrapping at the
+   * end. It may be called only once.
+   */
   nth(k: number, start: number): number;
-  /** All of them, in no order. */
+  /** Returns all tied nodes, in any order. */
   all(): Int32Array;
 }
 
 const UNKNOWN = -1;
-/** No score of resources is as high. */
-const OUT_OF_REACH = 2 ** 29;
+/** A value above every possible resource score. */
+const UNREACHABLE_SCORE = 2 ** 29;
 
-/** The nodes of the best total so far in one search. */
+/** The nodes with the best total so far in one search. */
 export class Winners {
   best = Number.NEGATIVE_INFINITY;
   count = 0;
-  /** The first `count`, in no order. */
+  /** The first `count` entries are the winners, in any order. */
   nodes = new Int32Array(64);
-  /** Their places in the order of nodes, or {@link UNKNOWN}. */
-  places = new Int32Array(64);
-  /** Their groups, as far as {@link areOf} was told. */
+  /** Their positions in the node order, or {@link UNKNOWN}. */
+  positions = new Int32Array(64);
+  /** Their groups, where {@link setGroup} has recorded them. */
   groups = new Int32Array(64);
-  /** All 0 between calls. */
+  /** A reused buffer that is all 0 between calls. */
   #marks = new Uint8Array(0);
-  /** The search leaves these to others. */
-  #leftOut: NodeSet | undefined;
-  #less: Deduction | undefined;
-  /** Entries of leaves that stand elsewhere do not count. */
+  /** Nodes that the search must skip, because they are scored elsewhere. */
+  #excluded: NodeSet | undefined;
+  #penalty: Deduction | undefined;
+  /** Leaf entries outside this range are ignored. */
   #within: Stretch | undefined;
-  /** None of these three has to be asked. */
-  #isPlain = true;
+  /** True if there are no excluded nodes, no penalty and no range to check. */
+  #isUnrestricted = true;
 
-  begin(leftOut: NodeSet | undefined, less: Deduction | undefined, within?: Stretch): void {
+  begin(excluded: NodeSet | undefined, less: Deduction | undefined, within?: Stretch): void {
     this.best = Number.NEGATIVE_INFINITY;
     this.count = 0;
-    this.#leftOut = leftOut;
-    this.#less = less;
+    this.#excluded = excluded;
+    this.#penalty = less;
     this.#within = within;
-    this.#isPlain = (leftOut ?? less ?? within) === undefined;
+    this.#isUnrestricted = (excluded ?? less ?? within) === undefined;
   }
 
-  /** Valid until the next search. */
+  /** Returns the winners, valid until the next search. */
   all(): Int32Array {
     return this.nodes.subarray(0, this.count);
   }
 
-  /** `total`: as others of its group have it with the same resources. */
-  offer(node: number, total: number, place = UNKNOWN): void {
-    if (total < this.best || this.#leftOut?.has(node) === true) return;
-    this.take(node, this.#less === undefined ? total : total - this.#less.of(node), place);
+  /** Offers a node. `total` is its total before the penalty is subtracted. */
+  offer(node: number, total: number, position = UNKNOWN): void {
+    if (total < this.best || this.#excluded?.has(node) === true) return;
+    this.add(node, this.#penalty === undefined ? total : total - this.#penalty.of(node), position);
   }
 
-  /** The score that nodes need which are worth so much without their resources. */
-  leastScore(own: number): number {
-    const lead = this.best - own;
-    if (lead > OUT_OF_REACH) return OUT_OF_REACH;
+  /**
+   * Returns the resource score that a node with this base score needs in order to tie with the best total.
+   */
+  minScoreFor(baseScore: number): number {
+    const lead = this.best - baseScore;
+    if (lead > UNREACHABLE_SCORE) return UNREACHABLE_SCORE;
     return lead > 0 ? lead | 0 : 0;
   }
 
-  /** Offers entries of a leaf as `ShareJudge.scoreEach` lists them; their totals are `own` and their scores. */
-  offerEach(entries: Int32Array, scored: Int32Array, end: number, own: number): void {
-    let least = this.leastScore(own);
-    if (!this.#isPlain) {
+  /**
+   * Offers the leaf entries that `FixedPointScorer.scoreEach` listed. Each total is `baseScore` plus the
+   * entry's score.
+   */
+  offerEach(entries: Int32Array, scored: Int32Array, end: number, baseScore: number): void {
+    let minScore = this.minScoreFor(baseScore);
+    if (!this.#isUnrestricted) {
       for (let i = 0; i < end; i += 2) {
         const score = scored[i + 1] as number;
-        if (score >= least) this.#offerEntry(entries, scored[i] as number, own + score);
+        if (score >= minScore) this.#offerEntry(entries, scored[i] as number, baseScore + score);
       }
       return;
     }
     this.#reserve(end);
-    const { nodes, places } = this;
+    const { nodes, positions } = this;
     for (let i = 0; i < end; i += 2) {
       const at = scored[i] as number;
       const score = scored[i + 1] as number;
-      if (score < least) continue;
-      if (own + score > this.best) {
-        least = score;
-        this.best = own + score;
+      if (score < minScore) continue;
+      if (baseScore + score > this.best) {
+        minScore = score;
+        this.best = baseScore + score;
         this.count = 0;
       }
       nodes[this.count] = entries[at + Entry.Node] as number;
-      places[this.count++] = entries[at + Entry.Place] as number;
+      positions[this.count++] = entries[at + Entry.Position] as number;
     }
   }
 
-  /** Offers `count` entries in a row that all have one total, which is not below the best. */
+  /** Offers `count` consecutive entries that have the same total, which must not be below the best one. */
   offerAll(entries: Int32Array, from: number, count: number, total: number): void {
     const end = from + count * Entry.Size;
-    if (!this.#isPlain) {
+    if (!this.#isUnrestricted) {
       for (let at = from; at < end; at += Entry.Size) this.#offerEntry(entries, at, total);
       return;
     }
     this.#reserve(count);
-    const { nodes, places } = this;
+    const { nodes, positions } = this;
     let found = total > this.best ? 0 : this.count;
     for (let at = from | 0; at < end; at += Entry.Size) {
       nodes[found] = entries[at + Entry.Node] as number;
-      places[found++] = entries[at + Entry.Place] as number;
+      positions[found++] = entries[at + Entry.Position] as number;
     }
     this.count = found;
     this.best = total;
   }
 
-  /** Those from this one on are of the group. */
-  areOf(group: number, from: number): void {
+  /** Records the group of the winners from index `from` on. */
+  setGroup(group: number, from: number): void {
     for (let i = from; i < this.count; i++) this.groups[i] = group;
   }
 
-  /** Leaves out those that are marked. False where nobody is left. */
-  drop(worse: Pick<Deduction, "mark">): boolean {
-    const { nodes, places } = this;
+  /** Removes the winners that `marker` marks. Returns false if none is left. */
+  drop(marker: Pick<Deduction, "mark">): boolean {
+    const { nodes, positions } = this;
     if (this.#marks.length < this.count) this.#marks = new Uint8Array(nodes.length);
     const marks = this.#marks;
-    worse.mark(this, marks);
+    marker.mark(this, marks);
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
-      places[kept] = places[i] as number;
+      positions[kept] = positions[i] as number;
       nodes[kept] = nodes[i] as number;
       this.groups[kept] = this.groups[i] as number;
       kept += 1 - (marks[i] as number);
@@ -165,32 +186,33 @@ export class Winners {
     return kept > 0;
   }
 
-  take(node: number, total: number, place = UNKNOWN): void {
+  add(node: number, total: number, position = UNKNOWN): void {
     if (total < this.best) return;
     if (total > this.best) {
       this.best = total;
       this.count = 0;
     }
     this.#reserve(1);
-    this.places[this.count] = place;
+    this.positions[this.count] = position;
     this.nodes[this.count++] = node;
   }
 
   #offerEntry(entries: Int32Array, at: number, total: number): void {
-    const place = entries[at + Entry.Place] as number;
-    if (this.#within?.hasPlace(place) !== false) this.offer(entries[at + Entry.Node] as number, total, place);
+    const position = entries[at + Entry.Position] as number;
+    if (this.#within?.hasPosition(position) !== false)
+      this.offer(entries[at + Entry.Node] as number, total, position);
   }
 
   #reserve(more: number): void {
     if (this.count + more <= this.nodes.length) return;
     this.nodes = withLength(this.nodes, 2 * (this.count + more));
     this.groups = withLength(this.groups, this.nodes.length);
-    this.places = withLength(this.places, this.nodes.length);
+    this.positions = withLength(this.positions, this.nodes.length);
   }
 }
 
 /** The winners of a search as its result. */
-export class ListedEquals implements EquallyGood {
+export class ListedTies implements TiedNodes {
   readonly #cache: SchedulerCache;
   readonly #winners: Winners;
 
@@ -204,16 +226,20 @@ export class ListedEquals implements EquallyGood {
   }
 
   nth(k: number, start: number): number {
-    const { nodes, places, count } = this.#winners;
+    const { nodes, positions, count } = this.#winners;
     if (count === 1) return nodes[0] as number;
     const { nodeOrder } = this.#cache;
     const total = nodeOrder.length;
     for (let i = 0; i < count; i++) {
-      const known = places[i] as number;
-      const distance = (known === UNKNOWN ? this.#cache.nodePosition(nodes[i] as number) : known) - start;
-      places[i] = distance + (total & (distance >> 31));
+      const stored = positions[i] as number;
+      /**
+       * The next statement turns the distance into one that wraps: it adds `total` if the distance is
+       * negative, without a branch.
+       */
+      const distance = (stored === UNKNOWN ? this.#cache.nodePosition(nodes[i] as number) : stored) - start;
+      positions[i] = distance + (total & (distance >> 31));
     }
-    return nodeOrder[(kthSmallest(places, count, k, total) + start) % total] as number;
+    return nodeOrder[(kthSmallest(positions, count, k, total) + start) % total] as number;
   }
 
   all(): Int32Array {

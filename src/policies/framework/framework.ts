@@ -5,8 +5,8 @@
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
-import { GroupedScan, SEARCH_FROM_NODES } from "../fast/grouped-scan.js";
-import type { Sample } from "../fast/sample-window.js";
+import { FastScan, MIN_NODES_FOR_SEARCH } from "../fast/fast-scan.js";
+import type { WindowRequest } from "../fast/scan-window.js";
 import type { SchedulerCache } from "./cache.js";
 import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
 import { leftOutBy } from "./failure.js";
@@ -69,7 +69,7 @@ export class SchedulingFramework {
   readonly #filters: FilterRunner;
   readonly #scores: ScoreRunner;
   /** undefined: every scan is literal. */
-  readonly #grouped: GroupedScan | undefined;
+  readonly #grouped: FastScan | undefined;
   readonly #ties: TieBreak;
   /** Rotates so that all nodes get their turn when only a sample is looked at. */
   #nextStartIndex = 0;
@@ -114,8 +114,8 @@ export class SchedulingFramework {
     this.#scores = new ScoreRunner(scorers);
     const runners = { filterRunner: this.#filters, scoreRunner: this.#scores };
     if (context.literalScan !== true) {
-      const { cache, nominator, searchFromNodes = SEARCH_FROM_NODES } = context;
-      this.#grouped = new GroupedScan(cache, nominator, { filters, scorers, ...runners }, searchFromNodes);
+      const { cache, nominator, searchFromNodes = MIN_NODES_FOR_SEARCH } = context;
+      this.#grouped = new FastScan(cache, nominator, { filters, scorers, ...runners }, searchFromNodes);
     }
     this.#reserving = enabled.map(({ plugin }) => plugin).filter((plugin) => plugin.reserve !== undefined);
     const draws = streams.counted(`scheduler/ties/${profile.schedulerName}`);
@@ -139,7 +139,7 @@ export class SchedulingFramework {
     if (known === undefined) return this.#walked(pod, isNominated ? undefined : grouped);
     const nodes = cache.nodeOrder.length;
     const start = this.#nextStartIndex % nodes;
-    const node = this.#ties.of(pod, known.equals, start);
+    const node = this.#ties.of(pod, known.ties, start);
     // A nominated node outside the sample was looked at all the same.
     const isOutside =
       isNominated && (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= known.evaluated;
@@ -154,7 +154,7 @@ export class SchedulingFramework {
   }
 
   /** The attempt by a walk over the nodes, which is the literal one unless `grouped` has turned to the pod. */
-  #walked(pod: PodInfo, grouped: GroupedScan | undefined): Decision {
+  #walked(pod: PodInfo, grouped: FastScan | undefined): Decision {
     const quick = grouped === undefined ? undefined : this.#findGrouped(pod, grouped);
     if (quick !== undefined) return quick;
     const search = grouped === undefined ? this.#search(pod, true) : this.#searchGrouped(pod, grouped);
@@ -239,7 +239,7 @@ export class SchedulingFramework {
   }
 
   /** The decision for a pod that some node takes; undefined where none does, or where pods are nominated. */
-  #findGrouped(pod: PodInfo, grouped: GroupedScan): Decision | undefined {
+  #findGrouped(pod: PodInfo, grouped: FastScan): Decision | undefined {
     const { cache, nominator } = this.#context;
     if (!nominator.isEmpty) return undefined;
     const nodes = cache.nodeOrder;
@@ -252,7 +252,7 @@ export class SchedulingFramework {
       this.#found.feasible,
     );
     if (found === 0) return undefined;
-    const evaluated = grouped.looked;
+    const evaluated = grouped.evaluatedCount;
     this.#nextStartIndex = (this.#nextStartIndex + evaluated) % nodes.length;
     const node = this.#choose(pod, this.#found.feasible.subarray(0, found), grouped);
     return this.#scheduled(pod, node, found, evaluated);
@@ -287,7 +287,7 @@ export class SchedulingFramework {
   }
 
   /** As {@link #search} finds it for a pod that no plugin refuses as a whole or limits to some nodes. */
-  #searchGrouped(pod: PodInfo, grouped: GroupedScan, startIndex = this.#nextStartIndex): Search {
+  #searchGrouped(pod: PodInfo, grouped: FastScan, startIndex = this.#nextStartIndex): Search {
     const { cache } = this.#context;
     const nodes = cache.nodeOrder;
     this.#found.clear(nodes.length);
@@ -305,7 +305,7 @@ export class SchedulingFramework {
     this.#nextStartIndex = (this.#nextStartIndex + looked) % this.#context.cache.nodeOrder.length;
   }
 
-  #choose(pod: PodInfo, feasible: Int32Array, grouped: GroupedScan | undefined): number {
+  #choose(pod: PodInfo, feasible: Int32Array, grouped: FastScan | undefined): number {
     if (feasible.length === 1) return feasible[0] as number;
     const equals = grouped?.bestAmong(pod, feasible);
     if (equals !== undefined) return this.#ties.ofListed(pod, equals);
@@ -314,7 +314,7 @@ export class SchedulingFramework {
   }
 
   /** What an attempt looks at; undefined: at all nodes. Then its start index stays where it is. */
-  #sample(): Sample | undefined {
+  #sample(): WindowRequest | undefined {
     const nodes = this.#context.cache.nodeOrder.length;
     const wanted = feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore);
     return wanted >= nodes ? undefined : { start: this.#nextStartIndex % nodes, wanted };

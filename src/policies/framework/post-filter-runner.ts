@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.js";
 import type { CounterBasedStream } from "../../engine/random.js";
-import { DryRunShortcuts, NO_SHORTCUTS, type Shortcuts } from "../fast/dry-run-shortcuts.js";
+import { type AttemptShortcuts, DryRunShortcuts, NO_SHORTCUTS } from "../fast/dry-run-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import {
   failureText,
@@ -166,12 +166,12 @@ export class PostFilterRunner {
 
   #postFilterContext(pod: PodInfo, preFilter: PreFilterOutcome): PostFilterContext {
     let nth = 0;
-    let known: Shortcuts | undefined;
+    let known: AttemptShortcuts | undefined;
     let budgets: readonly DisruptionBudget[] | undefined;
     const victims = this.#context;
     const { cache } = victims;
     const filters = this.#filters;
-    const shortcuts = (): Shortcuts => {
+    const shortcuts = (): AttemptShortcuts => {
       if (this.#shortcuts === undefined || preFilter.kind !== "ready") return NO_SHORTCUTS;
       known ??= this.#shortcuts.of(pod, filters.activeIn(preFilter.cycle));
       return known;

@@ -1,5 +1,5 @@
 import type { CounterBasedStream } from "../../engine/random.js";
-import type { EquallyGood } from "../fast/winners.js";
+import type { TiedNodes } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import { podNumber } from "./pod-number.js";
 import type { PodInfo, ProfileSpec } from "./types.js";
@@ -19,7 +19,7 @@ export class TieBreak {
   }
 
   /** `start`: the place in the order of nodes from which they are counted. */
-  of(pod: PodInfo, equals: EquallyGood, start: number): number {
+  of(pod: PodInfo, equals: TiedNodes, start: number): number {
     const { count } = equals;
     if (count > 1 && this.#rule !== "random") return this.#first(equals.all());
     return equals.nth(this.#draw(pod, count), start);

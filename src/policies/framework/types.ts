@@ -13,12 +13,12 @@ import type {
   Toleration,
   TopologySpreadConstraint,
 } from "../../kube/api/objects.js";
+import type { Shortages } from "../fast/capacity-counts.js";
 import type { ClusterGroups } from "../fast/cluster-groups.js";
 import type { FeasibleNodes } from "../fast/feasible-nodes.js";
 import type { NodeCounts } from "../fast/node-counts.js";
 import type { PodClass } from "../fast/pod-class.js";
-import type { WorthTerms } from "../fast/resource-worth.js";
-import type { Lacking } from "../fast/room-counts.js";
+import type { ResourceTerms } from "../fast/resource-query.js";
 import type { Deduction } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import type { RejectionTally } from "./tally.js";
@@ -332,9 +332,9 @@ export interface GroupedRule {
    * pod's needs more, and each node has to be looked at. Where it is true, the rule is not asked to filter or score. Asked once for
    * all pods of a shape, until nodes have other images.
    */
-  weighResources?(worth: WorthTerms, weight: number): boolean;
+  weighResources?(worth: ResourceTerms, weight: number): boolean;
   /** For such a rule that filters: adds what it would say of these nodes. */
-  tallyLacking?(tally: RejectionTally, lacking: Lacking): void;
+  tallyLacking?(tally: RejectionTally, lacking: Shortages): void;
 }
 
 /** A scheduling plugin. Only the extension points it has are present. S: PreFilter state, T: PreScore state. */

@@ -1,5 +1,5 @@
 import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, type InterPodAffinityArgs } from "../args.js";
-import { AffinityGroups } from "../fast/plugins/affinity-groups.js";
+import { GroupedAffinityRule } from "../fast/plugins/affinity-rule.js";
 import { SKIP } from "../framework/skip.js";
 import type {
   AffinityTerm,
@@ -43,7 +43,7 @@ function create(args: InterPodAffinityArgs): Plugin<AffinityState, AffinityScore
   return {
     name: "InterPodAffinity",
     dependsOn: "domain",
-    grouped: new AffinityGroups(args, columns),
+    grouped: new GroupedAffinityRule(args, columns),
     preFilter(view, pod) {
       const state = countAffinity(view, pod, columns);
       return state === undefined ? SKIP : { kind: "state", state };

@@ -1,5 +1,5 @@
 import { argsOr, DEFAULT_BALANCED_ALLOCATION_ARGS } from "../args.js";
-import { BalanceGroups } from "../fast/plugins/resource-groups.js";
+import { GroupedBalanceRule } from "../fast/plugins/resource-rules.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, SchedulerView } from "../framework/types.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
@@ -24,7 +24,7 @@ export const nodeResourcesBalancedAllocation: PluginFactory = {
       score: (view, _pod, node, state) => Math.trunc((1 - deviation(view, node, state)) * MAX_NODE_SCORE),
       normalizer: "none",
     };
-    return { ...plugin, grouped: new BalanceGroups(plugin) };
+    return { ...plugin, grouped: new GroupedBalanceRule(plugin) };
   },
 };
 

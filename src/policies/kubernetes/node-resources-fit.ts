@@ -1,5 +1,5 @@
 import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS, type NodeResourcesFitArgs } from "../args.js";
-import { FitGroups } from "../fast/plugins/resource-groups.js";
+import { GroupedFitRule } from "../fast/plugins/resource-rules.js";
 import { isExtendedResource } from "../framework/resources.js";
 import type {
   EventNode,
@@ -100,7 +100,7 @@ function createFit(
       }
     },
   };
-  return { ...plugin, grouped: new FitGroups(plugin, args.scoringStrategy) };
+  return { ...plugin, grouped: new GroupedFitRule(plugin, args.scoringStrategy) };
 }
 
 /** Would the pod fit if nothing else were on the node? Ignored resources are not ignored here (fit.go, isFit). */

@@ -1,7 +1,7 @@
 import { driverOf, handleOf } from "../../kube/api/migrated-volumes.js";
 import type { InTreeDisk, PersistentVolumeClaim } from "../../kube/api/objects.js";
 import type { ClusterGroups } from "../fast/cluster-groups.js";
-import { type NodesApart, withVolumeRule } from "../fast/plugins/volume-groups.js";
+import { type VolumeExceptions, withVolumeRule } from "../fast/plugins/volume-rule.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
@@ -69,7 +69,7 @@ function nearTheirLimits(
   { cache }: ClusterGroups,
   volumes: VolumesView,
   state: AttachedVolumes | Rejection,
-): NodesApart | undefined {
+): VolumeExceptions | undefined {
   if (!(state instanceof Map)) return undefined;
   const taken = Math.min(...Array.from(state.values(), (driver) => volumes.volumesTakenEverywhere(driver)));
   if (taken === Number.POSITIVE_INFINITY) return undefined;

@@ -1,5 +1,5 @@
 import { argsOr, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS, type PodTopologySpreadArgs } from "../args.js";
-import { SpreadGroups } from "../fast/plugins/spread-groups.js";
+import { GroupedSpreadRule } from "../fast/plugins/spread-rule.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory } from "../framework/types.js";
 import { SpreadTasks } from "./spread-constraints.js";
@@ -27,7 +27,7 @@ function create(args: PodTopologySpreadArgs): Plugin<SpreadState, SpreadScoreSta
   return {
     name: "PodTopologySpread",
     dependsOn: "domain",
-    grouped: new SpreadGroups(tasks),
+    grouped: new GroupedSpreadRule(tasks),
     preFilter(view, pod) {
       const { hard } = tasks.of(pod.shape);
       return hard.length === 0 ? SKIP : { kind: "state", state: countHard(view, pod, hard) };

@@ -1,6 +1,6 @@
 import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/objects.js";
-import { apartForClaims } from "../fast/plugins/volume-binding-groups.js";
-import { withVolumeRule } from "../fast/plugins/volume-groups.js";
+import { exceptionsForClaims } from "../fast/plugins/volume-binding-exceptions.js";
+import { withVolumeRule } from "../fast/plugins/volume-rule.js";
 import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
@@ -39,7 +39,7 @@ export const volumeBinding: PluginFactory = {
   create() {
     const known = new VerdictsByClaims();
     return withVolumeRule(create(), (groups, volumes, claims) =>
-      apartForClaims(groups, volumes, claims, known),
+      exceptionsForClaims(groups, volumes, claims, known),
     );
   },
 };

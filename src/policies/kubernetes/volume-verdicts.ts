@@ -3,7 +3,7 @@
  * another, but few have changed since the last such pod.
  */
 
-import type { Recall } from "../fast/plugins/volume-groups.js";
+import type { MemoizeFilter } from "../fast/plugins/volume-rule.js";
 import type { Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
 import { classOf, type PodClaims, SELECTED_NODE } from "./volume-claims.js";
@@ -31,7 +31,7 @@ export class VerdictsByClaims {
     nodes: VolumeNodes,
     volumes: VolumesView,
     { bound, delayed, kept }: PodClaims,
-  ): Recall | undefined {
+  ): MemoizeFilter | undefined {
     if (bound.length > 0 || [...kept.values()].some(({ length }) => length > 0)) return undefined;
     if (delayed.some(({ metadata }) => metadata.annotations[SELECTED_NODE] !== undefined)) return undefined;
     this.#forgetChanged(nodes, volumes, delayed.map(classOf));

@@ -1,4 +1,8 @@
-/** Which pods InterPodAffinity has to look for on behalf of a pod: by its own terms, and by those of others about it. */
+/**
+ * Works out which pod classes matter to InterPodAffinity for an incoming pod: the classes that the pod's own
+ * terms select, and the classes whose terms select the pod. The result is a plan, which is cached per class
+ * and extended as new classes appear.
+ */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
 import { ShapeMemory } from "../../framework/shape-memory.js";
@@ -8,58 +12,69 @@ import type { ClusterGroups } from "../cluster-groups.js";
 import type { PodClass } from "../pod-class.js";
 import { ClassSelection } from "../pod-classes.js";
 
-/** Pods of some classes, in whose domains of the key something is so. */
-export interface Concern {
+/**
+ * An affinity term resolved to pod classes. It applies in the domains of `topologyKey` that contain pods of
+ * these classes.
+ */
+export interface TermMatch {
   readonly topologyKey: string;
   readonly weight: number;
   readonly classes: () => readonly PodClass[];
 }
 
-/** What concerns pods of one shape. */
+/** The terms that apply to pods of one shape. */
 export interface AffinityPlan {
-  /** What selectors said holds as long as namespaces keep their labels. */
+  /** Selector results are valid as long as the namespaces' labels do not change. */
   readonly namespacesVersion: number;
   readonly matchesOwnAffinity: boolean;
-  /** A key each; the pods are those that match all required terms. */
-  readonly affinity: readonly Concern[];
-  readonly antiAffinity: readonly Concern[];
-  readonly preferences: readonly Concern[];
-  readonly objections: readonly Concern[];
-  readonly opinions: readonly Concern[];
-  /** Topology keys of the pod's own terms, without the hostname; and those of what others say of it. */
+  /**
+   * One entry per topology key of the required affinity terms. Its classes are those that match all of these
+   * terms.
+   */
+  readonly affinity: readonly TermMatch[];
+  readonly antiAffinity: readonly TermMatch[];
+  readonly preferences: readonly TermMatch[];
+  readonly existingAntiAffinity: readonly TermMatch[];
+  readonly existingPreferences: readonly TermMatch[];
+  /**
+   * The topology keys of the pod's own terms and of the existing pods' terms that select it, both without the
+   * hostname.
+   */
   readonly ownKeys: readonly string[];
-  readonly heardKeys: readonly string[];
+  readonly existingKeys: readonly string[];
 }
 
-/** What pods with terms of their own say of pods with certain labels, found as their classes appear. */
-interface Hearsay {
+/**
+ * The terms of existing pods that select the pods of one class. It is extended as classes with terms appear.
+ */
+interface ExistingTerms {
   readonly namespacesVersion: number;
-  readonly objections: Concern[];
-  readonly opinions: Concern[];
+  readonly existingAntiAffinity: TermMatch[];
+  readonly existingPreferences: TermMatch[];
   readonly keys: string[];
-  classesHeard: number;
+  classesSeen: number;
 }
 
 export class AffinityPlans {
   readonly #args: InterPodAffinityArgs;
-  /** By the pod's class: what is the same for all of it is found out once. */
+  /** Plans by pod class, so that each is built once for all pods of the class. */
   readonly #plans = new WeakMap<PodClass, AffinityPlan>();
-  readonly #hearsay = new WeakMap<PodClass, Hearsay>();
-  /** Of shapes that no term concerns: how much there was to hear of when that was last so. */
-  readonly #unconcerned = new ShapeMemory<number>();
+  readonly #existingTerms = new WeakMap<PodClass, ExistingTerms>();
+  /** For shapes that no term applies to: the version (see {@link of}) at which this was last checked. */
+  readonly #unaffectedAt = new ShapeMemory<number>();
 
   constructor(args: InterPodAffinityArgs) {
     this.#args = args;
   }
 
-  /** undefined: no term concerns such pods. */
+  /** Returns undefined if no term applies to pods of this shape. */
   of(groups: ClusterGroups, shape: PodShape): AffinityPlan | undefined {
-    // Both only grow.
-    const news = groups.namespacesVersion + groups.pods.withTerms.length;
-    if (this.#unconcerned.get(shape) === news) return undefined;
+    // Both numbers only increase, so their sum works as a version.
+    const version = groups.namespacesVersion + groups.pods.withTerms.length;
+    if (this.#unaffectedAt.get(shape) === version) return undefined;
     const plan = this.#planOf(groups, shape);
-    if (mayRefuse(plan) || plan.preferences.length + plan.opinions.length > 0) return plan;
-    this.#unconcerned.set(shape, news);
+    if (hasRequiredTerms(plan) || plan.preferences.length + plan.existingPreferences.length > 0) return plan;
+    this.#unaffectedAt.set(shape, version);
     return undefined;
   }
 
@@ -68,75 +83,82 @@ export class AffinityPlans {
     const own = groups.pods.withTermsOf(shape, false) ?? labels;
     let plan = this.#plans.get(own);
     if (plan?.namespacesVersion !== groups.namespacesVersion) {
-      plan = planFor(groups, shape, this.#hearsayOf(groups, labels));
+      plan = planFor(groups, shape, this.#existingTermsOf(groups, labels));
       this.#plans.set(own, plan);
     }
-    this.#hear(groups, shape, this.#hearsayOf(groups, labels));
+    this.#collectNewTerms(groups, shape, this.#existingTermsOf(groups, labels));
     return plan;
   }
 
-  #hearsayOf({ namespacesVersion }: ClusterGroups, labels: PodClass): Hearsay {
-    let hearsay = this.#hearsay.get(labels);
-    if (hearsay?.namespacesVersion !== namespacesVersion) {
-      hearsay = { namespacesVersion, objections: [], opinions: [], keys: [], classesHeard: 0 };
-      this.#hearsay.set(labels, hearsay);
+  #existingTermsOf({ namespacesVersion }: ClusterGroups, labels: PodClass): ExistingTerms {
+    let existing = this.#existingTerms.get(labels);
+    if (existing?.namespacesVersion !== namespacesVersion) {
+      existing = {
+        namespacesVersion,
+        existingAntiAffinity: [],
+        existingPreferences: [],
+        keys: [],
+        classesSeen: 0,
+      };
+      this.#existingTerms.set(labels, existing);
     }
-    return hearsay;
+    return existing;
   }
 
-  /** Asks classes with terms that have appeared since what they say of such a pod. */
-  #hear(groups: ClusterGroups, incoming: PodShape, heard: Hearsay): void {
+  /** Adds the terms that select the incoming pod from the classes that have appeared since the last call. */
+  #collectNewTerms(groups: ClusterGroups, incoming: PodShape, existing: ExistingTerms): void {
     const { pods: classes } = groups;
-    if (heard.classesHeard === classes.withTerms.length) return;
+    if (existing.classesSeen === classes.withTerms.length) return;
     const labels = groups.cache.namespaceLabels(incoming.namespace);
-    for (const pods of classes.withTermsAbout(incoming.labels, heard.classesHeard)) {
-      const alone = [pods];
-      const say = (
-        to: Concern[],
+    for (const pods of classes.withTermsAbout(incoming.labels, existing.classesSeen)) {
+      const onlyThisClass = [pods];
+      const addTerms = (
+        to: TermMatch[],
         terms: readonly AffinityTerm[],
         weightOf: (term: AffinityTerm) => number,
       ) => {
         for (const term of terms) {
           if (!term.matches(incoming, labels)) continue;
-          to.push({ topologyKey: term.topologyKey, weight: weightOf(term), classes: () => alone });
-          if (term.topologyKey !== LABEL_HOSTNAME && !heard.keys.includes(term.topologyKey))
-            heard.keys.push(term.topologyKey);
+          to.push({ topologyKey: term.topologyKey, weight: weightOf(term), classes: () => onlyThisClass });
+          if (term.topologyKey !== LABEL_HOSTNAME && !existing.keys.includes(term.topologyKey))
+            existing.keys.push(term.topologyKey);
         }
       };
       const { requiredAntiAffinity, requiredAffinity, preferredAffinity, preferredAntiAffinity } = pods.shape;
-      say(heard.objections, requiredAntiAffinity, () => 1);
+      addTerms(existing.existingAntiAffinity, requiredAntiAffinity, () => 1);
       const { hardPodAffinityWeight } = this.#args;
-      if (hardPodAffinityWeight > 0) say(heard.opinions, requiredAffinity, () => hardPodAffinityWeight);
-      say(heard.opinions, preferredAffinity, (term) => term.weight);
-      say(heard.opinions, preferredAntiAffinity, (term) => -term.weight);
+      if (hardPodAffinityWeight > 0)
+        addTerms(existing.existingPreferences, requiredAffinity, () => hardPodAffinityWeight);
+      addTerms(existing.existingPreferences, preferredAffinity, (term) => term.weight);
+      addTerms(existing.existingPreferences, preferredAntiAffinity, (term) => -term.weight);
     }
-    heard.classesHeard = classes.withTerms.length;
+    existing.classesSeen = classes.withTerms.length;
   }
 }
 
-/** Is any term a required one? */
-export function mayRefuse({ affinity, antiAffinity, objections }: AffinityPlan): boolean {
-  return affinity.length + antiAffinity.length + objections.length > 0;
+/** Returns true if the plan has a required term, so that it can reject nodes. */
+export function hasRequiredTerms({ affinity, antiAffinity, existingAntiAffinity }: AffinityPlan): boolean {
+  return affinity.length + antiAffinity.length + existingAntiAffinity.length > 0;
 }
 
 function planFor(
   groups: ClusterGroups,
   shape: PodShape,
-  { objections, opinions, keys: heardKeys }: Hearsay,
+  { existingAntiAffinity, existingPreferences, keys: existingKeys }: ExistingTerms,
 ): AffinityPlan {
   const { cache, pods } = groups;
   const labelsOf = (other: PodShape) => cache.namespaceLabels(other.namespace);
-  const concern = (
-    { topologyKey, weight }: Pick<Concern, "topologyKey" | "weight">,
+  const resolveTerm = (
+    { topologyKey, weight }: Pick<TermMatch, "topologyKey" | "weight">,
     needed: readonly string[],
     test: (other: PodShape) => boolean,
-  ): Concern => {
+  ): TermMatch => {
     const selection = new ClassSelection(needed, (candidate) => test(candidate.shape));
     return { topologyKey, weight, classes: () => selection.among(pods) };
   };
   const { requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity } = shape;
   const selecting = (term: AffinityTerm, weight: number) =>
-    concern({ topologyKey: term.topologyKey, weight }, term.neededLabels, (other) =>
+    resolveTerm({ topologyKey: term.topologyKey, weight }, term.neededLabels, (other) =>
       selectsForIncoming(term, other, labelsOf(other)),
     );
   const neededByAll = requiredAffinity.flatMap((term) => term.neededLabels);
@@ -144,7 +166,7 @@ function planFor(
     namespacesVersion: groups.namespacesVersion,
     matchesOwnAffinity: matchesAll(requiredAffinity, shape, labelsOf(shape)),
     affinity: [...new Set(requiredAffinity.map(({ topologyKey }) => topologyKey))].map((topologyKey) =>
-      concern({ topologyKey, weight: 1 }, neededByAll, (other) =>
+      resolveTerm({ topologyKey, weight: 1 }, neededByAll, (other) =>
         matchesAll(requiredAffinity, other, labelsOf(other)),
       ),
     ),
@@ -153,11 +175,11 @@ function planFor(
       ...preferredAffinity.map((term) => selecting(term, term.weight)),
       ...preferredAntiAffinity.map((term) => selecting(term, -term.weight)),
     ],
-    objections,
-    opinions,
+    existingAntiAffinity,
+    existingPreferences,
     ownKeys: [requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity]
       .flatMap((terms) => terms.map(({ topologyKey }) => topologyKey))
       .filter((key) => key !== LABEL_HOSTNAME),
-    heardKeys,
+    existingKeys,
   };
 }

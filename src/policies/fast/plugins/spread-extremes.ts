@@ -1,33 +1,50 @@
+/**
+ * Finds the lowest and the highest raw PodTopologySpread score among the feasible nodes, which normalisation
+ * needs, while visiting only a few nodes.
+ *
+ * Within a node group, the raw score rises with the number of matching pods on the node. So the minimum is
+ * usually that of a node without matching pods, and counting shows that such a node exists. Only a crowded
+ * group, in which every represented node may have matching pods, has to be searched. The maximum comes from
+ * visiting the nodes with matching pods, in descending order of count where possible, until no remaining node
+ * can exceed it.
+ */
 import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes, UnnamedNodes } from "../feasible-nodes.js";
-import type { RawSpread } from "./spread-raw.js";
-
-/** Looked at is one node for so many with matching pods: in vain that must cost little. */
-const LOOKS_A_TRY = 8;
-/** So many nodes of a list cost as much as the way down a tree. */
-const LOOKS_ANYWAY = 16;
+import type { FeasibleNodes, RepresentedNodes } from "../feasible-nodes.js";
+import type { RawSpreadScores } from "./spread-raw-scores.js";
 
 /**
- * The lowest and the highest raw score of spreading among the feasible nodes, by which all are normalised, from a look at few of them. A
- * raw score rises with the matching pods on the node.
+ * The probe for a node without matching pods tries one node per this many nodes that have some, so that a
+ * failed probe costs little.
  */
+const MATCHED_NODES_PER_PROBE = 8;
+/** Visiting this many nodes of a list costs about as much as descending a usage tree. */
+const BASE_VISIT_BUDGET = 16;
+
 export class SpreadExtremes {
   min = 0;
-  /** Where {@link includeUnnamed} was rough, the highest lies between these two until {@link settle}. Otherwise they are equal. */
+  /**
+   * After an approximate {@link includeRepresented}, the true maximum lies between `max` and `maxAtMost`
+   * until {@link resolveMax} is called. Otherwise the two are equal.
+   */
   max = 0;
   maxAtMost = 0;
-  readonly #raw: RawSpread;
-  /** By group: matching pods on those of its unnamed nodes that have fewest. */
+  readonly #raw: RawSpreadScores;
+  /** By group: the smallest number of matching pods on any of its represented nodes. */
   #fewest = new Int32Array(0);
-  /** By group: feasible unnamed nodes with matching pods, and the fewest pods on one of them. */
+  /**
+   * By group: the number of represented nodes that have matching pods, and the smallest pod count among them.
+   */
   #matched = new Int32Array(0);
-  #least = new Float64Array(0);
-  /** By group: the raw score of its unnamed nodes with a certain number of matching pods; -Infinity where there are none. */
-  #rawWith = new Float64Array(0);
-  /** By group: may all its unnamed nodes have matching pods? */
+  #minCounts = new Float64Array(0);
+  /**
+   * By group: the raw score for the pod count last passed to `#scoreGroupsAt`, or -Infinity if the group has
+   * no represented nodes to score.
+   */
+  #groupScores = new Float64Array(0);
+  /** By group: 1 if all its represented nodes may have matching pods. */
   #isCrowded = new Uint8Array(0);
 
-  constructor(raw: RawSpread) {
+  constructor(raw: RawSpreadScores) {
     this.#raw = raw;
   }
 
@@ -44,61 +61,62 @@ export class SpreadExtremes {
   }
 
   /**
-   * Includes the nodes for which samples stand. Returns, by group, the matching pods on those of them that have fewest; where it
-   * `isRough`, no more than that. Rough only of sorted pods, and not of a sample.
+   * Includes the represented nodes in the extremes. Returns, by group, the smallest number of matching pods
+   * on a represented node, or a lower bound on it if `isApproximate` is set. The approximate mode requires
+   * sorted pod counts and no scan window.
    */
   includeUnnamed(
     groups: ClusterGroups,
     feasible: FeasibleNodes,
-    unnamed: UnnamedNodes,
-    isRough: boolean,
+    represented: RepresentedNodes,
+    isApproximate: boolean,
   ): Int32Array {
     const { pods, isIgnored } = this.#raw;
     this.#clearGroups(groups.nodes.count);
     let crowded = 0;
     for (const group of feasible.groups) {
-      const count = unnamed.counts[group] as number;
+      const count = represented.counts[group] as number;
       if (count === 0 || isIgnored[group] === true) continue;
-      // One at least is without matching pods.
-      if (count > pods.mostNodesIn(group)) this.include(this.#raw.of(group, 0));
+      // At least one represented node has no matching pods.
+      if (count > pods.maxNodesIn(group)) this.include(this.#raw.of(group, 0));
       else {
         this.#isCrowded[group] = 1;
         crowded++;
       }
     }
-    if (isRough) {
-      if (crowded > 0) this.#findLowest(feasible, unnamed);
-      this.maxAtMost = this.#reckonWith(pods.most, feasible, unnamed);
+    if (isApproximate) {
+      if (crowded > 0) this.#findLowest(feasible, represented);
+      this.maxAtMost = this.#scoreGroupsAt(pods.most, feasible, represented);
       return this.#fewest;
     }
-    if (crowded > 0) this.#findFewest(groups, feasible, unnamed, crowded);
-    if (!pods.isEmpty) this.#findMost(groups, feasible, unnamed);
+    if (crowded > 0) this.#findFewest(groups, feasible, represented, crowded);
+    if (!pods.isEmpty) this.#findMax(groups, feasible, represented);
     return this.#fewest;
   }
 
-  /** Finds the highest after all. */
-  settle(groups: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes): void {
-    this.#findMost(groups, feasible, unnamed);
+  /** Computes the exact maximum after an approximate run. */
+  settle(groups: ClusterGroups, feasible: FeasibleNodes, represented: RepresentedNodes): void {
+    this.#findMax(groups, feasible, represented);
     this.maxAtMost = this.max;
   }
 
-  /** Of the crowded groups only those are looked into that may have the lowest, the most promising first. */
-  #findLowest({ groups }: FeasibleNodes, unnamed: UnnamedNodes): void {
+  /** Searches only the crowded groups that may contain the minimum, the most promising one first. */
+  #findLowest({ groups }: FeasibleNodes, represented: RepresentedNodes): void {
     const isCrowded = this.#isCrowded;
     for (;;) {
       let next = -1;
       let lowest = this.min;
       for (const group of groups) {
         if (isCrowded[group] === 0) continue;
-        const bare = this.#raw.of(group, 0);
-        if (bare > this.max) this.max = bare;
-        if (bare >= lowest) continue;
+        const emptyNodeScore = this.#raw.of(group, 0);
+        if (emptyNodeScore > this.max) this.max = emptyNodeScore;
+        if (emptyNodeScore >= lowest) continue;
         next = group;
-        lowest = bare;
+        lowest = emptyNodeScore;
       }
       if (next < 0) return;
       isCrowded[next] = 0;
-      this.#findFewestIn(next, unnamed);
+      this.#findFewestIn(next, represented);
     }
   }
 
@@ -106,120 +124,129 @@ export class SpreadExtremes {
     if (this.#fewest.length < count) {
       this.#fewest = new Int32Array(2 * count);
       this.#matched = new Int32Array(2 * count);
-      this.#least = new Float64Array(2 * count);
-      this.#rawWith = new Float64Array(2 * count);
+      this.#minCounts = new Float64Array(2 * count);
+      this.#groupScores = new Float64Array(2 * count);
       this.#isCrowded = new Uint8Array(2 * count);
     }
     for (let group = 0; group < count; group++) {
       this.#fewest[group] = 0;
       this.#isCrowded[group] = 0;
-      this.#rawWith[group] = Number.NEGATIVE_INFINITY;
+      this.#groupScores[group] = Number.NEGATIVE_INFINITY;
     }
   }
 
   /**
-   * Looks through the nodes with matching pods for feasible ones. Where those are rare that takes long: once it has cost as much as the
-   * other way round would, the feasible nodes are looked through for matching pods.
+   * Finds the maximum by looking for feasible nodes among those with matching pods. That is slow if few of
+   * them are feasible. So once it has cost as much as the opposite approach, it switches to looking for
+   * matching pods on the feasible nodes.
    */
-  #findMost({ nodes: { of } }: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes): void {
+  #findMax({ nodes: { of } }: ClusterGroups, feasible: FeasibleNodes, represented: RepresentedNodes): void {
     const { pods } = this.#raw;
     const { turns, isSorted } = pods;
-    const raw = this.#rawWith;
-    let onHostMost = pods.most;
-    // No node that is still to come has a higher raw score.
-    let most = this.#reckonWith(onHostMost, feasible, unnamed);
-    let patience = this.#patience(feasible, unnamed);
-    for (let turn = 0, looks = 0; turn < turns; turn++) {
-      const node = pods.nodeAt(turn);
+    const raw = this.#groupScores;
+    let maxOnHost = pods.most;
+    // An upper bound on the raw scores of the nodes that are still to be visited.
+    let most = this.#scoreGroupsAt(maxOnHost, feasible, represented);
+    let budget = this.#visitBudget(feasible, represented);
+    for (let step = 0, visits = 0; step < turns; step++) {
+      const node = pods.nodeAt(step);
       if (node < 0) continue;
-      const onHost = pods.countAt(turn);
-      if (isSorted && onHost !== onHostMost) {
-        onHostMost = onHost;
-        most = this.#reckonWith(onHost, feasible, unnamed);
-        patience = this.#patience(feasible, unnamed);
+      const onHost = pods.countAt(step);
+      if (isSorted && onHost !== maxOnHost) {
+        maxOnHost = onHost;
+        most = this.#scoreGroupsAt(onHost, feasible, represented);
+        budget = this.#visitBudget(feasible, represented);
       }
       if (most <= this.max) return;
-      if (looks++ > patience) {
+      if (visits++ > budget) {
         for (const group of feasible.groups)
-          if ((raw[group] as number) > this.max) this.#findMostIn(group, unnamed);
+          if ((raw[group] as number) > this.max) this.#findMaxIn(group, represented);
         return;
       }
       const group = of[node] as number;
-      // What is known of nodes is far apart in memory: those that make no difference are not asked about.
+      // Each feasibility check costs a cache miss, so skip the nodes that cannot raise the maximum.
       if ((raw[group] as number) <= this.max) continue;
-      const own = isSorted ? (raw[group] as number) : this.#raw.of(group, onHost);
-      if (own > this.max && unnamed.includes(node)) this.include(own);
+      const nodeScore = isSorted ? (raw[group] as number) : this.#raw.of(group, onHost);
+      if (nodeScore > this.max && represented.includes(node)) this.include(nodeScore);
     }
   }
 
-  /** Nodes with matching pods that cost as much to look at as the feasible ones that may have a higher raw score. */
-  #patience({ groups }: FeasibleNodes, { counts, start }: UnnamedNodes): number {
-    // Those of a sample would be looked for among all.
+  /**
+   * Returns how many nodes with matching pods can be visited for the cost of visiting all feasible nodes that
+   * may raise the maximum.
+   */
+  #visitBudget({ groups }: FeasibleNodes, { counts, start }: RepresentedNodes): number {
+    // With a scan window, never switch to visiting the feasible nodes.
     if (start !== undefined) return Number.POSITIVE_INFINITY;
     let nodes = 0;
     for (const group of groups)
-      if ((this.#rawWith[group] as number) > this.max) nodes += counts[group] as number;
-    return LOOKS_ANYWAY + (nodes >> 1);
+      if ((this.#groupScores[group] as number) > this.max) nodes += counts[group] as number;
+    return BASE_VISIT_BUDGET + (nodes >> 1);
   }
 
-  #findMostIn(group: number, unnamed: UnnamedNodes): void {
+  #findMaxIn(group: number, represented: RepresentedNodes): void {
     let most = 0;
-    unnamed.some(group, (node) => {
+    represented.some(group, (node) => {
       const onHost = this.#raw.pods.on(node, group);
       if (onHost <= most) return false;
       most = onHost;
       this.include(this.#raw.of(group, onHost));
-      return (this.#rawWith[group] as number) <= this.max;
+      return (this.#groupScores[group] as number) <= this.max;
     });
   }
 
-  /** Fills `#rawWith` for nodes with so many matching pods; returns the highest of them. */
-  #reckonWith(onHost: number, { groups }: FeasibleNodes, { counts }: UnnamedNodes): number {
+  /** Fills `#groupScores` for nodes with `onHost` matching pods, and returns the highest of these scores. */
+  #scoreGroupsAt(onHost: number, { groups }: FeasibleNodes, { counts }: RepresentedNodes): number {
     let most = Number.NEGATIVE_INFINITY;
     for (let i = 0; i < groups.length; i++) {
       const group = groups[i] as number;
       if (counts[group] === 0 || this.#raw.isIgnored[group] === true) continue;
       const raw = this.#raw.of(group, onHost);
-      this.#rawWith[group] = raw;
+      this.#groupScores[group] = raw;
       if (raw > most) most = raw;
     }
     return most;
   }
 
-  /** Where all unnamed nodes of a group may have matching pods. */
-  #findFewest(groups: ClusterGroups, feasible: FeasibleNodes, unnamed: UnnamedNodes, crowded: number): void {
+  /** Finds the smallest pod count in each crowded group. */
+  #findFewest(
+    groups: ClusterGroups,
+    feasible: FeasibleNodes,
+    represented: RepresentedNodes,
+    crowded: number,
+  ): void {
     const pods = this.#raw.pods;
     const isCrowded = this.#isCrowded;
     if (pods.isSorted && pods.size === groups.cache.nodeOrder.length) {
-      this.#findLast(groups, unnamed, crowded);
+      this.#findFewestFromEnd(groups, represented, crowded);
       return;
     }
-    if (unnamed.start === undefined) {
-      for (const group of feasible.groups) if (isCrowded[group] === 1) this.#findFewestIn(group, unnamed);
+    if (represented.start === undefined) {
+      for (const group of feasible.groups) if (isCrowded[group] === 1) this.#findFewestIn(group, represented);
       return;
     }
-    if (this.#findBare(groups, unnamed, crowded)) return;
+    if (this.#probeForEmptyNodes(groups, represented, crowded)) return;
     const { of } = groups.nodes;
     const matched = this.#matched.fill(0, 0, groups.nodes.count);
-    const least = this.#least.fill(Number.POSITIVE_INFINITY, 0, groups.nodes.count);
+    const minCounts = this.#minCounts.fill(Number.POSITIVE_INFINITY, 0, groups.nodes.count);
     for (let i = 0; i < pods.size; i++) {
       const node = pods.nodes[i] as number;
       const group = of[node] as number;
-      if (isCrowded[group] === 0 || !unnamed.includes(node)) continue;
+      if (isCrowded[group] === 0 || !represented.includes(node)) continue;
       matched[group] = (matched[group] as number) + 1;
-      least[group] = Math.min(least[group] as number, pods.countAt(i));
+      minCounts[group] = Math.min(minCounts[group] as number, pods.countAt(i));
     }
     for (const group of feasible.groups) {
       if (isCrowded[group] === 0) continue;
-      const isAnyBare = (unnamed.counts[group] as number) > (matched[group] as number);
-      this.#fewest[group] = isAnyBare ? 0 : (least[group] as number);
+      const hasEmptyNode = (represented.counts[group] as number) > (matched[group] as number);
+      this.#fewest[group] = hasEmptyNode ? 0 : (minCounts[group] as number);
       this.include(this.#raw.of(group, this.#fewest[group] as number));
     }
   }
 
-  #findFewestIn(group: number, unnamed: UnnamedNodes): void {
+  #findFewestIn(group: number, represented: RepresentedNodes): void {
     let fewest = Number.POSITIVE_INFINITY;
-    unnamed.some(group, (node) => {
+    represented.some(group, (node) => {
       fewest = Math.min(fewest, this.#raw.pods.on(node, group));
       return fewest === 0;
     });
@@ -227,13 +254,16 @@ export class SpreadExtremes {
     this.include(this.#raw.of(group, fewest));
   }
 
-  /** Where all nodes have matching pods, sorted: the last unnamed one of each group has the fewest. */
-  #findLast({ nodes: { of } }: ClusterGroups, unnamed: UnnamedNodes, crowded: number): void {
+  /**
+   * For the case that every node has matching pods and the list is sorted: the last represented node of each
+   * group has the fewest.
+   */
+  #findFewestFromEnd({ nodes: { of } }: ClusterGroups, represented: RepresentedNodes, crowded: number): void {
     const { pods } = this.#raw;
     const { nodes } = pods;
     for (let i = nodes.length - 1, left = crowded; i >= 0 && left > 0; i--) {
       const group = of[nodes[i] as number] as number;
-      if (this.#isCrowded[group] === 0 || !unnamed.includes(nodes[i] as number)) continue;
+      if (this.#isCrowded[group] === 0 || !represented.includes(nodes[i] as number)) continue;
       this.#isCrowded[group] = 0;
       this.#fewest[group] = pods.countAt(i);
       this.include(this.#raw.of(group, pods.countAt(i)));
@@ -241,21 +271,28 @@ export class SpreadExtremes {
     }
   }
 
-  /** Mostly the first few nodes of a sample have one of each group without matching pods. False: groups are left in `#isCrowded`. */
-  #findBare({ cache, nodes: { of } }: ClusterGroups, unnamed: UnnamedNodes, crowded: number): boolean {
+  /**
+   * Probes the first nodes of the scan window, which usually include a node without matching pods for every
+   * group. Returns false if some groups remain in `#isCrowded`.
+   */
+  #probeForEmptyNodes(
+    { cache, nodes: { of } }: ClusterGroups,
+    represented: RepresentedNodes,
+    crowded: number,
+  ): boolean {
     const { nodeOrder } = cache;
     const isCrowded = this.#isCrowded;
-    const tries = Math.min(nodeOrder.length, this.#raw.pods.size / LOOKS_A_TRY);
-    let place = unnamed.start ?? 0;
+    const tries = Math.min(nodeOrder.length, this.#raw.pods.size / MATCHED_NODES_PER_PROBE);
+    let position = represented.start ?? 0;
     for (let i = 0, left = crowded; i < tries; i++) {
-      const node = nodeOrder[place] as number;
+      const node = nodeOrder[position] as number;
       const group = of[node] as number;
-      if (isCrowded[group] === 1 && this.#raw.pods.on(node, group) === 0 && unnamed.includes(node)) {
+      if (isCrowded[group] === 1 && this.#raw.pods.on(node, group) === 0 && represented.includes(node)) {
         isCrowded[group] = 0;
         this.include(this.#raw.of(group, 0));
         if (--left === 0) return true;
       }
-      place = place + 1 === nodeOrder.length ? 0 : place + 1;
+      position = position + 1 === nodeOrder.length ? 0 : position + 1;
     }
     return false;
   }

@@ -1,4 +1,7 @@
-/** A DoNotSchedule constraint over hosts in one attempt: which of them have too many matching pods. */
+/**
+ * Evaluates a DoNotSchedule constraint over hostnames in one attempt: it finds the nodes that already have
+ * too many matching pods.
+ */
 import type { ClusterGroups } from "../cluster-groups.js";
 import { HostPods } from "../host-pods.js";
 import type { NodeCounts } from "../node-counts.js";
@@ -7,71 +10,80 @@ import type { GroupedConstraint } from "./spread-plan.js";
 
 export class CrowdedHosts {
   #classes: readonly PodClass[] = [];
-  /** By group. On other hosts no pod counts. */
-  #takesPart: readonly boolean[] = [];
-  /** More matching pods than this on a host are too many. */
-  #most = 0;
-  /** Several classes are added up only when somebody asks about single hosts. */
+  /** By group: whether its nodes are eligible. Pods on other nodes are not counted. */
+  #isEligible: readonly boolean[] = [];
+  /** A node with more matching pods than this would violate `maxSkew`. */
+  #maxCount = 0;
+  /** The counts of several classes are summed only when a single node's count is needed. */
   readonly #pods = new HostPods();
-  #isAddedUp = false;
+  #isSummed = false;
   #nodeIdsEnd = 0;
 
   begin(
     groups: ClusterGroups,
-    { rule, takesPart: fact }: GroupedConstraint,
+    { rule, isEligible: eligibility }: GroupedConstraint,
     counted: readonly PodClass[],
   ): void {
     const { nodes } = groups;
-    const takesPart = fact.among(groups);
-    this.#takesPart = takesPart;
+    const isEligible = eligibility.byGroup(groups);
+    this.#isEligible = isEligible;
     this.#classes = counted.filter(({ on }) => on.size > 0);
-    this.#isAddedUp = false;
+    this.#isSummed = false;
     this.#nodeIdsEnd = groups.cache.nodeIdsEnd;
     let hosts = 0;
     for (let group = 0; group < nodes.count; group++)
-      if (takesPart[group] === true) hosts += nodes.sizes[group] as number;
-    const least = hosts === 0 || hosts < rule.minDomains ? 0 : this.#fewestOn(hosts, nodes.of);
-    this.#most = rule.maxSkew - rule.selfMatch + least;
+      if (isEligible[group] === true) hosts += nodes.sizes[group] as number;
+    const minCount = hosts === 0 || hosts < rule.minDomains ? 0 : this.#fewestOn(hosts, nodes.of);
+    this.#maxCount = rule.maxSkew - rule.selfMatch + minCount;
   }
 
   hasTooMany(node: number, group: number): boolean {
-    return this.#takesPart[group] === true && this.#addedUp().on(node, group) > this.#most;
+    return this.#isEligible[group] === true && this.#summedPods().on(node, group) > this.#maxCount;
   }
 
-  /** As `GroupedRule.apart`. */
-  apart(visit: (nodes: NodeCounts, areRefused: boolean) => void, isClosed: (group: number) => boolean): void {
-    const isByClass = this.#most === 0 || this.#classes.length === 1;
-    const areRefused = isByClass && this.#areAllCounted(isClosed);
-    for (const { on } of this.#classes) visit(isByClass ? on.above(this.#most) : on, areRefused);
+  /** Implements `GroupedRule.apart`. */
+  apart(
+    visit: (nodes: NodeCounts, areRejected: boolean) => void,
+    isGroupRejected: (group: number) => boolean,
+  ): void {
+    const isByClass = this.#maxCount === 0 || this.#classes.length === 1;
+    const areRejected = isByClass && this.#areAllCounted(isGroupRejected);
+    for (const { on } of this.#classes) visit(isByClass ? on.above(this.#maxCount) : on, areRejected);
   }
 
-  /** Are all matching pods on hosts that take part, some groups aside? */
-  #areAllCounted(isAside: (group: number) => boolean): boolean {
+  /**
+   * Returns true if all matching pods are on eligible nodes, ignoring the groups for which `isIgnored` is
+   * true.
+   */
+  #areAllCounted(isIgnored: (group: number) => boolean): boolean {
     for (const pods of this.#classes)
       for (let group = 0; group < pods.groupsEnd; group++)
-        if (pods.inGroup(group) > 0 && !this.#takesPart[group] && !isAside(group)) return false;
+        if (pods.inGroup(group) > 0 && !this.#isEligible[group] && !isIgnored(group)) return false;
     return true;
   }
 
-  /** Matching pods on the one that has fewest, of so many hosts that take part. */
+  /**
+   * Returns the smallest number of matching pods on any eligible node. `hosts` is the number of eligible
+   * nodes.
+   */
   #fewestOn(hosts: number, groupOf: Int32Array): number {
     if (this.#classes.reduce((sum, { on }) => sum + on.size, 0) < hosts) return 0;
-    const pods = this.#addedUp();
+    const pods = this.#summedPods();
     if (pods.isSorted && this.#areAllCounted(() => false)) return pods.countAt(hosts - 1);
     const { nodes } = pods;
     let fewest = Number.POSITIVE_INFINITY;
     let used = 0;
     for (let i = 0; i < nodes.length; i++) {
-      if (this.#takesPart[groupOf[nodes[i] as number] as number] !== true) continue;
+      if (this.#isEligible[groupOf[nodes[i] as number] as number] !== true) continue;
       used++;
       fewest = Math.min(fewest, pods.countAt(i));
     }
     return used < hosts ? 0 : fewest;
   }
 
-  #addedUp(): HostPods {
-    if (!this.#isAddedUp) this.#pods.set(this.#classes, this.#nodeIdsEnd);
-    this.#isAddedUp = true;
+  #summedPods(): HostPods {
+    if (!this.#isSummed) this.#pods.set(this.#classes, this.#nodeIdsEnd);
+    this.#isSummed = true;
     return this.#pods;
   }
 }

@@ -1,4 +1,8 @@
-/** What PodTopologySpread has to count for pods of one shape, in terms of groups of nodes and classes of pods. */
+/**
+ * Translates the topology spread constraints of a pod shape into node groups and pod classes: which groups
+ * are eligible for each constraint, and which classes it counts. The result is a plan, which is cached per
+ * shape.
+ */
 
 import { orEmpty } from "../../../base/units/lists.js";
 import { labelOf, neededLabels } from "../../../kube/api/selectors.js";
@@ -17,57 +21,66 @@ import { ClassSelection, type PodClasses } from "../pod-classes.js";
 /** A constraint without its selector. */
 export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;
 
-/** A constraint in terms of groups of nodes. */
+/** A constraint expressed in terms of node groups. */
 export interface GroupedConstraint {
   readonly rule: SpreadRule;
-  /** Its place among those of the pod, the hard ones first. */
+  /** Its index among the pod's constraints, with the DoNotSchedule constraints first. */
   readonly index: number;
-  /** Groups whose nodes take part in counting. */
-  readonly takesPart: GroupFact;
+  /** Whether a group's nodes are eligible, which means that their pods are counted. */
+  readonly isEligible: GroupPredicate;
 }
 
-/** What holds of the nodes of each group, found out once, from a sample. */
-export class GroupFact {
+/** A predicate over node groups. It is evaluated once per group, on a representative. */
+export class GroupPredicate {
   readonly #test: (node: NodeInfo, group: number) => boolean;
   #generation = -1;
-  #holds: boolean[] = [];
+  #results: boolean[] = [];
 
   constructor(test: (node: NodeInfo, group: number) => boolean) {
     this.#test = test;
   }
 
-  /** By group. */
-  among({ nodes }: ClusterGroups): readonly boolean[] {
+  /** Returns the results by group. */
+  byGroup({ nodes }: ClusterGroups): readonly boolean[] {
     if (this.#generation !== nodes.generation) {
       this.#generation = nodes.generation;
-      this.#holds = [];
+      this.#results = [];
     }
-    const holds = this.#holds;
-    for (let group = holds.length; group < nodes.count; group++)
-      holds.push(this.#test(nodes.sample(group), group));
-    return holds;
+    const results = this.#results;
+    for (let group = results.length; group < nodes.count; group++)
+      results.push(this.#test(nodes.sample(group), group));
+    return results;
   }
 }
 
-/** Most shapes differ only in whom they count, and share all of this: what is found out about groups, too. */
+/**
+ * The part of a plan that does not depend on selectors. Most shapes differ only in their selectors, so they
+ * share this object and its cached results.
+ */
 export interface SpreadRules {
   readonly hard: readonly GroupedConstraint[];
   readonly soft: readonly GroupedConstraint[];
-  /** Groups whose nodes lack a key that scoring needs. */
-  readonly isIgnored: GroupFact;
-  /** Keys of node labels that the constraints look at, without the hostname. */
+  /** Whether a group's nodes lack a topology key that scoring requires. */
+  readonly isIgnored: GroupPredicate;
+  /** The node label keys that the constraints read, without the hostname. */
   readonly labels: readonly string[];
-  /** Two constraints over hosts on one side, or a node affinity that looks at names: each node is asked. */
-  readonly isTooSpecial: boolean;
+  /**
+   * True if the reference scan is needed: there are two hard or two soft hostname constraints, or a
+   * constraint honours a node affinity that matches node names.
+   */
+  readonly needsReferenceScan: boolean;
 }
 
-/** The constraints of one shape, and whom each counts. */
+/** The constraints of one shape, with the pod classes that each of them counts. */
 export class SpreadPlan {
   readonly rules: SpreadRules;
-  /** Where all count one and the same class, as a Service's do: that one, for as long as there are so many classes. */
-  #only: PodClass | undefined;
-  #onlyAmong = 0;
-  /** By constraint. */
+  /**
+   * If all constraints count the same single class, as is usual for a Service: that class. It is valid while
+   * the total number of classes equals `#onlyClassVersion`.
+   */
+  #onlyClass: PodClass | undefined;
+  #onlyClassVersion = 0;
+  /** Indexed by constraint. */
   readonly #selections: readonly ClassSelection[];
   readonly #isOneSelection: boolean;
 
@@ -77,17 +90,18 @@ export class SpreadPlan {
     this.#isOneSelection = new Set(selections).size === 1;
   }
 
-  /** Valid until any plan is asked again. */
+  /** Returns the classes that the constraint counts. The list is valid until the next call on any plan. */
   countedBy({ index }: GroupedConstraint, pods: PodClasses): readonly PodClass[] {
-    if (this.#only !== undefined && this.#onlyAmong === pods.all.length) return pods.asList(this.#only);
+    if (this.#onlyClass !== undefined && this.#onlyClassVersion === pods.all.length)
+      return pods.asList(this.#onlyClass);
     const classes = (this.#selections[index] as ClassSelection).among(pods);
-    this.#only = this.#isOneSelection && classes.length === 1 ? classes[0] : undefined;
-    this.#onlyAmong = pods.all.length;
+    this.#onlyClass = this.#isOneSelection && classes.length === 1 ? classes[0] : undefined;
+    this.#onlyClassVersion = pods.all.length;
     return classes;
   }
 }
 
-/** Plans by shape. */
+/** Caches the plan of each shape. */
 export class SpreadPlans {
   readonly #tasks: SpreadTasks;
   readonly #byShape = new ShapeMemory<SpreadPlan>();
@@ -117,7 +131,7 @@ function ruleOf({ matches, countsNothing, domains, ...rule }: CountedConstraint)
   return rule;
 }
 
-/** By constraint; those with one selector have one. */
+/** Returns one selection per constraint. Constraints with the same selector share a selection. */
 function selectionsFor({ namespace }: PodShape, { hard, soft }: SpreadTask): ClassSelection[] {
   const bySelector = new Map<CountedConstraint["matches"], ClassSelection>();
   return [...hard, ...soft].map(({ matches, countsNothing }) => {
@@ -137,23 +151,24 @@ function rulesFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: SpreadTask
   const grouped = (
     rule: CountedConstraint,
     index: number,
-    isLeftOut: (node: NodeInfo) => boolean,
+    isExcluded: (node: NodeInfo) => boolean,
   ): GroupedConstraint => ({
     rule,
     index,
-    takesPart: new GroupFact((node) => !isLeftOut(node) && includesNode(rule, shape, node)),
+    isEligible: new GroupPredicate((node) => !isExcluded(node) && includesNode(rule, shape, node)),
   });
   const isIgnored = (node: NodeInfo): boolean => scoreNeedsAllKeys && !hasAllKeys(soft, node);
   const all = [...hard, ...soft];
   const honorsNames = shape.nodeLabelsAsked === undefined && all.some((rule) => rule.honorsNodeAffinity);
-  const overHosts = (rules: readonly CountedConstraint[]) => rules.filter((rule) => rule.isHostname).length;
+  const hostnameCount = (rules: readonly CountedConstraint[]) =>
+    rules.filter((rule) => rule.isHostname).length;
   const keys = all.filter((rule) => !rule.isHostname).map((rule) => rule.topologyKey);
   return {
     hard: orEmpty(hard.map((rule, i) => grouped(rule, i, (node) => !hasAllKeys(hard, node)))),
     soft: soft.map((rule, i) => grouped(rule, hard.length + i, isIgnored)),
-    isIgnored: new GroupFact(isIgnored),
+    isIgnored: new GroupPredicate(isIgnored),
     labels: all.length === 0 ? [] : [...keys, ...(shape.nodeLabelsAsked ?? [])],
-    isTooSpecial: honorsNames || overHosts(hard) > 1 || overHosts(soft) > 1,
+    needsReferenceScan: honorsNames || hostnameCount(hard) > 1 || hostnameCount(soft) > 1,
   };
 }
 

@@ -1,0 +1,150 @@
+/**
+ * Tracks the exception nodes of one scheduling attempt. An exception node is a node that the representative
+ * of its group cannot stand for, because a rule rejects it or treats it differently on account of the pods on
+ * it (for example, anti-affinity over hostnames).
+ *
+ * The rules report such nodes as lists. Those with enough free capacity are subtracted from their group's
+ * count. Nodes that are known to reject the pod need nothing more; the others are filtered individually.
+ */
+import type { BlockedSet } from "./blocked-nodes.js";
+import type { NodeCounts } from "./node-counts.js";
+import type { Pool } from "./pool.js";
+import type { ResourcePools } from "./resource-pools.js";
+import type { ResourceQuery } from "./resource-query.js";
+import type { Candidates, NodeSet } from "./winners.js";
+
+/**
+ * Rejecting nodes are counted incrementally (see blocked-nodes.ts) only if one list has at least this many
+ * nodes and there are at most this many lists. Short lists are cheaper to visit, and a large combination of
+ * lists seldom recurs for another pod.
+ */
+const MIN_TRACKED_NODES = 48;
+const MAX_TRACKED_LISTS = 8;
+
+export class ApartNodes implements NodeSet {
+  /**
+   * The exception nodes that have enough free capacity and must be filtered individually. Filled by {@link
+   * subtractFrom}.
+   */
+  readonly individual: number[] = [];
+  /** The lists that the rules reported. A node may be in several lists. */
+  readonly lists: NodeCounts[] = [];
+  /** The total length of the lists. */
+  listed = 0;
+  readonly #rejectingLists = new Set<NodeCounts>();
+  readonly #pools: ResourcePools;
+  /**
+   * The rejecting nodes, if they are counted incrementally. All other exception nodes are flagged in
+   * `#isMarked`, by node id.
+   */
+  #blocked: BlockedSet | undefined;
+  #isMarked = new Uint8Array(0);
+  readonly #marked: number[] = [];
+
+  constructor(pools: ResourcePools) {
+    this.#pools = pools;
+  }
+
+  /** This set, or undefined if it is empty, so that callers can skip the lookups. */
+  get ifAny(): NodeSet | undefined {
+    return this.lists.length === 0 ? undefined : this;
+  }
+
+  /** Empties the set for the next attempt. */
+  clear(nodeIdsEnd: number): void {
+    if (this.#isMarked.length < nodeIdsEnd) this.#isMarked = new Uint8Array(2 * nodeIdsEnd);
+    if (this.lists.length === 0) return;
+    for (const node of this.#marked) this.#isMarked[node] = 0;
+    this.#marked.length = 0;
+    this.individual.length = 0;
+    this.lists.length = 0;
+    this.listed = 0;
+    this.#rejectingLists.clear();
+    this.#blocked = undefined;
+  }
+
+  readonly add = (list: NodeCounts, areRejected: boolean): void => {
+    if (list.size === 0) return;
+    this.lists.push(list);
+    this.listed += list.size;
+    if (areRejected) this.#rejectingLists.add(list);
+  };
+
+  /** Returns true if all nodes of the list are known to reject the pod. */
+  readonly isRejecting = (list: NodeCounts): boolean =>
+    this.#rejectingLists.size > 0 && this.#rejectingLists.has(list);
+
+  /** Valid after {@link subtractFrom}. */
+  has(node: number): boolean {
+    return (this.#marked.length > 0 && this.#isMarked[node] === 1) || this.#blocked?.has(node) === true;
+  }
+
+  /** Sets `marks[i]` to 1 if the i-th candidate is an exception node, and to 0 otherwise. */
+  mark({ nodes, count }: Candidates, marks: Uint8Array): void {
+    for (let i = 0; i < count; i++) marks[i] = +this.has(nodes[i] as number);
+  }
+
+  /**
+   * Subtracts the exception nodes that have enough free capacity from `counts`, which is indexed by group.
+   * Returns false if that would visit more than `maxNodes` nodes.
+   */
+  subtractFrom(counts: Int32Array, query: ResourceQuery, most: number): boolean {
+    return this.lists.length === 0 || this.#subtractListed(counts, query, most);
+  }
+
+  /**
+   * This is a separate method because V8 allocates a function's closure context even when the function
+   * returns early.
+   */
+  #subtractListed(counts: Int32Array, query: ResourceQuery, most: number): boolean {
+    const pools = this.#pools;
+    const rejectingLists = [...this.#rejectingLists];
+    if (
+      rejectingLists.length <= MAX_TRACKED_LISTS &&
+      rejectingLists.some(({ size }) => size >= MIN_TRACKED_NODES)
+    ) {
+      this.#blocked = pools.capacityCounts.blocked.of(rejectingLists, query);
+      this.#blocked.fittingCounts.forEach((count, pool) => {
+        const { group } = pools.all[pool] as Pool;
+        counts[group] = (counts[group] as number) - count;
+      });
+    } else if (!rejectingLists.every((list) => this.#markAll(list, most))) return false;
+    const marked = this.#marked;
+    const rejectedEnd = marked.length;
+    if (!this.lists.every((list) => this.isRejecting(list) || this.#markAll(list, most))) return false;
+    for (let i = 0; i < marked.length; i++) {
+      const node = marked[i] as number;
+      if (!pools.rows.fits(query, node)) continue;
+      const { group } = pools.poolOf(node) as Pool;
+      counts[group] = (counts[group] as number) - 1;
+      if (i >= rejectedEnd) this.individual.push(node);
+    }
+    return true;
+  }
+
+  /**
+   * Returns the nodes that have enough free capacity but are known to reject the pod. Valid after {@link
+   * subtractFrom}.
+   */
+  rejectedDespiteFitting(query: ResourceQuery): number[] {
+    if (
+      this.#rejectingLists.size === 0 ||
+      this.#blocked?.fittingCounts.every((count) => count === 0) === true
+    )
+      return [];
+    const found = new Set<number>();
+    for (const { nodes } of this.#rejectingLists)
+      for (const node of nodes) if (this.#pools.rows.fits(query, node)) found.add(node);
+    return [...found];
+  }
+
+  #markAll({ nodes }: NodeCounts, most: number): boolean {
+    if (nodes.length > most) return false;
+    for (const node of nodes) {
+      if (this.has(node)) continue;
+      this.#isMarked[node] = 1;
+      this.#marked.push(node);
+    }
+    return this.#marked.length <= most;
+  }
+}

@@ -1,0 +1,278 @@
+/**
+ * The entry point of the fast scan. The reference scan calls every plugin for every node, which takes
+ * hundreds of milliseconds per pod on the largest clusters. The fast scan makes exactly the same decision,
+ * including the rejection counts and the tie-break, in one of two ways:
+ *
+ * - The best-node search ({@link FastScan.best}) finds the best nodes without visiting each one.
+ * - The linear scan visits as many nodes as the reference scan does, but in batches. It handles the attempts
+ *   that the search cannot.
+ *
+ * Terms used in this folder:
+ *
+ * - Position: a node's index in the scheduler's node order.
+ * - Scan window: the range of positions that an attempt evaluates if `percentageOfNodesToScore` is below 100.
+ * - Static plugin: a plugin that depends only on the pod's spec and the Node object, such as TaintToleration.
+ * - Grouped rule: a plugin's implementation for many nodes at once (`GroupedRule`).
+ * - Node group: nodes with the same taints, `unschedulable` flag and relevant labels.
+ * - Pool: the nodes of one group that have the same allocatable CPU, memory and pod count.
+ * - Pod class: pods with the same namespace and labels, which no selector can distinguish.
+ * - Representative: the node on which plugins are evaluated on behalf of its group.
+ * - Exception node: a node that must be evaluated individually because of the pods or volumes on it.
+ * - Resource query: a pod's CPU and memory requests together with the weights of the resource scores.
+ * - Base score: the part of a node's total that is the same for its whole group.
+ * - Penalty: the amount by which the pods on a node lower its total below the base score.
+ */
+import { dropFirst } from "../../base/units/lists.js";
+import type { SchedulerCache } from "../framework/cache.js";
+import type { Found } from "../framework/found.js";
+import type { Nominator } from "../framework/nominator.js";
+import type { RejectionTally } from "../framework/tally.js";
+import type { CycleState, GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types.js";
+import type { SearchResult } from "./best-node.js";
+import { ClusterGroups } from "./cluster-groups.js";
+import { FeasibleSorter } from "./feasible-nodes.js";
+import { GroupScorer } from "./group-scorer.js";
+import { keepPassing } from "./keep-passing.js";
+import { NominatedNodes } from "./nominated-nodes.js";
+import { ProfileSearch } from "./profile-search.js";
+import type { ScanPlugins } from "./scan-plugins.js";
+import type { WindowRequest } from "./scan-window.js";
+import { StaticPluginCache } from "./static-plugin-cache.js";
+
+/**
+ * The number of nodes that are filtered in one batch. The plugins' results for a batch fit in the CPU cache.
+ */
+const CHUNK = 1024;
+
+/**
+ * If an attempt evaluates fewer nodes than this, a linear scan costs less than maintaining the search
+ * structures.
+ */
+export const MIN_NODES_FOR_SEARCH = 200;
+
+/** A filter that is active for the current pod, with its PreFilter state. */
+interface ActiveFilter {
+  readonly plugin: Plugin;
+  readonly state: unknown;
+}
+
+/**
+ * A filter that may be active in an attempt. Its PreFilter function is copied here because plugin objects
+ * have many different hidden classes in V8, while these records have one.
+ */
+interface CandidateFilter {
+  readonly plugin: Plugin;
+  /** For a plugin with a grouped rule: the step that every attempt uses. */
+  readonly ruleStep: ActiveFilter | undefined;
+  readonly preFilter: Plugin["preFilter"];
+}
+
+export class FastScan {
+  readonly #cache: SchedulerCache;
+  readonly #nominator: Nominator;
+  readonly #plugins: ScanPlugins;
+  readonly #staticResults: StaticPluginCache;
+  /** The grouped rules of all plugins, without duplicates. */
+  readonly #rules: readonly GroupedRule[];
+  /** The active filters of this attempt, other than the leading static ones. */
+  readonly #activeFilters: ActiveFilter[] = [];
+  #areAllFiltersGrouped = true;
+  readonly #candidateFilters: readonly CandidateFilter[];
+  readonly #chunk = new Int32Array(CHUNK);
+  readonly #verdicts: (Rejection | undefined)[] = new Array<Rejection | undefined>(CHUNK).fill(undefined);
+  readonly #sorter = new FeasibleSorter();
+  readonly #searchFromNodes: number;
+  /** The number of nodes that the last {@link find} evaluated. */
+  evaluatedCount = 0;
+  readonly #scorer: GroupScorer;
+  readonly #search: ProfileSearch;
+
+  constructor(cache: SchedulerCache, nominator: Nominator, plugins: ScanPlugins, searchFromNodes: number) {
+    this.#searchFromNodes = searchFromNodes;
+    this.#cache = cache;
+    this.#nominator = nominator;
+    this.#plugins = plugins;
+    const { filters, scorers } = plugins;
+    const end = filters.findIndex((plugin) => plugin.nodeLabelsAsked === undefined);
+    // The static filters that run before any other filter.
+    const first = end < 0 ? filters : filters.slice(0, end);
+    const others = filters.slice(first.length);
+    const all = [...new Set([...filters, ...scorers.map(({ plugin }) => plugin)])];
+    this.#staticResults = new StaticPluginCache(
+      all.filter((plugin) => plugin.nodeLabelsAsked !== undefined),
+      first,
+    );
+    this.#scorer = new GroupScorer(cache, scorers, plugins.scoreRunner, this.#staticResults);
+    const nominated = new NominatedNodes(cache, nominator, plugins.filterRunner);
+    this.#search = new ProfileSearch(cache, plugins, others, this.#staticResults, nominated);
+    this.#candidateFilters = others.flatMap((plugin): CandidateFilter[] => {
+      const { grouped } = plugin;
+      if (grouped !== undefined)
+        return grouped.filter === undefined
+          ? []
+          : [{ plugin, ruleStep: { plugin, state: undefined }, preFilter: undefined }];
+      return [{ plugin, ruleStep: undefined, preFilter: plugin.preFilter?.bind(plugin) }];
+    });
+    this.#rules = all.flatMap(({ grouped }) => grouped ?? []);
+  }
+
+  /** Starts an attempt for the pod. Returns false if the pod needs the reference scan. */
+  begin(pod: PodInfo): boolean {
+    const groups = ClusterGroups.of(this.#cache);
+    if (!this.#staticResults.splitGroupsFor(groups, pod.shape)) return false;
+    for (const rule of this.#rules) if (!rule.begin(groups, pod)) return false;
+    const activeFilters = this.#activeFilters;
+    dropFirst(activeFilters, activeFilters.length);
+    this.#areAllFiltersGrouped = true;
+    for (const { plugin, ruleStep, preFilter } of this.#candidateFilters) {
+      const asked = preFilter?.(this.#cache, pod);
+      if (asked?.kind === "skip") continue;
+      if (asked?.kind === "reject" || asked?.nodeNames !== undefined) return false;
+      if (ruleStep === undefined) this.#areAllFiltersGrouped = false;
+      activeFilters.push(ruleStep ?? { plugin, state: asked?.state });
+    }
+    return true;
+  }
+
+  /**
+   * Like {@link scanWithRejections}, but does not record why nodes are rejected. Writes the feasible nodes
+   * into `feasible`, returns their number and sets {@link evaluatedCount}. There must be no nominated pods.
+   */
+  find(pod: PodInfo, nodes: Int32Array, startIndex: number, wanted: number, feasible: Int32Array): number {
+    const total = nodes.length;
+    const start = total === 0 ? 0 : startIndex % total;
+    let found = 0;
+    let at = start;
+    for (let evaluatedCount = 0; evaluatedCount < total; ) {
+      const count = Math.min(CHUNK, total - at, total - evaluatedCount, Math.max(32, wanted - found + 1));
+      feasible.set(nodes.subarray(at, at + count), found);
+      at = (at + count) % total;
+      evaluatedCount += count;
+      found = this.#keepFeasible(pod, feasible, found, found + count);
+      if (found <= wanted) continue;
+      // As in kube-scheduler, the scan ends at the first feasible node beyond the wanted number.
+      const distance = this.#cache.nodePosition(feasible[wanted] as number) - start;
+      this.evaluatedCount = distance < 0 ? distance + total : distance;
+      return wanted;
+    }
+    this.evaluatedCount = total;
+    return found;
+  }
+
+  /**
+   * Filters `nodes` from the start index on, wrapping at the end, until it has found the wanted number of
+   * feasible nodes and one more, which is dropped. Returns the number of feasible nodes. `cycle` supplies the
+   * ordinary PreFilter states, which are needed for nodes with nominated pods.
+   */
+  walk(
+    pod: PodInfo,
+    nodes: Int32Array,
+    startIndex: number,
+    wanted: number,
+    { feasible, rejected, rejections }: Found,
+    cycle: () => CycleState,
+  ): number {
+    const total = nodes.length;
+    const chunk = this.#chunk;
+    const verdicts = this.#verdicts;
+    let found = 0;
+    let at = total === 0 ? 0 : startIndex % total;
+    for (let evaluatedCount = 0; evaluatedCount < total; ) {
+      const count = Math.min(CHUNK, total - evaluatedCount, Math.max(32, wanted - found + 1));
+      for (let i = 0; i < count; i++) {
+        chunk[i] = nodes[at] as number;
+        at = at + 1 === total ? 0 : at + 1;
+      }
+      this.#filterChunk(pod, count, cycle);
+      for (let i = 0; i < count; i++) {
+        const verdict = verdicts[i];
+        if (verdict !== undefined) {
+          rejected[rejections.length] = chunk[i] as number;
+          rejections.push(verdict);
+        } else {
+          if (found === wanted) return found;
+          feasible[found++] = chunk[i] as number;
+        }
+      }
+      evaluatedCount += count;
+    }
+    return found;
+  }
+
+  /**
+   * Finds the nodes with the best total, in the cluster or in a scan window, without visiting each node.
+   * Returns "none" if no node is feasible. Returns undefined if the search does not apply; use {@link find}
+   * or {@link scanWithRejections} then.
+   */
+  best(pod: PodInfo, sample?: WindowRequest): SearchResult | "none" | undefined {
+    const evaluatedCount = sample?.wanted ?? this.#cache.nodeOrder.length;
+    if (evaluatedCount < this.#searchFromNodes) return undefined;
+    return this.#areAllFiltersGrouped ? this.#search.best(pod, sample) : undefined;
+  }
+
+  /**
+   * Counts the rejections after {@link best} returned "none". Returns undefined if {@link scanWithRejections}
+   * is needed to find them.
+   */
+  refusals(): RejectionTally | undefined {
+    return this.#search.refusals();
+  }
+
+  /**
+   * Returns those of the given nodes that have the best total, in order, valid until the next call. Returns
+   * undefined if {@link score} is needed instead.
+   */
+  bestAmong(pod: PodInfo, nodes: Int32Array): Int32Array | undefined {
+    return this.#search.bestAmong(pod, nodes, this.#sorter);
+  }
+
+  /** Returns the weighted totals of the nodes, valid until the next call. */
+  score(pod: PodInfo, nodes: Int32Array): Float64Array {
+    const groups = ClusterGroups.of(this.#cache);
+    return this.#scorer.score(pod, groups, this.#sorter.sort(nodes, groups.nodes));
+  }
+
+  #keepFeasible(pod: PodInfo, nodes: Int32Array, from: number, end: number): number {
+    const cache = this.#cache;
+    let kept = this.#staticResults.keep(ClusterGroups.of(cache).nodes, cache, pod, nodes, from, end);
+    for (const { plugin, state } of this.#activeFilters) {
+      const rule = plugin.grouped;
+      if (rule?.keep !== undefined) {
+        kept = rule.keep(nodes, from, kept);
+        continue;
+      }
+      if (rule !== undefined) {
+        kept = keepPassing(rule, nodes, from, kept);
+        continue;
+      }
+      const asked = kept;
+      kept = from;
+      for (let i = from; i < asked; i++) {
+        const node = nodes[i] as number;
+        if (plugin.filter?.(cache, pod, node, state) === undefined) nodes[kept++] = node;
+      }
+    }
+    return kept;
+  }
+
+  #filterChunk(pod: PodInfo, count: number, cycle: () => CycleState): void {
+    const cache = this.#cache;
+    const chunk = this.#chunk;
+    const verdicts = this.#verdicts;
+    const { nodes } = ClusterGroups.of(cache);
+    this.#staticResults.filter(nodes, cache, pod, chunk, count, verdicts);
+    for (const { plugin, state } of this.#activeFilters) {
+      if (plugin.grouped !== undefined) {
+        plugin.grouped.filter?.(chunk, count, verdicts);
+        continue;
+      }
+      for (let i = 0; i < count; i++) verdicts[i] ??= plugin.filter?.(cache, pod, chunk[i] as number, state);
+    }
+    if (this.#nominator.isEmpty) return;
+    for (let i = 0; i < count; i++) {
+      const node = chunk[i] as number;
+      if (this.#nominator.podsOn(node) === undefined) continue;
+      verdicts[i] = this.#plugins.filterRunner.filter(cache, cycle(), pod, node);
+    }
+  }
+}

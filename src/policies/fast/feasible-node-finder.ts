@@ -1,0 +1,291 @@
+/**
+ * Finds the feasible nodes without filtering each one. The filters run on one representative per node group.
+ * If it passes, every node of the group with enough free capacity is feasible, and those are only counted.
+ * The exception nodes, which differ from their group because of the pods or volumes on them, are filtered
+ * individually.
+ */
+import { assert } from "../../base/assert.js";
+import { dropFirst } from "../../base/units/lists.js";
+import { RejectionTally } from "../framework/tally.js";
+import type { Rejection } from "../framework/types.js";
+import type { Shortages } from "./capacity-counts.js";
+import type { ClusterGroups } from "./cluster-groups.js";
+import { ApartNodes } from "./exception-nodes.js";
+import type { FeasibleNodes } from "./feasible-nodes.js";
+import type { NodeCounts } from "./node-counts.js";
+import type { Pool } from "./pool.js";
+import type { PoolPositions } from "./pool-positions.js";
+import type { ResourcePools } from "./resource-pools.js";
+import type { ResourceQuery } from "./resource-query.js";
+import { SampleWindow, type WindowRequest } from "./scan-window.js";
+import { someFitting } from "./tree-search.js";
+
+/**
+ * What the finder needs from the profile's filters. They only see the representatives and the exception
+ * nodes.
+ */
+export interface SearchFilters {
+  /**
+   * Writes the first rejection of each of the first `count` nodes, skipping the resource filter.
+   * `areOrdinary` is true if none of them is an exception node.
+   */
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void;
+  /** Like {@link filter}, but runs only the leading static filters. */
+  filterStatic(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void;
+  /** Adds the resource filter's rejections for these shortages to the tally. */
+  tallyLacking(tally: RejectionTally, shortages: Shortages): void;
+  /**
+   * Reports the lists of exception nodes. `areRejected` is true if all nodes of a list are known to be
+   * infeasible.
+   */
+  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void;
+}
+
+/** Fall back to a linear scan if more than one node in this many needs an individual check. */
+const MIN_NODES_PER_EXCEPTION = 2;
+/**
+ * A pool costs about as much as visiting this many nodes. If pools are smaller on average, a linear scan is
+ * faster, unless there are only a few pools.
+ */
+const MIN_NODES_PER_POOL = 4;
+const ALWAYS_ALLOWED_POOLS = 256;
+/**
+ * The same limits for an attempt with a scan window, where each pool must be searched for the window's nodes.
+ */
+const MIN_WINDOW_NODES_PER_POOL = 16;
+const ALWAYS_ALLOWED_WINDOW_POOLS = 32;
+
+/** All results refer to the last call of {@link find}. */
+export class FeasibleNodeFinder {
+  /** The number of feasible nodes. */
+  count = 0;
+  /** The scan window, or undefined if all nodes are evaluated. */
+  window: SampleWindow | undefined;
+  readonly apart: ApartNodes;
+  readonly #groups: ClusterGroups;
+  readonly #pools: ResourcePools;
+  readonly #window: SampleWindow;
+  #query: ResourceQuery | undefined;
+  /**
+   * By group, without exception nodes: the number of nodes with enough free capacity, and the number of
+   * feasible nodes.
+   */
+  #fittingCounts = new Int32Array(0);
+  #representedCounts = new Int32Array(0);
+  /** By group: the number of feasible nodes, including exception nodes. */
+  #feasible = new Int32Array(0);
+  /**
+   * The nodes that were filtered: first a representative of each group that has fitting nodes, then the
+   * individual nodes. `#verdicts` holds their results.
+   */
+  #filtered = new Int32Array(64);
+  #representativeCount = 0;
+  #filteredCount = 0;
+  readonly #verdicts: (Rejection | undefined)[] = [];
+  #groupOf = new Int32Array(64);
+  readonly #feasibleGroups: number[] = [];
+  readonly #firstNodes: number[] = [];
+  readonly #includes = (node: number): boolean =>
+    this.window?.includes(node) !== false &&
+    this.#query !== undefined &&
+    this.#pools.rows.fits(this.#query, node) &&
+    (this.#representedCounts[this.#pools.poolOf(node)?.group as number] as number) > 0 &&
+    !this.apart.has(node);
+  readonly #some = (group: number, visit: (node: number) => boolean): void => {
+    assert(this.#query !== undefined, "nodes were counted for a pod");
+    if (this.window !== undefined) {
+      const { of } = this.#groups.nodes;
+      this.window.some(of, group, (node) => this.#includes(node) && visit(node));
+      return;
+    }
+    const filter = this.#pools.scorerFor(this.#query);
+    const { ifAny } = this.apart;
+    const represented = ifAny === undefined ? visit : (node: number) => !ifAny.has(node) && visit(node);
+    this.#pools.inGroup(group).some(({ tree }) => someFitting(tree, filter, represented));
+  };
+
+  constructor(groups: ClusterGroups, pools: ResourcePools, positions: PoolPositions) {
+    this.#groups = groups;
+    this.#pools = pools;
+    this.apart = new ApartNodes(pools);
+    this.#window = new SampleWindow(groups.cache, pools, positions);
+  }
+
+  /**
+   * Finds the feasible nodes of the cluster or of a scan window. Returns false if a linear scan is needed,
+   * for example because there are too many exception nodes.
+   */
+  find(query: ResourceQuery, filters: SearchFilters, sample: WindowRequest | undefined): boolean {
+    const { nodeIdsEnd, nodeOrder } = this.#groups.cache;
+    const groups = this.#groups.nodes.count;
+    const { apart } = this;
+    const pools = this.#pools;
+    const most =
+      sample === undefined
+        ? Math.max(ALWAYS_ALLOWED_POOLS, nodeOrder.length / MIN_NODES_PER_POOL)
+        : Math.max(ALWAYS_ALLOWED_WINDOW_POOLS, sample.wanted / MIN_WINDOW_NODES_PER_POOL);
+    if (Math.max(groups, pools.all.length) > most) return false;
+    apart.clear(nodeIdsEnd);
+    filters.apart(apart.add);
+    if (sample !== undefined && apart.listed > sample.wanted) return false;
+    pools.refresh();
+    if (pools.hasUnsearchableNode) return false;
+    this.#query = query;
+    this.#clear(groups);
+    pools.capacityCounts.count(pools.all, query, this.#fittingCounts);
+    if (!apart.subtractFrom(this.#fittingCounts, query, nodeOrder.length / MIN_NODES_PER_EXCEPTION))
+      return false;
+    this.#runFilters(filters);
+    this.window = undefined;
+    // If there are no more feasible nodes than wanted, kube-scheduler visits all nodes, so there is no
+    // window.
+    if (sample !== undefined && this.count > sample.wanted) this.#restrictToWindow(query, sample);
+    return true;
+  }
+
+  /** Returns the feasible nodes for scoring. There must be at least one. Call this only once per attempt. */
+  feasible(): Required<FeasibleNodes> {
+    const { of } = this.#groups.nodes;
+    const filtered = this.#filtered;
+    const counts = this.#feasible;
+    const groupOf = this.#groupOf;
+    const groups = this.#feasibleGroups;
+    const firstNodes = this.#firstNodes;
+    dropFirst(groups, groups.length);
+    dropFirst(firstNodes, firstNodes.length);
+    let samples = 0;
+    let kept = 0;
+    for (let i = 0; i < this.#filteredCount; i++) {
+      if (this.#verdicts[i] !== undefined) continue;
+      const node = filtered[i] as number;
+      const group = of[node] as number;
+      const count =
+        i < this.#representativeCount
+          ? (this.#representedCounts[group] as number)
+          : +(this.window?.includes(node) !== false);
+      if (count === 0) continue;
+      if (i < this.#representativeCount) samples++;
+      if (counts[group] === 0) {
+        groups.push(group);
+        firstNodes.push(node);
+      }
+      counts[group] = (counts[group] as number) + count;
+      groupOf[kept] = group;
+      filtered[kept++] = node;
+    }
+    const represented = {
+      samples,
+      counts: this.#representedCounts,
+      start: this.window?.start,
+      mayOverrate: false,
+      includes: this.#includes,
+      some: this.#some,
+      refuse: this.apart.isRejecting,
+    };
+    return {
+      nodes: filtered.subarray(0, kept),
+      groupOf,
+      counts,
+      groups,
+      samples: firstNodes,
+      unnamed: represented,
+    };
+  }
+
+  /**
+   * Counts the rejections when no node is feasible. Only static filters may come before the resource filter.
+   */
+  refusals(filters: SearchFilters): RejectionTally {
+    const query = this.#query;
+    assert(query !== undefined && this.count === 0, "no node takes the pod");
+    const { of } = this.#groups.nodes;
+    const pools = this.#pools;
+    const verdicts = this.#verdicts;
+    const tally = new RejectionTally();
+    for (let i = 0; i < this.#filteredCount; i++) {
+      const group = of[this.#filtered[i] as number] as number;
+      tally.add(
+        verdicts[i] as Rejection,
+        i < this.#representativeCount ? (this.#fittingCounts[group] as number) : 1,
+      );
+    }
+    const blocked = this.apart.rejectedDespiteFitting(query);
+    if (blocked.length > 0) filters.filter(Int32Array.from(blocked), blocked.length, verdicts, false);
+    for (let i = 0; i < blocked.length; i++) tally.add(verdicts[i] as Rejection, 1);
+
+    const shortPools = pools.all.filter((pool) => pools.capacityCounts.without(pool) > 0);
+    this.#reserve(shortPools.length);
+    for (let i = 0; i < shortPools.length; i++) this.#filtered[i] = pools.anyNodeOf(shortPools[i] as Pool);
+    filters.filterStatic(this.#filtered, shortPools.length, verdicts);
+    const others: Pool[] = [];
+    for (let i = 0; i < shortPools.length; i++) {
+      const verdict = verdicts[i];
+      if (verdict === undefined) others.push(shortPools[i] as Pool);
+      else tally.add(verdict, pools.capacityCounts.without(shortPools[i] as Pool));
+    }
+    filters.tallyLacking(tally, pools.capacityCounts.shortages(others, pools.all, query));
+    return tally;
+  }
+
+  #clear(groups: number): void {
+    if (this.#fittingCounts.length !== groups) {
+      this.#fittingCounts = new Int32Array(groups);
+      this.#representedCounts = new Int32Array(groups);
+      this.#feasible = new Int32Array(groups);
+    }
+    for (let group = 0; group < groups; group++) {
+      this.#fittingCounts[group] = 0;
+      this.#representedCounts[group] = 0;
+      this.#feasible[group] = 0;
+    }
+  }
+
+  #reserve(nodes: number): void {
+    if (this.#filtered.length >= nodes) return;
+    this.#filtered = new Int32Array(2 * nodes);
+    this.#groupOf = new Int32Array(2 * nodes);
+  }
+
+  #runFilters(filters: SearchFilters): void {
+    const { individual, ifAny } = this.apart;
+    const represented = this.#representedCounts;
+    this.#reserve(represented.length + individual.length);
+    const filtered = this.#filtered;
+    let end = 0;
+    for (const pool of this.#pools.all) {
+      const { group } = pool;
+      if (represented[group] === this.#fittingCounts[group]) continue;
+      const sample = this.#pools.representativeOf(pool, ifAny);
+      if (sample < 0) continue;
+      represented[group] = this.#fittingCounts[group] as number;
+      this.#groupOf[end] = group;
+      filtered[end++] = sample;
+    }
+    this.#representativeCount = end;
+    for (const node of individual) filtered[end++] = node;
+    this.#filteredCount = end;
+    filters.filter(filtered, end, this.#verdicts, individual.length === 0);
+    this.count = 0;
+    for (let i = 0; i < this.#representativeCount; i++) {
+      const group = this.#groupOf[i] as number;
+      if (this.#verdicts[i] !== undefined) represented[group] = 0;
+      this.count += represented[group] as number;
+    }
+    for (let i = this.#representativeCount; i < end; i++) if (this.#verdicts[i] === undefined) this.count++;
+  }
+
+  /** Reduces each group's count to the nodes in the scan window. */
+  #restrictToWindow(query: ResourceQuery, sample: WindowRequest): void {
+    const counts = this.#representedCounts;
+    const { sizes } = this.#groups.nodes;
+    const { lists, individual } = this.apart;
+    this.window = this.#window;
+    this.count = sample.wanted;
+    let areWholeGroups = lists.length === 0;
+    for (let group = 0; areWholeGroups && group < counts.length; group++)
+      areWholeGroups = counts[group] === 0 || counts[group] === sizes[group];
+    if (areWholeGroups && this.#window.locateByGroups(sample, counts)) return;
+    const taking = individual.filter((_, i) => this.#verdicts[this.#representativeCount + i] === undefined);
+    this.#window.locate(query, sample, counts, { lists, taking });
+  }
+}

@@ -1,0 +1,258 @@
+/**
+ * The grouped rule of InterPodAffinity. The plugin itself iterates over all pods in every attempt. This rule
+ * instead derives which topology domains contain matching pods from the counts per pod class and node group,
+ * and computes one filter result per group. Hostname terms do not follow groups, so the nodes that they
+ * affect are flagged and reported as exception nodes.
+ */
+import { LABEL_HOSTNAME } from "../../../topology/topology.js";
+import type { InterPodAffinityArgs } from "../../args.js";
+import { SKIP } from "../../framework/skip.js";
+import type { GroupedRule, PodInfo, PreFilterResult, Rejection } from "../../framework/types.js";
+import {
+  type AffinityState,
+  EXISTING_ANTI_AFFINITY,
+  REQUIRED_AFFINITY,
+  REQUIRED_ANTI_AFFINITY,
+} from "../../kubernetes/affinity-filter.js";
+import type { TopologyDomains } from "../../kubernetes/topology-domains.js";
+import type { ClusterGroups } from "../cluster-groups.js";
+import type { FeasibleNodes } from "../feasible-nodes.js";
+import { keepPassing } from "../keep-passing.js";
+import type { NodeCounts } from "../node-counts.js";
+import { NodeMarks } from "../node-marks.js";
+import type { PodClass } from "../pod-class.js";
+import type { Deduction } from "../winners.js";
+import { AvoidedHosts } from "./affinity-avoided-hosts.js";
+import { type AffinityPlan, AffinityPlans, hasRequiredTerms, type TermMatch } from "./affinity-plan.js";
+import { affinityByClasses } from "./affinity-prefilter.js";
+import { AffinityScoring } from "./affinity-scoring.js";
+
+/**
+ * Flags for a node whose own pods match a hostname term: the incoming pod's affinity, its anti-affinity, or
+ * an existing pod's anti-affinity.
+ */
+const AFFINITY_MATCH = 1;
+const ANTI_AFFINITY_MATCH = 2;
+const EXISTING_ANTI_AFFINITY_MATCH = 4;
+
+export class GroupedAffinityRule implements GroupedRule {
+  readonly #args: InterPodAffinityArgs;
+  readonly #plans: AffinityPlans;
+  readonly #columns: TopologyDomains;
+  #groups: ClusterGroups | undefined;
+  /** Undefined if no term applies to the pod. */
+  #plan: AffinityPlan | undefined;
+  /**
+   * The nodes for which filter results are prepared in this attempt. Ordinary nodes are those that are not
+   * exception nodes.
+   */
+  #preparedFor: "nothing" | "ordinary nodes" | "all nodes" = "nothing";
+  #hasRequiredTerms = false;
+  /** By group: the filter result of a node without flags. */
+  readonly #groupVerdicts: (Rejection | undefined)[] = [];
+  #verdictOf: ((group: number, marks: number) => Rejection | undefined) | undefined;
+  readonly #marks = new NodeMarks();
+  /** The terms that contribute to the score. */
+  #scoredTerms: readonly TermMatch[] = [];
+  #avoided: AvoidedHosts | undefined;
+  readonly #scoring = new AffinityScoring();
+  #penalty: Deduction | undefined;
+
+  /** `columns` are the topology domains that the plugin's own states use. */
+  constructor(args: InterPodAffinityArgs, columns: TopologyDomains) {
+    this.#columns = columns;
+    this.#args = args;
+    this.#plans = new AffinityPlans(args);
+  }
+
+  begin(groups: ClusterGroups, { shape }: PodInfo): boolean {
+    const plan = this.#plans.of(groups, shape);
+    this.#plan = plan;
+    this.#hasRequiredTerms = plan !== undefined && hasRequiredTerms(plan);
+    this.#penalty = undefined;
+    if (plan === undefined) return true;
+    this.#groups = groups;
+    this.#preparedFor = "nothing";
+    const { preferences, existingPreferences } = plan;
+    const skipsScoring = this.#args.ignorePreferredTermsOfExistingPods && preferences.length === 0;
+    this.#scoredTerms = skipsScoring ? [] : [...preferences, ...existingPreferences];
+    this.#avoided = AvoidedHosts.of(groups, this.#scoredTerms);
+    return groups.nodes.hostsAreNodes && groups.ask(plan.ownKeys) && groups.ask(plan.existingKeys);
+  }
+
+  preFilter(groups: ClusterGroups, { shape }: PodInfo): PreFilterResult<AffinityState> {
+    const plan = this.#plans.of(groups, shape);
+    const state =
+      plan === undefined ? undefined : affinityByClasses(groups.cache, shape, plan, this.#columns);
+    return state === undefined ? SKIP : { kind: "state", state };
+  }
+
+  counts(groups: ClusterGroups, { shape }: PodInfo): readonly PodClass[] {
+    const plan = this.#plans.of(groups, shape);
+    const matches =
+      plan === undefined ? [] : [...plan.affinity, ...plan.antiAffinity, ...plan.existingAntiAffinity];
+    return matches.flatMap(({ classes }) => classes());
+  }
+
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {
+    const groups = this.#groups;
+    const plan = this.#plan;
+    if (groups === undefined || plan === undefined || !this.#hasRequiredTerms) return;
+    if (this.#preparedFor !== "all nodes" && (this.#preparedFor === "nothing" || !areOrdinary))
+      this.#prepare(groups, plan, areOrdinary);
+    const { of } = groups.nodes;
+    const marks = this.#marks.values;
+    for (let i = 0; i < count; i++) {
+      if (verdicts[i] !== undefined) continue;
+      const node = nodes[i] as number;
+      const group = of[node] as number;
+      const mark = marks[node] as number;
+      verdicts[i] = mark === 0 ? this.#groupVerdicts[group] : this.#verdictOf?.(group, mark);
+    }
+  }
+
+  keep(nodes: Int32Array, from: number, end: number): number {
+    return this.#hasRequiredTerms ? keepPassing(this, nodes, from, end) : end;
+  }
+
+  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
+    const groups = this.#groups;
+    if (this.#plan === undefined || groups === undefined) return;
+    const { affinity, antiAffinity, existingAntiAffinity } = this.#plan;
+    const { isEachHostNamed } = groups.nodes;
+    reportHosts(visit, antiAffinity, isEachHostNamed);
+    reportHosts(visit, existingAntiAffinity, isEachHostNamed);
+    reportHosts(visit, affinity, false);
+    if (this.#avoided === undefined) reportHosts(visit, this.#scoredTerms, false);
+  }
+
+  score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
+    if (this.#groups === undefined || this.#plan === undefined || this.#scoredTerms.length === 0) return;
+    this.#penalty = this.#scoring.score(
+      this.#groups,
+      this.#scoredTerms,
+      this.#avoided,
+      feasible,
+      totals,
+      weight,
+    );
+  }
+
+  less(): Deduction | undefined {
+    return this.#penalty;
+  }
+
+  /** Prepares the filter results of this attempt. Nodes are flagged only if `areOrdinary` is false. */
+  #prepare(
+    groups: ClusterGroups,
+    { affinity, antiAffinity, existingAntiAffinity, matchesOwnAffinity }: AffinityPlan,
+    areOrdinary: boolean,
+  ): void {
+    this.#preparedFor = areOrdinary ? "ordinary nodes" : "all nodes";
+    this.#marks.clear(groups.cache.nodeIdsEnd);
+    const marks = areOrdinary ? undefined : this.#marks;
+    const affinityDomains = affinity.map((match) => findMatchedDomains(groups, match, marks, AFFINITY_MATCH));
+    const antiAffinityDomains = antiAffinity.map((match) =>
+      findMatchedDomains(groups, match, marks, ANTI_AFFINITY_MATCH),
+    );
+    const existingDomains = existingAntiAffinity.map((match) =>
+      findMatchedDomains(groups, match, marks, EXISTING_ANTI_AFFINITY_MATCH),
+    );
+    // If no pod matches yet and the pod matches its own affinity terms, it may go to any node that has the
+    // keys.
+    const isFirst = matchesOwnAffinity && affinityDomains.every(({ isEmpty }) => isEmpty);
+    this.#verdictOf = (group, mark) => {
+      let podsExist = true;
+      for (const { hasKey, isIn } of affinityDomains) {
+        if (!hasKey(group)) return REQUIRED_AFFINITY;
+        if (!isIn(group, mark)) podsExist = false;
+      }
+      if (!podsExist && !isFirst) return REQUIRED_AFFINITY;
+      for (const { isIn } of antiAffinityDomains) if (isIn(group, mark)) return REQUIRED_ANTI_AFFINITY;
+      for (const { isIn } of existingDomains) if (isIn(group, mark)) return EXISTING_ANTI_AFFINITY;
+      return undefined;
+    };
+    for (let group = 0; group < groups.nodes.count; group++)
+      this.#groupVerdicts[group] = this.#verdictOf(group, 0);
+  }
+}
+
+function reportHosts(
+  visit: (nodes: NodeCounts, areRejected: boolean) => void,
+  matches: readonly TermMatch[],
+  areRejected: boolean,
+): void {
+  for (const { topologyKey, classes } of matches)
+    if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on, areRejected);
+}
+
+/** The topology domains that contain pods matched by a term. */
+interface MatchedDomains {
+  readonly isEmpty: boolean;
+  hasKey(group: number): boolean;
+  /** `mark` holds the node's flags. */
+  isIn(group: number, mark: number): boolean;
+}
+
+/**
+ * For a hostname term, flags the nodes with `bit` if `marks` is given. For any other term, collects the
+ * domains.
+ */
+function findMatchedDomains(
+  groups: ClusterGroups,
+  { topologyKey, classes }: TermMatch,
+  marks: NodeMarks | undefined,
+  bit: number,
+): MatchedDomains {
+  const { nodes } = groups;
+  if (topologyKey === LABEL_HOSTNAME) {
+    let isEmpty = true;
+    for (const { on } of classes()) {
+      if (marks === undefined && nodes.isEachHostNamed) {
+        isEmpty &&= on.size === 0;
+        continue;
+      }
+      for (const node of on.nodes) {
+        if (!nodes.hasHostname(nodes.of[node] as number)) continue;
+        isEmpty = false;
+        if (marks === undefined) break;
+        marks.flag(node, bit);
+      }
+    }
+    return {
+      isEmpty,
+      hasKey: (group) => nodes.hasHostname(group),
+      isIn: (_, mark) => (mark & bit) !== 0,
+    };
+  }
+  const domains = nodes.domains(topologyKey);
+  const present = new Set<number>();
+  for (const pods of classes()) {
+    forEachGroup(groups, pods, (group, count) => {
+      const domain = domains.of[group] as number;
+      if (domain >= 0 && count > 0) present.add(domain);
+    });
+  }
+  return {
+    isEmpty: present.size === 0,
+    hasKey: (group) => (domains.of[group] as number) >= 0,
+    isIn: (group) => present.has(domains.of[group] as number),
+  };
+}
+
+/**
+ * Visits the groups that contain pods of the class. If the class has fewer nodes than there are groups, it
+ * goes node by node and may visit a group several times.
+ */
+function forEachGroup(
+  { nodes }: ClusterGroups,
+  pods: PodClass,
+  visit: (group: number, count: number) => void,
+): void {
+  const { on } = pods;
+  if (on.size < pods.groupsEnd) {
+    for (let i = 0; i < on.size; i++) visit(nodes.of[on.nodes[i] as number] as number, on.countAt(i));
+    return;
+  }
+  for (let group = 0; group < pods.groupsEnd; group++) visit(group, pods.inGroup(group));
+}

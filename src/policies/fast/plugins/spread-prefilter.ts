@@ -1,0 +1,62 @@
+/**
+ * Builds PodTopologySpread's PreFilter state from the pod classes that its constraints select, instead of
+ * from all pods in the cluster.
+ */
+import type { NodeInfo, PodShape } from "../../framework/types.js";
+import { type CountedConstraint, hasAllKeys, includesNode } from "../../kubernetes/spread-constraints.js";
+import { DomainCounts, type SpreadState, UNREGISTERED } from "../../kubernetes/spread-filter.js";
+import type { ClusterGroups } from "../cluster-groups.js";
+import type { GroupedConstraint, SpreadPlan } from "./spread-plan.js";
+
+export class SpreadPreFilter {
+  /** Each constraint's counts by domain before any pod is counted. They are valid until a node changes. */
+  readonly #empty = new WeakMap<
+    GroupedConstraint,
+    { readonly nodesVersion: number; readonly counts: Int32Array }
+  >();
+
+  /**
+   * Returns the same state as `countHard`. `plan` and the DoNotSchedule `constraints` must belong to `shape`.
+   */
+  stateOf(
+    groups: ClusterGroups,
+    shape: PodShape,
+    plan: SpreadPlan,
+    constraints: readonly CountedConstraint[],
+  ): SpreadState {
+    const { cache } = groups;
+    const counts = constraints.map((constraint, i) => {
+      const grouped = plan.rules.hard[i] as GroupedConstraint;
+      const domainOf = (node: NodeInfo): number =>
+        hasAllKeys(constraints, node) && includesNode(constraint, shape, node)
+          ? constraint.domains.of(node)
+          : -1;
+      const column = this.#emptyOf(groups, grouped, constraint, domainOf).slice();
+      for (const { on } of plan.countedBy(grouped, groups.pods)) {
+        for (const [index, node] of on.nodes.entries()) {
+          const domain = domainOf(cache.node(node));
+          if (domain >= 0) column[domain] = (column[domain] as number) + on.countAt(index);
+        }
+      }
+      return DomainCounts.of(column);
+    });
+    return { constraints, counts };
+  }
+
+  /** `domainOf` returns -1 for a node that is not eligible. */
+  #emptyOf(
+    { cache, nodesVersion }: ClusterGroups,
+    grouped: GroupedConstraint,
+    { domains }: CountedConstraint,
+    domainOf: (node: NodeInfo) => number,
+  ): Int32Array {
+    const cached = this.#empty.get(grouped);
+    if (cached?.nodesVersion === nodesVersion) return cached.counts;
+    // This must come first, because a domain gets its id when one of its nodes is first looked up.
+    const registered = cache.nodeOrder.map((node) => domainOf(cache.node(node)));
+    const counts = new Int32Array(domains.size).fill(UNREGISTERED);
+    for (const domain of registered) if (domain >= 0) counts[domain] = 0;
+    this.#empty.set(grouped, { nodesVersion, counts });
+    return counts;
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * The grouped rule of PodTopologySpread. Every topology domain other than a hostname is a union of node
+ * groups, so the number of matching pods in a domain is a sum of the counts per pod class and group. That
+ * gives one filter result per group. A constraint over hostnames is handled by {@link CrowdedHosts}, and
+ * scoring by {@link SpreadScoring}.
+ */
+import { SKIP } from "../../framework/skip.js";
+import type { GroupedRule, PodInfo, PreFilterResult, Rejection } from "../../framework/types.js";
+import type { SpreadTasks } from "../../kubernetes/spread-constraints.js";
+import {
+  MISSING_KEY,
+  SKEW_TOO_LARGE,
+  type SpreadState,
+  UNREGISTERED,
+} from "../../kubernetes/spread-filter.js";
+import type { ClusterGroups } from "../cluster-groups.js";
+import type { FeasibleNodes } from "../feasible-nodes.js";
+import { keepPassing } from "../keep-passing.js";
+import type { NodeCounts } from "../node-counts.js";
+import type { GroupDomains } from "../node-groups.js";
+import type { PodClass } from "../pod-class.js";
+import type { Deduction } from "../winners.js";
+import { CrowdedHosts } from "./spread-hosts.js";
+import { type SpreadPlan, SpreadPlans } from "./spread-plan.js";
+import { SpreadPreFilter } from "./spread-prefilter.js";
+import { SpreadScoring } from "./spread-scoring.js";
+
+export class GroupedSpreadRule implements GroupedRule {
+  readonly #tasks: SpreadTasks;
+  readonly #plans: SpreadPlans;
+  readonly #states = new SpreadPreFilter();
+  #groups: ClusterGroups | undefined;
+  #plan: SpreadPlan | undefined;
+  /** True once the DoNotSchedule constraints have been counted for the current pod. */
+  #isCounted = false;
+  /**
+   * By group: the first rejection from the constraints that come before the hostname constraint, and from
+   * those that come after it.
+   */
+  #before: (Rejection | undefined)[] = [];
+  #after: (Rejection | undefined)[] = [];
+  readonly #hosts = new CrowdedHosts();
+  #hasHostnameConstraint = false;
+  readonly #scoring = new SpreadScoring();
+
+  constructor(tasks: SpreadTasks) {
+    this.#tasks = tasks;
+    this.#plans = new SpreadPlans(tasks);
+  }
+
+  begin(groups: ClusterGroups, pod: PodInfo): boolean {
+    const plan = this.#plans.of(pod.shape);
+    this.#groups = groups;
+    this.#plan = plan;
+    this.#isCounted = false;
+    return !plan.rules.needsReferenceScan && groups.nodes.hostsAreNodes && groups.ask(plan.rules.labels);
+  }
+
+  preFilter(groups: ClusterGroups, { shape }: PodInfo): PreFilterResult<SpreadState> {
+    const { hard } = this.#tasks.of(shape);
+    if (hard.length === 0) return SKIP;
+    return { kind: "state", state: this.#states.stateOf(groups, shape, this.#plans.of(shape), hard) };
+  }
+
+  counts(groups: ClusterGroups, { shape }: PodInfo): readonly PodClass[] {
+    const plan = this.#plans.of(shape);
+    return plan.rules.hard.flatMap((constraint) => plan.countedBy(constraint, groups.pods));
+  }
+
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {
+    const groups = this.#groups;
+    const plan = this.#plan;
+    if (groups === undefined || plan === undefined || plan.rules.hard.length === 0) return;
+    if (!this.#isCounted) this.#count(groups, plan);
+    const { of } = groups.nodes;
+    const before = this.#before;
+    const after = this.#after;
+    const hosts = this.#hasHostnameConstraint && !areOrdinary ? this.#hosts : undefined;
+    for (let i = 0; i < count; i++) {
+      if (verdicts[i] !== undefined) continue;
+      const node = nodes[i] as number;
+      const group = of[node] as number;
+      verdicts[i] =
+        before[group] ?? (hosts?.hasTooMany(node, group) === true ? SKEW_TOO_LARGE : after[group]);
+    }
+  }
+
+  keep(nodes: Int32Array, from: number, end: number): number {
+    return this.#plan?.rules.hard.length === 0 ? end : keepPassing(this, nodes, from, end);
+  }
+
+  apart(
+    visit: (nodes: NodeCounts, areRejected: boolean) => void,
+    isGroupRejected: (group: number) => boolean,
+  ): void {
+    if (this.#groups === undefined || this.#plan === undefined || this.#plan.rules.hard.length === 0) return;
+    if (!this.#isCounted) this.#count(this.#groups, this.#plan);
+    if (this.#hasHostnameConstraint) this.#hosts.apart(visit, isGroupRejected);
+  }
+
+  score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
+    if (this.#groups === undefined || this.#plan === undefined) return;
+    this.#scoring.score(this.#groups, this.#plan, feasible, totals, weight);
+  }
+
+  less(): Deduction | undefined {
+    return this.#scoring.less;
+  }
+
+  /** Counts the matching pods by domain and derives each group's filter result. */
+  #count(groups: ClusterGroups, plan: SpreadPlan): void {
+    this.#isCounted = true;
+    const { nodes } = groups;
+    this.#before = new Array<Rejection | undefined>(nodes.count).fill(undefined);
+    this.#after = new Array<Rejection | undefined>(nodes.count).fill(undefined);
+    this.#hasHostnameConstraint = false;
+    let refusals = this.#before;
+    for (const constraint of plan.rules.hard) {
+      const { rule, isEligible } = constraint;
+      const counted = plan.countedBy(constraint, groups.pods);
+      if (rule.isHostname) {
+        for (let group = 0; group < nodes.count; group++) {
+          if (!nodes.hasHostname(group)) refusals[group] ??= MISSING_KEY;
+        }
+        this.#hosts.begin(groups, constraint, counted);
+        this.#hasHostnameConstraint = true;
+        refusals = this.#after;
+        continue;
+      }
+      const domains = nodes.domains(rule.topologyKey);
+      const counts = countDomains(groups, domains, counted, isEligible.byGroup(groups));
+      const most = rule.maxSkew - rule.selfMatch + minCountOf(counts, rule.minDomains);
+      for (let group = 0; group < nodes.count; group++) {
+        const domain = domains.of[group] as number;
+        if (domain < 0) refusals[group] ??= MISSING_KEY;
+        else if (Math.max(0, counts[domain] as number) > most) refusals[group] ??= SKEW_TOO_LARGE;
+      }
+    }
+  }
+}
+
+/**
+ * Returns the number of matching pods by domain, or {@link UNREGISTERED} for a domain without an eligible
+ * live node.
+ */
+function countDomains(
+  { nodes }: ClusterGroups,
+  domains: GroupDomains,
+  classes: readonly PodClass[],
+  isEligible: readonly boolean[],
+): Int32Array {
+  const counts = new Int32Array(domains.count).fill(UNREGISTERED);
+  for (let group = 0; group < nodes.count; group++) {
+    if (isEligible[group] !== true || nodes.sizes[group] === 0) continue;
+    const domain = domains.of[group] as number;
+    let pods = 0;
+    for (const podClass of classes) pods += podClass.inGroup(group);
+    counts[domain] = Math.max(0, counts[domain] as number) + pods;
+  }
+  return counts;
+}
+
+/**
+ * Returns the smallest count among the eligible domains, or 0 if there are fewer than `minDomains` of them.
+ */
+function minCountOf(counts: Int32Array, minDomains: number): number {
+  let registered = 0;
+  let min = Number.POSITIVE_INFINITY;
+  for (const count of counts) {
+    if (count === UNREGISTERED) continue;
+    registered++;
+    if (count < min) min = count;
+  }
+  return registered === 0 || registered < minDomains ? 0 : min;
+}

@@ -1,0 +1,54 @@
+/**
+ * Works out which nodes VolumeBinding must filter individually for a pod's claims. If the claims depend only
+ * on labels that many nodes share, the node groups are split by those labels. Otherwise the affected nodes
+ * become exception nodes.
+ */
+import type { PersistentVolumeClaim } from "../../../kube/api/objects.js";
+import type { Pin } from "../../framework/volume-places.js";
+import type { VolumeInfo, VolumesView } from "../../framework/volumes.js";
+import { classOf, type PodClaims, SELECTED_NODE } from "../../kubernetes/volume-claims.js";
+import { VolumeNodes } from "../../kubernetes/volume-nodes.js";
+import type { VerdictsByClaims } from "../../kubernetes/volume-verdicts.js";
+import type { ClusterGroups } from "../cluster-groups.js";
+import type { VolumeExceptions } from "./volume-rule.js";
+
+/** Returns the nodes whose result may differ from the rest of their group, or undefined if there are none. */
+export function exceptionsForClaims(
+  groups: ClusterGroups,
+  volumes: VolumesView,
+  claims: PodClaims,
+  verdictCache: VerdictsByClaims,
+): VolumeExceptions | undefined {
+  const { bound, delayed, kept } = claims;
+  const nodes = VolumeNodes.of(groups.cache);
+  const areGrouped = (keys: readonly string[] | undefined): boolean =>
+    keys !== undefined && !keys.some((key) => nodes.isFine(key)) && groups.ask(keys);
+  if (!delayed.every((claim) => areGrouped(labelKeysFor(volumes, claim))))
+    return { nodes: nodes.all, memoize: verdictCache.recallFor(nodes, volumes, claims) };
+  const assigned: VolumeInfo[] = [
+    ...bound.flatMap(({ spec }) => volumes.volume(spec.volumeName ?? "") ?? []),
+    ...[...kept.values()].flat(),
+  ];
+  const pins: Pin[] = [];
+  for (const volume of assigned) {
+    if (areGrouped(volume.labelsAsked)) continue;
+    // The volume is inaccessible from every node that has none of its pins, so only the pinned nodes can
+    // differ.
+    if (volume.pins === undefined) return { nodes: nodes.all };
+    pins.push(...volume.pins);
+  }
+  return pins.length === 0 ? undefined : { nodes: nodes.withAny(pins) };
+}
+
+/**
+ * Returns the label keys that decide whether a claim finds an unclaimed volume or can have one provisioned.
+ * Returns undefined if labels alone do not decide it.
+ */
+function labelKeysFor(volumes: VolumesView, claim: PersistentVolumeClaim): readonly string[] | undefined {
+  const storageClass = volumes.storageClass(classOf(claim));
+  if (storageClass === undefined || claim.metadata.annotations[SELECTED_NODE] !== undefined) return undefined;
+  if (volumes.csiDriver(storageClass.provisioner)?.storageCapacity === true) return undefined;
+  const ofVolumes = volumes.labelsAskedByUnclaimed(classOf(claim));
+  if (ofVolumes === undefined) return undefined;
+  return [...ofVolumes, ...storageClass.allowedTopologies.flat().map(({ key }) => key)];
+}

@@ -1,0 +1,98 @@
+/**
+ * The grouped rule of the volume plugins. It has no logic of its own: it calls the plugin's filter for the
+ * nodes that it is given. In the best-node search these are one representative per group and the exception
+ * nodes that the plugin reports.
+ */
+import type { GroupedRule, Plugin, PodInfo, Rejection } from "../../framework/types.js";
+import type { VolumesView } from "../../framework/volumes.js";
+import type { ClusterGroups } from "../cluster-groups.js";
+import type { NodeCounts } from "../node-counts.js";
+
+/** The exception nodes of a volume plugin for one pod. */
+export interface VolumeExceptions {
+  /** The nodes whose filter result may differ from the rest of their group. */
+  readonly nodes: NodeCounts;
+  /** Present if the plugin caches filter results across similar pods. */
+  readonly memoize?: MemoizeFilter | undefined;
+}
+
+/**
+ * Splits the node groups by the labels that the filter reads for this state, and returns the remaining
+ * exception nodes. Returns undefined if there are none.
+ */
+export type FindExceptions<S> = (
+  groups: ClusterGroups,
+  volumes: VolumesView,
+  state: S,
+) => VolumeExceptions | undefined;
+
+/** Returns a filter's result for one node. */
+export type NodeFilter = (node: number) => Rejection | undefined;
+
+/** Wraps a filter in one that returns the same results but caches them. */
+export type MemoizeFilter = (runFilter: NodeFilter) => NodeFilter;
+
+/**
+ * Returns the plugin with a grouped rule added. The plugin's PreFilter must not restrict a pod to named
+ * nodes.
+ */
+export function withVolumeRule<S>(plugin: Plugin<S>, findExceptions: FindExceptions<S>): Plugin<S> {
+  return { ...plugin, grouped: new GroupedVolumeRule(plugin, findExceptions) };
+}
+
+class GroupedVolumeRule<S> implements GroupedRule {
+  readonly #plugin: Plugin<S>;
+  readonly #findExceptions: FindExceptions<S>;
+  /** Undefined if the plugin skips the current pod. */
+  #nodeFilter: NodeFilter | undefined;
+  #exceptionNodes: NodeCounts | undefined;
+
+  constructor(plugin: Plugin<S>, findExceptions: FindExceptions<S>) {
+    this.#plugin = plugin;
+    this.#findExceptions = findExceptions;
+  }
+
+  begin(groups: ClusterGroups, pod: PodInfo): boolean {
+    this.#nodeFilter = undefined;
+    this.#exceptionNodes = undefined;
+    const { cache } = groups;
+    if (pod.shape.volumes.length === 0 || cache.volumes === undefined) return true;
+    return this.#beginWithVolumes(groups, cache.volumes, pod);
+  }
+
+  /**
+   * This is a separate method because V8 allocates a function's closure context even when the function
+   * returns early.
+   */
+  #beginWithVolumes(groups: ClusterGroups, volumes: VolumesView, pod: PodInfo): boolean {
+    const { cache } = groups;
+    const result = this.#plugin.preFilter?.(cache, pod);
+    if (result?.kind !== "state") return result?.kind === "skip";
+    const runFilter: NodeFilter = (node) => this.#plugin.filter?.(cache, pod, node, result.state);
+    const apart = this.#findExceptions(groups, volumes, result.state);
+    this.#nodeFilter = apart?.memoize?.(runFilter) ?? runFilter;
+    this.#exceptionNodes = apart?.nodes;
+    return true;
+  }
+
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
+    const nodeFilter = this.#nodeFilter;
+    if (nodeFilter === undefined) return;
+    for (let i = 0; i < count; i++) verdicts[i] ??= nodeFilter(nodes[i] as number);
+  }
+
+  keep(nodes: Int32Array, from: number, end: number): number {
+    const nodeFilter = this.#nodeFilter;
+    if (nodeFilter === undefined) return end;
+    let kept = from;
+    for (let i = from; i < end; i++) {
+      const node = nodes[i] as number;
+      if (nodeFilter(node) === undefined) nodes[kept++] = node;
+    }
+    return kept;
+  }
+
+  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
+    if (this.#exceptionNodes !== undefined) visit(this.#exceptionNodes, false);
+  }
+}

@@ -1,0 +1,188 @@
+/**
+ * A bitmap over the positions of the node order with fast rank and select. Tie-breaking needs the k-th tied
+ * node from the start index, and a scan window needs the number of feasible nodes in a range. Counting bits
+ * one word at a time would take time proportional to the cluster size.
+ *
+ * So the set also keeps, for each pool, the number of set bits in every block (256 positions) and every span
+ * (4,096 positions). A query skips whole spans and blocks by their counts and reads single words only at the
+ * ends.
+ */
+import { between, clearBit, countBits, hasBit, kthBit, setBit } from "../../base/units/bits.js";
+import type { PoolPositions } from "./pool-positions.js";
+
+/** The sizes of a block and of a span, in 32-bit words. */
+const enum Words {
+  BlockBits = 3,
+  Block = 1 << BlockBits,
+  SpanBits = 7,
+  Span = 1 << SpanBits,
+}
+
+type Positions = Pick<PoolPositions, "order" | "words" | "of">;
+
+/** A count that is larger than any number of positions. */
+const UNLIMITED = 2 ** 29;
+
+/**
+ * A set of positions in the node order. Queries apply to the chosen pools (see {@link choose}). The set is
+ * valid as long as all nodes stay in their pools.
+ */
+export class PositionSet {
+  /** By pool: the number of positions in the set. */
+  readonly counts: Int32Array;
+  readonly #positions: Positions;
+  readonly #bits: Int32Array;
+  /** One row per pool: its counts by block, followed from {@link #firstSpan} on by its counts by span. */
+  readonly #sums: Uint16Array;
+  readonly #firstSpan: number;
+  readonly #row: number;
+  /**
+   * The chosen pools and the position bitmap of each. Only the first {@link #chosenCount} entries are valid.
+   */
+  readonly #chosen: number[] = [];
+  readonly #members: Int32Array[] = [];
+  #chosenCount = 0;
+  /** The temporarily removed positions, as pairs of position and pool. */
+  readonly #excluded: number[] = [];
+  #excludedEnd = 0;
+
+  constructor(positions: Positions, pools: number) {
+    this.#positions = positions;
+    this.counts = new Int32Array(pools);
+    this.#bits = new Int32Array(positions.words);
+    this.#firstSpan = (positions.words >> Words.BlockBits) + 1;
+    this.#row = this.#firstSpan + (positions.words >> Words.SpanBits) + 1;
+    this.#sums = new Uint16Array(pools * this.#row);
+  }
+
+  get bytes(): number {
+    return this.#bits.byteLength + this.#sums.byteLength + this.counts.byteLength;
+  }
+
+  has(position: number): boolean {
+    return hasBit(this.#bits, position);
+  }
+
+  /** The position must belong to this pool and must not be in the set. */
+  add(position: number, pool: number): void {
+    setBit(this.#bits, position);
+    this.#count(position >> 5, pool, 1);
+  }
+
+  /** The position must belong to this pool and must be in the set. */
+  delete(position: number, pool: number): void {
+    clearBit(this.#bits, position);
+    this.#count(position >> 5, pool, -1);
+  }
+
+  /** Deletes a position until {@link restore} is called. Nothing else may change the set in between. */
+  exclude(position: number, pool: number): void {
+    this.delete(position, pool);
+    this.#excluded[this.#excludedEnd++] = position;
+    this.#excluded[this.#excludedEnd++] = pool;
+  }
+
+  restore(): void {
+    const missing = this.#excluded;
+    for (let i = 0; i < this.#excludedEnd; i += 2) this.add(missing[i] as number, missing[i + 1] as number);
+    this.#excludedEnd = 0;
+  }
+
+  clear(pool: number): void {
+    if (this.counts[pool] === 0) return;
+    const bits = this.#bits;
+    const members = this.#positions.of(pool);
+    for (let word = 0; word < bits.length; word++)
+      bits[word] = (bits[word] as number) & ~(members[word] as number);
+    this.#sums.fill(0, pool * this.#row, (pool + 1) * this.#row);
+    this.counts[pool] = 0;
+  }
+
+  chooseNone(): void {
+    this.#chosenCount = 0;
+  }
+
+  /** Adds a pool to the chosen ones. The queries below only see positions of chosen pools. */
+  choose(pool: number): void {
+    this.#members[this.#chosenCount] = this.#positions.of(pool);
+    this.#chosen[this.#chosenCount++] = pool;
+  }
+
+  /**
+   * Returns the chosen pool that the position belongs to, or -1 if there is none or the position is not in
+   * the set.
+   */
+  poolAt(position: number): number {
+    if (!this.has(position)) return -1;
+    for (let i = 0; i < this.#chosenCount; i++)
+      if (hasBit(this.#members[i] as Int32Array, position)) return this.#chosen[i] as number;
+    return -1;
+  }
+
+  /** Counts the members among `length` positions from `start` on, wrapping at the end. */
+  countIn(start: number, length: number): number {
+    const total = this.#positions.order.length;
+    const end = start + length;
+    const remaining = ~this.#skip(start, Math.min(end, total), UNLIMITED);
+    return UNLIMITED - (end > total ? ~this.#skip(0, end - total, remaining) : remaining);
+  }
+
+  /**
+   * Returns the `k`-th member (from 0), counting from `start` and wrapping at the end. There must be more
+   * than `k` members.
+   */
+  nth(k: number, start: number): number {
+    const position = this.#skip(start, this.#positions.order.length, k | 0);
+    return position >= 0 ? position : this.#skip(0, start, ~position);
+  }
+
+  /**
+   * Skips `k` members from position `from` on and returns the next one. If it reaches `end` first, it returns
+   * `~n` (a negative number), where n members remain to be skipped.
+   */
+  #skip(from: number, end: number, k: number): number {
+    const first = from >> 5;
+    const last = (end - 1) >> 5;
+    let remaining = k;
+    for (let word = first; word <= last; ) {
+      if (word > first && (word & (Words.Block - 1)) === 0 && word + Words.Block <= last) {
+        const isSpan = (word & (Words.Span - 1)) === 0 && word + Words.Span <= last;
+        const inSpan = isSpan ? this.#sum(this.#firstSpan + (word >> Words.SpanBits)) : UNLIMITED + 1;
+        const skipped = inSpan <= remaining ? inSpan : this.#sum(word >> Words.BlockBits);
+        if (skipped <= remaining) {
+          word += inSpan <= remaining ? Words.Span : Words.Block;
+          remaining -= skipped;
+          continue;
+        }
+      }
+      const bits = this.#word(word) & (word === first || word === last ? between(word, from, end) : -1);
+      const inWord = countBits(bits);
+      if (remaining < inWord) return 32 * word + kthBit(bits, remaining);
+      remaining -= inWord;
+      word++;
+    }
+    return ~remaining;
+  }
+
+  #count(word: number, pool: number, delta: 1 | -1): void {
+    const sums = this.#sums;
+    const block = pool * this.#row + (word >> Words.BlockBits);
+    const span = pool * this.#row + this.#firstSpan + (word >> Words.SpanBits);
+    sums[block] = (sums[block] as number) + delta;
+    sums[span] = (sums[span] as number) + delta;
+    this.counts[pool] = (this.counts[pool] as number) + delta;
+  }
+
+  #sum(at: number): number {
+    let sum = 0;
+    for (let i = 0; i < this.#chosenCount; i++)
+      sum += this.#sums[(this.#chosen[i] as number) * this.#row + at] as number;
+    return sum;
+  }
+
+  #word(at: number): number {
+    let members = 0;
+    for (let i = 0; i < this.#chosenCount; i++) members |= (this.#members[i] as Int32Array)[at] as number;
+    return members & (this.#bits[at] as number);
+  }
+}

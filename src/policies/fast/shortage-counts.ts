@@ -1,0 +1,55 @@
+import { SortedAmounts } from "./sorted-amounts.js";
+
+/** When there are more distinct amounts than this, all counts are dropped and recomputed on demand. */
+const MAX_AMOUNTS = 2048;
+
+/**
+ * Counts, for each pool, the nodes that have less of one resource free than a requested amount. The
+ * FailedScheduling message needs these numbers ("120 Insufficient cpu"). An amount is counted when a pod that
+ * requests it first finds no node, and is then updated as nodes change.
+ */
+export class ShortageCounts {
+  readonly #amounts = new SortedAmounts();
+  /** Indexed by pool, then by amount in ascending order. */
+  #counts: number[][] = [];
+
+  /**
+   * Returns the amount's index for {@link of}, valid until the next call. For a new amount it calls `count`,
+   * which must return the counts of all pools.
+   */
+  indexOf(amount: number, count: () => Int32Array): number {
+    const amounts = this.#amounts;
+    if (amounts.has(amount)) return amounts.countUpTo(amount) - 1;
+    if (amounts.count === MAX_AMOUNTS) this.reset();
+    const index = amounts.countUpTo(amount);
+    for (const [pool, nodes] of count().entries()) this.#countsOf(pool).splice(index, 0, nodes);
+    amounts.add(amount);
+    return index;
+  }
+
+  of(pool: number, index: number): number {
+    return this.#countsOf(pool)[index] as number;
+  }
+
+  /**
+   * Updates the counts after a node's free amount changed. Infinity means that the node is not in the pool.
+   */
+  changed(pool: number, before: number, now: number): void {
+    if (this.#amounts.count === 0) return;
+    const had = this.#amounts.countUpTo(before);
+    const has = this.#amounts.countUpTo(now);
+    const counts = this.#countsOf(pool);
+    for (let index = has; index < had; index++) counts[index] = (counts[index] as number) + 1;
+    for (let index = had; index < has; index++) counts[index] = (counts[index] as number) - 1;
+  }
+
+  reset(): void {
+    this.#amounts.clear();
+    this.#counts = [];
+  }
+
+  #countsOf(pool: number): number[] {
+    while (this.#counts.length <= pool) this.#counts.push(new Array<number>(this.#amounts.count).fill(0));
+    return this.#counts[pool] as number[];
+  }
+}
