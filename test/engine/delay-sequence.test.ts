@@ -9,16 +9,16 @@ const VARIATES: readonly Variate[] = [
   { kind: "exponential", mean: 2 ** 33 },
 ];
 
-describe("a sequence of delays", () => {
-  it("gives each number the quantile of its own draw, whenever the variate changes", () => {
+describe("DelaySequence", () => {
+  it("returns the quantile of each random number even when the distribution changes", () => {
     const streams = new RandomStreams("delays");
-    const [draws, chance] = [streams.counted("line"), streams.stream("changes")];
-    const sequence = new DelaySequence((nth) => draws.bits(nth, 3));
+    const [stream, random] = [streams.counted("line"), streams.stream("changes")];
+    const sequence = new DelaySequence((nth) => stream.bits(nth, 3));
     for (let nth = 0; nth < 5_000; ) {
-      const variate = VARIATES[chance.below(VARIATES.length)] as Variate;
-      for (let left = chance.below(100); left > 0; left--, nth++)
+      const variate = VARIATES[random.below(VARIATES.length)] as Variate;
+      for (let remaining = random.below(100); remaining > 0; remaining--, nth++)
         expect(sequence.nextUs(variate)).toBe(
-          Math.max(0, Math.round(quantile(variate, draws.uniform(nth, 3)))),
+          Math.max(0, Math.round(quantile(variate, stream.uniform(nth, 3)))),
         );
     }
   });

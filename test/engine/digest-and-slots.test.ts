@@ -12,13 +12,13 @@ const digestOf = (...items: (number | string)[]): string => {
   return digest.hex();
 };
 
-describe("the run digest", () => {
-  it("is pinned, so that digests of published runs stay comparable", () => {
+describe("RunDigest", () => {
+  it("matches pinned values, so that digests of published runs stay comparable", () => {
     expect(digestOf()).toBe(PINNED_EMPTY);
     expect(digestOf(1, 2.5, -3e300, "node/a")).toBe(PINNED_MIXED);
   });
 
-  it("tells apart order, neighbouring numbers and how texts are cut", () => {
+  it("distinguishes order, adjacent numbers and string boundaries", () => {
     expect(digestOf(1, 2)).not.toBe(digestOf(2, 1));
     expect(digestOf(1)).not.toBe(digestOf(1 + Number.EPSILON));
     expect(digestOf("ab", "c")).not.toBe(digestOf("a", "bc"));
@@ -28,7 +28,7 @@ describe("the run digest", () => {
     expect(digestOf(Number.NaN)).toBe(digestOf(0 / 0));
   });
 
-  it("differs whenever one number of a sequence differs", () => {
+  it("changes when one number in a sequence changes", () => {
     fc.assert(
       fc.property(fc.array(fc.double(), { minLength: 1 }), fc.nat(), fc.double(), (numbers, at, other) => {
         const index = at % numbers.length;
@@ -38,14 +38,14 @@ describe("the run digest", () => {
     );
   });
 
-  it("has no equal values among a hundred thousand similar runs, and sixteen hex digits", () => {
+  it("gives 100,000 similar runs distinct 16-digit hex values", () => {
     const seen = new Set<string>();
     for (let i = 0; i < 100_000; i++) seen.add(digestOf(i));
     expect(seen.size).toBe(100_000);
     expect([...seen].every((hex) => /^[0-9a-f]{16}$/.test(hex))).toBe(true);
   });
 
-  it("may be read at any time without changing what follows", () => {
+  it("can be read at any time without affecting later values", () => {
     const digest = new RunDigest();
     digest.add(1);
     digest.hex();
@@ -54,8 +54,8 @@ describe("the run digest", () => {
   });
 });
 
-describe("the slot table", () => {
-  it("gives each value back once, under its own handle, whatever the order", () => {
+describe("SlotTable", () => {
+  it("returns each value once for its handle, in any order", () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 20 })), (steps) => {
         const table = new SlotTable<string>();
@@ -79,7 +79,7 @@ describe("the slot table", () => {
     );
   });
 
-  it("finds out a handle used after its value was taken, though the slot is in use again", () => {
+  it("rejects a stale handle even after its slot is reused", () => {
     const table = new SlotTable<{ name: string }>();
     const old = table.put({ name: "first" });
     table.take(old);
@@ -91,7 +91,7 @@ describe("the slot table", () => {
     expect(table.take(next).name).toBe("second");
   });
 
-  it("still gives fit handles when a slot's generation has gone all the way round", () => {
+  it("returns valid handles after a slot's generation wraps around", () => {
     const table = new SlotTable<number>();
     let [largest, wrong] = [0, 0];
     for (let i = 0; i < 2 ** 20 + 5; i++) {

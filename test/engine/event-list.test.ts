@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventList, type PoppedEvent } from "../../src/engine/event-list.js";
 
-/** What the list should do, by sorting: the plainest thing that is right. */
+/** A reference implementation that keeps the events in a sorted array. */
 class SortedList {
   private readonly events: (PoppedEvent & { sequence: number })[] = [];
   private sequence = 0;
@@ -32,8 +32,8 @@ function popped(list: EventList): PoppedEvent {
   return event;
 }
 
-describe("the event list", () => {
-  it("does what a sorted list does, for any mixture of pushes and pops", () => {
+describe("EventList", () => {
+  it("behaves like a sorted list for any sequence of pushes and pops", () => {
     const operation = fc.oneof(
       {
         weight: 3,
@@ -63,7 +63,7 @@ describe("the event list", () => {
     );
   });
 
-  it("finds the earliest event but for those ignored, as a look at all of them does", () => {
+  it("finds the same earliest non-ignored event as a full scan", () => {
     const events = fc.array(fc.record({ time: fc.nat(50), kind: fc.nat(3), subject: fc.nat(5) }), {
       maxLength: 200,
       size: "max",
@@ -80,20 +80,20 @@ describe("the event list", () => {
     );
   });
 
-  it("looks at few events beside the ignored ones to find the earliest other", () => {
+  it("visits few events besides the ignored ones to find the earliest", () => {
     const list = new EventList();
     for (let i = 0; i < 10_000; i++) list.push(100 + i, 1, i, 0);
     for (let i = 0; i < 5; i++) list.push(10 + i, 0, i, 0);
-    let looks = 0;
+    let visits = 0;
     const earliest = list.nextTimeExcept((kind) => {
-      looks += 1;
+      visits += 1;
       return kind === 0;
     });
     expect(earliest).toBe(100);
-    expect(looks).toBeLessThanOrEqual(5 + 5 * 4);
+    expect(visits).toBeLessThanOrEqual(5 + 5 * 4);
   });
 
-  it("keeps the order of insertion among thousands of events of one time, across several growths", () => {
+  it("keeps the insertion order of thousands of simultaneous events as it grows", () => {
     const list = new EventList();
     for (let i = 0; i < 5_000; i++) list.push(i % 2 === 0 ? 7 : 3, 0, i, 0);
     const subjects: number[] = [];
@@ -103,7 +103,7 @@ describe("the event list", () => {
     expect(subjects).toEqual([...odd, ...even]);
   });
 
-  it("keeps doubles of time, subject and detail to the last bit", () => {
+  it("stores time, subject and detail at full double precision", () => {
     const list = new EventList();
     list.push(2 ** 53 - 1, 65_535, 2 ** 52 + 1, Number.MIN_VALUE);
     expect(list.nextTime).toBe(2 ** 53 - 1);
@@ -115,7 +115,7 @@ describe("the event list", () => {
     });
   });
 
-  it("refuses to pop from an empty list", () => {
+  it("throws when an empty list is popped", () => {
     expect(() => popped(new EventList())).toThrow("empty event list");
   });
 });

@@ -2,15 +2,15 @@ import { expect, it } from "vitest";
 import { IdMap } from "../../src/engine/id-map.js";
 import { RandomStreams } from "../../src/engine/random.js";
 
-it("holds values as a Map does", () => {
-  const chance = new RandomStreams("ids").stream("steps");
+it("IdMap behaves like a Map", () => {
+  const random = new RandomStreams("ids").stream("steps");
   const values = new IdMap<number>();
   const expected = new Map<number, number>();
   for (let step = 0; step < 20_000; step++) {
-    const id = chance.below(step < 10_000 ? 100 : 5_000);
+    const id = random.below(step < 10_000 ? 100 : 5_000);
     expect(values.get(id)).toBe(expected.get(id));
     expect(values.has(id)).toBe(expected.has(id));
-    if (chance.below(2) === 0) {
+    if (random.below(2) === 0) {
       values.delete(id);
       expected.delete(id);
     } else {

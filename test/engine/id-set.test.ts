@@ -2,14 +2,14 @@ import { expect, it } from "vitest";
 import { IdSet } from "../../src/engine/id-set.js";
 import { RandomStreams } from "../../src/engine/random.js";
 
-it("holds ids as a Set does", () => {
-  const chance = new RandomStreams("ids").stream("steps");
+it("IdSet behaves like a Set", () => {
+  const random = new RandomStreams("ids").stream("steps");
   const ids = new IdSet();
   const expected = new Set<number>();
   for (let step = 0; step < 20_000; step++) {
-    const id = chance.below(step < 10_000 ? 100 : 5_000);
+    const id = random.below(step < 10_000 ? 100 : 5_000);
     expect(ids.has(id)).toBe(expected.has(id));
-    if (chance.below(2) === 0) expect(ids.delete(id)).toBe(expected.delete(id));
+    if (random.below(2) === 0) expect(ids.delete(id)).toBe(expected.delete(id));
     else {
       expect(ids.add(id)).toBe(!expected.has(id));
       expected.add(id);

@@ -6,13 +6,16 @@ import { sample, type Variate } from "../../src/engine/variates.js";
 const SECOND = 1_000_000;
 
 interface QueueRun {
-  /** Mean time in the queue (without service) of the customers after the warm-up, in s. */
+  /** Mean waiting time in seconds after the warm-up, excluding service. */
   readonly waiting: number;
-  /** Mean number in the system after the warm-up. */
+  /** Mean number of customers in the system after the warm-up. */
   readonly inSystem: number;
-  /** Share of customers after the warm-up who had to wait. */
+  /** Fraction of the customers after the warm-up that had to wait. */
   readonly waited: number;
-  /** Integral of the number in the system over the whole run, and all customers' time in it: customer-µs. */
+  /**
+   * The integral of the number of customers in the system, and the sum of their times in it, both in
+   * customer-µs.
+   */
   readonly integralUs: number;
   readonly sojournsUs: number;
 }
@@ -23,7 +26,7 @@ interface Queue {
   readonly servers: number;
 }
 
-/** First come, first served at `servers` equal servers; runs until the last of the customers has left. */
+/** Simulates a first-come, first-served queue with identical servers until the last customer has left. */
 function simulate(queue: Queue, customers: number, warmUp: number, seed: string): QueueRun {
   const streams = new RandomStreams(seed);
   const gaps = streams.stream("gaps");
@@ -32,7 +35,7 @@ function simulate(queue: Queue, customers: number, warmUp: number, seed: string)
   const simulation = new Simulation(["arrive", "leave"] as const);
   const { arrive, leave } = simulation.kinds;
   const arrivedAt = new Float64Array(customers);
-  const line: number[] = [];
+  const waitingCustomers: number[] = [];
   let [head, busy, present, changedAt, integral, sojourns] = [0, 0, 0, 0, 0, 0];
   let [waits, waited, warmAt, warmIntegral] = [0, 0, 0, 0];
   const count = (change: number): void => {
@@ -55,14 +58,14 @@ function simulate(queue: Queue, customers: number, warmUp: number, seed: string)
       if (customer === warmUp) [warmAt, warmIntegral] = [simulation.now, integral];
       arrivedAt[customer] = simulation.now;
       if (busy < queue.servers) serve(customer);
-      else line.push(customer);
+      else waitingCustomers.push(customer);
       if (customer + 1 < customers) simulation.after(Math.round(sample(between, gaps)), arrive, customer + 1);
     },
     leave: (customer) => {
       count(-1);
       busy--;
       sojourns += simulation.now - (arrivedAt[customer] ?? 0);
-      const next = line[head];
+      const next = waitingCustomers[head];
       if (next !== undefined) {
         head++;
         serve(next);
@@ -81,7 +84,7 @@ function simulate(queue: Queue, customers: number, warmUp: number, seed: string)
   };
 }
 
-/** Erlang's C formula: the probability that a customer of M/M/c has to wait. */
+/** The Erlang C formula, which gives the probability that a customer of an M/M/c queue has to wait. */
 function erlangC(servers: number, load: number): number {
   let term = 1;
   let sum = 1;
@@ -93,29 +96,33 @@ function erlangC(servers: number, load: number): number {
   return last / (sum + last);
 }
 
-/** Student's t with 9 degrees of freedom, two-sided 99.9 % (printed tables). */
+/** The two-sided 99.9% quantile of Student's t with 9 degrees of freedom, from printed tables. */
 const T_9_999 = 4.781;
 
-/** Holds ten runs' mean to the expected value by its own confidence interval, which must be narrow enough to mean something. */
-function expectMean(values: readonly number[], expected: number, widest: number): void {
+/**
+ * Checks that the confidence interval of ten runs contains the expected mean and is narrow enough to be
+ * meaningful.
+ */
+function expectMean(values: readonly number[], expected: number, maxRelativeWidth: number): void {
   const n = values.length;
   expect(n).toBe(10);
   const mean = values.reduce((sum, value) => sum + value, 0) / n;
   const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
   const halfWidth = T_9_999 * Math.sqrt(squares / (n - 1) / n);
-  expect(halfWidth / expected).toBeLessThan(widest);
+  expect(halfWidth / expected).toBeLessThan(maxRelativeWidth);
   expect(Math.abs(mean - expected)).toBeLessThan(halfWidth);
 }
 
-describe("queues whose answers are known", () => {
-  // With load a = λ/μ and ρ = a/c: waiting = C(c, a) / (cμ − λ); number in the system = λ (waiting + 1/μ).
+describe("queues with known analytic results", () => {
+  // With load a = λ/μ and ρ = a/c, the mean wait is C(c, a) / (cμ − λ) and the number in the system is λ
+  // (wait + 1/μ).
   it.each([
     [1, 0.5],
     [1, 0.8],
     [2, 0.75],
     [5, 0.8],
     [20, 0.8],
-  ])("M/M/%i at utilisation %d waits as long as Erlang's formula says", (servers, rho) => {
+  ])("M/M/%i at utilisation %d matches the Erlang C formula", (servers, rho) => {
     const serviceRate = 10;
     const arrivalsPerSecond = rho * servers * serviceRate;
     const queue: Queue = {
@@ -146,7 +153,7 @@ describe("queues whose answers are known", () => {
     );
   });
 
-  it("M/G/1 waits as Pollaczek and Khinchine say, with Erlang, constant and log-normal service", () => {
+  it("M/G/1 matches the Pollaczek–Khinchine formula for Erlang, constant and log-normal service times", () => {
     const services: readonly (readonly [Variate, number])[] = [
       [{ kind: "gamma", shape: 3, scale: SECOND / 30 }, 1 / 3],
       [{ kind: "constant", value: SECOND / 10 }, 0],
@@ -167,7 +174,7 @@ describe("queues whose answers are known", () => {
     }
   });
 
-  it("keep Little's law to the µs: the number present, integrated, is all time spent", () => {
+  it("satisfy Little's law exactly", () => {
     for (const seed of ["a", "b", "c"]) {
       const queue: Queue = {
         arrivalsPerSecond: 28,
@@ -180,7 +187,7 @@ describe("queues whose answers are known", () => {
     }
   });
 
-  it("come out the same twice, and otherwise with another seed", () => {
+  it("give equal results for the same seed and different results for another", () => {
     const queue: Queue = {
       arrivalsPerSecond: 9,
       service: { kind: "exponential", mean: SECOND / 10 },

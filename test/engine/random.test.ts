@@ -2,20 +2,21 @@ import { describe, expect, it } from "vitest";
 import { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
 import { inverseLowerGamma } from "../../src/engine/special-functions.js";
 
-const DRAWS = 20_000;
+const SAMPLES = 20_000;
 
 // seedrandom.alea("pinned/x")
 const PINNED_STREAM = [0.725020861485973, 0.6137211546301842, 794];
 const PINNED_COUNTED = [0.8752177788410336, 0.8063042466528714, 0.9996732610743493, 0.4219581938814372];
 
-/** Chi-square of the draws over equally likely cells, and the value that chance exceeds once in 10,000 times. */
-function chiSquare(draws: readonly number[], cells: number): { value: number; limit: number } {
-  const counts = new Array<number>(cells).fill(0);
-  for (const draw of draws) counts[Math.floor(draw * cells)] = (counts[Math.floor(draw * cells)] ?? 0) + 1;
-  const expected = draws.length / cells;
+/** Returns the chi-square statistic over equally likely bins, and its critical value at p = 0.0001. */
+function chiSquare(numbers: readonly number[], bins: number): { value: number; limit: number } {
+  const counts = new Array<number>(bins).fill(0);
+  for (const sampleOf of numbers)
+    counts[Math.floor(sampleOf * bins)] = (counts[Math.floor(sampleOf * bins)] ?? 0) + 1;
+  const expected = numbers.length / bins;
   const value = counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0);
   // Chi-square with k degrees of freedom is Gamma(k/2, 2).
-  return { value, limit: 2 * inverseLowerGamma((cells - 1) / 2, 0.9999) };
+  return { value, limit: 2 * inverseLowerGamma((bins - 1) / 2, 0.9999) };
 }
 
 function correlation(a: readonly number[], b: readonly number[]): number {
@@ -32,22 +33,22 @@ function correlation(a: readonly number[], b: readonly number[]): number {
   return ab / Math.sqrt(aa * bb);
 }
 
-/** Four standard errors of a correlation of independent draws: 1/√n each. */
-const CORRELATION_LIMIT = 4 / Math.sqrt(DRAWS);
+/** Four standard errors (1/√n each) of the correlation between independent samples. */
+const CORRELATION_LIMIT = 4 / Math.sqrt(SAMPLES);
 
-const take = (next: () => number, n = DRAWS): number[] => Array.from({ length: n }, next);
+const take = (next: () => number, n = SAMPLES): number[] => Array.from({ length: n }, next);
 
-const expectUniform = (draws: readonly number[], what: string): void => {
-  const { value, limit } = chiSquare(draws, 100);
+const expectUniform = (numbers: readonly number[], what: string): void => {
+  const { value, limit } = chiSquare(numbers, 100);
   expect(value, what).toBeLessThan(limit);
-  expect(Math.min(...draws), what).toBeGreaterThanOrEqual(0);
-  expect(Math.max(...draws), what).toBeLessThan(1);
+  expect(Math.min(...numbers), what).toBeGreaterThanOrEqual(0);
+  expect(Math.max(...numbers), what).toBeLessThan(1);
 };
 
 describe("random streams", () => {
   const streams = new RandomStreams("a study/0");
 
-  it("give the same draws at the same address, whatever was drawn elsewhere or before", () => {
+  it("give the same numbers for the same address, regardless of other streams", () => {
     const original = streams.stream("kubelet-start/web-3");
     const first = take(() => original.uniform(), 5);
     streams.stream("another").uniform();
@@ -56,28 +57,31 @@ describe("random streams", () => {
     expect(new RandomStreams("a study/0").stream("kubelet-start/web-3").uniform()).toBe(first[0]);
   });
 
-  it("are pinned to seedrandom's alea, so that a seed means the same for ever", () => {
+  it("match pinned values of seedrandom's alea, so that seeds keep their meaning", () => {
     const stream = new RandomStreams("pinned").stream("x");
     expect([stream.uniform(), stream.uniform(), stream.below(1_000)]).toEqual(PINNED_STREAM);
-    const draws = new RandomStreams("pinned").counted("x");
-    expect([draws.uniform(0), draws.uniform(1), draws.uniform(0, 1), draws.uniform(2 ** 40, 3)]).toEqual(
-      PINNED_COUNTED,
-    );
+    const numbers = new RandomStreams("pinned").counted("x");
+    expect([
+      numbers.uniform(0),
+      numbers.uniform(1),
+      numbers.uniform(0, 1),
+      numbers.uniform(2 ** 40, 3),
+    ]).toEqual(PINNED_COUNTED);
   });
 
-  it("are uniform and uncorrelated from one draw to the next, and between neighbouring addresses", () => {
+  it("are uniform, and uncorrelated both serially and between similar addresses", () => {
     for (let i = 0; i < 10; i++) {
       const stream = streams.stream(`arrival/web-${i}`);
       const neighbour = streams.stream(`arrival/web-${i + 1}`);
-      const draws = take(() => stream.uniform());
-      expectUniform(draws, `stream ${i}`);
-      expect(Math.abs(correlation(draws.slice(1), draws.slice(0, -1)))).toBeLessThan(
+      const numbers = take(() => stream.uniform());
+      expectUniform(numbers, `stream ${i}`);
+      expect(Math.abs(correlation(numbers.slice(1), numbers.slice(0, -1)))).toBeLessThan(
         CORRELATION_LIMIT * 1.01,
       );
       expect(
         Math.abs(
           correlation(
-            draws,
+            numbers,
             take(() => neighbour.uniform()),
           ),
         ),
@@ -85,7 +89,7 @@ describe("random streams", () => {
     }
   });
 
-  it("have uniform first draws over addresses and over replications, where most draws are first ones", () => {
+  it("have uniform first values across addresses and replications", () => {
     expectUniform(take(indexed((i) => streams.stream(`pod/web/${i}/start`).uniform())), "by address");
     expectUniform(
       take(indexed((i) => new RandomStreams(`study/${i}`).stream("fault").uniform())),
@@ -93,7 +97,7 @@ describe("random streams", () => {
     );
   });
 
-  it("draw integers below a bound, each as often as the others", () => {
+  it("return uniformly distributed integers below a bound", () => {
     const stream = streams.stream("dice");
     const { value, limit } = chiSquare(
       take(() => (stream.below(6) + 0.5) / 6),
@@ -103,59 +107,59 @@ describe("random streams", () => {
   });
 });
 
-describe("counted draws", () => {
+describe("counter-based streams", () => {
   const streams = new RandomStreams("a study/0");
 
-  it("depend on address and counters only", () => {
-    const draws = streams.counted("raft/member-1");
-    const backwards = [9, 8, 7].map((n) => draws.uniform(n, 2));
+  it("depend only on the address and the counters", () => {
+    const numbers = streams.counted("raft/member-1");
+    const backwards = [9, 8, 7].map((n) => numbers.uniform(n, 2));
     expect(
       [7, 8, 9].map((n) => new RandomStreams("a study/0").counted("raft/member-1").uniform(n, 2)),
     ).toEqual(backwards.reverse());
-    expect(streams.counted("raft/member-1")).toBe(draws);
+    expect(streams.counted("raft/member-1")).toBe(numbers);
     expect(new RandomStreams("a study/1").counted("raft/member-1").uniform(7, 2)).not.toBe(backwards[0]);
   });
 
-  it("are uniform along either counter, also beyond 32 bits, and over addresses", () => {
+  it("are uniform along both counters, beyond 32 bits, and across addresses", () => {
     for (let i = 0; i < 10; i++) {
-      const draws = streams.counted(`heartbeat/node-${i}`);
-      expectUniform(take(indexed((n) => draws.uniform(n))), `first counter of ${i}`);
-      expectUniform(take(indexed((n) => draws.uniform(i, n))), `second counter of ${i}`);
+      const numbers = streams.counted(`heartbeat/node-${i}`);
+      expectUniform(take(indexed((n) => numbers.uniform(n))), `first counter of ${i}`);
+      expectUniform(take(indexed((n) => numbers.uniform(i, n))), `second counter of ${i}`);
       expectUniform(
-        take(indexed((n) => draws.uniform(n * 1_000_000 + 2 ** 33, n))),
+        take(indexed((n) => numbers.uniform(n * 1_000_000 + 2 ** 33, n))),
         `large counters of ${i}`,
       );
-      expectUniform(take(indexed((n) => draws.uniform(n * 2 ** 32))), `high words of ${i}`);
+      expectUniform(take(indexed((n) => numbers.uniform(n * 2 ** 32))), `high words of ${i}`);
     }
     expectUniform(take(indexed((n) => streams.counted(`node/${n}`).uniform(0))), "by address");
   });
 
-  it("are uncorrelated between successive counters, counters exchanged, and addresses", () => {
+  it("are uncorrelated between successive counters, swapped counters and addresses", () => {
     for (let i = 0; i < 10; i++) {
-      const draws = streams.counted(`heartbeat/node-${i}`);
+      const numbers = streams.counted(`heartbeat/node-${i}`);
       const other = streams.counted(`heartbeat/node-${i + 1}`);
-      const a = take(indexed((n) => draws.uniform(n)));
+      const a = take(indexed((n) => numbers.uniform(n)));
       for (const [what, b] of [
-        ["next counter", take(indexed((n) => draws.uniform(n + 1)))],
+        ["next counter", take(indexed((n) => numbers.uniform(n + 1)))],
         ["other address", take(indexed((n) => other.uniform(n)))],
-        ["second counter", take(indexed((n) => draws.uniform(0, n)))],
-        ["one more", take(indexed((n) => draws.uniform(n, 1)))],
+        ["second counter", take(indexed((n) => numbers.uniform(0, n)))],
+        ["one more", take(indexed((n) => numbers.uniform(n, 1)))],
       ] as const) {
         expect(Math.abs(correlation(a, b)), `${what} of ${i}`).toBeLessThan(CORRELATION_LIMIT);
       }
     }
   });
 
-  it("fill the unit square: pairs of successive draws are equally likely everywhere", () => {
-    const draws = streams.counted("pairs");
+  it("give pairs of successive values that are uniform over the unit square", () => {
+    const numbers = streams.counted("pairs");
     const pairs = take(
-      indexed((n) => (Math.floor(draws.uniform(2 * n) * 10) + draws.uniform(2 * n + 1)) / 10),
+      indexed((n) => (Math.floor(numbers.uniform(2 * n) * 10) + numbers.uniform(2 * n + 1)) / 10),
     );
     expectUniform(pairs, "pairs");
   });
 
-  it("of two keys that differ in one word never share a sequence in another order", () => {
-    // With one key word x, (x ^ a) ^ … gives key 5 at counter 0 what key 4 has at counter 1.
+  it("do not give permutations of one sequence for similar keys", () => {
+    // With a single key word XORed into the counter, key 5 at counter 0 would equal key 4 at counter 1.
     const a = new Set(
       take(
         indexed((n) => new CounterBasedStream(4, 77).uniform(n)),
@@ -165,12 +169,12 @@ describe("counted draws", () => {
     const shared = take(
       indexed((n) => new CounterBasedStream(5, 78).uniform(n)),
       4_096,
-    ).filter((draw) => a.has(draw));
+    ).filter((sampleOf) => a.has(sampleOf));
     expect(shared.length).toBeLessThan(4);
   });
 });
 
-function indexed(draw: (index: number) => number): () => number {
+function indexed(sampleOf: (index: number) => number): () => number {
   let index = 0;
-  return () => draw(index++);
+  return () => sampleOf(index++);
 }

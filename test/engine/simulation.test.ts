@@ -15,8 +15,8 @@ function recording(limits = {}): { simulation: Simulation<Kind>; log: string[] }
   return { simulation, log };
 }
 
-describe("the simulation's loop", () => {
-  it("handles events by time, then in the order scheduled, and leaves later ones waiting", () => {
+describe("Simulation", () => {
+  it("handles events by time, then in scheduling order, and leaves later ones scheduled", () => {
     const { simulation, log } = recording();
     simulation.schedule(20, simulation.kinds.bell, 1);
     simulation.schedule(10, simulation.kinds.tick, 2, 5);
@@ -30,7 +30,7 @@ describe("the simulation's loop", () => {
     expect(simulation.now).toBe(100);
   });
 
-  it("says until when nothing but ignored events happens: the next other one, or the end of the run", () => {
+  it("idleUntil returns the time of the next non-ignored event or the end of the run", () => {
     const simulation = new Simulation<Kind>(KINDS);
     const { tick, bell } = simulation.kinds;
     const seen: number[] = [];
@@ -47,7 +47,7 @@ describe("the simulation's loop", () => {
     expect(simulation.until).toBe(20);
   });
 
-  it("handles what a handler schedules for the same instant, in the same run", () => {
+  it("handles events that a handler schedules for the current instant", () => {
     const simulation = new Simulation<Kind>(KINDS);
     const times: number[] = [];
     simulation.handle({
@@ -63,7 +63,7 @@ describe("the simulation's loop", () => {
     expect(simulation.steps).toBe(6);
   });
 
-  it("stops after the event whose handler asked for it, with the clock at that event", () => {
+  it("stops after the event that calls stop() and leaves the clock at that event", () => {
     const simulation = new Simulation<Kind>(KINDS);
     simulation.handle({ tick: () => simulation.stop(), bell: () => {} });
     for (const at of [1, 2, 3]) simulation.schedule(at, simulation.kinds.tick, at);
@@ -73,7 +73,7 @@ describe("the simulation's loop", () => {
     expect(simulation.now).toBe(2);
   });
 
-  it("shows each event to the observer after its handler", () => {
+  it("calls the observer after each event's handler", () => {
     const { simulation, log } = recording();
     simulation.observe((kind, subject, detail) => log.push(`seen ${kind} ${subject} ${detail}`));
     simulation.schedule(1, simulation.kinds.bell, 8, 9);
@@ -81,7 +81,7 @@ describe("the simulation's loop", () => {
     expect(log).toEqual(["1 bell 8 9", "seen bell 8 9"]);
   });
 
-  it("names the time and the last kind of event when the clock stands still for too long", () => {
+  it("reports the time and the last event kind on a livelock", () => {
     const simulation = new Simulation<Kind>(KINDS, { stepsPerInstantMax: 1_000 });
     simulation.handle({
       tick: () => simulation.after(0, simulation.kinds.bell, 0),
@@ -98,7 +98,7 @@ describe("the simulation's loop", () => {
     );
   });
 
-  it("counts events at one instant anew whenever the clock moves, also between runs", () => {
+  it("resets the count of events per instant whenever the clock advances, also between runs", () => {
     const { simulation, log } = recording({ stepsPerInstantMax: 2 });
     for (let i = 0; i < 2; i++) simulation.schedule(5, simulation.kinds.tick, i);
     simulation.run(10);
@@ -108,7 +108,7 @@ describe("the simulation's loop", () => {
     expect(log).toHaveLength(6);
   });
 
-  it("stops with a step limit error that says how far the run came", () => {
+  it("throws StepLimitError at the event that exceeds the limit", () => {
     const { simulation } = recording({ stepsMax: 2 });
     for (const at of [1_000_000, 2_000_000, 3_000_000]) simulation.schedule(at, simulation.kinds.tick, 0);
     expect(() => simulation.run(1e9)).toThrow(StepLimitError);
@@ -116,7 +116,7 @@ describe("the simulation's loop", () => {
     expect(simulation.now).toBe(3_000_000);
   });
 
-  it("refuses events in the past, at fractions of a µs, and of unknown kinds", () => {
+  it("rejects events in the past, at fractional times or of unknown kinds", () => {
     const { simulation } = recording();
     simulation.run(100);
     expect(() => simulation.schedule(99, simulation.kinds.tick, 0)).toThrow("in the past");
@@ -127,14 +127,14 @@ describe("the simulation's loop", () => {
     expect(simulation.waiting).toBe(0);
   });
 
-  it("refuses to run unwired, and to be wired twice", () => {
+  it("throws if handlers are missing or registered twice", () => {
     const simulation = new Simulation<Kind>(KINDS);
     expect(() => simulation.run(1)).toThrow("handlers");
     simulation.handle({ tick: () => {}, bell: () => {} });
     expect(() => simulation.handle({ tick: () => {}, bell: () => {} })).toThrow("wired twice");
   });
 
-  it("numbers kinds in the order given", () => {
+  it("numbers event kinds in the order given", () => {
     expect(eventKinds(["a", "b", "c"])).toEqual({ a: 0, b: 1, c: 2 });
   });
 });

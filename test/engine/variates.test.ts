@@ -20,7 +20,7 @@ import {
   variance,
 } from "../../src/engine/variates.js";
 
-/** Each variate with mean and variance worked out by hand from the closed form. */
+/** Each distribution with the mean and variance from its closed form. */
 const TABLE: readonly (readonly [Variate, number, number])[] = [
   [{ kind: "constant", value: 42 }, 42, 0],
   [{ kind: "uniform", min: 2, max: 8 }, 5, 3], // 6² / 12
@@ -46,7 +46,7 @@ const TABLE: readonly (readonly [Variate, number, number])[] = [
   [{ kind: "empirical", values: [0, 10], weights: [3, 1] }, 2.5, 18.75], // (3·6.25 + 56.25) / 4
 ];
 
-/** A kind more does not compile until it stands here. */
+/** A new kind of distribution is a compile error until it is listed here. */
 const KINDS: Readonly<Record<VariateKind, true>> = {
   constant: true,
   uniform: true,
@@ -61,7 +61,7 @@ const KINDS: Readonly<Record<VariateKind, true>> = {
 const named = TABLE.map(([variate, m, v]) => [JSON.stringify(variate), variate, m, v] as const);
 
 describe("variates", () => {
-  it("of every kind stand in the table below", () => {
+  it("of every kind are covered by the test table", () => {
     expect([...new Set(TABLE.map(([variate]) => variate.kind))].sort()).toEqual(Object.keys(KINDS).sort());
   });
 
@@ -70,28 +70,31 @@ describe("variates", () => {
     expect(variance(variate)).toBeCloseTo(v, 10);
   });
 
-  it.each(named)("%s is drawn with that mean and variance", (name, variate, m, v) => {
+  it.each(named)("%s gives samples with that mean and variance", (name, variate, m, v) => {
     const n = 40_000;
     const stream = new RandomStreams("moments").stream(name);
-    const draws = Array.from({ length: n }, () => sample(variate, stream));
-    const sampleMean = draws.reduce((sum, x) => sum + x, 0) / n;
-    const squares = draws.map((x) => (x - m) ** 2);
+    const samples = Array.from({ length: n }, () => sample(variate, stream));
+    const sampleMean = samples.reduce((sum, x) => sum + x, 0) / n;
+    const squares = samples.map((x) => (x - m) ** 2);
     const sampleVariance = squares.reduce((sum, x) => sum + x, 0) / n;
     const fourth = squares.reduce((sum, x) => sum + (x - v) ** 2, 0) / n;
-    // Four standard errors: chance alone exceeds them once in 16,000 times; heavy tails get one more.
+    // A deviation of four standard errors occurs randomly once in 16,000 runs. The variance gets five because
+    // of heavy tails.
     expect(Math.abs(sampleMean - m)).toBeLessThanOrEqual(4 * Math.sqrt(v / n));
     expect(Math.abs(sampleVariance - v)).toBeLessThanOrEqual(5 * Math.sqrt(fourth / n));
   });
 
-  it.each(named)("%s: the mean of its quantiles is its mean (midpoint rule)", (_name, variate, m, v) => {
-    const cells = 50_000;
+  it.each(named)("%s has quantiles that integrate to its mean (midpoint rule)", (_name, variate, m, v) => {
+    const intervals = 50_000;
     let sum = 0;
-    for (let i = 0; i < cells; i++) sum += quantile(variate, (i + 0.5) / cells);
-    // What the midpoint rule loses lies in the last cell of an unbounded tail.
-    expect(Math.abs(sum / cells - m)).toBeLessThanOrEqual(0.002 * Math.sqrt(v) + 1e-9);
+    for (let i = 0; i < intervals; i++) sum += quantile(variate, (i + 0.5) / intervals);
+    // The error of the midpoint rule comes from the last interval of an unbounded tail.
+    expect(Math.abs(sum / intervals - m)).toBeLessThanOrEqual(0.002 * Math.sqrt(v) + 1e-9);
   });
 
-  it.each(named)("%s is never smaller for a larger uniform, and finite at both ends", (_name, variate) => {
+  it.each(
+    named,
+  )("%s has a non-decreasing quantile function that is finite at both ends", (_name, variate) => {
     const uniform = fc.integer({ min: 0, max: 2 ** 32 - 1 }).map((k) => k / 2 ** 32);
     fc.assert(
       fc.property(uniform, uniform, (a, b) => {
@@ -102,27 +105,27 @@ describe("variates", () => {
     expect(quantile(variate, 0)).toBeLessThanOrEqual(mean(variate));
   });
 
-  it.each(named)("%s: no draw is above its bound", (_name, variate) => {
+  it.each(named)("%s never exceeds its upper bound", (_name, variate) => {
     const uniform = fc.integer({ min: 0, max: 2 ** 32 - 1 }).map((k) => k / 2 ** 32);
     fc.assert(fc.property(uniform, (u) => quantile(variate, u) <= upperBound(variate)));
   });
 
-  it("are pinned to the bit: the same on every version of Node and every machine", () => {
+  it("give bit-identical samples on every Node version and machine", () => {
     const stream = new RandomStreams("pinned").stream("variates");
     const digest = new RunDigest();
     for (let i = 0; i < 2_000; i++) for (const [variate] of TABLE) digest.add(sample(variate, stream));
     expect(digest.hex()).toBe("3f59054875328b21");
   });
 
-  it("need one uniform a draw", () => {
+  it("use one uniform number per sample", () => {
     for (const [variate] of TABLE) {
-      let draws = 0;
+      let samples = 0;
       const uniform = (): number => {
-        draws++;
+        samples++;
         return 0.3;
       };
       sample(variate, { uniform });
-      expect(draws, variate.kind).toBe(1);
+      expect(samples, variate.kind).toBe(1);
     }
   });
 
@@ -130,7 +133,7 @@ describe("variates", () => {
     expect(quantile({ kind: "exponential", mean: 3 }, 0.5)).toBeCloseTo(3 * Math.LN2, 14);
     expect(quantile({ kind: "weibull", shape: 2, scale: 5 }, 0.5)).toBeCloseTo(5 * Math.sqrt(Math.LN2), 13);
     expect(quantile({ kind: "logNormal", mu: 2, sigma: 1.3 }, 0.5)).toBeCloseTo(Math.exp(2), 13);
-    // 1 − 1/x² over 3/4 is a half at x = √(8/5)
+    // The distribution function (1 − 1/x²) / (3/4) equals 1/2 at x = √(8/5).
     expect(quantile({ kind: "boundedPareto", shape: 2, min: 1, max: 2 }, 0.5)).toBeCloseTo(
       Math.sqrt(1.6),
       14,
@@ -138,7 +141,7 @@ describe("variates", () => {
     expect(quantile({ kind: "gamma", shape: 1, scale: 7 }, 0.5)).toBeCloseTo(7 * Math.LN2, 12);
   });
 
-  it("draw an empirical value as often as its weight says, and never one of weight 0", () => {
+  it("sample empirical values in proportion to their weights, and never one with weight 0", () => {
     const variate: Variate = { kind: "empirical", values: [1, 2, 3, 4], weights: [0, 1, 0, 3] };
     expect([0, 0.1, 0.2499, 0.25, 0.6, 1 - 2 ** -32].map((u) => quantile(variate, u))).toEqual([
       2, 2, 2, 4, 4, 4,
@@ -148,7 +151,7 @@ describe("variates", () => {
     ]);
   });
 
-  it("stay exact where a bounded Pareto's shape comes close to the power of the moment", () => {
+  it("stay accurate when a bounded Pareto shape is close to the order of the moment", () => {
     const at = mean({ kind: "boundedPareto", shape: 1, min: 10, max: 1000 });
     for (const shape of [1 - 1e-9, 1 + 1e-9]) {
       expect(mean({ kind: "boundedPareto", shape, min: 10, max: 1000 })).toBeCloseTo(at, 5);
@@ -156,22 +159,22 @@ describe("variates", () => {
   });
 });
 
-describe("a log-normal by what people know of it", () => {
-  it("has the median and the percentile asked for", () => {
+describe("logNormalOf", () => {
+  it("has the requested median and percentile", () => {
     const p99 = logNormalOf({ median: 40, p99: 400 });
     expect(quantile(p99, 0.5)).toBeCloseTo(40, 10);
     expect(quantile(p99, 0.99)).toBeCloseTo(400, 9);
     expect(quantile(logNormalOf({ median: 2, p90: 3 }), 0.9)).toBeCloseTo(3, 12);
   });
 
-  it("has the mean and standard deviation asked for", () => {
+  it("has the requested mean and standard deviation", () => {
     const variate = logNormalOf({ mean: 12, sd: 5 });
     expect(mean(variate)).toBeCloseTo(12, 12);
     expect(Math.sqrt(variance(variate))).toBeCloseTo(5, 12);
     expect(quantile(logNormalOf({ mean: 12, sd: 0 }), 0.7)).toBeCloseTo(12, 12);
   });
 
-  it("refuses what no log-normal has", () => {
+  it("rejects impossible parameters", () => {
     expect(() => logNormalOf({ median: 5, p99: 4 })).toThrow("log-normal");
     expect(() => logNormalOf({ mean: 0, sd: 1 })).toThrow("log-normal");
   });
@@ -205,7 +208,7 @@ describe("special functions", () => {
     }
   });
 
-  it("agree with the normal table", () => {
+  it("agree with tabulated normal quantiles", () => {
     // Abramowitz and Stegun, table 26.5, and its reflection
     const known = [
       [0.9, 1.2815515655446004],

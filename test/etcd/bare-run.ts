@@ -1,4 +1,4 @@
-/** Plays a bare group and writes down everything that can be seen of it, and at the end everything that cannot. */
+/** Runs a bare Raft group and logs all observable events and, at the end, the members' internal state. */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -8,16 +8,19 @@ import type { BareGroupModel } from "../../tools/bare-raft/model.js";
 
 export interface BareRun {
   readonly group: BareGroup;
-  /** One line for each change of a role, term or leader, entry applied, answer, death; and the members' states now and then. */
+  /**
+   * One line per role, term or leader change, applied entry, response and crash, plus the sampled states of
+   * the members.
+   */
   readonly lines: readonly string[];
 }
 
-/** The members' whole states are written down at `looksUs`, too, and at the end. */
-export function play(
+/** Logs the members' full state at each of `samplesUs` and at the end. */
+export function runBareGroup(
   model: BareGroupModel,
   seed: number,
   untilUs: Micros,
-  looksUs: readonly Micros[] = [],
+  samplesUs: readonly Micros[] = [],
 ): BareRun {
   const lines: string[] = [];
   let group: BareGroup | undefined;
@@ -28,14 +31,14 @@ export function play(
     answered: (client, sentUs, outcome) => note(`client ${client}, asked at ${sentUs}: ${outcome}`),
     crashed: (member) => note(`m${member} crashed`),
   });
-  for (const lookUs of [...looksUs, untilUs]) {
-    group.run(lookUs);
+  for (const sampleUs of [...samplesUs, untilUs]) {
+    group.run(sampleUs);
     for (let member = 0; member < model.members; member++) note(group.node(member)?.describe() ?? "down");
   }
   return { group, lines };
 }
 
-/** The same path between all. */
+/** Returns a path matrix with the same path between all members. */
 export function paths(members: number, oneWayUs: Variate, loss = 0): BareGroupModel["paths"] {
   return Array.from({ length: members }, () => Array.from({ length: members }, () => ({ oneWayUs, loss })));
 }

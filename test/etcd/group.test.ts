@@ -1,9 +1,12 @@
-/** Whole groups in the cases that were measured (reference etcd.md §2, "What was surprising"), and runs as such. */
+/**
+ * Tests whole groups in the situations that were measured on real etcd, and checks that runs are
+ * reproducible.
+ */
 import { describe, expect, it } from "vitest";
 import { RunDigest } from "../../src/engine/digest.js";
 import type { EtcdObserver } from "../../src/etcd/group-types.js";
 import type { EtcdModel } from "../../src/etcd/model.js";
-import { Lab, MS, modelOf, S, type Waiting } from "./groups.js";
+import { MS, modelOf, type PendingCall, S, TestGroup } from "./groups.js";
 
 interface Change {
   readonly atUs: number;
@@ -11,8 +14,8 @@ interface Change {
   readonly what: string;
 }
 
-/** A settled group that notes roles taken and leaders heard of. */
-function noted(model: EtcdModel, seed: string): { lab: Lab; changes: Change[] } {
+/** Starts a group, waits until it is ready, and then records role and leader changes. */
+function observedGroup(model: EtcdModel, seed: string): { lab: TestGroup; changes: Change[] } {
   const changes: Change[] = [];
   const note = (member: number, what: string): void => {
     changes.push({ atUs: lab.world.now, member, what });
@@ -21,19 +24,19 @@ function noted(model: EtcdModel, seed: string): { lab: Lab; changes: Change[] } 
     role: (member, role) => note(member, role),
     leader: (member, leader) => note(member, `leader ${leader}`),
   };
-  const lab: Lab = new Lab(model, seed, observer);
-  lab.settle();
+  const lab: TestGroup = new TestGroup(model, seed, observer);
+  lab.untilReady();
   changes.length = 0;
   return { lab, changes };
 }
 
 const SEEDS = Array.from({ length: 8 }, (_, k) => `group ${k}`);
 
-describe("A leader dies", () => {
+describe("when the leader crashes", () => {
   it.each(
     SEEDS,
-  )("The first pre-candidate comes E to 2E-1 ticks after the last heartbeat, and leads two round trips and two fsyncs later (%s).", (seed) => {
-    const { lab, changes } = noted(modelOf(3), seed);
+  )("the first pre-candidate appears E to 2E-1 ticks after the last heartbeat, and leads two round trips and two fsyncs later (%s)", (seed) => {
+    const { lab, changes } = observedGroup(modelOf(3), seed);
     lab.run(S + 37 * MS);
     const from = lab.world.now;
     const dead = lab.leader;
@@ -42,16 +45,17 @@ describe("A leader dies", () => {
     const first = changes.find(({ what }) => what === "pre-candidate");
     const elected = changes.find(({ what }) => what === "leader");
     const afterUs = (first?.atUs ?? 0) - from;
-    // Less than a tick since the last heartbeat, which had one way to go, and a tick's phase.
+    // The bounds allow for the time since the last heartbeat (less than a tick), its delay, and the
+    // follower's tick phase.
     expect(afterUs).toBeGreaterThan((10 - 2) * 100 * MS);
     expect(afterUs).toBeLessThanOrEqual(19 * 100 * MS + 2 * MS);
     if (changes.filter(({ what }) => what === "pre-candidate").length === 1)
       expect((elected?.atUs ?? 0) - (first?.atUs ?? 0)).toBe((2 + 1 + 2 + 1) * MS);
   });
 
-  it("What was acknowledged before is there after.", () => {
+  it("acknowledged writes survive", () => {
     for (const seed of SEEDS.slice(0, 4)) {
-      const { lab } = noted(modelOf(5), seed);
+      const { lab } = observedGroup(modelOf(5), seed);
       const acknowledged: string[] = [];
       for (let k = 0; k < 20; k++) {
         lab.put(k % 5, `k${k}`);
@@ -60,17 +64,15 @@ describe("A leader dies", () => {
       lab.group.kill(lab.leader);
       lab.until("another leads", () => lab.group.leader() !== undefined);
       lab.run(S);
-      const { outcome } = lab.ask(lab.leader, { type: "range", key: "k", rangeEnd: "l" });
+      const { outcome } = lab.request(lab.leader, { type: "range", key: "k", rangeEnd: "l" });
       expect(outcome.type === "range" && outcome.count).toBe(acknowledged.length);
     }
   });
 });
 
-describe("A leader is cut off", () => {
-  it.each(
-    SEEDS,
-  )("It steps down after E to 2E ticks, without a higher term, and believes in nobody (%s).", (seed) => {
-    const { lab, changes } = noted(modelOf(3), seed);
+describe("when the leader is isolated", () => {
+  it.each(SEEDS)("it steps down after E to 2E ticks, keeps its term and knows no leader (%s)", (seed) => {
+    const { lab, changes } = observedGroup(modelOf(3), seed);
     lab.run(S + 37 * MS);
     const from = lab.world.now;
     const old = lab.leader;
@@ -85,9 +87,9 @@ describe("A leader is cut off", () => {
     expect(changes.some(({ member, what }) => member === old && what === "follower")).toBe(true);
   });
 
-  it("With pre-vote no leader changes when it comes back, and its term has not grown; its writes go on then.", () => {
+  it("with pre-vote, it rejoins without a new term or election and serves writes again", () => {
     for (const seed of SEEDS) {
-      const { lab, changes } = noted(modelOf(3), seed);
+      const { lab, changes } = observedGroup(modelOf(3), seed);
       const old = lab.leader;
       lab.isolate(old);
       lab.run(4 * S);
@@ -105,9 +107,9 @@ describe("A leader is cut off", () => {
     }
   });
 
-  it("Without pre-vote it comes back with a higher term, and the group has to elect again.", () => {
+  it("without pre-vote, it rejoins with a higher term and forces an election", () => {
     for (const seed of SEEDS) {
-      const { lab, changes } = noted({ ...modelOf(3), preVote: false }, seed);
+      const { lab, changes } = observedGroup({ ...modelOf(3), preVote: false }, seed);
       const old = lab.leader;
       lab.isolate(old);
       const { term } = lab.group.member(old);
@@ -120,10 +122,10 @@ describe("A leader is cut off", () => {
     }
   });
 
-  it("For up to a second two members call themselves leader; only one can commit.", () => {
+  it("two members can briefly consider themselves leader, but only one can commit", () => {
     let both = 0;
     for (const seed of SEEDS) {
-      const { lab } = noted(modelOf(3), seed);
+      const { lab } = observedGroup(modelOf(3), seed);
       const old = lab.leader;
       lab.put(old, "k");
       lab.isolate(old);
@@ -134,52 +136,55 @@ describe("A leader is cut off", () => {
       if (lab.group.member(old).role === "leader") both++;
       lab.run(3 * S);
       expect(write.result).toBeUndefined();
-      expect(lab.ask(lab.leader, { type: "range", key: "in-vain" }).outcome).toMatchObject({ count: 0 });
+      expect(lab.request(lab.leader, { type: "range", key: "in-vain" }).outcome).toMatchObject({ count: 0 });
     }
     expect(both).toBeGreaterThan(0);
   });
 });
 
-describe("Founders' tick phases", () => {
-  it("Started together they tick within 13 ms of each other; drawn, anywhere in a tick.", () => {
+describe("tick phases of the initial members", () => {
+  it('are within 13 ms with "together" and spread over a tick with "drawn"', () => {
     const phases = (tickPhase: "together" | "drawn"): number => {
-      let widest = 0;
+      let maxSpreadUs = 0;
       for (const seed of SEEDS) {
-        const lab = new Lab({ ...modelOf(3), tickPhase }, seed);
+        const lab = new TestGroup({ ...modelOf(3), tickPhase }, seed);
         const begun = new Map<number, number>();
         lab.until("all are there", () => {
           for (const { number, server } of lab.group.members)
             if (server !== undefined && !begun.has(number)) begun.set(number, lab.world.now);
           return begun.size === 3;
         });
-        widest = Math.max(widest, Math.max(...begun.values()) - Math.min(...begun.values()));
+        maxSpreadUs = Math.max(maxSpreadUs, Math.max(...begun.values()) - Math.min(...begun.values()));
       }
-      return widest;
+      return maxSpreadUs;
     };
     expect(phases("together")).toBeLessThanOrEqual(13 * MS);
     expect(phases("drawn")).toBeGreaterThan(30 * MS);
   });
 
-  it("A phase that is given is taken.", () => {
+  it("can be set explicitly", () => {
     const model = modelOf(3);
     const members = model.members.map((member, m) => ({ ...member, firstTickOffsetUs: (m + 1) * 7 * MS }));
     const ticks: number[] = [];
-    const lab = new Lab({ ...model, members }, "given", {
+    const lab = new TestGroup({ ...model, members }, "given", {
       sent: (member, { type }) => {
         if (type === "Heartbeat" && ticks.length < 2) ticks.push(lab.world.now % (100 * MS), member);
       },
-    }).settle();
+    }).untilReady();
     lab.run(S);
     expect(ticks[0]).toBe(((ticks[1] ?? 0) + 1) * 7 * MS);
   });
 });
 
-describe("A run is a function of model and seed", () => {
-  /** A life with a bit of everything, as one number: when what was answered, and who led. */
-  function life(seed: string): string {
+describe("reproducibility", () => {
+  /**
+   * Runs a group through several kinds of failure and returns a digest of its roles, applied entries and
+   * responses.
+   */
+  function digestOfRun(seed: string): string {
     const digest = new RunDigest();
     const model = modelOf(3, { snapshotCount: 40, snapshotCatchUpEntries: 5 }, [{ joinsLater: true }]);
-    const drawn = {
+    const randomModel = {
       ...model,
       paths: model.paths.map((row) =>
         row.map(() => ({ oneWayUs: { kind: "uniform", min: 200, max: 3000 } as const, loss: 0.001 })),
@@ -191,7 +196,7 @@ describe("A run is a function of model and seed", () => {
         bootUs: { kind: "uniform", min: 20 * MS, max: 90 * MS } as const,
       },
     };
-    const lab: Lab = new Lab(drawn, seed, {
+    const lab: TestGroup = new TestGroup(randomModel, seed, {
       role: (member, role, _, term) => {
         digest.add(lab.world.now);
         digest.addText(`${member} ${role} ${term}`);
@@ -201,7 +206,7 @@ describe("A run is a function of model and seed", () => {
         digest.add(100 * index + member);
       },
     });
-    const waiting: Waiting[] = [];
+    const waiting: PendingCall[] = [];
     for (let k = 0; k < 400; k++) {
       lab.world.at(k * 40 * MS + 1, () => {
         const key = `k${k % 9}`;
@@ -226,9 +231,9 @@ describe("A run is a function of model and seed", () => {
     return digest.hex();
   }
 
-  it("The same twice gives the same bytes, another seed others.", () => {
-    const first = life("one");
-    expect(life("one")).toBe(first);
-    expect(life("two")).not.toBe(first);
+  it("the same seed gives the same digest, and another seed gives a different one", () => {
+    const first = digestOfRun("one");
+    expect(digestOfRun("one")).toBe(first);
+    expect(digestOfRun("two")).not.toBe(first);
   });
 });

@@ -1,4 +1,6 @@
-/** Groups to test with: every delay and cost is constant, so that what happens is read off by hand. */
+/**
+ * Test groups in which every delay and cost is constant, so that expected times can be calculated exactly.
+ */
 
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -15,7 +17,10 @@ export function constant(value: number): Variate {
   return { kind: "constant", value };
 }
 
-/** `voters` founders, one host each, one more host for clients; 1 ms each way, an fsync of 1 ms, 1 ms to handle a request. */
+/**
+ * Returns a model with `voters` initial members on separate hosts and one client host. A one-way delay, an
+ * fsync and handling a request each take 1 ms.
+ */
 export function modelOf(
   voters: number,
   changes: Partial<EtcdModel> = {},
@@ -43,14 +48,14 @@ export function modelOf(
   };
 }
 
-/** An answer with the time it took. */
-export interface Answered {
+/** A response and its latency. */
+export interface TimedResponse {
   readonly outcome: Outcome;
   readonly response: Response;
   readonly tookUs: Micros;
 }
 
-export class Lab {
+export class TestGroup {
   readonly world: EtcdSimulation;
   readonly client: ClientHost;
   readonly model: EtcdModel;
@@ -70,17 +75,17 @@ export class Lab {
     this.world.run(this.world.now + forUs);
   }
 
-  /** Until something holds, looked at every `stepUs`. */
-  until(what: string, holds: () => boolean, limitUs: Micros = 30 * S, stepUs: Micros = MS): void {
+  /** Runs until the condition holds, checking it every `stepUs`. */
+  until(description: string, condition: () => boolean, limitUs: Micros = 30 * S, stepUs: Micros = MS): void {
     const end = this.world.now + limitUs;
-    while (!holds()) {
-      if (this.world.now >= end) throw new Error(`in vain until ${what}`);
+    while (!condition()) {
+      if (this.world.now >= end) throw new Error(`in vain until ${description}`);
       this.run(stepUs);
     }
   }
 
-  /** Until every founder is ready and one leads. */
-  settle(): this {
+  /** Runs until every initial member is ready. */
+  untilReady(): this {
     this.until("everybody is ready", () =>
       this.group.members.every(({ isReady, model }) => isReady || model.joinsLater === true),
     );
@@ -93,7 +98,7 @@ export class Lab {
     return leader;
   }
 
-  /** Some voter that does not lead, the `nth` of them. */
+  /** Returns the `nth` running voter that is not the leader. */
   follower(nth = 0): MemberNumber {
     const others = this.group.members.filter(
       ({ number, isUp, model }) => isUp && number !== this.group.leader() && model.isLearner !== true,
@@ -103,35 +108,38 @@ export class Lab {
     return one.number;
   }
 
-  /** Asks and goes on; the result is there when it is. */
-  send(member: MemberNumber, request: Request, timeoutUs: Micros = Number.POSITIVE_INFINITY): Waiting {
-    const waiting = new Waiting(this.world.now);
+  /** Sends a request without advancing the simulation. The returned object receives the result later. */
+  send(member: MemberNumber, request: Request, timeoutUs: Micros = Number.POSITIVE_INFINITY): PendingCall {
+    const call = new PendingCall(this.world.now);
     this.client.call(this.group.hostOf(member), request, timeoutUs, (result) => {
-      waiting.result = result;
-      waiting.endUs = this.world.now;
+      call.result = result;
+      call.endUs = this.world.now;
     });
-    return waiting;
+    return call;
   }
 
-  /** Asks and runs until the answer is there; asks again where the connection kept was to a process that is gone. */
-  ask(member: MemberNumber, request: Request, limitUs: Micros = 20 * S): Answered {
-    let waiting = this.send(member, request);
-    this.until(`a word on ${request.type}`, () => waiting.result !== undefined, limitUs, 100);
-    if (waiting.result?.type === "connection") waiting = this.send(member, request);
-    this.until(`an answer to ${request.type}`, () => waiting.result !== undefined, limitUs, 100);
-    return waiting.answered;
+  /**
+   * Sends a request and runs until the response arrives. It retries once if the pooled connection led to an
+   * exited process.
+   */
+  request(member: MemberNumber, request: Request, limitUs: Micros = 20 * S): TimedResponse {
+    let call = this.send(member, request);
+    this.until(`a word on ${request.type}`, () => call.result !== undefined, limitUs, 100);
+    if (call.result?.type === "connection") call = this.send(member, request);
+    this.until(`an answer to ${request.type}`, () => call.result !== undefined, limitUs, 100);
+    return call.completed;
   }
 
-  put(member: MemberNumber, key: string, value = "v"): Answered {
-    return this.ask(member, { type: "put", key, value });
+  put(member: MemberNumber, key: string, value = "v"): TimedResponse {
+    return this.request(member, { type: "put", key, value });
   }
 
-  /** Cuts everything between a member and the other members, both ways; clients still reach it. */
+  /** Partitions a member from all other members in both directions. Clients can still reach it. */
   isolate(member: MemberNumber): void {
     for (const { number } of this.group.members) {
       if (number === member) continue;
-      this.cut(member, number);
-      this.cut(number, member);
+      this.partition(member, number);
+      this.partition(number, member);
     }
   }
 
@@ -143,13 +151,12 @@ export class Lab {
     }
   }
 
-  cut(from: MemberNumber, to: MemberNumber): void {
+  partition(from: MemberNumber, to: MemberNumber): void {
     this.world.network.partition(this.group.hostOf(from), this.group.hostOf(to));
   }
 }
 
-/** A call under way. */
-export class Waiting {
+export class PendingCall {
   result: CallResult | undefined;
   endUs = 0;
   readonly #sinceUs: Micros;
@@ -158,7 +165,7 @@ export class Waiting {
     this.#sinceUs = sinceUs;
   }
 
-  get answered(): Answered {
+  get completed(): TimedResponse {
     if (this.result?.type !== "response") throw new Error(`no response but ${JSON.stringify(this.result)}`);
     const { response } = this.result;
     return { outcome: response.outcome, response, tookUs: this.endUs - this.#sinceUs };

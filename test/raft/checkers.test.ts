@@ -1,11 +1,11 @@
-/** The checkers themselves: each property broken by hand must be named. */
+/** Tests the checkers with states that deliberately violate each property. */
 import { describe, expect, it } from "vitest";
 import type { RaftProperty, RaftView } from "../../src/raft/checkers.js";
 import { checkEverything, RaftInvariants, RaftViolation } from "../../src/raft/checkers.js";
 import type { Entry } from "../../src/raft/types.js";
 import { entriesOfTerms, Group } from "./group.js";
 
-interface Made {
+interface StateSpec {
   id: number;
   term: number;
   votedFor?: number;
@@ -16,11 +16,11 @@ interface Made {
   compactedIndex?: number;
 }
 
-function view(made: Made): RaftView {
-  const entries = made.entries ?? [];
-  const { id, term, votedFor = 0, role = "follower", commitIndex = 0, stableIndex = entries.length } = made;
+function view(spec: StateSpec): RaftView {
+  const entries = spec.entries ?? [];
+  const { id, term, votedFor = 0, role = "follower", commitIndex = 0, stableIndex = entries.length } = spec;
   const log = {
-    firstIndex: (made.compactedIndex ?? 0) + 1,
+    firstIndex: (spec.compactedIndex ?? 0) + 1,
     lastIndex: entries.length,
     stableIndex,
     commitIndex,
@@ -41,21 +41,24 @@ function violationOf(action: () => void): RaftProperty | undefined {
   return undefined;
 }
 
-/** What the last of the views violates, if those before it violate nothing. */
-function lastViolates(...made: Made[]): RaftProperty | undefined {
+/**
+ * Observes the states in order and returns the property that the last one violates. The earlier ones must be
+ * valid.
+ */
+function lastViolates(...spec: StateSpec[]): RaftProperty | undefined {
   const invariants = new RaftInvariants();
-  for (const one of made.slice(0, -1)) invariants.observe(view(one));
-  return violationOf(() => invariants.observe(view(made.at(-1) as Made)));
+  for (const one of spec.slice(0, -1)) invariants.observe(view(one));
+  return violationOf(() => invariants.observe(view(spec.at(-1) as StateSpec)));
 }
 
-const other = (entries: readonly Entry[], index: number): Entry[] =>
+const withChangedData = (entries: readonly Entry[], index: number): Entry[] =>
   entries.map((entry) => (entry.index === index ? { ...entry, data: -1 } : entry));
 
-describe("each property, broken", () => {
+describe("the checkers detect a violation of", () => {
   const log = entriesOfTerms(1, 1, 2);
 
   it("Election Safety", () => {
-    const leaders: Made[] = [
+    const leaders: StateSpec[] = [
       { id: 1, term: 2, role: "leader" },
       { id: 2, term: 2, role: "leader" },
     ];
@@ -64,38 +67,40 @@ describe("each property, broken", () => {
   });
 
   it("Leader Append-Only", () => {
-    const before: Made = { id: 1, term: 2, role: "leader", entries: log };
+    const before: StateSpec = { id: 1, term: 2, role: "leader", entries: log };
     expect(lastViolates(before, { ...before, entries: log.slice(0, 2) })).toBe("Leader Append-Only");
     expect(lastViolates(before, { ...before, role: "follower", entries: log.slice(0, 2) })).toBeUndefined();
   });
 
   it("Log Matching", () => {
-    const logs: Made[] = [
+    const logs: StateSpec[] = [
       { id: 1, term: 2, entries: log },
-      { id: 2, term: 2, entries: other(log, 2) },
+      { id: 2, term: 2, entries: withChangedData(log, 2) },
     ];
     expect(lastViolates(...logs)).toBe("Log Matching");
     expect(violationOf(() => checkEverything(logs.map(view)))).toBe("Log Matching");
-    // The same (index 3, term 2) after an entry of another term.
+    // Both logs have (index 3, term 2), but the preceding entries have different terms.
     expect(
       lastViolates({ id: 1, term: 2, entries: log }, { id: 2, term: 2, entries: entriesOfTerms(1, 2, 2) }),
     ).toBe("Log Matching");
   });
 
   it("Leader Completeness", () => {
-    const committed: Made[] = [
+    const committed: StateSpec[] = [
       { id: 2, term: 2, entries: log },
       { id: 1, term: 2, role: "leader", entries: log, commitIndex: 3 },
     ];
-    const incomplete: Made = { id: 3, term: 3, role: "leader", entries: log.slice(0, 2) };
+    const incomplete: StateSpec = { id: 3, term: 3, role: "leader", entries: log.slice(0, 2) };
     expect(lastViolates(...committed, incomplete)).toBe("Leader Completeness");
     expect(lastViolates(...committed, { ...incomplete, entries: log })).toBeUndefined();
-    // The other way round: the newer leader is there first, the older one commits later.
-    expect(lastViolates(committed[0] as Made, incomplete, committed[1] as Made)).toBe("Leader Completeness");
+    // In the reverse order, the newer leader is elected first and the older one commits later.
+    expect(lastViolates(committed[0] as StateSpec, incomplete, committed[1] as StateSpec)).toBe(
+      "Leader Completeness",
+    );
   });
 
   it("State Machine Safety", () => {
-    const members: Made[] = [
+    const members: StateSpec[] = [
       { id: 1, term: 2, entries: log },
       { id: 2, term: 2, entries: log, commitIndex: 3 },
       { id: 3, term: 3, entries: entriesOfTerms(1, 1, 3), commitIndex: 3 },
@@ -104,27 +109,27 @@ describe("each property, broken", () => {
     expect(violationOf(() => checkEverything(members.map(view)))).toBe("State Machine Safety");
   });
 
-  it("State Machine Safety, of what a snapshot stands for", () => {
-    const committed: Made[] = [
+  it("State Machine Safety by a snapshot", () => {
+    const committed: StateSpec[] = [
       { id: 1, term: 2, entries: log },
       { id: 2, term: 2, entries: log, commitIndex: 3 },
     ];
     const elsewhere = entriesOfTerms(1, 2, 2);
-    const compacted: Made = { id: 3, term: 3, entries: log, commitIndex: 3, compactedIndex: 2 };
+    const compacted: StateSpec = { id: 3, term: 3, entries: log, commitIndex: 3, compactedIndex: 2 };
     expect(lastViolates(...committed, compacted)).toBeUndefined();
     expect(lastViolates(...committed, { ...compacted, entries: elsewhere })).toBe("State Machine Safety");
-    // Nobody has committed so far.
-    expect(lastViolates(committed[0] as Made, { ...compacted, compactedIndex: 3 })).toBe(
+    // Nothing has been committed yet.
+    expect(lastViolates(committed[0] as StateSpec, { ...compacted, compactedIndex: 3 })).toBe(
       "State Machine Safety",
     );
-    // What was compacted away does not come back.
+    // Compacted entries must not reappear.
     expect(lastViolates(...committed, compacted, { ...compacted, compactedIndex: 1 })).toBe(
       "State Machine Safety",
     );
   });
 
   it("Committed Is Durable", () => {
-    const committed: Made = { id: 1, term: 2, role: "leader", entries: log, commitIndex: 3 };
+    const committed: StateSpec = { id: 1, term: 2, role: "leader", entries: log, commitIndex: 3 };
     expect(lastViolates(committed)).toBe("Committed Is Durable");
     expect(lastViolates({ id: 2, term: 2, entries: log, stableIndex: 2 }, committed)).toBe(
       "Committed Is Durable",
@@ -132,8 +137,8 @@ describe("each property, broken", () => {
     expect(lastViolates({ id: 2, term: 2, entries: log }, committed)).toBeUndefined();
   });
 
-  it("One Vote per Term, and Terms Never Fall", () => {
-    const voted: Made = { id: 1, term: 2, votedFor: 2 };
+  it("One Vote per Term and Terms Never Fall", () => {
+    const voted: StateSpec = { id: 1, term: 2, votedFor: 2 };
     expect(lastViolates(voted, { ...voted, votedFor: 3 })).toBe("One Vote per Term");
     expect(lastViolates(voted, { ...voted, votedFor: 0 })).toBe("One Vote per Term");
     expect(lastViolates(voted, { id: 1, term: 1 })).toBe("Terms Never Fall");
@@ -151,7 +156,7 @@ describe("each property, broken", () => {
   });
 });
 
-it("a member that votes twice across a restart gives two leaders of one term, and is caught at once", () => {
+it("a member that forgets its vote in a restart is detected immediately", () => {
   const group = new Group([1, 2, 3], { preVote: false, checkQuorum: false });
   group.campaign(1);
   for (const m of group.takeMessages("RequestVote")) if (m.to === 3) group.deliver(m);
@@ -161,7 +166,7 @@ it("a member that votes twice across a restart gives two leaders of one term, an
   );
 });
 
-it("a host that sends before the disk has answered makes two leaders of one term out of a crash", () => {
+it("a host that sends before its fsync completes can elect two leaders in one term after a crash", () => {
   const group = new Group([1, 2, 3], { preVote: false, checkQuorum: false, ignoresSendAfter: true });
   group.campaign(1);
   group.heldDisks.add(3);

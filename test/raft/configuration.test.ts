@@ -1,4 +1,4 @@
-/** Who takes part, as a table of changes and what they make of a configuration (§6; dissertation §4). */
+/** Table tests of configuration changes (§6; dissertation §4). */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ChangeResult } from "../../src/raft/configuration.js";
@@ -14,7 +14,7 @@ import {
 } from "../../src/raft/configuration.js";
 import type { Configuration, MemberChange } from "../../src/raft/types.js";
 
-/** "+2 ~3 -1 =4": voter 2, learner 3, without 1, an update of 4. */
+/** Parses changes. For example, "+2 ~3 -1 =4" adds voter 2, adds learner 3, removes 1 and updates 4. */
 function changes(text: string): MemberChange[] {
   const types = { "+": "add-voter", "~": "add-learner", "-": "remove", "=": "update" } as const;
   return text
@@ -23,27 +23,31 @@ function changes(text: string): MemberChange[] {
     .map((word) => ({ type: types[word[0] as keyof typeof types], member: Number(word.slice(1)) }));
 }
 
-/** Steps "joint ...", "auto joint ...", "leave" and "simple ...", one after the other; what refuses leaves things as they were. */
+/**
+ * Applies the steps "joint ...", "auto joint ...", "leave" and "simple ..." in order. A rejected step changes
+ * nothing.
+ */
 function run(start: Configuration, steps: readonly string[]): string[] {
-  let now = start;
+  let current = start;
   return steps.map((step) => {
-    const result = stepOf(now, step);
+    const result = stepOf(current, step);
     if (result.configuration === undefined) return `refused: ${result.refusal}`;
-    now = result.configuration;
-    return describeConfiguration(now);
+    current = result.configuration;
+    return describeConfiguration(current);
   });
 }
 
-function stepOf(now: Configuration, step: string): ChangeResult {
-  if (step === "leave") return leaveJoint(now);
-  if (step.startsWith("joint")) return enterJoint(now, changes(step.slice("joint".length)), false);
-  if (step.startsWith("auto joint")) return enterJoint(now, changes(step.slice("auto joint".length)), true);
-  return applySimpleChange(now, changes(step.slice("simple".length)));
+function stepOf(current: Configuration, step: string): ChangeResult {
+  if (step === "leave") return leaveJoint(current);
+  if (step.startsWith("joint")) return enterJoint(current, changes(step.slice("joint".length)), false);
+  if (step.startsWith("auto joint"))
+    return enterJoint(current, changes(step.slice("auto joint".length)), true);
+  return applySimpleChange(current, changes(step.slice("simple".length)));
 }
 
 const EMPTY = simpleConfiguration([]);
 
-describe("changes one after the other, from nothing", () => {
+describe("sequences of changes from an empty configuration", () => {
   it.each<[string, [string, string][]]>([
     [
       "the wish to leave by itself is carried along, and joint within joint is refused",
@@ -149,7 +153,7 @@ describe("changes one after the other, from nothing", () => {
   });
 });
 
-describe("how a change in the log is made", () => {
+describe("a change in the log", () => {
   const three = simpleConfiguration([1, 2, 3]);
   it.each([
     ["auto", "+4", "1 2 3 4"],
@@ -157,12 +161,12 @@ describe("how a change in the log is made", () => {
     ["implicit", "+4", "1 2 3 4 with 1 2 3 (leaving by itself)"],
     ["explicit", "+4", "1 2 3 4 with 1 2 3"],
     ["explicit", "", "1 2 3 with 1 2 3"],
-  ] as const)("%s, of %s", (transition, text, expected) => {
+  ] as const)("with transition %s and changes %s", (transition, text, expected) => {
     const { configuration } = changeConfiguration(three, { transition, changes: changes(text) });
     expect(configuration && describeConfiguration(configuration)).toBe(expected);
   });
 
-  it("auto without parts leaves a joint configuration", () => {
+  it("with transition auto and no changes leaves a joint configuration", () => {
     const leave = { transition: "auto", changes: [] } as const;
     expect(changeConfiguration(three, leave).refusal).toBe("the configuration is not joint");
     const joint = enterJoint(three, changes("-3"), false).configuration ?? expect.fail();
@@ -170,7 +174,7 @@ describe("how a change in the log is made", () => {
   });
 });
 
-it("whatever is done, nobody is voter and learner at once, next learners are outgoing voters, and a voter is left", () => {
+it("any sequence of changes keeps voters and learners disjoint, next learners outgoing, and at least one voter", () => {
   const someChange = fc.record({
     type: fc.constantFrom("add-voter", "add-learner", "remove", "update"),
     member: fc.nat(5),
@@ -181,20 +185,20 @@ it("whatever is done, nobody is voter and learner at once, next learners are out
   });
   fc.assert(
     fc.property(fc.array(someStep, { maxLength: 12 }), (steps) => {
-      let now = simpleConfiguration([1, 2, 3], [4]);
-      for (const step of steps) now = changeConfiguration(now, step).configuration ?? now;
-      const { voters, votersOutgoing, learners, learnersNext, autoLeave } = now;
+      let current = simpleConfiguration([1, 2, 3], [4]);
+      for (const step of steps) current = changeConfiguration(current, step).configuration ?? current;
+      const { voters, votersOutgoing, learners, learnersNext, autoLeave } = current;
       expect(voters.length).toBeGreaterThan(0);
       for (const id of learners) expect(voters.includes(id) || votersOutgoing.includes(id)).toBe(false);
       for (const id of learnersNext)
         expect([votersOutgoing.includes(id), voters.includes(id)]).toEqual([true, false]);
-      if (!isJoint(now)) expect([learnersNext, autoLeave]).toEqual([[], false]);
-      expect(membersOf(now)).toEqual([...new Set(membersOf(now))].sort((a, b) => a - b));
+      if (!isJoint(current)) expect([learnersNext, autoLeave]).toEqual([[], false]);
+      expect(membersOf(current)).toEqual([...new Set(membersOf(current))].sort((a, b) => a - b));
     }),
   );
 });
 
-it("a change in one step leaves no two majorities, before and after, without a member in common", () => {
+it("the majorities before and after a simple change always overlap", () => {
   const someChange = fc.record({
     type: fc.constantFrom("add-voter", "add-learner", "remove"),
     member: fc.integer({ min: 1, max: 6 }),
@@ -206,7 +210,7 @@ it("a change in one step leaves no two majorities, before and after, without a m
       if (after === undefined) return;
       const common = after.voters.filter((id) => before.includes(id)).length;
       const outside = before.length - common + (after.voters.length - common);
-      // Two majorities need so many members; without one in common they would have to fit.
+      // Two disjoint majorities would need more members than both configurations have together.
       const needed = Math.floor(before.length / 2) + 1 + Math.floor(after.voters.length / 2) + 1;
       expect(needed).toBeGreaterThan(common + outside);
     }),

@@ -1,8 +1,10 @@
-/** What a crash leaves of writes that were under way, and what may be applied before its own write is durable. */
+/**
+ * Tests which pending writes survive a crash, and what a member may apply before its own write is durable.
+ */
 import { describe, expect, it } from "vitest";
 import { Group } from "./group.js";
 
-function led(options: ConstructorParameters<typeof Group>[1] = {}): Group {
+function groupWithLeader(options: ConstructorParameters<typeof Group>[1] = {}): Group {
   const group = new Group([1, 2, 3], options);
   group.campaign(1);
   group.settle();
@@ -11,10 +13,10 @@ function led(options: ConstructorParameters<typeof Group>[1] = {}): Group {
   return group;
 }
 
-describe("a crash amid writes", () => {
-  /** Member 2 has two writes under way: entries 2 to 4, then 5. */
+describe("a crash during writes", () => {
+  /** Returns a group in which member 2 has two pending writes: entries 2 to 4, and entry 5. */
   function writing(): Group {
-    const group = led();
+    const group = groupWithLeader();
     group.heldDisks.add(2);
     group.propose(1, 2, 3, 4);
     group.settle();
@@ -33,7 +35,7 @@ describe("a crash amid writes", () => {
     [1, 0, "1 1 1 1"],
     [1, 1, "1 1 1 1 1"],
     [2, 0, "1 1 1 1 1"],
-  ])("of which %d survived, and %d entries of the next, leaves entries of terms %s", (writes, torn, terms) => {
+  ])("with %d complete writes and %d entries of the next leaves a log with terms %s", (writes, torn, terms) => {
     const group = writing();
     group.crash(2, group.node(2).durableSequence + writes, torn);
     group.restart(2);
@@ -45,15 +47,15 @@ describe("a crash amid writes", () => {
     expect(group.applied.get(2)).toEqual([0, 2, 3, 4, 5]);
   });
 
-  it("leaves no write that is beyond the last, and takes none back that was reported", () => {
+  it("cannot keep more writes than were made or fewer than were reported durable", () => {
     const { durableSequence, writeSequence } = writing().node(2);
     const node = writing().node(2);
     expect(() => node.durableImage(writeSequence + 1)).toThrow(/no image/);
     expect(() => node.durableImage(durableSequence - 1)).toThrow(/no image/);
   });
 
-  it("torn in the middle of what replaced other entries leaves a part of the leader's log, not of both", () => {
-    const group = led();
+  it("that tears an overwrite leaves a prefix of the leader's log, not a mixture of both logs", () => {
+    const group = groupWithLeader();
     group.isolate(1);
     group.propose(1, 91, 92, 93);
     group.settle();
@@ -76,8 +78,8 @@ describe("a crash amid writes", () => {
     expect(group.terms(1)).toBe("1 2");
   });
 
-  it("a snapshot survives whole or not at all", () => {
-    const group = led();
+  it("keeps a snapshot either whole or not at all", () => {
+    const group = groupWithLeader();
     group.heldDisks.add(2);
     group.takeSnapshot(2, 1);
     group.crash(2, group.node(2).durableSequence, 3);
@@ -87,16 +89,16 @@ describe("a crash amid writes", () => {
 });
 
 describe("applying", () => {
-  it("a leader may apply what the others' disks hold before its own does", () => {
-    const group = led();
+  it("may happen on a leader before its own fsync completes", () => {
+    const group = groupWithLeader();
     group.heldDisks.add(1);
     group.propose(1, 42);
     group.settle();
     expect(group.applied.get(1)).toEqual([0, 42]);
   });
 
-  it("waits for the member's own disk where it was told to", () => {
-    const group = led({ appliesStableOnly: true });
+  it("waits for the member's own fsync with appliesStableOnly", () => {
+    const group = groupWithLeader({ appliesStableOnly: true });
     group.heldDisks.add(1);
     group.propose(1, 42);
     group.settle();

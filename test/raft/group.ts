@@ -1,6 +1,7 @@
 /**
- * A small host for tests: members, a network and disks, moved by hand or to rest. Messages lie in one bag until they
- * are delivered; fsyncs are instantaneous unless a member's disk is held. Each step is checked by RaftInvariants.
+ * A small Raft host for tests, with members, a network and disks that a test advances step by step or until
+ * nothing is left to do. Messages wait in one queue until they are delivered. Fsyncs complete immediately
+ * unless the member's disk is held. RaftInvariants checks every step.
  */
 import { assert } from "../../src/base/assert.js";
 import { RaftInvariants } from "../../src/raft/checkers.js";
@@ -18,17 +19,17 @@ import type {
 import { ETCD_RAFT_DEFAULTS, NONE } from "../../src/raft/types.js";
 
 export interface GroupOptions extends Partial<Omit<RaftConfig, "id" | "voters">> {
-  /** Members that start with something on disk. */
+  /** The initial disk contents of members that do not start empty. */
   readonly disks?: Readonly<Record<MemberId, DurableImage>>;
-  /** A host with a bug: sends without waiting for the disk. */
+  /** Injects a bug: the host sends messages without waiting for the disk. */
   readonly ignoresSendAfter?: boolean;
-  /** The test forges messages that no group would send, so its state may be one that no group could reach. */
+  /** Disables the invariant checks, for tests that forge messages and so create unreachable states. */
   readonly isForged?: boolean;
 }
 
-const BLANK: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
+const EMPTY_IMAGE: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
 
-interface Waiting {
+interface PendingMessage {
   readonly message: Message;
   readonly sendAfter: number;
 }
@@ -40,40 +41,40 @@ export class Group {
   readonly #nodes = new Map<MemberId, RaftNode>();
   readonly #down = new Map<MemberId, ReturnType<RaftNode["durableImage"]>>();
   readonly #readFloors = new Map<string, number>();
-  readonly #waiting = new Map<MemberId, Waiting[]>();
-  /** Data applied at each member, in order, since its last start. */
+  readonly #waiting = new Map<MemberId, PendingMessage[]>();
+  /** The data that each member has applied since its last start, in order. */
   readonly applied = new Map<MemberId, number[]>();
-  /** Reads answered at each member, in order: what the host called them, and the index they wait for. */
+  /** The confirmed reads of each member, in order, with the index that each must wait for. */
   readonly reads = new Map<MemberId, { context: number; index: number }[]>();
-  /** Proposals refused, in order. */
+  /** The dropped proposals, in order. */
   readonly dropped: number[] = [];
-  /** Sent and not yet delivered, oldest first. */
+  /** The messages in flight, oldest first. */
   readonly network: Message[] = [];
   readonly heldDisks = new Set<MemberId>();
-  /** Directed links cut, as "from>to". */
-  readonly cut = new Set<string>();
-  /** Whether the transport tells the senders of snapshots what became of them. */
+  /** The partitioned links, as "from>to". */
+  readonly partitioned = new Set<string>();
+  /** Whether the transport reports the outcome of each snapshot to its sender. */
   reportsSnapshots = true;
-  /** For who wants to tell the story: a message arrives; a member has made a step. */
+  /** Hooks that are called when a message is delivered and after a member steps. */
   onDeliver: ((message: Message) => void) | undefined;
   onStep: ((node: RaftNode, effects: Effects) => void) | undefined;
   steps = 0;
-  /** How often what is seldom happened. */
-  readonly seen = {
+  /** Counts of rare events. */
+  readonly counts = {
     successions: 0,
     installed: 0,
     configurations: 0,
     jointConfigurations: 0,
     readsAnswered: 0,
   };
-  /** How often a member gave up the end of its log for a leader's. */
+  /** How often a member truncated its log to match a leader's. */
   conflicts = 0;
 
   constructor(voters: readonly MemberId[], options: GroupOptions = {}) {
     this.voters = voters;
     this.options = options;
     for (const id of voters) {
-      this.#boot(id, options.disks?.[id] ?? BLANK);
+      this.#boot(id, options.disks?.[id] ?? EMPTY_IMAGE);
     }
   }
 
@@ -91,8 +92,8 @@ export class Group {
     return node;
   }
 
-  /** Everybody who ever started, in the order of first starts. */
-  get everybody(): MemberId[] {
+  /** All members that have ever started, in order of their first start. */
+  get memberIds(): MemberId[] {
     return [...this.applied.keys()];
   }
 
@@ -101,7 +102,7 @@ export class Group {
     return leaders[0]?.id;
   }
 
-  /** "term term term ..." of the member's log. */
+  /** Returns the terms of the member's log entries, separated by spaces. */
   terms(id: MemberId): string {
     const { log } = this.node(id);
     const count = log.lastIndex - log.firstIndex + 1;
@@ -109,53 +110,56 @@ export class Group {
   }
 
   tick(id: MemberId, count = 1): void {
-    for (let i = 0; i < count; i++) this.#take(id, this.node(id).tick());
+    for (let i = 0; i < count; i++) this.#handleEffects(id, this.node(id).tick());
   }
 
   campaign(id: MemberId): void {
-    this.#take(id, this.node(id).campaign());
+    this.#handleEffects(id, this.node(id).campaign());
   }
 
   propose(id: MemberId, ...data: number[]): void {
-    this.#take(id, this.node(id).propose(data));
+    this.#handleEffects(id, this.node(id).propose(data));
   }
 
   reportUnreachable(id: MemberId, member: MemberId): void {
-    this.#take(id, this.node(id).reportUnreachable(member));
+    this.#handleEffects(id, this.node(id).reportUnreachable(member));
   }
 
   takeSnapshot(id: MemberId, index?: number, compactThrough?: number): void {
-    this.#take(id, this.node(id).takeSnapshot(index ?? this.node(id).commitIndex, compactThrough));
+    this.#handleEffects(id, this.node(id).takeSnapshot(index ?? this.node(id).commitIndex, compactThrough));
   }
 
   reportSnapshot(id: MemberId, member: MemberId, isDelivered: boolean): void {
-    if (this.isUp(id)) this.#take(id, this.node(id).reportSnapshot(member, isDelivered));
+    if (this.isUp(id)) this.#handleEffects(id, this.node(id).reportSnapshot(member, isDelivered));
   }
 
   proposeChange(id: MemberId, change: ConfigurationChange, data = 0): void {
-    this.#take(id, this.node(id).proposeChange(change, data));
+    this.#handleEffects(id, this.node(id).proposeChange(change, data));
   }
 
-  /** A new process with an empty disk, which knows no more than the group's first configuration. */
+  /** Starts a new member with an empty disk, which knows only the initial configuration. */
   add(id: MemberId): void {
-    this.#boot(id, BLANK);
+    this.#boot(id, EMPTY_IMAGE);
   }
 
-  /** A read. Whatever anybody knows to be committed by now, its answer must cover. */
+  /**
+   * Requests a read. Its index is later checked to cover everything that any member had committed at this
+   * point.
+   */
   readIndex(id: MemberId, context: number): void {
     this.#readFloors.set(`${id}/${context}`, this.invariants.committedIndex);
-    this.#take(id, this.node(id).readIndex(context));
+    this.#handleEffects(id, this.node(id).readIndex(context));
   }
 
   transferLeadership(id: MemberId, transferee: MemberId): void {
-    this.#take(id, this.node(id).transferLeadership(transferee));
+    this.#handleEffects(id, this.node(id).transferLeadership(transferee));
   }
 
   forgetLeader(id: MemberId): void {
-    this.#take(id, this.node(id).forgetLeader());
+    this.#handleEffects(id, this.node(id).forgetLeader());
   }
 
-  /** Gives a message to its receiver, if it is up. */
+  /** Delivers a message if its recipient is up. */
   deliver(message: Message): void {
     const node = this.#nodes.get(message.to);
     if (node === undefined) {
@@ -165,28 +169,31 @@ export class Group {
     this.onDeliver?.(message);
     const { lastIndex, lastTerm } = endOf(node);
     const { role } = node;
-    this.#take(message.to, node.receive(message));
-    if (message.type === "TimeoutNow" && role !== node.role) this.seen.successions += 1;
+    this.#handleEffects(message.to, node.receive(message));
+    if (message.type === "TimeoutNow" && role !== node.role) this.counts.successions += 1;
     if (node.log.firstIndex <= lastIndex && node.log.termAt(lastIndex) !== lastTerm) this.conflicts += 1;
     if (message.type === "InstallSnapshot" && this.reportsSnapshots)
       this.reportSnapshot(message.from, message.to, true);
   }
 
-  /** A message is gone. Snapshots travel on their own, and their sender's transport knows what became of them. */
+  /** Drops a message. The loss of a snapshot is reported to its sender. */
   lose(message: Message): void {
     if (message.type === "InstallSnapshot") this.reportSnapshot(message.from, message.to, false);
   }
 
-  /** Delivers everything that is on its way and whatever comes of it, in order of sending. Cut links lose theirs. */
+  /**
+   * Delivers all messages in order, including those sent in response, until none is left. Partitioned links
+   * drop theirs.
+   */
   settle(): void {
     for (let message = this.network.shift(); message !== undefined; message = this.network.shift()) {
-      if (this.cut.has(`${message.from}>${message.to}`)) this.lose(message);
+      if (this.partitioned.has(`${message.from}>${message.to}`)) this.lose(message);
       else this.deliver(message);
       assert(this.steps < 1_000_000, "the group does not come to rest");
     }
   }
 
-  /** Takes the messages of one kind off the network. */
+  /** Removes and returns the messages of one type. */
   takeMessages<T extends Message["type"]>(type: T): Extract<Message, { type: T }>[] {
     const taken: Extract<Message, { type: T }>[] = [];
     for (let i = 0; i < this.network.length; i++) {
@@ -198,18 +205,21 @@ export class Group {
     return taken;
   }
 
-  /** Everything `id` has written is durable. */
+  /** Makes all writes of member `id` durable. */
   sync(id: MemberId): void {
     const node = this.node(id);
     if (node.writeSequence > node.durableSequence) this.persisted(id, node.writeSequence);
   }
 
-  /** The member's disk has got as far as `sequence`. */
+  /** Makes the member's writes through `sequence` durable. */
   persisted(id: MemberId, sequence: number): void {
-    this.#take(id, this.node(id).persisted(sequence));
+    this.#handleEffects(id, this.node(id).persisted(sequence));
   }
 
-  /** The process dies; of its writes those through `sequence` survive, and of the next its first `tornEntries` entries. */
+  /**
+   * Crashes a member. Its writes through `sequence` survive, as do the first `tornEntries` entries of the
+   * next.
+   */
   crash(id: MemberId, sequence = this.node(id).durableSequence, tornEntries = 0): void {
     this.#down.set(id, this.node(id).durableImage(sequence, tornEntries));
     this.#nodes.delete(id);
@@ -227,20 +237,20 @@ export class Group {
 
   isolate(id: MemberId): void {
     for (const other of this.applied.keys()) {
-      this.cut.add(`${id}>${other}`);
-      this.cut.add(`${other}>${id}`);
+      this.partitioned.add(`${id}>${other}`);
+      this.partitioned.add(`${other}>${id}`);
     }
   }
 
   heal(): void {
-    this.cut.clear();
+    this.partitioned.clear();
   }
 
   #boot(id: MemberId, { hardState, snapshot, entries }: DurableImage): void {
     const { disks: _disks, ignoresSendAfter: _ignores, isForged: _forged, ...settings } = this.options;
     const config: RaftConfig = {
       ...ETCD_RAFT_DEFAULTS,
-      // Without another wish the lower identity fires first, so that stories are easy to tell.
+      // By default, lower ids time out first, which makes tests predictable.
       drawElectionTicks: (member) => Math.min(10 + member, 19),
       ...settings,
       id,
@@ -254,12 +264,12 @@ export class Group {
     this.invariants.observe(node);
   }
 
-  /** A state machine made from a snapshot. */
+  /** Returns the state machine that a snapshot at `index` represents. */
   #committedThrough(index: number): number[] {
     return Array.from({ length: index }, (_, i) => this.invariants.committedEntry(i + 1)?.data ?? Number.NaN);
   }
 
-  #take(id: MemberId, effects: Effects): void {
+  #handleEffects(id: MemberId, effects: Effects): void {
     this.steps += 1;
     const waiting = this.#waiting.get(id);
     const applied = this.applied.get(id);
@@ -268,13 +278,13 @@ export class Group {
       waiting.push({ message, sendAfter: effects.sendAfter[i] ?? 0 });
     }
     if (effects.snapshot !== undefined) {
-      this.seen.installed += 1;
+      this.counts.installed += 1;
       applied.splice(0, applied.length, ...this.#committedThrough(effects.snapshot.index));
     }
     for (const { change } of effects.committed) {
       if (change === undefined) continue;
-      this.seen.configurations += 1;
-      if (change.transition !== "auto" || change.changes.length > 1) this.seen.jointConfigurations += 1;
+      this.counts.configurations += 1;
+      if (change.transition !== "auto" || change.changes.length > 1) this.counts.jointConfigurations += 1;
     }
     for (const entry of effects.committed) applied.push(entry.data);
     this.dropped.push(...effects.dropped);
@@ -285,7 +295,7 @@ export class Group {
         `a read answered with ${read.index}, ${floor} was committed`,
       );
       this.reads.get(id)?.push(read);
-      this.seen.readsAnswered += 1;
+      this.counts.readsAnswered += 1;
     }
     const node = this.node(id);
     if (this.options.isForged !== true) this.invariants.observe(node);
@@ -294,9 +304,9 @@ export class Group {
     if (!this.heldDisks.has(id)) this.sync(id);
   }
 
-  #release(node: RaftNode, waiting: Waiting[]): void {
+  #release(node: RaftNode, waiting: PendingMessage[]): void {
     for (let i = 0; i < waiting.length; i++) {
-      const { message, sendAfter } = waiting[i] as Waiting;
+      const { message, sendAfter } = waiting[i] as PendingMessage;
       if (sendAfter > node.durableSequence && this.options.ignoresSendAfter !== true) continue;
       this.network.push(message);
       waiting.splice(i--, 1);
@@ -308,12 +318,12 @@ function endOf(node: RaftNode): { lastIndex: number; lastTerm: number } {
   return { lastIndex: node.log.lastIndex, lastTerm: node.log.termAt(node.log.lastIndex) };
 }
 
-/** Entries with these terms and made-up data. */
+/** Returns entries with the given terms and arbitrary data. */
 export function entriesOfTerms(...terms: number[]): Entry[] {
   return terms.map((term, i) => ({ term, index: i + 1, data: term * 1000 + i + 1 }));
 }
 
-/** A disk with a log of these terms, in term `term`. */
+/** Returns a disk image in term `term` whose log entries have the given terms. */
 export function disk(term: number, terms: readonly number[], commitIndex = 0, votedFor: MemberId = NONE) {
   return { hardState: { term, votedFor, commitIndex }, entries: entriesOfTerms(...terms) };
 }

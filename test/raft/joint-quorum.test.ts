@@ -1,4 +1,4 @@
-/** Majorities of one and of two sets of voters, as tables: how far a commit goes, and how a vote stands (§6). */
+/** Table tests of commit indexes and votes in simple and joint configurations (§6). */
 import { describe, expect, it } from "vitest";
 import { simpleConfiguration } from "../../src/raft/configuration.js";
 import { RaftCore } from "../../src/raft/core.js";
@@ -19,20 +19,24 @@ function coreWith(
   return core;
 }
 
-/** The commit index with these match indexes, in the order of identities. */
+/** Returns the commit index for the given match indexes, which are in order of member id. */
 function committed(voters: MemberId[], outgoing: MemberId[], ...reached: number[]): number {
   const core = coreWith(voters, outgoing);
   const of = new Map(core.progress.map(({ id }, i) => [id, reached[i] ?? 0]));
   return core.quorumIndex(({ id }) => of.get(id) ?? 0);
 }
 
-/** How the vote stands with these answers, in the order of identities: y, n, or _ for none. */
-function vote(voters: MemberId[], outgoing: MemberId[], answers: string): string {
+/**
+ * Returns the result of a vote. `responses` has one character per member in order of id: y, n, or _ for none.
+ */
+function vote(voters: MemberId[], outgoing: MemberId[], responses: string): string {
   const core = coreWith(voters, outgoing);
-  return core.quorumVote((i) => (answers[i] === "y" ? "granted" : answers[i] === "n" ? "refused" : "none"));
+  return core.quorumVote((i) =>
+    responses[i] === "y" ? "granted" : responses[i] === "n" ? "refused" : "none",
+  );
 }
 
-describe("the commit index of a majority", () => {
+describe("the commit index of a simple configuration", () => {
   it.each([
     [[1], [0], 0],
     [[1], [12], 12],
@@ -47,7 +51,7 @@ describe("the commit index of a majority", () => {
     [[1, 2, 3], [100, 101, 103], 101],
     [[1, 2, 3, 4, 5], [101, 104, 103, 103, 0], 103],
     [[1, 2, 3, 4, 5], [101, 102, 103, 103, 0], 102],
-  ])("of voters %j that have reached %j is %d", (voters, reached, expected) => {
+  ])("with voters %j and match indexes %j is %d", (voters, reached, expected) => {
     expect(committed(voters, [], ...reached)).toBe(expected);
   });
 });
@@ -69,14 +73,14 @@ describe("the commit index of a joint configuration", () => {
     [[1, 2], [3, 4], [50, 48, 49, 47], 47],
     [[1, 2, 3], [1, 4, 5], [9, 8, 0, 0, 0], 0],
     [[1, 2, 3], [1, 4, 5], [9, 8, 0, 7, 0], 7],
-  ])("of %j with %j, where all together have reached %j, is %d", (voters, outgoing, reached, expected) => {
+  ])("of %j and %j with match indexes %j is %d", (voters, outgoing, reached, expected) => {
     expect(committed(voters, outgoing, ...reached)).toBe(expected);
-    // It does not matter which half is the old one.
+    // The result is symmetric in the two halves.
     expect(committed(outgoing, voters, ...reached)).toBe(expected);
   });
 });
 
-it("a learner's log counts for nothing", () => {
+it("a learner's log does not count towards the commit index", () => {
   const core = coreWith([1, 2, 3], [], [4, 5]);
   const reached = new Map([
     [1, 9],
@@ -107,8 +111,8 @@ describe("a vote", () => {
     [[1, 2, 3, 4, 5, 6, 7], "yyny_ny", "won"],
     [[1, 2, 3, 4, 5, 6, 7], "yyny_nn", "pending"],
     [[1, 2, 3, 4, 5, 6, 7], "yynynnn", "lost"],
-  ])("among %j with answers %s is %s", (voters, answers, expected) => {
-    expect(vote(voters, [], answers)).toBe(expected);
+  ])("among %j with responses %s is %s", (voters, responses, expected) => {
+    expect(vote(voters, [], responses)).toBe(expected);
   });
 
   it.each([
@@ -132,8 +136,8 @@ describe("a vote", () => {
     [[1, 2, 3], [2, 3, 4], "yy__", "pending"],
     [[1, 2, 3], [2, 3, 4], "yyn_", "pending"],
     [[1, 2, 3], [2, 3, 4], "yynn", "lost"],
-  ])("in %j with %j, with answers %s of all together, is %s", (voters, outgoing, answers, expected) => {
-    expect(vote(voters, outgoing, answers)).toBe(expected);
-    expect(vote(outgoing, voters, answers)).toBe(expected);
+  ])("in the joint configuration of %j and %j with responses %s is %s", (voters, outgoing, responses, expected) => {
+    expect(vote(voters, outgoing, responses)).toBe(expected);
+    expect(vote(outgoing, voters, responses)).toBe(expected);
   });
 });

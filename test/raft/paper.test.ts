@@ -1,15 +1,18 @@
-/** The Raft paper's statements about elections and terms, one test each. Replication is in replication.test.ts. */
+/**
+ * One test for each of the Raft paper's statements about elections and terms. See replication.test.ts for
+ * replication.
+ */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { Message, Role } from "../../src/raft/types.js";
 import type { GroupOptions } from "./group.js";
 import { disk, Group } from "./group.js";
 
-/** Plain Raft, as in the paper. */
+/** Raft as in the paper, without PreVote and CheckQuorum. */
 const PLAIN: GroupOptions = { preVote: false, checkQuorum: false };
 
-/** A group whose member 1 has the role `role`; nothing is under way. */
-function withFirst(role: Role): Group {
+/** Returns a group in which member 1 has the given role and no message is in flight. */
+function groupWithRole(role: Role): Group {
   const group = new Group([1, 2, 3], PLAIN);
   if (role !== "follower") group.campaign(1);
   if (role === "leader") group.settle();
@@ -42,14 +45,14 @@ function vote(from: number, term: number, voteGranted: boolean): Message {
 }
 
 describe("terms (§5.1)", () => {
-  it.each(ROLES)("a %s that hears of a newer term adopts it and follows", (role) => {
-    const group = withFirst(role);
+  it.each(ROLES)("a %s that sees a newer term adopts it and becomes a follower", (role) => {
+    const group = groupWithRole(role);
     group.deliver(append(1, 7));
     expect(group.node(1)).toMatchObject({ term: 7, role: "follower", leader: 2 });
   });
 
   it.each(ROLES)("a %s ignores a message of an older term", (role) => {
-    const group = withFirst(role);
+    const group = groupWithRole(role);
     group.deliver(append(1, 7));
     const before = group.node(1).electionElapsed;
     group.tick(1, 3);
@@ -65,7 +68,7 @@ describe("elections (§5.2)", () => {
     expect(group.node(1)).toMatchObject({ role: "follower", term: 0, leader: 0, votedFor: 0 });
   });
 
-  it.each([1, 2, 4])("a leader sends a heartbeat to everybody every %d ticks", (heartbeatTicks) => {
+  it.each([1, 2, 4])("a leader sends heartbeats to all followers every %d ticks", (heartbeatTicks) => {
     const group = new Group([1, 2, 3], { ...PLAIN, heartbeatTicks });
     group.campaign(1);
     group.settle();
@@ -78,8 +81,8 @@ describe("elections (§5.2)", () => {
   it.each([
     "follower",
     "candidate",
-  ] as const)("a %s whose timeout comes votes for itself in the next term and asks for votes", (role) => {
-    const group = withFirst(role);
+  ] as const)("a %s whose election timeout expires votes for itself in the next term and requests votes", (role) => {
+    const group = groupWithRole(role);
     const { term, randomizedElectionTicks } = group.node(1);
     group.tick(1, randomizedElectionTicks - 1);
     expect(group.network).toEqual([]);
@@ -91,7 +94,7 @@ describe("elections (§5.2)", () => {
     ]);
   });
 
-  // Voters beside the candidate: who grants, who refuses. Majorities by hand: 1 of 1, 2 of 3, 3 of 5.
+  // Columns: group size, other voters that grant, other voters that reject, resulting role.
   it.each<[number, number[], number[], Role]>([
     [1, [], [], "leader"],
     [3, [2, 3], [], "leader"],
@@ -108,18 +111,18 @@ describe("elections (§5.2)", () => {
     [4, [2], [], "candidate"],
     [4, [2, 3], [], "leader"],
     [4, [2], [3, 4], "follower"],
-  ])("among %d voters, grants of %j and refusals of %j make a candidate a %s", (size, granting, refusing, role) => {
+  ])("among %d voters, grants from %j and rejections from %j make a candidate a %s", (size, granting, rejecting, role) => {
     const group = new Group(
       Array.from({ length: size }, (_, i) => i + 1),
       PLAIN,
     );
     group.campaign(1);
     for (const from of granting) group.deliver(vote(from, 1, true));
-    for (const from of refusing) group.deliver(vote(from, 1, false));
+    for (const from of rejecting) group.deliver(vote(from, 1, false));
     expect(group.node(1)).toMatchObject({ role, term: 1 });
   });
 
-  it("a voter that answers twice counts once", () => {
+  it("a duplicate vote counts once", () => {
     const group = new Group([1, 2, 3, 4, 5], PLAIN);
     group.campaign(1);
     group.deliver(vote(2, 1, true));
@@ -134,7 +137,7 @@ describe("elections (§5.2)", () => {
     [3, 3, true],
     [2, 3, false],
     [3, 2, false],
-  ])("a follower that has voted for %d in this term answers %d: %s", (votedFor, candidate, voteGranted) => {
+  ])("a follower that has voted for %d in this term grants its vote to %d: %s", (votedFor, candidate, voteGranted) => {
     const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(1, [], 0, votedFor) } });
     group.deliver(requestVote(candidate, 1));
     expect(group.takeMessages("RequestVoteResponse")).toMatchObject([
@@ -142,13 +145,13 @@ describe("elections (§5.2)", () => {
     ]);
   });
 
-  it.each([1, 2])("a candidate in term 1 that hears a leader of term %d follows it", (term) => {
-    const group = withFirst("candidate");
+  it.each([1, 2])("a candidate in term 1 follows a leader of term %d", (term) => {
+    const group = groupWithRole("candidate");
     group.deliver(append(1, term));
     expect(group.node(1)).toMatchObject({ role: "follower", leader: 2, term });
   });
 
-  it("the vote request and the vote leave only when the vote is on disk (figure 2)", () => {
+  it("vote requests and votes are sent only after the vote is durable (figure 2)", () => {
     const group = new Group([1, 2, 3], PLAIN);
     group.heldDisks.add(1).add(2);
     group.campaign(1);
@@ -161,12 +164,12 @@ describe("elections (§5.2)", () => {
     expect(group.takeMessages("RequestVoteResponse")).toMatchObject([{ from: 2, voteGranted: true }]);
   });
 
-  it("a member that is a group of one leads, and commits, only as its disk answers", () => {
+  it("a single member becomes leader and commits only as its fsyncs complete", () => {
     const group = new Group([1]);
     group.heldDisks.add(1);
     group.campaign(1);
     expect(group.node(1)).toMatchObject({ role: "candidate", term: 1 });
-    // The first write is the term, the second the vote.
+    // The first write contains the term and the second contains the vote.
     group.persisted(1, 1);
     expect(group.node(1)).toMatchObject({ role: "candidate", durableTerm: 1, durableVotedFor: 0 });
     group.sync(1);
@@ -175,7 +178,7 @@ describe("elections (§5.2)", () => {
     expect(group.node(1).commitIndex).toBe(1);
   });
 
-  it("a vote that never reached the disk may be given again, since nobody has heard of it", () => {
+  it("a vote that was never durable, and so never sent, may be cast again after a crash", () => {
     const group = new Group([1, 2, 3], PLAIN);
     group.heldDisks.add(1);
     group.deliver(requestVote(2, 1));
@@ -185,7 +188,7 @@ describe("elections (§5.2)", () => {
     expect(group.takeMessages("RequestVoteResponse")).toMatchObject([{ to: 3, voteGranted: true }]);
   });
 
-  it("a vote on disk binds after a restart", () => {
+  it("a durable vote is still binding after a restart", () => {
     const group = new Group([1, 2, 3], PLAIN);
     group.deliver(requestVote(2, 1));
     group.crash(1);
@@ -199,23 +202,24 @@ describe("elections (§5.2)", () => {
 });
 
 describe("randomised timeouts (§5.2)", () => {
-  const draws = new RandomStreams("raft-paper").counted("timeouts");
+  const stream = new RandomStreams("raft-paper").counted("timeouts");
   const drawElectionTicks = (id: number, term: number, nth: number) =>
-    10 + Math.floor(draws.uniform(id * 1_000_000 + term, nth) * 10);
+    10 + Math.floor(stream.uniform(id * 1_000_000 + term, nth) * 10);
 
-  it("are whole ticks in E..2E-1, drawn anew for each election, and all of them occur", () => {
+  it("are sampled for each election and cover all whole ticks from E to 2E-1", () => {
     const group = new Group([1, 2, 3], { ...PLAIN, drawElectionTicks });
-    const drawn = new Set<number>();
+    const timeouts = new Set<number>();
     for (let election = 0; election < 200; election++) {
-      drawn.add(group.node(1).randomizedElectionTicks);
+      timeouts.add(group.node(1).randomizedElectionTicks);
       group.tick(1, group.node(1).randomizedElectionTicks);
       expect(group.node(1).term).toBe(election + 1);
     }
-    expect([...drawn].sort((a, b) => a - b)).toEqual([10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
+    expect([...timeouts].sort((a, b) => a - b)).toEqual([10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
   });
 
-  it("make two of five followers fire together in fewer than 30 % of elections", () => {
-    // The least of 5 draws from 10 is shared with probability 0.23 (sum over k of P(min = k, tie)).
+  it("make two of five followers time out together in fewer than 30% of elections", () => {
+    // The minimum of 5 samples from 10 values is tied with probability 0.23 (the sum over k of P(min = k,
+    // tie)).
     const rounds = 1000;
     let conflicts = 0;
     for (let round = 1; round <= rounds; round++) {
@@ -226,20 +230,20 @@ describe("randomised timeouts (§5.2)", () => {
     expect(conflicts / rounds).toBeGreaterThan(0.1);
   });
 
-  it("are not drawn anew by a pre-candidate, but at every other change of role", () => {
-    const asked: string[] = [];
+  it("are sampled at every role change except to pre-candidate", () => {
+    const calls: string[] = [];
     const group = new Group([1, 2, 3], {
       drawElectionTicks: (id, term, nth) => {
-        if (id === 1) asked.push(`${term}/${nth}`);
+        if (id === 1) calls.push(`${term}/${nth}`);
         return 10;
       },
     });
     group.tick(1, 20);
     expect(group.node(1).role).toBe("pre-candidate");
-    expect(asked).toEqual(["0/0"]);
+    expect(calls).toEqual(["0/0"]);
     group.settle();
     expect(group.node(1).role).toBe("leader");
-    expect(asked).toEqual(["0/0", "1/0", "1/1"]);
+    expect(calls).toEqual(["0/0", "1/0", "1/1"]);
   });
 });
 
@@ -253,7 +257,8 @@ describe("the election restriction (§5.4.1)", () => {
     ]);
   });
 
-  // The voter's log, the candidate's (term, index) of its last entry, and whether it is as new.
+  // Columns: the terms in the voter's log, the term and index of the candidate's last entry, and whether the
+  // vote is granted.
   it.each<[number[], number, number, boolean]>([
     [[1], 1, 1, true],
     [[1], 1, 2, true],
@@ -264,7 +269,7 @@ describe("the election restriction (§5.4.1)", () => {
     [[2], 1, 1, false],
     [[2], 1, 2, false],
     [[2, 2], 1, 1, false],
-  ])("a voter with entries of terms %j, asked by one that ends in term %d at index %d: %s", (terms, lastTerm, lastIndex, voteGranted) => {
+  ])("a voter with log terms %j grants its vote to a log that ends in term %d at index %d: %s", (terms, lastTerm, lastIndex, voteGranted) => {
     const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(2, terms) } });
     group.deliver(requestVote(2, 3, lastTerm, lastIndex));
     expect(group.takeMessages("RequestVoteResponse")).toMatchObject([{ voteGranted, term: 3 }]);

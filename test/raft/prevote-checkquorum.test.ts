@@ -1,4 +1,6 @@
-/** PreVote (dissertation §9.6) and CheckQuorum (§6.2) with the lease of §4.2.3, as etcd 3.5 has them. */
+/**
+ * Tests PreVote (dissertation §9.6) and CheckQuorum (§6.2) with the leader lease of §4.2.3, as in etcd 3.5.
+ */
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../src/raft/types.js";
 import type { GroupOptions } from "./group.js";
@@ -6,7 +8,7 @@ import { disk, Group } from "./group.js";
 
 const E = 10;
 
-function led(size = 3, options: GroupOptions = {}): Group {
+function groupWithLeader(size = 3, options: GroupOptions = {}): Group {
   const group = new Group(
     Array.from({ length: size }, (_, i) => i + 1),
     options,
@@ -19,7 +21,7 @@ function led(size = 3, options: GroupOptions = {}): Group {
   return group;
 }
 
-/** One tick for everybody who is up, then everything delivered. */
+/** Ticks every running member and delivers all messages, `count` times. */
 function tickAll(group: Group, count = 1): void {
   for (let i = 0; i < count; i++) {
     for (const id of group.voters) if (group.isUp(id)) group.tick(id);
@@ -28,8 +30,8 @@ function tickAll(group: Group, count = 1): void {
 }
 
 describe("PreVote", () => {
-  it("a pre-candidate keeps its term and vote, forgets its leader, and asks for the next term", () => {
-    const group = led();
+  it("a pre-candidate keeps its term and vote, forgets its leader, and requests pre-votes for the next term", () => {
+    const group = groupWithLeader();
     const { term, votedFor } = group.node(2);
     group.campaign(2);
     expect(group.node(2)).toMatchObject({ role: "pre-candidate", term, votedFor, leader: 0 });
@@ -39,7 +41,7 @@ describe("PreVote", () => {
     ]);
   });
 
-  it("a granted pre-vote binds nobody: no term, no vote, no timer is touched", () => {
+  it("granting a pre-vote changes no term, vote or timer", () => {
     const group = new Group([1, 2, 3]);
     group.tick(1, 4);
     for (const from of [2, 3]) {
@@ -67,7 +69,7 @@ describe("PreVote", () => {
     expect(group.node(1)).toMatchObject({ term: 1, votedFor: 2, electionElapsed: 0 });
   });
 
-  it("a member with an older log gets no pre-votes and raises no term; one with the whole log does", () => {
+  it("a member with an outdated log gets no pre-votes and keeps its term, while an up-to-date one is elected", () => {
     const group = new Group([1, 2, 3], {
       disks: { 1: disk(1, [1, 1]), 2: disk(1, [1]), 3: disk(1, [1, 1]) },
     });
@@ -79,15 +81,15 @@ describe("PreVote", () => {
     expect(group.node(3)).toMatchObject({ role: "leader", term: 2 });
   });
 
-  it("a pre-candidate that is refused with a higher term takes that term over", () => {
+  it("a pre-candidate adopts a higher term from a rejection", () => {
     const group = new Group([1, 2, 3], { disks: { 2: disk(5, [1]), 3: disk(5, [1]) } });
     group.campaign(1);
     group.settle();
     expect(group.node(1)).toMatchObject({ role: "follower", term: 5 });
   });
 
-  it("a pre-candidate that hears a leader of its term follows it", () => {
-    const group = led();
+  it("a pre-candidate follows a leader of its own term", () => {
+    const group = groupWithLeader();
     group.campaign(2);
     group.takeMessages("PreVote");
     group.tick(1);
@@ -95,7 +97,7 @@ describe("PreVote", () => {
     expect(group.node(2)).toMatchObject({ role: "follower", leader: 1, term: 1 });
   });
 
-  it("two duelling pre-candidates: both may be granted, one leads, and the terms do not run away", () => {
+  it("two competing pre-candidates produce one leader without inflating the term", () => {
     const group = new Group([1, 2, 3]);
     group.campaign(1);
     group.campaign(2);
@@ -107,8 +109,8 @@ describe("PreVote", () => {
   it.each<[boolean, number]>([
     [true, 0],
     [false, 1],
-  ])("after a partition of one member: with pre-vote %s there are %d leader changes on heal", (preVote, changes) => {
-    const group = led(3, { preVote });
+  ])("with pre-vote %s, the return of a partitioned member causes %d leader changes", (preVote, changes) => {
+    const group = groupWithLeader(3, { preVote });
     group.isolate(3);
     tickAll(group, 6 * E);
     const { term } = group.node(1);
@@ -124,10 +126,10 @@ describe("PreVote", () => {
 });
 
 describe("CheckQuorum", () => {
-  it("an isolated leader steps down after E to 2E ticks, in its term, and knows no leader", () => {
+  it("an isolated leader steps down after E to 2E ticks, keeps its term and knows no leader", () => {
     const seen = new Set<number>();
     for (let phase = 0; phase < E; phase++) {
-      const group = led(3);
+      const group = groupWithLeader(3);
       for (let i = 0; i < phase; i++) {
         group.tick(1);
         group.settle();
@@ -147,15 +149,15 @@ describe("CheckQuorum", () => {
     expect(seen.size).toBeGreaterThan(E / 2);
   });
 
-  it("without it an isolated leader goes on for ever", () => {
-    const group = led(3, { checkQuorum: false });
+  it("an isolated leader never steps down without CheckQuorum", () => {
+    const group = groupWithLeader(3, { checkQuorum: false });
     group.isolate(1);
     group.tick(1, 100 * E);
     expect(group.node(1).role).toBe("leader");
   });
 
-  it("a leader that hears from a bare majority stays", () => {
-    const group = led(5);
+  it("a leader that hears from a bare majority stays leader", () => {
+    const group = groupWithLeader(5);
     for (const id of [2, 3]) group.isolate(id);
     for (let i = 0; i < 10 * E; i++) {
       group.tick(1);
@@ -167,10 +169,11 @@ describe("CheckQuorum", () => {
   it.each([
     "PreVote",
     "RequestVote",
-  ] as const)("a member that has heard its leader within E ticks does not answer a %s of a higher term", (type) => {
-    const group = led();
-    const asked = { from: 3, to: 2, term: 9, lastLogIndex: 99, lastLogTerm: 9 };
-    const request: Message = type === "PreVote" ? { type, ...asked } : { type, ...asked, isTransfer: false };
+  ] as const)("a member that heard from its leader within E ticks ignores a %s for a higher term", (type) => {
+    const group = groupWithLeader();
+    const fields = { from: 3, to: 2, term: 9, lastLogIndex: 99, lastLogTerm: 9 };
+    const request: Message =
+      type === "PreVote" ? { type, ...fields } : { type, ...fields, isTransfer: false };
     group.tick(2, E - 1);
     group.deliver(request);
     expect(group.network).toEqual([]);
@@ -180,8 +183,8 @@ describe("CheckQuorum", () => {
     expect(group.network).toMatchObject([{ type: `${type}Response`, to: 3, term: 9, voteGranted: true }]);
   });
 
-  it("a leader does not listen to campaigns while it holds its quorum", () => {
-    const group = led();
+  it("a leader with a quorum ignores vote requests", () => {
+    const group = groupWithLeader();
     group.deliver({
       type: "RequestVote",
       from: 3,
@@ -194,8 +197,8 @@ describe("CheckQuorum", () => {
     expect(group.node(1)).toMatchObject({ role: "leader", term: 1 });
   });
 
-  it("without it any campaign of a higher term is heard", () => {
-    const group = led(3, { checkQuorum: false });
+  it("a leader steps down for any vote request of a higher term without CheckQuorum", () => {
+    const group = groupWithLeader(3, { checkQuorum: false });
     group.deliver({
       type: "RequestVote",
       from: 3,
@@ -208,8 +211,8 @@ describe("CheckQuorum", () => {
     expect(group.node(1)).toMatchObject({ role: "follower", term: 9, votedFor: 3 });
   });
 
-  it("a member stuck in a higher term is freed: it answers the leader, who takes the term over and is elected anew", () => {
-    const group = led(3, { preVote: false });
+  it("a member stuck in a higher term responds to the leader, which adopts the term and triggers an election", () => {
+    const group = groupWithLeader(3, { preVote: false });
     group.isolate(3);
     group.tick(3, 3 * E);
     expect(group.node(3).role).toBe("candidate");
@@ -220,8 +223,8 @@ describe("CheckQuorum", () => {
     expect(new Set(group.nodes.map((node) => node.term)).size).toBe(1);
   });
 
-  it("a leader is superseded once its followers' leases are out", () => {
-    const group = led();
+  it("a leader is replaced once its followers' leases expire", () => {
+    const group = groupWithLeader();
     group.isolate(1);
     tickAll(group, 3 * E);
     expect(group.leader).toBe(2);
@@ -232,9 +235,9 @@ describe("CheckQuorum", () => {
     expect(group.invariants.leaders.size).toBe(2);
   });
 
-  it("no leader is elected while a majority hears the old one, though others cannot", () => {
-    const group = led(5);
-    group.cut.add("1>4").add("1>5");
+  it("no new leader is elected while a majority still hears from the old one", () => {
+    const group = groupWithLeader(5);
+    group.partitioned.add("1>4").add("1>5");
     tickAll(group, 10 * E);
     expect(group.leader).toBe(1);
     expect(group.invariants.leaders.size).toBe(1);
@@ -242,21 +245,21 @@ describe("CheckQuorum", () => {
 });
 
 describe("the first timeout after a leader's crash", () => {
-  it("comes at the drawn tick, and two members that drew the same split the vote", () => {
-    const apart = led(3, { drawElectionTicks: (id) => E + id });
+  it("fires at the sampled tick, and two equal timeouts split the vote", () => {
+    const apart = groupWithLeader(3, { drawElectionTicks: (id) => E + id });
     apart.crash(1);
     tickAll(apart, E + 1);
     expect(apart.leader).toBeUndefined();
     tickAll(apart, 1);
     expect(apart.leader).toBe(2);
-    const together = led(3, { drawElectionTicks: (_id, _term, nth) => E + nth });
+    const together = groupWithLeader(3, { drawElectionTicks: (_id, _term, nth) => E + nth });
     together.crash(1);
     for (let i = 0; i < 2 * E && together.node(2).role === "follower"; i++) {
       together.tick(2);
       together.tick(3);
     }
     expect(together.nodes.map((node) => node.role)).toEqual(["pre-candidate", "pre-candidate"]);
-    // Each grants the other the pre-vote, so both campaign and each has voted for itself.
+    // Each grants the other's pre-vote, so both become candidates and vote for themselves.
     for (const m of together.takeMessages("PreVote")) together.deliver(m);
     for (const m of together.takeMessages("PreVoteResponse")) together.deliver(m);
     expect(together.nodes.map((node) => node.role)).toEqual(["candidate", "candidate"]);

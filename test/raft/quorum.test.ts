@@ -13,7 +13,7 @@ it.each([
   expect(majority(size)).toBe(expected);
 });
 
-it("the majority's index is the highest that a majority has reached", () => {
+it("majorityIndex returns the highest index that a majority has reached", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 9 }), (indexes) => {
       const reached = (index: number) =>
@@ -25,14 +25,14 @@ it("the majority's index is the highest that a majority has reached", () => {
   );
 });
 
-it("a vote is won with a majority of grants, lost when none can come any more, else open", () => {
+it("a vote is won with a majority of grants, lost when that becomes impossible, and otherwise pending", () => {
   for (let size = 1; size <= 7; size++) {
     for (let granted = 0; granted <= size; granted++) {
-      for (let refused = 0; refused <= size - granted; refused++) {
+      for (let rejected = 0; rejected <= size - granted; rejected++) {
         const isWon = granted > size / 2;
-        const canBeWon = size - refused > size / 2;
+        const canBeWon = size - rejected > size / 2;
         const expected = isWon ? "won" : canBeWon ? "pending" : "lost";
-        expect(voteResult(granted, refused, size)).toBe(expected);
+        expect(voteResult(granted, rejected, size)).toBe(expected);
       }
     }
   }

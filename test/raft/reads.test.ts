@@ -1,12 +1,15 @@
-/** Linearizable reads without a log entry: ReadIndex by heartbeat round, and by lease (§8, dissertation §6.4). */
+/**
+ * Tests linearizable reads without a log entry, confirmed by heartbeats or by a lease (§8; dissertation
+ * §6.4).
+ */
 import { describe, expect, it } from "vitest";
 import { RaftNode } from "../../src/raft/node.js";
 import { ETCD_RAFT_DEFAULTS } from "../../src/raft/types.js";
 import type { GroupOptions } from "./group.js";
 import { disk, Group } from "./group.js";
 
-/** Member 1 leads and has committed its first entry everywhere. */
-function led(size = 3, options: GroupOptions = {}): Group {
+/** Returns a group in which member 1 leads and every member has committed its first entry. */
+function groupWithLeader(size = 3, options: GroupOptions = {}): Group {
   const group = new Group(
     Array.from({ length: size }, (_, i) => i + 1),
     options,
@@ -18,9 +21,9 @@ function led(size = 3, options: GroupOptions = {}): Group {
   return group;
 }
 
-describe("a read at the leader", () => {
-  it("is answered with the commit index after a majority has answered a heartbeat sent for it", () => {
-    const group = led(5);
+describe("a read on the leader", () => {
+  it("returns the commit index once a majority has acknowledged its heartbeat", () => {
+    const group = groupWithLeader(5);
     group.propose(1, 42);
     group.settle();
     group.readIndex(1, 7);
@@ -34,8 +37,8 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)).toEqual([{ context: 7, index: 2 }]);
   });
 
-  it("is not moved by answers to heartbeats sent before it", () => {
-    const group = led();
+  it("is not confirmed by responses to earlier heartbeats", () => {
+    const group = groupWithLeader();
     group.tick(1);
     const before = group.takeMessages("Heartbeat");
     group.readIndex(1, 7);
@@ -45,8 +48,8 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)).toEqual([]);
   });
 
-  it("takes the index of the moment it was asked, though more is committed before the answer", () => {
-    const group = led();
+  it("uses the commit index at the time of the request, even if more is committed later", () => {
+    const group = groupWithLeader();
     group.readIndex(1, 7);
     const round = group.takeMessages("Heartbeat");
     group.propose(1, 42);
@@ -57,8 +60,8 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)).toEqual([{ context: 7, index: 1 }]);
   });
 
-  it("is answered together with all before it, in their order", () => {
-    const group = led();
+  it("is confirmed together with all earlier reads, in order", () => {
+    const group = groupWithLeader();
     for (const context of [7, 8, 9]) group.readIndex(1, context);
     const last = group.takeMessages("Heartbeat").filter((m) => m.context === 3 && m.to === 2);
     for (const heartbeat of last) group.deliver(heartbeat);
@@ -66,8 +69,8 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)?.map((read) => read.context)).toEqual([7, 8, 9]);
   });
 
-  it("whose heartbeats were lost is carried by the next regular ones", () => {
-    const group = led();
+  it("is confirmed by the next regular heartbeats if its own were lost", () => {
+    const group = groupWithLeader();
     group.readIndex(1, 7);
     group.network.length = 0;
     group.tick(1);
@@ -75,7 +78,7 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)).toEqual([{ context: 7, index: 1 }]);
   });
 
-  it("waits for the first commit of the leader's own term, since what is committed is not known before (§8)", () => {
+  it("waits for the first commit in the leader's term (§8)", () => {
     const group = new Group([1, 2, 3], { disks: { 1: disk(1, [1, 1]), 2: disk(1, [1, 1]) } });
     group.isolate(3);
     group.campaign(1);
@@ -87,8 +90,8 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)).toEqual([{ context: 7, index: 3 }]);
   });
 
-  it("that cannot reach a majority is never answered", () => {
-    const group = led();
+  it("is never confirmed without a majority", () => {
+    const group = groupWithLeader();
     group.isolate(1);
     group.readIndex(1, 7);
     for (let i = 0; i < 20; i++) {
@@ -99,8 +102,8 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)).toEqual([]);
   });
 
-  it("is forgotten when the lead is lost, also if the member leads again", () => {
-    const group = led();
+  it("is discarded when leadership is lost, even if the member is elected again", () => {
+    const group = groupWithLeader();
     group.readIndex(1, 7);
     group.network.length = 0;
     group.isolate(1);
@@ -116,7 +119,7 @@ describe("a read at the leader", () => {
     expect(group.reads.get(1)?.map((read) => read.context)).toEqual([8]);
   });
 
-  it("in a group of one is answered at once, but not before the term's first commit", () => {
+  it("of a single-member group is confirmed immediately after the term's first commit", () => {
     const group = new Group([1], { disks: { 1: disk(1, [1, 1], 1) } });
     group.heldDisks.add(1);
     group.campaign(1);
@@ -131,10 +134,10 @@ describe("a read at the leader", () => {
   });
 });
 
-describe("a read at a follower", () => {
-  it("is handed to the leader and answered under the follower's own name for it", () => {
-    const group = led();
-    // Both hosts call their reads 7; each gets its own answer.
+describe("a read on a follower", () => {
+  it("is forwarded to the leader and confirmed with the follower's own context", () => {
+    const group = groupWithLeader();
+    // Both hosts use context 7, and each gets its own response.
     group.readIndex(2, 7);
     group.readIndex(3, 7);
     expect(group.network.map((m) => [m.type, m.from, m.to])).toEqual([
@@ -147,11 +150,11 @@ describe("a read at a follower", () => {
     expect(group.reads.get(1)).toEqual([]);
   });
 
-  it("is lost where no leader is known, and at a leader that is dead", () => {
+  it("is lost if no leader is known or the leader is dead", () => {
     const group = new Group([1, 2, 3]);
     group.readIndex(2, 7);
     expect(group.network).toEqual([]);
-    const other = led();
+    const other = groupWithLeader();
     other.crash(1);
     other.readIndex(2, 7);
     other.settle();
@@ -159,9 +162,9 @@ describe("a read at a follower", () => {
   });
 });
 
-describe("reads by lease", () => {
-  it("are answered at once, without a message", () => {
-    const group = led(3, { readOnlyOption: "lease-based" });
+describe("lease-based reads", () => {
+  it("are confirmed immediately, without messages", () => {
+    const group = groupWithLeader(3, { readOnlyOption: "lease-based" });
     group.readIndex(1, 7);
     expect(group.reads.get(1)).toEqual([{ context: 7, index: 1 }]);
     expect(group.network).toEqual([]);
@@ -170,8 +173,8 @@ describe("reads by lease", () => {
     expect(group.reads.get(2)).toEqual([{ context: 8, index: 1 }]);
   });
 
-  it("are served by an isolated leader only until its check of the quorum", () => {
-    const group = led(3, { readOnlyOption: "lease-based" });
+  it("are served by an isolated leader only until its quorum check fails", () => {
+    const group = groupWithLeader(3, { readOnlyOption: "lease-based" });
     group.isolate(1);
     group.readIndex(1, 7);
     expect(group.reads.get(1)).toEqual([{ context: 7, index: 1 }]);
@@ -180,15 +183,15 @@ describe("reads by lease", () => {
     expect(group.reads.get(1)).toHaveLength(1);
   });
 
-  it("need check-quorum", () => {
+  it("require CheckQuorum", () => {
     const config = { ...ETCD_RAFT_DEFAULTS, readOnlyOption: "lease-based", checkQuorum: false } as const;
     expect(() => RaftNode.start({ ...config, id: 1, voters: [1], drawElectionTicks: () => 10 })).toThrow(
       /check-quorum/,
     );
   });
 
-  it("bind a follower to its leader: it does not forget it", () => {
-    const group = led(3, { readOnlyOption: "lease-based" });
+  it("prevent a follower from forgetting its leader", () => {
+    const group = groupWithLeader(3, { readOnlyOption: "lease-based" });
     group.forgetLeader(2);
     expect(group.node(2).leader).toBe(1);
   });

@@ -1,4 +1,4 @@
-/** The Raft paper's statements about the log, and the flow control of etcd's library. */
+/** Tests the Raft paper's statements about the log, and the flow control of etcd's raft library. */
 import { describe, expect, it } from "vitest";
 import { checkEverything } from "../../src/raft/checkers.js";
 import type { Message } from "../../src/raft/types.js";
@@ -8,8 +8,8 @@ import { disk, entriesOfTerms, Group } from "./group.js";
 const PLAIN: GroupOptions = { preVote: false, checkQuorum: false };
 const FORGED: GroupOptions = { ...PLAIN, isForged: true };
 
-/** A group led by member 1 whose log, everywhere, is the leader's empty entry, committed. */
-function led(size = 3, options: GroupOptions = PLAIN): Group {
+/** Returns a group led by member 1, in which every log contains only the leader's committed empty entry. */
+function groupWithLeader(size = 3, options: GroupOptions = PLAIN): Group {
   const group = new Group(
     Array.from({ length: size }, (_, i) => i + 1),
     options,
@@ -52,8 +52,8 @@ function appendTo1(
 }
 
 describe("replication (§5.3)", () => {
-  it("a leader appends proposals to its log and sends them to everybody", () => {
-    const group = led();
+  it("a leader appends proposals to its log and sends them to all followers", () => {
+    const group = groupWithLeader();
     group.propose(1, 41, 42);
     expect(group.node(1).log.lastIndex).toBe(3);
     expect(group.takeMessages("AppendEntries")).toMatchObject(
@@ -67,7 +67,8 @@ describe("replication (§5.3)", () => {
     );
   });
 
-  // Beside the leader's own disk; majorities by hand: 2 of 3, 3 of 5.
+  // Columns: group size, followers that acknowledge, and whether the entry is committed. The leader counts
+  // too.
   it.each<[number, number[], boolean]>([
     [1, [], true],
     [3, [], false],
@@ -77,22 +78,22 @@ describe("replication (§5.3)", () => {
     [5, [2], false],
     [5, [2, 3], true],
     [5, [2, 3, 4, 5], true],
-  ])("among %d members an entry that %j acknowledge besides the leader is committed: %s", (size, others, isCommitted) => {
-    const group = led(size);
+  ])("among %d members, an entry acknowledged by the leader and %j is committed: %s", (size, others, isCommitted) => {
+    const group = groupWithLeader(size);
     for (const id of group.voters) if (id !== 1 && !others.includes(id)) group.isolate(id);
     group.propose(1, 42);
     group.settle();
     expect(group.applied.get(1)).toEqual(isCommitted ? [0, 42] : [0]);
   });
 
-  it("followers learn the commit index with the next message and apply what the leader has", () => {
-    const group = led();
+  it("followers learn the commit index from the next message and apply the same entries", () => {
+    const group = groupWithLeader();
     group.propose(1, 42);
     group.settle();
     for (const id of group.voters) expect(group.applied.get(id)).toEqual([0, 42]);
   });
 
-  it("an entry is committed together with all before it, also those of earlier terms", () => {
+  it("committing an entry commits all earlier ones, including those of earlier terms", () => {
     for (const terms of [[], [2], [1, 2], [1]]) {
       const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(2, terms) } });
       group.campaign(1);
@@ -109,13 +110,13 @@ describe("replication (§5.3)", () => {
     [2, [1001, 1002]],
     [3, [1001, 1002, 1003]],
     [9, [1001, 1002, 1003]],
-  ])("a follower that is told commit index %d applies %j", (leaderCommit, expected) => {
+  ])("a follower that receives commit index %d applies %j", (leaderCommit, expected) => {
     const group = new Group([1, 2, 3], FORGED);
     group.deliver(appendTo1(0, 0, [1, 1, 1], 1, leaderCommit));
     expect(group.applied.get(1)).toEqual(expected);
   });
 
-  // The follower's log is terms [1, 2].
+  // The follower's log has the terms [1, 2].
   it.each<[number, number, boolean]>([
     [0, 0, true],
     [1, 1, true],
@@ -140,8 +141,9 @@ describe("replication (§5.3)", () => {
     expect(group.terms(1)).toBe(expected);
   });
 
-  it("a follower commits no further than the leader's message vouches for, whatever else its log holds", () => {
-    // Entries 2 and 3 are leftovers of term 1; the leader of term 2 has committed three others.
+  it("a follower commits only entries that the leader's message shows to match", () => {
+    // Entries 2 and 3 are left over from term 1. The leader of term 2 has committed different entries at
+    // those indexes.
     const group = new Group([1, 2, 3], { ...FORGED, disks: { 1: disk(1, [1, 1, 1]) } });
     group.deliver(appendTo1(1, 1, [], 2, 3));
     expect(group.node(1).commitIndex).toBe(1);
@@ -149,7 +151,7 @@ describe("replication (§5.3)", () => {
     expect(group.node(1).commitIndex).toBe(2);
   });
 
-  it("a late, shorter append takes nothing back", () => {
+  it("a delayed, shorter append does not truncate the log", () => {
     const group = new Group([1, 2, 3], PLAIN);
     group.deliver(appendTo1(0, 0, [1, 1, 1], 1));
     group.deliver(appendTo1(0, 0, [1], 1));
@@ -157,7 +159,7 @@ describe("replication (§5.3)", () => {
     expect(group.terms(1)).toBe("1 1 1");
   });
 
-  it("the leader of figure 7 brings each of the followers' logs to its own", () => {
+  it("the leader in figure 7 makes every follower's log match its own", () => {
     const leaderTerms = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     const followers: Record<string, number[]> = {
       a: [1, 1, 1, 4, 4, 5, 5, 6, 6],
@@ -167,7 +169,8 @@ describe("replication (§5.3)", () => {
       e: [1, 1, 1, 4, 4, 4, 4],
       f: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     };
-    // All at once, as in the paper's picture: 1 leads, 2..7 are a..f. In term 8 it needs the votes of a, b, e and f.
+    // As in the figure, member 1 leads and members 2 to 7 are a to f. In term 8, it needs the votes of a, b,
+    // e and f.
     const disks = Object.fromEntries(Object.values(followers).map((terms, i) => [i + 2, disk(7, terms)]));
     const group = new Group([1, 2, 3, 4, 5, 6, 7], {
       ...PLAIN,
@@ -181,26 +184,27 @@ describe("replication (§5.3)", () => {
   });
 
   it("a follower's hint skips a whole term at once", () => {
-    // f of figure 7: by single steps the leader would go back from 10 to 3 in eight refusals.
+    // This is follower f of figure 7. Without hints, the leader would need eight rejections to go back from
+    // index 10 to 3.
     const disks = {
       1: disk(7, [1, 1, 1, 4, 4, 5, 5, 6, 6, 6]),
       2: disk(7, [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]),
     };
     const group = new Group([1, 2, 3], { ...PLAIN, disks });
     group.campaign(1);
-    let refusals = 0;
+    let rejections = 0;
     for (let m = group.network.shift(); m !== undefined; m = group.network.shift()) {
-      if (m.type === "AppendEntriesResponse" && m.from === 2 && !m.success) refusals += 1;
+      if (m.type === "AppendEntriesResponse" && m.from === 2 && !m.success) rejections += 1;
       group.deliver(m);
     }
     expect(group.terms(2)).toBe("1 1 1 4 4 5 5 6 6 6 8");
-    expect(refusals).toBe(1);
+    expect(rejections).toBe(1);
   });
 });
 
 describe("commitment (§5.4.2)", () => {
-  it("only entries of the leader's term are committed by counting", () => {
-    // Logs of terms 1 2 in term 2; the leader of term 3 adds its empty entry at index 3.
+  it("only entries of the leader's term are committed by counting replicas", () => {
+    // The log has the terms [1, 2], and the leader of term 3 appends its empty entry at index 3.
     for (const [acknowledged, commitIndex] of [
       [1, 0],
       [2, 0],
@@ -235,8 +239,8 @@ describe("commitment (§5.4.2)", () => {
     for (const m of group.takeMessages("AppendEntriesResponse")) group.deliver(m);
     expect(group.terms(3)).toBe("1 2");
     expect(group.node(1).commitIndex).toBe(0);
-    // (d): S1 fails. S5's last entry, of term 3, is newer than all others', so it wins; but not in term 4, in which S2
-    // and S3 have voted.
+    // (d): S1 fails. S5's last entry, from term 3, is newer than all others, so S5 can win. It cannot win in
+    // term 4, in which S2 and S3 have already voted.
     group.crash(1);
     group.network.length = 0;
     group.campaign(5);
@@ -250,11 +254,11 @@ describe("commitment (§5.4.2)", () => {
   });
 });
 
-describe("what waits for the disk", () => {
-  it("a follower acknowledges entries only when they are on its disk", () => {
-    const group = led();
+describe("durability", () => {
+  it("a follower acknowledges entries only once they are durable", () => {
+    const group = groupWithLeader();
     group.heldDisks.add(2);
-    group.cut.add("1>3");
+    group.partitioned.add("1>3");
     group.propose(1, 42);
     group.settle();
     expect(group.node(1).commitIndex).toBe(1);
@@ -263,10 +267,10 @@ describe("what waits for the disk", () => {
     expect(group.node(1).commitIndex).toBe(2);
   });
 
-  it("a leader sends before its own disk has answered, and counts itself when it has", () => {
-    const group = led();
+  it("a leader sends entries before its own fsync completes, and counts itself afterwards", () => {
+    const group = groupWithLeader();
     group.heldDisks.add(1);
-    group.cut.add("1>3");
+    group.partitioned.add("1>3");
     group.propose(1, 42);
     group.settle();
     expect(group.node(2).log.lastIndex).toBe(2);
@@ -275,8 +279,8 @@ describe("what waits for the disk", () => {
     expect(group.node(1).commitIndex).toBe(2);
   });
 
-  it("a leader may commit on the disks of the others alone", () => {
-    const group = led();
+  it("a leader can commit on its followers' acknowledgements alone", () => {
+    const group = groupWithLeader();
     group.heldDisks.add(1);
     group.propose(1, 42);
     group.settle();
@@ -284,7 +288,7 @@ describe("what waits for the disk", () => {
     expect(group.node(1).log.stableIndex).toBe(1);
   });
 
-  it("a report for a write that was overtaken by a conflict proves nothing about the new entries", () => {
+  it("the fsync of overwritten entries does not make their replacements stable", () => {
     const group = new Group([1, 2, 3], PLAIN);
     group.heldDisks.add(1);
     group.deliver(appendTo1(0, 0, [1, 1, 1], 1));
@@ -308,8 +312,8 @@ describe("what waits for the disk", () => {
     ).toEqual([1, 2, 2]);
   });
 
-  it("a crash loses what was not synced, and nothing that was committed", () => {
-    const group = led();
+  it("a crash loses unsynced entries but no committed ones", () => {
+    const group = groupWithLeader();
     group.propose(1, 7);
     group.settle();
     group.heldDisks.add(2);
@@ -319,7 +323,8 @@ describe("what waits for the disk", () => {
     group.crash(2);
     group.restart(2);
     expect(group.node(2).log.lastIndex).toBe(2);
-    // Entry 3 is committed on 1 and 3. The leader dies; whoever wins must have it: not 2.
+    // Entry 3 is committed on members 1 and 3. After the leader crashes, member 2 cannot win because it lacks
+    // that entry.
     group.crash(1);
     group.campaign(2);
     group.settle();
@@ -330,15 +335,15 @@ describe("what waits for the disk", () => {
     expect(group.applied.get(2)).toEqual([0, 7, 8, 0]);
   });
 
-  it("a restarted member applies again from the start, or from where its state machine is", () => {
-    const group = led();
+  it("a restarted member reapplies its committed entries from the start", () => {
+    const group = groupWithLeader();
     group.propose(1, 7);
     group.settle();
     group.propose(1, 8);
     group.settle();
     group.crash(2);
     group.restart(2);
-    // Its disk knew the commit index as of its last write.
+    // Its disk has the commit index as of its last write.
     group.tick(2);
     expect(group.applied.get(2)).toEqual([0, 7]);
     group.tick(1);
@@ -347,21 +352,21 @@ describe("what waits for the disk", () => {
   });
 });
 
-describe("proposals away from the leader", () => {
-  it("a follower hands them to the leader it knows", () => {
-    const group = led();
+describe("proposals on a follower", () => {
+  it("are forwarded to the known leader", () => {
+    const group = groupWithLeader();
     group.propose(2, 42);
     expect(group.takeMessages("Propose")).toEqual([{ type: "Propose", from: 2, to: 1, term: 0, data: [42] }]);
   });
 
-  it("are refused where no leader is known", () => {
+  it("are dropped if no leader is known", () => {
     const group = new Group([1, 2, 3]);
     group.propose(2, 42, 43);
     expect(group.dropped).toEqual([42, 43]);
   });
 
-  it("are lost without a word while a follower believes in a dead leader", () => {
-    const group = led();
+  it("are silently lost if the known leader is dead", () => {
+    const group = groupWithLeader();
     group.crash(1);
     group.propose(2, 42);
     group.settle();
@@ -371,7 +376,7 @@ describe("proposals away from the leader", () => {
 });
 
 describe("flow control", () => {
-  it("a probed follower gets one message with entries until it answers or a heartbeat does", () => {
+  it("a probed follower gets one non-empty append until it responds to that or to a heartbeat", () => {
     const group = new Group([1, 2, 3], PLAIN);
     group.campaign(1);
     group.deliver({ type: "RequestVoteResponse", from: 3, to: 1, term: 1, voteGranted: true });
@@ -387,9 +392,9 @@ describe("flow control", () => {
     expect(group.takeMessages("AppendEntries")).toEqual([]);
   });
 
-  it("a replicating follower is sent entries without waiting, until the window is full; an answer opens it", () => {
-    const group = led(3, { ...FORGED, inflightMessagesMax: 3 });
-    group.cut.add("1>3");
+  it("a replicating follower gets entries until the window is full, and an acknowledgement frees space", () => {
+    const group = groupWithLeader(3, { ...FORGED, inflightMessagesMax: 3 });
+    group.partitioned.add("1>3");
     for (let data = 1; data <= 5; data++) group.propose(1, data);
     const sent = group.takeMessages("AppendEntries").filter((m) => m.to === 2);
     expect(sent.map((m) => [m.prevLogIndex, m.entries.length])).toEqual([
@@ -398,14 +403,14 @@ describe("flow control", () => {
       [3, 1],
     ]);
     expect(group.node(1).progress(2)).toMatchObject({ isPaused: true, nextIndex: 5 });
-    // The answer to the second frees two places; all that is left goes out in one message.
+    // Acknowledging the second append frees two slots, and all remaining entries are sent in one message.
     acknowledge(group, 2, 3);
     const entries = group.takeMessages("AppendEntries").filter((m) => m.to === 2 && m.entries.length > 0);
     expect(entries.map((m) => [m.prevLogIndex, m.entries.length])).toEqual([[4, 2]]);
   });
 
-  it("a follower that was paused while its entries were committed is told so when it answers", () => {
-    const group = led(3, { ...PLAIN, inflightMessagesMax: 1 });
+  it("a follower that was paused during a commit receives the commit index when it responds", () => {
+    const group = groupWithLeader(3, { ...PLAIN, inflightMessagesMax: 1 });
     group.heldDisks.add(2);
     group.propose(1, 5);
     group.settle();
@@ -416,8 +421,8 @@ describe("flow control", () => {
     expect(group.node(2).commitIndex).toBe(2);
   });
 
-  it("a heartbeat's answer opens one place of a full window", () => {
-    const group = led(3, { ...PLAIN, inflightMessagesMax: 2 });
+  it("a heartbeat response frees one slot of a full window", () => {
+    const group = groupWithLeader(3, { ...PLAIN, inflightMessagesMax: 2 });
     for (let data = 1; data <= 4; data++) group.propose(1, data);
     group.network.length = 0;
     group.deliver({ type: "HeartbeatResponse", from: 2, to: 1, term: 1, context: 0 });
@@ -425,31 +430,31 @@ describe("flow control", () => {
     expect(group.node(1).progress(2)?.isPaused).toBe(true);
   });
 
-  it("a message carries at most so many entries, and a long way is made in several", () => {
+  it("a long catch-up is split into messages of at most entriesPerMessageMax entries", () => {
     const group = new Group([1, 2, 3], {
       ...PLAIN,
       entriesPerMessageMax: 4,
       disks: { 1: disk(1, [1, 1, 1, 1, 1, 1, 1, 1, 1, 1]) },
     });
     group.campaign(1);
-    let most = 0;
+    let largest = 0;
     for (let m = group.network.shift(); m !== undefined; m = group.network.shift()) {
-      if (m.type === "AppendEntries") most = Math.max(most, m.entries.length);
+      if (m.type === "AppendEntries") largest = Math.max(largest, m.entries.length);
       group.deliver(m);
     }
-    expect(most).toBe(4);
+    expect(largest).toBe(4);
     expect(group.node(3).log.lastIndex).toBe(11);
   });
 
-  it("an append older than what is committed is answered with all that is", () => {
-    const group = led();
+  it("an append below the commit index is acknowledged with the commit index", () => {
+    const group = groupWithLeader();
     const late = { ...appendTo1(0, 0, [], 1), from: 1, to: 2 };
     group.deliver(late);
     expect(group.takeMessages("AppendEntriesResponse")).toMatchObject([{ success: true, index: 1 }]);
   });
 
-  it("a lost append is found by the refusal of what comes after it, and repaired", () => {
-    const group = led();
+  it("a lost append is detected by the rejection of a later one and is sent again", () => {
+    const group = groupWithLeader();
     group.propose(1, 1);
     group.network.length = 0;
     group.tick(1);
@@ -457,8 +462,8 @@ describe("flow control", () => {
     expect(group.applied.get(2)).toEqual([0, 1]);
   });
 
-  it("a follower whose commit index was lost on the way learns it from a heartbeat", () => {
-    const group = led();
+  it("a follower that missed the commit index learns it from a heartbeat", () => {
+    const group = groupWithLeader();
     group.propose(1, 1);
     for (const m of group.takeMessages("AppendEntries")) group.deliver(m);
     for (const m of group.takeMessages("AppendEntriesResponse")) group.deliver(m);
@@ -469,8 +474,8 @@ describe("flow control", () => {
     expect(group.node(2).commitIndex).toBe(2);
   });
 
-  it("a caught-up follower that was reported unreachable is replicated to again after a heartbeat", () => {
-    const group = led();
+  it("a caught-up follower that was reported unreachable returns to the replicate state after a heartbeat", () => {
+    const group = groupWithLeader();
     group.reportUnreachable(1, 2);
     expect(group.node(1).progress(2)?.state).toBe("probe");
     group.tick(1);
@@ -478,11 +483,11 @@ describe("flow control", () => {
     expect(group.node(1).progress(2)?.state).toBe("replicate");
   });
 
-  it("an old refusal of another probe changes nothing", () => {
+  it("a stale rejection of an earlier probe changes nothing", () => {
     const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(1, [1, 1, 1, 1]) } });
     group.campaign(1);
     group.deliver({ type: "RequestVoteResponse", from: 3, to: 1, term: 2, voteGranted: true });
-    const refuse = (index: number): Message => {
+    const rejection = (index: number): Message => {
       return {
         type: "AppendEntriesResponse",
         from: 2,
@@ -494,16 +499,16 @@ describe("flow control", () => {
         hintTerm: 1,
       };
     };
-    group.deliver(refuse(4));
+    group.deliver(rejection(4));
     expect(group.node(1).progress(2)).toMatchObject({ nextIndex: 2, state: "probe" });
     group.network.length = 0;
-    group.deliver(refuse(4));
+    group.deliver(rejection(4));
     expect(group.node(1).progress(2)).toMatchObject({ nextIndex: 2, state: "probe", isPaused: true });
     expect(group.network).toEqual([]);
   });
 
-  it("an old refusal, overtaken by an acknowledgement, changes nothing", () => {
-    const group = led();
+  it("a stale rejection that arrives after an acknowledgement changes nothing", () => {
+    const group = groupWithLeader();
     group.propose(1, 1);
     group.settle();
     const { nextIndex } = group.node(1).progress(2) ?? { nextIndex: 0 };

@@ -1,11 +1,14 @@
-/** Log compaction (§7): snapshots taken, sent, installed, and found again at a restart. */
+/** Tests log compaction (§7): taking, sending and installing snapshots, and restarting from them. */
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../src/raft/types.js";
 import type { GroupOptions } from "./group.js";
 import { Group } from "./group.js";
 
-/** Member 1 leads; everybody has committed and applied `count` entries, the first of them empty. */
-function led(count = 6, options: GroupOptions = {}): Group {
+/**
+ * Returns a group led by member 1, in which every member has applied `count` entries, starting with the empty
+ * one.
+ */
+function groupWithLeader(count = 6, options: GroupOptions = {}): Group {
   const group = new Group([1, 2, 3], options);
   group.campaign(1);
   group.settle();
@@ -16,9 +19,9 @@ function led(count = 6, options: GroupOptions = {}): Group {
   return group;
 }
 
-/** Member 3 misses what comes after `count` entries; then the leader compacts all it has. */
+/** Returns a group in which member 3 has missed entries 4 to 6 and the leader has compacted its whole log. */
 function behindCompacted(): Group {
-  const group = led(3);
+  const group = groupWithLeader(3);
   group.isolate(3);
   group.propose(1, 4, 5, 6);
   group.settle();
@@ -28,8 +31,8 @@ function behindCompacted(): Group {
 }
 
 describe("a compacted log (§7)", () => {
-  it("begins behind what was compacted, keeps the last term, and goes on as before", () => {
-    const group = led(6);
+  it("starts after the compacted entries, keeps their last term, and accepts new entries", () => {
+    const group = groupWithLeader(6);
     group.takeSnapshot(1, 5, 3);
     const { log, snapshot } = group.node(1);
     expect(snapshot).toMatchObject({ index: 5, term: 1, configuration: { voters: [1, 2, 3] } });
@@ -40,27 +43,27 @@ describe("a compacted log (§7)", () => {
     expect(group.applied.get(3)).toEqual([0, 2, 3, 4, 5, 6, 7]);
   });
 
-  it("may be compacted away whole, and votes are still judged by its last entry", () => {
-    const group = led(6);
+  it("can be empty, and votes then compare against the last compacted entry", () => {
+    const group = groupWithLeader(6);
     for (const id of [1, 2, 3]) group.takeSnapshot(id);
     expect(group.terms(2)).toBe("");
     group.crash(1);
-    const ask = { from: 3, to: 2, term: 2, lastLogTerm: 1, isTransfer: true };
-    group.deliver({ type: "RequestVote", ...ask, lastLogIndex: 5 });
-    group.deliver({ type: "RequestVote", ...ask, lastLogIndex: 6 });
+    const request = { from: 3, to: 2, term: 2, lastLogTerm: 1, isTransfer: true };
+    group.deliver({ type: "RequestVote", ...request, lastLogIndex: 5 });
+    group.deliver({ type: "RequestVote", ...request, lastLogIndex: 6 });
     expect(group.takeMessages("RequestVoteResponse").map((m) => m.voteGranted)).toEqual([false, true]);
   });
 
-  it("is compacted no further than its snapshot, and no snapshot is taken beyond what is applied", () => {
-    const group = led(4);
+  it("cannot be compacted beyond its snapshot, and a snapshot cannot be beyond the applied index", () => {
+    const group = groupWithLeader(4);
     expect(() => group.takeSnapshot(1, 5)).toThrow(/no snapshot at 5/);
     expect(() => group.takeSnapshot(1, 3, 4)).toThrow(/compaction through 4/);
     group.takeSnapshot(1, 3);
     expect(() => group.takeSnapshot(1, 3)).toThrow(/no snapshot at 3/);
   });
 
-  it("still feeds a follower from the entries that were kept", () => {
-    const group = led(3);
+  it("still lets a follower catch up from the retained entries", () => {
+    const group = groupWithLeader(3);
     group.isolate(3);
     group.propose(1, 4, 5, 6);
     group.settle();
@@ -74,7 +77,7 @@ describe("a compacted log (§7)", () => {
 });
 
 describe("a follower behind the compacted log", () => {
-  it("is sent the snapshot, installs it, and is replicated to from there", () => {
+  it("installs the leader's snapshot and continues replicating from there", () => {
     const group = behindCompacted();
     group.tick(1);
     group.settle();
@@ -87,7 +90,7 @@ describe("a follower behind the compacted log", () => {
     expect(group.applied.get(3)).toEqual([0, 2, 3, 4, 5, 6, 7]);
   });
 
-  it("is sent nothing else while the snapshot is under way", () => {
+  it("is sent no entries while the snapshot is in flight", () => {
     const group = behindCompacted();
     group.tick(1);
     while (!group.network.some((m) => m.type === "InstallSnapshot"))
@@ -105,7 +108,7 @@ describe("a follower behind the compacted log", () => {
     expect(group.applied.get(3)).toEqual([0, 2, 3, 4, 5, 6, 7]);
   });
 
-  it("acknowledges the snapshot when it is on its disk, not before", () => {
+  it("acknowledges the snapshot only once it is durable", () => {
     const group = behindCompacted();
     group.heldDisks.add(3);
     group.tick(1);
@@ -119,7 +122,7 @@ describe("a follower behind the compacted log", () => {
     expect(group.node(1).progress(3)?.matchIndex).toBe(6);
   });
 
-  it("whose snapshot was not synced when it crashed is as far back as before", () => {
+  it("loses a snapshot that was not synced when it crashed", () => {
     const group = behindCompacted();
     group.heldDisks.add(3);
     group.tick(1);
@@ -134,13 +137,13 @@ describe("a follower behind the compacted log", () => {
     expect(group.applied.get(3)).toEqual([0, 2, 3, 4, 5, 6]);
   });
 
-  it("that is not heard from is sent no snapshot", () => {
-    const group = led(3);
+  it("is sent no snapshot while it is inactive", () => {
+    const group = groupWithLeader(3);
     group.crash(3);
     group.propose(1, 4);
     group.settle();
     group.takeSnapshot(1);
-    // One check of the quorum marks it silent; then its probing is renewed.
+    // A quorum check marks it inactive, and the unreachable report then restarts probing.
     for (let i = 0; i < 11; i++) {
       group.tick(1);
       group.settle();
@@ -151,9 +154,9 @@ describe("a follower behind the compacted log", () => {
   });
 });
 
-describe("what the transport tells of a snapshot", () => {
-  /** The leader has sent member 3 a snapshot, which is held back. */
-  function underWay(): { group: Group; snapshot: Message } {
+describe("a snapshot report from the transport", () => {
+  /** Returns a group in which the leader has sent member 3 a snapshot that has not been delivered. */
+  function snapshotInFlight(): { group: Group; snapshot: Message } {
     const group = behindCompacted();
     group.tick(1);
     while (!group.network.some((m) => m.type === "InstallSnapshot"))
@@ -163,14 +166,14 @@ describe("what the transport tells of a snapshot", () => {
     return { group, snapshot };
   }
 
-  it("delivered: the leader probes behind it, at the next heartbeat's answer", () => {
-    const { group } = underWay();
+  it("of success makes the leader probe after the snapshot at the next heartbeat response", () => {
+    const { group } = snapshotInFlight();
     group.reportSnapshot(1, 3, true);
     expect(group.node(1).progress(3)).toMatchObject({ state: "probe", nextIndex: 7, isPaused: true });
   });
 
-  it("failed: the leader probes where it was, and sends another", () => {
-    const { group } = underWay();
+  it("of failure makes the leader probe from its previous position and send another snapshot", () => {
+    const { group } = snapshotInFlight();
     group.reportSnapshot(1, 3, false);
     expect(group.node(1).progress(3)).toMatchObject({ state: "probe", nextIndex: 4, isPaused: true });
     group.tick(1);
@@ -178,26 +181,26 @@ describe("what the transport tells of a snapshot", () => {
     expect(group.applied.get(3)).toEqual([0, 2, 3, 4, 5, 6]);
   });
 
-  it("is nothing to a leader that has sent none", () => {
-    const group = led();
+  it("is ignored if no snapshot is in flight", () => {
+    const group = groupWithLeader();
     group.reportSnapshot(1, 3, true);
     expect(group.node(1).progress(3)).toMatchObject({ state: "replicate", isPaused: false });
   });
 
-  it("an older snapshot than the one under way frees the follower, if the log reaches back to it", () => {
-    const { group, snapshot } = underWay();
+  it("is not needed if the follower acknowledges a snapshot from which the log can continue", () => {
+    const { group, snapshot } = snapshotInFlight();
     group.propose(1, 7);
     group.settle();
-    // The leader has newer entries than the snapshot; its log begins right behind it.
+    // The leader has entries after the snapshot, and its log starts right after it.
     group.deliver(snapshot);
     group.settle();
     expect(group.node(1).progress(3)).toMatchObject({ state: "replicate", matchIndex: 7 });
   });
 });
 
-describe("an installed snapshot", () => {
-  it("older than what is committed changes nothing and is answered with what is committed", () => {
-    const group = led(6);
+describe("a received snapshot", () => {
+  it("below the commit index is ignored and acknowledged with the commit index", () => {
+    const group = groupWithLeader(6);
     group.takeSnapshot(1, 4, 2);
     const { snapshot } = group.node(1);
     group.deliver({
@@ -211,13 +214,13 @@ describe("an installed snapshot", () => {
     expect(group.takeMessages("AppendEntriesResponse")).toMatchObject([{ success: true, index: 6 }]);
   });
 
-  it("whose last entry the log has only moves the commit index", () => {
-    const group = led(2);
+  it("only advances the commit index if the log already contains its last entry", () => {
+    const group = groupWithLeader(2);
     group.propose(1, 3);
     const appends = group.takeMessages("AppendEntries");
     for (const append of appends) group.deliver(append);
-    const answers = group.takeMessages("AppendEntriesResponse");
-    for (const answer of answers) group.deliver(answer);
+    const responses = group.takeMessages("AppendEntriesResponse");
+    for (const response of responses) group.deliver(response);
     group.network.length = 0;
     expect(group.node(3)).toMatchObject({ commitIndex: 2, log: { lastIndex: 3 } });
     group.takeSnapshot(1);
@@ -227,9 +230,9 @@ describe("an installed snapshot", () => {
     expect(group.applied.get(3)).toEqual([0, 2, 3]);
   });
 
-  it("replaces a log that went another way, all of it", () => {
-    const group = led(3);
-    // Member 3 led term 2 for a moment and kept entries of its own.
+  it("replaces a divergent log completely", () => {
+    const group = groupWithLeader(3);
+    // Member 3 briefly leads term 2 and appends entries that no other member receives.
     group.forgetLeader(2);
     group.campaign(3);
     while (group.node(3).role !== "leader") group.deliver(group.network.shift() ?? expect.fail());
@@ -259,9 +262,9 @@ describe("an installed snapshot", () => {
   });
 });
 
-describe("a restart with a snapshot", () => {
-  it("begins behind it, also where entries had been kept, and applies only what follows", () => {
-    const group = led(6);
+describe("a member that restarts with a snapshot", () => {
+  it("starts its log after the snapshot and applies only later entries", () => {
+    const group = groupWithLeader(6);
     group.takeSnapshot(2, 4, 2);
     expect(group.node(2).log.firstIndex).toBe(3);
     group.crash(2);
@@ -273,8 +276,8 @@ describe("a restart with a snapshot", () => {
     expect(group.applied.get(2)).toEqual([0, 2, 3, 4, 5, 6]);
   });
 
-  it("finds the log as it was if the snapshot had not been synced", () => {
-    const group = led(6);
+  it("has its previous log if the snapshot was not synced", () => {
+    const group = groupWithLeader(6);
     group.heldDisks.add(2);
     group.takeSnapshot(2, 4);
     group.crash(2);
@@ -283,8 +286,8 @@ describe("a restart with a snapshot", () => {
     expect(group.node(2).snapshot).toBeUndefined();
   });
 
-  it("finds what was written after it", () => {
-    const group = led(6);
+  it("keeps the entries written after the snapshot", () => {
+    const group = groupWithLeader(6);
     group.takeSnapshot(2);
     group.propose(1, 7, 8);
     group.settle();
@@ -296,8 +299,8 @@ describe("a restart with a snapshot", () => {
     expect(group.applied.get(2)).toEqual([0, 2, 3, 4, 5, 6, 7, 8]);
   });
 
-  it("elects a leader among members that have nothing but snapshots", () => {
-    const group = led(6);
+  it("can be elected when all members have only snapshots", () => {
+    const group = groupWithLeader(6);
     for (const id of [1, 2, 3]) group.takeSnapshot(id);
     for (const id of [1, 2, 3]) group.crash(id);
     for (const id of [1, 2, 3]) group.restart(id);

@@ -1,19 +1,30 @@
 /**
- * Stories of a group as text: commands in, what happens out. A line that begins with ">" is a command, one with "#" is
- * prose, an indented one is what the command before it brought about, written by {@link retell}; after ">>" nothing is
- * told. Commands:
+ * Runs data-driven Raft tests. In a transcript, a line that starts with ">" is a command, and a line that
+ * starts with "#" is a comment. Indented lines are the output of the preceding command, which {@link
+ * runTranscript} regenerates. A command after ">>" runs without output. The commands are:
  *
- *   disk 2 term 4 log 1 1 4 commit 1   before the group starts: what member 2 finds on its disk
- *   group 1 2 3 learners=4 pre-vote=no  members start; options are those of {@link OPTIONS}
- *   add 4                              a new process with an empty disk
- *   campaign 1 · tick 1 10 · propose 1 42 43 · read 1 7 · transfer 1 2 · forget 2 · unreachable 1 3
- *   change 1 auto +4 ~5 -1             voter 4, learner 5, without 1; auto, implicit or explicit; "leave 1" out of joint
- *   snapshot 1 5 3                     of member 1 at index 5, entries through 3 forgotten (or all)
- *   received 1 3 · failed 1 3          member 1's transport on the snapshot that it sent to 3
- *   deliver 3 [AppendEntries [1]]      what is under way to 3, all or of one kind or so many of it; "drop" loses it
- *   settle [1 2]                       deliver everything, also what comes of it; or what is between these members
- *   hold 1 · sync 1 [2] · crash 1 · restart 1 · cut 3 · heal   its disk answers no more; for all writes or the first two
- *   status · logs · progress 1         how things stand
+ *   disk 2 term 4 log 1 1 4 commit 1    sets member 2's initial disk; must come before "group"
+ *   group 1 2 3 learners=4 pre-vote=no  starts the members; see {@link OPTIONS}
+ *   add 4                               starts a new member with an empty disk
+ *   campaign 1                          makes member 1 campaign
+ *   tick 1 10                           ticks member 1 ten times
+ *   propose 1 42 43                     proposes two entries on member 1
+ *   read 1 7                            requests a read with context 7 on member 1
+ *   transfer 1 2                        asks member 1 to transfer leadership to member 2
+ *   forget 2                            makes member 2 forget its leader
+ *   unreachable 1 3                     reports to member 1 that member 3 is unreachable
+ *   change 1 auto +4 ~5 -1              adds voter 4 and learner 5 and removes 1 (auto, implicit, explicit)
+ *   leave 1                             proposes leaving the joint configuration
+ *   snapshot 1 5 3                      takes a snapshot at index 5 and compacts through 3 (default: 5)
+ *   received 1 3, failed 1 3            reports to member 1 the outcome of its snapshot for member 3
+ *   deliver 3 [AppendEntries [1]]       delivers messages to member 3, optionally by type and count
+ *   drop 3 [AppendEntries [1]]          drops those messages instead
+ *   settle [1 2]                        delivers messages (between these members) until none is left
+ *   hold 1                              stops member 1's fsyncs from completing
+ *   sync 1 [2]                          completes all of member 1's pending writes, or the first two
+ *   crash 1, restart 1                  crashes or restarts member 1
+ *   isolate 3, heal                     partitions member 3 from the others, or ends all partitions
+ *   status, logs, progress 1            prints the members, their logs, or leader 1's progress
  */
 import { assert } from "../../src/base/assert.js";
 import { describeConfiguration } from "../../src/raft/configuration.js";
@@ -25,16 +36,16 @@ import { disk, Group } from "./group.js";
 
 const INDENT = "    ";
 
-/** The text with what its commands bring about, whatever stood there before. */
-export function retell(text: string): string {
-  const story = new Story();
+/** Runs the commands in a transcript and returns it with freshly generated output. */
+export function runTranscript(text: string): string {
+  const runner = new TranscriptRunner();
   const lines: string[] = [];
   for (const line of text.trimEnd().split("\n")) {
     if (line.startsWith(INDENT)) continue;
     lines.push(line);
-    if (line.startsWith(">>")) story.tell(line.slice(2).trim());
+    if (line.startsWith(">>")) runner.run(line.slice(2).trim());
     else if (line.startsWith(">"))
-      lines.push(...story.tell(line.slice(1).trim()).map((told) => INDENT + told));
+      lines.push(...runner.run(line.slice(1).trim()).map((stateOf) => INDENT + stateOf));
   }
   return `${lines.join("\n")}\n`;
 }
@@ -51,8 +62,8 @@ const OPTIONS: Readonly<Record<string, (value: string) => GroupOptions>> = {
   learners: (value) => ({ learners: value.split(",").map(Number) }),
 };
 
-/** What was last told of a member. */
-interface Told {
+/** The last reported state of a member. */
+interface ReportedState {
   readonly role: RaftNode["role"];
   readonly term: number;
   readonly votedFor: MemberId;
@@ -61,21 +72,21 @@ interface Told {
   readonly configuration: string;
 }
 
-class Story {
+class TranscriptRunner {
   #group: Group | undefined;
   readonly #disks: Record<MemberId, DurableImage> = {};
-  readonly #told = new Map<MemberId, Told>();
+  readonly #reported = new Map<MemberId, ReportedState>();
   #lines: string[] = [];
-  /** Deeper while a delivery is told. */
-  #depth = "";
+  /** The indentation of output lines, which increases during a delivery. */
+  #indent = "";
 
-  tell(command: string): string[] {
+  run(command: string): string[] {
     this.#lines = [];
-    this.#depth = "";
+    this.#indent = "";
     const [verb = "", ...words] = command.split(/\s+/);
     const before = new Set(this.#group?.network);
-    this.#do(verb, words);
-    this.#depth = "";
+    this.#execute(verb, words);
+    this.#indent = "";
     const sent = this.#group?.network.filter((message) => !before.has(message)) ?? [];
     const texts = sent.map(messageText);
     for (const text of new Set(texts)) {
@@ -85,12 +96,12 @@ class Story {
     return this.#lines.length > 0 ? this.#lines : ["nothing happens"];
   }
 
-  get #now(): Group {
+  get #started(): Group {
     assert(this.#group !== undefined, "no group yet");
     return this.#group;
   }
 
-  #do(verb: string, words: readonly string[]): void {
+  #execute(verb: string, words: readonly string[]): void {
     const numbers = words.map(Number);
     const [id = NONE, ...rest] = numbers;
     const other = rest[0] ?? NONE;
@@ -99,10 +110,10 @@ class Story {
         this.#prepareDisk(id, words);
         return;
       case "group":
-        this.#found(words);
+        this.#startGroup(words);
         return;
       case "change":
-        this.#now.proposeChange(id, changeOf(words.slice(1)));
+        this.#started.proposeChange(id, changeOf(words.slice(1)));
         return;
       case "deliver":
       case "drop":
@@ -113,11 +124,11 @@ class Story {
         return;
       case "status":
       case "logs":
-        for (const node of this.#now.nodes)
+        for (const node of this.#started.nodes)
           this.#lines.push(verb === "status" ? statusText(node) : logText(node));
         return;
       case "progress":
-        for (const { id: member } of this.#now.nodes) this.#tellProgress(id, member);
+        for (const { id: member } of this.#started.nodes) this.#printProgress(id, member);
         return;
       default:
         this.#act(verb, id, other, rest);
@@ -125,8 +136,8 @@ class Story {
   }
 
   #act(verb: string, id: MemberId, other: MemberId, rest: readonly number[]): void {
-    const group = this.#now;
-    const acts: Readonly<Record<string, () => void>> = {
+    const group = this.#started;
+    const actions: Readonly<Record<string, () => void>> = {
       add: () => group.add(id),
       campaign: () => group.campaign(id),
       tick: () => group.tick(id, other === NONE ? 1 : other),
@@ -147,13 +158,13 @@ class Story {
       cut: () => group.isolate(id),
       heal: () => group.heal(),
     };
-    const act = acts[verb];
-    assert(act !== undefined, `no command ${verb}`);
-    act();
-    const quiet = ["add", "hold", "crash", "restart", "cut", "heal"];
-    if (verb === "crash") this.#told.delete(id);
-    if (verb === "add" || verb === "restart") this.#told.set(id, told(group.node(id)));
-    if (quiet.includes(verb) && this.#lines.length === 0) this.#lines.push("done");
+    const action = actions[verb];
+    assert(action !== undefined, `no command ${verb}`);
+    action();
+    const silentCommands = ["add", "hold", "crash", "restart", "cut", "heal"];
+    if (verb === "crash") this.#reported.delete(id);
+    if (verb === "add" || verb === "restart") this.#reported.set(id, stateOf(group.node(id)));
+    if (silentCommands.includes(verb) && this.#lines.length === 0) this.#lines.push("done");
   }
 
   #prepareDisk(id: MemberId, words: readonly string[]): void {
@@ -167,7 +178,7 @@ class Story {
     this.#lines.push("written");
   }
 
-  #found(words: readonly string[]): void {
+  #startGroup(words: readonly string[]): void {
     let options: GroupOptions = { disks: this.#disks };
     const members: MemberId[] = [];
     for (const word of words) {
@@ -179,43 +190,43 @@ class Story {
     for (const learner of options.learners ?? []) group.add(learner);
     group.onDeliver = (message) => {
       this.#lines.push(messageText(message));
-      this.#depth = INDENT;
+      this.#indent = INDENT;
     };
-    group.onStep = (node, effects) => this.#tellStep(node, effects);
+    group.onStep = (node, effects) => this.#printStep(node, effects);
     group.reportsSnapshots = false;
     this.#group = group;
     for (const node of group.nodes) {
-      this.#told.set(node.id, told(node));
+      this.#reported.set(node.id, stateOf(node));
       this.#lines.push(statusText(node));
     }
   }
 
   #move(verb: "deliver" | "drop", to: MemberId, type: string | undefined, countMax?: number): void {
-    const { network } = this.#now;
+    const { network } = this.#started;
     const chosen = network
       .filter((message) => message.to === to && (type === undefined || message.type === type))
       .slice(0, countMax);
     for (const message of chosen) {
       network.splice(network.indexOf(message), 1);
-      if (verb === "deliver") this.#now.deliver(message);
+      if (verb === "deliver") this.#started.deliver(message);
       else this.#lines.push(`lost: ${messageText(message)}`);
     }
   }
 
   #settle(among: readonly MemberId[]): void {
-    const group = this.#now;
+    const group = this.#started;
     const isAmong = ({ from, to }: Message) =>
       among.length === 0 || (among.includes(from) && among.includes(to));
     for (let at = group.network.findIndex(isAmong); at >= 0; at = group.network.findIndex(isAmong)) {
       const [message] = group.network.splice(at, 1) as [Message];
-      if (group.cut.has(`${message.from}>${message.to}`) || !group.isUp(message.to))
+      if (group.partitioned.has(`${message.from}>${message.to}`) || !group.isUp(message.to))
         this.#lines.push(`lost: ${messageText(message)}`);
       else group.deliver(message);
     }
   }
 
-  #tellProgress(leader: MemberId, member: MemberId): void {
-    const progress = this.#now.node(leader).progress(member);
+  #printProgress(leader: MemberId, member: MemberId): void {
+    const progress = this.#started.node(leader).progress(member);
     if (progress === undefined) return;
     const { state, matchIndex, nextIndex, isPaused } = progress;
     if (member === leader) {
@@ -227,19 +238,19 @@ class Story {
     );
   }
 
-  #tellStep(node: RaftNode, effects: Effects): void {
-    const before = this.#told.get(node.id);
-    const now = told(node);
-    this.#told.set(node.id, now);
-    const news = [
+  #printStep(node: RaftNode, effects: Effects): void {
+    const before = this.#reported.get(node.id);
+    const now = stateOf(node);
+    this.#reported.set(node.id, now);
+    const changes = [
       ...(before === undefined ? [] : changesBetween(before, now, node)),
       ...effectTexts(effects),
     ];
-    if (news.length > 0) this.#lines.push(`${this.#depth}${node.id} ${news.join(", ")}`);
+    if (changes.length > 0) this.#lines.push(`${this.#indent}${node.id} ${changes.join(", ")}`);
   }
 }
 
-function told(node: RaftNode): Told {
+function stateOf(node: RaftNode): ReportedState {
   const { role, term, votedFor, leader } = node;
   return {
     role,
@@ -251,18 +262,19 @@ function told(node: RaftNode): Told {
   };
 }
 
-function changesBetween(before: Told, now: Told, node: RaftNode): string[] {
-  const news: string[] = [];
+function changesBetween(before: ReportedState, now: ReportedState, node: RaftNode): string[] {
+  const changes: string[] = [];
   if (now.role !== before.role)
-    news.push(`becomes ${now.role}${now.term === before.term ? "" : ` of term ${now.term}`}`);
-  else if (now.term !== before.term) news.push(`goes to term ${now.term}`);
+    changes.push(`becomes ${now.role}${now.term === before.term ? "" : ` of term ${now.term}`}`);
+  else if (now.term !== before.term) changes.push(`goes to term ${now.term}`);
   if (now.votedFor !== before.votedFor && now.votedFor !== NONE && now.votedFor !== node.id)
-    news.push(`votes for ${now.votedFor}`);
+    changes.push(`votes for ${now.votedFor}`);
   if (now.leader !== before.leader && now.leader !== node.id)
-    news.push(now.leader === NONE ? "knows no leader" : `follows ${now.leader}`);
-  if (now.log !== before.log) news.push(`has the log ${now.log}`);
-  if (now.configuration !== before.configuration) news.push(`is in the configuration ${now.configuration}`);
-  return news;
+    changes.push(now.leader === NONE ? "knows no leader" : `follows ${now.leader}`);
+  if (now.log !== before.log) changes.push(`has the log ${now.log}`);
+  if (now.configuration !== before.configuration)
+    changes.push(`is in the configuration ${now.configuration}`);
+  return changes;
 }
 
 function effectTexts(effects: Effects): string[] {
@@ -275,7 +287,10 @@ function effectTexts(effects: Effects): string[] {
   return texts;
 }
 
-/** "(8) 9:1 10:2", the compacted part in brackets, then index:term; runs of a term as "4-9:1". */
+/**
+ * Formats a log, for example "(8) 9:1 10:2". The compacted index is in parentheses, each entry is index:term,
+ * and a run of one term is written as "4-9:1".
+ */
 function logOf({ log }: RaftNode): string {
   const parts: string[] = [];
   for (let first = log.firstIndex; first <= log.lastIndex; ) {

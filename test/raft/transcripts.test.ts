@@ -1,9 +1,11 @@
-/** The stories in transcripts/ still go as they are told there. `npm run transcripts` tells them anew. */
+/**
+ * Checks that the transcripts still produce their recorded output. `npm run transcripts` regenerates them.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { retell } from "./transcript.js";
+import { runTranscript } from "./transcript.js";
 
 const folder = fileURLToPath(new URL("transcripts", import.meta.url));
 const files = readdirSync(folder)
@@ -13,6 +15,6 @@ const files = readdirSync(folder)
 describe("transcripts", () => {
   it.each(files)("%s", async (file) => {
     const path = join(folder, file);
-    await expect(retell(readFileSync(path, "utf8"))).toMatchFileSnapshot(path);
+    await expect(runTranscript(readFileSync(path, "utf8"))).toMatchFileSnapshot(path);
   });
 });

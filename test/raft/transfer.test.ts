@@ -1,9 +1,9 @@
-/** Leadership transfer (dissertation §3.10) and forgetting a leader. */
+/** Tests leadership transfer (dissertation §3.10) and forgetLeader. */
 import { describe, expect, it } from "vitest";
 import type { GroupOptions } from "./group.js";
 import { Group } from "./group.js";
 
-function led(options: GroupOptions = {}): Group {
+function groupWithLeader(options: GroupOptions = {}): Group {
   const group = new Group([1, 2, 3], options);
   group.campaign(1);
   group.settle();
@@ -13,8 +13,8 @@ function led(options: GroupOptions = {}): Group {
 }
 
 describe("leadership transfer (dissertation §3.10)", () => {
-  it("to a member with the whole log: it is told at once, campaigns without asking around, and no lease holds it up", () => {
-    const group = led();
+  it("to an up-to-date member sends TimeoutNow immediately, and bypasses pre-vote and leases", () => {
+    const group = groupWithLeader();
     group.transferLeadership(1, 3);
     expect(group.network).toMatchObject([{ type: "TimeoutNow", to: 3, term: 1 }]);
     group.deliver(group.network.shift() ?? expect.fail());
@@ -28,8 +28,8 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.node(1)).toMatchObject({ role: "follower", leader: 3, leadTransferee: 0 });
   });
 
-  it("to a member that is behind: it gets the entries first", () => {
-    const group = led();
+  it("to a lagging member sends the missing entries first", () => {
+    const group = groupWithLeader();
     group.isolate(3);
     group.propose(1, 41, 42);
     group.settle();
@@ -42,8 +42,8 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.applied.get(3)).toEqual([0, 41, 42, 0]);
   });
 
-  it("to a member behind the compacted log: it gets a snapshot first", () => {
-    const group = led();
+  it("to a member behind the compacted log sends a snapshot first", () => {
+    const group = groupWithLeader();
     group.isolate(3);
     group.propose(1, 41, 42);
     group.settle();
@@ -58,22 +58,22 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.node(3).log.firstIndex).toBe(4);
   });
 
-  it("asked of a follower is passed on to the leader", () => {
-    const group = led();
+  it("is forwarded by a follower to the leader", () => {
+    const group = groupWithLeader();
     group.transferLeadership(2, 3);
     expect(group.network).toMatchObject([{ type: "TransferLeadership", from: 2, to: 1, transferee: 3 }]);
     group.settle();
     expect(group.leader).toBe(3);
   });
 
-  it("asked of one that knows no leader changes nothing", () => {
+  it("is ignored by a member that knows no leader", () => {
     const group = new Group([1, 2, 3]);
     group.transferLeadership(2, 3);
     expect(group.network).toEqual([]);
   });
 
-  it.each([1, 9])("to member %d, itself or a stranger, does nothing", (transferee) => {
-    const group = led();
+  it.each([1, 9])("to member %d, which is the leader itself or unknown, does nothing", (transferee) => {
+    const group = groupWithLeader();
     group.transferLeadership(1, transferee);
     expect(group.network).toEqual([]);
     expect(group.node(1).leadTransferee).toBe(0);
@@ -81,8 +81,8 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.dropped).toEqual([]);
   });
 
-  it("makes the leader refuse its own host's proposals meanwhile, and lose those of others", () => {
-    const group = led();
+  it("drops the leader's own proposals and silently loses forwarded ones", () => {
+    const group = groupWithLeader();
     group.isolate(3);
     group.transferLeadership(1, 3);
     group.propose(1, 41);
@@ -92,8 +92,8 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.node(1).log.lastIndex).toBe(1);
   });
 
-  it("is given up after E ticks, and proposals are taken again", () => {
-    const group = led();
+  it("is aborted after E ticks, and proposals are then accepted again", () => {
+    const group = groupWithLeader();
     group.isolate(3);
     group.transferLeadership(1, 3);
     for (let tick = 1; tick < 10; tick++) {
@@ -109,8 +109,8 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.applied.get(1)).toEqual([0, 42]);
   });
 
-  it("to another member replaces the one under way; to the same changes nothing and gains no time", () => {
-    const group = led();
+  it("to another member replaces the current one, while repeating it does not extend its deadline", () => {
+    const group = groupWithLeader();
     group.isolate(3);
     group.transferLeadership(1, 3);
     group.tick(1, 4);
@@ -122,16 +122,16 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.leader).toBe(2);
   });
 
-  it("to itself takes back the one under way", () => {
-    const group = led();
+  it("to the leader itself cancels the current one", () => {
+    const group = groupWithLeader();
     group.isolate(3);
     group.transferLeadership(1, 3);
     group.transferLeadership(1, 1);
     expect(group.node(1).leadTransferee).toBe(0);
   });
 
-  it("ends with the lead: a leader of a higher term has nothing to hand over", () => {
-    const group = led({ checkQuorum: false, preVote: false });
+  it("ends when a higher term deposes the leader", () => {
+    const group = groupWithLeader({ checkQuorum: false, preVote: false });
     group.isolate(3);
     group.transferLeadership(1, 3);
     group.campaign(2);
@@ -140,35 +140,35 @@ describe("leadership transfer (dissertation §3.10)", () => {
     expect(group.node(1)).toMatchObject({ role: "follower", leadTransferee: 0 });
   });
 
-  it("told to a member that campaigns already, the wish changes nothing", () => {
-    const group = led();
+  it("has no effect on a target that is already campaigning", () => {
+    const group = groupWithLeader();
     group.transferLeadership(1, 3);
-    const [wish] = group.takeMessages("TimeoutNow");
+    const [timeoutNow] = group.takeMessages("TimeoutNow");
     group.campaign(3);
     expect(group.node(3).role).toBe("pre-candidate");
-    group.deliver(wish ?? expect.fail());
+    group.deliver(timeoutNow ?? expect.fail());
     expect(group.node(3)).toMatchObject({ role: "pre-candidate", term: 1 });
   });
 });
 
 describe("forgetting the leader", () => {
-  it("frees a follower to grant a pre-vote, in its term, until it hears the leader again", () => {
-    const group = led();
+  it("lets a follower grant a pre-vote until it hears from the leader again", () => {
+    const group = groupWithLeader();
     group.forgetLeader(2);
     expect(group.node(2)).toMatchObject({ leader: 0, term: 1, votedFor: 1 });
     group.isolate(1);
     group.campaign(3);
     group.settle();
     expect(group.leader).toBe(3);
-    const other = led();
+    const other = groupWithLeader();
     other.forgetLeader(2);
     other.tick(1);
     other.settle();
     expect(other.node(2).leader).toBe(1);
   });
 
-  it("is nothing to a leader", () => {
-    const group = led();
+  it("has no effect on a leader", () => {
+    const group = groupWithLeader();
     group.forgetLeader(1);
     expect(group.node(1)).toMatchObject({ role: "leader", leader: 1 });
   });

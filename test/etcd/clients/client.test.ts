@@ -2,14 +2,14 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { CallResult, WatchEnd } from "../../../src/etcd/clients/client.js";
 import type { PutRequest, WatchResponse } from "../../../src/etcd/requests.js";
-import { DELAY_US, FakeWorld, obliging } from "./fake-members.js";
+import { DELAY_US, FakeNetwork, respondingAfter } from "./fake-members.js";
 
 const PUT: PutRequest = { type: "put", key: "k", value: "12345" };
 const TIMEOUT_US = 200_000;
 
-/** Calls at a moment; the result and its time appear in the list. */
+/** Schedules a call and appends its end time and result to `results`. */
 function callAt(
-  world: FakeWorld,
+  world: FakeNetwork,
   atUs: number,
   results: [number, CallResult][],
   timeoutUs = TIMEOUT_US,
@@ -19,9 +19,9 @@ function callAt(
   });
 }
 
-describe("calls of a client", () => {
-  it("the first call pays for the handshake, the second uses the same connection", () => {
-    const world = new FakeWorld(obliging(500));
+describe("client calls", () => {
+  it("the first call includes the handshake, and the second reuses the connection", () => {
+    const world = new FakeNetwork(respondingAfter(500));
     const results: [number, CallResult][] = [];
     callAt(world, 0, results);
     callAt(world, 50_000, results);
@@ -33,10 +33,10 @@ describe("calls of a client", () => {
     expect(world.sockets.map((socket) => socket.bytes)).toEqual([[155, 155]]);
   });
 
-  it("calls in flight at one time have a connection each, and the one used last is used next", () => {
+  it("concurrent calls use separate connections, and the most recently used one is reused", () => {
     let answers = 0;
     // The second request is answered before the first.
-    const world = new FakeWorld({
+    const world = new FakeNetwork({
       answer: () => ({ afterUs: answers++ === 0 ? 20_000 : 1000, outcome: { type: "put" } }),
     });
     const results: [number, CallResult][] = [];
@@ -48,8 +48,8 @@ describe("calls of a client", () => {
     expect(world.sockets.map((socket) => socket.bytes.length)).toEqual([2, 1]);
   });
 
-  it("a member that never answers costs the whole timeout and the connection; the next call dials anew", () => {
-    const world = new FakeWorld({ answer: () => undefined });
+  it("a call without a response times out and closes its connection, so the next call redials", () => {
+    const world = new FakeNetwork({ answer: () => undefined });
     const results: [number, CallResult][] = [];
     callAt(world, 0, results);
     callAt(world, 300_000, results);
@@ -61,16 +61,16 @@ describe("calls of a client", () => {
     expect(world.sockets.map((socket) => socket.isClosed)).toEqual([true, true]);
   });
 
-  it("an answer that comes after the timeout is never seen", () => {
-    const world = new FakeWorld(obliging(TIMEOUT_US));
+  it("a response that arrives after the timeout is ignored", () => {
+    const world = new FakeNetwork(respondingAfter(TIMEOUT_US));
     const results: [number, CallResult][] = [];
     callAt(world, 0, results);
     world.simulation.run(1_000_000);
     expect(results).toEqual([[TIMEOUT_US, { type: "timeout", isSent: true }]]);
   });
 
-  it("the timeout covers the dial, and the request is then known not to have left", () => {
-    const world = new FakeWorld({ dial: "silent" });
+  it("a timeout during the dial reports the request as unsent", () => {
+    const world = new FakeNetwork({ dial: "silent" });
     const results: [number, CallResult][] = [];
     callAt(world, 0, results);
     world.simulation.run(1_000_000);
@@ -78,18 +78,18 @@ describe("calls of a client", () => {
     expect(world.sockets[0]?.isClosed).toBe(true);
   });
 
-  it("a member that refuses fails the call at once, with the request unsent", () => {
-    const world = new FakeWorld({ dial: "refuse" });
+  it("a refused connection fails the call immediately and reports the request as unsent", () => {
+    const world = new FakeNetwork({ dial: "refuse" });
     const results: [number, CallResult][] = [];
     callAt(world, 0, results);
     world.simulation.run(1_000_000);
     expect(results).toEqual([[DELAY_US, { type: "connection", reason: "refused", isSent: false }]]);
   });
 
-  it("a member that resets fails the call that is on the connection, once", () => {
-    const world = new FakeWorld({
+  it("a reset fails the call in flight exactly once", () => {
+    const world = new FakeNetwork({
       answer: (_request, _number, link) => {
-        link.breaks("reset");
+        link.closeRemotely("reset");
         return undefined;
       },
     });
@@ -99,28 +99,28 @@ describe("calls of a client", () => {
     expect(results).toEqual([[4 * DELAY_US, { type: "connection", reason: "reset", isSent: true }]]);
   });
 
-  it("a kept connection that closes while nobody uses it is dropped, and the next call dials", () => {
-    const world = new FakeWorld(obliging(500));
+  it("an idle connection that closes is discarded, and the next call redials", () => {
+    const world = new FakeNetwork(respondingAfter(500));
     const results: [number, CallResult][] = [];
     callAt(world, 0, results);
-    world.later(20_000, () => world.sockets[0]?.breaks("closed"));
+    world.later(20_000, () => world.sockets[0]?.closeRemotely("closed"));
     callAt(world, 50_000, results);
     world.simulation.run(1_000_000);
     expect(results.map(([, result]) => result.type)).toEqual(["response", "response"]);
     expect(world.sockets).toHaveLength(2);
   });
 
-  it("a call is given up exactly at its own time on a connection that served longer and shorter ones", () => {
-    let isMute = false;
-    const world = new FakeWorld({
-      answer: () => (isMute ? undefined : { afterUs: 0, outcome: { type: "put" } }),
+  it("a call times out at its own deadline on a connection that served calls with other timeouts", () => {
+    let isUnresponsive = false;
+    const world = new FakeNetwork({
+      answer: () => (isUnresponsive ? undefined : { afterUs: 0, outcome: { type: "put" } }),
     });
     const results: [number, CallResult][] = [];
     callAt(world, 0, results, 200_000);
     callAt(world, 10_000, results, 50_000);
     callAt(world, 30_000, results, 170_000);
     world.later(190_000, () => {
-      isMute = true;
+      isUnresponsive = true;
     });
     callAt(world, 195_000, results, 7_000);
     callAt(world, 400_000, results, Number.POSITIVE_INFINITY);
@@ -133,8 +133,8 @@ describe("calls of a client", () => {
     ]);
   });
 
-  it("calls answered in time share their timer: far fewer timer events than calls", () => {
-    const world = new FakeWorld(obliging(0));
+  it("successful calls share a timer, so there are far fewer timer events than calls", () => {
+    const world = new FakeNetwork(respondingAfter(0));
     let calls = 0;
     const again = (): void => {
       if (calls++ < 1000) world.client.call(0, PUT, TIMEOUT_US, again);
@@ -146,83 +146,90 @@ describe("calls of a client", () => {
     });
     world.simulation.run(10_000_000);
     expect(calls).toBe(1001);
-    // 1,000 calls of 2 ms each: 2 s, that is ten timeouts' time and the one that finds nothing.
+    // 1,000 calls of 2 ms take 2 s. That is ten timeout periods, plus a last timer that finds no call.
     expect(timers).toBeLessThanOrEqual(12);
     expect(timers).toBeGreaterThanOrEqual(10);
   });
 });
 
-describe("calls of a client to a member of any mood", () => {
-  const mood = fc.record({
+describe("client calls to a member with random behaviour", () => {
+  const behaviour = fc.record({
     atUs: fc.integer({ min: 0, max: 300_000 }),
     timeoutUs: fc.integer({ min: 1, max: 60_000 }),
-    // What happens to the request when it arrives: an answer so late, a reset so late, or nothing.
+    // When the request arrives, the member responds after a delay, resets after a delay, or does nothing.
     way: fc.constantFrom("answer", "reset", "silence"),
     afterUs: fc.integer({ min: 0, max: 60_000 }),
   });
 
-  it("each call ends once, never after its time, and at its time exactly when given up", () => {
+  it("each call ends once, no later than its deadline, and times out exactly at the deadline", () => {
     fc.assert(
-      fc.property(fc.array(mood, { minLength: 1, maxLength: 30 }), fc.boolean(), (moods, isSilent) => {
-        let arrived = 0;
-        const world = new FakeWorld({
-          dial: isSilent ? "silent" : "accept",
-          answer: (_request, _number, link) => {
-            const { way, afterUs } = moods[arrived++ % moods.length] ?? { way: "silence", afterUs: 0 };
-            if (way === "answer") return { afterUs, outcome: { type: "put" } };
-            if (way === "reset") world.later(afterUs, () => link.breaks("reset"));
-            return undefined;
-          },
-        });
-        const ends: number[] = moods.map(() => 0);
-        for (const [call, { atUs, timeoutUs }] of moods.entries()) {
-          world.later(atUs, () => {
-            world.client.call(0, PUT, timeoutUs, (result) => {
-              ends[call] = (ends[call] ?? 0) + 1;
-              const tookUs = world.now - atUs;
-              if (result.type === "timeout") expect(tookUs).toBe(timeoutUs);
-              else expect(tookUs).toBeLessThanOrEqual(timeoutUs);
-              if (isSilent) expect(result).toEqual({ type: "timeout", isSent: false });
-            });
+      fc.property(
+        fc.array(behaviour, { minLength: 1, maxLength: 30 }),
+        fc.boolean(),
+        (behaviours, isSilent) => {
+          let arrived = 0;
+          const world = new FakeNetwork({
+            dial: isSilent ? "silent" : "accept",
+            answer: (_request, _number, link) => {
+              const { way, afterUs } = behaviours[arrived++ % behaviours.length] ?? {
+                way: "silence",
+                afterUs: 0,
+              };
+              if (way === "answer") return { afterUs, outcome: { type: "put" } };
+              if (way === "reset") world.later(afterUs, () => link.closeRemotely("reset"));
+              return undefined;
+            },
           });
-        }
-        world.simulation.run(1_000_000);
-        expect(ends).toEqual(moods.map(() => 1));
-        // Nothing is left waiting, and what is open is kept for the next call.
-        expect(world.simulation.waiting).toBe(0);
-      }),
+          const ends: number[] = behaviours.map(() => 0);
+          for (const [call, { atUs, timeoutUs }] of behaviours.entries()) {
+            world.later(atUs, () => {
+              world.client.call(0, PUT, timeoutUs, (result) => {
+                ends[call] = (ends[call] ?? 0) + 1;
+                const tookUs = world.now - atUs;
+                if (result.type === "timeout") expect(tookUs).toBe(timeoutUs);
+                else expect(tookUs).toBeLessThanOrEqual(timeoutUs);
+                if (isSilent) expect(result).toEqual({ type: "timeout", isSent: false });
+              });
+            });
+          }
+          world.simulation.run(1_000_000);
+          expect(ends).toEqual(behaviours.map(() => 1));
+          // No events remain scheduled.
+          expect(world.simulation.waiting).toBe(0);
+        },
+      ),
       { numRuns: 200, seed: 4 },
     );
   });
 });
 
-describe("watches of a client", () => {
-  function watched(world: FakeWorld, timeoutUs = 1_000_000): string[] {
-    const heard: string[] = [];
+describe("client watches", () => {
+  function watched(world: FakeNetwork, timeoutUs = 1_000_000): string[] {
+    const calls: string[] = [];
     const listener = {
-      created: () => heard.push(`${world.now} created`),
-      events: (response: WatchResponse) => heard.push(`${world.now} revision ${response.header.revision}`),
-      ended: (end: WatchEnd) => heard.push(`${world.now} ${JSON.stringify(end)}`),
+      created: () => calls.push(`${world.now} created`),
+      events: (response: WatchResponse) => calls.push(`${world.now} revision ${response.header.revision}`),
+      ended: (end: WatchEnd) => calls.push(`${world.now} ${JSON.stringify(end)}`),
     };
     world.client.watch(0, { type: "watch", key: "k", startRevision: 3 }, timeoutUs, listener);
-    return heard;
+    return calls;
   }
 
-  it("a watch holds its connection, hears events, and hears of the connection's end once", () => {
-    const world = new FakeWorld({
+  it("a watch receives events and is notified once when its connection closes", () => {
+    const world = new FakeNetwork({
       answer: (_request, number, link) => {
         for (const revision of [5, 6]) {
           world.later(10_000 * revision, () =>
-            link.tells({ header: { member: 0, term: 1, revision }, watch: number, events: [] }),
+            link.sendEvents({ header: { member: 0, term: 1, revision }, watch: number, events: [] }),
           );
         }
-        world.later(70_000, () => link.breaks("closed"));
+        world.later(70_000, () => link.closeRemotely("closed"));
         return { afterUs: 0, outcome: { type: "watchCreated" } };
       },
     });
-    const heard = watched(world);
+    const calls = watched(world);
     world.simulation.run(2_000_000);
-    expect(heard).toEqual([
+    expect(calls).toEqual([
       "4000 created",
       "54000 revision 5",
       "64000 revision 6",
@@ -230,13 +237,13 @@ describe("watches of a client", () => {
     ]);
   });
 
-  it("a watch that is not accepted in time, is compacted away or refused ends with that reason", () => {
-    const silent = new FakeWorld({ dial: "silent" });
+  it("a watch that times out, is compacted or is refused ends with that reason", () => {
+    const silent = new FakeNetwork({ dial: "silent" });
     const unanswered = watched(silent, 300_000);
     silent.simulation.run(1_000_000);
     expect(unanswered).toEqual(['300000 {"type":"timeout"}']);
 
-    const compacted = new FakeWorld({
+    const compacted = new FakeNetwork({
       answer: () => ({ afterUs: 0, outcome: { type: "watchCanceled", compactRevision: 9 } }),
     });
     const canceled = watched(compacted);
@@ -244,22 +251,22 @@ describe("watches of a client", () => {
     expect(canceled).toEqual(['4000 {"type":"canceled","compactRevision":9}']);
     expect(compacted.open).toBe(0);
 
-    const stopped = new FakeWorld({ dial: "refuse" });
+    const stopped = new FakeNetwork({ dial: "refuse" });
     const refused = watched(stopped);
     stopped.simulation.run(2_000_000);
     expect(refused).toEqual(['1000 {"type":"connection","reason":"refused"}']);
   });
 
-  it("a watch that its client closes hears nothing more", () => {
-    const world = new FakeWorld(obliging(0));
-    const heard: string[] = [];
+  it("a watch that the client closes receives no further callbacks", () => {
+    const world = new FakeNetwork(respondingAfter(0));
+    const calls: string[] = [];
     const watch = world.client.watch(0, { type: "watch", key: "k", startRevision: 0 }, 5000, {
-      events: () => heard.push("events"),
-      ended: () => heard.push("ended"),
+      events: () => calls.push("events"),
+      ended: () => calls.push("ended"),
     });
     world.later(1000, () => watch.close());
     world.simulation.run(100_000);
-    expect(heard).toEqual([]);
+    expect(calls).toEqual([]);
     expect(world.sockets[0]?.isClosed).toBe(true);
   });
 });

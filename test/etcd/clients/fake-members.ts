@@ -1,7 +1,4 @@
-/**
- * A network with one delay and members that obey a script: what the clients are tested with, so that a failure here is
- * theirs alone.
- */
+/** A fake network with a constant delay and scripted members, for testing clients in isolation. */
 
 import type { Micros } from "../../../src/base/units/time.js";
 import { Simulation } from "../../../src/engine/simulation.js";
@@ -14,7 +11,7 @@ import type { CloseReason, Network, Socket, SocketOwner } from "../../../src/etc
 
 export const DELAY_US: Micros = 1000;
 
-/** What a member does with a request: an outcome after some time, or undefined for no answer at all. */
+/** A member's script. `answer` returns an outcome and its delay, or undefined for no response. */
 export interface Behaviour {
   dial?: "accept" | "refuse" | "silent";
   answer?: (
@@ -33,7 +30,7 @@ export class FakeSocket implements Socket {
   readonly bytes: number[] = [];
 
   constructor(
-    readonly world: FakeWorld,
+    readonly world: FakeNetwork,
     readonly local: HostId,
     readonly remote: HostId,
     readonly owner: SocketOwner,
@@ -61,8 +58,8 @@ export class FakeSocket implements Socket {
     this.isClosed = true;
   }
 
-  /** From the member's side, after the way back. */
-  breaks(reason: CloseReason): void {
+  /** Closes the connection from the member's side. The client notices one delay later. */
+  closeRemotely(reason: CloseReason): void {
     this.world.later(DELAY_US, () => {
       if (this.isClosed) return;
       this.close();
@@ -70,21 +67,21 @@ export class FakeSocket implements Socket {
     });
   }
 
-  tells(response: WatchResponse): void {
-    this.back({ type: "watch", response });
+  sendEvents(response: WatchResponse): void {
+    this.sendToClient({ type: "watch", response });
   }
 
-  back(message: ClientMessage): void {
+  sendToClient(message: ClientMessage): void {
     this.world.later(DELAY_US, () => {
       if (!this.isClosed) this.owner.received(this, message);
     });
   }
 }
 
-export class FakeWorld implements Pick<Network, "dial"> {
+export class FakeNetwork implements Pick<Network, "dial"> {
   readonly simulation = new Simulation<EtcdEvent>(ETCD_EVENTS);
   readonly sockets: FakeSocket[] = [];
-  /** Requests as they arrived: time, member's host, request. */
+  /** The requests in order of arrival. */
   readonly arrivals: { readonly atUs: Micros; readonly host: HostId; readonly request: Request }[] = [];
   readonly members: Behaviour[] = [];
   readonly client: ClientHost;
@@ -118,7 +115,7 @@ export class FakeWorld implements Pick<Network, "dial"> {
     this.simulation.after(afterUs, this.simulation.kinds["tcp-arrive"], 0, this.#steps.put(step));
   }
 
-  /** Open connections from the client's side. */
+  /** The number of connections that the client considers open. */
   get open(): number {
     return this.sockets.filter((socket) => socket.isOpen).length;
   }
@@ -132,9 +129,9 @@ export class FakeWorld implements Pick<Network, "dial"> {
   ): Socket {
     const socket = new FakeSocket(this, from, to, owner);
     this.sockets.push(socket);
-    const way = this.members[to]?.dial ?? "accept";
-    if (way === "refuse") socket.breaks("refused");
-    if (way === "accept") {
+    const dialBehaviour = this.members[to]?.dial ?? "accept";
+    if (dialBehaviour === "refuse") socket.closeRemotely("refused");
+    if (dialBehaviour === "accept") {
       this.later(2 * DELAY_US, () => {
         if (socket.isClosed) return;
         socket.isOpen = true;
@@ -151,7 +148,7 @@ export class FakeWorld implements Pick<Network, "dial"> {
     if (answer === undefined) return;
     this.later(answer.afterUs, () => {
       const response: Response = this.response(socket.remote, answer.outcome);
-      socket.back({ type: "response", number: message.number, response });
+      socket.sendToClient({ type: "response", number: message.number, response });
     });
   }
 
@@ -160,8 +157,8 @@ export class FakeWorld implements Pick<Network, "dial"> {
   }
 }
 
-/** A member that does what it is asked, after some time. */
-export function obliging(afterUs: Micros): Behaviour {
+/** Returns a member that responds successfully to every request after a delay. */
+export function respondingAfter(afterUs: Micros): Behaviour {
   return { answer: (request) => ({ afterUs, outcome: plainOutcome(request) }) };
 }
 

@@ -1,4 +1,7 @@
-/** Clients on the room's own TCP, with a member that only answers: what a failure of the line or the host does to them. */
+/**
+ * Tests how link and host failures affect clients on the real TCP model, with a stub member that responds to
+ * everything.
+ */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { Simulation } from "../../../src/engine/simulation.js";
@@ -15,7 +18,7 @@ const SECOND = 1_000_000;
 const MEMBER = { member: 0, host: 0 };
 const RESPONSE: Response = { header: { member: 0, term: 1, revision: 1 }, outcome: { type: "put" } };
 
-/** A member on host 0, a client on host 1, and what happens when. */
+/** Runs a writer on host 1 against a member on host 0, performing the planned actions at their times. */
 function run(plan: readonly [number, (network: TcpNetwork, listen: () => void) => void][]): {
   records: readonly ClientRecord[];
   arrived: number;
@@ -66,7 +69,7 @@ function run(plan: readonly [number, (network: TcpNetwork, listen: () => void) =
 const tookUs = (record: ClientRecord): number => (record.endUs ?? Number.NaN) - record.startUs;
 
 describe("clients on TCP", () => {
-  it("the first write takes two round trips, every later one a single one", () => {
+  it("the first write takes two round trips and later writes take one", () => {
     const { records, arrived } = run([]);
     const finished = records.filter((record) => record.endUs !== undefined);
     expect(tookUs(records[0] as ClientRecord)).toBe(4 * ONE_WAY_US);
@@ -75,7 +78,7 @@ describe("clients on TCP", () => {
     expect(records.length).toBeGreaterThan(150);
   });
 
-  it("a process that dies is noticed at once and its host then refuses, until it is back", () => {
+  it("a process exit is noticed immediately, and its host refuses connections until it restarts", () => {
     const { records } = run([
       [500_500, (network) => network.exit(0)],
       [700_000, (_network, listen) => listen()],
@@ -91,8 +94,8 @@ describe("clients on TCP", () => {
     expect(firstAfter?.startUs).toBeLessThan(710_000);
   });
 
-  it("a process that dies under a write leaves that one unknown", () => {
-    // Writes start at 14 ms and every 12 ms after; the 42nd is half way to the member when the process ends.
+  it("a write that is in flight when the process exits has an unknown outcome", () => {
+    // Writes start at 14 ms and then every 12 ms. The 42nd is halfway to the member when the process exits.
     const startUs = 14_000 + 40 * 12_000;
     const { records } = run([[startUs + ONE_WAY_US / 2, (network) => network.exit(0)]]);
     const failed = records.filter((record) => record.error !== undefined);
@@ -106,7 +109,7 @@ describe("clients on TCP", () => {
     expect(failed.length).toBeGreaterThan(100);
   });
 
-  it("a black hole costs a timeout an attempt: the first was sent, those that cannot dial were not", () => {
+  it("every attempt times out during a partition, but only the first counts as sent", () => {
     const { records } = run([
       [500_000, (network) => network.partition(1, 0)],
       [1_300_000, (network) => network.heal(1, 0)],
@@ -115,7 +118,8 @@ describe("clients on TCP", () => {
     expect(failed.map((record) => record.error)).toEqual(failed.map(() => "timeout"));
     expect(failed.map(tookUs)).toEqual(failed.map(() => 200_000));
     expect(failed.map(outcomeClass)).toEqual(["unknown", ...failed.slice(1).map(() => "failed")]);
-    // A dial that was lost is tried again after a second only, so the attempt across the heal fails too.
+    // A lost SYN is retransmitted only after a second, so the attempt that spans the end of the partition
+    // fails too.
     expect(failed).toHaveLength(4);
     expect(records.at(-2)?.ok).toBe(true);
   });

@@ -12,7 +12,7 @@ import type { ErrorCode, Request } from "../../../src/etcd/requests.js";
 import { LeaseHolder } from "../../../tools/fuzz/clients/lease-holder.js";
 import { MixedClient } from "../../../tools/fuzz/clients/mixed-client.js";
 import { Watcher } from "../../../tools/fuzz/clients/watcher.js";
-import { type Behaviour, DELAY_US, FakeWorld, obliging, plainOutcome } from "./fake-members.js";
+import { type Behaviour, DELAY_US, FakeNetwork, plainOutcome, respondingAfter } from "./fake-members.js";
 
 const SECOND = 1_000_000;
 const FIRST = { member: 0, host: 0 };
@@ -24,19 +24,19 @@ function brief(record: ClientRecord): string {
 }
 
 describe("writers and readers", () => {
-  it("the retry client writes 10 ms after a success and 5 ms after giving up at 200 ms", () => {
-    let isMute = false;
-    const world = new FakeWorld({
-      answer: (request) => (isMute ? undefined : { afterUs: 1000, outcome: plainOutcome(request) }),
+  it("the retry writer waits 10 ms after a success and 5 ms after a 200 ms timeout", () => {
+    let isUnresponsive = false;
+    const world = new FakeNetwork({
+      answer: (request) => (isUnresponsive ? undefined : { afterUs: 1000, outcome: plainOutcome(request) }),
     });
     const history = new History();
     const options = { client: "P->m1", sink: history, target: FIRST, timeoutUs: 200_000 };
     const writer = retryWriter(world.client, options);
     world.later(20_000, () => {
-      isMute = true;
+      isUnresponsive = true;
     });
     world.later(300_000, () => {
-      isMute = false;
+      isUnresponsive = false;
     });
     world.later(440_000, () => writer.stop());
     world.simulation.run(SECOND);
@@ -50,8 +50,8 @@ describe("writers and readers", () => {
     expect(writer.isFinished).toBe(true);
   });
 
-  it("a member that refuses is asked again after the pause, and nothing was sent", () => {
-    const world = new FakeWorld({ dial: "refuse" });
+  it("a refused connection is retried after the pause, and the write counts as failed", () => {
+    const world = new FakeNetwork({ dial: "refuse" });
     const history = new History();
     retryWriter(world.client, { client: "w", sink: history, target: FIRST, timeoutUs: 200_000 });
     world.simulation.run(20_000);
@@ -64,10 +64,10 @@ describe("writers and readers", () => {
     expect(history.records.map(outcomeClass)).toEqual(["failed", "failed", "failed", "failed"]);
   });
 
-  it("a member that resets leaves the write's fate unknown", () => {
-    const world = new FakeWorld({
+  it("a reset leaves the outcome of the write unknown", () => {
+    const world = new FakeNetwork({
       answer: (_request, _number, link) => {
-        link.breaks("reset");
+        link.closeRemotely("reset");
         return undefined;
       },
     });
@@ -85,8 +85,8 @@ describe("writers and readers", () => {
     ]);
   });
 
-  it("an open-loop writer keeps its beat while nothing is answered", () => {
-    const world = new FakeWorld({ answer: () => undefined });
+  it("an open-loop writer keeps its schedule while it gets no responses", () => {
+    const world = new FakeNetwork({ answer: () => undefined });
     const history = new History();
     const writer = new OpenLoopWriter(world.client, {
       client: "dense",
@@ -106,8 +106,8 @@ describe("writers and readers", () => {
     expect(writer.isFinished).toBe(true);
   });
 
-  it("concurrent writers have a name, a key and a connection each, and no pause", () => {
-    const world = new FakeWorld(obliging(1000));
+  it("concurrent writers each have their own name, key and connection, and do not pause", () => {
+    const world = new FakeNetwork(respondingAfter(1000));
     const history = new History();
     const writers = new ConcurrentWriters(world.client, {
       client: "P->m1",
@@ -119,7 +119,8 @@ describe("writers and readers", () => {
     });
     world.later(31_000, () => writers.stop());
     world.simulation.run(SECOND);
-    // The first takes 5 ms with its handshake, each of the others 3 ms: 0, 5, 8, ... up to 29.
+    // The first write takes 5 ms with its handshake and the others take 3 ms, so they start at 0, 5, 8, ...,
+    // 29 ms.
     expect(history.records).toHaveLength(3 * 10);
     expect([...new Set(history.records.map((record) => record.key))]).toEqual([
       "P->m1#0",
@@ -129,12 +130,14 @@ describe("writers and readers", () => {
     expect(world.sockets).toHaveLength(3);
   });
 
-  it("a probe measures each operation and marks those without an answer", () => {
-    let asked = 0;
-    const world = new FakeWorld({
+  it("a latency probe measures each operation and marks those without a response", () => {
+    let requestCount = 0;
+    const world = new FakeNetwork({
       answer: (request) => {
-        asked++;
-        return asked === 3 ? undefined : { afterUs: 100 * asked, outcome: plainOutcome(request) };
+        requestCount++;
+        return requestCount === 3
+          ? undefined
+          : { afterUs: 100 * requestCount, outcome: plainOutcome(request) };
       },
     });
     let finishedUs = 0;
@@ -156,8 +159,8 @@ describe("writers and readers", () => {
     );
   });
 
-  it("a reader asks for one key, with or without the quorum", () => {
-    const world = new FakeWorld(obliging(0));
+  it("a reader sends linearizable or serializable reads of one key", () => {
+    const world = new FakeNetwork(respondingAfter(0));
     const history = new History();
     const common = { sink: history, target: FIRST, timeoutUs: SECOND, pauseAfterOkUs: 0, count: 2 };
     for (const isSerializable of [true, false]) {
@@ -178,9 +181,9 @@ describe("writers and readers", () => {
   });
 });
 
-describe("what a client may conclude", () => {
+describe("outcome classes", () => {
   function outcomeOf(code: ErrorCode, message: string, request: Request): string {
-    const world = new FakeWorld({
+    const world = new FakeNetwork({
       answer: () => ({ afterUs: 0, outcome: { type: "error", code, message } }),
     });
     const history = new History();
@@ -202,7 +205,7 @@ describe("what a client may conclude", () => {
 
   it.each([
     ["ResourceExhausted", "etcdserver: too many requests", "failed"],
-    // The write that raises the alarm is applied and gets this error nevertheless.
+    // The write that raises the alarm is applied even though it returns this error.
     ["ResourceExhausted", "etcdserver: mvcc: database space exceeded", "unknown"],
     ["InvalidArgument", "etcdserver: request is too large", "failed"],
     ["NotFound", "etcdserver: requested lease not found", "failed"],
@@ -213,11 +216,11 @@ describe("what a client may conclude", () => {
     ["DeadlineExceeded", "context deadline exceeded", "unknown"],
     ["Unknown", "raft proposal dropped", "failed"],
     ["Unknown", "anything else", "unknown"],
-  ] as const)("a write answered with %s, %s: its effect is %s", (code, message, expected) => {
+  ] as const)("a write that returns %s (%s) has the outcome class %s", (code, message, expected) => {
     expect(outcomeOf(code, message, { type: "put", key: "k", value: "v" })).toBe(expected);
   });
 
-  it("a read that fails has no effect, whatever the reason", () => {
+  it("a failed read has no effect, whatever the error", () => {
     expect(outcomeOf("Unavailable", "etcdserver: leader changed", { type: "range", key: "k" })).toBe(
       "failed",
     );
@@ -225,12 +228,12 @@ describe("what a client may conclude", () => {
 });
 
 describe("the mixed client", () => {
-  function life(
+  function runClient(
     seed: string,
     client: string,
     member: Behaviour,
   ): { records: readonly ClientRecord[]; requests: string[] } {
-    const world = new FakeWorld(member, obliging(700));
+    const world = new FakeNetwork(member, respondingAfter(700));
     const history = new History();
     new MixedClient(world.client, {
       client,
@@ -247,15 +250,17 @@ describe("the mixed client", () => {
     return { records: history.records, requests: history.records.map((r) => JSON.stringify(r.request)) };
   }
 
-  it("two lives of one seed are equal, two of different seeds or names are not", () => {
-    const once = life("s", "c", obliging(500));
-    expect(life("s", "c", obliging(500)).records).toEqual(once.records);
-    expect(life("t", "c", obliging(500)).requests).not.toEqual(once.requests);
-    expect(life("s", "d", obliging(500)).records.map((r) => r.op)).not.toEqual(once.records.map((r) => r.op));
+  it("repeats a run for the same seed, and differs for another seed or name", () => {
+    const once = runClient("s", "c", respondingAfter(500));
+    expect(runClient("s", "c", respondingAfter(500)).records).toEqual(once.records);
+    expect(runClient("t", "c", respondingAfter(500)).requests).not.toEqual(once.requests);
+    expect(runClient("s", "d", respondingAfter(500)).records.map((r) => r.op)).not.toEqual(
+      once.records.map((r) => r.op),
+    );
   });
 
-  it("does a bit of everything, and writes no value twice", () => {
-    const { records } = life("s", "c", obliging(500));
+  it("uses every kind of operation and never writes a value twice", () => {
+    const { records } = runClient("s", "c", respondingAfter(500));
     expect(records).toHaveLength(300);
     expect([...new Set(records.map((record) => record.op))].sort()).toEqual([
       "cas",
@@ -272,35 +277,35 @@ describe("the mixed client", () => {
     expect(new Set(values).size).toBe(values.length);
   });
 
-  it("keys under test are never attached to a lease", () => {
-    const leased = life("s", "c", obliging(500)).records.filter(
+  it("never attaches the shared keys to a lease", () => {
+    const leased = runClient("s", "c", respondingAfter(500)).records.filter(
       (record) => record.request.type === "put" && record.request.lease !== undefined,
     );
     expect(leased.length).toBeGreaterThan(0);
     expect(leased.every((record) => record.key === "lease/c")).toBe(true);
   });
 
-  it("what the n-th operation is does not depend on how the ones before went", () => {
+  it("chooses each operation independently of earlier outcomes", () => {
     const kindOf = (record: ClientRecord): string =>
       record.op.startsWith("lease") || record.key.startsWith("lease")
         ? "lease"
         : `${record.op} ${record.key}`;
-    const well = life("s", "c", obliging(500)).records.map(kindOf);
-    const badly = life("s", "c", { answer: () => undefined }).records.map(kindOf);
-    expect(badly).toEqual(well);
+    const afterSuccesses = runClient("s", "c", respondingAfter(500)).records.map(kindOf);
+    const afterFailures = runClient("s", "c", { answer: () => undefined }).records.map(kindOf);
+    expect(afterFailures).toEqual(afterSuccesses);
   });
 
-  it("goes to the next member after a failure", () => {
-    const { records } = life("s", "c", { answer: () => undefined });
+  it("switches to the next member after a failure", () => {
+    const { records } = runClient("s", "c", { answer: () => undefined });
     const afterFailure = records.filter((_, n) => records[n - 1]?.error === "timeout");
     expect(afterFailure.length).toBeGreaterThan(5);
-    // Member 0 never answers; of two members the other one is next, unless the client moves on by chance as well.
+    // Member 0 never responds. The client then tries member 1, unless it also switches members at random.
     const elsewhere = afterFailure.filter((record) => record.member === 1);
     expect(elsewhere.length).toBeGreaterThan(0.8 * afterFailure.length);
   });
 
-  it("swaps by what it last saw of the key, its value or its revision, and learns from a refused swap", () => {
-    const world = new FakeWorld({
+  it("compares against the last value or revision that it saw, including from a failed compare-and-swap", () => {
+    const world = new FakeNetwork({
       answer: (request) => {
         if (request.type !== "txn") return undefined;
         const kv = { key: "k", value: "theirs", createRevision: 3, modRevision: 42, version: 2, lease: 0 };
@@ -342,8 +347,8 @@ describe("the lease holder", () => {
     targets: [FIRST, SECOND_MEMBER],
   };
 
-  it("grants, puts its key, and renews every third of the lease's time", () => {
-    const world = new FakeWorld(obliging(0));
+  it("grants a lease, puts its key, and renews after each third of the TTL", () => {
+    const world = new FakeNetwork(respondingAfter(0));
     const history = new History();
     const holder = new LeaseHolder(world.client, { ...options, sink: history });
     world.simulation.run(9 * SECOND);
@@ -363,18 +368,18 @@ describe("the lease holder", () => {
     });
   });
 
-  it("counts on a lease to its time after the last renewal's start and no longer, then starts over", () => {
-    let isMute = false;
+  it("relies on a lease for one TTL from the start of the last renewal, then grants a new one", () => {
+    let isUnresponsive = false;
     const member: Behaviour = {
-      answer: (request) => (isMute ? undefined : { afterUs: 0, outcome: plainOutcome(request) }),
+      answer: (request) => (isUnresponsive ? undefined : { afterUs: 0, outcome: plainOutcome(request) }),
     };
-    const world = new FakeWorld(member, member);
+    const world = new FakeNetwork(member, member);
     const holder = new LeaseHolder(world.client, { ...options, sink: {} });
     world.later(3 * SECOND, () => {
-      isMute = true;
+      isUnresponsive = true;
     });
     world.later(10 * SECOND, () => {
-      isMute = false;
+      isUnresponsive = false;
     });
     world.simulation.run(12 * SECOND);
     expect(holder.tenures).toHaveLength(2);
@@ -383,8 +388,8 @@ describe("the lease holder", () => {
     expect(holder.held).toBe(holder.tenures[1]);
   });
 
-  it("believes a member that says the lease is gone", () => {
-    const world = new FakeWorld({
+  it("gives up a lease when a member reports that it does not exist", () => {
+    const world = new FakeNetwork({
       answer: (request) => ({
         afterUs: 0,
         outcome:
@@ -401,8 +406,8 @@ describe("the lease holder", () => {
     ]);
   });
 
-  it("renews a lease whose key cannot be put", () => {
-    const world = new FakeWorld({
+  it("keeps renewing a lease while the put of its key fails", () => {
+    const world = new FakeNetwork({
       answer: (request) =>
         request.type === "put" && world.now < 10 * SECOND
           ? undefined
@@ -416,8 +421,11 @@ describe("the lease holder", () => {
 });
 
 describe("the watcher", () => {
-  /** Tells of one event for each revision from the one asked for, 10 ms apart, and breaks after so many. */
-  function teller(world: () => FakeWorld, events: number, compactRevision = 0): Behaviour {
+  /**
+   * Returns a member that sends `events` events 10 ms apart, starting at the requested revision, and then
+   * closes the connection.
+   */
+  function eventSource(world: () => FakeNetwork, events: number, compactRevision = 0): Behaviour {
     return {
       answer: (request, number, link) => {
         if (request.type !== "watch") throw new Error("a watcher watches");
@@ -429,14 +437,14 @@ describe("the watcher", () => {
           const revision = from + n;
           const kv = { key: "k", value: "", createRevision: 1, modRevision: revision, version: 1, lease: 0 };
           world().later(10_000 * (n + 1), () =>
-            link.tells({
+            link.sendEvents({
               header: { member: link.remote, term: 1, revision },
               watch: number,
               events: [{ type: "put", kv }],
             }),
           );
         }
-        world().later(10_000 * events + 1, () => link.breaks("closed"));
+        world().later(10_000 * events + 1, () => link.closeRemotely("closed"));
         return { afterUs: 0, outcome: { type: "watchCreated" } };
       },
     };
@@ -451,10 +459,10 @@ describe("the watcher", () => {
     targets: [FIRST, SECOND_MEMBER],
   };
 
-  it("goes on at the next member with the revision after the last one that it saw", () => {
-    const world: FakeWorld = new FakeWorld(
-      teller(() => world, 3),
-      teller(() => world, 2),
+  it("resumes on the next member from the revision after the last one that it saw", () => {
+    const world: FakeNetwork = new FakeNetwork(
+      eventSource(() => world, 3),
+      eventSource(() => world, 2),
     );
     const watcher = new Watcher(world.client, options);
     world.later(250_000, () => watcher.stop());
@@ -476,10 +484,10 @@ describe("the watcher", () => {
     expect(world.open).toBe(0);
   });
 
-  it("notes what was compacted before it came, and follows from there", () => {
-    const world: FakeWorld = new FakeWorld(
-      teller(() => world, 1, 20),
-      teller(() => world, 1, 20),
+  it("records compacted revisions as a gap and continues after them", () => {
+    const world: FakeNetwork = new FakeNetwork(
+      eventSource(() => world, 1, 20),
+      eventSource(() => world, 1, 20),
     );
     const watcher = new Watcher(world.client, options);
     world.simulation.run(150_000);
@@ -487,8 +495,8 @@ describe("the watcher", () => {
     expect(watcher.batches[0]?.response.header.revision).toBe(20);
   });
 
-  it("gives up a member that refuses, never accepts, or falls silent", () => {
-    const world: FakeWorld = new FakeWorld(
+  it("abandons a member that refuses, never accepts or stops sending", () => {
+    const world: FakeNetwork = new FakeNetwork(
       { dial: "refuse" },
       { dial: "silent" },
       { answer: () => ({ afterUs: 0, outcome: { type: "watchCreated" } }) },

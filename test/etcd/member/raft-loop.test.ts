@@ -1,4 +1,4 @@
-/** The loop around Raft (etcd 3.5: etcdserver/raft.go), by itself: a host that writes down what it is asked for. */
+/** Tests the raft loop (etcdserver/raft.go in etcd 3.5) in isolation, with a host that records its calls. */
 import { describe, expect, it } from "vitest";
 import { RaftLoop, type RaftLoopHost } from "../../../src/etcd/member/raft-loop.js";
 import {
@@ -11,50 +11,50 @@ import {
   type Snapshot,
 } from "../../../src/raft/types.js";
 
-const BLANK: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
+const EMPTY_IMAGE: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
 
 class Host implements RaftLoopHost {
-  /** In the order in which it was asked. */
-  readonly said: string[] = [];
+  /** The calls in order. */
+  readonly calls: string[] = [];
   readonly sent: Message[] = [];
   readonly reads: number[] = [];
-  readonly refused: number[] = [];
+  readonly droppedData: number[] = [];
   onApply: (() => void) | undefined;
 
   save(): void {
-    this.said.push("save");
+    this.calls.push("save");
   }
   send(message: Message): void {
-    this.said.push(message.type);
+    this.calls.push(message.type);
     this.sent.push(message);
   }
   softState(role: Role, leader: number): void {
-    this.said.push(`${role} of ${leader}`);
+    this.calls.push(`${role} of ${leader}`);
   }
   readState(context: number): void {
     this.reads.push(context);
   }
   apply(snapshot: Snapshot | undefined, entries: readonly Entry[]): void {
-    this.said.push(
+    this.calls.push(
       `apply ${snapshot === undefined ? "" : `snapshot ${snapshot.index} `}${entries.map(({ index }) => index).join()}`,
     );
     this.onApply?.();
   }
   dropped(data: number): void {
-    this.refused.push(data);
+    this.droppedData.push(data);
   }
   changed(): void {
-    // Only for whoever records it.
+    // These tests do not record changes.
   }
 
   take(): string[] {
-    return this.said.splice(0);
+    return this.calls.splice(0);
   }
 }
 
 function loopOf(
   voters: number,
-  image: DurableImage = BLANK,
+  image: DurableImage = EMPTY_IMAGE,
   appliedIndex = 0,
 ): { loop: RaftLoop; host: Host } {
   const host = new Host();
@@ -68,24 +68,27 @@ function loopOf(
   return { loop: new RaftLoop(config, image, appliedIndex, 1, host), host };
 }
 
-/** One that leads a group of three in term 1, its first entry committed and applied, its disk idle. */
+/**
+ * Returns the leader of a group of three in term 1, with its first entry committed and applied and no fsync
+ * running.
+ */
 function leading(): { loop: RaftLoop; host: Host } {
-  const made = loopOf(3);
-  const { loop, host } = made;
+  const result = loopOf(3);
+  const { loop, host } = result;
   loop.campaign();
   loop.receive({ type: "PreVoteResponse", from: 2, to: 1, term: 1, voteGranted: true }, undefined);
   loop.saved();
   loop.receive({ type: "RequestVoteResponse", from: 2, to: 1, term: 1, voteGranted: true }, undefined);
   loop.saved();
-  for (const from of [2, 3]) loop.receive(stored(from, 1), undefined);
+  for (const from of [2, 3]) loop.receive(acknowledgement(from, 1), undefined);
   expect(loop.node.role).toBe("leader");
   expect(loop.node.commitIndex).toBe(1);
   host.take();
   host.sent.length = 0;
-  return made;
+  return result;
 }
 
-function stored(from: number, index: number): Message {
+function acknowledgement(from: number, index: number): Message {
   return {
     type: "AppendEntriesResponse",
     from,
@@ -113,14 +116,14 @@ function append(index: number, data: readonly number[], leaderCommit: number): M
   };
 }
 
-describe("What leaves before the disk, and what after it", () => {
-  it("A leader's appends leave before it saves its own log.", () => {
+describe("the order of sending and saving", () => {
+  it("a leader sends appends before it saves its own log", () => {
     const { loop, host } = leading();
     loop.propose(7);
     expect(host.take()).toEqual(["AppendEntries", "AppendEntries", "save"]);
   });
 
-  it("A follower's answer leaves after its save, and what is committed with the same batch is applied after it too.", () => {
+  it("a follower responds and applies committed entries only after it saves", () => {
     const { loop, host } = loopOf(3);
     loop.receive(append(1, [7], 1), undefined);
     expect(host.take()).toEqual(["follower of 2", "save"]);
@@ -128,21 +131,21 @@ describe("What leaves before the disk, and what after it", () => {
     expect(host.take()).toEqual(["AppendEntriesResponse", "apply 1"]);
   });
 
-  it("While it saves, messages are stepped, but what follows from them leaves with the next batch.", () => {
+  it("messages are stepped during a save, but their effects wait for the next batch", () => {
     const { loop, host } = leading();
     loop.propose(7);
     host.take();
     loop.propose(8);
-    loop.receive(stored(2, 2), undefined);
+    loop.receive(acknowledgement(2, 2), undefined);
     expect(loop.node.log.lastIndex).toBe(3);
     expect(host.take()).toEqual([]);
     loop.saved();
-    // Entry 3 goes out, entry 2 is applied as its own disk has it now, and entry 3 is saved.
+    // Entry 3 is sent and saved, and entry 2 is applied because it is now durable on the leader.
     expect(host.take()).toEqual(expect.arrayContaining(["AppendEntries", "apply 2", "save"]));
     expect(loop.isSaving).toBe(true);
   });
 
-  it("Of several acknowledgements in a batch the last one leaves.", () => {
+  it("only the last acknowledgement in a batch is sent", () => {
     const { loop, host } = loopOf(3);
     loop.receive(append(1, [7], 0), undefined);
     host.take();
@@ -155,7 +158,7 @@ describe("What leaves before the disk, and what after it", () => {
     ).toEqual([1, 3]);
   });
 
-  it("Nothing is saved for a commit index alone.", () => {
+  it("a change of only the commit index causes no fsync", () => {
     const { loop, host } = loopOf(3);
     loop.receive(append(1, [7], 0), undefined);
     loop.saved();
@@ -165,8 +168,8 @@ describe("What leaves before the disk, and what after it", () => {
   });
 });
 
-describe("Ticks and a slow disk", () => {
-  it("While it saves one tick is kept and the others are missed.", () => {
+describe("ticks with a slow disk", () => {
+  it("one tick is kept during a save and the others are dropped", () => {
     const { loop } = leading();
     const before = loop.ticks;
     loop.propose(7);
@@ -176,7 +179,7 @@ describe("Ticks and a slow disk", () => {
     expect(loop.ticks).toBe(before + 1);
   });
 
-  it("A leader whose disk hangs sends no heartbeats.", () => {
+  it("a leader whose disk hangs sends no heartbeats", () => {
     const { loop, host } = leading();
     loop.tick();
     expect(host.take()).toEqual(["Heartbeat", "Heartbeat"]);
@@ -187,8 +190,8 @@ describe("Ticks and a slow disk", () => {
   });
 });
 
-describe("Reads and refusals", () => {
-  it("Of the reads confirmed in a batch the last one is told.", () => {
+describe("reads and dropped proposals", () => {
+  it("only the last read confirmed in a batch is reported", () => {
     const { loop, host } = leading();
     loop.propose(7);
     loop.readIndex(100);
@@ -199,18 +202,18 @@ describe("Reads and refusals", () => {
     expect(host.reads).toEqual([101]);
   });
 
-  it("A proposal without a leader, or while the lead is handed over, comes back.", () => {
+  it("a proposal is dropped without a leader or during a leadership transfer", () => {
     const { loop, host } = loopOf(3);
     loop.propose(5);
-    expect(host.refused).toEqual([5]);
+    expect(host.droppedData).toEqual([5]);
     const other = leading();
     other.loop.transferLeadership(3);
     other.loop.propose(6);
-    expect(other.host.refused).toEqual([6]);
+    expect(other.host.droppedData).toEqual([6]);
     expect(other.loop.node.log.lastIndex).toBe(1);
   });
 
-  it("What applying proposes waits for the batch's end.", () => {
+  it("a proposal made while applying waits for the next batch", () => {
     const { loop, host } = leading();
     host.onApply = () => {
       host.onApply = undefined;
@@ -218,31 +221,31 @@ describe("Reads and refusals", () => {
     };
     loop.propose(7);
     loop.saved();
-    loop.receive(stored(2, 2), undefined);
+    loop.receive(acknowledgement(2, 2), undefined);
     expect(host.take().slice(-4)).toEqual(["apply 2", "AppendEntries", "AppendEntries", "save"]);
   });
 });
 
-describe("What a crash leaves", () => {
-  it("A killed process leaves the batch under way, one without power a first part of it, if any: whole records, whole entries.", () => {
+describe("the disk after a crash", () => {
+  it("has the whole pending batch after a kill, and a prefix of whole records and entries after a power failure", () => {
     const { loop } = loopOf(3);
-    // A record of the new term, and one of the entries.
+    // This writes one record for the new term and one for the entries.
     loop.receive(append(1, [7, 8, 9], 0), undefined);
-    const left = (fraction: number, entries: number): string => {
+    const survivors = (fraction: number, entries: number): string => {
       const { hardState, entries: kept } = loop.image(false, { fraction, entries });
       return `term ${hardState.term}: ${kept.map(({ data }) => data).join()}`;
     };
     expect(loop.image(true).entries.length).toBe(3);
-    expect(left(0, 0)).toBe("term 0: ");
-    expect(left(0, 2)).toBe("term 0: ");
-    expect(left(0.5, 0)).toBe("term 1: ");
-    expect(left(0.5, 2)).toBe("term 1: 7,8");
-    expect(left(0.9, 2)).toBe("term 1: 7,8,9");
+    expect(survivors(0, 0)).toBe("term 0: ");
+    expect(survivors(0, 2)).toBe("term 0: ");
+    expect(survivors(0.5, 0)).toBe("term 1: ");
+    expect(survivors(0.5, 2)).toBe("term 1: 7,8");
+    expect(survivors(0.9, 2)).toBe("term 1: 7,8,9");
     loop.saved();
-    expect(left(0, 0)).toBe("term 1: 7,8,9");
+    expect(survivors(0, 0)).toBe("term 1: 7,8,9");
   });
 
-  it("A commit index is on the disk once something was saved after it, however the process ends.", () => {
+  it("has a commit index only once a later write has been saved", () => {
     const { loop } = loopOf(3);
     loop.receive(append(1, [7], 0), undefined);
     loop.saved();
@@ -256,7 +259,7 @@ describe("What a crash leaves", () => {
     expect(loop.image(false).hardState.commitIndex).toBe(1);
   });
 
-  it("A restarted process applies what it knows to be committed before anything else happens.", () => {
+  it("supplies the committed entries that a restarted process applies first", () => {
     const entries = [7, 8, 9].map((data, i) => ({ term: 1, index: i + 1, data }));
     const { loop, host } = loopOf(3, { hardState: { term: 1, votedFor: 2, commitIndex: 2 }, entries }, 1);
     loop.start();
@@ -264,7 +267,7 @@ describe("What a crash leaves", () => {
   });
 });
 
-describe("Snapshots", () => {
+describe("snapshots", () => {
   const snapshot: Snapshot = {
     index: 50,
     term: 1,
@@ -277,7 +280,7 @@ describe("Snapshots", () => {
     },
   };
 
-  it("An installed one is applied, and answered, once the disk has it.", () => {
+  it("a received snapshot is applied and acknowledged once it is durable", () => {
     const { loop, host } = loopOf(3);
     loop.receive({ type: "InstallSnapshot", from: 2, to: 1, term: 1, snapshot }, undefined);
     expect(host.take()).toEqual(["follower of 2", "save"]);
@@ -287,7 +290,7 @@ describe("Snapshots", () => {
     expect(loop.image(false).snapshot?.index).toBe(50);
   });
 
-  it("One of its own that an installed one has overtaken is not taken.", () => {
+  it("a local snapshot is skipped if a later one was installed", () => {
     const { loop } = loopOf(3);
     loop.receive(append(1, [7, 8], 2), undefined);
     loop.saved();

@@ -1,13 +1,13 @@
-/** Linearizable reads by rounds (etcd 3.5: linearizableReadLoop), with an answer to a round where the test gives one. */
+/** Tests the read loop (linearizableReadLoop in etcd 3.5). Each test decides when rounds are confirmed. */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND as MS, SECOND as S } from "../../../src/base/units/time.js";
 import { ReadLoop } from "../../../src/etcd/member/read-loop.js";
 
 const TIMEOUT_US = 7 * S;
 
-class Bench {
+class Harness {
   now = 0;
-  readonly asked: { atUs: number; context: number }[] = [];
+  readonly requests: { atUs: number; context: number }[] = [];
   readonly done: string[] = [];
   readonly loop: ReadLoop;
   #timers: { atUs: number; action: () => void }[] = [];
@@ -16,7 +16,7 @@ class Bench {
   constructor() {
     this.loop = new ReadLoop(
       {
-        requestReadIndex: (context) => this.asked.push({ atUs: this.now, context }),
+        requestReadIndex: (context) => this.requests.push({ atUs: this.now, context }),
         nextContext: () => ++this.#contexts,
         nowUs: () => this.now,
         after: (delayUs, action) => this.#timers.push({ atUs: this.now + delayUs, action }),
@@ -45,89 +45,89 @@ class Bench {
   }
 }
 
-describe("Rounds", () => {
-  it("There is one round at a time; who comes while it is under way shares the next one.", () => {
-    const bench = new Bench();
-    for (const name of ["a", "b", "c"]) bench.read(name);
-    expect(bench.asked.map(({ context }) => context)).toEqual([1]);
-    bench.loop.confirmed(1, 5, 5);
-    expect(bench.done).toEqual(["a: served at 0"]);
-    expect(bench.asked.map(({ context }) => context)).toEqual([1, 2]);
-    bench.loop.confirmed(2, 5, 5);
-    expect(bench.done.slice(1)).toEqual(["b: served at 0", "c: served at 0"]);
-    expect(bench.loop.isIdle).toBe(true);
+describe("read rounds", () => {
+  it("run one at a time, and reads that arrive during a round share the next one", () => {
+    const harness = new Harness();
+    for (const name of ["a", "b", "c"]) harness.read(name);
+    expect(harness.requests.map(({ context }) => context)).toEqual([1]);
+    harness.loop.confirmed(1, 5, 5);
+    expect(harness.done).toEqual(["a: served at 0"]);
+    expect(harness.requests.map(({ context }) => context)).toEqual([1, 2]);
+    harness.loop.confirmed(2, 5, 5);
+    expect(harness.done.slice(1)).toEqual(["b: served at 0", "c: served at 0"]);
+    expect(harness.loop.isIdle).toBe(true);
   });
 
-  it("A confirmed round waits until its index is applied.", () => {
-    const bench = new Bench();
-    bench.read("a");
-    bench.loop.confirmed(1, 9, 7);
-    bench.loop.applied(8);
-    expect(bench.done).toEqual([]);
-    bench.loop.applied(9);
-    expect(bench.done).toEqual(["a: served at 0"]);
+  it("wait after confirmation until their index is applied", () => {
+    const harness = new Harness();
+    harness.read("a");
+    harness.loop.confirmed(1, 9, 7);
+    harness.loop.applied(8);
+    expect(harness.done).toEqual([]);
+    harness.loop.applied(9);
+    expect(harness.done).toEqual(["a: served at 0"]);
   });
 
-  it("An answer to a round given up serves nobody.", () => {
-    const bench = new Bench();
-    bench.read("a");
-    bench.loop.leaderChanged();
-    bench.read("b");
-    bench.loop.confirmed(1, 5, 5);
-    expect(bench.done).toEqual(["a: leaderChanged at 0"]);
-    bench.loop.confirmed(2, 5, 5);
-    expect(bench.done[1]).toBe("b: served at 0");
+  it("ignore a confirmation after they were abandoned", () => {
+    const harness = new Harness();
+    harness.read("a");
+    harness.loop.leaderChanged();
+    harness.read("b");
+    harness.loop.confirmed(1, 5, 5);
+    expect(harness.done).toEqual(["a: leaderChanged at 0"]);
+    harness.loop.confirmed(2, 5, 5);
+    expect(harness.done[1]).toBe("b: served at 0");
   });
 });
 
-describe("When no answer comes", () => {
-  it("Raft is asked again every 500 ms, and after 7 s the round is given up; the next begins then and has 7 s of its own.", () => {
-    const bench = new Bench();
-    bench.read("a");
-    bench.runTo(100 * MS);
-    bench.read("b");
-    bench.runTo(7 * S);
-    expect(bench.asked.filter(({ context }) => context === 1).map(({ atUs }) => atUs / MS)).toEqual(
+describe("without a confirmation", () => {
+  it("the request is retried every 500 ms, and each round times out after its own 7 s", () => {
+    const harness = new Harness();
+    harness.read("a");
+    harness.runTo(100 * MS);
+    harness.read("b");
+    harness.runTo(7 * S);
+    expect(harness.requests.filter(({ context }) => context === 1).map(({ atUs }) => atUs / MS)).toEqual(
       Array.from({ length: 14 }, (_, k) => 500 * k),
     );
-    expect(bench.done).toEqual(["a: timeout at 7000"]);
-    bench.runTo(13_999 * MS);
-    expect(bench.done.length).toBe(1);
-    bench.runTo(14 * S);
-    expect(bench.done[1]).toBe("b: timeout at 14000");
+    expect(harness.done).toEqual(["a: timeout at 7000"]);
+    harness.runTo(13_999 * MS);
+    expect(harness.done.length).toBe(1);
+    harness.runTo(14 * S);
+    expect(harness.done[1]).toBe("b: timeout at 14000");
   });
 
-  it("A new leader ends the round, but not one that is confirmed already.", () => {
-    const bench = new Bench();
-    bench.read("a");
-    bench.loop.confirmed(1, 9, 7);
-    bench.loop.leaderChanged();
-    expect(bench.done).toEqual([]);
-    bench.loop.applied(9);
-    bench.read("b");
-    bench.loop.leaderChanged();
-    expect(bench.done).toEqual(["a: served at 0", "b: leaderChanged at 0"]);
+  it("a leader change fails the round unless it is already confirmed", () => {
+    const harness = new Harness();
+    harness.read("a");
+    harness.loop.confirmed(1, 9, 7);
+    harness.loop.leaderChanged();
+    expect(harness.done).toEqual([]);
+    harness.loop.applied(9);
+    harness.read("b");
+    harness.loop.leaderChanged();
+    expect(harness.done).toEqual(["a: served at 0", "b: leaderChanged at 0"]);
   });
 
-  it("The first entry of a term asks at once, and the 500 ms begin anew.", () => {
-    const bench = new Bench();
-    bench.read("a");
-    bench.runTo(300 * MS);
-    bench.loop.firstCommitInTerm();
-    bench.runTo(700 * MS);
-    expect(bench.asked.map(({ atUs }) => atUs / MS)).toEqual([0, 300]);
-    bench.runTo(900 * MS);
-    expect(bench.asked.map(({ atUs }) => atUs / MS)).toEqual([0, 300, 800]);
+  it("the first commit in a term retries immediately and restarts the 500 ms interval", () => {
+    const harness = new Harness();
+    harness.read("a");
+    harness.runTo(300 * MS);
+    harness.loop.firstCommitInTerm();
+    harness.runTo(700 * MS);
+    expect(harness.requests.map(({ atUs }) => atUs / MS)).toEqual([0, 300]);
+    harness.runTo(900 * MS);
+    expect(harness.requests.map(({ atUs }) => atUs / MS)).toEqual([0, 300, 800]);
   });
 
-  it("Reads that are answered cost one timer among them, not two each.", () => {
-    const bench = new Bench();
+  it("successful reads share one timer", () => {
+    const harness = new Harness();
     for (let k = 1; k <= 400; k++) {
-      bench.read(`r${k}`);
-      bench.runTo(k * MS);
-      bench.loop.confirmed(k, 1, 1);
+      harness.read(`r${k}`);
+      harness.runTo(k * MS);
+      harness.loop.confirmed(k, 1, 1);
     }
-    expect(bench.done.length).toBe(400);
-    expect(bench.timers).toBe(1);
+    expect(harness.done.length).toBe(400);
+    expect(harness.timers).toBe(1);
   });
 });

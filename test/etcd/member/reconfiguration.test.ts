@@ -1,4 +1,7 @@
-/** The strict reconfiguration check as tables (etcd 3.5: membership/cluster.go, etcdserver/util.go, server.go). */
+/**
+ * Table tests of the strict reconfiguration check (membership/cluster.go, etcdserver/util.go and server.go in
+ * etcd 3.5).
+ */
 import { describe, expect, it } from "vitest";
 import {
   isConnectedAfterAdding,
@@ -10,13 +13,14 @@ import {
   quorumOf,
 } from "../../../src/etcd/member/reconfiguration.js";
 
-describe("Strict reconfiguration check", () => {
-  it("A quorum is more than half.", () => {
+describe("the strict reconfiguration check", () => {
+  it("requires more than half of the members for a quorum", () => {
     expect([1, 2, 3, 4, 5].map(quorumOf)).toEqual([1, 2, 2, 3, 3]);
   });
 
   it.each([
-    // voters, started, allowed: with the new one, who has not started, the started ones must be a quorum.
+    // Columns: voters, started, allowed. The started voters must still be a quorum with the new, unstarted
+    // member.
     [1, 1, true],
     [2, 2, true],
     [2, 1, false],
@@ -26,7 +30,7 @@ describe("Strict reconfiguration check", () => {
     [4, 2, false],
     [5, 4, true],
     [5, 3, false],
-  ])("Of %i voters %i have started: adding a voter is let through: %s.", (voters, started, allowed) => {
+  ])("with %i voters of which %i have started, allows adding a voter: %s", (voters, started, allowed) => {
     expect(isReadyToAddVoter({ voters, started })).toBe(allowed);
   });
 
@@ -37,7 +41,7 @@ describe("Strict reconfiguration check", () => {
     [0, 0, false],
     [4, 3, true],
     [4, 2, false],
-  ])("Without the one to go %i voters are left, %i started: removing is let through: %s.", (voters, started, allowed) => {
+  ])("with %i remaining voters of which %i have started, allows the removal: %s", (voters, started, allowed) => {
     expect(isReadyToRemoveVoter({ voters, started })).toBe(allowed);
   });
 
@@ -47,11 +51,11 @@ describe("Strict reconfiguration check", () => {
     [3, 2, true],
     [3, 1, false],
     [2, 1, true],
-  ])("Of %i voters %i have started: promoting a learner, who has, is let through: %s.", (voters, started, allowed) => {
+  ])("with %i voters of which %i have started, allows promoting a started learner: %s", (voters, started, allowed) => {
     expect(isReadyToPromote({ voters, started })).toBe(allowed);
   });
 
-  it("A group of one may grow though the new member is not connected; of three, all must be; of five, four.", () => {
+  it("allows adding a member with 1 of 1, 3 of 3 or 4 of 5 voters connected", () => {
     expect(isConnectedAfterAdding(1, 1)).toBe(true);
     expect(isConnectedAfterAdding(3, 3)).toBe(true);
     expect(isConnectedAfterAdding(2, 3)).toBe(false);
@@ -59,14 +63,14 @@ describe("Strict reconfiguration check", () => {
     expect(isConnectedAfterAdding(4, 5)).toBe(true);
   });
 
-  it("Without a connected voter the connected rest must be a quorum of the rest.", () => {
+  it("allows removing a connected voter only if a connected quorum remains", () => {
     expect(isConnectedAfterRemoving(3, 3)).toBe(true);
     expect(isConnectedAfterRemoving(2, 3)).toBe(false);
     expect(isConnectedAfterRemoving(4, 5)).toBe(true);
     expect(isConnectedAfterRemoving(3, 5)).toBe(false);
   });
 
-  it("Connected since a moment is who was so before it and never lost it.", () => {
+  it("counts a member as connected since a time only if it connected before then", () => {
     const peers = { activeSinceUs: (member: number) => (member === 1 ? 500 : undefined) };
     expect(isConnectedSince(peers, 1, 501)).toBe(true);
     expect(isConnectedSince(peers, 1, 500)).toBe(false);

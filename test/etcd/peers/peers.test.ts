@@ -16,7 +16,7 @@ const SNAPSHOT: InstallSnapshot = {
 };
 
 describe("streams between two members", () => {
-  it("stand one and a half round trips after a reader's dial for who writes, two for who reads", () => {
+  it("are connected for the writer 1.5 round trips after the reader dials", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     expect(rig.process(0).peers.activePeers).toBe(0);
     rig.until(29);
@@ -27,7 +27,7 @@ describe("streams between two members", () => {
     expect(rig.process(0).peers.isClean(1)).toBe(true);
   });
 
-  it("carry a message one way, one event each", () => {
+  it("deliver each message with one event", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.until(2500);
     const { steps } = rig.simulation;
@@ -39,7 +39,7 @@ describe("streams between two members", () => {
     expect(rig.simulation.steps - steps).toBe(2);
   });
 
-  it("cost nothing while they are idle", () => {
+  it("cost no events while idle", () => {
     const rig = new PeersRig(3);
     rig.until(3000);
     const { steps } = rig.simulation;
@@ -47,7 +47,7 @@ describe("streams between two members", () => {
     expect(rig.simulation.steps).toBe(steps);
   });
 
-  it("keep appends and other messages apart: a large append does not hold up heartbeats", () => {
+  it("are separate for appends, so a large append does not delay heartbeats", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.until(1000);
     rig.send(append(0, 1), 1_000_000);
@@ -57,29 +57,29 @@ describe("streams between two members", () => {
     expect(rig.process(1).arrivals("AppendEntries")[0]).toBeGreaterThan(1100);
   });
 
-  it("tell with a message the beat that it was sent with", () => {
+  it("deliver the heartbeat id with its message", () => {
     const rig = new PeersRig(2);
     rig.until(1000);
-    const beat = { incarnation: 3, tick: 7 };
-    rig.process(0).peers.send(heartbeat(0, 1), 50, beat);
+    const heartbeatId = { incarnation: 3, tick: 7 };
+    rig.process(0).peers.send(heartbeat(0, 1), 50, heartbeatId);
     rig.until(2000);
-    expect(rig.process(1).lastBeat).toBe(beat);
+    expect(rig.process(1).lastHeartbeatId).toBe(heartbeatId);
   });
 });
 
 describe("a member without streams", () => {
-  it("sends each message by a request, a handshake first", () => {
+  it("sends each message as a request, after a handshake", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.send(heartbeat(0, 1));
     rig.until(1000);
     expect(rig.process(1).arrivals()).toEqual([30]);
   });
 
-  it("has four requests under way and 64 messages waiting, and reports the rest unreachable", () => {
+  it("allows four requests in flight and 64 queued, and reports the peer unreachable for the rest", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.kill(1);
     rig.start(1, []);
-    // Member 1 does not know member 0: no streams, requests alone.
+    // Member 1 does not know member 0, so there are no streams.
     rig.until(1000);
     for (let n = 0; n < 70; n++) rig.send(heartbeat(0, 1, n));
     rig.until(1000);
@@ -88,11 +88,11 @@ describe("a member without streams", () => {
     rig.until(3000);
     const arrivals = rig.process(1).arrivals();
     expect(arrivals.length).toBe(68);
-    // Four a round trip, after the handshake.
+    // After the handshake, four messages arrive per round trip.
     expect(arrivals.slice(0, 9)).toEqual([1030, 1030, 1030, 1030, 1050, 1050, 1050, 1050, 1070]);
   });
 
-  it("uses a kept connection for five seconds, then dials anew", () => {
+  it("reuses an idle connection for five seconds and then redials", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.kill(1);
     rig.start(1, []);
@@ -101,7 +101,7 @@ describe("a member without streams", () => {
     expect(rig.process(1).arrivals()).toEqual([1030, 3010, 9030]);
   });
 
-  it("is answered by requests where its peer does not know it yet, and by streams once it does", () => {
+  it("gets replies as requests until its peer knows it, and on streams afterwards", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.kill(1);
     const newcomer = rig.start(1, []);
@@ -118,14 +118,15 @@ describe("a member without streams", () => {
   });
 });
 
-describe("a member whose process dies", () => {
-  it("is unreachable as soon as its kernel's goodbye is there, and dialled every 100 ms until it is back", () => {
+describe("a member whose process exits", () => {
+  it("is unreachable when its FIN arrives, and is redialled every 100 ms until it restarts", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.at(1000, () => rig.kill(1));
     rig.until(1990);
     expect(rig.process(0).unreachables[0]).toEqual({ at: 1010, member: 1 });
     expect(rig.process(0).peers.activePeers).toBe(0);
-    // Two readers, ten dials a second each: the first two of each cost events, all others none until somebody listens.
+    // Two readers each dial ten times per second. Only the first two dials of each cost events until a
+    // process listens.
     const { steps } = rig.simulation;
     rig.until(2990);
     expect(rig.simulation.steps - steps).toBeLessThanOrEqual(2 * 2 * 2);
@@ -139,22 +140,23 @@ describe("a member whose process dies", () => {
     expect(process.arrivals()).toEqual([3210]);
   });
 
-  it("behind a cut, and is back after the heal, answers by requests until its peers' readers notice", () => {
+  it("and restarts during a partition sends requests until its peer's readers reconnect", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
-    rig.at(1000, () => rig.cutBoth(0, 1));
+    rig.at(1000, () => rig.partitionBoth(0, 1));
     rig.at(1001, () => rig.kill(1));
     rig.at(3000, () => rig.healBoth(0, 1));
     rig.at(3001, () => rig.start(1));
-    // It is heard of by requests: at 3500 ms with a handshake, as nothing was sent before.
+    // The message at 3500 ms is the first request, so it needs a handshake.
     rig.at(3500, () => rig.send(heartbeat(1, 0)));
     rig.at(9000, () => rig.send(heartbeat(1, 0)));
     rig.until(10_000);
-    // The old process' goodbye comes the fifth time it is sent, 31 × 220 ms and more after the cut; then the reader dials again.
+    // The old process's FIN arrives on its fifth retransmission, at least 31 × 220 ms into the partition. The
+    // reader then redials.
     expect(rig.process(0).arrivals()).toEqual([3530, 9010]);
     expect(rig.process(1).peers.activePeers).toBe(1);
   });
 
-  it("with its host's power is not missed by a silent reader until keep-alive asks", () => {
+  it("in a power failure is not noticed by an idle reader until TCP keep-alive runs", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.at(1000, () => {
       rig.process(1).peers.stop();
@@ -165,56 +167,59 @@ describe("a member whose process dies", () => {
     for (let n = 0; n < 70; n++) rig.at(3500 + 500 * n, () => rig.send(heartbeat(1, 0, n)));
     rig.until(40_000);
     const arrivals = rig.process(0).arrivals();
-    // A request each, on a kept connection: the loop's first has a handshake. Then, 30 s after the last keep-alive message
-    // of the old process was heard, the readers of member 0 dial, and streams stand.
+    // Each message is a request on a pooled connection, and only the first needs a handshake. Member 0's
+    // readers redial 30 s after the last link heartbeat of the old process, and the streams are then
+    // connected.
     expect(arrivals[0]).toBe(3530);
     expect(arrivals[10]).toBe(8510);
     const { steps } = rig.simulation;
     rig.until(41_000);
     rig.send(heartbeat(1, 0));
     rig.until(41_100);
-    // One event: a stream, not a request with its answer.
+    // A stream costs one event, whereas a request also has a response.
     expect(rig.simulation.steps - steps).toBeLessThan(4);
   });
 });
 
-describe("a member cut off", () => {
-  it("hears an append stream's first retransmission before that of the busier message stream", () => {
-    // Link keep-alives come every 5/3 s from each writer's start; the append stream of an idle leader has nothing else.
+describe("a partitioned member", () => {
+  it("receives the append stream's retransmission before that of the busier message stream", () => {
+    // Link heartbeats are sent every 5/3 s from each writer's start. An idle leader's append stream carries
+    // nothing else.
     const rig = new PeersRig(2, { oneWayMs: 15 });
     for (let n = 0; n < 120; n++) rig.at(1000 + 100 * n, () => rig.send(heartbeat(0, 1, n)));
-    rig.at(2050, () => rig.cutBoth(0, 1));
+    rig.at(2050, () => rig.partitionBoth(0, 1));
     rig.at(4000, () => rig.send(append(0, 1)));
     rig.at(6050, () => rig.healBoth(0, 1));
     rig.until(13_000);
     const appended = rig.process(1).arrivals("AppendEntries")[0];
-    const beats = rig
+    const heartbeats = rig
       .process(1)
       .arrivals()
       .filter((at) => at > 2100);
-    // Writers start at 0: keep-alives at 1666.667 and, in the dark, 3333.334 ms; the fourth time is the first after the heal.
+    // Writers start at 0, so the link heartbeat at 3333.334 ms is the first to be lost. Its fourth
+    // retransmission is the first after the partition.
     const fourth = retransmissions(3333.334, 232, 4)[3] as number;
     expect(appended).toBe(fourth + 30 + 15);
-    // The heartbeat of 2000 ms had arrived and its acknowledgement was back at 2030; that of 2100 ms was the first lost.
-    expect(beats[0]).toBe((retransmissions(2100, 232, 5)[4] as number) + 15);
-    expect(appended).toBeLessThan(beats[0] as number);
+    // The heartbeat at 2000 ms was acknowledged at 2030 ms, so the one at 2100 ms was the first to be lost.
+    expect(heartbeats[0]).toBe((retransmissions(2100, 232, 5)[4] as number) + 15);
+    expect(appended).toBeLessThan(heartbeats[0] as number);
   });
 
-  it("for so long that writes block loses its streams five seconds after that", () => {
+  it("loses a stream five seconds after writes to it start to block", () => {
     const rig = new PeersRig(2, { oneWayMs: 15 });
-    rig.at(1000, () => rig.cutBoth(0, 1));
+    rig.at(1000, () => rig.partitionBoth(0, 1));
     for (let n = 0; n < 100; n++) rig.at(1000 + 50 * n, () => rig.send(append(0, 1, n), 1000));
     rig.until(20_000);
-    // 55,000 bytes are taken, the message after that blocks: the 56th, about 2.75 s after the cut.
+    // The kernel accepts 55,000 bytes, so the 56th message blocks, about 2.75 s into the partition.
     const [first] = rig.process(0).unreachables;
     expect(first?.at).toBeGreaterThan(1000 + 2700 + 5000);
     expect(first?.at).toBeLessThan(1000 + 2900 + 5100);
-    // Nothing of it is heard of after a heal by the peer's old reader but what the kernel had taken.
+    // After the partition, the peer's old reader receives only what the kernel had accepted.
     rig.healBoth(0, 1);
     rig.until(120_000);
     const indexes = rig
       .process(1)
-      .heard.map(({ message }) => (message.type === "AppendEntries" ? message.prevLogIndex : -1));
+      .messages.map(({ message }) => (message.type === "AppendEntries" ? message.prevLogIndex : -1));
     expect(indexes).toEqual(Array.from({ length: indexes.length }, (_, n) => n));
     expect(indexes.length).toBeGreaterThan(50);
     expect(indexes.length).toBeLessThan(60);
@@ -222,20 +227,21 @@ describe("a member cut off", () => {
 });
 
 describe("a snapshot", () => {
-  it("goes by a request of its own, of the database's size, and is reported when answered", () => {
+  it("is sent as a separate request of the database's size, and is reported on the response", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.until(1000);
     rig.send(SNAPSHOT, 2_000_000);
     rig.send(append(0, 1));
     rig.until(3000);
-    const heard = rig.process(1);
-    // 1382 packets: rounds of 10, 20, … 640 and the rest: seven further round trips after the handshake.
-    expect(heard.arrivals("InstallSnapshot")).toEqual([1000 + 20 + 7 * 20 + 10]);
-    expect(heard.arrivals("AppendEntries")).toEqual([1010]);
+    const receiver = rig.process(1);
+    // 1382 packets need rounds of 10, 20, …, 640 and the rest, which is seven more round trips after the
+    // handshake.
+    expect(receiver.arrivals("InstallSnapshot")).toEqual([1000 + 20 + 7 * 20 + 10]);
+    expect(receiver.arrivals("AppendEntries")).toEqual([1010]);
     expect(rig.process(0).snapshots).toEqual([{ at: 1180, member: 1, isDelivered: true }]);
   });
 
-  it("may be on its way for longer than a kept connection lives", () => {
+  it("may take longer than the idle timeout of a pipeline connection", () => {
     const rig = new PeersRig(2, { oneWayMs: 200 });
     rig.until(2000);
     rig.send(SNAPSHOT, 100_000_000);
@@ -244,7 +250,7 @@ describe("a snapshot", () => {
     expect(rig.process(0).snapshots.map(({ isDelivered }) => isDelivered)).toEqual([true]);
   });
 
-  it("to a dead process fails, and the member is unreachable", () => {
+  it("to a dead process fails and reports the member as unreachable", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.until(1000);
     rig.kill(1);
@@ -257,7 +263,7 @@ describe("a snapshot", () => {
 });
 
 describe("a removed member", () => {
-  it("is sent nothing, its streams are refused, and its requests as well", () => {
+  it("is sent nothing, and its streams and requests are refused", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.until(1000);
     rig.process(0).peers.removePeer(1);
@@ -270,11 +276,11 @@ describe("a removed member", () => {
     expect(rig.process(0).peers.activePeers).toBe(0);
     expect(rig.process(1).peers.activePeers).toBe(0);
     expect(rig.process(1).unreachables.length).toBeGreaterThan(0);
-    expect(rig.process(1).isToldOfRemoval).toBe(true);
-    expect(rig.process(0).isToldOfRemoval).toBe(false);
+    expect(rig.process(1).wasNotifiedOfRemoval).toBe(true);
+    expect(rig.process(0).wasNotifiedOfRemoval).toBe(false);
   });
 
-  it("that is added again has streams again", () => {
+  it("gets streams again when it is added back", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.until(1000);
     rig.process(0).peers.removePeer(1);

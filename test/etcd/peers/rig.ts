@@ -1,4 +1,4 @@
-/** Members' transports on a network, which write down what they are told. */
+/** A test harness of peer transports on a network, which records their callbacks. */
 import type { MemberNumber } from "../../../src/etcd/model.js";
 import { HttpPeers } from "../../../src/etcd/peers/peers.js";
 import type { PeerUpcalls } from "../../../src/etcd/peers/types.js";
@@ -6,18 +6,17 @@ import type { HeartbeatId } from "../../../src/etcd/tcp/types.js";
 import type { AppendEntries, Heartbeat, Message } from "../../../src/raft/types.js";
 import { MS, Rig, type RigOptions } from "../tcp/rig.js";
 
-/** One process of a member. */
 export class Process implements PeerUpcalls {
   readonly peers: HttpPeers;
-  readonly heard: { readonly at: number; readonly message: Message }[] = [];
+  readonly messages: { readonly at: number; readonly message: Message }[] = [];
   readonly unreachables: { readonly at: number; readonly member: MemberNumber }[] = [];
   readonly snapshots: {
     readonly at: number;
     readonly member: MemberNumber;
     readonly isDelivered: boolean;
   }[] = [];
-  lastBeat: HeartbeatId | undefined;
-  isToldOfRemoval = false;
+  lastHeartbeatId: HeartbeatId | undefined;
+  wasNotifiedOfRemoval = false;
   readonly #rig: PeersRig;
 
   constructor(rig: PeersRig, member: MemberNumber) {
@@ -33,13 +32,13 @@ export class Process implements PeerUpcalls {
     });
   }
 
-  received(message: Message, beat?: HeartbeatId): void {
-    this.heard.push({ at: this.#rig.nowMs, message });
-    this.lastBeat = beat;
+  received(message: Message, heartbeatId?: HeartbeatId): void {
+    this.messages.push({ at: this.#rig.nowMs, message });
+    this.lastHeartbeatId = heartbeatId;
   }
 
   removed(): void {
-    this.isToldOfRemoval = true;
+    this.wasNotifiedOfRemoval = true;
   }
 
   unreachable(member: MemberNumber): void {
@@ -50,9 +49,9 @@ export class Process implements PeerUpcalls {
     this.snapshots.push({ at: this.#rig.nowMs, member, isDelivered });
   }
 
-  /** When each message arrived, ms, by its context or index. */
+  /** Returns the arrival times in ms of all messages of one type. */
   arrivals(type: Message["type"] = "Heartbeat"): number[] {
-    return this.heard.filter(({ message }) => message.type === type).map(({ at }) => at);
+    return this.messages.filter(({ message }) => message.type === type).map(({ at }) => at);
   }
 }
 
@@ -74,7 +73,7 @@ export class PeersRig extends Rig {
     return process;
   }
 
-  /** Starts a process that knows all members. */
+  /** Starts a process whose peers are `known`, or all members by default. */
   start(member: MemberNumber, known?: readonly MemberNumber[]): Process {
     const process = new Process(this, member);
     this.processes[member] = process;
@@ -95,7 +94,7 @@ export class PeersRig extends Rig {
   }
 }
 
-/** From and to are member numbers. */
+/** `from` and `to` are member numbers, not Raft ids. */
 export function heartbeat(from: MemberNumber, to: MemberNumber, context = 0): Heartbeat {
   return { type: "Heartbeat", from: from + 1, to: to + 1, term: 1, leaderCommit: 0, context };
 }

@@ -1,4 +1,4 @@
-/** Leases: their times, who knows them, and what goes with them. */
+/** Tests lease expiry, the primary lessor, and the keys attached to leases. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HOUR, MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -7,7 +7,7 @@ import { Store } from "../../../src/etcd/store/store.js";
 
 const TIMERS = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND };
 const MODEL = { ...TIMERS, quotaBytes: 0 };
-/** 5 s and two election timeouts. */
+/** The request timeout: 5 s plus two election timeouts. */
 const RETRY_US = 7 * SECOND;
 
 function primary(): Lessor {
@@ -16,7 +16,7 @@ function primary(): Lessor {
   return lessor;
 }
 
-describe("The shortest time to live", () => {
+describe("the minimum TTL", () => {
   it.each([
     [1000, 100, 2], // 15 ticks of 100 ms: 1.5 s
     [500, 50, 1], // 15 ticks of 50 ms: 0.75 s
@@ -31,8 +31,8 @@ describe("The shortest time to live", () => {
   });
 });
 
-describe("A lease", () => {
-  it("is granted once, with a number of its own and a time that is not absurd", () => {
+describe("a lease", () => {
+  it("needs a unique non-zero id and a TTL within the limit", () => {
     const lessor = primary();
     expect(lessor.grant(0, 10, 0)).toMatchObject({ code: "NotFound" });
     expect(lessor.grant(1, 9_000_000_001, 0)).toMatchObject({
@@ -46,7 +46,7 @@ describe("A lease", () => {
     });
   });
 
-  it("is due when its time is up, not a microsecond earlier", () => {
+  it("expires exactly at the end of its TTL", () => {
     const lessor = primary();
     lessor.grant(1, 10, 3);
     expect(lessor.nextDueUs).toBe(10 * SECOND + 3);
@@ -54,7 +54,7 @@ describe("A lease", () => {
     expect(lessor.expired(10 * SECOND + 3)).toEqual([1]);
   });
 
-  it("is due again after the request timeout for as long as it is not revoked", () => {
+  it("is returned again after each request timeout until it is revoked", () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
     expect(lessor.expired(10 * SECOND)).toEqual([1]);
@@ -65,7 +65,7 @@ describe("A lease", () => {
     expect(lessor.nextDueUs).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it("lives on from the moment of a keep-alive, which waits once its time was up", () => {
+  it("is extended from the time of a keep-alive, unless it has already expired", () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
     expect(lessor.renew(1, 9 * SECOND)).toBe(10);
@@ -77,19 +77,19 @@ describe("A lease", () => {
     expect(lessor.timeToLive(2, 19 * SECOND)).toBe("notFound");
   });
 
-  it("has whole seconds left, rounded towards zero", () => {
+  it("reports its remaining TTL in whole seconds, rounded towards zero", () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
-    const left = [0, 1, 9_000_001, 10_000_000, 10_999_999, 11_000_000].map((atUs) => {
+    const remaining = [0, 1, 9_000_001, 10_000_000, 10_999_999, 11_000_000].map((atUs) => {
       const found = lessor.timeToLive(1, atUs);
       return typeof found === "string" ? found : found.ttl;
     });
-    expect(left).toEqual([10, 9, 0, 0, 0, -1]);
+    expect(remaining).toEqual([10, 9, 0, 0, 0, -1]);
   });
 });
 
-describe("A member that is not primary", () => {
-  it("neither ends nor prolongs leases, and does not know what is left of them", () => {
+describe("a lessor that is not the primary", () => {
+  it("neither expires nor renews leases, and does not know their remaining TTL", () => {
     const lessor = new Lessor(TIMERS);
     lessor.grant(1, 2, 0);
     expect(lessor.expired(HOUR)).toEqual([]);
@@ -99,7 +99,7 @@ describe("A member that is not primary", () => {
     expect(lessor.timeToLive(2, 0)).toBe("notFound");
   });
 
-  it("gives every lease its full time and an election timeout when it becomes primary, however little was left", () => {
+  it("gives every lease its full TTL plus an election timeout when it is promoted", () => {
     const [old, next] = [primary(), new Lessor(TIMERS)];
     for (const lessor of [old, next]) {
       lessor.grant(1, 10, 0);
@@ -114,7 +114,7 @@ describe("A member that is not primary", () => {
     expect(next.expired(70 * SECOND)).toEqual([1, 2]);
   });
 
-  it("takes the extension back with the first keep-alive", () => {
+  it("drops that extension at the first keep-alive", () => {
     const lessor = new Lessor(TIMERS);
     lessor.grant(1, 10, 0);
     lessor.promote(SECOND, 0);
@@ -123,7 +123,7 @@ describe("A member that is not primary", () => {
   });
 });
 
-describe("Very many leases", () => {
+describe("large numbers of leases", () => {
   function promoted(count: number): Lessor {
     const lessor = new Lessor(TIMERS);
     for (let id = 1; id <= count; id++) lessor.grant(id, 10, 0);
@@ -131,7 +131,7 @@ describe("Very many leases", () => {
     return lessor;
   }
 
-  it("are ended five hundred at a time, those longest due first", () => {
+  it("expire 500 at a time, longest overdue first", () => {
     const lessor = primary();
     for (let id = 1; id <= 1200; id++) lessor.grant(id, 10, 1200 - id);
     const batches = [0, 1, 2, 3].map((i) => lessor.expired(20 * SECOND + i));
@@ -139,24 +139,25 @@ describe("Very many leases", () => {
     expect(batches[0]?.slice(0, 2)).toEqual([1200, 1199]);
   });
 
-  it("end together after a change of leader when fewer than the revoke rate", () => {
+  it("expire together after a promotion if there are fewer than the revoke rate", () => {
     const lessor = promoted(LEASE_REVOKE_RATE - 1);
     expect(lessor.expired(10 * SECOND, 5000)).toHaveLength(LEASE_REVOKE_RATE - 1);
   });
 
-  it("are moved apart, at most three quarters of the revoke rate a second, when more", () => {
+  it("are spread to three quarters of the revoke rate per second if there are more", () => {
     const count = 10 * LEASE_REVOKE_RATE;
     const lessor = promoted(count);
     const perSecond: number[] = [];
-    // Seven seconds, since those named are due again after that.
+    // Stop after seven seconds, because expired leases are returned again after that.
     for (let second = 10; second < 17; second++)
       perSecond.push(lessor.expired((second + 1) * SECOND - 1, count).length);
-    // All end at 10 s; from the 751st on the n-th is put off by n / 750 s, the 1500th to 12 s sharp.
+    // All would expire at 10 s. From the 751st on, the nth is delayed by n / 750 s, so the 1500th expires at
+    // exactly 12 s.
     expect(perSecond).toEqual([750, 749, 750, 750, 750, 750, 750]);
     expect(lessor.timeToLive(count, 0)).toEqual({ ttl: 10 + Math.floor(count / 750), grantedTtl: 10 });
   });
 
-  it("are spread within each second of their own, less what they end later anyway", () => {
+  it("are spread per one-second window, allowing for those that already expire later", () => {
     const lessor = new Lessor(TIMERS);
     for (let id = 1; id <= 760; id++) lessor.grant(id, 10, 0);
     for (let id = 761; id <= 1000; id++) lessor.grant(id, 11, 0);
@@ -168,15 +169,16 @@ describe("Very many leases", () => {
       for (const id of lessor.expired(nowUs, 1800)) if (!ends.has(id)) ends.set(id, nowUs);
     }
     const endUs = (id: number) => ends.get(id);
-    // The n-th of a window is put off by n / 750 s from the window's start, 10 s and 30 s here; the 761st, which ends a
-    // second later anyway, by 761 / 750 - 1 s, and as the window shrinks to that, the 762nd opens one of its own.
+    // The nth lease of a window is delayed by n / 750 s from the window's start, here 10 s and 30 s. The
+    // 761st already expires a second later, so it is delayed by 761 / 750 - 1 s. The window shrinks to that,
+    // and the 762nd starts a new one.
     expect([750, 751, 760, 761, 762, 1000].map(endUs)).toEqual([
       10_000_000, 11_001_333, 11_013_333, 11_014_666, 11_000_000, 11_000_000,
     ]);
     expect([1001, 1750, 1751, 1800].map(endUs)).toEqual([30_000_000, 30_000_000, 31_001_333, 31_066_666]);
   });
 
-  it("end in the order of their times also if a keep-alive moved one behind another", () => {
+  it("expire in time order even if a keep-alive reordered them", () => {
     const lessor = primary();
     lessor.grant(1, 5, 0);
     lessor.grant(2, 7, 0);
@@ -185,7 +187,7 @@ describe("Very many leases", () => {
     expect(lessor.expired(10 * SECOND)).toEqual([1]);
   });
 
-  it("end when the obvious list of them says so, in order of time and number", () => {
+  it("expire as in a reference implementation, ordered by time and id", () => {
     const step = fc.oneof(
       fc.record({
         type: fc.constant("grant" as const),
@@ -203,14 +205,14 @@ describe("Very many leases", () => {
         fc.array(fc.tuple(fc.integer({ min: 0, max: 4 * SECOND }), step), { maxLength: 60 }),
         (steps) => {
           const lessor = new Lessor(TIMERS);
-          const ends = new Map<number, { ttl: number; end: number; look: number }>();
+          const ends = new Map<number, { ttl: number; end: number; checkUs: number }>();
           let isPrimary = false;
           let now = 0;
           for (const [waitUs, action] of steps) {
             now += waitUs;
             if (action.type === "grant") {
               const end = isPrimary ? now + action.ttl * SECOND : Number.POSITIVE_INFINITY;
-              if (!ends.has(action.id)) ends.set(action.id, { ttl: action.ttl, end, look: end });
+              if (!ends.has(action.id)) ends.set(action.id, { ttl: action.ttl, end, checkUs: end });
               lessor.grant(action.id, action.ttl, now);
             } else if (action.type === "renew") {
               const lease = ends.get(action.id);
@@ -222,25 +224,25 @@ describe("Very many leases", () => {
                     ? "expiring"
                     : lease.ttl;
               expect(lessor.renew(action.id, now)).toBe(expected);
-              if (typeof expected === "number" && lease) lease.end = lease.look = now + lease.ttl * SECOND;
+              if (typeof expected === "number" && lease) lease.end = lease.checkUs = now + lease.ttl * SECOND;
             } else if (action.type === "remove") {
               ends.delete(action.id);
               lessor.remove(action.id);
             } else if (action.type === "promote") {
               isPrimary = true;
-              for (const lease of ends.values()) lease.end = lease.look = now + (lease.ttl + 1) * SECOND;
+              for (const lease of ends.values()) lease.end = lease.checkUs = now + (lease.ttl + 1) * SECOND;
               lessor.promote(SECOND, now);
             } else if (action.type === "demote") {
               isPrimary = false;
-              for (const lease of ends.values()) lease.end = lease.look = Number.POSITIVE_INFINITY;
+              for (const lease of ends.values()) lease.end = lease.checkUs = Number.POSITIVE_INFINITY;
               lessor.demote();
             } else {
-              const due = [...ends].filter(([, { look }]) => look <= now);
-              due.sort(([a, { look: lookA }], [b, { look: lookB }]) => lookA - lookB || a - b);
+              const due = [...ends].filter(([, { checkUs }]) => checkUs <= now);
+              due.sort(([a, { checkUs: checkA }], [b, { checkUs: checkB }]) => checkA - checkB || a - b);
               const expected = due.slice(0, action.limit).map(([id]) => id);
               if (expected.length > 0) expect(lessor.nextDueUs).toBeLessThanOrEqual(now);
               expect(lessor.expired(now, action.limit)).toEqual(expected);
-              for (const id of expected) (ends.get(id) as { look: number }).look = now + RETRY_US;
+              for (const id of expected) (ends.get(id) as { checkUs: number }).checkUs = now + RETRY_US;
             }
           }
         },
@@ -250,7 +252,7 @@ describe("Very many leases", () => {
   });
 });
 
-describe("The keys of a lease", () => {
+describe("the keys of a lease", () => {
   it("are deleted with it in one revision, in order", () => {
     const store = new Store(MODEL);
     store.apply({ type: "leaseGrant", id: 5, ttl: 10 }, 1, 0);
@@ -266,7 +268,7 @@ describe("The keys of a lease", () => {
     ]);
   });
 
-  it("are those whose last put named it, also after a restart", () => {
+  it("are those whose last put specified the lease, also after a restart", () => {
     const store = new Store(MODEL);
     let index = 0;
     store.apply({ type: "leaseGrant", id: 5, ttl: 10 }, ++index, 0);
@@ -288,7 +290,7 @@ describe("The keys of a lease", () => {
     }
   });
 
-  it("outlive a restart of their primary by the whole time again", () => {
+  it("get the full TTL again after the primary restarts", () => {
     const store = new Store(MODEL);
     store.leases.promote(SECOND, 0);
     store.apply({ type: "leaseGrant", id: 5, ttl: 10 }, 1, 0);

@@ -1,6 +1,6 @@
 /**
- * An obvious twin of the store: every change ever made in one list, everything else worked out from it each time. It
- * never forgets; compaction is a number.
+ * A reference implementation of the store. It keeps every change in one list and derives everything else on
+ * demand. Compaction only records a revision and discards nothing.
  */
 import * as fc from "fast-check";
 import type {
@@ -85,7 +85,7 @@ export class NaiveStore {
     return { type: "range", kvs: limit > 0 ? kvs.slice(0, limit) : kvs, count: kvs.length };
   }
 
-  /** What a watch of the range that starts at the revision should have seen until now. */
+  /** Returns the events that a watch on the range should have received since revision `from`. */
   events(key: Key, rangeEnd: Key | undefined, from: number): WatchEvent[] {
     const events: WatchEvent[] = [];
     for (const change of this.changes) {
@@ -114,7 +114,7 @@ export class NaiveStore {
     switch (request.type) {
       case "put":
         if (this.alarms.size > 0) return NO_SPACE;
-        if (!this.#knows(request.lease)) return NO_LEASE;
+        if (!this.#isValidLease(request.lease)) return NO_LEASE;
         this.#operate(request);
         return { type: "put" };
       case "deleteRange":
@@ -156,10 +156,10 @@ export class NaiveStore {
   #txn(request: TxnRequest): Outcome {
     const takesSpace = [...request.success, ...request.failure].some(({ type }) => type === "put");
     if (this.alarms.size > 0 && takesSpace) return NO_SPACE;
-    const succeeded = request.compare.every((compare) => this.#holds(compare));
+    const succeeded = request.compare.every((compare) => this.#evaluateCompare(compare));
     const branch = succeeded ? request.success : request.failure;
     for (const operation of branch)
-      if (operation.type === "put" && !this.#knows(operation.lease)) return NO_LEASE;
+      if (operation.type === "put" && !this.#isValidLease(operation.lease)) return NO_LEASE;
     for (const operation of branch) {
       if (operation.type !== "range") continue;
       const outcome = this.range(operation);
@@ -198,11 +198,11 @@ export class NaiveStore {
       .flatMap((candidate) => this.at(candidate, revision) ?? []);
   }
 
-  #knows(lease: number | undefined): boolean {
+  #isValidLease(lease: number | undefined): boolean {
     return lease === undefined || lease === 0 || this.leases.has(lease);
   }
 
-  #holds({ key, target, result, operand }: Compare): boolean {
+  #evaluateCompare({ key, target, result, operand }: Compare): boolean {
     const kv = this.at(key, this.revision);
     if (kv === undefined && target === "value") return false;
     const own = kv?.[target] ?? 0;
@@ -262,7 +262,7 @@ export const anyTxn: fc.Arbitrary<TxnRequest> = fc
   .record({ compare: fc.array(compare, { maxLength: 2 }), success: operations, failure: operations })
   .map((fields) => ({ type: "txn" as const, ...fields }));
 
-/** Any entry of the log. */
+/** Generates any logged request. */
 export const anyRequest: fc.Arbitrary<LoggedRequest> = fc.oneof(
   { arbitrary: put, weight: 12 },
   { arbitrary: deleteRange, weight: 4 },

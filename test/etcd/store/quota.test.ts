@@ -1,4 +1,4 @@
-/** The size of a member's database, its quota and the alarm. */
+/** Tests the database size, the quota and the NOSPACE alarm. */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import type { LoggedRequest, Outcome } from "../../../src/etcd/requests.js";
@@ -19,8 +19,8 @@ function put(key: string, bytes: number): LoggedRequest & { type: "put" } {
   return { type: "put", key, value: "", bytes };
 }
 
-describe("The database file", () => {
-  it("holds twenty kilobytes when empty and grows with every revision, overwritten ones included", () => {
+describe("the database file", () => {
+  it("is 20 KiB when empty and grows with every revision, including overwrites", () => {
     const store = storeOf(0);
     expect(store.backendBytes).toBe(20 * 1024);
     for (let i = 0; i < 100; i++) apply(store, put("same", 10_000));
@@ -28,7 +28,7 @@ describe("The database file", () => {
     expect(store.backendBytes).toBeLessThan(1.2 * MEBIBYTE);
   });
 
-  it("does not shrink with a compaction, fills its free pages first, and shrinks when defragmented", () => {
+  it("reuses free pages after a compaction and shrinks only when defragmented", () => {
     const store = storeOf(0);
     for (let i = 0; i < 100; i++) apply(store, put("same", 10_000));
     const full = store.backendBytes;
@@ -59,7 +59,7 @@ describe("The database file", () => {
     expect(copy.backendBytes).toBe(store.backendBytes);
   });
 
-  it("gets its space back with leases that end and keys that are deleted and compacted", () => {
+  it("regains the space of revoked leases and of deleted and compacted keys", () => {
     const store = storeOf(0);
     for (let round = 0; round < 50; round++) {
       for (let id = 1; id <= 20; id++) apply(store, { type: "leaseGrant", id, ttl: 10 });
@@ -74,8 +74,8 @@ describe("The database file", () => {
   });
 });
 
-describe("The quota", () => {
-  it("has room for a request if the file and 256 bytes, key and value stay below it", () => {
+describe("the quota", () => {
+  it("admits a request if the file size, key, value and 256 bytes stay below it", () => {
     const empty = 20 * 1024;
     expect(storeOf(empty + 256 + 1 + 100 + 1).quotaAvailable(put("k", 100))).toBe(true);
     expect(storeOf(empty + 256 + 1 + 100).quotaAvailable(put("k", 100))).toBe(false);
@@ -95,7 +95,7 @@ describe("The quota", () => {
     expect(storeOf(20 * 1024 + cost).quotaAvailable(txn)).toBe(false);
   });
 
-  it("has always room for what takes none, is two gibibytes at 0 and none below 0", () => {
+  it("always admits requests that use no space, defaults to 2 GiB at 0, and is disabled below 0", () => {
     const full = storeOf(1);
     expect(full.quotaAvailable({ type: "deleteRange", key: "k" })).toBe(true);
     expect(
@@ -112,7 +112,7 @@ describe("The quota", () => {
     expect(storeOf(-1).quotaAvailable(put("k", 4096 * MEBIBYTE))).toBe(true);
   });
 
-  it("overrun by an entry of the log makes the member say no although it has written, and propose the alarm", () => {
+  it("makes a member that exceeds it apply the entry, return an error and raise the alarm", () => {
     const [small, large] = [storeOf(MEBIBYTE), storeOf(0)];
     const entry = put("k", 2 * MEBIBYTE);
     expect(small.apply(entry, 1, 0)).toMatchObject({
@@ -125,7 +125,7 @@ describe("The quota", () => {
   });
 });
 
-describe("With the alarm up", () => {
+describe("while the NOSPACE alarm is active", () => {
   function alarmed(): Store {
     const store = storeOf(0);
     apply(store, put("k", 1));
@@ -133,7 +133,7 @@ describe("With the alarm up", () => {
     return store;
   }
 
-  it("whatever takes space is refused and changes nothing", () => {
+  it("requests that need space are rejected and change nothing", () => {
     const store = alarmed();
     const before = store.digest();
     const refused: LoggedRequest[] = [
@@ -145,7 +145,7 @@ describe("With the alarm up", () => {
     expect(store.digest()).toBe(before);
   });
 
-  it("reads, deletions, revocations and compactions go on", () => {
+  it("reads, deletions, revocations and compactions are still accepted", () => {
     const store = alarmed();
     expect(
       apply(store, { type: "txn", compare: [], success: [{ type: "range", key: "k" }], failure: [] }),
@@ -155,7 +155,7 @@ describe("With the alarm up", () => {
     expect(apply(store, { type: "leaseRevoke", id: 1 })).toMatchObject({ code: "NotFound" });
   });
 
-  it("it stays up until every member that raised it has taken it back", () => {
+  it("the alarm stays active until it is cleared for every member that raised it", () => {
     const store = alarmed();
     const alarm = (action: "get" | "activate" | "deactivate", member: number): Outcome =>
       apply(store, { type: "alarm", action, alarm: "nospace", member });
@@ -168,7 +168,7 @@ describe("With the alarm up", () => {
     expect(apply(store, put("k", 1))).toEqual({ type: "put" });
   });
 
-  it("it is raised once", () => {
+  it("the alarm is not raised again", () => {
     const store = storeOf(MEBIBYTE);
     expect(store.apply(put("k", 2 * MEBIBYTE), 1, 0).raisesAlarm).toBe(true);
     expect(store.apply(put("k", 1), 2, 0).raisesAlarm).toBe(true);

@@ -1,4 +1,4 @@
-/** The key space and its requests, against an obvious twin and as cases. */
+/** Tests the store against a reference implementation and with individual cases. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -14,7 +14,7 @@ import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE }
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };
 
 const log = fc.array(anyRequest, { minLength: 1, maxLength: 60 }).map((requests) =>
-  // What the API refuses never reaches the log.
+  // Requests that fail validation never reach the log.
   requests.filter((request) => request.type === "publish" || validateRequest(request) === undefined),
 );
 
@@ -26,59 +26,59 @@ function put(key: string, value = "v", lease = 0): LoggedRequest {
   return { type: "put", key, value, lease };
 }
 
-describe("The store and its twin that keeps every change in one list", () => {
-  it("have the same outcomes, the same events and the same revisions", () => {
+describe("the store and its reference implementation", () => {
+  it("return the same outcomes, events and revisions", () => {
     fc.assert(
       fc.property(log, (requests) => {
         const store = new Store(MODEL);
-        const twin = new NaiveStore();
+        const reference = new NaiveStore();
         requests.forEach((request, i) => {
-          const before = twin.revision;
-          const outcome = twin.apply(request);
-          const { outcome: own, events } = store.apply(request, i + 1, 0);
-          expect(own).toEqual(outcome);
-          expect(store.revision).toBe(twin.revision);
-          expect(store.compactRevision).toBe(twin.compactRevision);
-          expect(events).toEqual(twin.events("\0", "\0", before + 1));
+          const before = reference.revision;
+          const outcome = reference.apply(request);
+          const { outcome: actual, events } = store.apply(request, i + 1, 0);
+          expect(actual).toEqual(outcome);
+          expect(store.revision).toBe(reference.revision);
+          expect(store.compactRevision).toBe(reference.compactRevision);
+          expect(events).toEqual(reference.events("\0", "\0", before + 1));
         });
       }),
       { numRuns: 300 },
     );
   });
 
-  it("read the same at every revision that is not compacted, and refuse the others alike", () => {
+  it("return the same data or the same error at every revision", () => {
     fc.assert(
       fc.property(log, fc.array(anyRange, { minLength: 1, maxLength: 5 }), (requests, ranges) => {
         const store = new Store(MODEL);
-        const twin = new NaiveStore();
+        const reference = new NaiveStore();
         applied(requests, store);
-        for (const request of requests) twin.apply(request);
+        for (const request of requests) reference.apply(request);
         for (const range of ranges)
-          for (let revision = 0; revision <= twin.revision + 1; revision++)
-            expect(store.range({ ...range, revision })).toEqual(twin.range({ ...range, revision }));
+          for (let revision = 0; revision <= reference.revision + 1; revision++)
+            expect(store.range({ ...range, revision })).toEqual(reference.range({ ...range, revision }));
       }),
       { numRuns: 100 },
     );
   });
 
-  it("know every change from the compacted revision on", () => {
+  it("return the same changes from the compaction revision on", () => {
     fc.assert(
       fc.property(log, (requests) => {
         const store = new Store(MODEL);
-        const twin = new NaiveStore();
+        const reference = new NaiveStore();
         for (const request of requests) {
           applied([request], store);
-          twin.apply(request);
-          for (const from of [twin.compactRevision, twin.revision - 1, twin.revision])
-            if (from >= twin.compactRevision)
-              expect(store.eventsFrom(from)).toEqual(twin.events("\0", "\0", from));
+          reference.apply(request);
+          for (const from of [reference.compactRevision, reference.revision - 1, reference.revision])
+            if (from >= reference.compactRevision)
+              expect(store.eventsFrom(from)).toEqual(reference.events("\0", "\0", from));
         }
       }),
       { numRuns: 100 },
     );
   });
 
-  it("answer a transaction that only reads alike, without a revision of its own", () => {
+  it("return the same result for a read-only transaction, without a new revision", () => {
     fc.assert(
       fc.property(log, anyTxn, (requests, txn) => {
         const reading = {
@@ -88,11 +88,11 @@ describe("The store and its twin that keeps every change in one list", () => {
         };
         expect(isReadOnlyTxn(reading)).toBe(true);
         const store = new Store(MODEL);
-        const twin = new NaiveStore();
+        const reference = new NaiveStore();
         applied(requests, store);
-        for (const request of requests) twin.apply(request);
+        for (const request of requests) reference.apply(request);
         const { revision } = store;
-        expect(store.readTxn(reading)).toEqual(twin.apply(reading));
+        expect(store.readTxn(reading)).toEqual(reference.apply(reading));
         expect(store.revision).toBe(revision);
       }),
       { numRuns: 100 },
@@ -100,8 +100,8 @@ describe("The store and its twin that keeps every change in one list", () => {
   });
 });
 
-describe("Members that applied the same log", () => {
-  it("have the same digest and the same hash of every revision", () => {
+describe("members that applied the same log", () => {
+  it("have the same digest and the same hash at every revision", () => {
     fc.assert(
       fc.property(log, (requests) => {
         const [one, other] = [new Store(MODEL), new Store({ ...MODEL, quotaBytes: -1 })];
@@ -117,7 +117,7 @@ describe("Members that applied the same log", () => {
     );
   });
 
-  it("have another digest as soon as one key, lease, alarm or start differs", () => {
+  it("have different digests once a key, lease, alarm or published member differs", () => {
     const common = [put("a"), { type: "leaseGrant", id: 7, ttl: 10 } as const];
     const last: LoggedRequest[] = [
       put("a"),
@@ -140,22 +140,22 @@ describe("Members that applied the same log", () => {
     expect(new Set(digests).size).toBe(last.length);
   });
 
-  it("are equal too if one of them got a snapshot in between", () => {
+  it("are equal even if one of them was restored from a snapshot on the way", () => {
     fc.assert(
       fc.property(log, fc.nat(), (requests, cut) => {
         const at = cut % (requests.length + 1);
-        const whole = new Store(MODEL);
-        const outcomes = applied(requests.slice(0, at), whole);
-        const snapshot = whole.snapshot();
+        const original = new Store(MODEL);
+        const outcomes = applied(requests.slice(0, at), original);
+        const snapshot = original.snapshot();
         const frozen = JSON.stringify(snapshot);
         const copy = Store.restore(snapshot, MODEL);
-        expect(copy.digest()).toBe(whole.digest());
-        expect(copy.backendBytes).toBe(whole.backendBytes);
-        outcomes.push(...applied(requests.slice(at), whole));
+        expect(copy.digest()).toBe(original.digest());
+        expect(copy.backendBytes).toBe(original.backendBytes);
+        outcomes.push(...applied(requests.slice(at), original));
         expect(applied(requests.slice(at), copy)).toEqual(outcomes.slice(at));
-        expect(copy.digest()).toBe(whole.digest());
-        expect(copy.appliedIndex).toBe(whole.appliedIndex);
-        expect(copy.hashKv(0)).toEqual(whole.hashKv(0));
+        expect(copy.digest()).toBe(original.digest());
+        expect(copy.appliedIndex).toBe(original.appliedIndex);
+        expect(copy.hashKv(0)).toEqual(original.hashKv(0));
         expect(JSON.stringify(snapshot)).toBe(frozen);
         expect(Store.restore(snapshot, MODEL).digest()).toBe(Store.restore(snapshot, MODEL).digest());
       }),
@@ -164,8 +164,8 @@ describe("Members that applied the same log", () => {
   });
 });
 
-describe("A revision", () => {
-  it("is 1 in a new store, one more after each request that changes something, and the same after one that does not", () => {
+describe("the revision", () => {
+  it("starts at 1 and increases only with requests that change something", () => {
     const store = new Store(MODEL);
     expect(store.revision).toBe(1);
     const revisions = [
@@ -200,7 +200,7 @@ describe("A revision", () => {
       0,
     );
     const old: KeyValue = { key: "old", value: "v", createRevision: 2, modRevision: 2, version: 1, lease: 0 };
-    const made: KeyValue = {
+    const created: KeyValue = {
       key: "new",
       value: "1",
       createRevision: 3,
@@ -215,7 +215,7 @@ describe("A revision", () => {
         { type: "range", kvs: [old], count: 1 },
         { type: "put" },
         { type: "deleteRange", deleted: 1 },
-        { type: "range", kvs: [made], count: 1 },
+        { type: "range", kvs: [created], count: 1 },
       ],
     });
     expect(store.revision).toBe(3);
@@ -225,7 +225,7 @@ describe("A revision", () => {
     ]);
   });
 
-  it("starts a key's versions anew after its deletion", () => {
+  it("of creation and the version of a key are reset by its deletion", () => {
     const store = new Store(MODEL);
     applied([put("a"), put("a"), { type: "deleteRange", key: "a" }, put("a", "again")], store);
     expect(store.get("a")).toEqual({
@@ -239,8 +239,8 @@ describe("A revision", () => {
   });
 });
 
-describe("A transaction", () => {
-  it("writes nothing at all when one of its leases or revisions is refused", () => {
+describe("a transaction", () => {
+  it("writes nothing if one of its leases or revisions is invalid", () => {
     const store = new Store(MODEL);
     applied([put("a"), put("a"), { type: "compact", revision: 3 }], store);
     const { revision } = store;
@@ -287,7 +287,7 @@ describe("A transaction", () => {
     expect(store.get("b")).toBeUndefined();
   });
 
-  it("does not look at the leases of the branch that is not taken", () => {
+  it("ignores the leases in the branch that is not taken", () => {
     const store = new Store(MODEL);
     const outcomes = applied(
       [{ type: "txn", compare: [], success: [], failure: [{ type: "put", key: "a", value: "", lease: 9 }] }],
@@ -296,7 +296,7 @@ describe("A transaction", () => {
     expect(outcomes).toEqual([{ type: "txn", succeeded: true, results: [] }]);
   });
 
-  it("finds that the value of a key that is not there neither equals nor differs from anything", () => {
+  it("fails every comparison with the value of a missing key", () => {
     for (const result of ["equal", "notEqual", "greater", "less"] as const) {
       const [outcome] = applied([
         {
@@ -311,7 +311,7 @@ describe("A transaction", () => {
   });
 });
 
-describe("Before a request is proposed", () => {
+describe("request validation", () => {
   const EMPTY = "etcdserver: key is not provided";
   const DUPLICATE = "etcdserver: duplicate key given in txn request";
   const txn = (...success: [string, string, string?][]): Request => ({
@@ -358,7 +358,7 @@ describe("Before a request is proposed", () => {
     expect(validateRequest(request)?.message).toBe(message);
   });
 
-  it("a transaction of serializable ranges asks nobody, one of other ranges the leader, any other the log", () => {
+  it("classifies transactions as serializable, read-only or writing", () => {
     const make = (serializable: boolean, writes: boolean) => ({
       type: "txn" as const,
       compare: [],
@@ -371,8 +371,8 @@ describe("Before a request is proposed", () => {
   });
 });
 
-describe("Compaction", () => {
-  it("is refused at or below the last one and beyond the store's revision", () => {
+describe("compaction", () => {
+  it("is rejected at or below the last compaction and above the current revision", () => {
     const outcomes = applied([
       { type: "compact", revision: 0 },
       { type: "compact", revision: 0 },
@@ -391,7 +391,7 @@ describe("Compaction", () => {
     ]);
   });
 
-  it("keeps a deletion of its own revision for watches that start there, until the next one", () => {
+  it("keeps a deletion at exactly its revision until the next compaction", () => {
     const store = new Store(MODEL);
     applied([put("a"), { type: "deleteRange", key: "a" }, { type: "compact", revision: 3 }], store);
     expect(store.eventsFrom(3).map(({ type, kv }) => [type, kv.key])).toEqual([["delete", "a"]]);
@@ -399,7 +399,7 @@ describe("Compaction", () => {
     expect(store.eventsFrom(0).map(({ type, kv }) => [type, kv.key])).toEqual([["put", "b"]]);
   });
 
-  it("forgets an earlier deletion, of a key that came back too", () => {
+  it("discards an earlier deletion, even if the key was created again", () => {
     const store = new Store(MODEL);
     const gone = { type: "deleteRange", key: "a" } as const;
     applied([put("a"), gone, put("b"), put("a"), put("a"), { type: "compact", revision: 4 }], store);
@@ -410,7 +410,7 @@ describe("Compaction", () => {
     ]);
   });
 
-  it("leaves the hash of later revisions as it is for those who do not write any more", () => {
+  it("leaves hashes of retained revisions that later writes do not change", () => {
     const store = new Store(MODEL);
     applied([put("a"), put("b"), put("a"), put("c"), { type: "compact", revision: 3 }], store);
     const hashes = [3, 4, 5].map((revision) => store.hashKv(revision));

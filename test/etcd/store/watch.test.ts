@@ -1,4 +1,4 @@
-/** Watches: everything of a range from a revision on, once, in order, whole revisions. */
+/** Checks that watches receive every change in their range once, in order and in whole revisions. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -10,20 +10,22 @@ import { anyRequest, NaiveStore } from "./naive-store.js";
 
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };
 
-/** What the API refuses never reaches the log. */
+/** Requests that fail validation never reach the log. */
 function isRefused(request: LoggedRequest): boolean {
   return request.type !== "publish" && validateRequest(request) !== undefined;
 }
 
-/** A store with its watches, and what each was told. */
+/** A store with its watches and a record of their deliveries. */
 class Process {
   store = new Store(MODEL);
   readonly hub = new WatchHub(this.store);
-  readonly told: WatchDelivery[] = [];
+  readonly deliveries: WatchDelivery[] = [];
 
   apply(...requests: LoggedRequest[]): void {
     for (const request of requests)
-      this.told.push(...this.hub.notify(this.store.apply(request, this.store.appliedIndex + 1, 0).events));
+      this.deliveries.push(
+        ...this.hub.notify(this.store.apply(request, this.store.appliedIndex + 1, 0).events),
+      );
   }
 
   put(...keys: string[]): void {
@@ -35,21 +37,21 @@ class Process {
   }
 
   sync(): void {
-    this.told.push(...this.hub.sync());
+    this.deliveries.push(...this.hub.sync());
   }
 
-  /** "watch: key@revision key@revision ..." for each delivery so far. */
-  heard(): string[] {
-    const words = (events: readonly WatchEvent[]) =>
+  /** Drains the recorded deliveries and formats each as "watch: key@revision key@revision ...". */
+  received(): string[] {
+    const describeEvents = (events: readonly WatchEvent[]) =>
       events.map(({ type, kv }) => `${type === "delete" ? "-" : ""}${kv.key}@${kv.modRevision}`);
-    return this.told.splice(0).map(({ watch, events, compactRevision }) => {
+    return this.deliveries.splice(0).map(({ watch, events, compactRevision }) => {
       const end = compactRevision > 0 ? [`compacted ${compactRevision}`] : [];
-      return `${watch}: ${[...words(events), ...end].join(" ")}`;
+      return `${watch}: ${[...describeEvents(events), ...end].join(" ")}`;
     });
   }
 }
 
-describe("Watches and the twin that works out what each should have seen", () => {
+describe("watches and the reference implementation", () => {
   const key = fc.constantFrom("", "a", "b", "c");
   const rangeEnd = fc.constantFrom(undefined, undefined, "", "c", "\0");
   const action = fc.oneof(
@@ -69,31 +71,31 @@ describe("Watches and the twin that works out what each should have seen", () =>
     },
   );
 
-  it("agree, whatever is applied, compacted, cancelled or replaced by a snapshot in between", () => {
+  it("agree under any sequence of requests, compactions, cancellations and snapshots", () => {
     fc.assert(
       fc.property(fc.array(action, { maxLength: 80 }), (actions) => {
-        const here = new Process();
-        const twin = new NaiveStore();
+        const local = new Process();
+        const reference = new NaiveStore();
         const log: LoggedRequest[] = [];
         const watches = new Map<
           number,
-          { key: string; rangeEnd: string | undefined; from: number; heard: WatchEvent[] }
+          { key: string; rangeEnd: string | undefined; from: number; received: WatchEvent[] }
         >();
-        let made = 0;
-        const listen = () => {
-          for (const { watch, events, revision, compactRevision } of here.told.splice(0)) {
+        let nextWatch = 0;
+        const checkDeliveries = () => {
+          for (const { watch, events, revision, compactRevision } of local.deliveries.splice(0)) {
             const found = watches.get(watch);
             if (found === undefined) throw new Error(`watch ${watch} is over`);
-            expect(revision).toBe(twin.revision);
+            expect(revision).toBe(reference.revision);
             if (compactRevision > 0) {
-              expect(compactRevision).toBe(twin.compactRevision);
-              const next = (found.heard.at(-1)?.kv.modRevision ?? found.from - 1) + 1;
+              expect(compactRevision).toBe(reference.compactRevision);
+              const next = (found.received.at(-1)?.kv.modRevision ?? found.from - 1) + 1;
               expect(next).toBeLessThan(compactRevision);
               watches.delete(watch);
             } else expect(events.length).toBeGreaterThan(0);
-            found.heard.push(...events);
-            expect(found.heard).toEqual(
-              twin.events(found.key, found.rangeEnd, found.from).slice(0, found.heard.length),
+            found.received.push(...events);
+            expect(found.received).toEqual(
+              reference.events(found.key, found.rangeEnd, found.from).slice(0, found.received.length),
             );
           }
         };
@@ -102,132 +104,136 @@ describe("Watches and the twin that works out what each should have seen", () =>
             const { request } = step;
             if (isRefused(request)) continue;
             log.push(request);
-            twin.apply(request);
-            here.apply(request);
+            reference.apply(request);
+            local.apply(request);
           } else if (step.type === "watch") {
-            const { key: asked, rangeEnd: end, startRevision } = step;
-            const own = asked === "" ? "\0" : asked;
+            const { key: requestedKey, rangeEnd: end, startRevision } = step;
+            const own = requestedKey === "" ? "\0" : requestedKey;
             const isRange = end !== undefined && end !== "";
             if (isRange && end !== "\0" && own >= end) continue;
-            here.watch(made, { key: asked, startRevision, ...(end === undefined ? {} : { rangeEnd: end }) });
-            watches.set(made++, {
+            local.watch(nextWatch, {
+              key: requestedKey,
+              startRevision,
+              ...(end === undefined ? {} : { rangeEnd: end }),
+            });
+            watches.set(nextWatch++, {
               key: own,
               rangeEnd: end,
-              from: startRevision || twin.revision + 1,
-              heard: [],
+              from: startRevision || reference.revision + 1,
+              received: [],
             });
           } else if (step.type === "cancel") {
-            expect(here.hub.cancel(step.watch)).toBe(watches.delete(step.watch));
+            expect(local.hub.cancel(step.watch)).toBe(watches.delete(step.watch));
           } else if (step.type === "snapshot") {
-            // What was applied elsewhere meanwhile arrives as a snapshot.
+            // Requests that other members applied in the meantime arrive as a snapshot.
             for (const request of step.missed) {
               if (isRefused(request)) continue;
               log.push(request);
-              twin.apply(request);
+              reference.apply(request);
             }
             const other = new Store(MODEL);
             log.forEach((request, i) => void other.apply(request, i + 1, 0));
-            here.store = Store.restore(other.snapshot(), MODEL);
-            here.hub.switchHistory(here.store);
-          } else here.sync();
-          listen();
-          expect(here.hub.count).toBe(watches.size);
+            local.store = Store.restore(other.snapshot(), MODEL);
+            local.hub.switchHistory(local.store);
+          } else local.sync();
+          checkDeliveries();
+          expect(local.hub.count).toBe(watches.size);
         }
-        here.sync();
-        listen();
-        expect(here.hub.unsyncedCount).toBe(0);
-        for (const { key: own, rangeEnd: end, from, heard } of watches.values())
-          expect(heard).toEqual(twin.events(own, end, from));
+        local.sync();
+        checkDeliveries();
+        expect(local.hub.unsyncedCount).toBe(0);
+        for (const { key: own, rangeEnd: end, from, received } of watches.values())
+          expect(received).toEqual(reference.events(own, end, from));
       }),
       { numRuns: 300 },
     );
   });
 });
 
-describe("A watch", () => {
-  it("hears of a revision's changes together, in their order, and only of its own keys", () => {
-    const here = new Process();
-    here.watch(1, { key: "a", rangeEnd: "c", startRevision: 0 });
-    here.watch(2, { key: "b", startRevision: 0 });
-    here.watch(3, { key: "x", startRevision: 0 });
-    here.apply({
+describe("a watch", () => {
+  it("receives the changes of a revision together, in order, and only for its own keys", () => {
+    const local = new Process();
+    local.watch(1, { key: "a", rangeEnd: "c", startRevision: 0 });
+    local.watch(2, { key: "b", startRevision: 0 });
+    local.watch(3, { key: "x", startRevision: 0 });
+    local.apply({
       type: "txn",
       compare: [],
       success: ["b", "c", "a"].map((key) => ({ type: "put" as const, key, value: "" })),
       failure: [],
     });
-    here.apply({ type: "deleteRange", key: "\0", rangeEnd: "\0" });
-    expect(here.heard()).toEqual(["1: b@2 a@2", "2: b@2", "1: -a@3 -b@3", "2: -b@3"]);
+    local.apply({ type: "deleteRange", key: "\0", rangeEnd: "\0" });
+    expect(local.received()).toEqual(["1: b@2 a@2", "2: b@2", "1: -a@3 -b@3", "2: -b@3"]);
   });
 
-  it("is told in the order in which watches were made, also when it came into sync late", () => {
-    const here = new Process();
-    here.put("a");
-    here.watch(7, { key: "a", startRevision: 1 });
-    here.watch(3, { key: "a", startRevision: 0 });
-    here.watch(5, { key: "a", rangeEnd: "\0", startRevision: 0 });
-    here.sync();
-    here.put("a");
-    expect(here.heard()).toEqual(["7: a@2", "7: a@3", "3: a@3", "5: a@3"]);
+  it("is served in creation order even if it became synced late", () => {
+    const local = new Process();
+    local.put("a");
+    local.watch(7, { key: "a", startRevision: 1 });
+    local.watch(3, { key: "a", startRevision: 0 });
+    local.watch(5, { key: "a", rangeEnd: "\0", startRevision: 0 });
+    local.sync();
+    local.put("a");
+    expect(local.received()).toEqual(["7: a@2", "7: a@3", "3: a@3", "5: a@3"]);
   });
 
-  it("that starts in the past is told nothing until it is brought up, and then everything in one go", () => {
-    const here = new Process();
-    here.put("a", "b", "a");
-    here.watch(1, { key: "a", startRevision: 2 });
-    here.put("a");
-    expect(here.heard()).toEqual([]);
-    expect(here.hub.unsyncedCount).toBe(1);
-    here.sync();
-    here.put("a");
-    expect(here.heard()).toEqual(["1: a@2 a@4 a@5", "1: a@6"]);
+  it("that starts in the past receives nothing until it is synced, and then one batch", () => {
+    const local = new Process();
+    local.put("a", "b", "a");
+    local.watch(1, { key: "a", startRevision: 2 });
+    local.put("a");
+    expect(local.received()).toEqual([]);
+    expect(local.hub.unsyncedCount).toBe(1);
+    local.sync();
+    local.put("a");
+    expect(local.received()).toEqual(["1: a@2 a@4 a@5", "1: a@6"]);
   });
 
-  it("that starts in the future is told nothing before", () => {
-    const here = new Process();
-    here.watch(1, { key: "a", startRevision: 4 });
-    here.put("a", "a", "a", "a");
-    expect(here.heard()).toEqual(["1: a@4", "1: a@5"]);
+  it("that starts in the future receives nothing before that revision", () => {
+    const local = new Process();
+    local.watch(1, { key: "a", startRevision: 4 });
+    local.put("a", "a", "a", "a");
+    expect(local.received()).toEqual(["1: a@4", "1: a@5"]);
   });
 
-  it("below the compacted revision is ended and told which that is; at it, it lives", () => {
-    const here = new Process();
-    here.put("a", "a", "a", "a");
-    here.apply({ type: "compact", revision: 4 });
-    here.watch(1, { key: "a", startRevision: 3 });
-    here.watch(2, { key: "a", startRevision: 4 });
-    here.sync();
-    expect(here.heard()).toEqual(["1: compacted 4", "2: a@4 a@5"]);
-    expect([here.hub.has(1), here.hub.has(2)]).toEqual([false, true]);
+  it("is cancelled if it starts below the compaction revision, but not if it starts at it", () => {
+    const local = new Process();
+    local.put("a", "a", "a", "a");
+    local.apply({ type: "compact", revision: 4 });
+    local.watch(1, { key: "a", startRevision: 3 });
+    local.watch(2, { key: "a", startRevision: 4 });
+    local.sync();
+    expect(local.received()).toEqual(["1: compacted 4", "2: a@4 a@5"]);
+    expect([local.hub.has(1), local.hub.has(2)]).toEqual([false, true]);
   });
 
-  it("whose store is replaced by a snapshot misses nothing that is in it, and waits until it is brought up", () => {
-    const [here, leader] = [new Process(), new Process()];
-    for (const each of [here, leader]) each.put("a");
-    here.watch(1, { key: "a", startRevision: 0 });
-    here.watch(2, { key: "a", rangeEnd: "b", startRevision: 0 });
-    here.watch(3, { key: "a", startRevision: 6 });
+  it("misses nothing when a snapshot replaces the store", () => {
+    const [local, leader] = [new Process(), new Process()];
+    for (const each of [local, leader]) each.put("a");
+    local.watch(1, { key: "a", startRevision: 0 });
+    local.watch(2, { key: "a", rangeEnd: "b", startRevision: 0 });
+    local.watch(3, { key: "a", startRevision: 6 });
     leader.put("a", "a");
-    here.store = Store.restore(leader.store.snapshot(), MODEL);
-    here.hub.switchHistory(here.store);
-    here.put("a");
-    expect(here.heard()).toEqual([]);
-    here.sync();
-    expect(here.heard()).toEqual(["1: a@3 a@4 a@5", "2: a@3 a@4 a@5"]);
-    here.put("a");
-    expect(here.heard()).toEqual(["1: a@6", "2: a@6", "3: a@6"]);
+    local.store = Store.restore(leader.store.snapshot(), MODEL);
+    local.hub.switchHistory(local.store);
+    local.put("a");
+    expect(local.received()).toEqual([]);
+    local.sync();
+    expect(local.received()).toEqual(["1: a@3 a@4 a@5", "2: a@3 a@4 a@5"]);
+    local.put("a");
+    expect(local.received()).toEqual(["1: a@6", "2: a@6", "3: a@6"]);
   });
 
-  it("keeps its place in the future when the store is replaced", () => {
-    const here = new Process();
-    here.watch(1, { key: "a", startRevision: 4 });
-    here.hub.switchHistory(here.store);
-    here.sync();
-    here.put("a", "a", "a");
-    expect(here.heard()).toEqual(["1: a@4"]);
+  it("keeps a future start revision when the store is replaced", () => {
+    const local = new Process();
+    local.watch(1, { key: "a", startRevision: 4 });
+    local.hub.switchHistory(local.store);
+    local.sync();
+    local.put("a", "a", "a");
+    expect(local.received()).toEqual(["1: a@4"]);
   });
 
-  it("of nothing or from before time is refused", () => {
+  it("with an empty range or a negative revision is rejected", () => {
     const { hub } = new Process();
     const over = { type: "watchCanceled", compactRevision: 0 };
     expect(hub.create(1, { type: "watch", key: "b", rangeEnd: "a", startRevision: 0 })).toEqual(over);
@@ -236,26 +242,26 @@ describe("A watch", () => {
     expect(hub.count).toBe(0);
   });
 
-  it("that was cancelled hears no more, in sync or not", () => {
-    const here = new Process();
-    here.put("a");
-    here.watch(1, { key: "a", startRevision: 0 });
-    here.watch(2, { key: "a", rangeEnd: "c", startRevision: 0 });
-    here.watch(3, { key: "a", startRevision: 1 });
-    expect([1, 2, 3, 4, 1].map((watch) => here.hub.cancel(watch))).toEqual([true, true, true, false, false]);
-    here.put("a");
-    here.sync();
-    expect(here.heard()).toEqual([]);
+  it("receives nothing after it is cancelled, whether or not it is synced", () => {
+    const local = new Process();
+    local.put("a");
+    local.watch(1, { key: "a", startRevision: 0 });
+    local.watch(2, { key: "a", rangeEnd: "c", startRevision: 0 });
+    local.watch(3, { key: "a", startRevision: 1 });
+    expect([1, 2, 3, 4, 1].map((watch) => local.hub.cancel(watch))).toEqual([true, true, true, false, false]);
+    local.put("a");
+    local.sync();
+    expect(local.received()).toEqual([]);
   });
 
-  it("far behind is brought up a thousand revisions at a time, while others wait their turn", () => {
-    const here = new Process();
-    for (let i = 0; i < 2500; i++) here.put("a");
-    here.watch(1, { key: "a", startRevision: 1 });
-    here.watch(2, { key: "a", startRevision: 2500 });
+  it("that is far behind catches up by 1,000 revisions per sync", () => {
+    const local = new Process();
+    for (let i = 0; i < 2500; i++) local.put("a");
+    local.watch(1, { key: "a", startRevision: 1 });
+    local.watch(2, { key: "a", startRevision: 2500 });
     const sizes = [0, 1, 2, 3].map(() => {
-      here.sync();
-      return here.told.splice(0).map(({ watch, events }) => [watch, events.length]);
+      local.sync();
+      return local.deliveries.splice(0).map(({ watch, events }) => [watch, events.length]);
     });
     expect(sizes).toEqual([
       [
@@ -268,36 +274,36 @@ describe("A watch", () => {
     ]);
   });
 
-  it("is one of five hundred and twelve that are brought up at a time", () => {
-    const here = new Process();
-    here.put("a");
-    for (let watch = 0; watch < 600; watch++) here.watch(watch, { key: "a", startRevision: 1 });
-    here.sync();
-    expect([here.told.splice(0).length, here.hub.unsyncedCount]).toEqual([512, 88]);
-    here.sync();
-    expect([here.told.splice(0).length, here.hub.unsyncedCount]).toEqual([88, 0]);
+  it("is synced in batches of at most 512 watches", () => {
+    const local = new Process();
+    local.put("a");
+    for (let watch = 0; watch < 600; watch++) local.watch(watch, { key: "a", startRevision: 1 });
+    local.sync();
+    expect([local.deliveries.splice(0).length, local.hub.unsyncedCount]).toEqual([512, 88]);
+    local.sync();
+    expect([local.deliveries.splice(0).length, local.hub.unsyncedCount]).toEqual([88, 0]);
   });
 });
 
-describe("Progress", () => {
-  it("is told to quiet watches that asked for it and are in sync", () => {
-    const here = new Process();
-    here.put("a");
-    here.watch(1, { key: "a", startRevision: 0, progressNotify: true });
-    here.watch(2, { key: "b", startRevision: 0, progressNotify: true });
-    here.watch(3, { key: "b", startRevision: 0 });
-    here.watch(4, { key: "b", startRevision: 1, progressNotify: true });
-    here.watch(5, { key: "b", startRevision: 9, progressNotify: true });
-    here.put("a");
-    const told = () =>
-      here.hub.progress().map(({ watch, revision, events }) => [watch, revision, events.length]);
-    expect(told()).toEqual([[2, 3, 0]]);
-    here.sync();
-    expect(told()).toEqual([
+describe("progress notifications", () => {
+  it("go to idle, synced watches that requested them", () => {
+    const local = new Process();
+    local.put("a");
+    local.watch(1, { key: "a", startRevision: 0, progressNotify: true });
+    local.watch(2, { key: "b", startRevision: 0, progressNotify: true });
+    local.watch(3, { key: "b", startRevision: 0 });
+    local.watch(4, { key: "b", startRevision: 1, progressNotify: true });
+    local.watch(5, { key: "b", startRevision: 9, progressNotify: true });
+    local.put("a");
+    const deliveries = () =>
+      local.hub.progress().map(({ watch, revision, events }) => [watch, revision, events.length]);
+    expect(deliveries()).toEqual([[2, 3, 0]]);
+    local.sync();
+    expect(deliveries()).toEqual([
       [1, 3, 0],
       [2, 3, 0],
       [4, 3, 0],
     ]);
-    expect(here.hub.progress([2, 77]).map(({ watch }) => watch)).toEqual([2]);
+    expect(local.hub.progress([2, 77]).map(({ watch }) => watch)).toEqual([2]);
   });
 });

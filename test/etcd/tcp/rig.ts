@@ -1,4 +1,4 @@
-/** Hosts, lines and processes that write down what they hear, for the tests of connections. */
+/** A test harness of hosts, links and processes that record what they receive. */
 
 import type { Variate } from "../../../src/base/units/variate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -11,15 +11,15 @@ import type { CloseReason, Listener, Socket, SocketOwner } from "../../../src/et
 
 export const MS = 1000;
 
-export interface Heard {
-  /** ms. */
+export interface Arrival {
+  /** The arrival time in ms. */
   readonly at: number;
-  readonly what: unknown;
+  readonly item: unknown;
 }
 
-/** Writes down what arrives and how it ended. */
-export class Diary implements SocketOwner {
-  readonly heard: Heard[] = [];
+/** Records the items that arrive and how the connection ended. */
+export class Recorder implements SocketOwner {
+  readonly arrivals: Arrival[] = [];
   socket: Socket | undefined;
   connectedAt: number | undefined;
   end: { readonly at: number; readonly reason: CloseReason } | undefined;
@@ -37,7 +37,7 @@ export class Diary implements SocketOwner {
 
   received(socket: Socket, item: NonNullable<unknown>): void {
     this.socket = socket;
-    this.heard.push({ at: this.#clock.now / MS, what: item });
+    this.arrivals.push({ at: this.#clock.now / MS, item: item });
     this.onItem?.(socket, item);
   }
 
@@ -46,13 +46,13 @@ export class Diary implements SocketOwner {
   }
 
   get items(): unknown[] {
-    return this.heard.map(({ what }) => what);
+    return this.arrivals.map(({ item }) => item);
   }
 }
 
 export interface RigOptions {
   readonly hosts?: number;
-  /** By host from, host to, ms one way; a number for all. */
+  /** The one-way delay in ms, either constant or as a function of the two hosts. */
   readonly oneWayMs?: number | ((from: number, to: number) => number);
   readonly variate?: Variate;
   readonly loss?: number;
@@ -64,8 +64,8 @@ export class Rig {
   readonly network: TcpNetwork;
   readonly timers: PeerTimers;
   readonly hostCount: number;
-  /** Sockets' owners that hosts accepted, in order. */
-  readonly accepted: Diary[] = [];
+  /** The owners of the accepted sockets, in order. */
+  readonly accepted: Recorder[] = [];
 
   constructor(options: RigOptions = {}) {
     const count = options.hosts ?? 2;
@@ -98,13 +98,13 @@ export class Rig {
 
   readonly #plans: (() => void)[] = [];
 
-  /** Does something at a moment, ms. */
+  /** Schedules an action at a time in ms. */
   at(ms: number, action: () => void): void {
     const { simulation } = this;
     simulation.schedule(Math.round(ms * MS), simulation.kinds["etcd-planned"], this.#plans.push(action) - 1);
   }
 
-  /** Runs until so many ms. */
+  /** Runs until a time in ms. */
   until(ms: number): void {
     this.simulation.run(Math.round(ms * MS));
   }
@@ -116,22 +116,22 @@ export class Rig {
   listener(): Listener {
     return {
       accept: (socket) => {
-        const diary = new Diary(this.simulation);
-        diary.connected(socket);
-        this.accepted.push(diary);
-        return diary;
+        const recorder = new Recorder(this.simulation);
+        recorder.connected(socket);
+        this.accepted.push(recorder);
+        return recorder;
       },
     };
   }
 
-  dial(from: number, to: number, timeoutMs = 0): Diary {
-    const diary = new Diary(this.simulation);
-    this.network.dial(from, to, "test", timeoutMs * MS, diary);
-    return diary;
+  dial(from: number, to: number, timeoutMs = 0): Recorder {
+    const recorder = new Recorder(this.simulation);
+    this.network.dial(from, to, "test", timeoutMs * MS, recorder);
+    return recorder;
   }
 
-  /** A connection from host 0 to host 1 that stands: its ends. */
-  pair(): { readonly a: Diary; readonly b: Diary } {
+  /** Establishes a connection from host 0 to host 1 and returns the owners of both endpoints. */
+  pair(): { readonly a: Recorder; readonly b: Recorder } {
     this.listen(1);
     const a = this.dial(0, 1);
     for (let tries = 0; this.accepted.length === 0 && tries < 50; tries++)
@@ -141,7 +141,7 @@ export class Rig {
     return { a, b };
   }
 
-  cutBoth(from: number, to: number): void {
+  partitionBoth(from: number, to: number): void {
     this.network.partition(from, to);
     this.network.partition(to, from);
   }
@@ -153,16 +153,17 @@ export class Rig {
 }
 
 /**
- * When an item sent at `sentMs` is sent again, ms, with the first timeout given: each wait twice as long as the one before,
- * each end of a wait put off to the next mark, every 4 ms for waits below 252 ms, 32 below 2.016 s, 256 below 16.128 s.
+ * Returns the retransmission times in ms of an item sent at `sentMs`. The timeout doubles each time, and each
+ * deadline is rounded up to the timer wheel's granularity: 4 ms for waits below 252 ms, 32 ms below 2.016 s,
+ * and 256 ms below 16.128 s.
  */
 export function retransmissions(sentMs: number, timeoutMs: number, count: number): number[] {
   const times: number[] = [];
   let from = sentMs;
   for (let k = 0; k < count; k++) {
     const wait = timeoutMs * 2 ** k;
-    const mark = wait < 252 ? 4 : wait < 2016 ? 32 : wait < 16_128 ? 256 : 2048;
-    from = mark * (Math.floor((from + wait) / mark) + 1);
+    const granularity = wait < 252 ? 4 : wait < 2016 ? 32 : wait < 16_128 ? 256 : 2048;
+    from = granularity * (Math.floor((from + wait) / granularity) + 1);
     times.push(from);
   }
   return times;

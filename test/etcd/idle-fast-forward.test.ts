@@ -1,15 +1,15 @@
-/** Leaving quiet time out changes nothing that can be seen: random groups, played both ways. */
+/** Differential tests that run random bare Raft groups with and without idle fast-forward. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
 import type { BareClient, BareFault, BareGroupModel } from "../../tools/bare-raft/model.js";
-import { type BareRun, paths, play } from "./bare-run.js";
+import { type BareRun, paths, runBareGroup } from "./bare-run.js";
 
 const TICK = 100 * MILLISECOND;
 const END = 40 * SECOND;
 
-/** Whole moments of a coarse grid, so that events often fall on one instant, or any moment at all. */
+/** Generates times either on a coarse grid, so that events often coincide, or anywhere. */
 const moment = (max: number) =>
   fc.oneof(
     fc.integer({ min: 0, max: Math.floor(max / (TICK / 2)) }).map((half) => half * (TICK / 2)),
@@ -34,7 +34,7 @@ const unbounded: fc.Arbitrary<Variate> = fc.constantFrom<Variate>(
   { kind: "logNormal", mu: 9, sigma: 0.5 },
   { kind: "gamma", shape: 2, scale: 3_000 },
   { kind: "weibull", shape: 0.8, scale: 4_000 },
-  // Bounded, but an answer may come after the next tick.
+  // This one is bounded, but a response may arrive after the next tick.
   { kind: "uniform", min: 1_000, max: 50_000 },
 );
 
@@ -74,10 +74,10 @@ function models(oneWayUs: fc.Arbitrary<Variate>, loss: fc.Arbitrary<number>) {
           appliesStableOnly: fc.boolean(),
         }),
       ),
-      paths: fc.tuple(oneWayUs, oneWayUs, loss).map(([near, far, share]) => {
-        const table = paths(members, near, share).map((row) => [...row]);
-        // One direction is unlike the others.
-        (table[0] as (typeof table)[number])[members - 1] = { oneWayUs: far, loss: share };
+      paths: fc.tuple(oneWayUs, oneWayUs, loss).map(([near, far, fraction]) => {
+        const table = paths(members, near, fraction).map((row) => [...row]);
+        // One direction has a different delay from the others.
+        (table[0] as (typeof table)[number])[members - 1] = { oneWayUs: far, loss: fraction };
         return table;
       }),
       fsyncUs: fc.constantFrom(0, 1_000, 8_000, 150_000),
@@ -88,47 +88,47 @@ function models(oneWayUs: fc.Arbitrary<Variate>, loss: fc.Arbitrary<number>) {
   });
 }
 
-function bothWays(model: Omit<BareGroupModel, "skips">, seed: number, looksUs: readonly number[] = []) {
-  const looks = looksUs.toSorted((a, b) => a - b);
-  const whole = play({ ...model, skips: false }, seed, END, looks);
-  const short = play({ ...model, skips: true }, seed, END, looks);
-  return { whole, short };
+function runBoth(model: Omit<BareGroupModel, "skips">, seed: number, samplesUs: readonly number[] = []) {
+  const sampleTimes = samplesUs.toSorted((a, b) => a - b);
+  const full = runBareGroup({ ...model, skips: false }, seed, END, sampleTimes);
+  const fast = runBareGroup({ ...model, skips: true }, seed, END, sampleTimes);
+  return { whole: full, short: fast };
 }
 
-/** The runs' lines are equal; where not, the first that differs is shown. */
-function expectSame(short: BareRun, whole: BareRun): void {
-  const length = Math.max(short.lines.length, whole.lines.length);
+/** Checks that the logs are equal, and shows the first line that differs. */
+function expectSame(fast: BareRun, full: BareRun): void {
+  const length = Math.max(fast.lines.length, full.lines.length);
   for (let i = 0; i < length; i++)
-    if (short.lines[i] !== whole.lines[i]) expect(`${i}: ${short.lines[i]}`).toBe(`${i}: ${whole.lines[i]}`);
+    if (fast.lines[i] !== full.lines[i]) expect(`${i}: ${fast.lines[i]}`).toBe(`${i}: ${full.lines[i]}`);
 }
 
 const seeds = fc.nat(1_000_000);
 
-describe("quiet time left out", () => {
-  it("changes no leader, term, commit, answer or state, in random groups with crashes, cuts and clients", () => {
-    let [cases, skipping, share] = [0, 0, 0];
+describe("idle fast-forward", () => {
+  it("changes no leader, term, commit, response or state in random groups with crashes, partitions and clients", () => {
+    let [cases, skipping, fraction] = [0, 0, 0];
     fc.assert(
       fc.property(
         models(bounded, fc.constant(0)),
         seeds,
         fc.array(moment(END - 1), { maxLength: 3 }),
-        (model, seed, looksUs) => {
-          const { whole, short } = bothWays(model, seed, looksUs);
-          expectSame(short, whole);
-          expect(whole.group.roundsSkipped).toBe(0);
+        (model, seed, samplesUs) => {
+          const { whole: full, short: fast } = runBoth(model, seed, samplesUs);
+          expectSame(fast, full);
+          expect(full.group.roundsSkipped).toBe(0);
           cases += 1;
-          if (short.group.roundsSkipped > 0) skipping += 1;
-          share += short.group.roundsSkipped / (END / TICK);
+          if (fast.group.roundsSkipped > 0) skipping += 1;
+          fraction += fast.group.roundsSkipped / (END / TICK);
         },
       ),
       { seed: 44, numRuns: 150 },
     );
-    // A comparison of two runs that leave nothing out would say nothing.
+    // The comparison is meaningless unless rounds were really skipped.
     expect(skipping).toBeGreaterThan(0.8 * cases);
-    expect(share / cases).toBeGreaterThan(0.4);
+    expect(fraction / cases).toBeGreaterThan(0.4);
   });
 
-  it("is never where a message may be lost, where a delay has no bound, or where an answer may come after the next tick", () => {
+  it("skips nothing if a message may be lost or a response may arrive after the next tick", () => {
     const some = (variate: fc.Arbitrary<Variate>, loss: fc.Arbitrary<number>) =>
       models(variate, loss).filter((model) => model.members > 1);
     fc.assert(
@@ -136,9 +136,9 @@ describe("quiet time left out", () => {
         fc.oneof(some(unbounded, fc.constant(0)), some(bounded, fc.constantFrom(0.0001, 0.05))),
         seeds,
         (model, seed) => {
-          const { whole, short } = bothWays(model, seed);
-          expectSame(short, whole);
-          expect(short.group.roundsSkipped).toBe(0);
+          const { whole: full, short: fast } = runBoth(model, seed);
+          expectSame(fast, full);
+          expect(fast.group.roundsSkipped).toBe(0);
         },
       ),
       { seed: 44, numRuns: 30 },
@@ -156,36 +156,36 @@ describe("quiet time left out", () => {
     plan: [],
   };
 
-  it("costs an idle group no event at all until something is planned", () => {
-    const { whole, short } = bothWays(five, 1);
-    expectSame(short, whole);
-    expect(whole.group.steps).toBeGreaterThan(5_000);
-    expect(short.group.steps).toBeLessThan(300);
+  it("reduces an idle group to almost no events", () => {
+    const { whole: full, short: fast } = runBoth(five, 1);
+    expectSame(fast, full);
+    expect(full.group.steps).toBeGreaterThan(5_000);
+    expect(fast.group.steps).toBeLessThan(300);
   });
 
-  it("ends before a leader's death, and its followers campaign when they would have", () => {
+  it("stops before a leader crash, so followers campaign at the same times", () => {
     const plan: BareFault[] = [
       { type: "crash", atUs: 21 * SECOND + 77, member: "leader", downUs: 9 * SECOND },
     ];
-    const { whole, short } = bothWays({ ...five, plan }, 2);
-    expectSame(short, whole);
-    const elections = whole.lines.filter((line) => /^\d+ m\d leader/.test(line));
+    const { whole: full, short: fast } = runBoth({ ...five, plan }, 2);
+    expectSame(fast, full);
+    const elections = full.lines.filter((line) => /^\d+ m\d leader/.test(line));
     expect(elections).toHaveLength(2);
-    expect(short.group.roundsSkipped).toBeGreaterThan(300);
+    expect(fast.group.roundsSkipped).toBeGreaterThan(300);
   });
 
-  it("does not begin before a process that has just started has ticked", () => {
+  it("does not start before a restarted process has ticked", () => {
     for (let seed = 1; seed <= 40; seed++) {
       const backUs = 9 * SECOND + 7_321 * seed;
       const plan: BareFault[] = [{ type: "crash", atUs: 8 * SECOND, member: 3, downUs: backUs - 8 * SECOND }];
       const model = { ...five, paths: paths(5, { kind: "constant", value: 400 }), plan };
-      const looks = Array.from({ length: 12 }, (_, i) => backUs + (250 + 61 * i) * MILLISECOND);
-      const { whole, short } = bothWays(model, seed, looks);
-      expectSame(short, whole);
+      const sampleTimes = Array.from({ length: 12 }, (_, i) => backUs + (250 + 61 * i) * MILLISECOND);
+      const { whole: full, short: fast } = runBoth(model, seed, sampleTimes);
+      expectSame(fast, full);
     }
   });
 
-  it("does not hide that a follower which lost a few heartbeats campaigns one tick before the next", () => {
+  it("preserves the campaigns of a follower that missed a few heartbeats", () => {
     let campaigns = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const plan = Array.from({ length: 12 }, (_, i): BareFault => {
@@ -199,27 +199,27 @@ describe("quiet time left out", () => {
         };
       });
       const raft = { electionTicks: 3, heartbeatTicks: 1, preVote: seed % 2 === 0 };
-      const { whole, short } = bothWays({ ...five, members: 3, raft, plan }, seed);
-      expectSame(short, whole);
-      campaigns += whole.lines.filter((line) => /^\d+ m\d (pre-)?candidate/.test(line)).length - 1;
+      const { whole: full, short: fast } = runBoth({ ...five, members: 3, raft, plan }, seed);
+      expectSame(fast, full);
+      campaigns += full.lines.filter((line) => /^\d+ m\d (pre-)?candidate/.test(line)).length - 1;
     }
     expect(campaigns).toBeGreaterThan(30);
   });
 
-  it("does not keep a leader in office whose quorum has died", () => {
+  it("does not prevent a leader from stepping down after it loses its quorum", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const dying = [0, 1, 2, 3, 4].filter((member) => member !== seed % 5).slice(0, 3);
       const plan = dying.map(
         (member): BareFault => ({ type: "crash", atUs: 9 * SECOND, member, downUs: END }),
       );
-      const { whole, short } = bothWays({ ...five, plan }, seed);
-      expectSame(short, whole);
+      const { whole: full, short: fast } = runBoth({ ...five, plan }, seed);
+      expectSame(fast, full);
     }
   });
 
-  it("goes on while a member is down, and not while a link to a live one is cut", () => {
+  it("continues while a member is down, but not while running members are partitioned", () => {
     const down: BareFault = { type: "crash", atUs: 5 * SECOND, member: 3, downUs: 100 * SECOND };
-    const withDead = bothWays({ ...five, plan: [down] }, 3);
+    const withDead = runBoth({ ...five, plan: [down] }, 3);
     expectSame(withDead.short, withDead.whole);
     expect(withDead.short.group.roundsSkipped).toBeGreaterThan(300);
 
@@ -228,7 +228,7 @@ describe("quiet time left out", () => {
         .filter((to) => to !== from)
         .map((to): BareFault => ({ type: "cut", atUs: 0, from, to, forUs: END + 1 })),
     );
-    const cut = bothWays({ ...five, plan: cutAll }, 3);
+    const cut = runBoth({ ...five, plan: cutAll }, 3);
     expectSame(cut.short, cut.whole);
     expect(cut.short.group.roundsSkipped).toBe(0);
   });

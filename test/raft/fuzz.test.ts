@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
 import { RaftViolation } from "../../src/raft/checkers.js";
-import type { SwarmTally } from "./swarm.js";
-import { swarm } from "./swarm.js";
+import type { FuzzCounts } from "./fuzzer.js";
+import { fuzzRaft } from "./fuzzer.js";
 
 const RUNS = 300;
 const STEPS = 3000;
 
-/** Runs a swarm; a failure names its seed. */
-function seeded(seed: number): SwarmTally {
+/** Runs the fuzzer once and adds the seed to any error. */
+function seeded(seed: number): FuzzCounts {
   try {
-    return swarm({ seed, steps: STEPS });
+    return fuzzRaft({ seed, steps: STEPS });
   } catch (error) {
     throw new Error(`swarm seed ${seed}: ${error instanceof Error ? error.message : String(error)}`, {
       cause: error,
@@ -17,12 +17,12 @@ function seeded(seed: number): SwarmTally {
   }
 }
 
-it("no random schedule breaks a property, and every group makes progress once it is left alone", () => {
+it("no random schedule violates a property, and every group makes progress after the faults end", () => {
   const total = new Map<string, number>();
   for (let seed = 1; seed <= RUNS; seed++) {
     for (const [kind, count] of Object.entries(seeded(seed))) total.set(kind, (total.get(kind) ?? 0) + count);
   }
-  // A swarm in which some trouble never happens tests less than it claims.
+  // Every kind of event must occur often enough for the fuzzer to cover it.
   const { stranded, ...kinds } = Object.fromEntries(total);
   for (const [kind, count] of Object.entries(kinds)) expect(count, kind).toBeGreaterThan(RUNS / 8);
   expect(stranded).toBeLessThan(RUNS / 50);
@@ -32,12 +32,12 @@ it("the same seed gives the same run", () => {
   expect(seeded(7)).toEqual(seeded(7));
 });
 
-/** The properties that the first `runs` seeds violate, with their counts. */
-function violations(runs: number, bug: Omit<Parameters<typeof swarm>[0], "seed" | "steps">): string[] {
+/** Returns the distinct violations that the first `runs` seeds produce. */
+function violations(runs: number, bug: Omit<Parameters<typeof fuzzRaft>[0], "seed" | "steps">): string[] {
   const found = new Set<string>();
   for (let seed = 1; seed <= runs; seed++) {
     try {
-      swarm({ seed, steps: STEPS, ...bug });
+      fuzzRaft({ seed, steps: STEPS, ...bug });
     } catch (error) {
       if (error instanceof RaftViolation) found.add(error.property);
       else found.add((error as Error).message);
@@ -46,11 +46,11 @@ function violations(runs: number, bug: Omit<Parameters<typeof swarm>[0], "seed" 
   return [...found];
 }
 
-it("a host that sends before its disk has answered is caught", () => {
+it("a host that sends before its fsync completes is detected", () => {
   expect(violations(40, { ignoresSendAfter: true })).toContain("Committed Is Durable");
 });
 
-it("a disk that forgets the vote is caught", () => {
+it("a disk that loses the vote is detected", () => {
   const forgetful = {
     tamper: (hardState: { term: number; votedFor: number; commitIndex: number }) => ({
       ...hardState,

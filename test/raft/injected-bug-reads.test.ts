@@ -1,7 +1,7 @@
-/** A leader with a bug planted in it: it answers reads from what it knows, without asking whether it still leads. */
+/** Injects a bug: the leader serves reads without confirming that it is still the leader. */
 import { expect, it, vi } from "vitest";
+import { fuzzRaft } from "./fuzzer.js";
 import { Group } from "./group.js";
-import { swarm } from "./swarm.js";
 
 vi.mock("../../src/raft/reads.js", async (importOriginal) => {
   const original = await importOriginal<typeof import("../../src/raft/reads.js")>();
@@ -14,7 +14,7 @@ vi.mock("../../src/raft/reads.js", async (importOriginal) => {
   };
 });
 
-it("a read answered by a leader that is one no longer is caught by whoever knows what was committed meanwhile", () => {
+it("a stale read from a deposed leader is detected", () => {
   const group = new Group([1, 2, 3]);
   group.campaign(1);
   group.settle();
@@ -26,11 +26,11 @@ it("a read answered by a leader that is one no longer is caught by whoever knows
   expect(() => group.readIndex(1, 7)).toThrow("a read answered with 1, 2 was committed");
 });
 
-it("random schedules come upon it, too", () => {
+it("the fuzzer finds the stale read too", () => {
   const found = new Set<string>();
   for (let seed = 1; seed <= 60 && found.size === 0; seed++) {
     try {
-      swarm({ seed, steps: 3000 });
+      fuzzRaft({ seed, steps: 3000 });
     } catch (error) {
       found.add((error as Error).message);
     }

@@ -1,4 +1,7 @@
-/** Random lives of connections: whatever happens to lines and hosts, each direction of a connection is a list of which the other end hears a beginning. */
+/**
+ * Randomised tests of TCP connections. Under any link and host failures, each side receives a prefix of what
+ * the other sent.
+ */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
@@ -7,20 +10,20 @@ import { Rig } from "./rig.js";
 const HOSTS = 3;
 const HEALED_MS = 60_000;
 
-interface Line {
+interface Direction {
   readonly sent: number[];
-  readonly heard: number[];
-  /** Of the end that hears. */
+  readonly received: number[];
+  /** Whether the receiving endpoint has closed. */
   isOver: boolean;
 }
 
-class Life {
+class RandomRun {
   readonly rig: Rig;
-  readonly lines: Line[] = [];
+  readonly directions: Direction[] = [];
   readonly log: string[] = [];
   readonly counts = { cut: 0, heal: 0, exit: 0, power: 0, path: 0, closed: 0, reset: 0, timeout: 0, item: 0 };
-  readonly #sockets: { readonly socket: Socket; readonly line: Line }[] = [];
-  readonly #cuts: [number, number][] = [];
+  readonly #sockets: { readonly socket: Socket; readonly line: Direction }[] = [];
+  readonly #partitions: [number, number][] = [];
   readonly #isPowered = [true, true, true];
   #next = 0;
 
@@ -32,14 +35,15 @@ class Life {
       seed: `life ${seed}`,
     });
     for (let host = 0; host < HOSTS; host++) this.#listen(host);
-    const chance = new RandomStreams(`tcp lives/${seed}`).stream("plan");
-    const below = (bound: number): number => chance.below(bound);
+    const random = new RandomStreams(`tcp lives/${seed}`).stream("plan");
+    const below = (bound: number): number => random.below(bound);
     for (let n = 0; n < 12; n++) this.rig.at(below(20_000), () => this.#dial(below(HOSTS), below(HOSTS)));
     for (let n = 0; n < 400; n++) this.rig.at(below(HEALED_MS), () => this.#send(below));
-    for (let n = 0; n < 25; n++) this.rig.at(1000 + below(40_000), () => this.#disturb(below));
+    for (let n = 0; n < 25; n++) this.rig.at(1000 + below(40_000), () => this.#injectFault(below));
     this.rig.at(HEALED_MS, () => this.#healAll());
     this.rig.at(HEALED_MS + 1, () => {
-      for (const { socket, line } of this.#sockets) if (socket.isOpen) this.#hand(socket, line, 100);
+      for (const { socket, line: direction } of this.#sockets)
+        if (socket.isOpen) this.#sendItem(socket, direction, 100);
     });
   }
 
@@ -50,22 +54,22 @@ class Life {
   #listen(host: number): void {
     this.rig.network.listen(host, {
       accept: (socket, purpose) =>
-        this.#owner(socket, (purpose as { there: Line }).there, (purpose as { back: Line }).back),
+        this.#owner(socket, (purpose as { there: Direction }).there, (purpose as { back: Direction }).back),
     });
   }
 
-  /** `hears`: what this end is to hear; `says`: what it sends. */
-  #owner(socket: Socket | undefined, hears: Line, says: Line): SocketOwner {
-    if (socket !== undefined) this.#sockets.push({ socket, line: says });
+  /** `incoming` records what this endpoint receives, and `outgoing` records what it sends. */
+  #owner(socket: Socket | undefined, incoming: Direction, outgoing: Direction): SocketOwner {
+    if (socket !== undefined) this.#sockets.push({ socket, line: outgoing });
     return {
-      connected: (made) => this.#sockets.push({ socket: made, line: says }),
+      connected: (opened) => this.#sockets.push({ socket: opened, line: outgoing }),
       received: (_socket, item) => {
-        hears.heard.push(item as number);
+        incoming.received.push(item as number);
         this.counts.item++;
         this.log.push(`${this.rig.simulation.now} ${String(item)}`);
       },
       closed: (_socket, reason) => {
-        hears.isOver = true;
+        incoming.isOver = true;
         if (reason === "closed" || reason === "reset" || reason === "timeout") this.counts[reason]++;
         this.log.push(`${this.rig.simulation.now} ${reason}`);
       },
@@ -74,48 +78,51 @@ class Life {
 
   #dial(from: number, to: number): void {
     if (this.#isPowered[from] !== true) return;
-    const there: Line = { sent: [], heard: [], isOver: false };
-    const back: Line = { sent: [], heard: [], isOver: false };
-    this.lines.push(there, back);
+    const there: Direction = { sent: [], received: [], isOver: false };
+    const back: Direction = { sent: [], received: [], isOver: false };
+    this.directions.push(there, back);
     this.rig.network.dial(from, to, { there, back }, 0, this.#owner(undefined, back, there));
   }
 
   #send(below: (bound: number) => number): void {
     if (this.#sockets.length === 0) return;
-    const { socket, line } = this.#sockets[below(this.#sockets.length)] as { socket: Socket; line: Line };
+    const { socket, line: direction } = this.#sockets[below(this.#sockets.length)] as {
+      socket: Socket;
+      line: Direction;
+    };
     if (!socket.isOpen) return;
     const items = 1 + below(6);
-    for (let n = 0; n < items; n++) this.#hand(socket, line, below(10) === 0 ? 60_000 : 200);
+    for (let n = 0; n < items; n++) this.#sendItem(socket, direction, below(10) === 0 ? 60_000 : 200);
     if (below(60) === 0) {
-      line.isOver = true;
+      direction.isOver = true;
       socket.close();
     }
   }
 
-  #hand(socket: Socket, line: Line, bytes: number): void {
-    line.sent.push(this.#next);
+  #sendItem(socket: Socket, direction: Direction, bytes: number): void {
+    direction.sent.push(this.#next);
     socket.send(this.#next++, bytes);
   }
 
-  #disturb(below: (bound: number) => number): void {
+  #injectFault(below: (bound: number) => number): void {
     const { network } = this.rig;
     const host = below(HOSTS);
     const other = (host + 1 + below(HOSTS - 1)) % HOSTS;
-    const what = below(10);
-    if (what < 4) {
+    const choice = below(10);
+    if (choice < 4) {
       this.counts.cut++;
       network.partition(host, other);
-      this.#cuts.push([host, other]);
+      this.#partitions.push([host, other]);
       if (below(2) === 0) {
         network.partition(other, host);
-        this.#cuts.push([other, host]);
+        this.#partitions.push([other, host]);
       }
-    } else if (what < 8) {
-      const healed = this.#cuts.splice(below(this.#cuts.length + 1), 1)[0];
+    } else if (choice < 8) {
+      const healed = this.#partitions.splice(below(this.#partitions.length + 1), 1)[0];
       if (healed === undefined) return;
       this.counts.heal++;
       network.heal(...healed);
-    } else if (what === 8) {
+    } else if (choice === 8) {
       this.counts.path++;
       network.setPath(host, other, { oneWayUs: { kind: "uniform", min: 0, max: 60_000 }, loss: 0 });
     } else if (below(2) === 0) {
@@ -134,7 +141,7 @@ class Life {
   }
 
   #healAll(): void {
-    for (const [from, to] of this.#cuts.splice(0)) this.rig.network.heal(from, to);
+    for (const [from, to] of this.#partitions.splice(0)) this.rig.network.heal(from, to);
     for (let host = 0; host < HOSTS; host++) {
       if (this.#isPowered[host] === true) continue;
       this.rig.network.powerOn(host);
@@ -143,55 +150,57 @@ class Life {
     }
   }
 
-  /** Sockets that are still open on both sides, with what was handed to them. */
-  *open(): Iterable<{ readonly socket: Socket; readonly line: Line }> {
+  /** Yields the sockets that are still open, with the data that was sent on them. */
+  *open(): Iterable<{ readonly socket: Socket; readonly line: Direction }> {
     for (const one of this.#sockets) if (one.socket.isOpen) yield one;
   }
 }
 
-describe("lives of connections", () => {
-  const lives = Array.from({ length: 150 }, (_, seed) => {
-    const life = new Life(seed);
-    life.run();
-    return life;
+describe("connections under random failures", () => {
+  const runs = Array.from({ length: 150 }, (_, seed) => {
+    const run = new RandomRun(seed);
+    run.run();
+    return run;
   });
 
-  it("deliver a beginning of what was sent: nothing twice, nothing out of order, nothing from nowhere", () => {
-    for (const [seed, life] of lives.entries())
-      for (const line of life.lines)
-        expect(line.heard, `seed ${seed}`).toEqual(line.sent.slice(0, line.heard.length));
+  it("deliver a prefix of what was sent, in order and without duplicates", () => {
+    for (const [seed, run] of runs.entries())
+      for (const direction of run.directions)
+        expect(direction.received, `seed ${seed}`).toEqual(
+          direction.sent.slice(0, direction.received.length),
+        );
   });
 
-  it("deliver everything, once all is healed, to where a connection stays open", () => {
+  it("deliver everything after the failures end, if they stay open", () => {
     let checked = 0;
-    for (const [seed, life] of lives.entries())
-      for (const { socket, line } of life.open()) {
+    for (const [seed, run] of runs.entries())
+      for (const { socket, line: direction } of run.open()) {
         checked++;
-        expect(line.heard, `seed ${seed}`).toEqual(line.sent);
+        expect(direction.received, `seed ${seed}`).toEqual(direction.sent);
         expect(socket.unacknowledgedBytes, `seed ${seed}`).toBe(0);
         expect(socket.isStalled, `seed ${seed}`).toBe(false);
       }
     expect(checked).toBeGreaterThan(100);
   });
 
-  it("leave nothing half open: after the end every connection stands or is forgotten", () => {
-    for (const [seed, life] of lives.entries())
-      expect([...life.open()].length, `seed ${seed}`).toBe(2 * life.rig.network.connections);
+  it("leave no half-open connection at the end", () => {
+    for (const [seed, run] of runs.entries())
+      expect([...run.open()].length, `seed ${seed}`).toBe(2 * run.rig.network.connections);
   });
 
-  it("meet every kind of disturbance and of end", () => {
+  it("encounter every kind of failure and close reason", () => {
     const sum: Record<string, number> = {};
-    for (const { counts } of lives)
+    for (const { counts } of runs)
       for (const [name, count] of Object.entries(counts)) sum[name] = (sum[name] ?? 0) + count;
     for (const name of ["cut", "heal", "exit", "power", "path", "closed", "reset", "item"])
       expect(sum[name], name).toBeGreaterThan(50);
   });
 
-  it("are the same twice", () => {
+  it("are reproducible", () => {
     for (const seed of [1, 3, 77]) {
-      const again = new Life(seed);
+      const again = new RandomRun(seed);
       again.run();
-      expect(again.log).toEqual(lives[seed]?.log);
+      expect(again.log).toEqual(runs[seed]?.log);
     }
   });
 });

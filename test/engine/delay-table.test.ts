@@ -13,19 +13,19 @@ const VARIATES: readonly Variate[] = [
   { kind: "empirical", values: [1, 500, 20_000], weights: [1, 0.001, 1] },
 ];
 
-describe.each(VARIATES)("whole delays of %j", (variate) => {
-  it("are the rounded quantiles, also on both sides of a step", () => {
-    const draws = new RandomStreams("whole").counted("draws");
-    const asked = [0, 1, -1, 2 ** 31 - 1, -(2 ** 31)];
+describe.each(VARIATES)("DelayTable for %j", (variate) => {
+  it("returns the rounded quantiles, including on both sides of a rounding boundary", () => {
+    const stream = new RandomStreams("whole").counted("draws");
+    const inputs = [0, 1, -1, 2 ** 31 - 1, -(2 ** 31)];
     for (let nth = 0; nth < 2_000; nth++) {
-      const bits = draws.bits(nth, 0);
+      const bits = stream.bits(nth, 0);
       const us = sampleDelayUs(variate, bits);
       let last = bits >>> 0;
       for (let step = 2 ** 31; step >= 1; step /= 2)
         if (last + step < 2 ** 32 && sampleDelayUs(variate, (last + step) | 0) === us) last += step;
-      asked.push(bits, last | 0, (last + 1) | 0);
+      inputs.push(bits, last | 0, (last + 1) | 0);
     }
     const delays = DelayTable.of(variate);
-    expect(asked.filter((bits) => !Object.is(delays.us(bits), sampleDelayUs(variate, bits)))).toEqual([]);
+    expect(inputs.filter((bits) => !Object.is(delays.us(bits), sampleDelayUs(variate, bits)))).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Quiet ticks passed at once leave every member as the ticks and messages themselves do. */
+/** Checks that skipping idle ticks leaves every member in the same state as simulating them. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -33,8 +33,8 @@ const cases: fc.Arbitrary<Case> = fc.record({
   seed: fc.integer({ min: 0, max: 1_000_000 }),
 });
 
-/** A group led by member 1, some of whose members died after they had a part of the log. */
-function ledGroup(one: Case): Group {
+/** Returns a group led by member 1, in which some members crashed after receiving part of the log. */
+function groupWithLeader(one: Case): Group {
   const members = Array.from({ length: one.size + one.learners }, (_, i) => i + 1);
   const group = new Group(members.slice(0, one.size), {
     learners: members.slice(one.size),
@@ -61,80 +61,83 @@ function dead(one: Case): number[] {
   return Array.from({ length: count }, (_, i) => one.size - i);
 }
 
-/** In each round every member ticks once; each follower either before or after it hears the leader, as drawn. */
+/**
+ * Runs rounds in which every member ticks once. Each follower ticks randomly before or after it receives the
+ * heartbeat.
+ */
 class Rounds {
-  readonly #draws: ReturnType<RandomStreams["counted"]>;
+  readonly #stream: ReturnType<RandomStreams["counted"]>;
   #round = 0;
 
   constructor(seed: number) {
-    this.#draws = new RandomStreams(`quiet/${seed}`).counted("order");
+    this.#stream = new RandomStreams(`quiet/${seed}`).counted("order");
   }
 
-  play(group: Group, count: number): void {
+  simulate(group: Group, count: number): void {
     for (let i = 0; i < count; i++) {
       this.#round += 1;
       group.tick(1);
-      for (const id of followers(group)) if (!this.#hearsFirst(id, this.#round)) group.tick(id);
+      for (const id of followers(group)) if (!this.#receivesFirst(id, this.#round)) group.tick(id);
       group.settle();
-      for (const id of followers(group)) if (this.#hearsFirst(id, this.#round)) group.tick(id);
+      for (const id of followers(group)) if (this.#receivesFirst(id, this.#round)) group.tick(id);
     }
   }
 
-  pass(group: Group, count: number): void {
+  skip(group: Group, count: number): void {
     const leader = group.node(1);
     const others = followers(group).map((id) => group.node(id));
     const last = leader.lastHeartbeatWithin(count);
     leader.skipTicksAsLeader(others, count);
     for (const follower of others) {
-      const hearsFirst = this.#hearsFirst(follower.id, this.#round + last);
-      follower.skipTicksAsFollower(count, last === 0 ? undefined : count - last + (hearsFirst ? 1 : 0));
+      const receivesFirst = this.#receivesFirst(follower.id, this.#round + last);
+      follower.skipTicksAsFollower(count, last === 0 ? undefined : count - last + (receivesFirst ? 1 : 0));
     }
     this.#round += count;
   }
 
-  #hearsFirst(id: number, round: number): boolean {
-    return this.#draws.uniform(id, round) < 0.5;
+  #receivesFirst(id: number, round: number): boolean {
+    return this.#stream.uniform(id, round) < 0.5;
   }
 }
 
 function followers(group: Group): number[] {
-  return group.everybody.filter((id) => id !== 1 && group.isUp(id));
+  return group.memberIds.filter((id) => id !== 1 && group.isUp(id));
 }
 
-function isQuiet(group: Group): boolean {
+function isIdle(group: Group): boolean {
   const leader = group.node(1);
   return leader.isIdleWith(followers(group).map((id) => group.node(id)));
 }
 
 const describeAll = (group: Group) => group.nodes.map((node: RaftNode) => node.describe()).join("\n");
 
-describe("quiet time", () => {
-  it("passed at once leaves every field of every member as event by event, and so do the ticks after it", () => {
-    let quiet = 0;
+describe("an idle group", () => {
+  it("has the same state after skipped and simulated ticks, and behaves the same afterwards", () => {
+    let idleCases = 0;
     fc.assert(
       fc.property(cases, (one) => {
-        const [slow, fast] = [ledGroup(one), ledGroup(one)];
+        const [slow, fast] = [groupWithLeader(one), groupWithLeader(one)];
         const [slowRounds, fastRounds] = [new Rounds(one.seed), new Rounds(one.seed)];
-        slowRounds.play(slow, one.before);
-        fastRounds.play(fast, one.before);
+        slowRounds.simulate(slow, one.before);
+        fastRounds.simulate(fast, one.before);
         expect(describeAll(fast)).toBe(describeAll(slow));
-        if (slow.node(1).role !== "leader" || !isQuiet(slow)) return;
-        quiet += 1;
-        slowRounds.play(slow, one.rounds);
-        fastRounds.pass(fast, one.rounds);
+        if (slow.node(1).role !== "leader" || !isIdle(slow)) return;
+        idleCases += 1;
+        slowRounds.simulate(slow, one.rounds);
+        fastRounds.skip(fast, one.rounds);
         expect(describeAll(fast)).toBe(describeAll(slow));
-        // Half of them fall silent: what was counted before decides what comes now.
+        // Crash half of the followers, so that the counters from the skipped ticks decide what happens next.
         for (const id of followers(slow).filter((id) => id % 2 === 0)) {
           slow.crash(id);
           fast.crash(id);
         }
-        slowRounds.play(slow, 2 * one.electionTicks);
-        fastRounds.play(fast, 2 * one.electionTicks);
+        slowRounds.simulate(slow, 2 * one.electionTicks);
+        fastRounds.simulate(fast, 2 * one.electionTicks);
         expect(describeAll(fast)).toBe(describeAll(slow));
       }),
       { seed: 4, numRuns: 600 },
     );
-    expect(quiet).toBeGreaterThan(300);
+    expect(idleCases).toBeGreaterThan(300);
   });
 
   const five: Case = {
@@ -150,56 +153,56 @@ describe("quiet time", () => {
     rounds: 1,
     seed: 1,
   };
-  const quietFive = () => {
-    const group = ledGroup(five);
-    new Rounds(five.seed).play(group, five.before);
-    expect(isQuiet(group)).toBe(true);
+  const idleFive = () => {
+    const group = groupWithLeader(five);
+    new Rounds(five.seed).simulate(group, five.before);
+    expect(isIdle(group)).toBe(true);
     return group;
   };
 
-  it("is over as soon as something is proposed, until all have it and know it to be committed", () => {
-    const group = quietFive();
+  it("stops being idle on a proposal, until every member knows that it is committed", () => {
+    const group = idleFive();
     group.propose(1, 7);
-    expect(isQuiet(group)).toBe(false);
+    expect(isIdle(group)).toBe(false);
     group.settle();
-    expect(isQuiet(group)).toBe(true);
+    expect(isIdle(group)).toBe(true);
   });
 
-  it("is not while a read waits, a disk is behind, or the lead is handed over", () => {
-    const reading = quietFive();
+  it("is not idle during a read, an fsync or a leadership transfer", () => {
+    const reading = idleFive();
     reading.readIndex(1, 1);
-    expect(isQuiet(reading)).toBe(false);
+    expect(isIdle(reading)).toBe(false);
     reading.settle();
-    expect(isQuiet(reading)).toBe(true);
+    expect(isIdle(reading)).toBe(true);
 
-    const writing = quietFive();
+    const writing = idleFive();
     writing.heldDisks.add(3);
     writing.propose(1, 7);
     writing.settle();
-    expect(isQuiet(writing)).toBe(false);
+    expect(isIdle(writing)).toBe(false);
     writing.sync(3);
     writing.settle();
-    expect(isQuiet(writing)).toBe(true);
+    expect(isIdle(writing)).toBe(true);
 
-    const leaving = quietFive();
+    const leaving = idleFive();
     leaving.transferLeadership(1, 2);
-    expect(isQuiet(leaving)).toBe(false);
+    expect(isIdle(leaving)).toBe(false);
   });
 
-  it("is not while a follower has not heard its leader for long, or believes in another", () => {
-    const silent = quietFive();
+  it("is not idle if a follower is close to its election timeout or has forgotten the leader", () => {
+    const silent = idleFive();
     silent.tick(2, 9);
-    expect(isQuiet(silent)).toBe(false);
+    expect(isIdle(silent)).toBe(false);
 
-    const forgetful = quietFive();
+    const forgetful = idleFive();
     forgetful.forgetLeader(2);
-    expect(isQuiet(forgetful)).toBe(false);
+    expect(isIdle(forgetful)).toBe(false);
   });
 
-  it("is not where the quorum's next count would fail", () => {
-    const group = quietFive();
+  it("is not idle if the next quorum check would fail", () => {
+    const group = idleFive();
     for (const id of [3, 4, 5]) group.crash(id);
-    expect(isQuiet(group)).toBe(false);
+    expect(isIdle(group)).toBe(false);
     expect(() => group.node(1).skipTicksAsLeader([group.node(2)], 1)).toThrow("no quiet group");
   });
 });

@@ -1,4 +1,4 @@
-/** A group of etcd members with its quiet time left out is seen to do the same as with every event. */
+/** Checks that an etcd group behaves the same with and without idle fast-forward. */
 import { expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -20,46 +20,49 @@ const DELAYS: readonly Variate[] = [
 
 const LOSSES = [0, 0, 1e-3, 0.02];
 
-/** Everything that is seen of a random group's life; its draws are used up alike in both runs. */
-function life(seed: number, skips: boolean) {
-  const dice = new RandomStreams(`quiet-lives/${seed}`).stream("plan");
-  const count = [3, 5, 5, 7][dice.below(4)] as number;
-  const model = modelOf(dice, count, skips);
+/**
+ * Runs a random group and logs all observable events. The plan uses the same random numbers whether or not
+ * `skips` is set.
+ */
+function randomRun(seed: number, skips: boolean) {
+  const random = new RandomStreams(`quiet-lives/${seed}`).stream("plan");
+  const count = [3, 5, 5, 7][random.below(4)] as number;
+  const model = modelOf(random, count, skips);
   const lines: string[] = [];
   let world: EtcdSimulation | undefined;
   const note = (text: string) => lines.push(`${world?.now ?? 0} ${text}`);
-  const made = new EtcdSimulation(model, `quiet-lives/${seed}`, {
+  const simulation = new EtcdSimulation(model, `quiet-lives/${seed}`, {
     process: (m, isUp) => note(`m${m} ${isUp ? "up" : "down"}`),
     ready: (m) => note(`m${m} ready`),
     role: (m, role, before, term) => note(`m${m} ${role}, was ${before}, term ${term}`),
     leader: (m, leader, term) => note(`m${m} follows ${leader} in term ${term}`),
     applied: (m, index) => note(`m${m} applied ${index}`),
-    internalEvent: (m, what) => note(`m${m} ${what}`),
+    internalEvent: (m, event) => note(`m${m} ${event}`),
   });
-  world = made;
-  made.group.start();
-  addWriter(made, dice, count, note);
-  if (dice.below(2) === 0) addWriter(made, dice, count, note);
-  for (let i = 0; i < 5; i++) plan(made, dice, count);
-  for (const look of [END / 3, END / 2, END]) {
-    made.run(Math.round(look));
-    for (let m = 0; m < count; m++) note(made.group.member(m).server?.loop.node.describe() ?? "down");
+  world = simulation;
+  simulation.group.start();
+  addWriter(simulation, random, count, note);
+  if (random.below(2) === 0) addWriter(simulation, random, count, note);
+  for (let i = 0; i < 5; i++) scheduleFault(simulation, random, count);
+  for (const sampleUs of [END / 3, END / 2, END]) {
+    simulation.run(Math.round(sampleUs));
+    for (let m = 0; m < count; m++) note(simulation.group.member(m).server?.loop.node.describe() ?? "down");
   }
   const isLossless = model.paths.every((paths) => paths.every(({ loss }) => loss === 0));
-  return { lines, rounds: made.group.ticks.roundsSkipped, isLossless };
+  return { lines, rounds: simulation.group.ticks.roundsSkipped, isLossless };
 }
 
-function modelOf(dice: RandomStream, count: number, skips: boolean): EtcdModel {
+function modelOf(random: RandomStream, count: number, skips: boolean): EtcdModel {
   const hosts = Array.from({ length: count + 1 }, (_, h) => ({ name: `h${h}`, centre: "c" }));
   const path = {
-    oneWayUs: DELAYS[dice.below(DELAYS.length)] as Variate,
-    loss: LOSSES[dice.below(LOSSES.length)] as number,
+    oneWayUs: DELAYS[random.below(DELAYS.length)] as Variate,
+    loss: LOSSES[random.below(LOSSES.length)] as number,
   };
   return {
     ...ETCD_MODEL_DEFAULTS,
-    tickPhase: dice.below(2) === 0 ? "together" : "drawn",
-    preVote: dice.below(3) > 0,
-    checkQuorum: dice.below(4) > 0,
+    tickPhase: random.below(2) === 0 ? "together" : "drawn",
+    preVote: random.below(3) > 0,
+    checkQuorum: random.below(4) > 0,
     skips,
     hosts,
     paths: hosts.map(() => hosts.map(() => path)),
@@ -70,30 +73,30 @@ function modelOf(dice: RandomStream, count: number, skips: boolean): EtcdModel {
 
 function addWriter(
   world: EtcdSimulation,
-  dice: RandomStream,
+  random: RandomStream,
   count: number,
   note: (text: string) => void,
 ): void {
   const host = world.clientHost(count);
-  const member = dice.below(count);
+  const member = random.below(count);
   new SequentialWriter(host, {
     client: "c",
     sink: { ended: (op) => note(`write ${op.number} from ${op.startUs}: ${op.ok} ${op.error}`) },
     timeoutUs: 2 * SECOND,
     target: { member, host: member },
-    pauseAfterOkUs: [900 * MILLISECOND, 5 * SECOND, 40 * SECOND][dice.below(3)] as number,
+    pauseAfterOkUs: [900 * MILLISECOND, 5 * SECOND, 40 * SECOND][random.below(3)] as number,
     pauseAfterFailureUs: SECOND,
   });
 }
 
-/** A death with a restart, a power failure, or a cut in one or both directions. */
-function plan(world: EtcdSimulation, dice: RandomStream, count: number): void {
+/** Schedules a random crash with restart, power failure, or one-way or two-way partition. */
+function scheduleFault(world: EtcdSimulation, random: RandomStream, count: number): void {
   const { group, network } = world;
-  const atUs = 8 * SECOND + dice.below(END - 10 * SECOND);
-  const forUs = SECOND + dice.below([3, 15, 60][dice.below(3)] as number) * SECOND;
-  const kind = dice.below(5);
-  const one = dice.below(count);
-  const other = (one + 1 + dice.below(count - 1)) % count;
+  const atUs = 8 * SECOND + random.below(END - 10 * SECOND);
+  const forUs = SECOND + random.below([3, 15, 60][random.below(3)] as number) * SECOND;
+  const kind = random.below(5);
+  const one = random.below(count);
+  const other = (one + 1 + random.below(count - 1)) % count;
   world.at(atUs, () => {
     if (kind < 3) {
       const victim = kind === 0 ? group.leader() : one;
@@ -120,25 +123,25 @@ function plan(world: EtcdSimulation, dice: RandomStream, count: number): void {
   });
 }
 
-it("leaders, terms, applied entries, answers and states are equal over random lives", () => {
+it("idle fast-forward changes no leader, term, applied entry, response or state in random runs", () => {
   let rounds = 0;
-  const lives = 12;
+  const runs = 12;
   const lossless = { lives: 0, rounds: 0 };
-  for (let seed = 1; seed <= lives; seed++) {
-    const [whole, short] = [life(seed, false), life(seed, true)];
-    for (let i = 0; i < Math.max(whole.lines.length, short.lines.length); i++)
-      if (whole.lines[i] !== short.lines[i])
-        expect(`life ${seed}: ${short.lines[i]}`).toBe(`life ${seed}: ${whole.lines[i]}`);
-    rounds += short.rounds;
-    if (short.isLossless) {
+  for (let seed = 1; seed <= runs; seed++) {
+    const [full, fast] = [randomRun(seed, false), randomRun(seed, true)];
+    for (let i = 0; i < Math.max(full.lines.length, fast.lines.length); i++)
+      if (full.lines[i] !== fast.lines[i])
+        expect(`life ${seed}: ${fast.lines[i]}`).toBe(`life ${seed}: ${full.lines[i]}`);
+    rounds += fast.rounds;
+    if (fast.isLossless) {
       lossless.lives++;
-      lossless.rounds += short.rounds;
+      lossless.rounds += fast.rounds;
     }
-    expect(whole.rounds).toBe(0);
+    expect(full.rounds).toBe(0);
   }
-  const roundsOfLife = END / (100 * MILLISECOND);
-  expect(rounds).toBeGreaterThan(0.25 * lives * roundsOfLife);
-  // A lost heartbeat has to be played, and so has what follows from it.
+  const roundsPerRun = END / (100 * MILLISECOND);
+  expect(rounds).toBeGreaterThan(0.25 * runs * roundsPerRun);
+  // A lost heartbeat and its consequences must be simulated, so only lossless runs can skip most rounds.
   expect(lossless.lives).toBeGreaterThan(2);
-  expect(lossless.rounds).toBeGreaterThan(0.4 * lossless.lives * roundsOfLife);
+  expect(lossless.rounds).toBeGreaterThan(0.4 * lossless.lives * roundsPerRun);
 });

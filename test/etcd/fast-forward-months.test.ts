@@ -1,4 +1,4 @@
-/** Months of hourly leader crashes in a moment, because quiet time is left out. The year whole is on the bench (bench/idle.ts). */
+/** Simulates months of hourly leader crashes with idle fast-forward. bench/idle.ts runs a whole year. */
 import { expect, it } from "vitest";
 import { HOUR, MINUTE, type Micros, SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -6,9 +6,12 @@ import { BareGroup } from "../../tools/bare-raft/group.js";
 import type { BareFault, BareGroupModel, BareOutcome } from "../../tools/bare-raft/model.js";
 import { paths } from "./bare-run.js";
 
-const SEASON = 91 * 24 * HOUR;
+const THREE_MONTHS = 91 * 24 * HOUR;
 
-/** Five members, a centre's width apart; each period the leader dies, and is back after a minute; two writes a period. */
+/**
+ * Five members in nearby centres. In each period, the leader crashes and restarts a minute later, and a
+ * client writes twice.
+ */
 function crashing(periods: number, periodUs: Micros, skips: boolean): BareGroupModel {
   const plan = Array.from({ length: periods - 1 }, (_, i): BareFault => {
     return { type: "crash", atUs: (i + 1) * periodUs, member: "leader", downUs: MINUTE };
@@ -26,7 +29,7 @@ function crashing(periods: number, periodUs: Micros, skips: boolean): BareGroupM
   };
 }
 
-function play(periods: number, periodUs: Micros, skips: boolean) {
+function runCrashes(periods: number, periodUs: Micros, skips: boolean) {
   const changes: string[] = [];
   const elections: number[] = [];
   const outcomes: Record<BareOutcome, number> = { applied: 0, refused: 0, timeout: 0 };
@@ -50,25 +53,25 @@ function play(periods: number, periodUs: Micros, skips: boolean) {
   return { group, changes, elections, outcomes };
 }
 
-it("an hour of crashes is the same with every event and without the quiet ones", () => {
-  const [whole, short] = [play(6, 10 * MINUTE, false), play(6, 10 * MINUTE, true)];
-  expect(short.changes).toEqual(whole.changes);
-  expect(short.elections).toHaveLength(6);
-  expect(short.group.steps).toBeLessThan(whole.group.steps / 100);
+it("an hour of crashes gives the same results with and without idle fast-forward", () => {
+  const [full, fast] = [runCrashes(6, 10 * MINUTE, false), runCrashes(6, 10 * MINUTE, true)];
+  expect(fast.changes).toEqual(full.changes);
+  expect(fast.elections).toHaveLength(6);
+  expect(fast.group.steps).toBeLessThan(full.group.steps / 100);
 });
 
-it("three months are played in less than a thousandth of its events: each crash costs the group a second or two", () => {
-  const hours = SEASON / HOUR;
-  const { group, elections, outcomes } = play(hours, HOUR, true);
-  // The first is the start; nobody leads twice without a crash between.
+it("three months take under a thousandth of the events, and each crash causes one to two seconds without a leader", () => {
+  const hours = THREE_MONTHS / HOUR;
+  const { group, elections, outcomes } = runCrashes(hours, HOUR, true);
+  // There is one election at the start and one after each crash.
   expect(elections).toHaveLength(hours);
   const meanUs = elections.reduce((sum, one) => sum + one, 0) / elections.length;
   expect(meanUs).toBeGreaterThan(SECOND);
   expect(meanUs).toBeLessThan(1.6 * SECOND);
   expect(outcomes.applied + outcomes.refused + outcomes.timeout).toBeGreaterThan(1.98 * hours);
-  // The client's own member is the dead one at times.
+  // Some writes fail because the client's own member is the one that crashed.
   expect(outcomes.applied).toBeGreaterThan(1.8 * hours);
-  // Event by event: 130 a second.
+  // Without fast-forward, there are 130 events per second.
   expect(group.steps).toBeLessThan((130 * hours * 3600) / 1000);
   expect(group.roundsSkipped).toBeGreaterThan(0.999 * hours * 36_000);
 });
