@@ -12,7 +12,7 @@ import type { EtcdClock, EtcdHandlers } from "./events.js";
 import type { Backup, EtcdGroupControl, EtcdObserver, StartOptions } from "./group-types.js";
 import { Member } from "./member/member.js";
 import type { GroupContext, Proposal } from "./member/process-types.js";
-import { type BeatNetwork, MemberTicks } from "./member-ticks.js";
+import { type FastForwardNetwork, MemberTicks } from "./member-ticks.js";
 import { type EtcdModel, type HostId, type MemberNumber, TOGETHER_SPREAD_US } from "./model.js";
 import { HttpPeers } from "./peers/peers.js";
 import { PeerTimers } from "./peers/timers.js";
@@ -27,7 +27,7 @@ interface Timer {
 
 export class EtcdGroup implements EtcdGroupControl, GroupContext {
   readonly clock: EtcdClock;
-  readonly network: BeatNetwork;
+  readonly network: FastForwardNetwork;
   readonly ticks: MemberTicks;
   readonly model: EtcdModel;
   readonly streams: RandomStreams;
@@ -45,7 +45,7 @@ export class EtcdGroup implements EtcdGroupControl, GroupContext {
 
   constructor(
     clock: EtcdClock,
-    network: BeatNetwork,
+    network: FastForwardNetwork,
     model: EtcdModel,
     streams: RandomStreams,
     observer: EtcdObserver = {},

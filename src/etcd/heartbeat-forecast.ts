@@ -11,8 +11,8 @@ import type { HeartbeatId } from "./tcp/types.js";
 
 /** What the forecast needs to know about the network. */
 export interface HeartbeatLinks {
-  losesHeartbeat(from: HostId, to: HostId, beat: HeartbeatId): boolean;
-  heartbeatDelayUs(from: HostId, to: HostId, beat: HeartbeatId): Micros;
+  losesHeartbeat(from: HostId, to: HostId, heartbeatId: HeartbeatId): boolean;
+  heartbeatDelayUs(from: HostId, to: HostId, heartbeatId: HeartbeatId): Micros;
   /** The maximum delay of a packet. */
   maxDelayUs(from: HostId, to: HostId): Micros;
   lossOf(from: HostId, to: HostId): number;
@@ -76,14 +76,15 @@ export class HeartbeatForecast {
   }
 
   #isOnTime(tick: number): boolean {
-    const beat = { incarnation: this.#incarnation, tick };
+    const heartbeatId = { incarnation: this.#incarnation, tick };
     const links = this.#links;
     const host = this.#host;
     for (const other of this.#lossy)
-      if (links.losesHeartbeat(host, other, beat) || links.losesHeartbeat(other, host, beat)) return false;
+      if (links.losesHeartbeat(host, other, heartbeatId) || links.losesHeartbeat(other, host, heartbeatId))
+        return false;
     for (const other of this.#slow)
       if (
-        links.heartbeatDelayUs(host, other, beat) + links.heartbeatDelayUs(other, host, beat) >=
+        links.heartbeatDelayUs(host, other, heartbeatId) + links.heartbeatDelayUs(other, host, heartbeatId) >=
         this.#tickUs
       )
         return false;

@@ -15,7 +15,7 @@ import { type EtcdModel, type HostId, type MemberNumber, raftId } from "./model.
 import type { Network } from "./tcp/types.js";
 
 /** What fast-forward needs from the network in addition to sockets. */
-export interface BeatNetwork extends Network, HeartbeatLinks {
+export interface FastForwardNetwork extends Network, HeartbeatLinks {
   isStale(kind: number, subject: number, detail: number): boolean;
 }
 
@@ -36,7 +36,7 @@ export class MemberTicks implements IdleGroup {
   /** Number of rounds that idle fast-forward skipped. */
   roundsSkipped = 0;
   readonly #clock: EtcdClock;
-  readonly #network: BeatNetwork;
+  readonly #network: FastForwardNetwork;
   readonly #tickers: readonly Ticker[];
   readonly #forecast: HeartbeatForecast;
   readonly #skips: boolean;
@@ -46,7 +46,7 @@ export class MemberTicks implements IdleGroup {
 
   constructor(
     clock: EtcdClock,
-    network: BeatNetwork,
+    network: FastForwardNetwork,
     members: readonly Member[],
     model: Pick<EtcdModel, "members" | "heartbeatUs">,
     skips: boolean,
@@ -132,8 +132,8 @@ export class MemberTicks implements IdleGroup {
   heartbeatDelayUs(leader: MemberId, follower: MemberId, tick: number): Micros {
     const { incarnation, server } = this.#ticker(leader - 1).member;
     const { ticks } = present(server, "a leader has a process").loop;
-    const beat = { incarnation, tick: ticks + tick };
-    return this.#network.heartbeatDelayUs(this.#hostOf(leader), this.#hostOf(follower), beat);
+    const heartbeatId = { incarnation, tick: ticks + tick };
+    return this.#network.heartbeatDelayUs(this.#hostOf(leader), this.#hostOf(follower), heartbeatId);
   }
 
   readonly #isIgnored = (kind: number, subject: number, detail: number): boolean =>

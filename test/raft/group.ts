@@ -61,7 +61,7 @@ export class Group {
   steps = 0;
   /** Counts of rare events. */
   readonly counts = {
-    successions: 0,
+    transferCampaigns: 0,
     installed: 0,
     configurations: 0,
     jointConfigurations: 0,
@@ -170,7 +170,7 @@ export class Group {
     const { lastIndex, lastTerm } = endOf(node);
     const { role } = node;
     this.#handleEffects(message.to, node.receive(message));
-    if (message.type === "TimeoutNow" && role !== node.role) this.counts.successions += 1;
+    if (message.type === "TimeoutNow" && role !== node.role) this.counts.transferCampaigns += 1;
     if (node.log.firstIndex <= lastIndex && node.log.termAt(lastIndex) !== lastTerm) this.conflicts += 1;
     if (message.type === "InstallSnapshot" && this.reportsSnapshots)
       this.reportSnapshot(message.from, message.to, true);

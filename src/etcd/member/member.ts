@@ -42,7 +42,7 @@ interface Disk {
    * Saved states from which the store can be rebuilt. They include the state of the image's snapshot, if it
    * has one.
    */
-  bases: readonly StoreCheckpoint[];
+  checkpoints: readonly StoreCheckpoint[];
 }
 
 const EMPTY_IMAGE: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
@@ -159,7 +159,7 @@ export class Member implements MemberState {
 
   /** Completes the boot. The database and the log are open, and the process starts to participate. */
   boot(options: StartOptions): Server {
-    const { image, store, appliedIndex, bases } = this.#disk;
+    const { image, store, appliedIndex, checkpoints } = this.#disk;
     this.#isBooting = false;
     const config = this.#config();
     // With --force-new-cluster, the removals are in the log but are not yet in effect when etcd counts its
@@ -177,7 +177,7 @@ export class Member implements MemberState {
       image,
       store,
       appliedIndex,
-      bases,
+      checkpoints,
       isJoining,
       startsAlone,
     };
@@ -253,7 +253,7 @@ export class Member implements MemberState {
     const { index } = snapshot;
     const content = this.#group.snapshotDataOf(snapshot);
     disk.store = Store.restore(content, this.#group.model);
-    disk.bases = [{ index, store: content }];
+    disk.checkpoints = [{ index, store: content }];
     disk.appliedIndex = index;
     disk.backendIndex = index;
   }
@@ -312,16 +312,16 @@ export class Member implements MemberState {
       store: Store.restore(base, this.#group.model),
       appliedIndex: index,
       backendIndex: index,
-      bases: [{ index, store: base }],
+      checkpoints: [{ index, store: base }],
     };
   }
 
   /** Returns the state machine at `index`. It replays the log if the current store is further ahead. */
-  #stateAt({ store, appliedIndex, bases, image }: Disk, index: number): Store {
+  #stateAt({ store, appliedIndex, checkpoints, image }: Disk, index: number): Store {
     if (appliedIndex === index) return store;
     const from = image.snapshot?.index ?? 0;
     assert(index < appliedIndex && index >= from, `no state at ${index} between ${from} and ${appliedIndex}`);
-    const base = bases.find((one) => one.index === from)?.store;
+    const base = checkpoints.find((one) => one.index === from)?.store;
     assert(base !== undefined || from === 0, `no state at ${from}, where the log begins`);
     const rebuilt =
       base === undefined ? new Store(this.#group.model) : Store.restore(base, this.#group.model);
@@ -341,7 +341,7 @@ export class Member implements MemberState {
       store: new Store(this.#group.model),
       appliedIndex: 0,
       backendIndex: 0,
-      bases: [],
+      checkpoints: [],
     };
   }
 
@@ -382,8 +382,8 @@ function lastIndexOf(image: DurableImage): number {
 
 /** Returns what remains on the member's disk if this process crashes. */
 function diskOf(server: Server, keepsWritten: boolean, torn?: TornWrite): Disk {
-  const { store, appliedIndex, backendIndex, bases } = server;
-  return { image: server.loop.image(keepsWritten, torn), store, appliedIndex, backendIndex, bases };
+  const { store, appliedIndex, backendIndex, checkpoints } = server;
+  return { image: server.loop.image(keepsWritten, torn), store, appliedIndex, backendIndex, checkpoints };
 }
 
 /** Returns the latest configuration that the disk records as committed. */

@@ -9,7 +9,7 @@ export interface QueuedMessage {
   message: Message;
   /** The write that must be durable before the message is sent, or 0 for none. */
   after: number;
-  beat: HeartbeatId | undefined;
+  heartbeatId: HeartbeatId | undefined;
   /** Whether the message was sent or was superseded by a later one. */
   isDone: boolean;
 }
@@ -19,12 +19,13 @@ export class Outbox {
   readonly #messages: QueuedMessage[] = [];
   #acknowledgement: QueuedMessage | undefined;
 
-  add(message: Message, after: number, beat: HeartbeatId | undefined): QueuedMessage {
-    if (this.size === this.#messages.length) this.#messages.push({ message, after, beat, isDone: false });
+  add(message: Message, after: number, heartbeatId: HeartbeatId | undefined): QueuedMessage {
+    if (this.size === this.#messages.length)
+      this.#messages.push({ message, after, heartbeatId, isDone: false });
     const queued = this.at(this.size++);
     queued.message = message;
     queued.after = after;
-    queued.beat = beat;
+    queued.heartbeatId = heartbeatId;
     queued.isDone = false;
     return queued;
   }

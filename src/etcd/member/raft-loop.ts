@@ -27,7 +27,7 @@ export interface RaftLoopHost {
    * Passes a message to the transport, which must not call back into the loop before it returns.
    * `heartbeatId` is set for a heartbeat that a tick produced and for the response to one.
    */
-  send(message: Message, beat: HeartbeatId | undefined): void;
+  send(message: Message, heartbeatId: HeartbeatId | undefined): void;
   /** Reports the role and the leader as of the current batch. */
   softState(role: Role, leader: number): void;
   /** Reports the last read that Raft confirmed since the previous batch. */
@@ -138,10 +138,10 @@ export class RaftLoop {
   }
 
   /** `heartbeatId` identifies a heartbeat, and is passed on to the response. */
-  receive(message: Message, beat: HeartbeatId | undefined): void {
+  receive(message: Message, heartbeatId: HeartbeatId | undefined): void {
     this.#step(
       this.node.receive(message),
-      beat !== undefined && message.type === "Heartbeat" ? beat : undefined,
+      heartbeatId !== undefined && message.type === "Heartbeat" ? heartbeatId : undefined,
     );
   }
 
@@ -225,17 +225,17 @@ export class RaftLoop {
   #tick(): void {
     this.ticks += 1;
     this.#host.ticked?.();
-    const beat =
+    const heartbeatId =
       this.node.role === "leader" ? { incarnation: this.#incarnation, tick: this.ticks } : undefined;
-    this.#step(this.node.tick(), beat);
+    this.#step(this.node.tick(), heartbeatId);
   }
 
-  #step(effects: Effects, beat: HeartbeatId | undefined): void {
+  #step(effects: Effects, heartbeatId: HeartbeatId | undefined): void {
     if (this.#hasOnlyMessages(effects)) {
-      this.#sendImmediately(effects, beat);
+      this.#sendImmediately(effects, heartbeatId);
       return;
     }
-    this.#addToBatch(effects, beat);
+    this.#addToBatch(effects, heartbeatId);
     this.#handleReady();
   }
 
@@ -258,19 +258,22 @@ export class RaftLoop {
     );
   }
 
-  #sendImmediately({ messages }: Effects, beat: HeartbeatId | undefined): void {
+  #sendImmediately({ messages }: Effects, heartbeatId: HeartbeatId | undefined): void {
     if (messages.length === 0) return;
     this.#batchCommitIndex = this.node.commitIndex;
     this.#isHandling = true;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i] as Message;
-      this.#host.send(message, beat !== undefined && isHeartbeatOrResponse(message) ? beat : undefined);
+      this.#host.send(
+        message,
+        heartbeatId !== undefined && isHeartbeatOrResponse(message) ? heartbeatId : undefined,
+      );
     }
     this.#isHandling = false;
   }
 
   /** Adds a step's effects to the next batch. */
-  #addToBatch(effects: Effects, beat: HeartbeatId | undefined): void {
+  #addToBatch(effects: Effects, heartbeatId: HeartbeatId | undefined): void {
     const { messages, sendAfter, committed, dropped, readStates } = effects;
     let isPreCampaign = false;
     for (let i = 0; i < messages.length; i++) {
@@ -283,7 +286,7 @@ export class RaftLoop {
         this.#outgoing.add(
           message,
           after,
-          beat !== undefined && isHeartbeatOrResponse(message) ? beat : undefined,
+          heartbeatId !== undefined && isHeartbeatOrResponse(message) ? heartbeatId : undefined,
         );
     }
     if (effects.snapshot !== undefined) {
@@ -375,7 +378,7 @@ export class RaftLoop {
       const queued = held.at(i);
       if (queued.isDone || queued.after > write) continue;
       queued.isDone = true;
-      this.#host.send(queued.message, queued.beat);
+      this.#host.send(queued.message, queued.heartbeatId);
     }
   }
 

@@ -74,7 +74,7 @@ export interface ServerSetup {
   /**
    * The saved states on disk. One is the state at the start of the image's log, unless that state is empty.
    */
-  readonly bases: readonly StoreCheckpoint[];
+  readonly checkpoints: readonly StoreCheckpoint[];
   /** Whether the member starts with an empty disk and must learn the group's state from its peers. */
   readonly isJoining: boolean;
   /** Whether the member starts as the only member of its group. */
@@ -96,7 +96,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
    * The saved states at the current and the previous start of the log. Both are kept because the newer
    * snapshot may not be durable yet.
    */
-  bases: readonly StoreCheckpoint[];
+  checkpoints: readonly StoreCheckpoint[];
   watches: WatchHub;
   appliedIndex: number;
   /** The commit index of the last batch handed over for applying, which is the value that the API reports. */
@@ -130,7 +130,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.incarnation = setup.incarnation;
     this.inbox = setup.inbox;
     this.store = setup.store;
-    this.bases = setup.bases;
+    this.checkpoints = setup.checkpoints;
     this.watches = new WatchHub(setup.store);
     this.appliedIndex = setup.appliedIndex;
     this.committedIndex = setup.appliedIndex;
@@ -244,15 +244,15 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.#group.saveAfter(this.member, this.incarnation, Math.max(1, durationUs));
   }
 
-  send(message: Message, beat: HeartbeatId | undefined): void {
+  send(message: Message, heartbeatId: HeartbeatId | undefined): void {
     this.#group.observer.sent?.(this.member, message);
     // A message with a heartbeat id is always a heartbeat or a response, so its type need not be read.
-    if (beat === undefined && message.type === "InstallSnapshot") {
+    if (heartbeatId === undefined && message.type === "InstallSnapshot") {
       this.#snapshots.add(message);
       return;
     }
-    const bytes = beat === undefined ? messageBytes(message, this.#group) : MESSAGE_BYTES;
-    this.peers.send(message, bytes, beat);
+    const bytes = heartbeatId === undefined ? messageBytes(message, this.#group) : MESSAGE_BYTES;
+    this.peers.send(message, bytes, heartbeatId);
   }
 
   changed(role: Role, roleBefore: Role, leader: number, leaderBefore: number): void {
@@ -297,14 +297,14 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   // The PeerUpcalls interface.
 
-  received(message: Message, beat?: HeartbeatId): void {
+  received(message: Message, heartbeatId?: HeartbeatId): void {
     if (this.inbox.paused) {
       // Use `bind`, because a closure would make V8 allocate a context for every message.
-      this.inbox.runOrQueue(this.received.bind(this, message, beat));
+      this.inbox.runOrQueue(this.received.bind(this, message, heartbeatId));
       return;
     }
     this.#group.observer.received?.(this.member, message);
-    this.loop.receive(message, beat);
+    this.loop.receive(message, heartbeatId);
   }
 
   unreachable(member: MemberNumber): void {
@@ -404,7 +404,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     const store = this.#group.snapshotDataOf(snapshot);
     this.store.leases.demote();
     this.store = Store.restore(store, this.#group.model);
-    this.bases = [{ index, store }];
+    this.checkpoints = [{ index, store }];
     this.watches.switchHistory(this.store);
     this.handler.watches.sync();
     this.appliedIndex = index;
@@ -425,7 +425,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.#snapshotIndex = index;
     // The backend is committed first, so that it is never behind the start of the log.
     this.#backendIndex = index;
-    this.bases = [...this.bases.slice(-1), { index, store: this.store.snapshot() }];
+    this.checkpoints = [...this.checkpoints.slice(-1), { index, store: this.store.snapshot() }];
     const keep = this.#snapshots.blocksCompaction ? 0 : index - snapshotCatchUpEntries;
     this.loop.takeSnapshot(index, Math.max(keep, 0));
   }

@@ -70,7 +70,8 @@ export class HttpPeers implements PeerTransport {
         timers.after(delayUs, self, () => {
           if (!this.#isStopped) action();
         }),
-      dial: (to, purpose, owner, beat) => this.#network.dial(host, to, purpose, dialUs, owner, beat),
+      dial: (to, purpose, owner, heartbeatId) =>
+        this.#network.dial(host, to, purpose, dialUs, owner, heartbeatId),
       redial: (to, purpose, owner, firstUs) =>
         this.#network.redial(host, to, purpose, dialUs, owner, firstUs, ETCD_LIMITS.redialUs),
     };
@@ -110,11 +111,11 @@ export class HttpPeers implements PeerTransport {
     this.#remotes.delete(member);
   }
 
-  send(message: Message, bytes: number, beat?: HeartbeatId): void {
+  send(message: Message, bytes: number, heartbeatId?: HeartbeatId): void {
     const member = message.to - 1;
     const peer = this.#peers.get(member);
-    if (peer !== undefined) peer.send(message, bytes, beat);
-    else this.#remotes.get(member)?.send(message, bytes, beat);
+    if (peer !== undefined) peer.send(message, bytes, heartbeatId);
+    else this.#remotes.get(member)?.send(message, bytes, heartbeatId);
   }
 
   get activePeers(): number {
@@ -248,7 +249,7 @@ class Peer {
    * Sends appends on the append stream if it is connected. Otherwise, and for other messages, it uses the
    * message stream, or the pipeline if that is not connected either.
    */
-  send(message: Message, bytes: number, beat: HeartbeatId | undefined): void {
+  send(message: Message, bytes: number, heartbeatId: HeartbeatId | undefined): void {
     const { type } = message;
     if (type === "InstallSnapshot") {
       this.#sendSnapshot(message, bytes);
@@ -256,9 +257,9 @@ class Peer {
     }
     let isAccepted: boolean;
     if (type === "AppendEntries" && this.#appends.isWorking)
-      isAccepted = this.#appends.send(message, bytes, beat);
-    else if (this.#messages.isWorking) isAccepted = this.#messages.send(message, bytes, beat);
-    else isAccepted = this.#pipeline.send({ message, bytes, beat });
+      isAccepted = this.#appends.send(message, bytes, heartbeatId);
+    else if (this.#messages.isWorking) isAccepted = this.#messages.send(message, bytes, heartbeatId);
+    else isAccepted = this.#pipeline.send({ message, bytes, heartbeatId });
     if (!isAccepted) this.#context.after(0, this.#reportUnreachable);
   }
 
@@ -281,8 +282,8 @@ class Remote {
   }
 
   /** Silently drops the message if the pipeline's buffer is full. */
-  send(message: Message, bytes: number, beat: HeartbeatId | undefined): void {
-    this.#pipeline.send({ message, bytes, beat });
+  send(message: Message, bytes: number, heartbeatId: HeartbeatId | undefined): void {
+    this.#pipeline.send({ message, bytes, heartbeatId });
   }
 
   stop(): void {

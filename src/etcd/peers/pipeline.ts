@@ -89,7 +89,7 @@ export class Pipeline {
       closed: (wasPosting, wasConnected) => this.#closed(connection, wasPosting, wasConnected),
     });
     this.#connections.add(connection);
-    connection.dial(this.#context, this.#host, outgoing.beat);
+    connection.dial(this.#context, this.#host, outgoing.heartbeatId);
   }
 
   #onIdle(connection: PostConnection): void {
@@ -135,13 +135,13 @@ class PostConnection implements SocketOwner {
     this.#owner = owner;
   }
 
-  dial(context: PeerContext, host: HostId, beat: HeartbeatId | undefined): void {
-    this.#socket = context.dial(host, new PeerPurpose("post", context.self), this, beat);
+  dial(context: PeerContext, host: HostId, heartbeatId: HeartbeatId | undefined): void {
+    this.#socket = context.dial(host, new PeerPurpose("post", context.self), this, heartbeatId);
   }
 
-  post({ message, bytes, beat }: OutgoingMessage): void {
+  post({ message, bytes, heartbeatId }: OutgoingMessage): void {
     this.#isPosting = true;
-    this.#socket?.send(message, bytes + REQUEST_HEADER_BYTES, beat);
+    this.#socket?.send(message, bytes + REQUEST_HEADER_BYTES, heartbeatId);
   }
 
   close(): void {
@@ -181,10 +181,10 @@ export class PostServer implements SocketOwner {
     if (idleTimeoutUs < Number.POSITIVE_INFINITY) this.#closeLater(socket, idleTimeoutUs);
   }
 
-  received(socket: Socket, item: NonNullable<unknown>, beat?: HeartbeatId): void {
+  received(socket: Socket, item: NonNullable<unknown>, heartbeatId?: HeartbeatId): void {
     this.#lastUsedUs = this.#context.nowUs;
     const isAccepted = this.#isSenderAllowed();
-    if (isAccepted) this.#context.upcalls.received(item as Message, beat);
+    if (isAccepted) this.#context.upcalls.received(item as Message, heartbeatId);
     if (socket.isOpen) socket.send(isAccepted ? POST_ACCEPTED : POST_REFUSED, RESPONSE_HEADER_BYTES);
   }
 

@@ -47,7 +47,7 @@ export interface PeerContext {
   /** Runs `action` after the delay, unless the process has exited by then. */
   after(delayUs: Micros, action: () => void): void;
   /** If the dial is for a heartbeat, `heartbeatId` determines the delay of the handshake too. */
-  dial(to: HostId, purpose: PeerPurpose, owner: SocketOwner, beat?: HeartbeatId): Socket;
+  dial(to: HostId, purpose: PeerPurpose, owner: SocketOwner, heartbeatId?: HeartbeatId): Socket;
   /** Calls {@link Network.redial} with the redial interval of streams. */
   redial(to: HostId, purpose: PeerPurpose, owner: Redialler, firstUs: Micros): (() => void) | undefined;
 }
@@ -55,7 +55,7 @@ export interface PeerContext {
 export interface OutgoingMessage {
   readonly message: Message;
   readonly bytes: number;
-  readonly beat: HeartbeatId | undefined;
+  readonly heartbeatId: HeartbeatId | undefined;
 }
 
 /** Whether a peer is active. As in etcd, the latest success or failure on any channel decides. */

@@ -89,13 +89,13 @@ export class StreamWriter {
   }
 
   /** Returns false if the buffer is full. Call it only while `isWorking` is true. */
-  send(message: Message, bytes: number, beat: HeartbeatId | undefined): boolean {
+  send(message: Message, bytes: number, heartbeatId: HeartbeatId | undefined): boolean {
     if (this.#blocked.length === 0 && !this.#isFull()) {
-      this.#socket?.send(message, bytes + FRAME_BYTES, beat);
+      this.#socket?.send(message, bytes + FRAME_BYTES, heartbeatId);
       return true;
     }
     if (this.#blocked.length >= STREAM_BUFFER) return false;
-    this.#blocked.push({ message, bytes, beat });
+    this.#blocked.push({ message, bytes, heartbeatId });
     if (this.#blocked.length === 1) {
       this.#blockedSinceUs = this.#context.nowUs;
       this.#retryBlockedLater(this.#socket);
@@ -124,8 +124,8 @@ export class StreamWriter {
       if (socket === undefined || socket !== this.#socket || this.#blocked.length === 0) return;
       let sent = 0;
       for (; sent < this.#blocked.length && !this.#isFull(); sent++) {
-        const { message, bytes, beat } = this.#blocked[sent] as OutgoingMessage;
-        socket.send(message, bytes + FRAME_BYTES, beat);
+        const { message, bytes, heartbeatId } = this.#blocked[sent] as OutgoingMessage;
+        socket.send(message, bytes + FRAME_BYTES, heartbeatId);
       }
       if (sent > 0) {
         this.#blocked.splice(0, sent);
@@ -209,13 +209,13 @@ export class StreamReader implements Redialler {
     socket.send(STREAM_REQUEST, REQUEST_HEADER_BYTES);
   }
 
-  received(socket: Socket, item: NonNullable<unknown>, beat?: HeartbeatId): void {
+  received(socket: Socket, item: NonNullable<unknown>, heartbeatId?: HeartbeatId): void {
     if (item === STREAM_ACCEPTED) this.#status.activate();
     else if (item === STREAM_REFUSED || item === STREAM_GONE) {
       socket.close();
       this.#reconnect();
       if (item === STREAM_GONE) this.#context.upcalls.removed?.();
-    } else this.#context.upcalls.received(item as Message, beat);
+    } else this.#context.upcalls.received(item as Message, heartbeatId);
   }
 
   closed(_socket: Socket, reason: CloseReason): void {

@@ -11,7 +11,7 @@ import type { HeartbeatId } from "../tcp/types.js";
  */
 export interface PeerUpcalls {
   /** `heartbeatId` is the one that the message was sent with. */
-  received(message: Message, beat?: HeartbeatId): void;
+  received(message: Message, heartbeatId?: HeartbeatId): void;
   /**
    * A message to the member could not be sent, or its connection broke. A leader goes back to probing the
    * member.
@@ -38,7 +38,7 @@ export interface PeerTransport {
    * Sends a message of size `bytes` without blocking. As in etcd, a message that cannot be sent is dropped
    * and the peer is reported unreachable.
    */
-  send(message: Message, bytes: number, beat?: HeartbeatId | undefined): void;
+  send(message: Message, bytes: number, heartbeatId?: HeartbeatId | undefined): void;
   /** Whether both streams to the member are connected and would transmit a message without waiting. */
   isClean(member: MemberNumber): boolean;
   /**

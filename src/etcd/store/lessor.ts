@@ -34,7 +34,7 @@ interface Lease extends GrantedLease {
   /** Infinity unless this member is the primary. */
   expiryUs: Micros;
   /** When the lease is next checked: at its expiry, and then periodically until its revocation is applied. */
-  lookUs: Micros;
+  checkUs: Micros;
   /**
    * The time of the lease's only valid queue item, which is never after `checkUs`. It is Infinity if there is
    * no such item.
@@ -100,7 +100,7 @@ export class Lessor {
       ttl: Math.max(ttl, this.#minTtl),
       keys: new Set<Key>(),
       expiryUs: Number.POSITIVE_INFINITY,
-      lookUs: Number.POSITIVE_INFINITY,
+      checkUs: Number.POSITIVE_INFINITY,
       queuedUs: Number.POSITIVE_INFINITY,
     };
     this.#leases.set(id, lease);
@@ -168,7 +168,7 @@ export class Lessor {
     this.#queue.clear();
     for (const lease of this.#leases.values()) {
       lease.expiryUs = Number.POSITIVE_INFINITY;
-      lease.lookUs = Number.POSITIVE_INFINITY;
+      lease.checkUs = Number.POSITIVE_INFINITY;
       lease.queuedUs = Number.POSITIVE_INFINITY;
     }
   }
@@ -192,8 +192,8 @@ export class Lessor {
       lease.queuedUs = Number.POSITIVE_INFINITY;
       // An item that is earlier than the lease's check time is queued again, so that leases due in between
       // come first.
-      if (lease.lookUs === atUs) {
-        lease.lookUs = nowUs + this.#retryUs;
+      if (lease.checkUs === atUs) {
+        lease.checkUs = nowUs + this.#retryUs;
         found.push(id);
       }
       this.#enqueue(lease);
@@ -203,15 +203,15 @@ export class Lessor {
 
   #refresh(lease: Lease, nowUs: Micros, extendUs: Micros): void {
     lease.expiryUs = nowUs + extendUs + lease.ttl * SECOND;
-    lease.lookUs = lease.expiryUs;
+    lease.checkUs = lease.expiryUs;
     // A later check needs no new queue item, because the existing item is queued again when it turns out to
     // be early.
-    if (lease.lookUs < lease.queuedUs) this.#enqueue(lease);
+    if (lease.checkUs < lease.queuedUs) this.#enqueue(lease);
   }
 
   #enqueue(lease: Lease): void {
-    lease.queuedUs = lease.lookUs;
-    this.#queue.push(lease.lookUs, lease.id);
+    lease.queuedUs = lease.checkUs;
+    this.#queue.push(lease.checkUs, lease.id);
   }
 
   /**

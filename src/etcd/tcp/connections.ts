@@ -110,12 +110,12 @@ export class Connections {
    */
   sendReset(sender: TcpEndpoint): void {
     if (
-      !sender.back.isUp ||
+      !sender.reversePath.isUp ||
       sender.state === EndpointState.GONE ||
       sender.timers.isArmed(EndpointTimer.RESET)
     )
       return;
-    sender.timers.arm(EndpointTimer.RESET, this.#kernel.clock.now + sender.back.delayUs());
+    sender.timers.arm(EndpointTimer.RESET, this.#kernel.clock.now + sender.reversePath.delayUs());
   }
 
   /** Removes the connection and passes the reason to the owner of `notified`, if it has one. */

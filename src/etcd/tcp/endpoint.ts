@@ -71,7 +71,7 @@ export class TcpEndpoint implements Socket {
   readonly remote: HostId;
   /** The paths from this endpoint to the other and back. */
   readonly path: TcpPath;
-  readonly back: TcpPath;
+  readonly reversePath: TcpPath;
   readonly isDialler: boolean;
   /** Identifies the endpoint in events. */
   readonly id: number;
@@ -100,17 +100,17 @@ export class TcpEndpoint implements Socket {
   #isStalled = false;
   #packetsBehindHole = 0;
 
-  constructor(id: number, kernel: Kernel, path: TcpPath, back: TcpPath, isDialler: boolean) {
+  constructor(id: number, kernel: Kernel, path: TcpPath, reversePath: TcpPath, isDialler: boolean) {
     this.id = id;
     this.#kernel = kernel;
     this.path = path;
-    this.back = back;
+    this.reversePath = reversePath;
     this.local = path.from;
     this.remote = path.to;
     this.isDialler = isDialler;
     this.timers = new EndpointTimers(kernel, id);
-    this.pings = new Pings(this.timers, path, back);
-    this.#retransmission = new RetransmissionTimer(this.timers, path, back);
+    this.pings = new Pings(this.timers, path, reversePath);
+    this.#retransmission = new RetransmissionTimer(this.timers, path, reversePath);
     this.#epoch = kernel.generation();
   }
 
@@ -133,7 +133,7 @@ export class TcpEndpoint implements Socket {
 
   /** Whether both endpoints are open and both paths are up. */
   get isHealthy(): boolean {
-    return this.isOpen && this.peer.isOpen && this.path.isUp && this.back.isUp;
+    return this.isOpen && this.peer.isOpen && this.path.isUp && this.reversePath.isUp;
   }
 
   get isClean(): boolean {
@@ -158,9 +158,9 @@ export class TcpEndpoint implements Socket {
 
   // The Socket interface.
 
-  send(item: NonNullable<unknown>, bytes: number, beat?: HeartbeatId | undefined): void {
+  send(item: NonNullable<unknown>, bytes: number, heartbeatId?: HeartbeatId | undefined): void {
     assert(this.state === EndpointState.OPEN, "sent on a socket that is not open");
-    this.push(item, bytes, beat);
+    this.push(item, bytes, heartbeatId);
   }
 
   ping(periodUs: Micros, startUs: Micros, bytes: number): void {
@@ -170,14 +170,14 @@ export class TcpEndpoint implements Socket {
   }
 
   canSkip(everyUs: Micros, spreadUs: Micros): boolean {
-    return this.#window.canSkip(everyUs, spreadUs, this.path.meanUs + this.back.meanUs);
+    return this.#window.canSkip(everyUs, spreadUs, this.path.meanUs + this.reversePath.meanUs);
   }
 
   recordSkipped(items: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void {
     this.deliveredUs = arriveUs;
     this.#lastArrivalUs = arriveUs;
-    this.#queue.lastAckUs = arriveUs + this.back.meanUs;
-    this.#window.recordSkipped(items, everyUs, lastUs, this.path.meanUs + this.back.meanUs);
+    this.#queue.lastAckUs = arriveUs + this.reversePath.meanUs;
+    this.#window.recordSkipped(items, everyUs, lastUs, this.path.meanUs + this.reversePath.meanUs);
   }
 
   close(): void {
@@ -186,29 +186,29 @@ export class TcpEndpoint implements Socket {
 
   // Sending and delivery.
 
-  push(item: NonNullable<unknown>, bytes: number, beat: HeartbeatId | undefined): void {
+  push(item: NonNullable<unknown>, bytes: number, heartbeatId: HeartbeatId | undefined): void {
     const now = this.#kernel.clock.now;
     this.#dropAcknowledged(now);
-    const segment = this.#queue.add(item, bytes, beat, now);
+    const segment = this.#queue.add(item, bytes, heartbeatId, now);
     if (this.#isStalled) this.#sendWhileStalled(this.#queue.length - 1, now);
     else this.#transmit(segment, now, this.#window.packetsInBurst(bytes, now));
   }
 
   /** Transmits a segment whose predecessors have all arrived or are in flight. */
   #transmit(segment: Segment, now: Micros, packets: number): void {
-    const { path, back } = this;
-    const departUs = this.#window.departUs(now, packets, path.meanUs + back.meanUs);
+    const { path, reversePath } = this;
+    const departUs = this.#window.departUs(now, packets, path.meanUs + reversePath.meanUs);
     segment.sentUs = departUs;
     if (!path.isUp || (path.loss > 0 && this.#isLost(segment, packets))) {
       this.#stall(departUs);
       return;
     }
-    const arriveUs = Math.max(this.#lastArrivalUs, departUs + path.delayUs(segment.beat));
+    const arriveUs = Math.max(this.#lastArrivalUs, departUs + path.delayUs(segment.heartbeatId));
     segment.arriveUs = arriveUs;
     this.#lastArrivalUs = arriveUs;
     this.#queue.markInFlight();
     this.#kernel.scheduleArrival(arriveUs, this.id, this.#epoch);
-    if (back.isUp) segment.ackUs = arriveUs + back.meanUs;
+    if (reversePath.isUp) segment.ackUs = arriveUs + reversePath.meanUs;
     else this.#stall(departUs);
   }
 
@@ -217,10 +217,10 @@ export class TcpEndpoint implements Socket {
    * connection and nothing waits for them.
    */
   #isLost(segment: Segment, packets: number): boolean {
-    const { item, beat, wasLost } = segment;
+    const { item, heartbeatId, wasLost } = segment;
     if (item === PING) return false;
-    if (beat === undefined || wasLost) return this.path.loses(packets);
-    segment.wasLost = this.path.losesHeartbeat(beat);
+    if (heartbeatId === undefined || wasLost) return this.path.loses(packets);
+    segment.wasLost = this.path.losesHeartbeat(heartbeatId);
     return segment.wasLost;
   }
 
@@ -235,8 +235,8 @@ export class TcpEndpoint implements Socket {
     if (segment === undefined) return;
     const now = this.#kernel.clock.now;
     this.deliveredUs = now;
-    if (this.#isStalled && segment.ackUs === Number.POSITIVE_INFINITY && this.back.isUp)
-      segment.ackUs = now + this.back.meanUs;
+    if (this.#isStalled && segment.ackUs === Number.POSITIVE_INFINITY && this.reversePath.isUp)
+      segment.ackUs = now + this.reversePath.meanUs;
     this.#deliver(segment);
   }
 
@@ -258,8 +258,8 @@ export class TcpEndpoint implements Socket {
     }
     if (item === PING) return;
     // Omit the third argument instead of passing undefined.
-    if (segment.beat === undefined) peer.owner?.received(peer, item);
-    else peer.owner?.received(peer, item, segment.beat);
+    if (segment.heartbeatId === undefined) peer.owner?.received(peer, item);
+    else peer.owner?.received(peer, item, segment.heartbeatId);
   }
 
   #dropAcknowledged(now: Micros): void {
@@ -343,7 +343,7 @@ export class TcpEndpoint implements Socket {
     segment.sentUs = now;
     if (!this.path.isUp || this.path.loses(segment.packets)) return true;
     segment.isBehindHole = true;
-    segment.arriveUs = now + this.path.delayUs(segment.beat);
+    segment.arriveUs = now + this.path.delayUs(segment.heartbeatId);
     this.#countBehindHole(segment);
     return true;
   }
@@ -351,10 +351,11 @@ export class TcpEndpoint implements Socket {
   #countBehindHole(segment: Segment): void {
     const before = this.#packetsBehindHole;
     this.#packetsBehindHole += segment.packets;
-    if (before >= DUPLICATE_ACKS || this.#packetsBehindHole < DUPLICATE_ACKS || !this.back.isUp) return;
+    if (before >= DUPLICATE_ACKS || this.#packetsBehindHole < DUPLICATE_ACKS || !this.reversePath.isUp)
+      return;
     this.timers.arm(
       EndpointTimer.FAST,
-      Math.max(this.#kernel.clock.now, segment.arriveUs) + this.back.meanUs,
+      Math.max(this.#kernel.clock.now, segment.arriveUs) + this.reversePath.meanUs,
     );
   }
 
@@ -396,7 +397,7 @@ export class TcpEndpoint implements Socket {
       return;
     }
     const now = this.#kernel.clock.now;
-    if (this.back.isUp) this.timers.arm(EndpointTimer.ACK, now + this.back.delayUs());
+    if (this.reversePath.isUp) this.timers.arm(EndpointTimer.ACK, now + this.reversePath.delayUs());
     if (!this.#queue.isHeadMissing) return;
     // The epoch changes if the owner ends the connection during a delivery.
     const epoch = this.#epoch;
@@ -442,7 +443,7 @@ export class TcpEndpoint implements Socket {
   #resumeSending(now: Micros): void {
     this.#clearStall();
     this.timers.disarm(EndpointTimer.HEAD);
-    if (this.back.isUp) this.#queue.acknowledgeAgain(now, this.back.meanUs);
+    if (this.reversePath.isUp) this.#queue.acknowledgeAgain(now, this.reversePath.meanUs);
     // Waiting data is sent as one byte stream, so small items share packets (tcp_sendmsg,
     // tcp_retrans_try_collapse).
     let waitedBytes = 0;
@@ -464,7 +465,7 @@ export class TcpEndpoint implements Socket {
     this.#lastArrivalUs = segment.arriveUs;
     this.#queue.markInFlight();
     this.#kernel.scheduleArrival(segment.arriveUs, this.id, this.#epoch);
-    if (this.back.isUp) segment.ackUs = segment.arriveUs + this.back.meanUs;
+    if (this.reversePath.isUp) segment.ackUs = segment.arriveUs + this.reversePath.meanUs;
     else this.#stall(segment.sentUs);
   }
 

@@ -26,7 +26,7 @@ const SYN_RETRIES = 6;
 /** The parameters of a dial. */
 export interface DialRequest {
   readonly path: TcpPath;
-  readonly back: TcpPath;
+  readonly reversePath: TcpPath;
   readonly purpose: NonNullable<unknown>;
   /** With 0, only the kernel's SYN retry limit applies. */
   readonly timeoutUs: Micros;
@@ -87,18 +87,26 @@ export class Handshakes {
 
   // The packets of a dial, in order.
 
-  dial({ path, back, purpose, timeoutUs, owner }: DialRequest, beat: HeartbeatId | undefined): Socket {
-    const dialler = this.#connections.add(path, back, owner, { purpose, beat, tries: 0, listenerRun: -1 });
+  dial(
+    { path, reversePath, purpose, timeoutUs, owner }: DialRequest,
+    heartbeatId: HeartbeatId | undefined,
+  ): Socket {
+    const dialler = this.#connections.add(path, reversePath, owner, {
+      purpose,
+      heartbeatId,
+      tries: 0,
+      listenerGeneration: -1,
+    });
     this.sendSyn(dialler);
     if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_LIMIT, this.#kernel.clock.now + timeoutUs);
     return dialler;
   }
 
   /** Like {@link dial}, for a skipped dial that is already in progress with the given times. */
-  resumeDial({ path, back, purpose, timeoutUs, owner }: DialRequest, times: DialTimes): Socket {
+  resumeDial({ path, reversePath, purpose, timeoutUs, owner }: DialRequest, times: DialTimes): Socket {
     const { now } = this.#kernel.clock;
-    const dial = { purpose, beat: undefined, tries: 1, listenerRun: -1 };
-    const dialler = this.#connections.add(path, back, owner, dial);
+    const dial = { purpose, heartbeatId: undefined, tries: 1, listenerGeneration: -1 };
+    const dialler = this.#connections.add(path, reversePath, owner, dial);
     if (times.arriveUs >= now) dialler.timers.arm(EndpointTimer.SYN, times.arriveUs);
     else dialler.timers.arm(EndpointTimer.SYN_ANSWER, times.responseUs);
     dialler.timers.arm(EndpointTimer.SYN_AGAIN, Math.max(now, kernelTimerUs(times.sentUs, SYN_TIMEOUT_US)));
@@ -123,17 +131,17 @@ export class Handshakes {
   /** Handles the arrival of the SYN at the other host. */
   synArrives(dialler: TcpEndpoint): void {
     const dial = dialOf(dialler);
-    dial.listenerRun = this.acceptsDials(dialler.path) ? (this.#exits[dialler.remote] as number) : -1;
-    if (dialler.back.isUp && !dialler.back.losesDial(heartbeatIdOf(dial)))
+    dial.listenerGeneration = this.acceptsDials(dialler.path) ? (this.#exits[dialler.remote] as number) : -1;
+    if (dialler.reversePath.isUp && !dialler.reversePath.losesDial(heartbeatIdOf(dial)))
       dialler.timers.arm(
         EndpointTimer.SYN_ANSWER,
-        this.#kernel.clock.now + dialler.back.delayUs(heartbeatIdOf(dial)),
+        this.#kernel.clock.now + dialler.reversePath.delayUs(heartbeatIdOf(dial)),
       );
   }
 
   /** Handles the response to the SYN, which either opens the dialling endpoint or refuses the connection. */
   synResponseArrives(dialler: TcpEndpoint): void {
-    if (dialOf(dialler).listenerRun === -1) {
+    if (dialOf(dialler).listenerGeneration === -1) {
       this.#kernel.counters.refusals++;
       this.#connections.destroy(dialler, "refused");
       return;
@@ -152,9 +160,9 @@ export class Handshakes {
    */
   accept(dialled: TcpEndpoint): boolean {
     if (dialled.state !== EndpointState.CONNECTING) return false;
-    const { purpose, listenerRun } = dialOf(dialled.peer);
+    const { purpose, listenerGeneration } = dialOf(dialled.peer);
     const listener = this.#listeners[dialled.local];
-    if (listener === undefined || listenerRun !== this.#exits[dialled.local]) {
+    if (listener === undefined || listenerGeneration !== this.#exits[dialled.local]) {
       dialled.drop();
       return false;
     }
@@ -171,6 +179,6 @@ function dialOf(dialler: TcpEndpoint): Dial {
 }
 
 /** Only the first SYN uses the dial's heartbeat id. Retries use the path's ordinary random sequence. */
-function heartbeatIdOf({ beat, tries }: Dial): HeartbeatId | undefined {
-  return tries === 1 ? beat : undefined;
+function heartbeatIdOf({ heartbeatId, tries }: Dial): HeartbeatId | undefined {
+  return tries === 1 ? heartbeatId : undefined;
 }

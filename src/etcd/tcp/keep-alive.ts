@@ -35,8 +35,10 @@ export class KeepAlive {
     if (endpoint.state !== EndpointState.OPEN) return;
     const { now } = this.#kernel.clock;
     const ackUs =
-      endpoint.pings.lastUs(endpoint.healthySinceUs, now) + endpoint.path.meanUs + endpoint.back.meanUs;
-    const pingUs = endpoint.peer.pings.lastUs(endpoint.healthySinceUs, now) + endpoint.back.meanUs;
+      endpoint.pings.lastUs(endpoint.healthySinceUs, now) +
+      endpoint.path.meanUs +
+      endpoint.reversePath.meanUs;
+    const pingUs = endpoint.peer.pings.lastUs(endpoint.healthySinceUs, now) + endpoint.reversePath.meanUs;
     for (const receivedUs of [ackUs, pingUs])
       if (receivedUs <= now) endpoint.receivedUs = Math.max(endpoint.receivedUs, receivedUs);
   }
@@ -83,8 +85,11 @@ export class KeepAlive {
   /** Handles the arrival of this endpoint's probe at the other host. */
   probeArrives(endpoint: TcpEndpoint): void {
     if (endpoint.peer.state === EndpointState.GONE) this.#kernel.sendReset(endpoint);
-    else if (endpoint.back.isUp && !endpoint.back.loses(1))
-      endpoint.timers.arm(EndpointTimer.PROBE_ANSWER, this.#kernel.clock.now + endpoint.back.delayUs());
+    else if (endpoint.reversePath.isUp && !endpoint.reversePath.loses(1))
+      endpoint.timers.arm(
+        EndpointTimer.PROBE_ANSWER,
+        this.#kernel.clock.now + endpoint.reversePath.delayUs(),
+      );
   }
 
   /** Handles the response to a probe. */

@@ -57,7 +57,7 @@ export interface Segment {
   item: NonNullable<unknown>;
   packets: number;
   bytes: number;
-  beat: HeartbeatId | undefined;
+  heartbeatId: HeartbeatId | undefined;
   /** When the segment was last sent, or will be sent. */
   sentUs: Micros;
   arriveUs: Micros;
@@ -73,11 +73,11 @@ export interface Segment {
 export interface Dial {
   readonly purpose: NonNullable<unknown>;
   /** If the dial is for a heartbeat, this determines the delay and loss of the first attempt. */
-  readonly beat: HeartbeatId | undefined;
+  readonly heartbeatId: HeartbeatId | undefined;
   tries: number;
   /**
    * Identifies the process that was listening when the SYN arrived, by the host's exit count. It is -1 if
    * none was.
    */
-  listenerRun: number;
+  listenerGeneration: number;
 }

@@ -64,10 +64,13 @@ export class TcpPath {
    * Returns the delay of one packet or burst of packets in whole µs. A heartbeat's delay is a function of its
    * id; all other delays come from the path's random sequence.
    */
-  delayUs(beat?: HeartbeatId): Micros {
+  delayUs(heartbeatId?: HeartbeatId): Micros {
     if (this.#isConstant) return this.meanUs;
-    if (beat === undefined) return this.#delays.nextUs(this.#variate);
-    return sampleDelayUs(this.#variate, this.#heartbeatDelayStream.bits(beat.tick, beat.incarnation));
+    if (heartbeatId === undefined) return this.#delays.nextUs(this.#variate);
+    return sampleDelayUs(
+      this.#variate,
+      this.#heartbeatDelayStream.bits(heartbeatId.tick, heartbeatId.incarnation),
+    );
   }
 
   /** Returns the delay in whole µs for a uniform number that the caller sampled. */
@@ -76,16 +79,19 @@ export class TcpPath {
   }
 
   /** Whether the packet with this heartbeat id is lost. */
-  losesHeartbeat(beat: HeartbeatId): boolean {
-    return this.loss > 0 && this.#heartbeatLossStream.uniform(beat.tick, beat.incarnation) < this.loss;
+  losesHeartbeat(heartbeatId: HeartbeatId): boolean {
+    return (
+      this.loss > 0 &&
+      this.#heartbeatLossStream.uniform(heartbeatId.tick, heartbeatId.incarnation) < this.loss
+    );
   }
 
   /**
    * Whether a handshake packet is lost. `heartbeatId` is that of the item for which the connection is
    * dialled.
    */
-  losesDial(beat: HeartbeatId | undefined): boolean {
-    return beat === undefined ? this.loses(1) : this.losesHeartbeat(beat);
+  losesDial(heartbeatId: HeartbeatId | undefined): boolean {
+    return heartbeatId === undefined ? this.loses(1) : this.losesHeartbeat(heartbeatId);
   }
 
   /**

@@ -67,7 +67,7 @@ export class Pings {
       item: PING,
       packets: 1,
       bytes: this.bytes,
-      beat: undefined,
+      heartbeatId: undefined,
       sentUs,
       arriveUs: Math.min(now, arriveUs),
       ackUs,

@@ -40,7 +40,7 @@ export class RefusedDials {
    * unless each dial is certain to be refused before the next one starts.
    */
   begin(request: RedialRequest): (() => void) | undefined {
-    const { path, back: reversePath, everyUs } = request;
+    const { path, reversePath, everyUs } = request;
     // Packet loss does not matter, because a lost dial has no effect either.
     const endsBeforeNext =
       path.isUp && reversePath.isUp && path.maxDelayUs + reversePath.maxDelayUs < everyUs;
@@ -108,7 +108,7 @@ class DialSeries {
 
   /** Returns the times of dial `n`, counted from 1, using the paths' current delays. */
   timesOf(n: number): DialTimes {
-    const { path, back: reversePath } = this.request;
+    const { path, reversePath } = this.request;
     const sentUs = this.startOf(n);
     const arriveUs = sentUs + path.delayAt(this.#stream.uniform(2 * n, this.#number));
     const responseUs = arriveUs + reversePath.delayAt(this.#stream.uniform(2 * n + 1, this.#number));

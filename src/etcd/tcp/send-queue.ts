@@ -76,13 +76,18 @@ export class SendQueue {
    * Appends a segment. It reuses acknowledged segment objects, because most connections have only a few items
    * in flight.
    */
-  add(item: NonNullable<unknown>, bytes: number, beat: HeartbeatId | undefined, sentUs: Micros): Segment {
+  add(
+    item: NonNullable<unknown>,
+    bytes: number,
+    heartbeatId: HeartbeatId | undefined,
+    sentUs: Micros,
+  ): Segment {
     if (this.#length === this.#segments.length) this.#segments.push(blankSegment());
     const segment = this.at(this.#length++);
     segment.item = item;
     segment.packets = packetsOf(bytes);
     segment.bytes = bytes;
-    segment.beat = beat;
+    segment.heartbeatId = heartbeatId;
     segment.sentUs = sentUs;
     segment.arriveUs = 0;
     segment.ackUs = Number.POSITIVE_INFINITY;
@@ -210,7 +215,7 @@ function blankSegment(): Segment {
     item: UNUSED,
     packets: 0,
     bytes: 0,
-    beat: undefined,
+    heartbeatId: undefined,
     sentUs: Number.POSITIVE_INFINITY,
     arriveUs: Number.POSITIVE_INFINITY,
     ackUs: Number.POSITIVE_INFINITY,

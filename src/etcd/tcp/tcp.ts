@@ -86,11 +86,11 @@ export class TcpNetwork implements Network {
     purpose: NonNullable<unknown>,
     timeoutUs: Micros,
     owner: SocketOwner,
-    beat?: HeartbeatId,
+    heartbeatId?: HeartbeatId,
   ): Socket {
     assert(this.#isPowered[from] === true, "dialled from a host without power");
     const [path, reversePath] = [this.#path(from, to), this.#path(to, from)];
-    return this.#handshakes.dial({ path, back: reversePath, purpose, timeoutUs, owner }, beat);
+    return this.#handshakes.dial({ path, reversePath: reversePath, purpose, timeoutUs, owner }, heartbeatId);
   }
 
   redial(
@@ -103,7 +103,15 @@ export class TcpNetwork implements Network {
     everyUs: Micros,
   ): (() => void) | undefined {
     const [path, reversePath] = [this.#path(from, to), this.#path(to, from)];
-    return this.#refused.begin({ path, back: reversePath, purpose, timeoutUs, owner, firstUs, everyUs });
+    return this.#refused.begin({
+      path,
+      reversePath: reversePath,
+      purpose,
+      timeoutUs,
+      owner,
+      firstUs,
+      everyUs,
+    });
   }
 
   listen(host: HostId, listener: Listener): void {
@@ -200,13 +208,13 @@ export class TcpNetwork implements Network {
 
   /** Stops skipping the refused dials that use a path which is about to change. */
   #stopSkippingDials(changed: TcpPath): void {
-    this.#refused.stopSkipping(({ path, back: reversePath }) => path === changed || reversePath === changed);
+    this.#refused.stopSkipping(({ path, reversePath }) => path === changed || reversePath === changed);
   }
 
   #bringUp(path: TcpPath): void {
     path.isUp = true;
     for (const endpoint of this.#connections.endpointsFrom(path.from, path.to)) {
-      if (!endpoint.back.isUp) continue;
+      if (!endpoint.reversePath.isUp) continue;
       endpoint.healthySinceUs = this.#clock.now;
       endpoint.peer.healthySinceUs = this.#clock.now;
     }
@@ -240,15 +248,15 @@ export class TcpNetwork implements Network {
    * Returns the delay of the item with this heartbeat id, which is the same whether the item is sent or
    * skipped.
    */
-  beatDelayUs(from: HostId, to: HostId, beat: HeartbeatId): Micros {
-    return this.#path(from, to).delayUs(beat);
+  heartbeatDelayUs(from: HostId, to: HostId, heartbeatId: HeartbeatId): Micros {
+    return this.#path(from, to).delayUs(heartbeatId);
   }
 
-  losesBeat(from: HostId, to: HostId, beat: HeartbeatId): boolean {
-    return this.#path(from, to).losesHeartbeat(beat);
+  losesHeartbeat(from: HostId, to: HostId, heartbeatId: HeartbeatId): boolean {
+    return this.#path(from, to).losesHeartbeat(heartbeatId);
   }
 
-  slowestUs(from: HostId, to: HostId): Micros {
+  maxDelayUs(from: HostId, to: HostId): Micros {
     return this.#path(from, to).maxDelayUs;
   }
 

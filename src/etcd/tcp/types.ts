@@ -28,7 +28,7 @@ export interface Socket {
    * If `heartbeatId` is given, the item's delay is a function of that id instead of the next value of the
    * path's random sequence. A run that skips idle ticks then sees the same delays as one that does not.
    */
-  send(item: NonNullable<unknown>, bytes: number, beat?: HeartbeatId | undefined): void;
+  send(item: NonNullable<unknown>, bytes: number, heartbeatId?: HeartbeatId | undefined): void;
   /**
    * Sends a ping of size `bytes` every `periodUs` from `startUs`, as protocols do to keep a link alive. The
    * other endpoint's owner never sees the pings, and they cost no events while the connection is healthy.
@@ -79,7 +79,7 @@ export interface SocketOwner {
   /** Called on the dialling endpoint when the dial succeeds. */
   connected?(socket: Socket): void;
   /** `heartbeatId` is the one that the item was sent with. */
-  received(socket: Socket, item: NonNullable<unknown>, beat?: HeartbeatId): void;
+  received(socket: Socket, item: NonNullable<unknown>, heartbeatId?: HeartbeatId): void;
   /** Called when the connection ends, unless this endpoint closed it. */
   closed(socket: Socket, reason: CloseReason): void;
 }
@@ -112,7 +112,7 @@ export interface Network {
     purpose: NonNullable<unknown>,
     timeoutUs: Micros,
     owner: SocketOwner,
-    beat?: HeartbeatId,
+    heartbeatId?: HeartbeatId,
   ): Socket;
   /**
    * Dials every `everyUs` from `firstUs` for as long as the dials are certain to be refused. These dials cost
