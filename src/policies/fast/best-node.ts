@@ -103,7 +103,7 @@ export class BestNodeSearch {
     return {
       ties,
       feasible: finder.count,
-      evaluated: finder.window?.looked ?? this.#cache.nodeOrder.length,
+      evaluated: finder.window?.length ?? this.#cache.nodeOrder.length,
     };
   }
 
@@ -140,7 +140,7 @@ export class BestNodeSearch {
     if (sample?.isOfWholeGroups === true) {
       // The number of ties is not known yet. Report the size of the window, which is the work that the tie
       // cache would save.
-      this.#equalNodes.recordTies(worth, sample.looked);
+      this.#equalNodes.recordTies(worth, sample.length);
       return this.#searchSample(sample, worth, own, less);
     }
     if (!this.#searchOptimistically(worth, own, less)) {

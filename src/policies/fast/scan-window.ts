@@ -26,7 +26,7 @@ const MAX_POOLS = 32;
 
 export class SampleWindow {
   /** The number of positions in the current window, including those of infeasible nodes. */
-  looked = 0;
+  length = 0;
   /** The first position of the window. */
   start = 0;
   /** True if, within the window, each group is either feasible as a whole or not at all. */
@@ -106,7 +106,7 @@ export class SampleWindow {
     this.#total = this.#cache.nodeOrder.length;
     this.start = start;
     this.#visited = 0;
-    this.looked = end < start ? end + this.#total - start : end - start;
+    this.length = end < start ? end + this.#total - start : end - start;
     this.isOfWholeGroups = isOfWholeGroups;
   }
 
@@ -144,7 +144,7 @@ export class SampleWindow {
     if (this.#visited === 0) this.#byGroup.clear();
     if (this.#byGroup.get(group)?.some(visit) === true) return;
     const { nodeOrder } = this.#cache;
-    while (this.#visited < this.looked) {
+    while (this.#visited < this.length) {
       const node = nodeOrder[(this.start + this.#visited++) % this.#total] as number;
       const nodeGroup = groupOf[node] as number;
       const visitedNodes = this.#byGroup.get(nodeGroup);
@@ -156,15 +156,15 @@ export class SampleWindow {
 
   /** Returns true if this live node is in the window. */
   includes(node: number): boolean {
-    return this.hasPlace(this.#cache.nodePosition(node));
+    return this.hasPosition(this.#cache.nodePosition(node));
   }
 
   /**
    * Returns true if the position is in the window. `total & (distance >> 31)` adds the length of the order to
    * a negative distance, without a branch.
    */
-  hasPlace(position: number): boolean {
+  hasPosition(position: number): boolean {
     const distance = position - this.start;
-    return distance + (this.#total & (distance >> 31)) < this.looked;
+    return distance + (this.#total & (distance >> 31)) < this.length;
   }
 }

@@ -136,7 +136,7 @@ export class TieCache implements TiedNodes {
     // The cache must visit every node that has a penalty, which may cost more than the alternative.
     const searchCost = Math.max(
       state.tieCount,
-      exceptions.sample?.isOfWholeGroups === true ? exceptions.sample.looked : 0,
+      exceptions.sample?.isOfWholeGroups === true ? exceptions.sample.length : 0,
     );
     if ((exceptions.less?.listed ?? 0) > MIN_TIES + searchCost) return undefined;
     const cached = this.#refresh(state, query, searchCost);
@@ -150,7 +150,7 @@ export class TieCache implements TiedNodes {
       this.#choosePools(cached, baseScores, best);
       state.tieCount = this.count;
       if (exceptions.sample !== undefined)
-        this.count = cached.tied.countIn(this.#first, exceptions.sample.looked);
+        this.count = cached.tied.countIn(this.#first, exceptions.sample.length);
       this.#excludeExceptions(exceptions);
       this.#listedTieCount = winners.best === best ? winners.count : 0;
       this.count += this.#listedTieCount;
@@ -314,7 +314,7 @@ export class TieCache implements TiedNodes {
       const node = nodes[i] as number;
       const position = cache.nodePosition(node);
       // The list may be long and mostly outside the scan window, so test that first.
-      if (position < 0 || sample?.hasPlace(position) === false) continue;
+      if (position < 0 || sample?.hasPosition(position) === false) continue;
       const pool = tied.poolAt(position);
       if (pool < 0 || less?.of(node) === 0) continue;
       tied.exclude(position, pool);
