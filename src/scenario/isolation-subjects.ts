@@ -1,10 +1,10 @@
 /** Who a rule means: patterns over the workloads of the manifests and the pods that arrive. */
 
+import { namePattern } from "../base/name-pattern.js";
 import type { Others } from "../cluster/isolation/rules/rules.js";
 import type { Workload } from "../cluster/isolation/rules/workloads.js";
 import type { RuntimeClass } from "../kube/api/objects.js";
 import type { Problems } from "../kube/read/problems.js";
-import { namePattern } from "./names.js";
 import type { SubjectsWritten } from "./schema/isolation.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 

@@ -101,12 +101,13 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   yaml: ["kube/read/yaml.ts"],
   zod: ["scenario"],
   jiti: ["policies/load.ts"],
+  // These three are loaded with `require` on first use, and statically by the shim of the web page.
   "csv-parse": [],
-  "csv-parse/sync": ["kube/read/csv-fields.ts"],
-  picomatch: ["kube/read/files.ts"],
-  // Only its data file is used, and it is loaded with `require` on first use.
-  "moment-timezone": ["kube/read/time-zone-data.ts"],
-  "node:module": ["kube/read/time-zone-data.ts"],
+  "csv-parse/sync": ["kube/read/lazy-dependencies.ts"],
+  "csv-parse/browser/esm/sync": ["app/web/shims/lazy-dependencies.ts"],
+  picomatch: ["kube/read/lazy-dependencies.ts", "app/web/shims/lazy-dependencies.ts"],
+  "moment-timezone": ["kube/read/lazy-dependencies.ts"],
+  "node:module": ["kube/read/lazy-dependencies.ts"],
   // Bundled into the web page, so it is not a dependency of the package.
   fflate: ["app/web"],
   // Bundled into the report page, so it is not a dependency of the package.
@@ -118,7 +119,9 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
 const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\bMath\.random\b/],
   [/\bDate\.now\b/],
-  [/\bnew Date\(/],
+  // Cron schedules use `Date` only as a UTC calendar for a given timestamp.
+  [/\bnew Date\(/, "kube/read/cron-times.ts"],
+  [/\bnew Date\(\)/],
   [/\bperformance\.now\b/],
   [/\blocaleCompare\b/],
   [/\btoLocale[A-Z]\w*\(/],

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { cronMinutes, parseCron } from "../../src/kube/read/cron.js";
+import { parseCron } from "../../src/kube/read/cron.js";
+import { cronMinutes } from "../../src/kube/read/cron-times.js";
 
 const minuteOf = (text: string) => Date.parse(text) / 60_000;
 /** Due moments between two dates, as text. */
@@ -28,7 +29,14 @@ describe("a CronJob's schedule", () => {
     ["30 5,17 29 2 *", "2027-01-01T00:00Z", "2029-01-01T00:00Z", ["2028-02-29T05:30", "2028-02-29T17:30"]],
     // Restricted twice, either day will do.
     ["0 0 13 * FRI", "2026-03-10T00:00Z", "2026-03-21T00:00Z", ["2026-03-13T00:00", "2026-03-20T00:00"]],
-    ["0 0 */10 * 1", "2026-03-01T00:00Z", "2026-04-01T00:00Z", []],
+    // A star with a step above 1 counts as a restriction in robfig/cron.
+    [
+      "0 0 */10 * 1",
+      "2026-03-01T00:00Z",
+      "2026-03-12T00:00Z",
+      ["2026-03-01T00:00", "2026-03-02T00:00", "2026-03-09T00:00", "2026-03-11T00:00"],
+    ],
+    ["0 0 */1 * 1", "2026-03-01T00:00Z", "2026-03-12T00:00Z", ["2026-03-02T00:00", "2026-03-09T00:00"]],
     [
       "@monthly",
       "2026-11-15T00:00Z",

@@ -30,6 +30,9 @@ describe("A table reads the same", () => {
     ["from R", '"name","cpu","end"\n"a",3.2e+04,7\n"b",500,NA\n'],
     ["with spaces around the cells", "name , cpu, end\n a, 32000, 7\nb , 500, \n"],
     ["below a title, with emptied rows", "Pods of May,,\n,,\nname,cpu,end\na,32000,7\n,,\nb,500,\n,,\n"],
+    ["below a title that contains quotes", '"Shop" pods, 19" racks\nname,cpu,end\na,32000,7\nb,500,\n'],
+    ["with spaces around quoted cells", 'name;cpu;end\n "a" ; "32000";7\n"b";500;\n'],
+    ["with tabs and quotes", '\tname\tcpu\tend\n\t"a"\t32000\t7\n\t"b"\t500\t\n'],
     ["with empty columns behind", "name,cpu,end,,\na,32000,7,,\nb,500,,,\n"],
     ["with names in another case and order", "End,CPU,Name\n7,32000,a\n,500,b\n"],
     ["out of a Markdown page", "```csv\nname,cpu,end\na,32000,7\nb,500,\n```\n"],
@@ -45,6 +48,21 @@ describe("A table reads the same", () => {
         ["c", 2, undefined],
       ],
       told: [],
+    });
+  });
+});
+
+describe("Errors in a table with quotes", () => {
+  it("have the right line number after a cell with line breaks", () => {
+    expect(read('name,cpu\r\n"a\r\nb",1\r\nc,x\r\n').told).toEqual([
+      't.csv:4: cpu: expected a whole number of at least 0, got "x"',
+    ]);
+  });
+
+  it("include an unclosed quote, and the rows after it are still read", () => {
+    expect(read('name,cpu\n"a,1\nb,2\n')).toEqual({
+      rows: [["b", 2, undefined]],
+      told: ["t.csv:2: expected a quote at the end of the cell that begins with one"],
     });
   });
 });

@@ -1,15 +1,19 @@
 /** Schedules by the clocks of a time zone: what summer time does to them, held to the dates of the tz database. */
 import { describe, expect, it } from "vitest";
-import { cronMinutesIn, parseCron } from "../../src/kube/read/cron.js";
-import { isKnownZone, zoneSpans } from "../../src/kube/read/time-zones.js";
+import { present } from "../../src/base/assert.js";
+import { parseCron } from "../../src/kube/read/cron.js";
+import { cronMinutes } from "../../src/kube/read/cron-times.js";
+import { findTimeZone, timeZoneNames, toLocalTime } from "../../src/kube/read/time-zones.js";
 import { complaintsAbout } from "./helpers.js";
 
 const minuteOf = (text: string): number => Date.parse(text) / 60_000;
 
+const isKnownZone = (name: string): boolean => findTimeZone(name) !== undefined;
+
 function runs(schedule: string, zone: string, from: string, to: string): string[] {
   const parsed = parseCron(schedule);
   if (parsed === undefined) throw new Error(`${schedule} is a schedule`);
-  return cronMinutesIn(parsed, zone, minuteOf(from), minuteOf(to)).map((minute) =>
+  return cronMinutes(parsed, minuteOf(from), minuteOf(to), present(findTimeZone(zone), zone)).map((minute) =>
     new Date(minute * 60_000).toISOString().slice(0, 16),
   );
 }
@@ -33,38 +37,82 @@ describe("a schedule in a time zone", () => {
     ]);
   });
 
-  it("agrees with this Node.js' own time zones on every day of forty years", () => {
-    for (const zone of [
-      "Europe/London",
-      "Europe/Kyiv",
-      "America/Los_Angeles",
-      "Asia/Kolkata",
-      "Asia/Tokyo",
-    ]) {
-      const words = new Intl.DateTimeFormat("en", {
-        timeZone: zone,
-        hour: "numeric",
-        minute: "numeric",
-        hourCycle: "h23",
-      });
-      const [from, to] = [minuteOf("2010-01-01T00:30Z"), minuteOf("2050-01-01T00:00Z")];
-      const spans = zoneSpans(zone, from, to) ?? [];
-      expect(spans.at(0)?.from).toBe(from);
-      expect(spans.at(-1)?.to).toBe(to);
-      const wrong = spans.flatMap((span) =>
-        [span.from, span.to - 1].filter((minute) => {
-          const local = (((minute + span.offset) % 1_440) + 1_440) % 1_440;
-          const text = `${String(Math.floor(local / 60)).padStart(2, "0")}:${String(local % 60).padStart(2, "0")}`;
-          return words.format(minute * 60_000) !== text;
-        }),
-      );
-      expect({ zone, wrong }).toEqual({ zone, wrong: [] });
+  // The expected times were recorded from robfig/cron v3.
+  it.each([
+    [
+      "Australia/Sydney",
+      "30 2 * * *",
+      "2024-04-06",
+      "2024-04-08",
+      ["2024-04-06T15:30", "2024-04-06T16:30", "2024-04-07T16:30"],
+    ],
+    ["Australia/Sydney", "30 2 * * *", "2024-10-05", "2024-10-07", ["2024-10-06T15:30"]],
+    [
+      "Australia/Lord_Howe",
+      "0 3 * * *",
+      "2024-10-04",
+      "2024-10-07",
+      ["2024-10-04T16:30", "2024-10-06T16:00"],
+    ],
+    [
+      "Australia/Lord_Howe",
+      "45 1 * * *",
+      "2024-04-06",
+      "2024-04-08",
+      ["2024-04-06T14:45", "2024-04-06T15:15", "2024-04-07T15:15"],
+    ],
+    ["America/Santiago", "0 0 * * *", "2024-09-07", "2024-09-10", ["2024-09-07T04:00", "2024-09-09T03:00"]],
+    ["America/Santiago", "0 12 * * 6", "2024-09-07", "2024-09-10", ["2024-09-07T16:00", "2024-09-08T15:00"]],
+    ["Asia/Kolkata", "0 9 * * *", "2024-01-01", "2024-01-02", ["2024-01-01T03:30"]],
+  ])("fires like robfig/cron in %s with the schedule %s from %s", (zone, schedule, from, to, expected) => {
+    expect(runs(schedule, zone, `${from}T00:00Z`, `${to}T00:00Z`)).toEqual(expected);
+  });
+
+  it("gets past a day that the zone skipped", () => {
+    expect(runs("0 0 2 * *", "Pacific/Apia", "2011-12-20T00:00Z", "2012-01-05T00:00Z")).toEqual([
+      "2012-01-01T10:00",
+    ]);
+  });
+
+  it.each([
+    "Europe/London",
+    "Europe/Kyiv",
+    "America/Los_Angeles",
+    "America/Santiago",
+    "America/St_Johns",
+    "US/Eastern",
+    "Asia/Kolkata",
+    "Asia/Kathmandu",
+    "Asia/Tokyo",
+    "Australia/Sydney",
+    "Australia/Lord_Howe",
+    "Pacific/Chatham",
+  ])("agrees with Intl on both sides of every transition of %s from 1985 to 2050", (name) => {
+    const zone = present(findTimeZone(name), name);
+    const format = new Intl.DateTimeFormat("sv", { timeZone: name, dateStyle: "short", timeStyle: "medium" });
+    const [from, to] = [minuteOf("1985-01-01T00:00Z") * 60, minuteOf("2050-01-01T00:00Z") * 60];
+    const transitions = zone
+      .map(({ untilSeconds }) => untilSeconds)
+      .filter((time) => time > from && time < to);
+    for (const time of [from, to, ...transitions.flatMap((time) => [time - 1, time])]) {
+      const local = new Date(toLocalTime(zone, time) * 1_000).toISOString().slice(0, 19).replace("T", " ");
+      expect(local).toBe(format.format(time * 1_000));
     }
   });
 
+  it("can use every zone that Intl lists, and every alias in the data", () => {
+    expect(
+      [...Intl.supportedValuesOf("timeZone"), ...timeZoneNames()].filter((name) => !isKnownZone(name)),
+    ).toEqual([]);
+  });
+
   it("is refused where the zone is not known, by name and place", () => {
-    expect(["UTC", "Etc/GMT-14", "Asia/Seoul"].every(isKnownZone)).toBe(true);
-    expect(["", "Etc/GMT+13", "Etc/GMT-15", "EEST", "Mars/Olympus"].some(isKnownZone)).toBe(false);
+    expect(
+      ["UTC", "Etc/GMT-14", "Asia/Seoul", "US/Eastern", "Asia/Calcutta", "Factory"].every(isKnownZone),
+    ).toBe(true);
+    expect(
+      ["", "Etc/GMT+13", "Etc/GMT-15", "EEST", "Local", "asia/seoul", "Mars/Olympus"].some(isKnownZone),
+    ).toBe(false);
     const text = `apiVersion: batch/v1
 kind: CronJob
 metadata: { name: a, annotations: { seatrial.dev/duration: 1m } }
@@ -75,7 +123,11 @@ spec:
 `;
     const [told = ""] = complaintsAbout(text);
     expect(told).toMatch(
-      /^f\.yaml:6:13: spec\.timeZone: expected a time zone that is known here: UTC, .*, got "Mars\/Olympus"$/,
+      /^f\.yaml:6:13: spec\.timeZone: expected an IANA time zone name such as "Europe\/Berlin", got "Mars\/Olympus"$/,
     );
+    expect(complaintsAbout(text.replace("Mars/Olympus", "Australia/Sidney")).join()).toContain(
+      'such as "Australia/Sydney"',
+    );
+    expect(complaintsAbout(text.replace("Mars/Olympus", "Australia/Sydney"))).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { RowProblems, type TraceFormat, type TraceTask } from "../../src/kube/traces/format.js";
 import { TRACE_FORMATS } from "../../src/kube/traces/formats.js";
 import { generateArrivals } from "../../src/kube/traces/generators.js";
-import { LineCutter } from "../../src/kube/traces/lines.js";
+import { LineFeeder } from "../../src/kube/traces/lines.js";
 import { readTasks, TASKS_HEADER, taskArrivals, taskLine } from "../../src/kube/traces/tasks.js";
 
 interface Read {
@@ -20,11 +20,9 @@ function read(name: string, rows: string, types?: string): Read {
   const machine = { cpuMilli: 10_000, memoryMib: 1_000 };
   const context = { machine, rows: problems, emit: (task: TraceTask) => tasks.push(task) };
   const play = (text: string, file: string, table: ReturnType<TraceFormat["read"]>): void => {
-    problems.begin(file);
-    for (const line of text.trim().split("\n")) {
-      problems.nextLine();
-      table.line(line);
-    }
+    const feeder = new LineFeeder(file, problems, table.line);
+    feeder.write(new TextEncoder().encode(text.trim()));
+    feeder.end();
     table.end();
   };
   const [first, table] =
@@ -123,6 +121,24 @@ task_x,1,j_2,1,Running,200,0,100.0,0.4`;
   });
 });
 
+describe("quotes in a trace", () => {
+  const row = (name: string, pods = "3"): string => `${name},${pods},j_1,1,Terminated,100,160,50.0,0.5`;
+
+  it("can enclose separators and other quotes", () => {
+    const { tasks, bad } = read("alibaba-2018", [row('"a,b"'), row('"c ""d"""', '"4"')].join("\n"));
+    expect({ pods: tasks.map(({ pods }) => pods), bad }).toEqual({ pods: [3, 4], bad: [] });
+  });
+
+  it("affect only their own line if they are not closed", () => {
+    const { tasks, bad } = read(
+      "alibaba-2018",
+      [row('"a'), row('b"'), row("c", '"4'), row('"d,e"')].join("\n"),
+    );
+    expect(tasks).toHaveLength(3);
+    expect(bad).toEqual(['rows:3: instance_num: expected a number of at least 0, got "\\"4"']);
+  });
+});
+
 describe("Azure's machines for packing", () => {
   const types = `id,vmTypeId,machineId,core,memory,hdd,ssd,nic
 0,7,1,0.5,0.25,,0.1,0.1
@@ -192,9 +208,21 @@ describe("the table of tasks", () => {
 
   it("cuts lines of any system, and the last one without an end", () => {
     const lines: string[] = [];
-    const cutter = new LineCutter((line) => lines.push(line));
-    for (const text of ["\ufeffa\r\nb", "c\n\nd"]) cutter.take(new TextEncoder().encode(text));
-    cutter.end();
-    expect(lines).toEqual(["a", "bc", "", "d"]);
+    const rows = new RowProblems();
+    const feeder = new LineFeeder("f", rows, (line) => {
+      lines.push(line);
+      rows.bad("", "seen");
+    });
+    for (const text of ["\ufeffa\r\nb", "c\n\nd"]) feeder.write(new TextEncoder().encode(text));
+    feeder.end();
+    expect(lines).toEqual(["a", "bc", "d"]);
+    expect(rows.kept.map(({ line }) => line)).toEqual([1, 2, 4]);
+  });
+
+  it("is read from UTF-16 and with quoted cells", () => {
+    const text = new TextDecoder().decode(table).replaceAll(/[^,\n]+/g, '"$&"');
+    const problems = new Problems();
+    expect(readTasks([Buffer.from(`\ufeff${text}`, "utf16le")], "t", problems)).toEqual([...tasks].reverse());
+    expect(problems.list()).toEqual([]);
   });
 });

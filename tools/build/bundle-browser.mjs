@@ -7,6 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { deflateSync, strToU8 } from "fflate";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const shims = join(root, "src/app/web/shims");
@@ -18,6 +19,7 @@ const SHIMS = [
   [/^node:util$/, "util.ts"],
   [/\/policies\/load\.js$/, "policies.ts"],
   [/\/pool\.js$/, "pool.ts"],
+  [/\/lazy-dependencies\.js$/, "lazy-dependencies.ts"],
 ];
 
 const withShims = {
@@ -56,10 +58,18 @@ function data(id, value) {
   return `<script type="application/json" id="${id}">${JSON.stringify(value).replaceAll("<", "\\u003c")}</script>\n`;
 }
 
+/** Compression shrinks the time zone data from 730 kB to about 50 kB. */
+function deflatedTimeZones() {
+  const path = fileURLToPath(import.meta.resolve("moment-timezone/data/packed/latest.json"));
+  const { zones, links } = JSON.parse(readFileSync(path, "utf8"));
+  return Buffer.from(deflateSync(strToU8(JSON.stringify({ zones, links })), { level: 9 })).toString("base64");
+}
+
 const [engine, page] = await Promise.all([
   // Without this setting zod probes for `eval`, which the page's Content-Security-Policy forbids.
   bundled("src/app/web/engine.ts", {
     plugins: [withShims],
+    define: { DEFLATED_TIME_ZONES: JSON.stringify(deflatedTimeZones()) },
     banner: { js: "globalThis.__zod_globalConfig = { jitless: true };" },
   }),
   bundled("src/app/web/page/main.ts"),

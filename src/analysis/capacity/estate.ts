@@ -4,6 +4,7 @@
  */
 
 import { present } from "../../base/assert.js";
+import { namePattern } from "../../base/name-pattern.js";
 import type { Model } from "../../cluster/model.js";
 import type { KubernetesObject, Node, Pod } from "../../kube/api/objects.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
@@ -76,7 +77,7 @@ export class PlanEstate {
       pools.set(name, [...(pools.get(name) ?? []), node]);
     }
     this.#pools = pools;
-    this.#mayWait = (options.mayWait ?? []).map(globOf);
+    this.#mayWait = (options.mayWait ?? []).map(namePattern);
     this.#byKey = new Map(
       model.objects.map((object) => [
         `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`,
@@ -299,9 +300,4 @@ function nodeOf(template: TopologyNode, name: string, rack: string | undefined):
     images: [],
     ready: true,
   };
-}
-
-function globOf(pattern: string): RegExp {
-  const parts = pattern.split("*").map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"));
-  return new RegExp(`^${parts.join(".*")}$`, "s");
 }

@@ -5,6 +5,7 @@
 
 import { assert } from "../../base/assert.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
+import { namePattern } from "../../base/name-pattern.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { SummaryRow } from "../statistics/summary.js";
 
@@ -35,8 +36,8 @@ export function evaluateObjectives(
 ): Verdict[] {
   const finished = new Set(summary.map((row) => row.policy));
   return objectives.flatMap((objective) => {
-    const matches = globMatcher(objective.of);
-    const rows = summary.filter((row) => row.metric === objective.metric && matches(row.of));
+    const pattern = namePattern(objective.of);
+    const rows = summary.filter((row) => row.metric === objective.metric && pattern.test(row.of));
     return policies.flatMap((policy) => {
       if (!finished.has(policy)) return [unjudged(objective, policy)];
       const own = rows.filter((row) => row.policy === policy);
@@ -52,8 +53,8 @@ export function isUntried(
   metrics: MetricTable = METRICS.Scenario,
 ): boolean {
   if (metrics.find(metric)?.onlyAfterFailure !== true) return false;
-  const matches = globMatcher(of);
-  return !summary.some((row) => row.metric === metric && matches(row.of));
+  const pattern = namePattern(of);
+  return !summary.some((row) => row.metric === metric && pattern.test(row.of));
 }
 
 function verdictOf(objective: Objective, row: SummaryRow): Verdict {
@@ -102,11 +103,4 @@ function unitText(unit: string): string {
 
 function shorten(value: number): string {
   return String(Number(value.toPrecision(6)));
-}
-
-/** Whether a text fits a pattern in which `*` stands for any characters, none included. */
-export function globMatcher(pattern: string): (text: string) => boolean {
-  const escaped = pattern.split("*").map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"));
-  const expression = new RegExp(`^${escaped.join(".*")}$`, "s");
-  return (text) => expression.test(text);
 }

@@ -30,7 +30,7 @@ import {
   type TraceTask,
 } from "../../kube/traces/format.js";
 import { TRACE_FORMATS } from "../../kube/traces/formats.js";
-import { LineCutter } from "../../kube/traces/lines.js";
+import { LineFeeder } from "../../kube/traces/lines.js";
 import { TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
 import { EXIT } from "./exit.js";
 import { nameOf } from "./names.js";
@@ -167,22 +167,18 @@ async function readTable(
   rows: RowProblems,
   terminal: Terminal,
 ): Promise<void> {
-  rows.begin(file);
-  const cutter = new LineCutter((line) => {
-    rows.nextLine();
-    if (line !== "") table.line(line);
-  });
+  const feeder = new LineFeeder(file, rows, (line, cellsOf) => table.line(line, cellsOf));
   let bytes = 0;
   try {
     for await (const chunk of unpacked(file)) {
-      cutter.take(chunk);
+      feeder.write(chunk);
       bytes += chunk.length;
       terminal.status(`${file}: ${(bytes / 2 ** 20).toFixed(0)} MiB read`);
     }
   } catch (error) {
     throw new BadInput([`${file}: ${error instanceof Error ? error.message : String(error)}`]);
   }
-  cutter.end();
+  feeder.end();
   terminal.status("");
 }
 

@@ -9,9 +9,9 @@ import type { Loss } from "../../analysis/capacity/survivals.js";
 import { withCounts, withLoss } from "../../analysis/capacity/variant.js";
 import { writeFiles } from "../../analysis/input/files.js";
 import { type CompiledStudy, compileStudy, type OpenedScenario } from "../../analysis/input/open-scenario.js";
-import { globMatcher } from "../../analysis/runner/objectives.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import type { Replication } from "../../base/metrics/replication.js";
+import { namePattern } from "../../base/name-pattern.js";
 import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
 import { writeYaml } from "../../kube/read/yaml.js";
@@ -235,8 +235,9 @@ export class Prover {
 
 /** Whether a workload's pods may wait: patterns are of pods, whose names begin with their workload's. */
 function waiting(mayWait: readonly string[]): (workload: string) => boolean {
-  const patterns = mayWait.map(globMatcher);
-  return (workload) => patterns.some((matches) => matches(`${workload.slice(workload.indexOf("/") + 1)}-0`));
+  const patterns = mayWait.map(namePattern);
+  return (workload) =>
+    patterns.some((pattern) => pattern.test(`${workload.slice(workload.indexOf("/") + 1)}-0`));
 }
 
 /** Why nothing that is lost is made again, where that has nothing to do with the number of nodes. */

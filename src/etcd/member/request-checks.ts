@@ -1,7 +1,7 @@
 /**
  * The checks that a member's API makes before it proposes or serves a request (api/v3rpc/key.go in etcd 3.5).
  */
-import type { Key, Outcome, Request, TxnOperation, TxnRequest } from "../requests.js";
+import type { Key, Request, TxnOperation, TxnRequest } from "../requests.js";
 import { DUPLICATE_KEY, EMPTY_KEY, type ErrorOutcome, TOO_MANY_OPERATIONS } from "../store/store-errors.js";
 
 /** Maximum number of compares, and of operations in each branch (--max-txn-ops). */
@@ -38,10 +38,6 @@ export function isReadOnlyTxn(request: TxnRequest): boolean {
 /** A read-only transaction needs no ReadIndex round if all its ranges are serializable. */
 export function isSerializableTxn(request: TxnRequest): boolean {
   return request.success.every(isSerializable) && request.failure.every(isSerializable);
-}
-
-export function isErrorOutcome(outcome: Outcome): outcome is ErrorOutcome {
-  return outcome.type === "error";
 }
 
 function validateTxn(request: TxnRequest): ErrorOutcome | undefined {

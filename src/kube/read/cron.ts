@@ -1,10 +1,6 @@
-/**
- * Schedules of CronJobs: five fields as robfig/cron v3 reads them (the parser of the CronJob controller), and its
- * `@` words. Minutes count from 1970-01-01 UTC.
- */
+/** Parses the schedule of a CronJob like robfig/cron v3, which the CronJob controller uses: five fields, or an `@` macro. */
 
 import { MINUTE, parseDuration, SECOND } from "../../base/units/time.js";
-import { zoneSpans } from "./time-zones.js";
 
 /** What a schedule looks like, for messages. */
 export const CRON_EXPECTED =
@@ -59,8 +55,13 @@ export function parseCron(text: string): CronSchedule | CronInterval | undefined
   const weekdays = parseField(weekday, 0, 6, WEEKDAYS, 0);
   if (minutes === undefined || hours === undefined || days === undefined) return undefined;
   if (months === undefined || weekdays === undefined) return undefined;
-  const eitherDay = !/^[*?]/.test(day) && !/^[*?]/.test(weekday);
+  const eitherDay = !isWildcard(day) && !isWildcard(weekday);
   return { minutes, hours, days, months, weekdays, eitherDay };
+}
+
+/** In robfig/cron, a `*` with a step above 1 restricts the field. Traditional cron treats it as a wildcard. */
+function isWildcard(field: string): boolean {
+  return field.split(",").some((part) => /^[*?](?:\/0*1)?$/.test(part));
 }
 
 /** `a`, `a-b`, `*`, each with an optional `/step`, and lists of them. */
@@ -93,62 +94,4 @@ function parseField(
     for (let value = first; value <= last; value += by) values.add(value);
   }
   return values.size === 0 ? undefined : values;
-}
-
-/** As {@link cronMinutes}, by the clocks of a time zone: what they skip is skipped, what they show twice comes twice. */
-export function cronMinutesIn(
-  schedule: CronSchedule | CronInterval,
-  zone: string,
-  from: number,
-  to: number,
-): number[] {
-  if ("everyMinutes" in schedule) return cronMinutes(schedule, from, to);
-  return (zoneSpans(zone, from, to) ?? []).flatMap((span) =>
-    cronMinutes(schedule, span.from + span.offset, span.to + span.offset).map(
-      (minute) => minute - span.offset,
-    ),
-  );
-}
-
-/** All minutes from `from`, when the CronJob is created, up to and without `to` at which the schedule is due, ascending. */
-export function cronMinutes(schedule: CronSchedule | CronInterval, from: number, to: number): number[] {
-  const due: number[] = [];
-  if ("everyMinutes" in schedule) {
-    const { everyMinutes } = schedule;
-    for (let nth = 1; from + nth * everyMinutes < to; nth++) due.push(from + nth * everyMinutes);
-    return due;
-  }
-  for (let minute = Math.ceil(from); minute < to; minute++) {
-    const dayNumber = Math.floor(minute / 1_440);
-    if (!isDueDay(schedule, dayNumber)) {
-      minute = (dayNumber + 1) * 1_440 - 1;
-      continue;
-    }
-    const inDay = minute - dayNumber * 1_440;
-    if (schedule.hours.has(Math.floor(inDay / 60)) && schedule.minutes.has(inDay % 60)) due.push(minute);
-  }
-  return due;
-}
-
-function isDueDay({ days, months, weekdays, eitherDay }: CronSchedule, dayNumber: number): boolean {
-  const { month, day } = dateOf(dayNumber);
-  // 1970-01-01 was a Thursday.
-  const byWeek = weekdays.has((((dayNumber + 4) % 7) + 7) % 7);
-  const byMonth = days.has(day);
-  return months.has(month) && (eitherDay ? byMonth || byWeek : byMonth && byWeek);
-}
-
-/** Month (from 1) and day of a day since 1970-01-01, in the Gregorian calendar; years begin in March here. */
-function dateOf(dayNumber: number): { month: number; day: number } {
-  const sinceYear0 = dayNumber + 719_468;
-  const inEra = sinceYear0 - Math.floor(sinceYear0 / 146_097) * 146_097;
-  const year = Math.floor(
-    (inEra - Math.floor(inEra / 1_460) + Math.floor(inEra / 36_524) - Math.floor(inEra / 146_096)) / 365,
-  );
-  const inYear = inEra - (365 * year + Math.floor(year / 4) - Math.floor(year / 100));
-  const shifted = Math.floor((5 * inYear + 2) / 153);
-  return {
-    month: shifted < 10 ? shifted + 3 : shifted - 9,
-    day: inYear - Math.floor((153 * shifted + 2) / 5) + 1,
-  };
 }

@@ -2,7 +2,9 @@
  * Tables as text, as people, spreadsheets and data frames save them: any of the usual separators, quotes, a title above the
  * header, emptied rows, numbers in the notation of the country. Mistakes are collected by line.
  */
+import { assert } from "../../base/assert.js";
 import { strayByte, strayByteMessage, withoutFence } from "../../base/units/text.js";
+import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { closestOf, type Problems } from "./problems.js";
 import { lineAndColumn } from "./yaml-parts.js";
 
@@ -89,29 +91,31 @@ export function readCsv(
     problems.add({ file, line, path: "", message: strayByteMessage(stray.byte), severity: "error" });
     return [];
   }
-  const { header, at, missing, lines } = findHeader(clean, required);
+  const lines = clean.split(/\r\n|\n|\r/);
+  const { header, record, missing } = findHeader(lines, required);
   const add = (line: number, message: string): void =>
     problems.add({ file, line, path: "", message, severity: "error" });
-  const names = lines[at]?.cells.filter((cell) => cell !== "") ?? [];
+  const names = record.cells.filter((cell) => cell !== "");
   for (const name of missing) {
     const suggestion = closestOf(name, names);
     add(
-      lines[at]?.line ?? 1,
+      record.line,
       `expected a column "${name}"${suggestion === undefined ? "" : `, found "${suggestion}"`}`,
     );
   }
   if (missing.length > 0) return [];
   const rows: CsvRow[] = [];
   const { width } = header;
-  for (const { cells, line, isOpen } of lines.slice(at + 1)) {
+  for (const { cells, line, hasUnclosedQuote } of recordsOf(lines, header.separator)) {
+    if (line <= record.line) continue;
+    if (hasUnclosedQuote) add(line, "expected a quote at the end of the cell that begins with one");
     if (cells.every((cell) => cell === "")) continue;
     if (TOTALS.test(cells.find((cell) => cell !== "") ?? "")) {
       add(line, "expected a row of the table, found its totals: remove them");
       continue;
     }
     const last = cells.findLastIndex((cell) => cell !== "");
-    if (isOpen) add(line, "expected a quote at the end of the cell that begins with one");
-    else if (cells.length < width || last >= width) {
+    if (cells.length < width || last >= width) {
       add(line, `expected ${width} cells as in the header, got ${Math.max(cells.length, last + 1)}`);
     } else rows.push(new CsvRow(cells, header, file, line, problems));
   }
@@ -127,20 +131,28 @@ const SEPARATORS = [",", ";", "\t", "|"] as const;
 const HEADER_LINE_MAX = 20;
 
 /** The header may stand below a title; where no line has all columns, the one that has most of them. */
-function findHeader(text: string, required: readonly string[]) {
-  let best: { header: Header; at: number; missing: readonly string[]; lines: readonly Line[] } | undefined;
+function findHeader(lines: readonly string[], required: readonly string[]): HeaderMatch {
+  let best: HeaderMatch | undefined;
   for (const separator of SEPARATORS) {
-    const lines = linesOf(text, separator);
-    for (const [at, { cells }] of lines.slice(0, HEADER_LINE_MAX).entries()) {
-      const width = cells.findLastIndex((cell) => cell !== "") + 1;
-      const header = { separator, columns: columnsOf(cells), width };
+    let count = 0;
+    for (const record of recordsOf(lines, separator)) {
+      const width = record.cells.findLastIndex((cell) => cell !== "") + 1;
+      const header = { separator, columns: columnsOf(record.cells), width };
       const missing = required.filter((name) => !header.columns.has(normalName(name)));
-      if (best === undefined || missing.length < best.missing.length) best = { header, at, missing, lines };
+      if (best === undefined || missing.length < best.missing.length) best = { header, record, missing };
       if (missing.length === 0) return best;
+      if (++count === HEADER_LINE_MAX) break;
     }
   }
-  const header = { separator: ",", columns: new Map<string, number>(), width: 0 };
-  return best ?? { header, at: 0, missing: required, lines: [] };
+  assert(best !== undefined, "even an empty text has one record");
+  return best;
+}
+
+interface HeaderMatch {
+  readonly header: Header;
+  readonly record: CsvRecord;
+  /** The required columns that the header lacks. */
+  readonly missing: readonly string[];
 }
 
 /** Of two columns with one name the first counts. */
@@ -158,69 +170,32 @@ function normalName(name: string): string {
   return name.toLowerCase().replaceAll(/[\s-]+/g, "_");
 }
 
-interface Line {
+interface CsvRecord {
   /** Without spaces around them. */
   readonly cells: readonly string[];
   /** From 1; of its first line where a cell has several. */
   readonly line: number;
-  /** A quote was not closed. */
-  readonly isOpen: boolean;
+  /** If true, `cells` is empty. */
+  readonly hasUnclosedQuote: boolean;
 }
 
 /** A quote that is still open after so many lines was not meant to be. */
 const CELL_LINES_MAX = 50;
 
-/** RFC 4180, with any separator and any line ends. */
-function linesOf(text: string, separator: string): Line[] {
-  const lines: Line[] = [];
-  const written = text.split(/\r\n|\n|\r/);
-  for (let index = 0; index < written.length; index++) {
+/** Yields the records of the text. A record spans several lines if a quoted cell contains line breaks. */
+function* recordsOf(lines: readonly string[], separator: string): Generator<CsvRecord, void, undefined> {
+  const csv = new CsvLines(lines, separator);
+  for (let index = 0; index < lines.length; index++) {
     const line = index + 1;
-    let whole = written[index] ?? "";
-    if (!whole.includes('"')) {
-      lines.push({ cells: whole.split(separator).map((cell) => cell.trim()), line, isOpen: false });
-      continue;
+    let cells = csv.cellsOf(lines[index] ?? "");
+    const lastIndex = Math.min(index + CELL_LINES_MAX, lines.length - 1);
+    for (let last = index + 1; cells === undefined && last <= lastIndex; last++) {
+      if (!lines[last]?.includes('"')) continue;
+      cells = parseCsvRecord(lines.slice(index, last + 1).join("\n"), separator);
+      if (cells !== undefined) index = last;
     }
-    let read = quotedCells(whole, separator);
-    let more = 0;
-    while (read.isOpen && more < CELL_LINES_MAX && index + more + 1 < written.length) {
-      more += 1;
-      whole += `\n${written[index + more] ?? ""}`;
-      read = quotedCells(whole, separator);
-    }
-    if (!read.isOpen) index += more;
-    lines.push({ ...read, line });
+    yield { cells: cells?.map((cell) => cell.trim()) ?? [], line, hasUnclosedQuote: cells === undefined };
   }
-  return lines;
-}
-
-function quotedCells(
-  text: string,
-  separator: string,
-): { readonly cells: string[]; readonly isOpen: boolean } {
-  const cells: string[] = [];
-  for (let at = 0; at <= text.length; at++) {
-    const start = at + (/^[ \u00A0]*/.exec(text.slice(at, at + 100))?.[0].length ?? 0);
-    let cell = "";
-    if (text[start] === '"') {
-      at = start + 1;
-      for (;;) {
-        const end = text.indexOf('"', at);
-        if (end < 0) return { cells, isOpen: true };
-        cell += text.slice(at, end);
-        at = end + 1;
-        if (text[at] !== '"') break;
-        cell += '"';
-        at += 1;
-      }
-    }
-    const end = text.indexOf(separator, at);
-    cell += text.slice(at, end < 0 ? text.length : end);
-    cells.push(cell.trim());
-    if (end < 0) break;
-    at = end;
-  }
-  return { cells, isOpen: false };
 }
 
 const COUNT_MAX_DIGITS = 15;

@@ -12,6 +12,7 @@ import {
 import nodePath from "node:path";
 import { asUtf8, decodeText, encodingOf } from "../../base/units/text.js";
 import type { FileSource, Stretch } from "./file-source.js";
+import { loadPicomatch } from "./lazy-dependencies.js";
 import type { Problems } from "./problems.js";
 import { howToRender, isKustomization, type ManifestSource, sourceIn } from "./sources.js";
 
@@ -183,24 +184,19 @@ function glob(pattern: string, from: FileSource): string[] {
   const firstWild = steps.findIndex(isGlob);
   const root = steps.slice(0, firstWild).join("/");
   const base = root === "" && pattern.startsWith("/") ? "/" : root;
-  const shape = globShape(pattern);
-  return filesBelow(base, from).filter((file) => shape.test(file));
+  // Only `*`, `?` and `**` are wildcards. Brackets, braces and the like are ordinary characters in file names.
+  const literal = steps.slice(firstWild).map((step) => (step === "**" ? step : escapeGlobStep(step)));
+  const matches = loadPicomatch()(literal.join("/"), {
+    strictSlashes: true,
+    fastpaths: false,
+    windows: false,
+  });
+  const prefixLength = base === "" || base.endsWith("/") ? base.length : base.length + 1;
+  return filesBelow(base, from).filter((file) => matches(file.slice(prefixLength)));
 }
 
-function globShape(pattern: string): RegExp {
-  const shape = pattern
-    .split("/")
-    .map((step, index, steps) => {
-      const last = index === steps.length - 1;
-      if (step === "**") return last ? ".*" : "(?:[^/]+/)*";
-      const name = step
-        .replace(/[.+^${}()|[\]\\]/g, "\\$&")
-        .replaceAll("*", "[^/]*")
-        .replaceAll("?", "[^/]");
-      return last ? name : `${name}/`;
-    })
-    .join("");
-  return new RegExp(`^${shape}$`);
+function escapeGlobStep(step: string): string {
+  return step.replaceAll(/\*+/g, "*").replaceAll(/[!"$()+@[\]^{|}]/g, "\\$&");
 }
 
 /** By bytes of UTF-8, which for all but surrogate pairs is the order of `<`. */

@@ -86,9 +86,6 @@ const KINDS: Readonly<Record<KubernetesObject["kind"], { readonly group: string;
   VolumeAttachment: { group: "storage.k8s.io", read: readVolumeAttachment },
 };
 
-/** Kinds that Seatrial models, in the order documented. */
-export const KUBERNETES_KINDS = Object.keys(KINDS) as readonly KubernetesObject["kind"][];
-
 /** Groups that have been another kind's home and are still met in old files. */
 const OLD_GROUPS: ReadonlySet<string> = new Set(["extensions"]);
 

@@ -1,5 +1,5 @@
 /** Traces with a row for each task: Alibaba's of 2018, Azure's for packing, and the Standard Workload Format. */
-import { cellsOf, type TableReader, type TraceContext, type TraceFormat } from "./format.js";
+import type { TableReader, TraceContext, TraceFormat } from "./format.js";
 
 /** cluster-trace-v2018, batch_task.csv: nine columns without a header (schema.md of the trace). */
 export const alibaba2018: TraceFormat = {
@@ -7,7 +7,7 @@ export const alibaba2018: TraceFormat = {
   description: "Alibaba's batch tasks of 2018 (cluster-trace-v2018)",
   tasks: "batch_task.csv",
   read: ({ machine, emit, rows }) => ({
-    line: (text) => {
+    line: (text, cellsOf) => {
       const cells = cellsOf(text);
       if (cells.length !== 9) return rows.bad("", `expected 9 columns, got ${cells.length}`);
       const pods = rows.number(cells[1], "instance_num", 0);
@@ -102,7 +102,7 @@ function withHeader(
 ): TableReader {
   let places: ReadonlyMap<string, number> | undefined;
   return {
-    line: (text) => {
+    line: (text, cellsOf) => {
       const cells = cellsOf(text);
       if (places === undefined) {
         const found = new Map(cells.map((name, index) => [name.trim().toLowerCase(), index]));

@@ -1,6 +1,5 @@
 /** Tasks from the events of Google's Borg cells: an event for each step of a task's life, in order of time. */
 import type { TraceContext, TraceFormat, TraceTask } from "./format.js";
-import { cellsOf, pickCells } from "./format.js";
 
 /** Both traces begin 600 s after their time 0, which stands for "before the trace". */
 const STARTS_US = 600e6;
@@ -86,9 +85,6 @@ const STEPS_2011: readonly Step[] = [
   "other",
 ];
 
-/** Time, job, task index, event type, priority, CPU request, memory request. */
-const COLUMNS_2011 = [0, 2, 3, 5, 8, 9, 10];
-
 /** clusterdata-2011-2, task_events: 13 columns without a header (format and schema document of the trace, version 2.1). */
 export const google2011: TraceFormat = {
   name: "google-2011",
@@ -97,12 +93,11 @@ export const google2011: TraceFormat = {
   read: (context) => {
     const tasks = new BorgTasks(context);
     const { rows } = context;
-    const cells: string[] = [];
     return {
-      line: (text) => {
-        const count = pickCells(text, COLUMNS_2011, cells);
-        if (count !== 13) return rows.bad("", `expected 13 columns, got ${count}`);
-        const [time, job, index, type, rank, cpuShare, memoryShare] = cells;
+      line: (text, cellsOf) => {
+        const cells = cellsOf(text);
+        if (cells.length !== 13) return rows.bad("", `expected 13 columns, got ${cells.length}`);
+        const [time, , job, index, , type, , , rank, cpuShare, memoryShare] = cells;
         const atUs = rows.number(time, "time", 0);
         const step = stepOf(type, STEPS_2011, "event type", context);
         const priority = rows.number(rank, "priority", 0, 0);
@@ -160,7 +155,7 @@ export const google2019: TraceFormat = {
       tasks.take({ task, atUs, step, cpu, memory, priority });
     };
     return {
-      line: (text) => {
+      line: (text, cellsOf) => {
         if (text.startsWith("{")) {
           const object = objectIn(text);
           if (object === undefined) return rows.bad("", "expected a JSON object");

@@ -28,7 +28,8 @@ export interface TraceContext {
 
 /** Takes a table line by line, in the order of its files. */
 export interface TableReader {
-  line(text: string): void;
+  /** `cellsOf` splits the line as CSV. Readers of other line formats do not call it. */
+  line(text: string, cellsOf: (line: string) => readonly string[]): void;
   end(): void;
 }
 
@@ -101,27 +102,4 @@ export class RowProblems {
     this.bad(column, `expected a number of at least ${least}`, text);
     return undefined;
   }
-}
-
-/** Cells of a line without quotes around them; tables of numbers and hashes have few. */
-export function cellsOf(line: string): string[] {
-  const cells = line.split(",");
-  if (line.includes('"')) for (const [index, cell] of cells.entries()) cells[index] = unquoted(cell);
-  return cells;
-}
-
-/** Some columns of a line, in ascending order, into `cells`; returns how many columns there are. */
-export function pickCells(line: string, wanted: readonly number[], cells: string[]): number {
-  let next = 0;
-  let from = 0;
-  for (let column = 0; ; column++) {
-    const end = line.indexOf(",", from);
-    if (column === wanted[next]) cells[next++] = unquoted(line.slice(from, end < 0 ? line.length : end));
-    if (end < 0) return column + 1;
-    from = end + 1;
-  }
-}
-
-function unquoted(cell: string): string {
-  return cell.startsWith('"') && cell.endsWith('"') ? cell.slice(1, -1) : cell;
 }

@@ -1,49 +1,48 @@
-/** Lines out of chunks of bytes, a chunk at a time. */
+/** Feeds a trace file to its reader line by line. Only one chunk of the file is in memory at a time. */
+import { encodingOf } from "../../base/units/text.js";
+import { CsvLines } from "../read/csv-lines.js";
+import type { RowProblems, TableReader } from "./format.js";
 
-const LINE_FEED = 0x0a;
+/** Splits chunks of UTF-8 or UTF-16 into lines. It skips empty lines, and keeps the line number in `rows` up to date. */
+export class LineFeeder {
+  readonly #onLine: TableReader["line"];
+  readonly #rows: RowProblems;
+  #decoder: InstanceType<typeof TextDecoder> | undefined;
+  #incompleteLine = "";
 
-/**
- * Hands on each line without its end. Read as Latin-1: quick, and published traces have nothing but ASCII in the columns
- * that count.
- */
-export class LineCutter {
-  readonly #onLine: (line: string) => void;
-  #rest = "";
-  #isFirst = true;
-
-  constructor(onLine: (line: string) => void) {
+  constructor(file: string, rows: RowProblems, onLine: TableReader["line"]) {
     this.#onLine = onLine;
+    this.#rows = rows;
+    rows.begin(file);
   }
 
-  take(chunk: Uint8Array): void {
-    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-    const last = bytes.lastIndexOf(LINE_FEED);
-    if (last < 0) {
-      this.#rest += bytes.toString("latin1");
-      return;
-    }
-    const text = this.#rest + bytes.toString("latin1", 0, last);
-    this.#rest = bytes.toString("latin1", last + 1);
-    for (let from = 0; ; ) {
-      const end = text.indexOf("\n", from);
-      this.#hand(end < 0 ? text.slice(from) : text.slice(from, end));
-      if (end < 0) return;
-      from = end + 1;
-    }
+  write(chunk: Uint8Array): void {
+    this.#decoder ??= decoderFor(chunk);
+    const lines = this.#decoder.decode(chunk, { stream: true }).split("\n");
+    lines[0] = this.#incompleteLine + lines[0];
+    this.#incompleteLine = lines.pop() ?? "";
+    this.#feed(lines);
   }
 
   end(): void {
-    if (this.#rest !== "") this.#hand(this.#rest);
-    this.#rest = "";
+    const last = this.#incompleteLine + (this.#decoder?.decode() ?? "");
+    if (last !== "") this.#feed([last]);
   }
 
-  #hand(line: string): void {
-    const start = this.#isFirst && line.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0;
-    this.#isFirst = false;
-    const end = line.endsWith("\r") ? line.length - 1 : line.length;
-    this.#onLine(start === 0 && end === line.length ? line : line.slice(start, end));
+  #feed(rawLines: readonly string[]): void {
+    const lines = rawLines.map((line) => (line.endsWith("\r") ? line.slice(0, -1) : line));
+    const csv = new CsvLines(lines, ",");
+    // A record of a trace never spans lines, so an unclosed quote is an ordinary character.
+    const cellsOf = (line: string): string[] => csv.cellsOf(line) ?? line.split(",");
+    for (const line of lines) {
+      this.#rows.nextLine();
+      if (line !== "") this.#onLine(line, cellsOf);
+    }
   }
 }
 
-/** Of UTF-8, as Latin-1 shows it. */
-const BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
+/** The decoder drops a byte-order mark. */
+function decoderFor(firstChunk: Uint8Array): InstanceType<typeof TextDecoder> {
+  const encoding = encodingOf(firstChunk);
+  return new TextDecoder(encoding.startsWith("utf-16") ? encoding : "utf-8");
+}

@@ -7,7 +7,7 @@ import { emptyPodSpec } from "../api/pods.js";
 import type { Problems } from "../read/problems.js";
 import { RowProblems, type TraceTask } from "./format.js";
 import type { ArrivalClassSpec, ArrivalOrder, ArrivalSpec } from "./generators.js";
-import { LineCutter } from "./lines.js";
+import { LineFeeder } from "./lines.js";
 
 const COLUMNS = ["at_seconds", "seconds", "pods", "cpu_milli", "memory_mib", "priority"] as const;
 
@@ -28,20 +28,19 @@ export function readTasks(chunks: Iterable<Uint8Array>, file: string, problems: 
   const tasks: TraceTask[] = [];
   const rows = new RowProblems();
   let isFirst = true;
-  const cutter = new LineCutter((line) => {
-    rows.nextLine();
-    if (line === "") return;
+  const feeder = new LineFeeder(file, rows, (line, cellsOf) => {
+    const cells = cellsOf(line);
     if (isFirst) {
       isFirst = false;
-      if (`${line}\n` !== TASKS_HEADER) rows.bad("", `expected the header ${COLUMNS.join(",")}`, line);
+      if (`${cells.join(",")}\n` !== TASKS_HEADER)
+        rows.bad("", `expected the header ${COLUMNS.join(",")}`, line);
       return;
     }
-    const task = taskOf(line.split(","), rows);
+    const task = taskOf(cells, rows);
     if (task !== undefined) tasks.push(task);
   });
-  rows.begin(file);
-  for (const chunk of chunks) cutter.take(chunk);
-  cutter.end();
+  for (const chunk of chunks) feeder.write(chunk);
+  feeder.end();
   for (const problem of rows.kept) problems.add(problem);
   if (rows.count > rows.kept.length) {
     problems.addFileError(file, `${rows.count - rows.kept.length} more rows are not as expected`);

@@ -1,12 +1,12 @@
 /** What can be judged of a scenario only when it has been compiled: schedulers asked for, subjects of objectives. */
 
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
 import { DOMAINS } from "../../cluster/isolation/rules/words.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import type { Model, StudyModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
-import { namePattern } from "../names.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { Scenario } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";

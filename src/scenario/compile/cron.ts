@@ -3,7 +3,9 @@
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { CronJobModel } from "../../cluster/model.js";
 import type { CronJob, Job, KubernetesObject } from "../../kube/api/objects.js";
-import { cronMinutesIn, parseCron } from "../../kube/read/cron.js";
+import { parseCron } from "../../kube/read/cron.js";
+import { cronMinutes } from "../../kube/read/cron-times.js";
+import { findTimeZone } from "../../kube/read/time-zones.js";
 
 export interface CompiledCronJobs {
   readonly jobs: readonly Job[];
@@ -28,7 +30,9 @@ function runsOf(object: CronJob, from: number, horizonUs: Micros): { jobs: Job[]
     object;
   const parsed = parseCron(schedule);
   const to = from + horizonUs / MINUTE;
-  const due = parsed === undefined || suspend ? [] : cronMinutesIn(parsed, timeZone, from, to);
+  const zone = findTimeZone(timeZone);
+  const due =
+    parsed === undefined || zone === undefined || suspend ? [] : cronMinutes(parsed, from, to, zone);
   const owner = {
     apiVersion: "batch/v1",
     kind: "CronJob",

@@ -1,5 +1,6 @@
 /** Kubernetes objects of a scenario: manifests, inline objects, and the pods that arrive later. */
 
+import { namePattern } from "../../base/name-pattern.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { ArrivalClass, ArrivalModel } from "../../cluster/model.js";
@@ -17,7 +18,6 @@ import { Problems } from "../../kube/read/problems.js";
 import { describeMissing, missingStorage } from "../../kube/read/storage.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
-import { namePattern } from "../names.js";
 import { pathBeside } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";

@@ -9,7 +9,7 @@ import { csvChunks, writeResult } from "../../../src/analysis/results/csv.js";
 import { runRenderer } from "../../../src/analysis/results/rendered-runs.js";
 import type { WritableRun } from "../../../src/analysis/results/scenario-tables.js";
 import { type ExperimentResult, resultOf, runExperiment } from "../../../src/analysis/runner/experiment.js";
-import { evaluateObjectives, globMatcher } from "../../../src/analysis/runner/objectives.js";
+import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
 import { type Cell, planCells } from "../../../src/analysis/runner/plan.js";
 import type { CellOutcome } from "../../../src/analysis/runner/pool.js";
 import { constantWarnings, summarise } from "../../../src/analysis/statistics/summary.js";
@@ -572,14 +572,6 @@ describe("objectives", () => {
 
   it("need exactly one bound", () => {
     expect(() => judge({ metric: "lost", of: "cluster" })).toThrow("exactly one bound");
-  });
-
-  it("take a pattern's star for any characters and everything else for itself", () => {
-    expect(globMatcher("deployment/*/web")("deployment/shop/web")).toBe(true);
-    expect(globMatcher("*")("")).toBe(true);
-    expect(globMatcher("a.b")("axb")).toBe(false);
-    expect(globMatcher("web*")("my-web")).toBe(false);
-    expect(globMatcher("service/*[1]")("service/x[1]")).toBe(true);
   });
 });
 

@@ -4,11 +4,13 @@
  *
  * Exit codes: 0 all within the tolerances, 1 something is not, 2 the arguments or files make no sense.
  */
+
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { EXIT } from "../../../src/app/cli/exit.js";
+import { namePattern } from "../../../src/base/name-pattern.js";
 import { listLines } from "../../../src/base/text-table.js";
 import { UnusableFile } from "../etcd/fields.js";
 import { checkDoor } from "./check.js";
@@ -105,12 +107,7 @@ function read(args: readonly string[]): Asked | undefined {
 function readCases({ paths, only }: Asked): { file: string; recorded: DoorCase }[] | undefined {
   const mistakes: string[] = [];
   const cases: { file: string; recorded: DoorCase }[] = [];
-  const pattern = new RegExp(
-    only
-      .split("*")
-      .map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"))
-      .join(".*"),
-  );
+  const pattern = namePattern(`*${only}*`);
   for (const path of paths.flatMap((path) => filesOf(path, mistakes))) {
     const file = basename(path);
     if (!pattern.test(file)) continue;

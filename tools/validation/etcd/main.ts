@@ -4,11 +4,13 @@
  *
  * Exit codes: 0 all within their bands, 1 something is not (or a case is not known), 2 a file or argument makes no sense.
  */
+
 import { readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import picomatch from "picomatch";
 import { runJobs } from "../../../src/analysis/runner/pool.js";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
@@ -231,7 +233,8 @@ function filesOf({ paths, only }: Options, terminal: Terminal): string[] | undef
     terminal.err(error.message);
     return undefined;
   }
-  const chosen = only === undefined ? files : files.filter((file) => globOf(only).test(basename(file)));
+  const chosen =
+    only === undefined ? files : files.filter((file) => picomatch.isMatch(basename(file), `${only}{,.json}`));
   if (chosen.length > 0) return chosen;
   terminal.err(only === undefined ? "no *.json file there" : `no file fits "${only}"`);
   return undefined;
@@ -239,15 +242,6 @@ function filesOf({ paths, only }: Options, terminal: Terminal): string[] | undef
 
 function bytewise(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/** `*` and `?`; the ending ".json" may be left out. */
-function globOf(glob: string): RegExp {
-  const text = glob
-    .replace(/[.+^${}()|[\]\\]/g, "\\$&")
-    .replaceAll("*", ".*")
-    .replaceAll("?", ".");
-  return new RegExp(`^${text}(\\.json)?$`);
 }
 
 function longOf(report: FileReport): string {

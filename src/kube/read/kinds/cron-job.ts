@@ -4,7 +4,8 @@ import { parseDuration } from "../../../base/units/time.js";
 import type { CronJob } from "../../api/objects.js";
 import { CRON_EXPECTED, parseCron } from "../cron.js";
 import type { Field } from "../field.js";
-import { isKnownZone, ZONES_EXPECTED } from "../time-zones.js";
+import { closestOf } from "../problems.js";
+import { findTimeZone, timeZoneNames } from "../time-zones.js";
 import { readMetadata } from "./metadata.js";
 import { readJobSpec } from "./workloads.js";
 
@@ -29,8 +30,10 @@ export function readCronJob(object: Field): CronJob {
   if (schedule.present && parseCron(written) === undefined) schedule.problem(`expected ${CRON_EXPECTED}`);
   const zone = spec.at("timeZone");
   const timeZone = zone.stringOr("Etc/UTC");
-  if (zone.present && !isKnownZone(timeZone))
-    zone.problem(`expected a time zone that is known here: ${ZONES_EXPECTED}`);
+  if (zone.present && findTimeZone(timeZone) === undefined) {
+    const example = closestOf(timeZone, timeZoneNames()) ?? "Europe/Berlin";
+    zone.problem(`expected an IANA time zone name such as "${example}"`);
+  }
   for (const annotations of annotationsOf(object)) {
     const field = annotations.at(DURATION);
     if (field.present && parseDuration(field.string()) === undefined)

@@ -1,0 +1,62 @@
+/**
+ * Splits lines of CSV into cells, for small tables and for traces alike.
+ *
+ * csv-parse reads every line that contains a quote. A line without one is only split at its separators, which gives the
+ * same cells about four times as fast. Working line by line keeps line numbers exact, and keeps a stray quote from
+ * swallowing the rest of a file.
+ */
+import { loadCsvParse } from "./lazy-dependencies.js";
+
+/** Consecutive lines of a CSV file, without their line endings. */
+export class CsvLines {
+  readonly #lines: readonly string[];
+  readonly #separator: string;
+  #quotedCells: ReadonlyMap<string, string[] | undefined> | undefined;
+
+  constructor(lines: readonly string[], separator: string) {
+    this.#lines = lines;
+    this.#separator = separator;
+  }
+
+  /** Returns the cells of one of the lines, or undefined if the line ends inside a quoted cell. */
+  cellsOf(line: string): string[] | undefined {
+    if (!line.includes('"')) return line.split(this.#separator);
+    this.#quotedCells ??= this.#parseQuotedLines();
+    return this.#quotedCells.get(line) ?? parseCsvRecord(line, this.#separator);
+  }
+
+  /**
+   * Setting up the parser costs several times as much as parsing a line, so all quoted lines are parsed in one call. The
+   * result is empty unless every line is exactly one record.
+   */
+  #parseQuotedLines(): ReadonlyMap<string, string[] | undefined> {
+    const quoted = this.#lines.filter((line) => line.includes('"'));
+    const records = parseRecords(quoted.join("\n"), this.#separator);
+    if (typeof records === "string" || records.length !== quoted.length) return new Map();
+    return new Map(quoted.map((line, index) => [line, records[index]]));
+  }
+}
+
+/** Returns the cells of one record, which may span lines, or undefined if the text ends inside a quoted cell. */
+export function parseCsvRecord(text: string, separator: string): string[] | undefined {
+  const records = parseRecords(text, separator);
+  if (typeof records !== "string") return records[0];
+  // In free text, such as the title `"Shop" in May`, quotes are ordinary characters.
+  return records === "unclosed quote" ? undefined : text.split(separator);
+}
+
+function parseRecords(text: string, separator: string): string[][] | "unclosed quote" | "misplaced quote" {
+  const { parse, CsvError } = loadCsvParse();
+  try {
+    return parse(text, {
+      delimiter: separator,
+      record_delimiter: "\n",
+      relax_column_count: true,
+      relax_quotes: true,
+      trim: true,
+    });
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    return error.code === "CSV_QUOTE_NOT_CLOSED" ? "unclosed quote" : "misplaced quote";
+  }
+}

@@ -1,0 +1,29 @@
+/**
+ * Dependencies that most commands never use. Each takes 10 to 25 ms to load, so it is loaded on first use. The readers
+ * are synchronous, which rules out `import()`. The web page replaces this module with a shim.
+ */
+import { createRequire } from "node:module";
+import type * as CsvParse from "csv-parse/sync";
+import type Picomatch from "picomatch";
+
+/** The IANA time zone database in the packed format of moment-timezone. */
+export interface PackedTimeZones {
+  /** One string per zone: `name|abbreviations|offsets|offset indices|transition times|population`. */
+  readonly zones: readonly string[];
+  /** One string per alias: `zone|alias`. */
+  readonly links: readonly string[];
+}
+
+const require = createRequire(import.meta.url);
+
+export function loadCsvParse(): Pick<typeof CsvParse, "parse" | "CsvError"> {
+  return require("csv-parse/sync") as typeof CsvParse;
+}
+
+export function loadPicomatch(): typeof Picomatch {
+  return require("picomatch") as typeof Picomatch;
+}
+
+export function loadTimeZones(): PackedTimeZones {
+  return require("moment-timezone/data/packed/latest.json") as PackedTimeZones;
+}
