@@ -7,14 +7,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../src/cluster/simulate.js";
-import { playCell } from "../src/etcd/standalone/play.js";
+import { runEtcdVariant } from "../src/etcd/standalone/run.js";
 import { fileSource } from "../src/kube/read/files.js";
 import { loadScenario } from "../src/scenario/compile/compile.js";
 import { loadEtcdStudy } from "../src/scenario/etcd-study/etcd-study.js";
 import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "../tools/digests/cases.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const library = { loadScenario, loadEtcdStudy, fileSource, simulate, playCell };
+const library = { loadScenario, loadEtcdStudy, fileSource, simulate, playCell: runEtcdVariant };
 const REGENERATE =
   "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write";
 

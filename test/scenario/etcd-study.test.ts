@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS } from "../../src/etcd/model.js";
-import type { StudyCell } from "../../src/etcd/standalone/model.js";
+import type { EtcdVariant } from "../../src/etcd/standalone/model.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
@@ -33,7 +33,7 @@ function problemsOf(text: string): string[] {
   return load(text).problems.list().map(formatProblem);
 }
 
-function cellsOf(text: string): readonly StudyCell[] {
+function cellsOf(text: string): readonly EtcdVariant[] {
   const { study, problems } = load(text);
   expect(problems.list().map(formatProblem)).toEqual([]);
   return study?.cells ?? [];
@@ -52,13 +52,13 @@ describe("a small study", () => {
   });
 
   it("has etcd's own settings and the measured costs where it says nothing", () => {
-    const { etcd } = cellsOf(SMALL)[0] as StudyCell;
+    const { etcd } = cellsOf(SMALL)[0] as EtcdVariant;
     expect(etcd).toMatchObject(ETCD_MODEL_DEFAULTS);
     expect(etcd.costs).toEqual(MEASURED_COSTS);
   });
 
   it("calls members after their centres, and gives each client and the operator a host of its own", () => {
-    const { etcd, operatorHost } = cellsOf(SMALL)[0] as StudyCell;
+    const { etcd, operatorHost } = cellsOf(SMALL)[0] as EtcdVariant;
     expect(etcd.hosts.map(({ name, centre }) => `${name} ${centre}`)).toEqual([
       "here-0 here",
       "here-1 here",
@@ -74,7 +74,7 @@ describe("a small study", () => {
 
   it("has a client ask the nearest member first, then the others in order", () => {
     const text = SMALL.replace("centre: here }]", "centre: there, timeout: 2s }]");
-    expect((cellsOf(text)[0] as StudyCell).clients).toEqual([
+    expect((cellsOf(text)[0] as EtcdVariant).clients).toEqual([
       {
         name: "writer",
         host: 3,
@@ -91,7 +91,7 @@ describe("a small study", () => {
   it("puts a client without a centre into each", () => {
     const { clients } = cellsOf(
       SMALL.replace("name: writer, centre: here", "name: w, failover: false"),
-    )[0] as StudyCell;
+    )[0] as EtcdVariant;
     expect(clients.map(({ name, targets }) => `${name} ${targets.join()}`)).toEqual([
       "w-here 0",
       "w-there 2",
@@ -101,7 +101,7 @@ describe("a small study", () => {
   it("adds jitter to a delay that is one duration", () => {
     const { etcd } = cellsOf(
       SMALL.replace("oneWay: 5ms", "oneWay: 5ms, jitter: 2ms, loss: 1%"),
-    )[0] as StudyCell;
+    )[0] as EtcdVariant;
     expect(etcd.paths[0]?.[2]).toEqual({ oneWayUs: { kind: "uniform", min: 5000, max: 7000 }, loss: 0.01 });
   });
 
@@ -110,7 +110,7 @@ describe("a small study", () => {
       "scope: { leader: true }, at: 20s",
       "scope: { eachMember: true }, timeToFailure: 1h",
     );
-    const { events } = cellsOf(text)[0] as StudyCell;
+    const { events } = cellsOf(text)[0] as EtcdVariant;
     expect(events.map(({ name }) => name)).toEqual(["crash/here-0", "crash/here-1", "crash/there-0"]);
     expect(events[1]?.occurrence).toEqual({
       kind: "drawn",

@@ -1,6 +1,6 @@
 import type { Model } from "../../src/cluster/model.js";
 import type { simulate } from "../../src/cluster/simulate.js";
-import type { playCell } from "../../src/etcd/standalone/play.js";
+import type { runEtcdVariant } from "../../src/etcd/standalone/run.js";
 import type { fileSource } from "../../src/kube/read/files.js";
 import type { loadScenario } from "../../src/scenario/compile/compile.js";
 import type { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
@@ -22,7 +22,7 @@ export interface DigestLibrary {
 export interface StudyDigestLibrary {
   readonly loadEtcdStudy: typeof loadEtcdStudy;
   readonly fileSource: typeof fileSource;
-  readonly playCell: typeof playCell;
+  readonly playCell: typeof runEtcdVariant;
 }
 
 export function shippedScenarios(root: string): string[];

@@ -1,4 +1,7 @@
-/** The clients of a cell: what they ask, whom, and how fast. Each asks one member until that fails, then the next in turn. */
+/**
+ * The clients of an etcd study. Each sends its requests to one member until one fails, and then moves to its
+ * next target.
+ */
 
 import type { Micros } from "../../base/units/time.js";
 import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
@@ -15,13 +18,13 @@ import {
 import type { EtcdModel } from "../model.js";
 import type { ClientPlan } from "./model.js";
 
-/** Clients begin within so much of each other, so that they don't move in step. */
+/** Clients start at random times within this span, so that they do not run in lockstep. */
 const START_SPREAD_US: Micros = 100_000;
 
-/** What a draw is for. */
-const DRAW = { start: 0, pause: 1 } as const;
+/** The second counter of the random stream, which identifies the purpose of a random number. */
+const PURPOSE = { start: 0, pause: 1 } as const;
 
-/** Starts a client; it goes on until the run ends. */
+/** Starts a client that runs until the end of the simulation. */
 export function startClient(
   plan: ClientPlan,
   host: ClientHost,
@@ -29,33 +32,33 @@ export function startClient(
   streams: RandomStreams,
   sink: RecordSink,
 ): void {
-  const draws = streams.counted(`study/client/${plan.name}`);
-  const members = new Members(plan.targets.map((member) => targetOf(model, member)));
+  const stream = streams.counted(`study/client/${plan.name}`);
+  const members = new TargetRotation(plan.targets.map((member) => targetOf(model, member)));
   const operation = operationsOf(plan);
-  const startUs = host.now + Math.floor(draws.uniform(0, DRAW.start) * START_SPREAD_US);
+  const startUs = host.now + Math.floor(stream.uniform(0, PURPOSE.start) * START_SPREAD_US);
   const { pace, name, timeoutUs } = plan;
   if (pace.kind === "openLoop") {
     new OpenLoopClient(
       host,
-      { name, timeoutUs, everyUs: pace.everyUs, members, operation, draws, sink },
+      { name, timeoutUs, everyUs: pace.everyUs, members, operation, stream, sink },
       startUs,
     );
     return;
   }
-  const course: OperationSource = {
+  const source: OperationSource = {
     target: () => members.current,
     operation,
     ended: (record) => {
-      if (record.ok) return drawnUs(pace.pauseUs, draws, record.number);
+      if (record.ok) return samplePauseUs(pace.pauseUs, stream, record.number);
       members.failed(record);
       return pace.retryPauseUs;
     },
   };
-  new SequentialClient(host, { client: name, sink, timeoutUs, startUs }, course);
+  new SequentialClient(host, { client: name, sink, timeoutUs, startUs }, source);
 }
 
-/** The writer's number of an operation, of a value that it wrote; -1: no value. */
-export function numberOf(value: string): number {
+/** Returns the operation number that a writer encoded in a value, or -1 for an empty value. */
+export function operationNumberOf(value: string): number {
   return value === "" ? -1 : Number(value.slice(value.lastIndexOf(":") + 1));
 }
 
@@ -71,28 +74,30 @@ function operationsOf({ name, op, key, valueBytes }: ClientPlan): (number: numbe
   };
 }
 
-/** Whole µs, at least 1: a client that never rests would stop the clock. */
-function drawnUs(variate: Variate, draws: CounterBasedStream, number: number): Micros {
-  const u = variate.kind === "constant" ? 0 : draws.uniform(number, DRAW.pause);
+/**
+ * Samples a pause in whole µs. It is at least 1 µs, because a client that never pauses would stop the clock.
+ */
+function samplePauseUs(variate: Variate, stream: CounterBasedStream, number: number): Micros {
+  const u = variate.kind === "constant" ? 0 : stream.uniform(number, PURPOSE.pause);
   return Math.max(1, Math.round(quantile(variate, u)));
 }
 
-/** The members that a client knows, and the one it asks now. */
-class Members {
+/** The members that a client can use, and the one that it currently uses. */
+class TargetRotation {
   readonly #targets: readonly Target[];
-  #place = 0;
+  #position = 0;
 
   constructor(targets: readonly Target[]) {
     this.#targets = targets;
   }
 
   get current(): Target {
-    return this.#targets[this.#place] as Target;
+    return this.#targets[this.#position] as Target;
   }
 
-  /** An operation failed: the next one is asked, unless the client has already gone on from that member. */
+  /** Moves to the next member after a failure, unless the client has already left the member that failed. */
   failed(record: ClientRecord): void {
-    if (record.member === this.current.member) this.#place = (this.#place + 1) % this.#targets.length;
+    if (record.member === this.current.member) this.#position = (this.#position + 1) % this.#targets.length;
   }
 }
 
@@ -100,13 +105,13 @@ interface OpenLoop {
   readonly name: string;
   readonly timeoutUs: Micros;
   readonly everyUs: Variate;
-  readonly members: Members;
+  readonly members: TargetRotation;
   readonly operation: (number: number) => PlannedOperation;
-  readonly draws: CounterBasedStream;
+  readonly stream: CounterBasedStream;
   readonly sink: RecordSink;
 }
 
-/** Begins an operation at its time, answered or not. */
+/** Starts operations on a schedule without waiting for responses. */
 class OpenLoopClient implements Sleeper {
   readonly #host: ClientHost;
   readonly #loop: OpenLoop;
@@ -119,7 +124,7 @@ class OpenLoopClient implements Sleeper {
   }
 
   wake(): void {
-    const { name, timeoutUs, everyUs, members, operation, draws, sink } = this.#loop;
+    const { name, timeoutUs, everyUs, members, operation, stream, sink } = this.#loop;
     const number = this.#number++;
     const target = members.current;
     const record = recordOf(name, target, operation(number), number, this.#host.now);
@@ -129,6 +134,6 @@ class OpenLoopClient implements Sleeper {
       if (!record.ok) members.failed(record);
       sink.ended?.(record);
     });
-    this.#host.wakeAt(this.#host.now + drawnUs(everyUs, draws, number), this);
+    this.#host.wakeAt(this.#host.now + samplePauseUs(everyUs, stream, number), this);
   }
 }

@@ -1,80 +1,91 @@
-/** Does to a group what events say, and undoes it. What is struck twice is well again when both have ended. */
+/**
+ * Applies a study's events to the group and reverts them. If two faults overlap, their target recovers when
+ * both have ended.
+ */
 import { unreachable } from "../../base/assert.js";
 import type { Backup, StartOptions } from "../group-types.js";
 import type { HostId, MemberNumber, PathModel } from "../model.js";
 import type { EtcdSimulation } from "../simulation.js";
-import type { Deed, Occurrence } from "./happenings.js";
-import type { StudyAction, StudyCell, StudyLink, StudyScope } from "./model.js";
+import type { AppliedAction, Occurrence } from "./event-schedule.js";
+import type { EtcdVariant, StudyAction, StudyLink, StudyScope } from "./model.js";
 import type { Operator } from "./operator.js";
 
-/** Members, and the hosts that share their fate where the network is struck. */
-interface Struck {
+/** The members that an event affects. */
+interface FaultTarget {
   readonly name: string;
   readonly members: readonly MemberNumber[];
-  /** The centre, where a whole one is struck. */
+  /**
+   * Set if the event targets a whole centre, in which case network faults also affect the centre's clients.
+   */
   readonly centre: string | undefined;
 }
 
 export class Faults {
-  readonly #cell: StudyCell;
+  readonly #variant: EtcdVariant;
   readonly #world: EtcdSimulation;
   readonly #operator: Operator;
-  /** A group was made anew of a member's copy; told with that member. */
-  readonly #recovering: (member: MemberNumber) => void;
-  /** By member: events that hold its process down, and its power. */
-  readonly #downs: number[];
-  readonly #powerDowns: number[];
-  /** Left out of a group that was made anew: its disk tells of another history, so it is not started. */
+  /** Called with the source member when the group is recreated from one member's data. */
+  readonly #onRecovery: (member: MemberNumber) => void;
+  /** For each member, the number of active events that keep its process down, and that keep its power off. */
+  readonly #killCounts: number[];
+  readonly #powerOffCounts: number[];
+  /**
+   * Whether the member was left out of a recreated group. Its disk has a different history, so it is not
+   * started.
+   */
   readonly #isRetired: boolean[];
-  /** The last backup of each event. */
+  /** The latest backup of each event, by event index. */
   readonly #backups = new Map<number, Backup>();
-  readonly #slow: number[];
+  readonly #slowDiskCounts: number[];
 
   constructor(
-    cell: StudyCell,
+    variant: EtcdVariant,
     world: EtcdSimulation,
     operator: Operator,
-    recovering: (member: MemberNumber) => void,
+    onRecovery: (member: MemberNumber) => void,
   ) {
-    this.#cell = cell;
+    this.#variant = variant;
     this.#world = world;
     this.#operator = operator;
-    this.#recovering = recovering;
-    const none = cell.etcd.members.map(() => 0);
-    this.#downs = [...none];
-    this.#powerDowns = [...none];
-    this.#slow = [...none];
-    this.#isRetired = cell.etcd.members.map(() => false);
+    this.#onRecovery = onRecovery;
+    const none = variant.etcd.members.map(() => 0);
+    this.#killCounts = [...none];
+    this.#powerOffCounts = [...none];
+    this.#slowDiskCounts = [...none];
+    this.#isRetired = variant.etcd.members.map(() => false);
   }
 
-  /** Undefined: nobody leads whom it could strike. `event`: its place among the cell's. */
-  strike(action: StudyAction, event: number, occurrence: Occurrence): Deed | undefined {
+  /**
+   * Applies an action. Returns undefined if it targets the leader and there is none. `event` is the event's
+   * index in the variant.
+   */
+  inject(action: StudyAction, event: number, occurrence: Occurrence): AppliedAction | undefined {
     switch (action.kind) {
       case "kill":
       case "powerOff":
       case "isolate":
       case "slowDisk":
       case "start": {
-        const struck = this.#struckBy(action.scope);
-        return struck === undefined
+        const affected = this.#resolveScope(action.scope);
+        return affected === undefined
           ? undefined
-          : { target: struck.name, undo: this.#strikeMembers(action, struck) };
+          : { target: affected.name, undo: this.#injectIntoMembers(action, affected) };
       }
       case "cut":
-        return { target: this.#linksText(action.links), undo: this.#cut(action.links) };
+        return { target: this.#linksText(action.links), undo: this.#partition(action.links) };
       case "degrade":
         return { target: this.#linksText(action.links), undo: this.#degrade(action) };
       case "moveLeader":
       case "addMember":
       case "promote":
       case "removeMember":
-        return this.#ask(action, occurrence);
+        return this.#requestFromOperator(action, occurrence);
       case "forceNewCluster":
-        this.#makeAnew([action.member], { forceNewCluster: true });
-        return this.#done(action.member);
+        this.#recreateGroup([action.member], { forceNewCluster: true });
+        return this.#withoutUndo(action.member);
       case "backup":
         this.#backups.set(event, this.#world.group.databaseFile(action.member));
-        return this.#done(action.member);
+        return this.#withoutUndo(action.member);
       case "restore":
         return this.#restore(action, occurrence);
       default:
@@ -82,7 +93,7 @@ export class Faults {
     }
   }
 
-  #struckBy(scope: StudyScope): Struck | undefined {
+  #resolveScope(scope: StudyScope): FaultTarget | undefined {
     const { group } = this.#world;
     switch (scope.kind) {
       case "members":
@@ -93,7 +104,7 @@ export class Faults {
       case "leaderCentre": {
         const leader = group.leader();
         if (leader === undefined) return undefined;
-        const host = this.#cell.etcd.hosts[group.hostOf(leader)];
+        const host = this.#variant.etcd.hosts[group.hostOf(leader)];
         if (scope.kind === "leaderCentre") return this.#centre(host?.centre ?? "");
         return { name: group.member(leader).name, members: [leader], centre: undefined };
       }
@@ -102,87 +113,88 @@ export class Faults {
     }
   }
 
-  #centre(centre: string): Struck {
-    const { hosts, members } = this.#cell.etcd;
+  #centre(centre: string): FaultTarget {
+    const { hosts, members } = this.#variant.etcd;
     const inside = members.flatMap(({ host }, member) => (hosts[host]?.centre === centre ? [member] : []));
     return { name: centre, members: inside, centre };
   }
 
-  #strikeMembers(
+  #injectIntoMembers(
     action: Extract<StudyAction, { readonly kind: "kill" | "powerOff" | "isolate" | "slowDisk" | "start" }>,
-    struck: Struck,
+    affected: FaultTarget,
   ): (() => void) | undefined {
     const { group } = this.#world;
     switch (action.kind) {
       case "kill":
-        for (const member of struck.members) this.#hold(member);
+        for (const member of affected.members) this.#kill(member);
         return () => {
-          for (const member of struck.members) this.#release(member);
+          for (const member of affected.members) this.#release(member);
         };
       case "powerOff": {
-        // Whoever asks from within a dark centre asks in vain.
-        const heal = struck.centre === undefined ? undefined : this.#cut(this.#clientLinks(struck.centre));
-        for (const member of struck.members) this.#powerOff(member);
+        // The clients in a centre without power cannot reach any member.
+        const heal =
+          affected.centre === undefined ? undefined : this.#partition(this.#clientLinks(affected.centre));
+        for (const member of affected.members) this.#powerOff(member);
         return () => {
-          for (const member of struck.members) this.#powerOn(member);
+          for (const member of affected.members) this.#powerOn(member);
           heal?.();
         };
       }
       case "isolate":
-        return this.#cut(this.#linksAround(struck, action.direction));
+        return this.#partition(this.#linksAround(affected, action.direction));
       case "slowDisk":
-        for (const member of struck.members) {
-          this.#slow[member] = (this.#slow[member] as number) + 1;
+        for (const member of affected.members) {
+          this.#slowDiskCounts[member] = (this.#slowDiskCounts[member] as number) + 1;
           group.setFsync(member, action.fsyncUs);
         }
         return () => {
-          for (const member of struck.members) {
-            const left = (this.#slow[member] as number) - 1;
-            this.#slow[member] = left;
-            if (left === 0) group.setFsync(member, undefined);
+          for (const member of affected.members) {
+            const remaining = (this.#slowDiskCounts[member] as number) - 1;
+            this.#slowDiskCounts[member] = remaining;
+            if (remaining === 0) group.setFsync(member, undefined);
           }
         };
       case "start":
-        for (const member of struck.members) {
-          this.#downs[member] = 0;
-          this.#startIfWell(member);
+        for (const member of affected.members) {
+          this.#killCounts[member] = 0;
+          this.#startIfAllowed(member);
         }
         return undefined;
     }
   }
 
-  #hold(member: MemberNumber): void {
-    this.#downs[member] = (this.#downs[member] as number) + 1;
+  #kill(member: MemberNumber): void {
+    this.#killCounts[member] = (this.#killCounts[member] as number) + 1;
     this.#world.group.kill(member);
   }
 
   #release(member: MemberNumber): void {
-    this.#downs[member] = Math.max(0, (this.#downs[member] as number) - 1);
-    this.#startIfWell(member);
+    this.#killCounts[member] = Math.max(0, (this.#killCounts[member] as number) - 1);
+    this.#startIfAllowed(member);
   }
 
   #powerOff(member: MemberNumber): void {
-    this.#powerDowns[member] = (this.#powerDowns[member] as number) + 1;
+    this.#powerOffCounts[member] = (this.#powerOffCounts[member] as number) + 1;
     this.#world.group.powerOff(member);
   }
 
   #powerOn(member: MemberNumber): void {
-    const left = Math.max(0, (this.#powerDowns[member] as number) - 1);
-    this.#powerDowns[member] = left;
-    if (left === 0) this.#world.group.powerOn(member);
-    this.#startIfWell(member);
+    const remaining = Math.max(0, (this.#powerOffCounts[member] as number) - 1);
+    this.#powerOffCounts[member] = remaining;
+    if (remaining === 0) this.#world.group.powerOn(member);
+    this.#startIfAllowed(member);
   }
 
-  #startIfWell(member: MemberNumber, options: StartOptions = {}): void {
+  #startIfAllowed(member: MemberNumber, options: StartOptions = {}): void {
     const { group } = this.#world;
-    const isNoFounder = this.#cell.etcd.members[member]?.joinsLater === true && options.wiped !== true;
-    const isHeld = (this.#downs[member] as number) > 0 || (this.#powerDowns[member] as number) > 0;
+    const joinsLater = this.#variant.etcd.members[member]?.joinsLater === true && options.wiped !== true;
+    const isHeld = (this.#killCounts[member] as number) > 0 || (this.#powerOffCounts[member] as number) > 0;
     if (isHeld || this.#isRetired[member] === true || group.member(member).isUp) return;
-    if (isNoFounder && group.member(member).incarnation === 0) return;
+    if (joinsLater && group.member(member).incarnation === 0) return;
     group.startMember(member, options);
   }
 
-  #cut(links: readonly StudyLink[]): () => void {
+  #partition(links: readonly StudyLink[]): () => void {
     const { network } = this.#world;
     for (const [from, to] of links) network.partition(from, to);
     return () => {
@@ -202,71 +214,71 @@ export class Faults {
   }
 
   #path(from: HostId, to: HostId): PathModel {
-    return this.#cell.etcd.paths[from]?.[to] ?? { oneWayUs: { kind: "constant", value: 0 }, loss: 0 };
+    return this.#variant.etcd.paths[from]?.[to] ?? { oneWayUs: { kind: "constant", value: 0 }, loss: 0 };
   }
 
-  #ask(
+  #requestFromOperator(
     action: Extract<StudyAction, { readonly kind: "moveLeader" | "addMember" | "promote" | "removeMember" }>,
     occurrence: Occurrence,
-  ): Deed {
+  ): AppliedAction {
     const { member } = action;
-    this.#operator.ask(action, occurrence, () => {
+    this.#operator.perform(action, occurrence, () => {
       if (action.kind !== "addMember") return;
-      // Its disk is empty, or of a life before: a new member begins with nothing.
+      // A new member starts with an empty disk, even if an earlier member with this number left data.
       this.#isRetired[member] = false;
-      this.#downs[member] = 0;
-      this.#startIfWell(member, { wiped: true });
+      this.#killCounts[member] = 0;
+      this.#startIfAllowed(member, { wiped: true });
     });
-    return this.#done(member);
+    return this.#withoutUndo(member);
   }
 
   #restore(
     { members, from }: Extract<StudyAction, { readonly kind: "restore" }>,
     occurrence: Occurrence,
-  ): Deed {
+  ): AppliedAction {
     const backup = this.#backups.get(from);
     const target = this.#namesOf(members);
     if (backup === undefined) {
       occurrence.refusal = "no backup was taken";
       return { target, undo: undefined };
     }
-    this.#makeAnew(members, { restore: { backup, members } });
+    this.#recreateGroup(members, { restore: { backup, members } });
     return { target, undo: undefined };
   }
 
-  /** The group is these members from now on; the others are stopped for good, unless they are added again. */
-  #makeAnew(members: readonly MemberNumber[], options: StartOptions): void {
+  /** Recreates the group with only these members. The others stay stopped unless they are added again. */
+  #recreateGroup(members: readonly MemberNumber[], options: StartOptions): void {
     const { group } = this.#world;
     for (const { number } of this.#world.group.members) {
       this.#isRetired[number] = !members.includes(number);
       group.kill(number);
     }
     const [first] = members;
-    if (first !== undefined) this.#recovering(first);
+    if (first !== undefined) this.#onRecovery(first);
     for (const member of members) {
-      this.#downs[member] = 0;
-      this.#powerDowns[member] = 0;
+      this.#killCounts[member] = 0;
+      this.#powerOffCounts[member] = 0;
       group.powerOn(member);
       group.startMember(member, options);
     }
   }
 
-  #done(member: MemberNumber): Deed {
+  #withoutUndo(member: MemberNumber): AppliedAction {
     return { target: this.#namesOf([member]), undo: undefined };
   }
 
-  /** Between what is struck and everything else but the operator. */
-  #linksAround({ members, centre }: Struck, direction: "both" | "in" | "out"): StudyLink[] {
-    const { hosts, members: all } = this.#cell.etcd;
+  /** Returns the links between the target and the rest of the network, except those of the operator. */
+  #linksAround({ members, centre }: FaultTarget, direction: "both" | "in" | "out"): StudyLink[] {
+    const { hosts, members: all } = this.#variant.etcd;
     const inside =
       centre === undefined
         ? members.map((member) => all[member]?.host ?? 0)
         : [...hosts.keys()].filter(
-            (host) => hosts[host]?.centre === centre && host !== this.#cell.operatorHost,
+            (host) => hosts[host]?.centre === centre && host !== this.#variant.operatorHost,
           );
-    // A member that is isolated is so from the other members: its clients still reach it.
+    // Isolating a member separates it only from the other members, so its clients can still reach it.
     const others = centre === undefined ? all.map(({ host }) => host) : [...hosts.keys()];
-    const outside = others.filter((host) => !inside.includes(host) && host !== this.#cell.operatorHost);
+    const outside = others.filter((host) => !inside.includes(host) && host !== this.#variant.operatorHost);
     return inside.flatMap((one) =>
       outside.flatMap((other): StudyLink[] => {
         const [out, back]: [StudyLink, StudyLink] = [
@@ -279,10 +291,10 @@ export class Faults {
     );
   }
 
-  /** Between the clients of a centre and all members. */
+  /** Returns the links between a centre's clients and all members. */
   #clientLinks(centre: string): StudyLink[] {
-    const { hosts, members } = this.#cell.etcd;
-    const clients = this.#cell.clients
+    const { hosts, members } = this.#variant.etcd;
+    const clients = this.#variant.clients
       .map(({ host }) => host)
       .filter((host) => hosts[host]?.centre === centre);
     return clients.flatMap((client) =>
@@ -294,7 +306,7 @@ export class Faults {
   }
 
   #linksText(links: readonly StudyLink[]): string {
-    const { hosts } = this.#cell.etcd;
+    const { hosts } = this.#variant.etcd;
     const texts = links.map(([from, to]) => {
       const [a, b] = [hosts[from], hosts[to]];
       return links.length <= 2 ? `${a?.name} to ${b?.name}` : `${a?.centre} to ${b?.centre}`;

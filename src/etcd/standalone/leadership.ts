@@ -1,6 +1,7 @@
 /**
- * Who leads, seen from above: a leader counts while it lives and is connected, both ways, with a quorum of those whom it
- * takes for voters. Told of every change that could matter; the group itself never asks it.
+ * Tracks the group's leadership with global knowledge, for the metrics only. A leader counts while it is
+ * running and can exchange packets with a quorum of the voters in its configuration. The caller must report
+ * every change that could affect this.
  */
 import { assert, present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -17,19 +18,19 @@ export class Leadership {
   readonly elections: ElectionRow[] = [];
   readonly #model: EtcdModel;
   readonly #warmUpUs: Micros;
-  /** Told when somebody leads with a quorum. */
-  readonly #hasLeader: () => void;
+  /** Called when the group gains a leader with a quorum. */
+  readonly #onLeader: () => void;
   #world: EtcdSimulation | undefined;
-  /** Who leads with a quorum around it. */
+  /** The current leader with a quorum, if any. */
   #leader: MemberNumber | undefined;
   #leaderlessSinceUs: Micros = 0;
   #leaderlessUs: Micros = 0;
-  /** The last to have been elected, whether or not it still leads, and the process it was. */
-  #former: MemberNumber | undefined;
-  #formerIncarnation = 0;
-  /** When the former leader was last without a quorum, or dead. */
-  #formerBadUs: Micros = 0;
-  #isFormerBad = true;
+  /** The most recently elected leader, whether or not it still leads, and its incarnation at that time. */
+  #lastLeader: MemberNumber | undefined;
+  #lastLeaderIncarnation = 0;
+  /** The last time at which that leader was down or had no quorum. */
+  #lastLeaderUnhealthyUs: Micros = 0;
+  #isLastLeaderUnhealthy = true;
   readonly #campaignOf: (Campaign | undefined)[] = [];
   #campaigns = 0;
   #campaignsSinceElection = 0;
@@ -39,89 +40,90 @@ export class Leadership {
   #termAtWarmUp = 0;
   #term = 0;
 
-  constructor(model: EtcdModel, warmUpUs: Micros, hasLeader: () => void) {
+  constructor(model: EtcdModel, warmUpUs: Micros, onLeader: () => void) {
     this.#model = model;
     this.#warmUpUs = warmUpUs;
-    this.#hasLeader = hasLeader;
+    this.#onLeader = onLeader;
   }
 
-  /** Before the group starts. */
+  /** Call this before the group starts. */
   attach(world: EtcdSimulation): void {
     this.#world = world;
   }
 
-  /** Undefined: nobody leads with a quorum around it. */
+  /** The current leader, or undefined if there is no leader with a quorum. */
   get leader(): MemberNumber | undefined {
     return this.#leader;
   }
 
-  /** When the last quorum was lost. */
+  /** When the group last lost its quorum. */
   get quorumLostUs(): Micros | undefined {
     return this.#quorumLostUs;
   }
 
-  /** After the warm-up, by now. */
+  /** The total time without a leader since the warm-up ended. */
   get leaderlessUs(): Micros {
     return this.#leaderlessUs + (this.#leader === undefined ? this.#leaderlessSoFarUs() : 0);
   }
 
-  /** Campaigns after the warm-up, those of pre-candidates included. */
+  /** The number of campaigns since the warm-up ended, including pre-vote rounds. */
   get campaigns(): number {
     return this.#campaigns;
   }
 
-  /** By how many terms the group went on after the warm-up. */
+  /** The increase in the term since the warm-up ended. */
   get terms(): number {
     return this.#term - this.#termAtWarmUp;
   }
 
-  /** The leader has been asked to hand over to this member; undefined: that is over. */
+  /** Records the target of a requested leadership transfer, or undefined if the request failed. */
   transferTo(member: MemberNumber | undefined): void {
     this.#transferTo = member;
   }
 
-  /** A member's part has changed. */
+  /** Handles a change of a member's role. */
   role(member: MemberNumber, role: Role, before: Role, term: number): void {
-    const { now } = this.#there;
+    const { now } = this.#simulation;
     this.#term = Math.max(this.#term, term);
     if (now < this.#warmUpUs) this.#termAtWarmUp = this.#term;
     const leaderlessUs = this.#leader === undefined ? now - this.#leaderlessSinceUs : 0;
-    this.look();
+    this.update();
     if (role === "pre-candidate" || (role === "candidate" && before !== "pre-candidate")) {
       if (now >= this.#warmUpUs) this.#campaigns++;
       this.#campaignsSinceElection++;
-      this.#campaignOf[member] = { isUnnecessary: this.#isFormerWell(now) };
+      this.#campaignOf[member] = { isUnnecessary: this.#wasLastLeaderHealthy(now) };
     }
     if (role === "leader") this.#elected(member, term, leaderlessUs);
   }
 
-  /** Something has changed: a part, a process, a line, the members. */
-  look(): void {
-    const world = this.#there;
+  /** Re-evaluates the leadership after a change of a role, a process, a link or the membership. */
+  update(): void {
+    const world = this.#simulation;
     const { now } = world;
-    const former = this.#former;
-    if (former !== undefined) {
-      const member = world.group.member(former);
-      const isBad = member.incarnation !== this.#formerIncarnation || !this.#isConnected(former);
-      if (isBad || this.#isFormerBad) this.#formerBadUs = now;
-      this.#isFormerBad = isBad;
+    const lastLeader = this.#lastLeader;
+    if (lastLeader !== undefined) {
+      const member = world.group.member(lastLeader);
+      const isUnhealthy =
+        member.incarnation !== this.#lastLeaderIncarnation || !this.#isConnected(lastLeader);
+      if (isUnhealthy || this.#isLastLeaderUnhealthy) this.#lastLeaderUnhealthyUs = now;
+      this.#isLastLeaderUnhealthy = isUnhealthy;
     }
-    this.#lookForQuorum(now);
+    this.#updateQuorum(now);
     const leader = this.#findLeader();
     if (leader === this.#leader) return;
     if (leader === undefined) this.#leaderlessSinceUs = now;
     else if (this.#leader === undefined) this.#leaderlessUs += this.#leaderlessSoFarUs();
     this.#leader = leader;
-    if (leader !== undefined) this.#hasLeader();
+    if (leader !== undefined) this.#onLeader();
   }
 
-  get #there(): EtcdSimulation {
+  get #simulation(): EtcdSimulation {
     return present(this.#world, "attached before the group starts");
   }
 
   #elected(member: MemberNumber, term: number, leaderlessUs: Micros): void {
-    const { now, group } = this.#there;
-    const before = this.#former;
+    const { now, group } = this.#simulation;
+    const before = this.#lastLeader;
     this.elections.push({
       atUs: now,
       term,
@@ -132,36 +134,39 @@ export class Leadership {
       campaigns: this.#campaignsSinceElection,
       leaderlessUs,
     });
-    this.#former = member;
-    this.#formerIncarnation = group.member(member).incarnation;
-    this.#isFormerBad = false;
-    this.#formerBadUs = Number.NEGATIVE_INFINITY;
+    this.#lastLeader = member;
+    this.#lastLeaderIncarnation = group.member(member).incarnation;
+    this.#isLastLeaderUnhealthy = false;
+    this.#lastLeaderUnhealthyUs = Number.NEGATIVE_INFINITY;
     this.#campaignsSinceElection = 0;
     this.#transferTo = undefined;
     this.#campaignOf.length = 0;
-    this.look();
+    this.update();
   }
 
   #causeOf(member: MemberNumber): ElectionCause {
-    if (this.#former === undefined) return "first";
+    if (this.#lastLeader === undefined) return "first";
     if (this.#transferTo === member) return "transfer";
     return this.#campaignOf[member]?.isUnnecessary === true ? "unnecessary" : "needed";
   }
 
-  /** Whether it has lived and been connected for as long as any timer that could have run out by now. */
-  #isFormerWell(now: Micros): boolean {
-    if (this.#former === undefined || this.#isFormerBad) return false;
-    return now - this.#formerBadUs >= 2 * this.#model.electionUs;
+  /**
+   * Whether the last leader has been running and connected for two election timeouts, which is the longest
+   * that an election timer can run.
+   */
+  #wasLastLeaderHealthy(now: Micros): boolean {
+    if (this.#lastLeader === undefined || this.#isLastLeaderUnhealthy) return false;
+    return now - this.#lastLeaderUnhealthyUs >= 2 * this.#model.electionUs;
   }
 
-  #lookForQuorum(now: Micros): void {
+  #updateQuorum(now: Micros): void {
     const hasQuorum = this.#model.members.some((_, member) => this.#isConnected(member));
     if (this.#hasQuorum && !hasQuorum) this.#quorumLostUs = now;
     this.#hasQuorum = hasQuorum;
   }
 
   #findLeader(): MemberNumber | undefined {
-    const { group } = this.#there;
+    const { group } = this.#simulation;
     let leader: MemberNumber | undefined;
     let term = -1;
     for (const member of group.members) {
@@ -172,9 +177,12 @@ export class Leadership {
     return leader;
   }
 
-  /** It runs, and so does a majority (of each half of a joint configuration) that it reaches and that reaches it. */
+  /**
+   * Whether the member is running and can exchange packets with a running majority of its voters (of both
+   * halves in a joint configuration).
+   */
   #isConnected(member: MemberNumber): boolean {
-    const configuration = this.#there.group.member(member).server?.configuration;
+    const configuration = this.#simulation.group.member(member).server?.configuration;
     if (configuration === undefined) return false;
     const { voters, votersOutgoing } = configuration;
     return (
@@ -184,7 +192,7 @@ export class Leadership {
   }
 
   #isMajority(member: MemberNumber, voters: readonly number[]): boolean {
-    const { group, network } = this.#there;
+    const { group, network } = this.#simulation;
     let count = 0;
     for (const id of voters) {
       const other = id - 1;
@@ -196,15 +204,15 @@ export class Leadership {
   }
 
   #leaderlessSoFarUs(): Micros {
-    return Math.max(0, this.#there.now - Math.max(this.#leaderlessSinceUs, this.#warmUpUs));
+    return Math.max(0, this.#simulation.now - Math.max(this.#leaderlessSinceUs, this.#warmUpUs));
   }
 
   #nameOf(member: MemberNumber): string {
-    return this.#there.group.member(member).name;
+    return this.#simulation.group.member(member).name;
   }
 
   #centreOf(member: MemberNumber): string {
-    const host = this.#there.group.hostOf(member);
+    const host = this.#simulation.group.hostOf(member);
     const centre = this.#model.hosts[host]?.centre;
     assert(centre !== undefined, `host ${host} stands in a centre`);
     return centre;

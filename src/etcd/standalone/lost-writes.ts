@@ -1,44 +1,44 @@
 /**
- * Acknowledged writes that are gone: whenever a group was made anew of a member's copy, what had been acknowledged until
- * then is looked for in that member's history, as soon as it answers.
+ * Counts acknowledged writes that a recovery loses. After the group is recreated from one member's data and
+ * that member is ready, every write acknowledged before the recovery is looked up in the member's history.
  */
 
 import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { MemberNumber } from "../model.js";
 import type { EtcdSimulation } from "../simulation.js";
-import { numberOf } from "./clients.js";
+import type { ClientMetrics } from "./client-metrics.js";
+import { operationNumberOf } from "./clients.js";
 import type { Leadership } from "./leadership.js";
-import type { StudyCell } from "./model.js";
-import type { Service } from "./service.js";
+import type { EtcdVariant } from "./model.js";
 
 interface Recovery {
   readonly member: MemberNumber;
   readonly startUs: Micros;
-  /** When the group had lost its quorum; where it had not, when it was given up. */
+  /** When the group lost its quorum or, if it still had a leader, when the recovery started. */
   readonly lossUs: Micros;
 }
 
 export class LostWrites {
-  readonly #cell: StudyCell;
+  readonly #variant: EtcdVariant;
   readonly #world: EtcdSimulation;
-  readonly #service: Service;
+  readonly #service: ClientMetrics;
   readonly #leadership: Leadership;
   #recovery: Recovery | undefined;
   #recoveries = 0;
-  /** `KEY:NUMBER`: what one recovery has lost is not lost again in the next. */
+  /** The lost writes as `KEY:NUMBER`, so that a later recovery does not count them again. */
   readonly #lost = new Set<string>();
   #oldestUs: Micros = 0;
 
-  constructor(cell: StudyCell, world: EtcdSimulation, service: Service, leadership: Leadership) {
-    this.#cell = cell;
+  constructor(variant: EtcdVariant, world: EtcdSimulation, service: ClientMetrics, leadership: Leadership) {
+    this.#variant = variant;
     this.#world = world;
     this.#service = service;
     this.#leadership = leadership;
   }
 
-  /** The group is about to be made anew of this member's copy. */
-  recovering(member: MemberNumber): void {
+  /** Records that the group is about to be recreated from this member's data. */
+  onRecovery(member: MemberNumber): void {
     const startUs = this.#world.now;
     const lossUs =
       this.#leadership.leader === undefined ? (this.#leadership.quorumLostUs ?? startUs) : startUs;
@@ -50,11 +50,11 @@ export class LostWrites {
     if (recovery?.member !== member) return;
     this.#recovery = undefined;
     this.#recoveries++;
-    const there = this.#valuesOf(member);
-    for (const { op, key } of this.#cell.clients) {
+    const retained = this.#valuesOf(member);
+    for (const { op, key } of this.#variant.clients) {
       if (op !== "put") continue;
-      const numbers = there.get(key);
-      this.#service.acknowledged(key)?.forEachBy(recovery.startUs, (number, atUs) => {
+      const numbers = retained.get(key);
+      this.#service.acknowledged(key)?.forEachUntil(recovery.startUs, (number, atUs) => {
         if (numbers?.has(number) === true || this.#lost.has(`${key}:${number}`)) return;
         this.#lost.add(`${key}:${number}`);
         this.#oldestUs = Math.max(this.#oldestUs, recovery.lossUs - atUs);
@@ -62,7 +62,7 @@ export class LostWrites {
     }
   }
 
-  /** Only where a group was made anew. */
+  /** Returns no metrics unless the group was recreated. */
   metrics(): Measurement<EtcdMetricName>[] {
     if (this.#recoveries === 0) return [];
     return [
@@ -71,13 +71,13 @@ export class LostWrites {
     ];
   }
 
-  /** Numbers of the writes in a member's history, by key. */
+  /** Returns the operation numbers of the writes in a member's history, by key. */
   #valuesOf(member: MemberNumber): Map<string, Set<number>> {
     const values = new Map<string, Set<number>>();
     for (const { type, kv } of this.#world.group.member(member).store?.eventsFrom(0) ?? []) {
       if (type !== "put") continue;
       const numbers = values.get(kv.key) ?? new Set<number>();
-      values.set(kv.key, numbers.add(numberOf(kv.value)));
+      values.set(kv.key, numbers.add(operationNumberOf(kv.value)));
     }
     return values;
   }

@@ -1,7 +1,7 @@
 /**
- * The wall of this room: what a study of etcd is, as plain data. A study is one question, put to one or several cells
- * (layouts, timers, …); each cell is a group of members with clients, and what happens to it. Times are whole µs, counted
- * from the run's start.
+ * The definition of an etcd study as plain data. A study compares one or more variants, such as different
+ * layouts or timers. Each variant is a group of members with its clients and events. Times are whole µs from
+ * the start of the run.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -10,38 +10,38 @@ import type { EtcdModel, HostId, MemberNumber } from "../model.js";
 
 export interface EtcdStudyModel {
   readonly name: string;
-  /** As the author asked it; "": not written down. */
+  /** The question that the study's author wrote down, or "" if there is none. */
   readonly question: string;
   readonly seed: string;
-  /** Runs of each cell. */
+  /** The number of runs of each variant. */
   readonly replications: number;
-  /** What was varied, in order; none: there is one cell. */
+  /** The varied parameters, in order. Without any, there is one variant. */
   readonly axes: readonly StudyAxis[];
-  /** The full product of the axes, the last one varying fastest. */
-  readonly cells: readonly StudyCell[];
+  /** The variants, which are the Cartesian product of the axes with the last axis varying fastest. */
+  readonly cells: readonly EtcdVariant[];
 }
 
 export interface StudyAxis {
   readonly name: string;
-  /** Texts of its values, in order. */
+  /** The labels of the axis's values, in order. */
   readonly labels: readonly string[];
 }
 
-export interface StudyCell {
-  /** Unique: what its values are, or "base" where nothing is varied. */
+export interface EtcdVariant {
+  /** A unique name made from the variant's values, or "base" if nothing is varied. */
   readonly name: string;
-  /** Its value on each axis. */
+  /** The label of the variant's value on each axis. */
   readonly labels: readonly string[];
-  /** Left out of results. */
+  /** The initial period that is excluded from the results. */
   readonly warmUpUs: Micros;
   readonly horizonUs: Micros;
-  /** A client that is not answered for longer is without service. */
+  /** A gap between a client's successes counts as an outage if it is longer than this. */
   readonly outageGapUs: Micros;
-  /** Hosts: one for each member in the same order, one for each client, then the operator's. */
+  /** Its hosts are one per member in the same order, then one per client, then the operator's. */
   readonly etcd: EtcdModel;
   readonly clients: readonly ClientPlan[];
   readonly events: readonly EventPlan[];
-  /** Where the operator's requests come from: it reaches every member, whatever is cut. */
+  /** The operator's host, which can reach every member regardless of partitions. */
   readonly operatorHost: HostId;
 }
 
@@ -49,41 +49,46 @@ export interface ClientPlan {
   readonly name: string;
   readonly host: HostId;
   readonly op: "put" | "lin" | "ser";
-  /** What a reader reads: a writer's key, which is its name. A writer's own name. */
+  /** The key to read or write. Each writer uses its own name as the key, and a reader uses a writer's key. */
   readonly key: string;
-  /** Whom it asks: the first one, and after a failure the next in turn. */
+  /** The members to use. The client starts with the first and moves to the next after a failure. */
   readonly targets: readonly MemberNumber[];
-  /** "sequential": the next operation this long after the answer to the last; "openLoop": this long after its beginning. */
+  /**
+   * A "sequential" client pauses after each response. An "openLoop" client starts operations at intervals
+   * without waiting.
+   */
   readonly pace:
     | { readonly kind: "sequential"; readonly pauseUs: Variate; readonly retryPauseUs: Micros }
     | { readonly kind: "openLoop"; readonly everyUs: Variate };
   readonly timeoutUs: Micros;
-  /** What a value stands for, when it is longer than its text. */
+  /** The simulated size of a value, if it is larger than the length of its text. */
   readonly valueBytes: number | undefined;
 }
 
-/** Who is struck. What depends on the moment is chosen then. */
+/** The target of an event. Scopes that refer to the leader are resolved when the event occurs. */
 export type StudyScope =
   | { readonly kind: "members"; readonly members: readonly MemberNumber[] }
-  /** The members of a centre and, where the network is struck, its clients. */
+  /** The members of a centre and, for network faults, also its clients. */
   | { readonly kind: "centre"; readonly centre: string }
-  /** Whoever leads; where nobody does, as soon as somebody does. */
+  /** The current leader. If there is none, the event waits for one. */
   | { readonly kind: "leader" }
-  /** The centre of whoever leads. */
+  /** The centre of the current leader. */
   | { readonly kind: "leaderCentre" };
 
-/** One direction between two hosts. */
+/** One direction of the network between two hosts. */
 export type StudyLink = readonly [from: HostId, to: HostId];
 
 export type StudyAction =
-  /** kill -9; in the end the processes are started again. */
+  /** Kills the processes like kill -9. They restart when the event ends. */
   | { readonly kind: "kill"; readonly scope: StudyScope }
-  /** Unsynced writes are lost; in the end power is back and the processes start. */
+  /**
+   * Cuts the power, which loses unsynced writes. Power returns and the processes restart when the event ends.
+   */
   | { readonly kind: "powerOff"; readonly scope: StudyScope }
-  /** What is struck can no longer reach the rest ("out"), be reached by it ("in"), or both. */
+  /** Blocks the target's outgoing traffic ("out"), its incoming traffic ("in"), or both. */
   | { readonly kind: "isolate"; readonly scope: StudyScope; readonly direction: "both" | "in" | "out" }
   | { readonly kind: "cut"; readonly links: readonly StudyLink[] }
-  /** Links with another delay or loss; undefined: as it was. */
+  /** Changes the delay or loss of links. An undefined value is left unchanged. */
   | {
       readonly kind: "degrade";
       readonly links: readonly StudyLink[];
@@ -98,30 +103,33 @@ export type StudyAction =
   | { readonly kind: "removeMember"; readonly member: MemberNumber }
   | { readonly kind: "forceNewCluster"; readonly member: MemberNumber }
   | { readonly kind: "backup"; readonly member: MemberNumber }
-  /** A new group of these members, made of the last backup that the named event took. */
+  /** Creates a new group of these members from the latest backup of the event with index `from`. */
   | { readonly kind: "restore"; readonly members: readonly MemberNumber[]; readonly from: number };
 
 export type StudyOccurrence =
   | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
-  /** Again and again until the horizon, or so many times. */
+  /** Repeats at a fixed interval until the horizon, or `count` times. */
   | {
       readonly kind: "every";
       readonly startUs: Micros;
       readonly everyUs: Micros;
       readonly count: number | undefined;
     }
-  /** A time to failure, counted from `notBeforeUs` and from the end of each occurrence. */
+  /**
+   * Occurs after a random time to failure, measured from `notBeforeUs` and then from the end of each
+   * occurrence.
+   */
   | { readonly kind: "drawn"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros }
-  /** This long after each occurrence of another event (its place among the events). */
+  /** Occurs after a delay from each occurrence of the event with index `event`. */
   | { readonly kind: "after"; readonly event: number; readonly delayUs: Variate };
 
 export interface EventPlan {
-  /** Unique. */
+  /** A name that is unique in the variant. */
   readonly name: string;
   readonly action: StudyAction;
   readonly occurrence: StudyOccurrence;
-  /** Each occurrence comes up to so much later, all equally likely. */
+  /** Each occurrence is delayed by a uniformly distributed time of up to this long. */
   readonly spreadUs: Micros;
-  /** It ends after this; undefined: never. */
+  /** The duration of each occurrence. Undefined means that it never ends. */
   readonly endAfterUs: Variate | undefined;
 }

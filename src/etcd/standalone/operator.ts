@@ -1,4 +1,7 @@
-/** The operator at the keyboard: asks whoever leads for what events want, and tries again until it is done. */
+/**
+ * A simulated human operator, who sends membership and leadership requests to the leader and retries until
+ * they succeed.
+ */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClientHost } from "../clients/client.js";
@@ -6,41 +9,44 @@ import { targetOf } from "../clients/client-record.js";
 import { type MemberNumber, requestTimeoutUs } from "../model.js";
 import type { Request } from "../requests.js";
 import type { EtcdSimulation } from "../simulation.js";
-import type { Occurrence } from "./happenings.js";
+import type { Occurrence } from "./event-schedule.js";
 import type { Leadership } from "./leadership.js";
-import type { StudyAction, StudyCell } from "./model.js";
+import type { EtcdVariant, StudyAction } from "./model.js";
 
-type Wish = Extract<StudyAction, { readonly kind: "moveLeader" | "addMember" | "promote" | "removeMember" }>;
+type OperatorAction = Extract<
+  StudyAction,
+  { readonly kind: "moveLeader" | "addMember" | "promote" | "removeMember" }
+>;
 
-/** From a refusal to the next attempt. */
+/** The delay between a failed attempt and the next. */
 const RETRY_US: Micros = SECOND;
 
 export class Operator {
-  readonly #cell: StudyCell;
+  readonly #variant: EtcdVariant;
   readonly #world: EtcdSimulation;
   readonly #leadership: Leadership;
   readonly #host: ClientHost;
 
-  constructor(cell: StudyCell, world: EtcdSimulation, leadership: Leadership) {
-    this.#cell = cell;
+  constructor(variant: EtcdVariant, world: EtcdSimulation, leadership: Leadership) {
+    this.#variant = variant;
     this.#world = world;
     this.#leadership = leadership;
-    this.#host = world.clientHost(cell.operatorHost);
+    this.#host = world.clientHost(variant.operatorHost);
   }
 
-  /** Tries until a member says yes; `done` is called then. What came of it is written into the occurrence. */
-  ask(wish: Wish, occurrence: Occurrence, done: () => void): void {
-    const asked = this.#whom();
-    if (asked === undefined) {
+  /** Sends the request until it succeeds and then calls `done`. The outcome is written to `occurrence`. */
+  perform(action: OperatorAction, occurrence: Occurrence, done: () => void): void {
+    const member = this.#chooseMember();
+    if (member === undefined) {
       occurrence.refusal = "no member answers";
-      this.#again(() => this.ask(wish, occurrence, done));
+      this.#retryLater(() => this.perform(action, occurrence, done));
       return;
     }
-    if (wish.kind === "moveLeader") this.#leadership.transferTo(wish.member);
-    const { etcd } = this.#cell;
-    // A little more than the member's own limit, so that its own words are heard.
+    if (action.kind === "moveLeader") this.#leadership.transferTo(action.member);
+    const { etcd } = this.#variant;
+    // Wait slightly longer than the server's own timeout, so that its error message is received.
     const timeoutUs = requestTimeoutUs(etcd) + RETRY_US;
-    this.#host.call(targetOf(etcd, asked).host, requestOf(wish), timeoutUs, (result) => {
+    this.#host.call(targetOf(etcd, member).host, requestOf(action), timeoutUs, (result) => {
       const outcome = result.type === "response" ? result.response.outcome : undefined;
       if (outcome !== undefined && outcome.type !== "error") {
         occurrence.doneUs = this.#world.now - occurrence.atUs;
@@ -49,32 +55,32 @@ export class Operator {
         return;
       }
       occurrence.refusal = outcome?.type === "error" ? outcome.message : "not answered";
-      if (wish.kind === "moveLeader") this.#leadership.transferTo(undefined);
-      this.#again(() => this.ask(wish, occurrence, done));
+      if (action.kind === "moveLeader") this.#leadership.transferTo(undefined);
+      this.#retryLater(() => this.perform(action, occurrence, done));
     });
   }
 
-  #again(action: () => void): void {
+  #retryLater(action: () => void): void {
     const timeUs = this.#world.now + RETRY_US;
-    if (timeUs < this.#cell.horizonUs) this.#world.at(timeUs, action);
+    if (timeUs < this.#variant.horizonUs) this.#world.at(timeUs, action);
   }
 
-  /** The leader, else the first that answers. */
-  #whom(): MemberNumber | undefined {
+  /** Returns the leader or, if there is none, the first ready member. */
+  #chooseMember(): MemberNumber | undefined {
     const { group } = this.#world;
     return group.leader() ?? group.members.find(({ isReady }) => isReady)?.number;
   }
 }
 
-function requestOf(wish: Wish): Request {
-  switch (wish.kind) {
+function requestOf(action: OperatorAction): Request {
+  switch (action.kind) {
     case "moveLeader":
-      return { type: "moveLeader", target: wish.member };
+      return { type: "moveLeader", target: action.member };
     case "addMember":
-      return { type: "memberAdd", member: wish.member, isLearner: wish.isLearner };
+      return { type: "memberAdd", member: action.member, isLearner: action.isLearner };
     case "promote":
-      return { type: "memberPromote", member: wish.member };
+      return { type: "memberPromote", member: action.member };
     case "removeMember":
-      return { type: "memberRemove", member: wish.member };
+      return { type: "memberRemove", member: action.member };
   }
 }

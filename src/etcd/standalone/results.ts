@@ -1,11 +1,17 @@
-/** What one run of a study leaves behind: plain data that a worker can send and that the tables are made of. */
+/**
+ * The results of one run of an etcd study, as plain data that a worker can send and from which the tables are
+ * built.
+ */
 import type { MetricValue } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 
 /**
- * Why a member was elected. "first": nobody had led before. "needed": the leader before was gone, or had no quorum around
- * it, within the last two election timeouts before the campaign. "unnecessary": it lived and was connected with a quorum.
- * "transfer": it was asked to hand over.
+ * The reason for an election:
+ * - "first": There was no earlier leader.
+ * - "needed": The previous leader was down or without a quorum within two election timeouts before the
+ *   campaign.
+ * - "unnecessary": The previous leader was running and connected to a quorum.
+ * - "transfer": A leadership transfer was requested.
  */
 export type ElectionCause = "first" | "needed" | "unnecessary" | "transfer";
 
@@ -14,30 +20,39 @@ export interface ElectionRow {
   readonly term: number;
   readonly leader: string;
   readonly centre: string;
-  /** Who led before; null: nobody. */
+  /** The previous leader, or null if there was none. */
   readonly before: string | null;
   readonly cause: ElectionCause;
-  /** Campaigns, those of pre-candidates included, since the last election. */
+  /** The number of campaigns since the previous election, including pre-vote rounds. */
   readonly campaigns: number;
-  /** How long nobody led with a quorum around it, until now. */
+  /** How long the group had been without a leader with a quorum when this election ended. */
   readonly leaderlessUs: Micros;
 }
 
 export interface OccurrenceRow {
   readonly event: string;
   readonly kind: string;
-  /** Who was struck, or asked for. */
+  /** The members or links that the event affected. */
   readonly target: string;
   readonly atUs: Micros;
-  /** When it ended; null: not before the horizon. */
+  /** When the occurrence ended, or null if it did not end before the horizon. */
   readonly endedUs: Micros | null;
-  /** µs after it until somebody leads with a quorum around it, 0: the leader was not lost; null: not before the horizon. */
+  /**
+   * The time from the occurrence until there is a leader with a quorum. It is 0 if the leader was not lost,
+   * and null if there was none by the horizon.
+   */
   readonly leaderUs: Micros | null;
-  /** µs after it until a write that began after it was acknowledged to any client; null: none was by the horizon. */
+  /**
+   * The time from the occurrence until a write that started after it was acknowledged to any client, or null
+   * if none was by the horizon.
+   */
   readonly writeUs: Micros | null;
-  /** µs after it until what was asked for had been done; null: it was not, or nothing was asked for. */
+  /**
+   * The time from the occurrence until the operator's request succeeded, or null if it did not or there was
+   * no request.
+   */
   readonly doneUs: Micros | null;
-  /** Why what was asked for was not done, in the member's words; "": it was, or nothing was asked for. */
+  /** The error of the operator's last attempt, or "" if the request succeeded or there was none. */
   readonly refusal: string;
 }
 
@@ -47,8 +62,8 @@ export interface EtcdReplication {
   readonly metrics: readonly MetricValue[];
   readonly elections: readonly ElectionRow[];
   readonly occurrences: readonly OccurrenceRow[];
-  /** Over roles, processes and the ends of operations, with their times. */
+  /** A hash of all role changes, process starts and exits, and finished operations, with their times. */
   readonly digest: string;
-  /** Events handled. */
+  /** The number of events handled. */
   readonly steps: number;
 }

@@ -12,7 +12,7 @@ import type {
   MemberNumber,
   PathModel,
 } from "../../etcd/model.js";
-import type { ClientPlan, StudyCell } from "../../etcd/standalone/model.js";
+import type { ClientPlan, EtcdVariant } from "../../etcd/standalone/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { withDefaults } from "../fields.js";
 import { type DistributionSpec, durationUs, quantityOf, shareOf, variateUs } from "../scalars.js";
@@ -35,7 +35,7 @@ export function compileEtcdCell(
   horizonUs: Micros | undefined,
   place: Place,
   problems: Problems,
-): StudyCell | undefined {
+): EtcdVariant | undefined {
   const before = problems.errorCount;
   const { centres } = written.network;
   unique(centres, ["network", "centres"], "centre", place, problems);

@@ -4,7 +4,7 @@
  */
 
 import type { Micros } from "../../base/units/time.js";
-import type { EtcdStudyModel, StudyCell } from "../../etcd/standalone/model.js";
+import type { EtcdStudyModel, EtcdVariant } from "../../etcd/standalone/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
@@ -73,7 +73,7 @@ export function loadEtcdStudy(
 function studyOf(
   { metadata, spec }: EtcdStudyWritten,
   axes: readonly SweepAxis[],
-  cells: readonly StudyCell[],
+  cells: readonly EtcdVariant[],
   overrides: EtcdStudyOverrides,
 ): EtcdStudyModel {
   return {
@@ -101,7 +101,7 @@ function readCell(
   { name, labels, settings }: SweepCell,
   overrides: EtcdStudyOverrides,
   problems: Problems,
-): StudyCell | undefined {
+): EtcdVariant | undefined {
   const { sweep: _, ...base } = fieldOf(document.data, "spec") as Readonly<Record<string, unknown>>;
   const place: Place = { document, at: ["spec"], writtenAt: writtenAt(settings) };
   const spec = withSettings(etcdCellSchema, base, settings, (setting) => {

@@ -1,8 +1,10 @@
-/** Whatever events are put together, a run ends, its figures are figures, and it is the same run again. */
+/**
+ * Checks that any combination of events gives a run that finishes, has finite metrics and is reproducible.
+ */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { EtcdReplication } from "../../../src/etcd/standalone/results.js";
-import { play } from "./support.js";
+import { runStudy } from "./support.js";
 
 const MEMBERS = ["a-0", "a-1", "b-0", "b-1", "c-0", "c-1"];
 const HEAD = `apiVersion: seatrial.dev/v1alpha1
@@ -26,7 +28,7 @@ spec:
   events:
 `;
 
-/** A study with so many events of all kinds, drawn. */
+/** Returns a study with `events` random events of all kinds. */
 function study(seed: number, events: number): string {
   const stream = new RandomStreams(`random-study/${seed}`).stream("events");
   const pick = <Item>(items: readonly Item[]): Item => items[stream.below(items.length)] as Item;
@@ -73,11 +75,11 @@ function study(seed: number, events: number): string {
 describe("random studies", () => {
   it.each(
     Array.from({ length: 12 }, (_, seed) => seed),
-  )("number %i runs to its end, with figures", (seed) => {
+  )("seed %i runs to the end and gives finite metrics", (seed) => {
     const text = study(seed, 7);
     let run: EtcdReplication;
     try {
-      run = play(text);
+      run = runStudy(text);
     } catch (error) {
       throw new Error(`${text}\n${error instanceof Error ? error.stack : String(error)}`);
     }
@@ -90,7 +92,7 @@ describe("random studies", () => {
     }
   });
 
-  it("number 3 is the same again", () => {
-    expect(play(study(3, 7))).toEqual(play(study(3, 7)));
+  it("seed 3 gives the same run twice", () => {
+    expect(runStudy(study(3, 7))).toEqual(runStudy(study(3, 7)));
   });
 });

@@ -1,12 +1,13 @@
-/** Studies in a few lines, and what comes out of one run of them. */
-import { playCell } from "../../../src/etcd/standalone/play.js";
+/** Helpers that run a short EtcdStudy document and read its metrics. */
+
 import type { EtcdReplication } from "../../../src/etcd/standalone/results.js";
+import { runEtcdVariant } from "../../../src/etcd/standalone/run.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
 import { memory } from "../../scenario/support.js";
 
-/** Everything constant: what happens can be worked out by hand. */
-export const STILL = `apiVersion: seatrial.dev/v1alpha1
+/** A study in which every delay is constant, so that expected results can be calculated exactly. */
+export const CONSTANT_STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata: { name: still }
 spec:
@@ -20,19 +21,19 @@ spec:
   costs: { request: 1ms, fsync: 1ms, apply: 0s, boot: 50ms }
 `;
 
-/** Plays the first cell of a study once. */
-export function play(text: string, replication = 0): EtcdReplication {
+/** Runs the first variant of a study once. */
+export function runStudy(text: string, replication = 0): EtcdReplication {
   const { study, problems } = loadEtcdStudy("study.yaml", memory({ "study.yaml": text }));
   if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
-  return playCell(study, 0, replication);
+  return runEtcdVariant(study, 0, replication);
 }
 
-/** The metric's value; undefined: there is no such metric. */
+/** Returns the metric's value, or undefined if the run has no such metric. */
 export function metric(run: EtcdReplication, name: string, of = "group"): number | undefined {
   return run.metrics.find((one) => one.metric === name && one.of === of)?.value;
 }
 
-/** Whether the metric is a lower bound. */
+/** Whether the metric is only a lower bound. */
 export function isCensored(run: EtcdReplication, name: string, of: string): boolean {
   return run.metrics.find((one) => one.metric === name && one.of === of)?.censored === true;
 }

@@ -1,23 +1,23 @@
 import { describe, expect, it } from "vitest";
-import { Acknowledged, Outages } from "../../../src/etcd/standalone/service.js";
+import { AcknowledgedWrites, Outages } from "../../../src/etcd/standalone/client-metrics.js";
 
-describe("time without service", () => {
-  it("is the gaps between successes that are longer than the gap that counts", () => {
+describe("Outages", () => {
+  it("sums the gaps between successes that exceed the threshold", () => {
     const outages = new Outages(100, 10);
-    // Before the warm-up's end nothing counts; then gaps of 5, 30, 10 (not longer), 11.
+    // Nothing counts during the warm-up. The gaps after it are 5, 30, 10 (equal to the threshold) and 11.
     for (const atUs of [40, 90, 105, 135, 145, 156]) outages.success(atUs);
     expect(outages.end(160)).toBe(false);
     expect([outages.totalUs, outages.longestUs]).toEqual([41, 30]);
   });
 
-  it("goes on at the horizon, which makes the longest a lower bound", () => {
+  it("reports an outage that is still in progress at the horizon", () => {
     const outages = new Outages(0, 10);
     outages.success(5);
     expect(outages.end(50)).toBe(true);
     expect([outages.totalUs, outages.longestUs]).toEqual([45, 45]);
   });
 
-  it("counts from the warm-up's end where nothing ever succeeded, and takes answers that come out of order", () => {
+  it("counts from the end of the warm-up if nothing succeeds, and tolerates successes out of order", () => {
     const never = new Outages(20, 10);
     expect(never.end(100)).toBe(true);
     expect(never.totalUs).toBe(80);
@@ -28,8 +28,8 @@ describe("time without service", () => {
   });
 });
 
-describe("acknowledged writes of a client", () => {
-  const writes = new Acknowledged();
+describe("AcknowledgedWrites", () => {
+  const writes = new AcknowledgedWrites();
   for (const [number, atUs] of [
     [0, 10],
     [2, 20],
@@ -39,7 +39,7 @@ describe("acknowledged writes of a client", () => {
     writes.add(number, atUs);
   }
 
-  it("say since when a value has been out of date", () => {
+  it("returns the time at which a value became stale", () => {
     expect(writes.supersededUs(-1)).toBe(10);
     expect(writes.supersededUs(0)).toBe(20);
     expect(writes.supersededUs(1)).toBe(20);
@@ -47,9 +47,9 @@ describe("acknowledged writes of a client", () => {
     expect(writes.supersededUs(4)).toBeUndefined();
   });
 
-  it("are visited as far as they were acknowledged by a time", () => {
+  it("visits the writes acknowledged up to a given time", () => {
     const seen: number[] = [];
-    writes.forEachBy(30, (number) => seen.push(number));
+    writes.forEachUntil(30, (number) => seen.push(number));
     expect(seen).toEqual([0, 2, 1]);
   });
 });

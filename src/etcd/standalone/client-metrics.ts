@@ -1,18 +1,18 @@
-/** What clients got: how long they were without answers, how fast the answers were, how old, and which writes are gone. */
+/** The client-side metrics of a run: outages, latency, stale reads and acknowledged writes. */
 
 import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
 import { Quantiles } from "../../base/metrics/quantiles.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import type { ClientRecord, RecordSink } from "../clients/client-record.js";
-import { numberOf } from "./clients.js";
-import type { ClientPlan, StudyCell } from "./model.js";
+import { operationNumberOf } from "./clients.js";
+import type { ClientPlan, EtcdVariant } from "./model.js";
 
-/** What is asked, as metrics are called. */
+/** The prefix of the metric names for each operation. */
 const KINDS = { put: "write", lin: "linearizableRead", ser: "serializableRead" } as const;
 
 /**
- * Time without service: from the end of one success to the end of the next, where that is longer than the gap that
- * counts. Begins with the warm-up's end.
+ * Measures outages from the end of the warm-up. An outage is the time between the ends of two successful
+ * operations, if it is longer than `gapUs`.
  */
 export class Outages {
   totalUs: Micros = 0;
@@ -31,7 +31,7 @@ export class Outages {
     this.#lastUs = atUs;
   }
 
-  /** The run is over; returns whether it ended within an outage. */
+  /** Closes the measurement at the end of the run, and returns whether an outage was in progress. */
   end(atUs: Micros): boolean {
     const gapUs = atUs - this.#lastUs;
     this.#add(gapUs);
@@ -46,10 +46,10 @@ export class Outages {
 }
 
 /** The acknowledged writes of one client, in order of acknowledgement. */
-export class Acknowledged {
+export class AcknowledgedWrites {
   readonly #numbers: number[] = [];
   readonly #times: Micros[] = [];
-  /** Largest number so far, by acknowledgement: ascending. */
+  /** The running maximum of `#numbers`, which allows a binary search. */
   readonly #largest: number[] = [];
 
   add(number: number, atUs: Micros): void {
@@ -58,7 +58,7 @@ export class Acknowledged {
     this.#largest.push(Math.max(number, this.#largest[this.#largest.length - 1] ?? -1));
   }
 
-  /** When a later write than that of `number` was first acknowledged; undefined: none was. */
+  /** Returns when a write later than `number` was first acknowledged, or undefined if none was. */
   supersededUs(number: number): Micros | undefined {
     let low = 0;
     let high = this.#largest.length;
@@ -70,107 +70,108 @@ export class Acknowledged {
     return this.#times[low];
   }
 
-  /** Calls back for each write acknowledged by a time. */
-  forEachBy(atUs: Micros, visit: (number: number, acknowledgedUs: Micros) => void): void {
+  /** Visits each write that was acknowledged at or before `atUs`. */
+  forEachUntil(atUs: Micros, visit: (number: number, acknowledgedUs: Micros) => void): void {
     for (const [index, timeUs] of this.#times.entries()) {
       if (timeUs <= atUs) visit(this.#numbers[index] as number, timeUs);
     }
   }
 }
 
-/** One client's own figures. */
-class ClientTally {
+/** The measurements of one client. */
+class ClientStats {
   readonly plan: ClientPlan;
   readonly outages: Outages;
   readonly latencies = new Quantiles();
   readonly ages = new Quantiles();
-  readonly acknowledged = new Acknowledged();
+  readonly acknowledged = new AcknowledgedWrites();
   finished = 0;
   answered = 0;
   stale = 0;
 
-  constructor(plan: ClientPlan, cell: StudyCell) {
+  constructor(plan: ClientPlan, variant: EtcdVariant) {
     this.plan = plan;
-    this.outages = new Outages(cell.warmUpUs, cell.outageGapUs);
+    this.outages = new Outages(variant.warmUpUs, variant.outageGapUs);
   }
 }
 
-export class Service implements RecordSink {
-  readonly #cell: StudyCell;
-  readonly #tallies = new Map<string, ClientTally>();
-  /** Of all clients that ask the same kind of thing. */
+export class ClientMetrics implements RecordSink {
+  readonly #variant: EtcdVariant;
+  readonly #stats = new Map<string, ClientStats>();
+  /** The combined outages of all clients with the same operation. */
   readonly #pooled = new Map<ClientPlan["op"], Outages>();
-  /** Told of each acknowledged write, and of each operation's end. */
-  readonly #wrote: (startUs: Micros, endUs: Micros) => void;
-  readonly #ended: (record: ClientRecord) => void;
+  /** Callbacks for each acknowledged write and for the end of each operation. */
+  readonly #onWrite: (startUs: Micros, endUs: Micros) => void;
+  readonly #onEnded: (record: ClientRecord) => void;
 
   constructor(
-    cell: StudyCell,
-    wrote: (startUs: Micros, endUs: Micros) => void,
+    variant: EtcdVariant,
+    onWrite: (startUs: Micros, endUs: Micros) => void,
     ended: (record: ClientRecord) => void,
   ) {
-    this.#cell = cell;
-    this.#wrote = wrote;
-    this.#ended = ended;
-    for (const plan of cell.clients) {
-      this.#tallies.set(plan.name, new ClientTally(plan, cell));
-      if (!this.#pooled.has(plan.op)) this.#pooled.set(plan.op, new Outages(cell.warmUpUs, cell.outageGapUs));
+    this.#variant = variant;
+    this.#onWrite = onWrite;
+    this.#onEnded = ended;
+    for (const plan of variant.clients) {
+      this.#stats.set(plan.name, new ClientStats(plan, variant));
+      if (!this.#pooled.has(plan.op))
+        this.#pooled.set(plan.op, new Outages(variant.warmUpUs, variant.outageGapUs));
     }
   }
 
-  /** The acknowledged writes of a client, by its key. */
-  acknowledged(key: string): Acknowledged | undefined {
-    return this.#tallies.get(key)?.acknowledged;
+  /** Returns the acknowledged writes of the writer that uses `key`. */
+  acknowledged(key: string): AcknowledgedWrites | undefined {
+    return this.#stats.get(key)?.acknowledged;
   }
 
   ended(record: ClientRecord): void {
-    this.#ended(record);
+    this.#onEnded(record);
     const { ok, endUs, startUs } = record;
-    const tally = this.#tallyOf(record);
-    if (startUs >= this.#cell.warmUpUs) tally.finished++;
+    const stats = this.#statsOf(record);
+    if (startUs >= this.#variant.warmUpUs) stats.finished++;
     if (!ok || endUs === undefined) return;
-    if (tally.plan.op === "put") {
-      tally.acknowledged.add(record.number, endUs);
-      this.#wrote(startUs, endUs);
+    if (stats.plan.op === "put") {
+      stats.acknowledged.add(record.number, endUs);
+      this.#onWrite(startUs, endUs);
     }
-    if (startUs >= this.#cell.warmUpUs) {
-      tally.answered++;
-      tally.latencies.add(endUs - startUs);
-      if (tally.plan.op === "ser") this.#readSerializable(record, tally);
+    if (startUs >= this.#variant.warmUpUs) {
+      stats.answered++;
+      stats.latencies.add(endUs - startUs);
+      if (stats.plan.op === "ser") this.#readSerializable(record, stats);
     }
-    tally.outages.success(endUs);
-    this.#pooled.get(tally.plan.op)?.success(endUs);
+    stats.outages.success(endUs);
+    this.#pooled.get(stats.plan.op)?.success(endUs);
   }
 
-  /** How long what was read had been out of date when the read began. */
-  #readSerializable(record: ClientRecord, tally: ClientTally): void {
+  /** Records how long the value that was read had been stale when the read started. */
+  #readSerializable(record: ClientRecord, stats: ClientStats): void {
     const outcome = record.response?.outcome;
-    const writer = this.#tallies.get(record.key);
+    const writer = this.#stats.get(record.key);
     if (outcome?.type !== "range" || writer === undefined) return;
-    const number = numberOf(outcome.kvs[0]?.value ?? "");
+    const number = operationNumberOf(outcome.kvs[0]?.value ?? "");
     const supersededUs = writer.acknowledged.supersededUs(number);
     const ageUs = supersededUs === undefined ? 0 : Math.max(0, record.startUs - supersededUs);
-    tally.ages.add(ageUs);
-    if (ageUs > 0) tally.stale++;
+    stats.ages.add(ageUs);
+    if (ageUs > 0) stats.stale++;
   }
 
-  /** At the horizon, once. */
+  /** Call this once, at the horizon. */
   metrics(): Measurement<EtcdMetricName>[] {
-    const { horizonUs } = this.#cell;
+    const { horizonUs } = this.#variant;
     const pooled = [...this.#pooled].flatMap(([op, outages]) =>
       outageMetrics(outages, `${KINDS[op]}Outage`, "clients", horizonUs),
     );
-    const own = [...this.#tallies.values()].flatMap((tally) => [
-      ...outageMetrics(tally.outages, "outage", `client/${tally.plan.name}`, horizonUs),
-      ...clientMetrics(tally),
+    const own = [...this.#stats.values()].flatMap((stats) => [
+      ...outageMetrics(stats.outages, "outage", `client/${stats.plan.name}`, horizonUs),
+      ...clientMetrics(stats),
     ]);
     return [...pooled, ...own];
   }
 
-  #tallyOf({ client }: ClientRecord): ClientTally {
-    const tally = this.#tallies.get(client);
-    if (tally === undefined) throw new RangeError(`there is no client ${client}`);
-    return tally;
+  #statsOf({ client }: ClientRecord): ClientStats {
+    const stats = this.#stats.get(client);
+    if (stats === undefined) throw new RangeError(`there is no client ${client}`);
+    return stats;
   }
 }
 
@@ -188,9 +189,9 @@ function outageMetrics(
   ];
 }
 
-function clientMetrics(tally: ClientTally): Measurement<EtcdMetricName>[] {
-  const of = `client/${tally.plan.name}`;
-  const { finished, answered, latencies, ages, stale } = tally;
+function clientMetrics(stats: ClientStats): Measurement<EtcdMetricName>[] {
+  const of = `client/${stats.plan.name}`;
+  const { finished, answered, latencies, ages, stale } = stats;
   const metrics: Measurement<EtcdMetricName>[] = [etcdMeasurement("operations", of, finished)];
   if (finished > 0) metrics.push(etcdMeasurement("answered", of, answered / finished));
   const add = (metric: EtcdMetricName, us: number | undefined, span: Micros): void => {

@@ -1,4 +1,6 @@
-/** Plays one cell of a study once: the same cell, seed and replication give the same run, wherever it is played. */
+/**
+ * Runs one variant of an etcd study once. The same variant, seed and replication always give the same result.
+ */
 
 import { present } from "../../base/assert.js";
 import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
@@ -7,68 +9,72 @@ import { RunDigest } from "../../engine/digest.js";
 import type { ClientHost } from "../clients/client.js";
 import type { MemberNumber } from "../model.js";
 import { EtcdSimulation } from "../simulation.js";
+import { ClientMetrics } from "./client-metrics.js";
 import { startClient } from "./clients.js";
+import { EventSchedule } from "./event-schedule.js";
 import { Faults } from "./faults.js";
-import { Happenings } from "./happenings.js";
 import { Leadership } from "./leadership.js";
 import { LostWrites } from "./lost-writes.js";
-import type { EtcdStudyModel, StudyCell } from "./model.js";
+import type { EtcdStudyModel, EtcdVariant } from "./model.js";
 import { Operator } from "./operator.js";
 import type { ElectionRow, EtcdReplication, OccurrenceRow } from "./results.js";
-import { Service } from "./service.js";
 
 const ROLES = { follower: 0, "pre-candidate": 1, candidate: 2, leader: 3 } as const;
 
-/** What the numbers of a digest stand for. */
+/** The codes of the event types in the digest. */
 const DIGEST = { role: 1, process: 2, answer: 3 } as const;
 
 /**
- * Plays a cell. The cell's name is no part of any draw's address, so that all cells of a replication meet the same chance
- * as far as they have the same members, clients and events.
+ * Runs one replication of a variant. Random streams do not depend on the variant's name, so variants with the
+ * same members, clients and events see the same random numbers in a replication.
  */
-export function playCell(study: EtcdStudyModel, cellIndex: number, replication: number): EtcdReplication {
-  const cell = present(study.cells[cellIndex], `cell ${cellIndex} is in the study`);
-  const run = new Run(cell, `${study.seed}/${replication}`);
-  run.play();
+export function runEtcdVariant(
+  study: EtcdStudyModel,
+  variantIndex: number,
+  replication: number,
+): EtcdReplication {
+  const variant = present(study.cells[variantIndex], `cell ${variantIndex} is in the study`);
+  const run = new Run(variant, `${study.seed}/${replication}`);
+  run.run();
   const { elections, occurrences, digest, steps } = run;
-  return { cell: cell.name, replication, metrics: run.metrics(), elections, occurrences, digest, steps };
+  return { cell: variant.name, replication, metrics: run.metrics(), elections, occurrences, digest, steps };
 }
 
 class Run {
-  readonly #cell: StudyCell;
+  readonly #variant: EtcdVariant;
   readonly #world: EtcdSimulation;
   readonly #leadership: Leadership;
-  readonly #service: Service;
-  readonly #happenings: Happenings;
+  readonly #service: ClientMetrics;
+  readonly #events: EventSchedule;
   readonly #lost: LostWrites;
   readonly #digest = new RunDigest();
 
-  constructor(cell: StudyCell, seed: string) {
-    this.#cell = cell;
-    const leadership = new Leadership(cell.etcd, cell.warmUpUs, () => this.#happenings.hasLeader());
+  constructor(variant: EtcdVariant, seed: string) {
+    this.#variant = variant;
+    const leadership = new Leadership(variant.etcd, variant.warmUpUs, () => this.#events.onLeader());
     this.#leadership = leadership;
-    this.#world = new EtcdSimulation(cell.etcd, seed, {
+    this.#world = new EtcdSimulation(variant.etcd, seed, {
       role: (member, role, before, term) => {
         leadership.role(member, role, before, term);
         this.#mix(DIGEST.role, member, ROLES[role], term);
       },
       process: (member, isUp) => {
-        leadership.look();
+        leadership.update();
         this.#mix(DIGEST.process, member, isUp ? 1 : 0, 0);
       },
       ready: (member) => {
-        leadership.look();
+        leadership.update();
         this.#lost.ready(member);
       },
     });
     leadership.attach(this.#world);
-    this.#service = new Service(
-      cell,
-      (startUs, endUs) => this.#happenings.wrote(startUs, endUs),
+    this.#service = new ClientMetrics(
+      variant,
+      (startUs, endUs) => this.#events.onWrite(startUs, endUs),
       (record) => this.#mix(DIGEST.answer, record.member, record.ok ? 1 : 0, record.number),
     );
-    this.#lost = new LostWrites(cell, this.#world, this.#service, leadership);
-    this.#happenings = this.#makeHappenings();
+    this.#lost = new LostWrites(variant, this.#world, this.#service, leadership);
+    this.#events = this.#createEventSchedule();
   }
 
   get elections(): readonly ElectionRow[] {
@@ -76,7 +82,7 @@ class Run {
   }
 
   get occurrences(): readonly OccurrenceRow[] {
-    return this.#happenings.rows;
+    return this.#events.rows;
   }
 
   get digest(): string {
@@ -87,8 +93,8 @@ class Run {
     return this.#world.simulation.steps;
   }
 
-  play(): void {
-    const { clients, horizonUs, etcd } = this.#cell;
+  run(): void {
+    const { clients, horizonUs, etcd } = this.#variant;
     this.#world.group.start();
     const hosts = new Map<number, ClientHost>();
     for (const plan of clients) {
@@ -96,46 +102,46 @@ class Run {
       hosts.set(plan.host, host);
       startClient(plan, host, etcd, this.#world.streams, this.#service);
     }
-    this.#happenings.start();
+    this.#events.start();
     this.#world.run(horizonUs);
   }
 
-  /** At the horizon, once. */
+  /** Call this once, at the horizon. */
   metrics(): Measurement<EtcdMetricName>[] {
     return [
       ...this.#groupMetrics(),
       ...this.#service.metrics(),
       ...this.#lost.metrics(),
-      ...this.#cell.events.flatMap(({ name }) =>
+      ...this.#variant.events.flatMap(({ name }) =>
         eventMetrics(
           name,
           this.occurrences.filter((row) => row.event === name),
-          this.#cell.horizonUs,
+          this.#variant.horizonUs,
         ),
       ),
     ];
   }
 
-  #makeHappenings(): Happenings {
+  #createEventSchedule(): EventSchedule {
     const world = this.#world;
-    const operator = new Operator(this.#cell, world, this.#leadership);
-    const faults = new Faults(this.#cell, world, operator, (member) => this.#lost.recovering(member));
-    return new Happenings(this.#cell, world.streams, {
+    const operator = new Operator(this.#variant, world, this.#leadership);
+    const faults = new Faults(this.#variant, world, operator, (member) => this.#lost.onRecovery(member));
+    return new EventSchedule(this.#variant, world.streams, {
       get now() {
         return world.now;
       },
       at: (timeUs, action) => world.at(timeUs, action),
-      strike: (event, occurrence) =>
-        faults.strike(event.action, this.#cell.events.indexOf(event), occurrence),
+      inject: (event, occurrence) =>
+        faults.inject(event.action, this.#variant.events.indexOf(event), occurrence),
       changed: () => {
-        this.#leadership.look();
-        if (this.#leadership.leader !== undefined) this.#happenings.hasLeader();
+        this.#leadership.update();
+        if (this.#leadership.leader !== undefined) this.#events.onLeader();
       },
     });
   }
 
   #groupMetrics(): Measurement<EtcdMetricName>[] {
-    const { warmUpUs } = this.#cell;
+    const { warmUpUs } = this.#variant;
     const counted = this.elections.filter(({ atUs }) => atUs >= warmUpUs);
     const times = (metric: EtcdMetricName, value: number): Measurement<EtcdMetricName> =>
       etcdMeasurement(metric, "group", value);
@@ -149,14 +155,17 @@ class Run {
     ];
   }
 
-  #mix(what: number, member: MemberNumber, value: number, number: number): void {
+  #mix(type: number, member: MemberNumber, value: number, number: number): void {
     this.#digest.add(this.#world.now);
-    this.#digest.add((member * 8 + what) * 8 + value);
+    this.#digest.add((member * 8 + type) * 8 + value);
     this.#digest.add(number);
   }
 }
 
-/** How long each occurrence took to get over, the mean and the longest; a lower bound where one was not got over. */
+/**
+ * Returns the mean and maximum recovery times of an event. They are lower bounds if an occurrence had not
+ * recovered by the horizon.
+ */
 function eventMetrics(
   name: string,
   rows: readonly OccurrenceRow[],
@@ -191,7 +200,7 @@ function spanMetrics(
   const known = spans.map(({ us, atUs }) => us ?? horizonUs - atUs);
   const isOpen = spans.some(({ us }) => us === null);
   const mean = known.reduce((sum, us) => sum + us, 0) / known.length;
-  const figures: [EtcdMetricName, number][] = [[metric, mean]];
-  if (known.length > 1) figures.push([`${metric}Max`, Math.max(...known)]);
-  return figures.map(([name, us]) => etcdMeasurement(name, of, us / SECOND, isOpen));
+  const values: [EtcdMetricName, number][] = [[metric, mean]];
+  if (known.length > 1) values.push([`${metric}Max`, Math.max(...known)]);
+  return values.map(([name, us]) => etcdMeasurement(name, of, us / SECOND, isOpen));
 }

@@ -1,0 +1,194 @@
+/**
+ * Schedules the events of a variant, and records each occurrence with its target, its end and its outcome.
+ */
+import { assert, present } from "../../base/assert.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
+import { quantile, type Variate } from "../../engine/variates.js";
+import type { EtcdVariant, EventPlan } from "./model.js";
+import type { OccurrenceRow } from "./results.js";
+
+/** How often an event that targets the leader checks for one while there is none. */
+const LEADER_POLL_US: Micros = 10 * MILLISECOND;
+
+/** The second counter of the random stream, which identifies the purpose of a random number. */
+const PURPOSE = { spread: 0, end: 1, failure: 2, delay: 3 } as const;
+
+/** The mutable record of an occurrence, which is completed as the group recovers. */
+export interface Occurrence {
+  readonly event: string;
+  readonly kind: string;
+  target: string;
+  atUs: Micros;
+  endedUs: Micros | null;
+  leaderUs: Micros | null;
+  writeUs: Micros | null;
+  doneUs: Micros | null;
+  refusal: string;
+}
+
+/** The result of applying an event's action once. */
+export interface AppliedAction {
+  /** A description of the affected members or links. */
+  readonly target: string;
+  /** Reverts the action. It is undefined if there is nothing to revert. */
+  readonly undo: (() => void) | undefined;
+}
+
+export interface EventScheduleHost {
+  readonly now: Micros;
+  at(timeUs: Micros, action: () => void): void;
+  /**
+   * Applies an event, or returns undefined if it targets the leader and there is none. Later outcomes are
+   * written to `occurrence`.
+   */
+  inject(event: EventPlan, occurrence: Occurrence): AppliedAction | undefined;
+  /** Called after an event is applied or reverted. */
+  changed(): void;
+}
+
+export class EventSchedule {
+  readonly #variant: EtcdVariant;
+  readonly #host: EventScheduleHost;
+  readonly #streams: readonly CounterBasedStream[];
+  readonly #all: Occurrence[] = [];
+  /** The number of occurrences so far, by event index. */
+  readonly #counts: number[];
+  #waitingForLeader: Occurrence[] = [];
+  #waitingForWrite: Occurrence[] = [];
+
+  constructor(variant: EtcdVariant, streams: RandomStreams, host: EventScheduleHost) {
+    this.#variant = variant;
+    this.#host = host;
+    this.#streams = variant.events.map(({ name }) => streams.counted(`study/event/${name}`));
+    this.#counts = variant.events.map(() => 0);
+  }
+
+  /** All occurrences so far, in order. */
+  get rows(): readonly OccurrenceRow[] {
+    return this.#all;
+  }
+
+  /** Schedules the events that do not follow another event. */
+  start(): void {
+    for (const [index, { occurrence }] of this.#variant.events.entries()) {
+      switch (occurrence.kind) {
+        case "at":
+          for (const timeUs of occurrence.timesUs) this.#schedule(index, timeUs);
+          break;
+        case "every":
+          this.#repeat(index, occurrence.startUs, 1);
+          break;
+        case "drawn":
+          this.#scheduleRandom(index, occurrence.notBeforeUs, occurrence.timeToFailureUs);
+          break;
+        case "after":
+          break;
+      }
+    }
+  }
+
+  /** Records that the group has a leader with a quorum. */
+  onLeader(): void {
+    const { now } = this.#host;
+    for (const occurrence of this.#waitingForLeader) occurrence.leaderUs = now - occurrence.atUs;
+    this.#waitingForLeader = [];
+  }
+
+  /** Records that a write was acknowledged. */
+  onWrite(startUs: Micros, endUs: Micros): void {
+    if (this.#waitingForWrite.length === 0) return;
+    this.#waitingForWrite = this.#waitingForWrite.filter((occurrence) => {
+      if (startUs < occurrence.atUs) return true;
+      occurrence.writeUs = endUs - occurrence.atUs;
+      return false;
+    });
+  }
+
+  #repeat(index: number, nominalUs: Micros, nth: number): void {
+    const { occurrence } = this.#event(index);
+    assert(occurrence.kind === "every", "only what is repeated is");
+    if (nominalUs >= this.#variant.horizonUs || nth > (occurrence.count ?? Number.POSITIVE_INFINITY)) return;
+    this.#schedule(index, nominalUs);
+    this.#host.at(nominalUs, () => this.#repeat(index, nominalUs + occurrence.everyUs, nth + 1));
+  }
+
+  #scheduleRandom(index: number, fromUs: Micros, timeToFailureUs: Variate): void {
+    const stream = this.#streamOf(index);
+    const count = this.#counts[index] as number;
+    const waitUs = quantile(timeToFailureUs, stream.uniform(count, PURPOSE.failure));
+    this.#schedule(index, fromUs + Math.max(1, Math.round(waitUs)));
+  }
+
+  #schedule(index: number, nominalUs: Micros): void {
+    const { spreadUs } = this.#event(index);
+    const { horizonUs } = this.#variant;
+    const number = Math.round(nominalUs);
+    const u = spreadUs === 0 ? 0 : this.#streamOf(index).uniform(number, PURPOSE.spread);
+    const timeUs = number + Math.floor(u * spreadUs);
+    if (timeUs < horizonUs) this.#host.at(timeUs, () => this.#occur(index));
+  }
+
+  #occur(index: number): void {
+    const event = this.#event(index);
+    const host = this.#host;
+    const occurrence: Occurrence = {
+      event: event.name,
+      kind: event.action.kind,
+      target: "",
+      atUs: host.now,
+      endedUs: null,
+      leaderUs: null,
+      writeUs: null,
+      doneUs: null,
+      refusal: "",
+    };
+    const applied = host.inject(event, occurrence);
+    if (applied === undefined) {
+      const retryUs = host.now + LEADER_POLL_US;
+      if (retryUs < this.#variant.horizonUs) host.at(retryUs, () => this.#occur(index));
+      return;
+    }
+    occurrence.target = applied.target;
+    const number = (this.#counts[index] as number) + 1;
+    this.#counts[index] = number;
+    this.#all.push(occurrence);
+    this.#waitingForWrite.push(occurrence);
+    this.#waitingForLeader.push(occurrence);
+    host.changed();
+    this.#scheduleEnd(index, number, occurrence, applied);
+    this.#scheduleDependents(index, number);
+  }
+
+  #scheduleEnd(index: number, number: number, occurrence: Occurrence, { undo }: AppliedAction): void {
+    const { endAfterUs, occurrence: when } = this.#event(index);
+    const host = this.#host;
+    if (endAfterUs === undefined) return;
+    const spanUs = quantile(endAfterUs, this.#streamOf(index).uniform(number, PURPOSE.end));
+    const endUs = host.now + Math.max(0, Math.round(spanUs));
+    if (endUs >= this.#variant.horizonUs) return;
+    host.at(endUs, () => {
+      occurrence.endedUs = host.now;
+      undo?.();
+      host.changed();
+      if (when.kind === "drawn") this.#scheduleRandom(index, host.now, when.timeToFailureUs);
+    });
+  }
+
+  /** Schedules the events that are defined to follow this one. */
+  #scheduleDependents(index: number, number: number): void {
+    for (const [other, { occurrence }] of this.#variant.events.entries()) {
+      if (occurrence.kind !== "after" || occurrence.event !== index) continue;
+      const delayUs = quantile(occurrence.delayUs, this.#streamOf(other).uniform(number, PURPOSE.delay));
+      this.#schedule(other, this.#host.now + Math.max(0, Math.round(delayUs)));
+    }
+  }
+
+  #event(index: number): EventPlan {
+    return present(this.#variant.events[index], `there is no event ${index}`);
+  }
+
+  #streamOf(index: number): CounterBasedStream {
+    return present(this.#streams[index], `there is no event ${index}`);
+  }
+}
