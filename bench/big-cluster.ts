@@ -15,7 +15,7 @@ import { ResourceTable } from "../src/policies/framework/resources.js";
 import { compileShape } from "../src/policies/framework/shape.js";
 import type { Decision, PodInfo, PodShape, ProfileSpec } from "../src/policies/framework/types.js";
 import { defaultProfile } from "../src/policies/profiles.js";
-import { shelfWith } from "../src/policies/registry.js";
+import { registryWith } from "../src/policies/registry.js";
 
 /** The allocatable resources of every node. */
 export const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };
@@ -72,7 +72,7 @@ export class BigCluster {
   }
 
   framework(plugins: PluginSet, literalScan: boolean, percentageOfNodesToScore = 100): SchedulingFramework {
-    return new SchedulingFramework(profileFor(plugins, percentageOfNodesToScore), shelfWith(), {
+    return new SchedulingFramework(profileFor(plugins, percentageOfNodesToScore), registryWith(), {
       cache: this.cache,
       nominator: this.#nominator,
       streams: new RandomStreams("bench"),

@@ -14,7 +14,7 @@ import { ResourceTable } from "../src/policies/framework/resources.js";
 import { compileShape } from "../src/policies/framework/shape.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
 import { defaultProfile } from "../src/policies/profiles.js";
-import { shelfWith } from "../src/policies/registry.js";
+import { registryWith } from "../src/policies/registry.js";
 import { cpuSeconds } from "./measure.js";
 
 const NANO = 10n ** 9n;
@@ -47,7 +47,7 @@ export function fill(nodes: number, pods: number, percentageOfNodesToScore: numb
       );
     }
     const profile = { ...defaultProfile(), percentageOfNodesToScore };
-    const scheduler = new SchedulingFramework(profile, shelfWith(), {
+    const scheduler = new SchedulingFramework(profile, registryWith(), {
       cache,
       nominator: new Nominator(),
       streams: new RandomStreams("bench"),

@@ -9,7 +9,7 @@
 import { Cluster } from "../src/cluster/cluster.js";
 import { simulate } from "../src/cluster/simulate.js";
 import { RandomStreams } from "../src/engine/random.js";
-import { shelfWith } from "../src/policies/registry.js";
+import { registryWith } from "../src/policies/registry.js";
 import { cpuSeconds, formatNumber, median } from "./measure.js";
 import { deployment, modelOf, threeCentres } from "./models.js";
 
@@ -40,7 +40,7 @@ const digests = new Set<string>();
 /** Returns the CPU seconds for one simulated hour after the start-up. */
 function hour(literal: boolean): number {
   const { model, policy } = idle;
-  const cluster = new Cluster(model, policy, shelfWith(), new RandomStreams("bench/0"), { literal });
+  const cluster = new Cluster(model, policy, registryWith(), new RandomStreams("bench/0"), { literal });
   cluster.start();
   cluster.sim.run(SETTLED_US);
   const seconds = cpuSeconds(() => cluster.sim.run(SETTLED_US + HOUR_US));
@@ -69,7 +69,7 @@ console.log(
 );
 
 const { model, policy } = clusterModel(`${30 * MONTHS}d`, failures);
-const cluster = new Cluster(model, policy, shelfWith(), new RandomStreams("bench/0"), {});
+const cluster = new Cluster(model, policy, registryWith(), new RandomStreams("bench/0"), {});
 cluster.start();
 cluster.sim.run(DAY_US);
 const daysMs = Array.from({ length: MONTHS }, (_, nth) => {

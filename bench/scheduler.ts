@@ -22,7 +22,7 @@ import { ResourceTable } from "../src/policies/framework/resources.js";
 import { compileShape } from "../src/policies/framework/shape.js";
 import type { PodInfo } from "../src/policies/framework/types.js";
 import { defaultProfile } from "../src/policies/profiles.js";
-import { shelfWith } from "../src/policies/registry.js";
+import { registryWith } from "../src/policies/registry.js";
 import { fill } from "./filling.js";
 import { cpuSeconds, formatNumber } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
@@ -116,7 +116,7 @@ function framework(kind: Kind, nodes: number, percentageOfNodesToScore: number):
     cache.addNode(compileNode(facts, id, resources));
   }
   const profile = { ...defaultProfile(), percentageOfNodesToScore };
-  const scheduler = new SchedulingFramework(profile, shelfWith(), {
+  const scheduler = new SchedulingFramework(profile, registryWith(), {
     cache,
     nominator: new Nominator(),
     streams: new RandomStreams("bench"),

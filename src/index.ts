@@ -78,7 +78,7 @@ export * from "./policies/authoring.js";
 export { loadPolicy, PolicyFileError } from "./policies/load.js";
 export { PolicyDefinitionError } from "./policies/policy.js";
 export { defaultProfile } from "./policies/profiles.js";
-export { POLICY_REGISTRY as SHELF, shelfWith } from "./policies/registry.js";
+export { POLICY_REGISTRY as SHELF, registryWith as shelfWith } from "./policies/registry.js";
 export type { CompiledScenario, CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
 export { compile, loadScenario } from "./scenario/compile/compile.js";
 export type { EtcdStudyOverrides, LoadedEtcdStudy } from "./scenario/etcd-study/etcd-study.js";

@@ -3,7 +3,7 @@
 import type { Replication } from "../base/metrics/replication.js";
 import { RandomStreams } from "../engine/random.js";
 import type { PluginFactory } from "../policies/framework/types.js";
-import { shelfWith } from "../policies/registry.js";
+import { registryWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
 import { Invariants } from "./invariants/invariants.js";
 import { withMore } from "./load/load-results.js";
@@ -20,7 +20,7 @@ export function simulate(
   policy: PolicyModel,
   replication: number,
   options: RunOptions = {},
-  shelf: ReadonlyMap<string, PluginFactory> = shelfWith(),
+  shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): Replication {
   // The policy is not in the root: all policies of a replication meet the same arrivals and the same failures.
   const own = modelUnder(model, policy);

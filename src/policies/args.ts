@@ -1,17 +1,20 @@
 /**
- * Plugin arguments as typed plain data, with Kubernetes' defaults (kubescheduler.config.k8s.io/v1, v1.34). The reader
- * of a KubeSchedulerConfiguration validates and defaults them; a plugin that is created without any uses the
- * defaults below.
+ * Plugin arguments as typed plain data, with the defaults of Kubernetes (kubescheduler.config.k8s.io/v1,
+ * v1.34). The KubeSchedulerConfiguration reader validates the arguments and fills in defaults. A plugin that
+ * is created without arguments uses the defaults below.
  */
 import type { NodeAffinity, TopologySpreadConstraint } from "../kube/api/objects.js";
 
-/** A resource and its weight in a score. Weights are integers 1..100. */
+/** A resource and its weight in a score. Weights are integers from 1 to 100. */
 export interface ResourceSpec {
   readonly name: string;
   readonly weight: number;
 }
 
-/** A point of RequestedToCapacityRatio's broken line: utilization in percent 0..100, score 0..10. */
+/**
+ * A point of RequestedToCapacityRatio's piecewise linear function: a utilization from 0 to 100 percent and a
+ * score from 0 to 10.
+ */
 export interface UtilizationShapePoint {
   readonly utilization: number;
   readonly score: number;
@@ -22,42 +25,45 @@ export type ScoringStrategy =
   | {
       readonly type: "RequestedToCapacityRatio";
       readonly resources: readonly ResourceSpec[];
-      /** *Invariant:* at least one point, utilization strictly growing. */
+      /** *Invariant:* there is at least one point, and utilization is strictly increasing. */
       readonly shape: readonly UtilizationShapePoint[];
     };
 
 export interface NodeResourcesFitArgs {
-  /** Extended resources that the Filter does not look at. */
+  /** Extended resources that Filter ignores. */
   readonly ignoredResources: readonly string[];
-  /** Their groups: the part before the slash. */
+  /** Groups of extended resources that Filter ignores. The group is the part of the name before the slash. */
   readonly ignoredResourceGroups: readonly string[];
   readonly scoringStrategy: ScoringStrategy;
 }
 
 export interface NodeResourcesBalancedAllocationArgs {
-  /** Weights are not used by the rule; the order is. */
+  /** The plugin ignores the weights, but the order matters. */
   readonly resources: readonly ResourceSpec[];
 }
 
 export interface NodeAffinityArgs {
-  /** Applied to every pod on top of its own. */
+  /** Applies to every pod in addition to the pod's own node affinity. */
   readonly addedAffinity?: NodeAffinity;
 }
 
 export interface PodTopologySpreadArgs {
-  /** Used for pods that have none, when `defaultingType` is List. Their selectors are deduced from the pod's owners. */
+  /**
+   * Used for pods without constraints if `defaultingType` is List. The selectors are derived from the pod's
+   * owners.
+   */
   readonly defaultConstraints: readonly TopologySpreadConstraint[];
   readonly defaultingType: "System" | "List";
 }
 
 export interface InterPodAffinityArgs {
-  /** 0..100. */
+  /** From 0 to 100. */
   readonly hardPodAffinityWeight: number;
   readonly ignorePreferredTermsOfExistingPods: boolean;
 }
 
 export interface DefaultPreemptionArgs {
-  /** 0..100. */
+  /** From 0 to 100. */
   readonly minCandidateNodesPercentage: number;
   readonly minCandidateNodesAbsolute: number;
 }
@@ -95,7 +101,7 @@ export const DEFAULT_PREEMPTION_ARGS: DefaultPreemptionArgs = {
   minCandidateNodesAbsolute: 100,
 };
 
-/** The arguments a factory was given, or the defaults where it was given none. */
+/** Returns the arguments that a factory was given, or the defaults if it was given none. */
 export function argsOr<T>(args: unknown, defaults: T): T {
   return args === undefined ? defaults : (args as T);
 }

@@ -1,4 +1,6 @@
-/** What a policy file may import from "seatrial"; the package's entry exports the same. */
+/**
+ * Everything that a policy file may import from "seatrial". The package's entry point re-exports all of it.
+ */
 
 export { podNumber } from "./framework/pod-number.js";
 export type {

@@ -1,7 +1,7 @@
 /**
- * A user's own policy file, `.ts` or `.js`. Loaded with jiti, because Node 20 and its worker threads cannot load
- * TypeScript by themselves; `import { definePolicy } from "seatrial"` means this very package (its part for authors of
- * policies), wherever the file lies.
+ * Loads a user's policy file, written in TypeScript or JavaScript. It uses jiti, because Node 20 and its
+ * worker threads cannot load TypeScript. In a policy file, `import { definePolicy } from "seatrial"` resolves
+ * to the authoring API of the running package, wherever the file is.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
@@ -11,7 +11,7 @@ import type { PluginFactory } from "./framework/types.js";
 
 const EXTENSIONS: readonly string[] = [".ts", ".mts", ".js", ".mjs"];
 
-/** A policy file that cannot be used: the message says which, why, and what was expected. */
+/** A policy file cannot be used. The message names the file, the problem and what was expected. */
 export class PolicyFileError extends Error {
   override readonly name = "PolicyFileError";
   readonly file: string;
@@ -22,7 +22,9 @@ export class PolicyFileError extends Error {
   }
 }
 
-/** The policy that the file exports by default (or as its only export). Throws {@link PolicyFileError}. */
+/**
+ * Returns the file's default export, or else the only policy that it exports. Throws {@link PolicyFileError}.
+ */
 export async function loadPolicy(file: string): Promise<PluginFactory> {
   checkFile(file);
   let module: unknown;
@@ -49,9 +51,12 @@ function checkFile(file: string): void {
   if (!statSync(file).isFile()) throw new PolicyFileError(file, "expected a file, found a folder");
 }
 
-/** No cache on disk or in memory: what is loaded must not depend on what was loaded before. */
+/**
+ * Imports the file without any cache on disk or in memory, so that the result does not depend on earlier
+ * imports.
+ */
 async function importFile(path: string): Promise<unknown> {
-  // Loaded here: commands and workers without a policy file start sooner.
+  // jiti is imported lazily, so that commands and workers without a policy file start faster.
   const { createJiti } = await import("jiti");
   const options = {
     virtualModules: { seatrial: authoring },
@@ -66,20 +71,21 @@ async function importFile(path: string): Promise<unknown> {
   });
   const bytes = readFileSync(path);
   if (encodingOf(bytes) === "utf-8") return jiti.import(path);
-  // As Windows PowerShell saves text; Node.js and jiti read UTF-8 alone.
+  // Windows PowerShell saves text as UTF-16, but Node.js and jiti read only UTF-8.
   return jiti.evalModule(decodeText(bytes), { filename: path, async: true, forceTranspile: true });
 }
 
 /**
- * The code with all that "seatrial" exports to policies in scope, imported or not: a rule that forgot an import would
- * fail only when it is first asked, in the middle of a run. Names of the file's own stand in an inner scope and win.
+ * Wraps the code so that the whole authoring API is in scope, whether it is imported or not. Otherwise a
+ * missing import would fail only when the policy is first called, in the middle of a run. The file's own
+ * declarations are in an inner scope and take precedence.
  */
 function withAuthoring(code: string): string {
   const names = Object.keys(authoring).join(", ");
   return `"use strict"; var { ${names} } = require("seatrial"); {${code}\n}`;
 }
 
-/** The default export alone where there is one; otherwise every export that is a policy. */
+/** Returns the default export if there is one, and otherwise every export that is a policy. */
 function policiesOf(module: unknown): PluginFactory[] {
   if (typeof module !== "object" || module === null) return [];
   const exports = module as Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 /**
- * A policy in one definition: what an author writes, made into a plugin for the shelf. `filter` and `score` get the
- * view, one pod and one node (dense id), and are asked for one node at a time.
+ * Turns a policy definition, as an author writes it, into a plugin factory for the registry. `filter` and
+ * `score` are called for one node at a time, with the scheduler's view, the pod and the node's id.
  */
 import type {
   DependsOn,
@@ -12,30 +12,35 @@ import type {
   SchedulerView,
 } from "./framework/types.js";
 
-/** The functions a policy may have. At least one of `filter` and `score` is there. */
+/** The functions that a policy may define. It must define at least one of `filter` and `score`. */
 export interface PolicyRules {
-  /** A reason to refuse the node (`"Insufficient love"`), or undefined to take it. */
+  /**
+   * Returns a reason to reject the node, such as `"Insufficient disk bandwidth"`, or undefined to accept it.
+   */
   filter?(view: SchedulerView, pod: PodInfo, node: number): string | undefined;
-  /** Looks at all feasible nodes before the first `score`; what it returns is not kept. */
+  /** Is called with all feasible nodes before the first `score`. Its return value is ignored. */
   preScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array): void;
-  /** An integer, 0..100 unless a normalizer is declared; more is better. */
+  /**
+   * Returns an integer, where higher is better. It must be from 0 to 100 unless the policy normalises its
+   * scores.
+   */
   score?(view: SchedulerView, pod: PodInfo, node: number): number;
-  /** Own normalisation to integers 0..100, in place; `scores[i]` belongs to `nodes[i]`. */
+  /** Normalises the scores in place to integers from 0 to 100. `scores[i]` belongs to `nodes[i]`. */
   normalizeScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array, scores: Float64Array): void;
-  /** The pod goes to the node: for policies that remember. */
+  /** Is called when the pod is assigned to the node, for policies that keep state. */
   reserve?(view: SchedulerView, pod: PodInfo, node: number): void;
 }
 
-/** What {@link definePolicy} takes. */
+/** The argument of {@link definePolicy}. */
 export interface PolicyDefinition extends PolicyRules {
-  /** As in profiles and tables: a letter, then letters, digits or `-`. */
+  /** The name used in profiles and results: a letter, followed by letters, digits or `-`. */
   readonly name: string;
-  /** The rule in one sentence. */
+  /** A one-sentence description. */
   readonly description?: string;
   readonly dependsOn: DependsOn;
-  /** How raw scores become 0..100; "none" where nothing is said. */
+  /** How raw scores are mapped to 0..100. The default is "none". */
   readonly normalizer?: Normalizer;
-  /** Makes the rules anew for every run: for policies with a memory, arguments or random draws. */
+  /** Creates fresh rules for every run. Use it for policies that have state, arguments or random numbers. */
   create?(context: PluginContext, args: unknown): PolicyRules;
 }
 
@@ -43,12 +48,15 @@ const DEPENDS_ON: readonly DependsOn[] = ["facts", "node", "domain", "cluster"];
 const NORMALIZERS: readonly Normalizer[] = ["none", "byMax", "byMaxReversed", "byMinMax"];
 const NAME = /^[A-Za-z][A-Za-z0-9-]*$/;
 
-/** A policy's definition that does not hold; the message says what was expected. */
+/** A policy definition is invalid. The message says what was expected. */
 export class PolicyDefinitionError extends Error {
   override readonly name = "PolicyDefinitionError";
 }
 
-/** Makes a plugin of a policy. Throws {@link PolicyDefinitionError} when the definition is not whole. */
+/**
+ * Creates a plugin factory from a policy definition. Throws {@link PolicyDefinitionError} if the definition
+ * is invalid.
+ */
 export function definePolicy(definition: PolicyDefinition): PluginFactory {
   check(definition);
   const { name, description = "", dependsOn, normalizer = "none" } = definition;
@@ -85,7 +93,10 @@ function extensionPoints(name: string, rules: PolicyRules): Partial<Plugin> {
   return points;
 }
 
-/** Rejections are made once a reason. Another pod leaving may help, for all the framework knows. */
+/**
+ * Caches one rejection per reason. The code is Unschedulable, because the framework must assume that removing
+ * pods may help.
+ */
 function filterOf(name: string, rules: PolicyRules): Plugin["filter"] & object {
   const rejections = new Map<string, { plugin: string; code: "Unschedulable"; reasons: readonly string[] }>();
   return (view, pod, node) => {
@@ -100,7 +111,7 @@ function filterOf(name: string, rules: PolicyRules): Plugin["filter"] & object {
   };
 }
 
-/** Authors may write plain JavaScript: what the types promise is checked. */
+/** Checks the definition at run time, because authors may write plain JavaScript. */
 function check(definition: PolicyDefinition): void {
   const { name } = definition;
   if (typeof name !== "string" || !NAME.test(name)) {
@@ -109,8 +120,8 @@ function check(definition: PolicyDefinition): void {
     );
   }
   const { dependsOn, normalizer = "none" } = definition;
-  if (!DEPENDS_ON.includes(dependsOn)) throw wrong(name, "dependsOn", dependsOn, DEPENDS_ON);
-  if (!NORMALIZERS.includes(normalizer)) throw wrong(name, "normalizer", normalizer, NORMALIZERS);
+  if (!DEPENDS_ON.includes(dependsOn)) throw invalidValueError(name, "dependsOn", dependsOn, DEPENDS_ON);
+  if (!NORMALIZERS.includes(normalizer)) throw invalidValueError(name, "normalizer", normalizer, NORMALIZERS);
   for (const key of ["filter", "preScore", "score", "normalizeScore", "reserve", "create"] as const) {
     const value: unknown = definition[key];
     if (value !== undefined && typeof value !== "function") {
@@ -122,7 +133,7 @@ function check(definition: PolicyDefinition): void {
   }
 }
 
-function wrong(
+function invalidValueError(
   policy: string,
   key: string,
   value: unknown,

@@ -1,7 +1,7 @@
 import type { ProfileSpec } from "./framework/types.js";
 import { POLICY_REGISTRY } from "./registry.js";
 
-/** schedulerName of pods that name none. */
+/** The schedulerName of pods that do not set one. */
 export const DEFAULT_SCHEDULER_NAME = "default-scheduler";
 
 /** Plugins of the default profile in MultiPoint order with their score weights (default_plugins.go of v1.34). */
@@ -16,7 +16,7 @@ export const DEFAULT_PLUGINS: readonly { readonly name: string; readonly scoreWe
   { name: "NodeResourcesFit", scoreWeight: 1 },
   { name: "VolumeRestrictions", scoreWeight: 0 },
   { name: "NodeVolumeLimits", scoreWeight: 0 },
-  // Its score is behind a feature gate that is off; the weight stands there all the same.
+  // Its score is behind a feature gate that is off by default, but upstream still lists the weight.
   { name: "VolumeBinding", scoreWeight: 1 },
   { name: "VolumeZone", scoreWeight: 0 },
   { name: "PodTopologySpread", scoreWeight: 2 },
@@ -27,7 +27,7 @@ export const DEFAULT_PLUGINS: readonly { readonly name: string; readonly scoreWe
   { name: "ImageLocality", scoreWeight: 1 },
 ];
 
-/** Default plugins whose arguments change nothing here. */
+/** Default plugins whose arguments have no effect in the simulation. */
 export const UNMODELLED_PLUGINS: readonly string[] = ["DynamicResources", "DefaultBinder"];
 
 /** The profile of a kube-scheduler without configuration. */
@@ -47,9 +47,9 @@ export function defaultProfile(schedulerName = DEFAULT_SCHEDULER_NAME): ProfileS
 }
 
 /**
- * The default filters and preemption, and only this policy scoring, over all nodes. Of kube-scheduler's own scoring
- * plugins the same is made: that plugin alone scores. One that orders the queue does so in place of PrioritySort, and nodes are
- * scored as by default.
+ * Returns the profile for comparing one policy: the default filters and preemption, with only this policy
+ * scoring, over all nodes. This also works for kube-scheduler's own score plugins. A policy that orders the
+ * queue replaces PrioritySort instead, and nodes are scored as in the default profile.
  */
 export function profileOf(policy: string, schedulerName = DEFAULT_SCHEDULER_NAME): ProfileSpec {
   const base = defaultProfile(schedulerName);

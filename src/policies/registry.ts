@@ -1,6 +1,9 @@
-/** The one shelf: every plugin and policy there is. Help texts, the schema, tests and tables read it. */
+/**
+ * The registry of all built-in plugins and policies. Help texts, the schema, tests and the manual's tables
+ * are derived from it.
+ */
 
-import { shelved } from "./framework/shortcuts.js";
+import { markBuiltIn } from "./fast/plugin-shortcuts.js";
 import type { PluginFactory } from "./framework/types.js";
 import { defaultPreemption } from "./kubernetes/default-preemption.js";
 import { dynamicResources } from "./kubernetes/dynamic-resources.js";
@@ -40,7 +43,7 @@ import { roundRobin } from "./research/round-robin.js";
 import { targetLoadPacking } from "./research/target-load-packing.js";
 import { worstFit } from "./research/worst-fit.js";
 
-/** kube-scheduler's plugins in its own (MultiPoint) order, then the policies for comparison. */
+/** kube-scheduler's plugins in MultiPoint order, followed by the policies for comparison. */
 export const POLICY_REGISTRY: readonly PluginFactory[] = [
   schedulingGates,
   prioritySort,
@@ -77,12 +80,14 @@ export const POLICY_REGISTRY: readonly PluginFactory[] = [
   fgdGpuPacking,
   fgdGpuClustering,
   fgdRandom,
-].map(shelved);
+].map(markBuiltIn);
 
-/** The shelf by name, with a user's own policies added. Throws when two have the same name. */
-export function shelfWith(own: readonly PluginFactory[] = []): ReadonlyMap<string, PluginFactory> {
+/** Returns the built-in policies and the user's policies by name. Throws if two have the same name. */
+export function registryWith(
+  userPolicies: readonly PluginFactory[] = [],
+): ReadonlyMap<string, PluginFactory> {
   const byName = new Map<string, PluginFactory>();
-  for (const factory of [...POLICY_REGISTRY, ...own]) {
+  for (const factory of [...POLICY_REGISTRY, ...userPolicies]) {
     if (byName.has(factory.name)) {
       throw new Error(`policy ${factory.name} is on the shelf already; give yours another name`);
     }

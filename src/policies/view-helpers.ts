@@ -1,7 +1,13 @@
-/** Questions that policies ask of a view, in shares of a node's allocatable. All resources of the node count alike. */
+/**
+ * Helpers for policies that express amounts as fractions of a node's allocatable resources. All resources of
+ * a node have the same weight.
+ */
 import type { PodInfo, SchedulerView } from "./framework/types.js";
 
-/** Share of one resource that would be free after placing the pod, 0..1; 0 where the node has none of it. */
+/**
+ * Returns the fraction of one resource that would be free after placing the pod, from 0 to 1. It is 0 if the
+ * node does not have the resource.
+ */
 export function freeShareOf(view: SchedulerView, pod: PodInfo, node: number, resource: number): number {
   const allocatable = view.allocatable(node, resource);
   if (allocatable === 0) return 0;
@@ -9,7 +15,10 @@ export function freeShareOf(view: SchedulerView, pod: PodInfo, node: number, res
   return Math.max(0, free / allocatable);
 }
 
-/** Mean, over the resources that the node has, of the share that would be free after placing the pod, 0..1. */
+/**
+ * Returns the mean fraction that would be free after placing the pod, over the resources that the node has,
+ * from 0 to 1.
+ */
 export function freeShareAfter(view: SchedulerView, pod: PodInfo, node: number): number {
   let sum = 0;
   let resources = 0;
@@ -23,8 +32,8 @@ export function freeShareAfter(view: SchedulerView, pod: PodInfo, node: number):
 }
 
 /**
- * Mean, over the resources that the node has, of (share free before placing the pod) times (the pod's request as a
- * share of the node), 0..1.
+ * Returns the mean, over the resources that the node has, of the free fraction before placing the pod times
+ * the pod's request as a fraction of the node, from 0 to 1.
  */
 export function demandTimesFree(view: SchedulerView, pod: PodInfo, node: number): number {
   let sum = 0;

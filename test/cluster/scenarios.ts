@@ -4,7 +4,7 @@ import { Invariants } from "../../src/cluster/invariants/invariants.js";
 import type { StudyModel } from "../../src/cluster/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 
@@ -33,7 +33,7 @@ export function clusterOf(
   const policy = study.policies[0];
   if (policy === undefined) throw new Error("a study has a policy");
   const streams = new RandomStreams(`${study.model.seed}/${replication}`);
-  const cluster = new Cluster(study.model, policy, shelfWith(), streams, { events: true });
+  const cluster = new Cluster(study.model, policy, registryWith(), streams, { events: true });
   const invariants = new Invariants({
     model: study.model,
     store: cluster.store,

@@ -8,7 +8,7 @@ import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PodInfo } from "../../src/policies/framework/types.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { type PodText, SmallCluster, selector, term } from "./small-cluster.js";
 
@@ -50,7 +50,7 @@ it("decides as the literal scan does while pods and nodes change", () => {
     if (chance.below(2) === 0) place(cluster.pod({ cpu: "8" }), id);
   }
   const scheduler = (literalScan: boolean) =>
-    new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore: 15 }, shelfWith(), {
+    new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore: 15 }, registryWith(), {
       cache,
       literalScan,
       nominator: new Nominator(),

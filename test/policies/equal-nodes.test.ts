@@ -8,7 +8,7 @@ import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PodInfo } from "../../src/policies/framework/types.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { SmallCluster, selector } from "./small-cluster.js";
 
@@ -63,7 +63,7 @@ describe.each([
       (literalScan) =>
         new SchedulingFramework(
           { ...defaultProfile(), percentageOfNodesToScore: percentage, tieBreak },
-          shelfWith(),
+          registryWith(),
           {
             cache,
             nominator: new Nominator(),

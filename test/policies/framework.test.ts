@@ -3,7 +3,7 @@ import { feasibleNodesToFind } from "../../src/policies/framework/sampling.js";
 import type { Decision, PluginFactory, PodInfo } from "../../src/policies/framework/types.js";
 import { definePolicy } from "../../src/policies/policy.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { type NodeWords, Small } from "./small-framework.js";
 
 function messageOf(decision: Decision): string {
@@ -298,7 +298,9 @@ describe("a profile", () => {
   it("stops on a plugin that is on no shelf, and the shelf on two of a name", () => {
     const small = new Small({ a: "1" });
     expect(() => small.framework({ only: "Nowhere" })).toThrow(/names Nowhere, which is on no shelf/);
-    expect(() => shelfWith([{ ...scoring([]), name: "BestFit" }])).toThrow(/BestFit is on the shelf already/);
+    expect(() => registryWith([{ ...scoring([]), name: "BestFit" }])).toThrow(
+      /BestFit is on the shelf already/,
+    );
   });
 
   it("filters with a policy of one's own, and its reason is told", () => {

@@ -20,7 +20,7 @@ import { compileNode } from "../../src/policies/framework/node.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { Decision, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 
@@ -116,7 +116,7 @@ class Life {
       rejectionsOnDemand,
     };
     const scheduler = (literalScan: boolean) =>
-      new SchedulingFramework(profile, shelfWith(), {
+      new SchedulingFramework(profile, registryWith(), {
         ...shared,
         streams: new RandomStreams(seed),
         literalScan,

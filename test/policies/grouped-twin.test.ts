@@ -11,7 +11,7 @@ import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { Decision, PluginFactory, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
 import { definePolicy } from "../../src/policies/policy.js";
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { NAMESPACES, pods as podsWith } from "./random-clusters.js";
 import { type PodText, SmallCluster, selector } from "./small-cluster.js";
@@ -97,7 +97,7 @@ class TwinRun {
     for (let node = 0; node < nodes; node++) this.#join(node);
     this.#schedulers = [false, true].map(
       (literalScan) =>
-        new SchedulingFramework(profile, shelfWith([sticky]), {
+        new SchedulingFramework(profile, registryWith([sticky]), {
           cache: this.#cluster.cache,
           nominator: this.#nominator,
           streams: new RandomStreams(`twin/${seed}`),

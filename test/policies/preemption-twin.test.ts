@@ -15,7 +15,7 @@ import type {
   PostFilterResult,
 } from "../../src/policies/framework/types.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { affinity, type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 
@@ -90,7 +90,7 @@ class Life {
       this.#fill(node);
     }
     const scheduler = (literalScan: boolean) =>
-      new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore }, shelfWith(), {
+      new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore }, registryWith(), {
         cache,
         nominator: this.#nominator,
         streams: new RandomStreams(seed),
@@ -236,7 +236,7 @@ describe.each([
 });
 
 function schedulerOf({ cache }: SmallCluster, literalScan = false): SchedulingFramework {
-  return new SchedulingFramework(defaultProfile(), shelfWith(), {
+  return new SchedulingFramework(defaultProfile(), registryWith(), {
     cache,
     nominator: new Nominator(),
     streams: new RandomStreams("small"),
@@ -272,7 +272,7 @@ it("lets a nominated pod preempt where a like one, in whose way it stands, has j
 });
 
 it("tries anew for a user's changed copy of DefaultPreemption, which may tell like pods apart", () => {
-  const original = shelfWith().get("DefaultPreemption") as PluginFactory;
+  const original = registryWith().get("DefaultPreemption") as PluginFactory;
   const sparing: PluginFactory = {
     ...original,
     name: "Sparing",
@@ -295,7 +295,7 @@ it("tries anew for a user's changed copy of DefaultPreemption, which may tell li
   const plugins = profile.plugins.map((one) =>
     one.name === original.name ? { ...one, name: "Sparing" } : one,
   );
-  const scheduler = new SchedulingFramework({ ...profile, plugins }, shelfWith([sparing]), {
+  const scheduler = new SchedulingFramework({ ...profile, plugins }, registryWith([sparing]), {
     cache: cluster.cache,
     nominator: new Nominator(),
     streams: new RandomStreams("small"),

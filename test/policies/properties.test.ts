@@ -6,7 +6,7 @@ import type { NodeDiagnosis } from "../../src/policies/framework/diagnosis.js";
 import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
 import { type NodeText, type PodText, SmallCluster, verdict } from "./small-cluster.js";
 
@@ -29,7 +29,7 @@ const pods = fc.oneof(
 const clusters = nodes(pods, 3);
 
 function frameworkOf(cluster: SmallCluster): SchedulingFramework {
-  return new SchedulingFramework({ ...defaultProfile(), tieBreak: "first" }, shelfWith(), {
+  return new SchedulingFramework({ ...defaultProfile(), tieBreak: "first" }, registryWith(), {
     cache: cluster.cache,
     nominator: new Nominator(),
     streams: new RandomStreams("properties"),

@@ -6,7 +6,7 @@ import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import type { PluginFactory } from "../../src/policies/framework/types.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
 
@@ -15,7 +15,7 @@ const node = (name: string) => ({ name, labels: { [LABEL_HOSTNAME]: name, [LABEL
 
 /** A copy of a plugin of the shelf that lets the pods of kube-system through. */
 function lenient(name: string): PluginFactory {
-  const base = shelfWith().get(name) as PluginFactory;
+  const base = registryWith().get(name) as PluginFactory;
   return {
     ...base,
     name: "Lenient",
@@ -32,7 +32,7 @@ function lenient(name: string): PluginFactory {
 
 it("the shelf holds a user's factory as it was given", () => {
   const own = lenient("TaintToleration");
-  expect(shelfWith([own]).get(own.name)).toBe(own);
+  expect(registryWith([own]).get(own.name)).toBe(own);
 });
 
 describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) => {
@@ -44,7 +44,7 @@ describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) =
     );
     const framework = new SchedulingFramework(
       { ...defaultProfile(), plugins },
-      shelfWith(replaced === undefined ? [] : [lenient(replaced)]),
+      registryWith(replaced === undefined ? [] : [lenient(replaced)]),
       {
         cache,
         nominator: new Nominator(),

@@ -29,7 +29,7 @@ import type {
   SchedulerView,
 } from "../../src/policies/framework/types.js";
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 
 /** Resource name → quantity as written. */
 export type Amounts = Readonly<Record<string, string>>;
@@ -134,7 +134,7 @@ export class Small {
 
   framework(words: FrameworkWords = {}): SchedulingFramework {
     const profile = words.only === undefined ? defaultProfile() : profileOf(words.only);
-    return new SchedulingFramework({ ...profile, ...words.profile }, shelfWith(words.own), {
+    return new SchedulingFramework({ ...profile, ...words.profile }, registryWith(words.own), {
       cache: this.cache,
       nominator: this.nominator,
       streams: new RandomStreams(words.seed ?? "test"),

@@ -10,12 +10,16 @@ import { Nominator } from "../../src/policies/framework/nominator.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type { Decision, NodeInfo, PodInfo, Rejection } from "../../src/policies/framework/types.js";
 import type { VolumeTable } from "../../src/policies/framework/volumes.js";
-import { findPodVolumes, sortOut, volumeBinding } from "../../src/policies/kubernetes/volume-binding.js";
+import {
+  classifyClaims,
+  findPodVolumes,
+  volumeBinding,
+} from "../../src/policies/kubernetes/volume-binding.js";
 import { classOf, findMatchingVolume, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.js";
 import { bindPodVolumes } from "../../src/policies/kubernetes/volume-controller.js";
 import { volumeRestrictions } from "../../src/policies/kubernetes/volume-restrictions.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { RandomVolumes } from "./random-volumes.js";
 import { SmallCluster } from "./small-cluster.js";
 import { tableOf } from "./small-volumes.js";
@@ -97,7 +101,7 @@ describe("volumes that are looked up", () => {
       const run = new VolumeRun(seed, 12);
       const { table, cluster } = run;
       for (let step = 0; step < 40; step++) {
-        const claims = sortOut(table, run.next(1));
+        const claims = classifyClaims(table, run.next(1));
         if (typeof claims === "string") continue;
         for (const { metadata } of claims.delayed) {
           for (const node of Array.from(cluster.cache.nodeOrder, (id) => cluster.cache.node(id))) {
@@ -161,7 +165,7 @@ describe("pods with volumes", () => {
     const profile = { ...defaultProfile(), percentageOfNodesToScore: percentage };
     const schedulers = [false, true].map(
       (literalScan) =>
-        new SchedulingFramework(profile, shelfWith([]), {
+        new SchedulingFramework(profile, registryWith([]), {
           cache,
           nominator: new Nominator(),
           streams: new RandomStreams("volumes"),

@@ -13,7 +13,7 @@ import { bindImmediateClaims, bindPodVolumes } from "../../src/policies/kubernet
 import { volumeRestrictions } from "../../src/policies/kubernetes/volume-restrictions.js";
 import { volumeZone } from "../../src/policies/kubernetes/volume-zone.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { shelfWith } from "../../src/policies/registry.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { type PodText, SmallCluster, verdict } from "./small-cluster.js";
 import { claim, csiNode, GIB, meta, storageClass, tableOf, volume, within } from "./small-volumes.js";
 
@@ -747,7 +747,7 @@ describe("volumes around a decision", () => {
     const cluster = new SmallCluster(ZONES);
     const volumes = tableOf(...objects);
     cluster.cache.setVolumes(volumes);
-    const framework = new SchedulingFramework({ ...defaultProfile(), tieBreak: "name" }, shelfWith(), {
+    const framework = new SchedulingFramework({ ...defaultProfile(), tieBreak: "name" }, registryWith(), {
       cache: cluster.cache,
       nominator: new Nominator(),
       streams: new RandomStreams("volumes"),

@@ -4,7 +4,7 @@ import type { PolicyModel, StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
-import { POLICY_REGISTRY, shelfWith } from "../../policies/registry.js";
+import { POLICY_REGISTRY, registryWith } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { PolicyWritten } from "../../scenario/schema/scenario.js";
@@ -86,7 +86,7 @@ function besideScenario({ file }: ScenarioFile, path: string): string {
 async function nameInFile(file: string, problems: Problems): Promise<string | undefined> {
   try {
     const policy = await loadPolicy(file);
-    shelfWith([policy]);
+    registryWith([policy]);
     return policy.name;
   } catch (error) {
     problems.addFileError(file, messageOf(error, file));
@@ -103,7 +103,7 @@ export async function checkPolicyFiles(study: StudyModel, problems: Problems): P
     if (policy.file === undefined) continue;
     try {
       const { name } = await loadPolicy(policy.file).then((own) => {
-        shelfWith([own]);
+        registryWith([own]);
         return own;
       });
       if (!usesPlugin(policy, name)) {

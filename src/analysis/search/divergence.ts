@@ -8,7 +8,7 @@ import { modelUnder } from "../../cluster/under-policy.js";
 import { RandomStreams } from "../../engine/random.js";
 import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
 import { loadPolicy } from "../../policies/load.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 
 export interface NodeScore {
   readonly node: string;
@@ -62,8 +62,8 @@ export async function firstDivergence(
   return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
 }
 
-async function shelfOf({ file }: PolicyModel): Promise<ReturnType<typeof shelfWith>> {
-  return shelfWith(file === undefined ? [] : [await loadPolicy(file)]);
+async function shelfOf({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
+  return registryWith(file === undefined ? [] : [await loadPolicy(file)]);
 }
 
 /** A pod that found a node. */
@@ -78,13 +78,13 @@ class PolicyRun {
   readonly policy: PolicyModel;
   readonly #model: Model;
   readonly #replication: number;
-  readonly #shelf: ReturnType<typeof shelfWith>;
+  readonly #shelf: ReturnType<typeof registryWith>;
 
   constructor(
     { model }: StudyModel,
     policy: PolicyModel,
     replication: number,
-    shelf: ReturnType<typeof shelfWith>,
+    shelf: ReturnType<typeof registryWith>,
   ) {
     this.policy = policy;
     this.#model = modelUnder(model, policy);

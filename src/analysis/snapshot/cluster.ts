@@ -24,7 +24,7 @@ import type {
 } from "../../policies/framework/types.js";
 import { ensureClaims, VolumeTable } from "../../policies/framework/volumes.js";
 import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 import { PodShapes } from "./shapes.js";
 
 export interface ClusterOptions {
@@ -104,7 +104,7 @@ export class PlacementCluster {
     if (volumes !== undefined) this.cache.setVolumes(volumes);
     for (const { metadata } of namespaces) this.cache.setNamespaceLabels(metadata.name, metadata.labels);
     const streams = new RandomStreams(options.seed ?? "placement");
-    const shelf = options.shelf ?? shelfWith();
+    const shelf = options.shelf ?? registryWith();
     this.#frameworks = new Map(
       options.profiles.map((profile) => [
         profile.schedulerName,

@@ -2,7 +2,7 @@
 import { assert } from "../../base/assert.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
-import { leftOutBy } from "../../policies/framework/failure.js";
+import { excludedByPreFilter } from "../../policies/framework/failure.js";
 import type { Decision, PreemptionResult, Rejection } from "../../policies/framework/types.js";
 import { causesOf } from "./causes.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
@@ -184,7 +184,7 @@ function answersOf(sandbox: Sandbox): NodeAnswer[] {
 
 /** Who refused the nodes that no filter looked at. */
 function leftOut({ preFilter, limited }: Diagnosis): Rejection | undefined {
-  return preFilter ?? (limited && leftOutBy(limited.plugins));
+  return preFilter ?? (limited && excludedByPreFilter(limited.plugins));
 }
 
 function refusal({ cluster, info }: Sandbox, node: number, rejection: Rejection): NodeAnswer {

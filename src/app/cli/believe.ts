@@ -6,7 +6,7 @@ import { present } from "../../base/assert.js";
 import { nodeSights } from "../../cluster/node-views/node-sights.js";
 import { closestOf } from "../../kube/read/problems.js";
 import { loadPolicy } from "../../policies/load.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 import { beliefLines } from "../../report/terminal/beliefs.js";
 import { EXIT } from "./exit.js";
 import { wholeNumber } from "./options.js";
@@ -70,7 +70,7 @@ async function believe(file: string, name: string, options: Options, terminal: T
   if (quiet !== true) for (const line of warnings) terminal.err(line);
   const policy = present(study.policies[0], "a study has a policy");
   const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
-  const rows = nodeSights(study.model, policy, node, replication, shelfWith(own));
+  const rows = nodeSights(study.model, policy, node, replication, registryWith(own));
   terminal.out(
     json === true ? JSON.stringify({ node: name, rows }, undefined, 2) : beliefLines(rows).join("\n"),
   );

@@ -18,7 +18,7 @@ import { makeFolder } from "../../analysis/results/results-folder.js";
 import { headroomFor, nextPodOf } from "../../analysis/snapshot/headroom.js";
 import { VERSION } from "../../base/version.js";
 import { loadPolicy } from "../../policies/load.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 import { type EstatePlan, estatePlanText, jointLine, type Proof } from "../../report/terminal/plan.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { EXIT } from "./exit.js";
@@ -102,7 +102,7 @@ export async function planEstate(
   const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
   const estate = new PlanEstate(base.study.model, {
     profiles: policy.profiles,
-    shelf: shelfWith(own),
+    shelf: registryWith(own),
     seed: base.study.model.seed,
     survive,
     mayWait: written?.mayWait ?? [],

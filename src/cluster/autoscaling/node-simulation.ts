@@ -7,7 +7,7 @@ import { ResourceTable } from "../../policies/framework/resources.js";
 import { compileShape } from "../../policies/framework/shape.js";
 import type { PodInfo, PodShape } from "../../policies/framework/types.js";
 import { defaultProfile } from "../../policies/profiles.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord, Writable } from "../store/records.js";
 import { ClusterSimulation } from "./rules/cluster-autoscaler/simulation.js";
@@ -68,7 +68,7 @@ export class NodeSimulations {
   /** With plugins of its own: what they remember of counts holds for one cache. */
   #simulationOf(cache: SchedulerCache, nodes: readonly number[]): ClusterSimulation {
     const context = { resources: this.#resources, streams: this.#core.streams };
-    const filters = filtersOf(defaultProfile(), shelfWith(), context, this.#literal ? undefined : cache);
+    const filters = filtersOf(defaultProfile(), registryWith(), context, this.#literal ? undefined : cache);
     return new ClusterSimulation(cache, filters, nodes);
   }
 

@@ -3,7 +3,7 @@
 import type { Micros } from "../../base/units/time.js";
 import { RandomStreams } from "../../engine/random.js";
 import type { PluginFactory } from "../../policies/framework/types.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 import { Cluster } from "../cluster.js";
 import type { Model, PolicyModel } from "../model.js";
 import type { NodeReady } from "../store/records.js";
@@ -37,7 +37,7 @@ export function nodeSights(
   policy: PolicyModel,
   node: number,
   replication: number,
-  shelf: ReadonlyMap<string, PluginFactory> = shelfWith(),
+  shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): NodeSight[] {
   const own = modelUnder(model, policy);
   const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), {});

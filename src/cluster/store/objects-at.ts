@@ -11,7 +11,7 @@ import type {
   ReplicaSet,
 } from "../../kube/api/objects.js";
 import type { PluginFactory } from "../../policies/framework/types.js";
-import { shelfWith } from "../../policies/registry.js";
+import { registryWith } from "../../policies/registry.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import { Cluster } from "../cluster.js";
 import type { Model, PolicyModel } from "../model.js";
@@ -25,7 +25,7 @@ export function objectsAt(
   policy: PolicyModel,
   replication: number,
   atUs: Micros,
-  shelf: ReadonlyMap<string, PluginFactory> = shelfWith(),
+  shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): KubernetesObject[] {
   const own = modelUnder(model, policy);
   const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), {});

@@ -3,13 +3,13 @@
  * come and go. Rules about topology domains read these counts instead of iterating over all pods in every
  * attempt. See node-groups.ts for node groups and pod-class.ts for pod classes.
  */
-import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
+import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
 import { FitCache } from "./fit-cache.js";
 import { NodeGroups } from "./node-groups.js";
 import { PodClasses } from "./pod-classes.js";
 
-export class ClusterGroups implements CacheFollower {
+export class ClusterGroups implements CacheObserver {
   readonly cache: SchedulerCache;
   readonly nodes = new NodeGroups();
   #pods: PodClasses | undefined;

@@ -8,9 +8,9 @@
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { Nominator } from "../framework/nominator.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
 import type { Plugin, PodInfo, Rejection } from "../framework/types.js";
 import { ClusterGroups } from "./cluster-groups.js";
+import { ShapeMap } from "./shape-map.js";
 
 /** The shortcuts of one attempt. `PostFilterContext` documents the members. */
 export interface AttemptShortcuts {
@@ -30,7 +30,7 @@ export class DryRunShortcuts {
   readonly #cache: SchedulerCache;
   readonly #nominator: Nominator;
   /** The most recent situation of each shape. */
-  readonly #situations = new ShapeMemory<Situation>();
+  readonly #situations = new ShapeMap<Situation>();
 
   constructor(cache: SchedulerCache, nominator: Nominator) {
     this.#cache = cache;

@@ -24,8 +24,8 @@
  */
 import { dropFirst } from "../../base/units/lists.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import type { Found } from "../framework/found.js";
 import type { Nominator } from "../framework/nominator.js";
+import type { ScanBuffers } from "../framework/scan-buffers.js";
 import type { RejectionTally } from "../framework/tally.js";
 import type { CycleState, GroupedRule, Plugin, PodInfo, Rejection } from "../framework/types.js";
 import type { SearchResult } from "./best-node.js";
@@ -169,7 +169,7 @@ export class FastScan {
     nodes: Int32Array,
     startIndex: number,
     wanted: number,
-    { feasible, rejected, rejections }: Found,
+    { feasible, rejected, rejections }: ScanBuffers,
     cycle: () => CycleState,
   ): number {
     const total = nodes.length;

@@ -3,7 +3,7 @@
  * resources. Few nodes change between two pods with the same request, so a ring buffer records the changed
  * nodes and only those are checked again.
  */
-import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
+import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo, PodShape } from "../framework/types.js";
 
 /** The length of the ring buffer of changes. It must be a power of two. */
@@ -27,7 +27,7 @@ export interface FitRequest {
 
 const NO_ANSWERS = new Uint8Array(0);
 
-export class FitCache implements CacheFollower {
+export class FitCache implements CacheObserver {
   readonly #cache: SchedulerCache;
   readonly #requests = new Map<string, FitRequest>();
   /** The requests that have results, and the memory that those use. */

@@ -61,7 +61,7 @@ export class NominatedNodes {
   #filterNominatedNodes(pod: PodInfo): void {
     const cache = this.#cache;
     const filters = this.#filters;
-    const { cycle } = filters.readyWhenAsked(cache, pod);
+    const { cycle } = filters.lazyPreFilter(cache, pod);
     for (const node of this.#nominator.nodes) {
       if (cache.nodePosition(node) < 0) continue;
       const verdict = filters.filterWithNominated(cache, cycle, pod, node);

@@ -2,10 +2,10 @@ import { LabelIndex } from "../../kube/api/label-index.js";
 import type { Labels } from "../../kube/api/objects.js";
 import { labelText } from "../../kube/api/selectors.js";
 import { hasAffinity } from "../framework/node-pods.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
 import type { PodShape } from "../framework/types.js";
 import type { NodeGroups } from "./node-groups.js";
 import { type ClassContext, PodClass } from "./pod-class.js";
+import { ShapeMap } from "./shape-map.js";
 import { Slabs } from "./slabs.js";
 
 const ANY = "";
@@ -25,8 +25,8 @@ export class PodClasses {
    */
   readonly #byRequiredLabel = new LabelIndex();
   /** Index 0 is for pods that are not terminating, and index 1 for those that are. */
-  readonly #byShape = [new ShapeMemory<PodClass>(), new ShapeMemory<PodClass>()] as const;
-  readonly #withTermsByShape = [new ShapeMemory<PodClass>(), new ShapeMemory<PodClass>()] as const;
+  readonly #byShape = [new ShapeMap<PodClass>(), new ShapeMap<PodClass>()] as const;
+  readonly #withTermsByShape = [new ShapeMap<PodClass>(), new ShapeMap<PodClass>()] as const;
   readonly #byKey = new Map<string, PodClass>();
   readonly #singleton: PodClass[] = [];
   readonly #context: ClassContext;
@@ -82,12 +82,7 @@ export class PodClasses {
     return [...found].map((index) => this.withTerms[index] as PodClass);
   }
 
-  #register(
-    byShape: ShapeMemory<PodClass>,
-    among: PodClass[],
-    shape: PodShape,
-    terminating: boolean,
-  ): PodClass {
+  #register(byShape: ShapeMap<PodClass>, among: PodClass[], shape: PodShape, terminating: boolean): PodClass {
     const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
     const key =
       JSON.stringify([terminating, shape.namespace, labels]) + (among === this.all ? "" : shape.affinityKey);

@@ -1,7 +1,6 @@
 import { assert } from "../../base/assert.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ScorePlugin } from "../framework/score-runner.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
 import type { RejectionTally } from "../framework/tally.js";
 import type { GroupedRule, Plugin, PodInfo, PodShape, Rejection } from "../framework/types.js";
 import { BestNodeSearch, type SearchPlugins, type SearchResult } from "./best-node.js";
@@ -15,6 +14,7 @@ import type { NominatedNodes } from "./nominated-nodes.js";
 import { ResourceQuery, type ResourceTerms } from "./resource-query.js";
 import type { ScanPlugins } from "./scan-plugins.js";
 import type { WindowRequest } from "./scan-window.js";
+import { ShapeMap } from "./shape-map.js";
 import type { StaticPluginCache } from "./static-plugin-cache.js";
 import type { Deduction } from "./winners.js";
 
@@ -44,7 +44,7 @@ export class ProfileSearch implements SearchPlugins {
    * The resource query of each shape, or false if the shape depends on more than CPU and memory. Shapes with
    * equal requests share a query.
    */
-  #queries = new ShapeMemory<ResourceQuery | false>();
+  #queries = new ShapeMap<ResourceQuery | false>();
   /** The cache's `imagesVersion` when the queries were built. */
   #imagesVersion = 0;
   readonly #queriesByKey = new Map<string, ResourceQuery>();
@@ -168,7 +168,7 @@ export class ProfileSearch implements SearchPlugins {
   #queryFor(shape: PodShape): ResourceQuery | undefined {
     if (this.#imagesVersion !== this.#cache.imagesVersion) {
       this.#imagesVersion = this.#cache.imagesVersion;
-      this.#queries = new ShapeMemory();
+      this.#queries = new ShapeMap();
     }
     let query = this.#queries.get(shape);
     if (query === undefined) {

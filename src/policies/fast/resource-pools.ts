@@ -7,7 +7,7 @@
  * and the window finders update themselves.
  */
 import { assert } from "../../base/assert.js";
-import type { CacheColumns, CacheFollower, SchedulerCache } from "../framework/cache.js";
+import type { CacheColumns, CacheObserver, SchedulerCache } from "../framework/cache.js";
 import { CPU, MEMORY, type NodeInfo, type PodInfo } from "../framework/types.js";
 import { CapacityCounts } from "./capacity-counts.js";
 import type { ClusterGroups } from "./cluster-groups.js";
@@ -47,7 +47,7 @@ export const enum Change {
 const PODS_CHANGED = 1;
 const NODE_CHANGED = 2;
 
-export class ResourcePools implements CacheFollower {
+export class ResourcePools implements CacheObserver {
   readonly #cache: SchedulerCache;
   readonly #groups: NodeGroups;
   /** Equal capacities share one object, so that a scorer can compare them by identity. */

@@ -5,10 +5,10 @@
  * one set of results.
  */
 import type { BaseView } from "../framework/cache.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
 import type { Plugin, PodInfo, PodShape, Rejection } from "../framework/types.js";
 import type { ClusterGroups } from "./cluster-groups.js";
 import type { NodeGroups } from "./node-groups.js";
+import { ShapeMap } from "./shape-map.js";
 
 /** By node group: the rejection, null if the group passes, or undefined if it has not been evaluated yet. */
 type Verdicts = (Rejection | null | undefined)[];
@@ -34,7 +34,7 @@ class CachedResults {
  */
 export class StaticPluginCache {
   readonly #filters: readonly Plugin[];
-  readonly #byShape = new ShapeMemory<CachedResults>();
+  readonly #byShape = new ShapeMap<CachedResults>();
   readonly #byPodKey = new Map<string, CachedResults>();
   readonly #plugins: readonly Plugin[];
 

@@ -1,43 +1,46 @@
 /**
- * The scheduler's cache: nodes, the pods on them and what they ask for. Amounts live in typed-array columns by
- * dense node id, private to this file.
+ * The scheduler cache: the nodes, the pods on them and their requests. Amounts are stored in typed-array
+ * columns that are indexed by dense node id. A node is live while its Node object is in the cache.
  */
 
 import { assert } from "../../base/assert.js";
 import { withLength } from "../../base/units/columns.js";
 import type { Labels } from "../../kube/api/objects.js";
+import { ShapeAmounts } from "../fast/shape-amounts.js";
+import { FilteredNodeList } from "./filtered-node-list.js";
 import { ImageStates } from "./images.js";
-import { ListedNodes } from "./listed-nodes.js";
 import type { CompiledNode } from "./node.js";
 import { NodeTree, zoneKeyOf } from "./node-order.js";
 import type { NodePods } from "./node-pods.js";
 import { PlacedPods } from "./placed-pods.js";
 import type { ResourceTable } from "./resources.js";
-import { ShapeAmounts } from "./shape-amounts.js";
 import { CPU, type HostPort, MEMORY, type NodeInfo, type PodInfo, type SchedulerView } from "./types.js";
 import type { VolumesView, VolumeTable } from "./volumes.js";
 
-/** What an overlay needs of the view below it, besides what plugins see. */
+/** What an overlay needs from its base view, in addition to what plugins see. */
 export interface BaseView extends SchedulerView {
-  /** A copy of the node's pods, lists and ports. */
+  /** Returns a copy of the node's pod lists and host ports. */
   clonePodsOn(node: number): NodePods;
 }
 
-/** Whoever keeps counts of its own of what is in the cache, and hears of each change as it happens. */
-export interface CacheFollower {
-  /** The node is live from now on, with the pods that it has. */
+/** A component that maintains its own index of the cache and is notified of each change as it happens. */
+export interface CacheObserver {
+  /** Called after the node became live, with any pods that are already assigned to it. */
   nodeJoined(node: NodeInfo): void;
-  /** It is no longer, or its facts are about to change; its pods are still there. */
+  /** Called before the node is removed or updated. Its pods are still in the cache. */
   nodeLeaves(node: NodeInfo): void;
-  /** The node may not be live. */
+  /** The node is not necessarily live. */
   podJoined(pod: PodInfo, node: number): void;
   podLeft(pod: PodInfo, node: number): void;
   namespacesChanged(): void;
 }
 
-/** The cache's columns by node id, for loops over many nodes. Read only; asked for anew in each attempt. */
+/**
+ * The cache's columns by node id, for loops over many nodes. They are read-only and must be fetched again in
+ * each attempt.
+ */
 export interface CacheColumns {
-  /** By resource, then by node; a resource that no node has is missing. */
+  /** Indexed by resource, then by node. A resource that no node has may be missing. */
   readonly allocatable: readonly Float64Array[];
   readonly requested: readonly Float64Array[];
   readonly nonZeroCpuMilli: Float64Array;
@@ -49,9 +52,9 @@ export interface CacheColumns {
 const NO_LABELS: Labels = {};
 
 /**
- * The one mutable picture of the cluster that plugins see through {@link SchedulerView}. Node ids are the caller's:
- * dense, and a removed one may be added again. Pods are accounted to a node id whether or not its node is live, as
- * in kube-scheduler, where a Node object may go before its pods do.
+ * The only mutable state of the cluster that plugins see, through {@link SchedulerView}. The caller assigns
+ * the node ids, which must be dense; a removed id may be added again. Pods are accounted to a node id whether
+ * or not that node is live, as in kube-scheduler, where a Node object may be deleted before its pods.
  */
 export class SchedulerCache implements BaseView {
   readonly resources: ResourceTable;
@@ -65,31 +68,31 @@ export class SchedulerCache implements BaseView {
   #podCount = new Int32Array(0);
   #nonZeroCpuMilli: Float64Array = new Float64Array(0);
   #nonZeroMemoryBytes: Float64Array = new Float64Array(0);
-  /** By resource, then by node. */
+  /** Indexed by resource, then by node. */
   #allocatable: Float64Array[] = [];
   #requested: Float64Array[] = [];
   #columns: CacheColumns | undefined;
   readonly #tree = new NodeTree();
-  /** undefined: to be listed again. */
+  /** Undefined if the order must be rebuilt. */
   #order: Int32Array | undefined;
   #position = new Int32Array(0);
   readonly #byName = new Map<string, number>();
   readonly #images = new ImageStates();
   readonly #namespaces = new Map<string, Labels>();
-  readonly #affinityNodes: ListedNodes = new ListedNodes(
+  readonly #affinityNodes: FilteredNodeList = new FilteredNodeList(
     this,
     (node) => this.podsWithAffinityOn(node).length > 0,
   );
-  readonly #antiAffinityNodes: ListedNodes = new ListedNodes(
+  readonly #antiAffinityNodes: FilteredNodeList = new FilteredNodeList(
     this,
     (node) => this.podsWithRequiredAntiAffinityOn(node).length > 0,
   );
   #volumes: VolumeTable | undefined;
-  readonly #followers: CacheFollower[] = [];
+  readonly #observers: CacheObserver[] = [];
 
   constructor(resources: ResourceTable) {
     this.resources = resources;
-    // Cpu and memory have columns from the start: whoever loops over them need not ask.
+    // CPU and memory have columns from the start, so that loops over them need no check.
     this.#column(this.#allocatable, MEMORY);
     this.#column(this.#requested, MEMORY);
   }
@@ -98,7 +101,7 @@ export class SchedulerCache implements BaseView {
     return this.#version + (this.#volumes?.version ?? 0);
   }
 
-  /** Grows when other images are known than before. */
+  /** Incremented when the set of known images changes. */
   get imagesVersion(): number {
     return this.#images.version;
   }
@@ -111,10 +114,10 @@ export class SchedulerCache implements BaseView {
     return this.#order ?? this.#listNodes();
   }
 
-  /** The follower hears of the live nodes, and of every change from now on. */
-  follow(follower: CacheFollower): void {
-    this.#followers.push(follower);
-    for (const node of this.nodeOrder) follower.nodeJoined(this.node(node));
+  /** Registers an observer. It is notified of the live nodes at once, and of every later change. */
+  follow(observer: CacheObserver): void {
+    this.#observers.push(observer);
+    for (const node of this.nodeOrder) observer.nodeJoined(this.node(node));
   }
 
   get columns(): CacheColumns {
@@ -129,7 +132,7 @@ export class SchedulerCache implements BaseView {
     return this.#columns;
   }
 
-  /** The node with this id joins. The id is not live. */
+  /** Adds a node. Its id must not be live. */
   addNode(node: CompiledNode): void {
     const { info } = node;
     assert(Number.isInteger(info.id) && info.id >= 0, `node id ${info.id} is a dense id`);
@@ -139,17 +142,17 @@ export class SchedulerCache implements BaseView {
     this.#tree.add(info.id, zoneKeyOf(info.labels));
     this.#images.add(info);
     this.#byName.set(info.name, info.id);
-    this.#setFacts(node);
+    this.#storeNode(node);
     this.#nodesChanged();
-    for (const follower of this.#followers) follower.nodeJoined(info);
+    for (const observer of this.#observers) observer.nodeJoined(info);
   }
 
-  /** The Node object of a live node changed. */
+  /** Applies an update to the Node object of a live node. */
   updateNode(node: CompiledNode): void {
     const { info } = node;
     const old = this.node(info.id);
     assert(old.name === info.name, `node ${old.name} keeps its name`);
-    for (const follower of this.#followers) follower.nodeLeaves(old);
+    for (const observer of this.#observers) observer.nodeLeaves(old);
     if (zoneKeyOf(old.labels) !== zoneKeyOf(info.labels)) {
       this.#tree.remove(info.id, zoneKeyOf(old.labels));
       this.#tree.add(info.id, zoneKeyOf(info.labels));
@@ -159,15 +162,15 @@ export class SchedulerCache implements BaseView {
       this.#images.remove(old);
       this.#images.add(info);
     }
-    this.#setFacts(node);
+    this.#storeNode(node);
     this.#version++;
-    for (const follower of this.#followers) follower.nodeJoined(info);
+    for (const observer of this.#observers) observer.nodeJoined(info);
   }
 
-  /** The Node object of a live node was deleted. Its pods stay accounted until they are removed. */
+  /** Removes a live node whose Node object was deleted. Its pods stay accounted until they are removed. */
   removeNode(node: number): void {
     const info = this.node(node);
-    for (const follower of this.#followers) follower.nodeLeaves(info);
+    for (const observer of this.#observers) observer.nodeLeaves(info);
     this.#tree.remove(node, zoneKeyOf(info.labels));
     this.#images.remove(info);
     this.#byName.delete(info.name);
@@ -179,33 +182,33 @@ export class SchedulerCache implements BaseView {
     this.#ensureNode(node);
     this.#pods.add(pod, node);
     this.#account(pod, node, 1);
-    for (const follower of this.#followers) follower.podJoined(pod, node);
+    for (const observer of this.#observers) observer.podJoined(pod, node);
   }
 
   removePod(pod: PodInfo, node: number): void {
     this.#pods.remove(pod, node);
     this.#account(pod, node, -1);
-    for (const follower of this.#followers) follower.podLeft(pod, node);
+    for (const observer of this.#observers) observer.podLeft(pod, node);
   }
 
-  /** The pod got a deletion timestamp. `node`: where it is accounted, -1 where it is not. */
+  /** Records that the pod got a deletion timestamp. `node` is the node that it is accounted to, or -1. */
   terminatePod(pod: PodInfo, node: number, byPreemption: boolean): void {
-    if (node >= 0) for (const follower of this.#followers) follower.podLeft(pod, node);
+    if (node >= 0) for (const observer of this.#observers) observer.podLeft(pod, node);
     pod.terminating = true;
     pod.terminatingByPreemption = byPreemption;
     this.#version++;
-    if (node >= 0) for (const follower of this.#followers) follower.podJoined(pod, node);
+    if (node >= 0) for (const observer of this.#observers) observer.podJoined(pod, node);
   }
 
   setNamespaceLabels(namespace: string, labels: Labels): void {
     this.#namespaces.set(namespace, labels);
     this.#version++;
-    for (const follower of this.#followers) follower.namespacesChanged();
+    for (const observer of this.#observers) observer.namespacesChanged();
   }
 
-  /** From now on volumes are modelled, by this table; its changes are seen at once. */
+  /** Turns on volume modelling with this table. Plugins see the table's changes immediately. */
   setVolumes(volumes: VolumeTable): void {
-    // The version grows even where the new table is younger than the old one.
+    // The cache's version must increase even if the new table has a lower version than the old one.
     this.#version += (this.#volumes?.version ?? 0) + 1;
     this.#volumes = volumes;
   }
@@ -259,7 +262,7 @@ export class SchedulerCache implements BaseView {
     return this.#podsAt(node).lowestPriority;
   }
 
-  /** Has any pod a lower priority, those of nodes that are not live included? */
+  /** Returns true if any pod has a lower priority, including pods on nodes that are not live. */
   hasPodBelow(priority: number): boolean {
     return this.#pods.hasBelow(priority);
   }
@@ -308,7 +311,7 @@ export class SchedulerCache implements BaseView {
   #account(pod: PodInfo, node: number, sign: 1 | -1): void {
     const { shape } = pod;
     const amounts = this.#amounts;
-    for (const { resource, amount } of amounts.turnTo(shape)) {
+    for (const { resource, amount } of amounts.select(shape)) {
       const column = this.#column(this.#requested, resource);
       column[node] = (column[node] as number) + sign * amount;
     }
@@ -327,7 +330,7 @@ export class SchedulerCache implements BaseView {
     this.#version++;
   }
 
-  #setFacts(node: CompiledNode): void {
+  #storeNode(node: CompiledNode): void {
     const { id } = node.info;
     this.#infos[id] = node.info;
     this.#podsMax[id] = node.podsMax;
@@ -338,8 +341,8 @@ export class SchedulerCache implements BaseView {
 
   #nodesChanged(): void {
     this.#order = undefined;
-    this.#affinityNodes.forget();
-    this.#antiAffinityNodes.forget();
+    this.#affinityNodes.invalidate();
+    this.#antiAffinityNodes.invalidate();
     this.#version++;
   }
 
@@ -351,7 +354,7 @@ export class SchedulerCache implements BaseView {
     return order;
   }
 
-  /** The resource's column, made when a resource is met for the first time. */
+  /** Returns the resource's column, and creates it when the resource is first seen. */
   #column(columns: Float64Array[], resource: number): Float64Array {
     for (let missing = columns.length; missing <= resource; missing++)
       columns.push(new Float64Array(this.#capacity));

@@ -1,6 +1,8 @@
-/** One attempt laid open, for `explain` and for comparing with recorded decisions. */
+/**
+ * The per-node details of one scheduling attempt, for `explain` and for comparison with recorded decisions.
+ */
 import type { SchedulerCache } from "./cache.js";
-import type { Search } from "./filter-runner.js";
+import type { ScanResult } from "./filter-runner.js";
 import type { PluginScores } from "./score-runner.js";
 import type { Rejection } from "./types.js";
 
@@ -17,28 +19,31 @@ export type NodeDiagnosis =
       readonly kind: "feasible";
       readonly node: number;
       readonly total: number;
-      /** In the profile's order; plugins skipped in PreScore are missing. */
+      /** In the profile's order. Plugins that PreScore skipped are missing. */
       readonly scores: readonly ScoreDetail[];
     };
 
 export interface Diagnosis {
-  /** PreFilter refused the pod as a whole; `nodes` is then empty. */
+  /** Set if PreFilter rejected the pod for all nodes. `nodes` is then empty. */
   readonly preFilter: Rejection | undefined;
-  /** Where PreFilter limited the nodes: their names (some may not exist) and the plugins that did it. */
+  /**
+   * Set if PreFilter restricted the nodes: the allowed names, some of which may not exist, and the plugins
+   * responsible.
+   */
   readonly limited:
     | { readonly nodeNames: readonly string[]; readonly plugins: readonly string[] }
     | undefined;
-  /** The nominated node passed, and no other was looked at. */
+  /** True if the nominated node passed, so that no other node was evaluated. */
   readonly nominatedOnly: boolean;
-  /** Index into nodeOrder where the walk began. */
+  /** The index into `nodeOrder` at which the scan started. */
   readonly startIndex: number;
-  /** The nodes looked at, in nodeOrder. */
+  /** The evaluated nodes, in node order. */
   readonly nodes: readonly NodeDiagnosis[];
 }
 
 export function diagnosisOf(
   cache: SchedulerCache,
-  search: Search,
+  search: ScanResult,
   totals: Float64Array,
   details: readonly PluginScores[],
 ): Diagnosis {

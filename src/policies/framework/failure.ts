@@ -1,33 +1,39 @@
-/** Why no node was found: the rejections by node, and kube-scheduler's text (framework.FitError). */
+/**
+ * Explains why no node was found: the rejection of each node, and kube-scheduler's message
+ * (framework.FitError).
+ */
 import { sortTexts } from "../../base/units/lists.js";
 import { RejectionTally } from "./tally.js";
 import type { Rejection } from "./types.js";
 
-/** The text when there is no node at all (scheduler.ErrNoNodesAvailable). */
+/** The message for a cluster without nodes (scheduler.ErrNoNodesAvailable). */
 export const NO_NODES_MESSAGE = "no nodes available to schedule pods";
 
-/** `rejections[i]` belongs to `nodes[i]`. No node comes twice. */
+/** `rejections[i]` belongs to `nodes[i]`. No node occurs twice. */
 export type ListedRejections = readonly [nodes: Int32Array, rejections: readonly Rejection[]];
 
-/** Rejections by node id in the order they were given, without the cost of a hash map unless somebody looks one up. */
+/** Rejections by node id, in the order given. The hash map is built only when a node is first looked up. */
 export class RejectionMap implements ReadonlyMap<number, Rejection> {
   #listed: ListedRejections | (() => ListedRejections);
   #tally: RejectionTally | undefined;
   #index: Map<number, Rejection> | undefined;
-  readonly #ask: ((node: number) => Rejection | undefined) | undefined;
+  readonly #lookUp: ((node: number) => Rejection | undefined) | undefined;
 
-  /** The lists become this map's own; a function makes them when somebody wants more than the `tally`, or than `ask` says of a node. */
+  /**
+   * The map takes ownership of the lists. If `listed` is a function, it is called only when a caller needs
+   * more than the `tally` or the result of `lookUp` for a single node.
+   */
   constructor(
     listed: ListedRejections | (() => ListedRejections),
     tally?: RejectionTally,
-    ask?: (node: number) => Rejection | undefined,
+    lookUp?: (node: number) => Rejection | undefined,
   ) {
     this.#listed = listed;
-    this.#ask = ask;
+    this.#lookUp = lookUp;
     this.#tally = tally;
   }
 
-  /** Of any map of rejections; not to be changed. */
+  /** Returns the tally of any map of rejections. The caller must not change it. */
   static tallyOf(map: ReadonlyMap<number, Rejection>): RejectionTally {
     if (!(map instanceof RejectionMap)) return RejectionTally.of([...map.values()]);
     map.#tally ??= RejectionTally.of(map.#lists()[1]);
@@ -44,7 +50,7 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   }
 
   get(node: number): Rejection | undefined {
-    if (this.#ask !== undefined && typeof this.#listed === "function") return this.#ask(node);
+    if (this.#lookUp !== undefined && typeof this.#listed === "function") return this.#lookUp(node);
     this.#index ??= new Map(this.entries());
     return this.#index.get(node);
   }
@@ -76,7 +82,10 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   }
 }
 
-/** `0/3 nodes are available: 1 Insufficient memory, 2 Insufficient cpu.`: a node counts once for each of its reasons. */
+/**
+ * Formats a message such as `0/3 nodes are available: 1 Insufficient memory, 2 Insufficient cpu.` A node
+ * counts once for each of its reasons.
+ */
 export function failureText(nodes: number, { byReason }: RejectionTally): string {
   const parts: string[] = [];
   for (const [reason, count] of byReason) parts.push(`${count} ${reason}`);
@@ -84,8 +93,8 @@ export function failureText(nodes: number, { byReason }: RejectionTally): string
 }
 
 /**
- * A failure's text in two: why no node took the pod, and what PostFilter plugins added (about claims for devices, about
- * preemption; "" where nothing).
+ * Splits a failure message into the filter rejections and the part that PostFilter plugins added (about
+ * device claims and preemption). The second part is "" if they added nothing.
  */
 export function failureParts(message: string): readonly [refusals: string, postFilter: string] {
   const found = /(?<=[.:]) (?=no new claims to deallocate|preemption: |not found$)/.exec(message);
@@ -93,13 +102,13 @@ export function failureParts(message: string): readonly [refusals: string, postF
   return [message.slice(0, found.index), message.slice(found.index + 1)];
 }
 
-/** The same when PreFilter refused the pod as a whole. */
+/** Formats the failure message around one reason, as kube-scheduler does when PreFilter rejects the pod. */
 export function preFilterText(nodes: number, message: string): string {
   return message === "" ? `0/${nodes} nodes are available:` : `0/${nodes} nodes are available: ${message}.`;
 }
 
-/** For nodes that PreFilter's node names leave out. */
-export function leftOutBy(plugins: readonly string[]): Rejection {
+/** Returns the rejection for the nodes that PreFilter's list of node names excludes. */
+export function excludedByPreFilter(plugins: readonly string[]): Rejection {
   return {
     plugin: "PreFilterResult",
     code: "UnschedulableAndUnresolvable",

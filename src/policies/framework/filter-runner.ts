@@ -1,4 +1,7 @@
-/** PreFilter and Filter of one profile, with nominated pods counted as kube-scheduler counts them. */
+/**
+ * Runs the PreFilter and Filter plugins of one profile, and accounts for nominated pods as kube-scheduler
+ * does.
+ */
 import { assert } from "../../base/assert.js";
 import { ClusterGroups } from "../fast/cluster-groups.js";
 import type { BaseView, SchedulerCache } from "./cache.js";
@@ -6,27 +9,27 @@ import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
 import type { CycleState, OverlayView, Plugin, PodInfo, PreFilterResult, Rejection } from "./types.js";
 
-/** Stands for the state of a plugin that PreFilter told to sit this cycle out. */
+/** Replaces the state of a plugin whose PreFilter returned Skip in this cycle. */
 const SKIPPED: unique symbol = Symbol("skipped");
 
-/** What PreFilter says of a pod. */
+/** The combined result of all PreFilter plugins for a pod. */
 export type PreFilterOutcome =
   | { readonly kind: "rejected"; readonly rejection: Rejection; readonly plugins: readonly string[] }
   | {
       readonly kind: "ready";
       readonly cycle: CycleState;
-      /** The only nodes worth looking at, where plugins limited them; some may not exist. */
+      /** The only nodes to evaluate, if plugins restricted them. Some of the names may not exist. */
       readonly nodeNames: readonly string[] | undefined;
-      /** The plugins that limited them, sorted. */
+      /** The plugins that restricted the nodes, sorted by name. */
       readonly limitedBy: readonly string[];
     };
 
-/** What one walk over the nodes found. Feasible and rejected nodes are in buffers that the next one uses, too. */
-export interface Search {
+/** The result of one scan over the nodes. The node lists are in buffers that the next scan reuses. */
+export interface ScanResult {
   readonly preFilter: PreFilterOutcome;
-  /** The pod's nominated node passed, and nothing else was looked at. */
+  /** True if the pod's nominated node passed, so that no other node was evaluated. */
   readonly nominatedOnly: boolean;
-  /** Index into nodeOrder where the walk began. */
+  /** The index into `nodeOrder` at which the scan started. */
   readonly startIndex: number;
   readonly feasible: Int32Array;
   readonly rejected: Int32Array;
@@ -37,25 +40,34 @@ export interface Search {
 export class FilterRunner {
   readonly #plugins: readonly Plugin[];
   readonly #nominator: Nominator;
-  readonly #counted: SchedulerCache | undefined;
+  readonly #indexedCache: SchedulerCache | undefined;
 
-  /** `counted`: of this view PreFilter goes by the counts that are kept of it. Absent: plugins look at its pods. */
-  constructor(plugins: readonly Plugin[], nominator: Nominator, counted?: SchedulerCache) {
-    this.#counted = counted;
+  /**
+   * When PreFilter runs on `indexedCache`, it uses the fast scan's pod counts. For any other view, or without
+   * this argument, the plugins iterate over the pods.
+   */
+  constructor(plugins: readonly Plugin[], nominator: Nominator, indexedCache?: SchedulerCache) {
+    this.#indexedCache = indexedCache;
     this.#plugins = plugins;
     this.#nominator = nominator;
   }
 
-  /** As {@link preFilter} of a pod that no plugin refuses as a whole or limits to some nodes. */
-  readyWhenAsked(view: BaseView, pod: PodInfo): Extract<PreFilterOutcome, { kind: "ready" }> {
-    return new ReadyWhenAsked(() => {
-      const literal = this.preFilter(view, pod);
-      assert(literal.kind === "ready", "a pod of the grouped scan passes PreFilter");
-      return literal.cycle;
+  /**
+   * Like {@link preFilter}, but runs the plugins only when the states are first needed. No plugin may reject
+   * the pod or restrict its nodes.
+   */
+  lazyPreFilter(view: BaseView, pod: PodInfo): Extract<PreFilterOutcome, { kind: "ready" }> {
+    return new LazyPreFilterOutcome(() => {
+      const outcome = this.preFilter(view, pod);
+      assert(outcome.kind === "ready", "a pod of the grouped scan passes PreFilter");
+      return outcome.cycle;
     });
   }
 
-  /** Runs the plugins' PreFilter in order; the first rejection ends it, sets of node names are intersected. */
+  /**
+   * Runs each plugin's PreFilter in order. It stops at the first rejection, and intersects the sets of node
+   * names.
+   */
   preFilter(view: BaseView, pod: PodInfo): PreFilterOutcome {
     const states: unknown[] = new Array<unknown>(this.#plugins.length).fill(undefined);
     let nodeNames: readonly string[] | undefined;
@@ -77,8 +89,9 @@ export class FilterRunner {
   }
 
   /**
-   * Filters for one node. Where pods of the same or a higher priority are nominated there, the node must pass both
-   * with and without them: affinity may need their absence, resources their presence.
+   * Runs the filters for one node. If pods of equal or higher priority are nominated to it, the node must
+   * pass both with and without them: resources and anti-affinity must hold if they arrive, and affinity must
+   * hold if they do not.
    */
   filter(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
     return (
@@ -86,7 +99,7 @@ export class FilterRunner {
     );
   }
 
-  /** The first half of {@link filter}; undefined also where no nominated pod counts. */
+  /** The first pass of {@link filter}. It also returns undefined if no nominated pod counts. */
   filterWithNominated(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
     const nominated = this.#nominator.podsOn(node);
     if (nominated === undefined) return undefined;
@@ -101,7 +114,7 @@ export class FilterRunner {
     return overlay === undefined ? undefined : this.filterWithoutNominated(overlay, withNominated, pod, node);
   }
 
-  /** The second half of {@link filter}. */
+  /** The second pass of {@link filter}. */
   filterWithoutNominated(
     view: BaseView,
     cycle: CycleState,
@@ -135,12 +148,15 @@ export class FilterRunner {
     }
   }
 
-  /** Those that PreFilter has not told to sit the cycle out. */
+  /** Returns the plugins that PreFilter did not skip in this cycle. */
   activeIn({ states }: CycleState): readonly Plugin[] {
     return this.#plugins.filter((_, i) => states[i] !== SKIPPED);
   }
 
-  /** States without a cloneState are not changed by addPod and removePod, and are shared. */
+  /**
+   * Copies the cycle's states. A state without `cloneState` is never changed by `addPod` or `removePod`, so
+   * it is shared.
+   */
   clone(cycle: CycleState): CycleState {
     const states = cycle.states.map((state, i) => {
       const plugin = this.#plugins[i] as Plugin;
@@ -150,7 +166,7 @@ export class FilterRunner {
   }
 
   #preFilter(plugin: Plugin, view: BaseView, pod: PodInfo): PreFilterResult<unknown> | undefined {
-    const cache = this.#counted;
+    const cache = this.#indexedCache;
     return view === cache && plugin.grouped?.preFilter !== undefined
       ? plugin.grouped.preFilter(ClusterGroups.of(cache), pod)
       : plugin.preFilter?.(view, pod);
@@ -171,20 +187,23 @@ function noNodeLeft(limitedBy: readonly string[]): Rejection {
   return { plugin: plugins.join(" "), code: "UnschedulableAndUnresolvable", reasons: [reason] };
 }
 
-/** A PreFilter outcome whose states are made when somebody needs them: preemption, or a nominated pod in the way. */
-class ReadyWhenAsked {
+/**
+ * A PreFilter outcome whose states are computed on first use, which happens for preemption and for nodes with
+ * nominated pods.
+ */
+class LazyPreFilterOutcome {
   readonly kind = "ready";
   readonly nodeNames = undefined;
   readonly limitedBy: readonly string[] = [];
-  readonly #make: () => CycleState;
+  readonly #compute: () => CycleState;
   #cycle: CycleState | undefined;
 
-  constructor(make: () => CycleState) {
-    this.#make = make;
+  constructor(compute: () => CycleState) {
+    this.#compute = compute;
   }
 
   get cycle(): CycleState {
-    this.#cycle ??= this.#make();
+    this.#cycle ??= this.#compute();
     return this.#cycle;
   }
 }

@@ -1,24 +1,27 @@
-/** The filters of a profile by themselves, for those who ask what fits without scheduling anything. */
+/** Builds only the filters of a profile, for callers that check where a pod fits without scheduling it. */
 import { present } from "../../base/assert.js";
+import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import { FilterRunner } from "./filter-runner.js";
 import { Nominator } from "./nominator.js";
-import { withOwnShortcuts } from "./shortcuts.js";
 import type { PluginContext, PluginFactory, ProfileSpec } from "./types.js";
 
-/** `shelf`: every factory that the profile names, by name. No pod is nominated anywhere. `counted`: as for {@link FilterRunner}. */
+/**
+ * `registry` must contain every plugin that the profile names. The filters see no nominated pods. See {@link
+ * FilterRunner} for `indexedCache`.
+ */
 export function filtersOf(
   profile: ProfileSpec,
-  shelf: ReadonlyMap<string, PluginFactory>,
+  registry: ReadonlyMap<string, PluginFactory>,
   context: PluginContext,
-  counted?: SchedulerCache,
+  indexedCache?: SchedulerCache,
 ): FilterRunner {
   const plugins = profile.plugins
     .filter(({ filter }) => filter)
     .map(({ name }) => {
-      const factory = present(shelf.get(name), `plugin ${name} is on the shelf`);
+      const factory = present(registry.get(name), `plugin ${name} is on the shelf`);
       return withOwnShortcuts(factory.create(profile.args[name], context), factory);
     })
     .filter((plugin) => (plugin.preFilter ?? plugin.filter) !== undefined);
-  return new FilterRunner(plugins, new Nominator(), counted);
+  return new FilterRunner(plugins, new Nominator(), indexedCache);
 }

@@ -1,24 +1,28 @@
 /**
- * One profile of the scheduler at work: PreFilter, Filter, PostFilter, PreScore, Score, NormalizeScore and the choice
- * of the host, as pkg/scheduler/schedule_one.go of v1.34 with parallelism 1. It decides and changes nothing but its
- * own rotating start index and the plugins' memory (Reserve); binding, nominating and evicting are the caller's.
+ * Runs the scheduling cycle of one profile: PreFilter, Filter, PostFilter, PreScore, Score, NormalizeScore
+ * and host selection. It follows pkg/scheduler/schedule_one.go of v1.34 with a parallelism of 1. It changes
+ * only its own rotating start index and the plugins' own state (Reserve); the caller binds, nominates and
+ * evicts.
+ *
+ * An attempt tries the best-node search first, then the fast linear scan, and falls back to the reference
+ * scan. All three make the same decision; see ../fast/fast-scan.ts.
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
 import { FastScan, MIN_NODES_FOR_SEARCH } from "../fast/fast-scan.js";
+import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { WindowRequest } from "../fast/scan-window.js";
 import type { SchedulerCache } from "./cache.js";
 import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
-import { leftOutBy } from "./failure.js";
-import { FilterRunner, type Search } from "./filter-runner.js";
-import { Found } from "./found.js";
-import { LiteralScan } from "./literal-scan.js";
+import { excludedByPreFilter } from "./failure.js";
+import { FilterRunner, type ScanResult } from "./filter-runner.js";
 import type { Nominator } from "./nominator.js";
 import { Permits } from "./permits.js";
 import { noNodes, PostFilterRunner } from "./post-filter-runner.js";
+import { ReferenceScan } from "./reference-scan.js";
 import { feasibleNodesToFind } from "./sampling.js";
+import { ScanBuffers } from "./scan-buffers.js";
 import { type PluginScores, ScoreRunner } from "./score-runner.js";
-import { withOwnShortcuts } from "./shortcuts.js";
 import { TieBreak } from "./tie-break.js";
 import type {
   ClusterEvent,
@@ -33,34 +37,40 @@ import type {
   Rejection,
 } from "./types.js";
 
-/** What profiles of one scheduler share. */
+/** What the profiles of one scheduler share. */
 export interface FrameworkContext {
   readonly cache: SchedulerCache;
   readonly nominator: Nominator;
   readonly streams: RandomStreams;
-  /** Time of the cluster, µs; absent: it stands still. */
+  /** Returns the simulated time in µs. If absent, the time is always 0. */
   readonly now?: () => number;
   /** See {@link PluginContext}. */
   readonly cpuMilliOf?: (podId: number) => number | undefined;
-  /** Ask each plugin about each node in every attempt, instead of asking about many at once. Slower, the same decisions. */
+  /**
+   * Call every plugin for every node in each attempt, instead of using the fast scan. This is slower and
+   * makes the same decisions.
+   */
   readonly literalScan?: boolean;
   /**
-   * Who reads the `rejections` of a decision does so before anything changes, or not at all: then refusals are counted, and nodes are
-   * asked one by one only for such a reader.
+   * Set this if the caller reads a decision's `rejections` before the cluster changes, or not at all.
+   * Rejections are then only counted, and the per-node list is built when it is read.
    */
   readonly rejectionsOnDemand?: boolean;
-  /** From so many nodes on the best of all is searched for where it can be; the default is where that begins to pay. */
+  /**
+   * The smallest number of nodes for which the best-node search is used. The default is the size at which it
+   * starts to pay off.
+   */
   readonly searchFromNodes?: number;
-  /** Asked when preemption looks for victims. */
+  /** Called when preemption selects victims. */
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
-const READ_AT_ONCE = "rejections are read before anything changes";
+const STALE_REJECTIONS = "rejections are read before anything changes";
 
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
   readonly permits: Permits;
-  /** Does the order of waiting pods change as others are placed? */
+  /** True if the order of pending pods can change when other pods are placed. */
   readonly queueSortMoves: boolean;
   readonly #context: FrameworkContext;
   readonly #plugins: ReadonlyMap<string, Plugin>;
@@ -68,22 +78,22 @@ export class SchedulingFramework {
   readonly #reserving: readonly Plugin[];
   readonly #filters: FilterRunner;
   readonly #scores: ScoreRunner;
-  /** undefined: every scan is literal. */
-  readonly #grouped: FastScan | undefined;
+  /** Undefined if only the reference scan is used. */
+  readonly #fastScan: FastScan | undefined;
   readonly #ties: TieBreak;
-  /** Rotates so that all nodes get their turn when only a sample is looked at. */
+  /** The start index rotates, so that all nodes get a turn when only a percentage of them is evaluated. */
   #nextStartIndex = 0;
-  readonly #found = new Found();
-  readonly #literal: LiteralScan;
+  readonly #buffers = new ScanBuffers();
+  readonly #referenceScan: ReferenceScan;
 
-  /** `shelf`: every factory that the profile names, by name. */
-  constructor(profile: ProfileSpec, shelf: ReadonlyMap<string, PluginFactory>, context: FrameworkContext) {
+  /** `registry` must contain every plugin that the profile names. */
+  constructor(profile: ProfileSpec, registry: ReadonlyMap<string, PluginFactory>, context: FrameworkContext) {
     this.profile = profile;
     this.#context = context;
     const { streams, cache: known, now = () => 0, cpuMilliOf = () => undefined } = context;
     const pluginContext = { streams, resources: known.resources, cache: known, now, cpuMilliOf };
     const enabled = profile.plugins.map((entry) => {
-      const factory = shelf.get(entry.name);
+      const factory = registry.get(entry.name);
       assert(
         factory !== undefined,
         `profile ${profile.schedulerName} names ${entry.name}, which is on no shelf`,
@@ -102,12 +112,12 @@ export class SchedulingFramework {
       context.nominator,
       context.literalScan === true ? undefined : known,
     );
-    this.#literal = new LiteralScan(known, this.#filters, this.#found);
+    this.#referenceScan = new ReferenceScan(known, this.#filters, this.#buffers);
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
       .map(({ plugin }) => plugin);
-    const preemptionDraws = streams.counted(`scheduler/preemption/${profile.schedulerName}`);
-    this.#postFilters = new PostFilterRunner(postFilters, this.#filters, context, preemptionDraws);
+    const preemptionRandom = streams.counted(`scheduler/preemption/${profile.schedulerName}`);
+    this.#postFilters = new PostFilterRunner(postFilters, this.#filters, context, preemptionRandom);
     const scorers = enabled
       .filter(({ entry, plugin }) => entry.scoreWeight > 0 && plugin.score !== undefined)
       .map(({ entry, plugin }) => ({ plugin, weight: entry.scoreWeight }));
@@ -115,32 +125,32 @@ export class SchedulingFramework {
     const runners = { filterRunner: this.#filters, scoreRunner: this.#scores };
     if (context.literalScan !== true) {
       const { cache, nominator, searchFromNodes = MIN_NODES_FOR_SEARCH } = context;
-      this.#grouped = new FastScan(cache, nominator, { filters, scorers, ...runners }, searchFromNodes);
+      this.#fastScan = new FastScan(cache, nominator, { filters, scorers, ...runners }, searchFromNodes);
     }
     this.#reserving = enabled.map(({ plugin }) => plugin).filter((plugin) => plugin.reserve !== undefined);
-    const draws = streams.counted(`scheduler/ties/${profile.schedulerName}`);
-    this.#ties = new TieBreak(known, profile.tieBreak, draws);
+    const tieRandom = streams.counted(`scheduler/ties/${profile.schedulerName}`);
+    this.#ties = new TieBreak(known, profile.tieBreak, tieRandom);
   }
 
   /**
-   * One scheduling attempt. When it decides on a node, the plugins' Reserve has run; the caller then puts the pod into
-   * the cache (assumes it). When preemption nominated a node, the caller evicts the victims, clears lower-priority
-   * nominations there and calls {@link nominate}.
+   * Runs one scheduling attempt. If it selects a node, the plugins' Reserve has run, and the caller must add
+   * the pod to the cache (assume it). If preemption nominated a node, the caller must evict the victims,
+   * clear the lower-priority nominations on that node and call {@link nominate}.
    */
   schedule(pod: PodInfo): Decision {
     const { cache } = this.#context;
     if (cache.nodeOrder.length === 0) return noNodes();
     const isNominated = cache.nodePosition(pod.nominatedNode) >= 0;
-    if (isNominated && this.#grouped !== undefined && this.check(pod, pod.nominatedNode) === undefined)
+    if (isNominated && this.#fastScan !== undefined && this.check(pod, pod.nominatedNode) === undefined)
       return this.#scheduled(pod, pod.nominatedNode, 1, 1);
-    const grouped = this.#grouped?.begin(pod) === true ? this.#grouped : undefined;
-    const known = this.#scores.hasScoring ? grouped?.best(pod, this.#sample()) : undefined;
-    if (known === "none") return this.#refused(pod);
-    if (known === undefined) return this.#walked(pod, isNominated ? undefined : grouped);
+    const fastScan = this.#fastScan?.begin(pod) === true ? this.#fastScan : undefined;
+    const known = this.#scores.hasScoring ? fastScan?.best(pod, this.#windowRequest()) : undefined;
+    if (known === "none") return this.#unschedulable(pod);
+    if (known === undefined) return this.#scheduleByScan(pod, isNominated ? undefined : fastScan);
     const nodes = cache.nodeOrder.length;
     const start = this.#nextStartIndex % nodes;
-    const node = this.#ties.of(pod, known.ties, start);
-    // A nominated node outside the sample was looked at all the same.
+    const node = this.#ties.choose(pod, known.ties, start);
+    // A nominated node outside the scan window was evaluated too.
     const isOutside =
       isNominated && (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= known.evaluated;
     const evaluated = known.evaluated + (isOutside ? 1 : 0);
@@ -153,41 +163,51 @@ export class SchedulingFramework {
     return { kind: "scheduled", node, feasible, evaluated };
   }
 
-  /** The attempt by a walk over the nodes, which is the literal one unless `grouped` has turned to the pod. */
-  #walked(pod: PodInfo, grouped: FastScan | undefined): Decision {
-    const quick = grouped === undefined ? undefined : this.#findGrouped(pod, grouped);
-    if (quick !== undefined) return quick;
-    const search = grouped === undefined ? this.#search(pod, true) : this.#searchGrouped(pod, grouped);
+  /**
+   * Runs the attempt as a linear scan. It uses the reference scan unless `fastScan` is given, which must have
+   * begun this pod.
+   */
+  #scheduleByScan(pod: PodInfo, fastScan: FastScan | undefined): Decision {
+    const decision = fastScan === undefined ? undefined : this.#tryFastScan(pod, fastScan);
+    if (decision !== undefined) return decision;
+    const search =
+      fastScan === undefined
+        ? this.#runReferenceScan(pod, true)
+        : this.#fastScanWithRejections(pod, fastScan);
     this.#advance(search);
     if (search.feasible.length === 0) return this.#postFilters.unschedulable(pod, search);
-    const node = this.#choose(pod, search.feasible, grouped);
+    const node = this.#choose(pod, search.feasible, fastScan);
     const feasible = search.feasible.length;
     return this.#scheduled(pod, node, feasible, feasible + search.rejected.length);
   }
 
   /**
-   * What an attempt would find, node by node, changing nothing: who refused, or how the score came about. Looks at
-   * all nodes unless `sampled`, and scores even a single feasible one.
+   * Reports, node by node, what an attempt would find: the plugin that rejects the node, or its scores. It
+   * changes nothing. It evaluates all nodes unless `sampled` is set, and scores even a single feasible node.
    */
   diagnose(pod: PodInfo, options: { readonly sampled?: boolean } = {}): Diagnosis {
-    const search = this.#search(pod, options.sampled === true);
+    const search = this.#runReferenceScan(pod, options.sampled === true);
     const details: PluginScores[] = [];
     const { cache } = this.#context;
     const totals = this.#scores.run(cache, pod, search.feasible, details);
     return diagnosisOf(cache, search, totals, details);
   }
 
-  /** Who refuses this one node, in PreFilter or Filter; undefined where it would take the pod. Changes nothing. */
+  /**
+   * Returns the rejection of one node by PreFilter or Filter, or undefined if the node is feasible. It
+   * changes nothing.
+   */
   check(pod: PodInfo, node: number): Rejection | undefined {
     const { cache } = this.#context;
     const preFilter = this.#filters.preFilter(cache, pod);
     if (preFilter.kind === "rejected") return preFilter.rejection;
     const { nodeNames, limitedBy } = preFilter;
-    if (nodeNames !== undefined && !nodeNames.includes(cache.node(node).name)) return leftOutBy(limitedBy);
+    if (nodeNames !== undefined && !nodeNames.includes(cache.node(node).name))
+      return excludedByPreFilter(limitedBy);
     return this.#filters.filter(cache, preFilter.cycle, pod, node);
   }
 
-  /** Refuses pods that must not enter the active queue (scheduling gates). */
+  /** Rejects a pod that must not enter the active queue, for example because of scheduling gates. */
   preEnqueue(pod: PodInfo): Rejection | undefined {
     for (const plugin of this.#plugins.values()) {
       const rejection = plugin.preEnqueue?.(pod);
@@ -196,7 +216,10 @@ export class SchedulingFramework {
     return undefined;
   }
 
-  /** The active queue's order: negative when `a` goes first. Without a queue sort plugin: first come, first served. */
+  /**
+   * Orders the active queue: the result is negative if `a` goes first. Without a QueueSort plugin, the order
+   * is first come, first served.
+   */
   compareQueued(a: QueuedPod, b: QueuedPod): number {
     for (const plugin of this.#plugins.values()) {
       if (plugin.queueSort !== undefined) return plugin.queueSort(a, b);
@@ -204,18 +227,20 @@ export class SchedulingFramework {
     return a.sequence - b.sequence;
   }
 
-  /** May the event help a pod that these plugins refused? (isPodWorthRequeuing) */
+  /**
+   * Returns true if the event may make a pod schedulable that these plugins rejected (isPodWorthRequeuing).
+   */
   mayRequeue(pod: PodInfo, rejectedBy: Iterable<string>, event: QueueEvent): boolean {
     for (const name of rejectedBy) {
       if (!this.listens([name], event.kind)) continue;
       const plugin = this.#plugins.get(name);
-      const asked = plugin?.requeueOn?.includes(event.kind) ?? true;
-      if (!asked || plugin?.queueingHint?.(pod, event) !== false) return true;
+      const isRegistered = plugin?.requeueOn?.includes(event.kind) ?? true;
+      if (!isRegistered || plugin?.queueingHint?.(pod, event) !== false) return true;
     }
     return false;
   }
 
-  /** Could an event of this kind help a pod that these plugins refused, whatever its object? */
+  /** Returns true if any event of this kind could make a pod schedulable that these plugins rejected. */
   listens(rejectedBy: Iterable<string>, kind: ClusterEvent): boolean {
     for (const name of rejectedBy) {
       const events = this.#plugins.get(name)?.requeueOn;
@@ -233,88 +258,101 @@ export class SchedulingFramework {
     this.#context.nominator.denominate(pod);
   }
 
-  #search(pod: PodInfo, sampled: boolean): Search {
-    if (!sampled) return this.#literal.search(pod, 0, (nodes) => nodes);
-    return this.#literal.search(pod, this.#nextStartIndex, (nodes) => this.#wanted(nodes));
+  #runReferenceScan(pod: PodInfo, sampled: boolean): ScanResult {
+    if (!sampled) return this.#referenceScan.search(pod, 0, (nodes) => nodes);
+    return this.#referenceScan.search(pod, this.#nextStartIndex, (nodes) => this.#feasibleNodesWanted(nodes));
   }
 
-  /** The decision for a pod that some node takes; undefined where none does, or where pods are nominated. */
-  #findGrouped(pod: PodInfo, grouped: FastScan): Decision | undefined {
+  /**
+   * Tries the fast linear scan without recording rejections. Returns undefined if no node is feasible or if
+   * any pod is nominated.
+   */
+  #tryFastScan(pod: PodInfo, fastScan: FastScan): Decision | undefined {
     const { cache, nominator } = this.#context;
     if (!nominator.isEmpty) return undefined;
     const nodes = cache.nodeOrder;
-    this.#found.clear(nodes.length);
-    const found = grouped.find(
+    this.#buffers.clear(nodes.length);
+    const found = fastScan.find(
       pod,
       nodes,
       this.#nextStartIndex,
-      this.#wanted(nodes.length),
-      this.#found.feasible,
+      this.#feasibleNodesWanted(nodes.length),
+      this.#buffers.feasible,
     );
     if (found === 0) return undefined;
-    const evaluated = grouped.evaluatedCount;
+    const evaluated = fastScan.evaluatedCount;
     this.#nextStartIndex = (this.#nextStartIndex + evaluated) % nodes.length;
-    const node = this.#choose(pod, this.#found.feasible.subarray(0, found), grouped);
+    const node = this.#choose(pod, this.#buffers.feasible.subarray(0, found), fastScan);
     return this.#scheduled(pod, node, found, evaluated);
   }
 
-  /** Of a pod that the search found no node for. A walk over all nodes ends where it began. */
-  #refused(pod: PodInfo): Decision {
+  /**
+   * Builds the decision for a pod for which the search found no node. A scan over all nodes ends where it
+   * started, so the start index stays.
+   */
+  #unschedulable(pod: PodInfo): Decision {
     const { cache, rejectionsOnDemand } = this.#context;
-    const grouped = this.#grouped;
-    assert(grouped !== undefined, "the search is the grouped scan's");
+    const fastScan = this.#fastScan;
+    assert(fastScan !== undefined, "the search is the grouped scan's");
     const start = this.#nextStartIndex % cache.nodeOrder.length;
     this.#nextStartIndex = start;
-    const tally = rejectionsOnDemand === true ? grouped.refusals() : undefined;
-    if (tally === undefined) return this.#postFilters.unschedulable(pod, this.#searchGrouped(pod, grouped));
+    const tally = rejectionsOnDemand === true ? fastScan.refusals() : undefined;
+    if (tally === undefined)
+      return this.#postFilters.unschedulable(pod, this.#fastScanWithRejections(pod, fastScan));
     const { version } = cache;
-    const preFilter = this.#filters.readyWhenAsked(cache, pod);
-    const walk = (): Search => {
-      assert(cache.version === version && grouped.begin(pod), READ_AT_ONCE);
-      return this.#searchGrouped(pod, grouped, start);
+    const preFilter = this.#filters.lazyPreFilter(cache, pod);
+    const scan = (): ScanResult => {
+      assert(cache.version === version && fastScan.begin(pod), STALE_REJECTIONS);
+      return this.#fastScanWithRejections(pod, fastScan, start);
     };
-    return this.#postFilters.counted(pod, preFilter, tally, walk, (node) => {
-      assert(cache.version === version, READ_AT_ONCE);
+    return this.#postFilters.unschedulableByTally(pod, preFilter, tally, scan, (node) => {
+      assert(cache.version === version, STALE_REJECTIONS);
       return cache.nodePosition(node) < 0
         ? undefined
         : this.#filters.filter(cache, preFilter.cycle, pod, node);
     });
   }
 
-  /** After how many feasible nodes an attempt ends. */
-  #wanted(nodes: number): number {
+  /** Returns the number of feasible nodes after which a scan stops. */
+  #feasibleNodesWanted(nodes: number): number {
     return this.#scores.hasScoring ? feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore) : 1;
   }
 
-  /** As {@link #search} finds it for a pod that no plugin refuses as a whole or limits to some nodes. */
-  #searchGrouped(pod: PodInfo, grouped: FastScan, startIndex = this.#nextStartIndex): Search {
+  /**
+   * Returns the same result as the reference scan, for a pod that PreFilter neither rejects nor restricts to
+   * named nodes.
+   */
+  #fastScanWithRejections(pod: PodInfo, fastScan: FastScan, startIndex = this.#nextStartIndex): ScanResult {
     const { cache } = this.#context;
     const nodes = cache.nodeOrder;
-    this.#found.clear(nodes.length);
-    const preFilter = this.#filters.readyWhenAsked(cache, pod);
-    const wanted = this.#wanted(nodes.length);
-    const found = this.#found;
-    const feasible = grouped.walk(pod, nodes, startIndex, wanted, found, () => preFilter.cycle);
-    return found.asSearch(preFilter, startIndex, feasible);
+    this.#buffers.clear(nodes.length);
+    const preFilter = this.#filters.lazyPreFilter(cache, pod);
+    const wanted = this.#feasibleNodesWanted(nodes.length);
+    const found = this.#buffers;
+    const feasible = fastScan.walk(pod, nodes, startIndex, wanted, found, () => preFilter.cycle);
+    return found.toResult(preFilter, startIndex, feasible);
   }
 
-  /** Not after a PreFilter rejection, nor when the nominated node was taken. */
-  #advance(search: Search): void {
+  /** Advances the start index, except after a PreFilter rejection or when the nominated node was chosen. */
+  #advance(search: ScanResult): void {
     if (search.preFilter.kind === "rejected" || search.nominatedOnly) return;
-    const looked = search.feasible.length + search.rejected.length;
-    this.#nextStartIndex = (this.#nextStartIndex + looked) % this.#context.cache.nodeOrder.length;
+    const evaluated = search.feasible.length + search.rejected.length;
+    this.#nextStartIndex = (this.#nextStartIndex + evaluated) % this.#context.cache.nodeOrder.length;
   }
 
-  #choose(pod: PodInfo, feasible: Int32Array, grouped: FastScan | undefined): number {
+  #choose(pod: PodInfo, feasible: Int32Array, fastScan: FastScan | undefined): number {
     if (feasible.length === 1) return feasible[0] as number;
-    const equals = grouped?.bestAmong(pod, feasible);
-    if (equals !== undefined) return this.#ties.ofListed(pod, equals);
-    const totals = grouped?.score(pod, feasible) ?? this.#scores.run(this.#context.cache, pod, feasible);
-    return this.#ties.ofBest(pod, feasible, totals);
+    const ties = fastScan?.bestAmong(pod, feasible);
+    if (ties !== undefined) return this.#ties.chooseFromList(pod, ties);
+    const totals = fastScan?.score(pod, feasible) ?? this.#scores.run(this.#context.cache, pod, feasible);
+    return this.#ties.chooseBest(pod, feasible, totals);
   }
 
-  /** What an attempt looks at; undefined: at all nodes. Then its start index stays where it is. */
-  #sample(): WindowRequest | undefined {
+  /**
+   * Returns the scan window to request, or undefined if all nodes are evaluated. In that case the start index
+   * does not move.
+   */
+  #windowRequest(): WindowRequest | undefined {
     const nodes = this.#context.cache.nodeOrder.length;
     const wanted = feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore);
     return wanted >= nodes ? undefined : { start: this.#nextStartIndex % nodes, wanted };

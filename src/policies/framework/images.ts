@@ -1,14 +1,17 @@
 import type { NodeInfo } from "./types.js";
 
 interface ImageState {
-  /** As the first node reported it. */
+  /** The size that the first node reported. */
   readonly sizeBytes: number;
   nodes: number;
 }
 
-/** Which images live nodes have, by name. The size is the one the first node of the present ones reported. */
+/**
+ * The images on live nodes, by name. An image keeps the size that the first node reported for as long as any
+ * node has it.
+ */
 export class ImageStates {
-  /** Grows when a first node has an image, or no node has it any more. */
+  /** Incremented when an image first appears on a node or disappears from its last node. */
   version = 0;
   readonly #states = new Map<string, ImageState>();
 
@@ -38,7 +41,7 @@ export class ImageStates {
   }
 }
 
-/** Names of the node's images; a name given twice counts once, with its first size. */
+/** Returns the sizes of the node's images by name. A repeated name counts once, with its first size. */
 function namesOf(info: NodeInfo): Map<string, number> {
   const sizes = new Map<string, number>();
   for (const image of info.images) {

@@ -4,11 +4,12 @@ import { labelOf } from "../../kube/api/selectors.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
 /**
- * The scheduler's node tree: nodes by zone, zones in order of first appearance, each zone in order of addition; the
- * list takes one node a zone round robin and skips exhausted zones (pkg/scheduler/backend/cache/node_tree.go).
+ * The scheduler's node tree (pkg/scheduler/backend/cache/node_tree.go). Zones are kept in order of first
+ * appearance, and the nodes of a zone in order of addition. The node order takes one node from each zone in
+ * turn, and skips zones that have none left.
  */
 export class NodeTree {
-  /** A zone that loses its last node is forgotten, and comes back last. */
+  /** A zone that loses its last node is removed. If it returns, it comes last. */
   readonly #zones = new Map<string, number[]>();
   #size = 0;
 
@@ -32,7 +33,7 @@ export class NodeTree {
     this.#size--;
   }
 
-  /** A fresh list. */
+  /** Returns the node order as a new array. */
   list(): Int32Array {
     const order = new Int32Array(this.#size);
     const zones = [...this.#zones.values()];
@@ -47,7 +48,7 @@ export class NodeTree {
   }
 }
 
-/** Region and zone as one key; missing labels read as empty strings. */
+/** Combines region and zone into one key. A missing label counts as an empty string. */
 export function zoneKeyOf(labels: Labels): string {
   return `${labelOf(labels, LABEL_REGION) ?? ""}\u0000${labelOf(labels, LABEL_ZONE) ?? ""}`;
 }

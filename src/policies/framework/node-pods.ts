@@ -4,17 +4,20 @@ import type { HostPort, PodInfo, PodShape } from "./types.js";
 
 const NONE: readonly PodInfo[] = [];
 
-/** The pods on one node in order of arrival, with the lists and ports that the scheduler asks for. */
+/** The pods on one node in order of arrival, with the sublists and host ports that plugins need. */
 export class NodePods {
   #all: PodInfo[] | undefined;
   #withAffinity: PodInfo[] | undefined;
   #withRequiredAntiAffinity: PodInfo[] | undefined;
   #ports: UsedPorts | undefined;
   #lowestPriority = Number.POSITIVE_INFINITY;
-  /** So many pods have it. */
-  #ofLowest = 0;
+  /** The number of pods that have the lowest priority. */
+  #lowestPriorityCount = 0;
 
-  /** `ports`: those in use, which can't be told from the pods, see {@link UsedPorts}. They are shared, not copied. */
+  /**
+   * `ports` are the host ports in use, which cannot be derived from the pods (see {@link UsedPorts}). They
+   * are shared, not copied.
+   */
   static of(all: PodInfo[], ports: UsedPorts | undefined): NodePods {
     const pods = new NodePods();
     pods.#all = all;
@@ -23,7 +26,7 @@ export class NodePods {
     return pods;
   }
 
-  /** Infinity where there is no pod. */
+  /** Infinity if the node has no pods. */
   get lowestPriority(): number {
     return this.#lowestPriority;
   }
@@ -55,10 +58,10 @@ export class NodePods {
   }
 
   remove(pod: PodInfo): void {
-    assert(takeOut(this.#all, pod), "a pod is on the node that it is removed from");
-    if (pod.shape.priority === this.#lowestPriority && --this.#ofLowest === 0) this.#findLowest();
-    if (hasAffinity(pod.shape)) takeOut(this.#withAffinity, pod);
-    if (hasRequiredAntiAffinity(pod.shape)) takeOut(this.#withRequiredAntiAffinity, pod);
+    assert(removeFrom(this.#all, pod), "a pod is on the node that it is removed from");
+    if (pod.shape.priority === this.#lowestPriority && --this.#lowestPriorityCount === 0) this.#findLowest();
+    if (hasAffinity(pod.shape)) removeFrom(this.#withAffinity, pod);
+    if (hasRequiredAntiAffinity(pod.shape)) removeFrom(this.#withRequiredAntiAffinity, pod);
     if (pod.shape.hostPorts.length > 0) this.#ports?.remove(pod.shape.hostPorts);
   }
 
@@ -73,7 +76,7 @@ export class NodePods {
     copy.#withRequiredAntiAffinity = this.#withRequiredAntiAffinity?.slice();
     copy.#ports = this.#ports?.clone();
     copy.#lowestPriority = this.#lowestPriority;
-    copy.#ofLowest = this.#ofLowest;
+    copy.#lowestPriorityCount = this.#lowestPriorityCount;
     return copy;
   }
 
@@ -81,9 +84,9 @@ export class NodePods {
     const { priority } = pod.shape;
     if (priority < this.#lowestPriority) {
       this.#lowestPriority = priority;
-      this.#ofLowest = 0;
+      this.#lowestPriorityCount = 0;
     }
-    if (priority === this.#lowestPriority) this.#ofLowest++;
+    if (priority === this.#lowestPriority) this.#lowestPriorityCount++;
     if (hasAffinity(pod.shape)) {
       this.#withAffinity ??= [];
       this.#withAffinity.push(pod);
@@ -97,11 +100,12 @@ export class NodePods {
   #findLowest(): void {
     this.#lowestPriority = Number.POSITIVE_INFINITY;
     for (const { shape } of this.all) this.#lowestPriority = Math.min(this.#lowestPriority, shape.priority);
-    for (const { shape } of this.all) if (shape.priority === this.#lowestPriority) this.#ofLowest++;
+    for (const { shape } of this.all)
+      if (shape.priority === this.#lowestPriority) this.#lowestPriorityCount++;
   }
 }
 
-/** Has the pod any pod affinity or anti-affinity term? */
+/** Returns true if the pod has any pod affinity or anti-affinity term. */
 export function hasAffinity(shape: PodShape): boolean {
   return (
     shape.requiredAffinity.length > 0 ||
@@ -115,8 +119,11 @@ function hasRequiredAntiAffinity(shape: PodShape): boolean {
   return shape.requiredAntiAffinity.length > 0;
 }
 
-/** Keeps the order of the rest. Pods are found by identity from the end: the youngest go most often. */
-function takeOut(pods: PodInfo[] | undefined, pod: PodInfo): boolean {
+/**
+ * Removes a pod and keeps the order of the others. It searches from the end, because the newest pods are
+ * removed most often.
+ */
+function removeFrom(pods: PodInfo[] | undefined, pod: PodInfo): boolean {
   if (pods === undefined) return false;
   let at = pods.length - 1;
   while (at >= 0 && pods[at] !== pod) at--;

@@ -1,5 +1,6 @@
 /**
- * Node selectors and node affinity compiled to predicates (k8s.io/component-helpers/scheduling/corev1/nodeaffinity).
+ * Compiles node selectors and node affinity to predicates
+ * (k8s.io/component-helpers/scheduling/corev1/nodeaffinity).
  */
 
 import type {
@@ -22,7 +23,10 @@ const METADATA_NAME = "metadata.name";
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;
 
-/** nodeSelector AND required node affinity; undefined where neither says anything. */
+/**
+ * Compiles the conjunction of nodeSelector and required node affinity. Returns undefined if the pod has
+ * neither.
+ */
 export function compileRequiredNodeAffinity(
   nodeSelector: Labels,
   affinity: NodeAffinity | undefined,
@@ -35,7 +39,10 @@ export function compileRequiredNodeAffinity(
   return (node) => matchesSelector(node.labels) && terms(node);
 }
 
-/** OR over the terms. A term without expressions and fields matches nothing; so does a list without usable terms. */
+/**
+ * A node matches if any term matches. A term without expressions and fields matches nothing, and so does a
+ * list without usable terms.
+ */
 export function compileNodeSelectorTerms(terms: readonly NodeSelectorTerm[]): NodePredicate {
   const compiled = terms.map(compileTerm).filter((term) => term !== undefined);
   const [first] = compiled;
@@ -47,7 +54,7 @@ export function compileNodeSelectorTerms(terms: readonly NodeSelectorTerm[]): No
   };
 }
 
-/** Preferred terms; those of weight 0 and empty ones are left out. */
+/** Compiles the preferred terms, skipping empty terms and those with weight 0. */
 export function compilePreferredNodeAffinity(
   affinity: NodeAffinity | undefined,
 ): readonly WeightedNodeTerm[] {
@@ -60,8 +67,9 @@ export function compilePreferredNodeAffinity(
 }
 
 /**
- * The node names a pod is limited to when each of its required terms has a `metadata.name In` field: the union over
- * terms of the intersection within a term. Undefined where some term leaves the name open.
+ * Returns the node names that a pod is restricted to if each of its required terms has a `metadata.name In`
+ * field. Names are intersected within a term and united across terms. Returns undefined if some term allows
+ * any name.
  */
 export function nodeNamesOf(affinity: NodeAffinity | undefined): readonly string[] | undefined {
   if (affinity?.required === undefined || affinity.required.length === 0) return undefined;
@@ -78,15 +86,18 @@ export function nodeNamesOf(affinity: NodeAffinity | undefined): readonly string
   return [...union].sort();
 }
 
-/** Keys of the labels that the terms look at; undefined where one looks at a field, which is the node's name. */
-export function labelsAskedBy(affinity: NodeAffinity | undefined): readonly string[] | undefined {
+/**
+ * Returns the label keys that the terms read, or undefined if a term matches on a field, that is, on the
+ * node's name.
+ */
+export function labelKeysReadBy(affinity: NodeAffinity | undefined): readonly string[] | undefined {
   const { required = [], preferred = [] } = affinity ?? {};
   const terms = [...required, ...preferred.map(({ preference }) => preference)];
   if (terms.some(({ matchFields }) => matchFields.length > 0)) return undefined;
   return terms.flatMap(({ matchExpressions }) => matchExpressions.map(({ key }) => key));
 }
 
-/** AND within the term; undefined for an empty term. */
+/** A node matches if all requirements match. Returns undefined for an empty term. */
 function compileTerm(term: NodeSelectorTerm): NodePredicate | undefined {
   const parts = [...term.matchExpressions.map(compileExpression), ...term.matchFields.map(compileField)];
   const [first] = parts;
@@ -98,7 +109,9 @@ function compileTerm(term: NodeSelectorTerm): NodePredicate | undefined {
   };
 }
 
-/** One requirement on a node's labels. One that the API server would refuse never matches. */
+/**
+ * Compiles one requirement on a node's labels. A requirement that the API server would reject never matches.
+ */
 export function compileExpression(requirement: NodeSelectorRequirement): NodePredicate {
   const { key, operator, values } = requirement;
   const never: NodePredicate = () => false;
@@ -131,7 +144,7 @@ export function compileExpression(requirement: NodeSelectorRequirement): NodePre
   }
 }
 
-/** One requirement on a node's fields, of which there is `metadata.name`, with one value. */
+/** Compiles one requirement on a node's fields. Only `metadata.name` with exactly one value is supported. */
 export function compileField(requirement: NodeSelectorRequirement): NodePredicate {
   const { key, operator, values } = requirement;
   const [name] = values;
@@ -141,7 +154,7 @@ export function compileField(requirement: NodeSelectorRequirement): NodePredicat
   return () => false;
 }
 
-/** As Go's strconv.ParseInt(text, 10, 64): undefined for anything that is no 64-bit integer. */
+/** Parses like Go's strconv.ParseInt(text, 10, 64). Returns undefined if the text is not a 64-bit integer. */
 export function parseInt64(text: string): bigint | undefined {
   if (!/^[+-]?[0-9]+$/.test(text)) return undefined;
   const value = BigInt(text.startsWith("+") ? text.slice(1) : text);

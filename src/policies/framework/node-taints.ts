@@ -1,10 +1,11 @@
-/** When an update of a node is an event of its taints. */
+/** Decides whether a node update counts as a taint event for the scheduling queue. */
 import type { Taint } from "../../kube/api/objects.js";
 import type { NodeInfo } from "./types.js";
 
 /**
- * Other taints, or uncordoned (nodeTaintsChanged, nodeSpecUnschedulableChange). To be cordoned is none by itself: the taint is, which
- * the node controller adds.
+ * Returns true if the taints changed or the node was uncordoned (nodeTaintsChanged,
+ * nodeSpecUnschedulableChange). Cordoning is not an event by itself, but the taint that the node controller
+ * then adds is.
  */
 export function isTaintEvent(before: NodeInfo, now: NodeInfo): boolean {
   return (before.unschedulable && !now.unschedulable) || !sameTaints(before.taints, now.taints);

@@ -5,26 +5,26 @@ import { isCountedResource } from "./resources.js";
 import type { NodeInfo } from "./types.js";
 import { CPU } from "./types.js";
 
-/** An amount of a resource: cpu in milli, everything else in whole units. */
+/** An amount of a resource: millicores for CPU, whole units for everything else. */
 export interface ResourceAmount {
   readonly resource: number;
   readonly amount: number;
 }
 
-/** A Node object as the scheduler's cache takes it. */
+/** A Node object in the form that the scheduler cache stores. */
 export interface CompiledNode {
   readonly info: NodeInfo;
   readonly allocatable: readonly ResourceAmount[];
   readonly podsMax: number;
 }
 
-/** What of a Node object (or of a machine of the topology) decides its place in the cache. */
+/** The fields of a Node object, or of a machine in the topology, that the scheduler uses. */
 export type NodeFacts = Pick<Node, "unschedulable" | "taints" | "allocatable" | "images"> & {
   readonly name: string;
   readonly labels: NodeInfo["labels"];
 };
 
-/** Compiles a node. Without `pods` in its allocatable it takes none, as in Kubernetes. */
+/** Compiles a node. Without `pods` in its allocatable resources it accepts no pods, as in Kubernetes. */
 export function compileNode(facts: NodeFacts, id: number, resources: ResourceTable): CompiledNode {
   const allocatable: ResourceAmount[] = [];
   let podsMax = 0;

@@ -1,12 +1,12 @@
 import type { PodInfo } from "./types.js";
 
-/** Which pods are nominated to run on which node (status.nominatedNodeName), in order of nomination. */
+/** Tracks which pods are nominated to which node (status.nominatedNodeName), in order of nomination. */
 export class Nominator {
-  /** Grows with each change. Read only. */
+  /** Incremented on each change. Callers must not change it. */
   version = 0;
   readonly #podsByNode = new Map<number, PodInfo[]>();
 
-  /** Records the nomination on the pod and here; an older one of the same pod is replaced. */
+  /** Records the nomination here and on the pod. It replaces any earlier nomination of the pod. */
   nominate(pod: PodInfo, node: number): void {
     this.denominate(pod);
     this.version++;
@@ -16,7 +16,7 @@ export class Nominator {
     else pods.push(pod);
   }
 
-  /** Clears the pod's nomination, if it has one. Assuming or deleting a pod does this too. */
+  /** Clears the pod's nomination, if it has one. This also happens when a pod is assumed or deleted. */
   denominate(pod: PodInfo): void {
     const pods = this.#podsByNode.get(pod.nominatedNode);
     const at = pods?.indexOf(pod) ?? -1;
@@ -32,17 +32,20 @@ export class Nominator {
     return this.#podsByNode.size === 0;
   }
 
-  /** Those that pods are nominated to; some may not be live. */
+  /** The nodes that have nominated pods. Some may not be live. */
   get nodes(): Iterable<number> {
     return this.#podsByNode.keys();
   }
 
-  /** undefined where there is none, which is nearly everywhere. */
+  /** Returns undefined if no pod is nominated to the node, which is the usual case. */
   podsOn(node: number): readonly PodInfo[] | undefined {
     return this.#podsByNode.get(node);
   }
 
-  /** Pods nominated on the node with a lower priority: a new nomination there clears theirs. */
+  /**
+   * Returns the lower-priority pods that are nominated to the node. A new nomination there clears their
+   * nominations.
+   */
   lowerPriorityOn(node: number, priority: number): readonly PodInfo[] {
     return (this.#podsByNode.get(node) ?? []).filter((pod) => pod.shape.priority < priority);
   }

@@ -10,10 +10,10 @@ export function normalize(normalizer: Normalizer, scores: Float64Array, count: n
 }
 
 /**
- * The best get 100 and all others 0, in place: for ranks, of which a scale of 0..100 could not keep thousands apart. An
- * own normalisation, not one that profiles name.
+ * Gives the best nodes 100 and all others 0, in place. Policies that rank nodes need this, because a scale of
+ * 0..100 cannot distinguish thousands of ranks. It is not one of the named normalizers.
  */
-export function bestAlone(scores: Float64Array): void {
+export function keepOnlyBest(scores: Float64Array): void {
   let best = Number.NEGATIVE_INFINITY;
   for (let i = 0; i < scores.length; i++) best = Math.max(best, scores[i] as number);
   for (let i = 0; i < scores.length; i++) scores[i] = scores[i] === best ? MAX_NODE_SCORE : 0;

@@ -1,4 +1,7 @@
-/** A view that shadows another, for dry runs: only the nodes it touches are copied, and their lists of pods only for who reads them. */
+/**
+ * A copy-on-write view on top of another view, for dry runs. Only the nodes that it changes are copied, and
+ * their pod lists are copied only when they are read.
+ */
 import type { Labels } from "../../kube/api/objects.js";
 import type { BaseView } from "./cache.js";
 import type { NodePods } from "./node-pods.js";
@@ -7,25 +10,25 @@ import type { VolumesView } from "./volumes.js";
 
 interface Shadow {
   readonly node: number;
-  /** Once somebody has read them. */
+  /** Undefined until the lists are first read. */
   pods: NodePods | undefined;
-  /** Those that came (1) or left (-1) since, in order. */
+  /** The pods that were added (sign 1) or removed (sign -1) since `pods` was last updated, in order. */
   readonly moved: PodInfo[];
   readonly signs: (1 | -1)[];
   podCount: number;
-  /** By resource id, as far as known when the node was touched. */
+  /** Indexed by resource id, for the resources that were known when the node was first changed. */
   readonly requested: number[];
   nonZeroCpuMilli: number;
   nonZeroMemoryBytes: number;
 }
 
 /**
- * Adds and removes pods without touching the view below. *Invariant:* the view below does not change between the
- * first change here and {@link reset}.
+ * Adds and removes pods without changing the base view. *Invariant:* the base view does not change between
+ * the first change here and {@link reset}.
  */
 export class Overlay implements OverlayView, BaseView {
   readonly #base: BaseView;
-  /** Of the first node that was touched, and of the others: most dry runs are about one. */
+  /** The first changed node is stored apart from the others, because most dry runs change only one. */
   #first: Shadow | undefined;
   #others: Map<number, Shadow> | undefined;
   #changes = 0;
@@ -162,7 +165,7 @@ export class Overlay implements OverlayView, BaseView {
     return this.#first?.node === node ? this.#first : this.#others?.get(node);
   }
 
-  /** undefined: the node was not touched. */
+  /** Returns undefined if the overlay has not changed the node. */
   #podsOf(node: number): NodePods | undefined {
     const shadow = this.#shadowOf(node);
     if (shadow === undefined) return undefined;
@@ -214,9 +217,9 @@ export class Overlay implements OverlayView, BaseView {
     this.#antiAffinityNodes = undefined;
   }
 
-  /** The base's list with the touched nodes put in or left out, in nodeOrder. */
-  #relist(below: readonly number[], condition: (pods: NodePods) => boolean): readonly number[] {
-    const nodes = below.filter((node) => this.#shadowOf(node) === undefined);
+  /** Returns the base view's list, corrected for the changed nodes, in node order. */
+  #relist(baseNodes: readonly number[], condition: (pods: NodePods) => boolean): readonly number[] {
+    const nodes = baseNodes.filter((node) => this.#shadowOf(node) === undefined);
     for (const node of [this.#first?.node ?? -1, ...(this.#others?.keys() ?? [])]) {
       const pods = this.#podsOf(node);
       if (pods !== undefined && this.#base.nodePosition(node) >= 0 && condition(pods)) nodes.push(node);

@@ -1,4 +1,7 @@
-/** The extension points around Permit: pods that have a node and wait, what they wait for, and what becomes of it. */
+/**
+ * Runs the Permit extension point and the related hooks, for pods that have been assigned a node but may have
+ * to wait before they are bound.
+ */
 import type { PermitResult, Plugin, PodInfo } from "./types.js";
 
 export class Permits {
@@ -8,7 +11,9 @@ export class Permits {
     this.#plugins = [...plugins].filter(({ permit, giveUp, forget }) => permit ?? giveUp ?? forget);
   }
 
-  /** May the pod, which is in the cache on its node, be bound? The first plugin that has it wait decides. */
+  /**
+   * Decides whether an assumed pod may be bound. The first plugin that makes it wait determines the result.
+   */
   ask(pod: PodInfo): PermitResult {
     const others: PodInfo[] = [];
     for (const plugin of this.#plugins) {
@@ -19,12 +24,15 @@ export class Permits {
     return { kind: "allow", others };
   }
 
-  /** The pod found no node, or lost the one that it waited on: who gives up with it. */
+  /**
+   * Reports that the pod found no node ("refused") or lost the node that it was waiting on ("lost"). Returns
+   * the waiting pods that must release their nodes too.
+   */
   giveUp(pod: PodInfo, why: "refused" | "lost"): readonly PodInfo[] {
     return this.#plugins.flatMap((plugin) => plugin.giveUp?.(pod, why) ?? []);
   }
 
-  /** The pod's object is gone. */
+  /** Reports that the pod was deleted. */
   forget(pod: PodInfo): void {
     for (const plugin of this.#plugins) plugin.forget?.(pod);
   }

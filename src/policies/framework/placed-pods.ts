@@ -1,6 +1,7 @@
 /**
- * Which pods are on which node, in one column: among a million pods each object on the way from a node to its pods is a
- * wait for memory. The lists that plugins read are made when one asks, and hold until the node's pods change.
+ * Stores which pods are on which node in one flat array. With a million pods, every object on the path from a
+ * node to its pods would cost a cache miss. The lists that plugins read are built on demand and stay valid
+ * until the node's pods change.
  */
 import { assert } from "../../base/assert.js";
 import { withLength } from "../../base/units/columns.js";
@@ -8,37 +9,51 @@ import { NodePods } from "./node-pods.js";
 import { UsedPorts } from "./ports.js";
 import type { PodInfo } from "./types.js";
 
-/** A node is a row: where its pods begin and end in the column of pods, how far they may reach, and 1 while its lists hold. */
+/**
+ * Each node has a row: the start and end of its pods in the array, the end of its reserved space, and 1 while
+ * its lists are valid.
+ */
 const START = 0;
 const END = 1;
 const LIMIT = 2;
 const IS_LISTED = 3;
-const NODE = 4;
+const ROW_SIZE = 4;
 
-/** A node has space for so many at first, then for twice as many each time: what it leaves behind is less than what it has. */
-const FIRST_PODS = 8;
-/** With no more than a gap in so many places its space would soon be full again. */
-const PLACES_A_GAP = 16;
+/**
+ * A node's initial space. The space doubles when it is full, so the abandoned space is always smaller than
+ * the current one.
+ */
+const INITIAL_SLOTS = 8;
+/**
+ * If at most one slot in this many is a gap, compacting would not free enough, so the space is doubled
+ * instead.
+ */
+const SLOTS_PER_GAP = 16;
 
 export class PlacedPods {
   #nodes = new Int32Array(0);
-  /** Those of a node in a row, in order of arrival, with gaps where some have left: the garbage collector looks at each that moves. */
+  /**
+   * Each node's pods are contiguous, in order of arrival. A removed pod leaves a gap, because moving the
+   * others would trigger the garbage collector's write barrier for each.
+   */
   readonly #pods: (PodInfo | undefined)[] = [];
-  /** By node id. */
+  /** Indexed by node id. */
   readonly #lists: (NodePods | undefined)[] = [];
   readonly #ports = new Map<number, UsedPorts>();
-  /** How many pods have each. */
+  /** The number of pods of each priority. */
   readonly #priorities = new Map<number, { pods: number }>();
 
-  /** Node ids are below this from now on. */
+  /** Makes space for the node ids below `nodeIdsEnd`. */
   reserve(nodeIdsEnd: number): void {
-    this.#nodes = withLength(this.#nodes, nodeIdsEnd * NODE);
+    this.#nodes = withLength(this.#nodes, nodeIdsEnd * ROW_SIZE);
     while (this.#lists.length < nodeIdsEnd) this.#lists.push(undefined);
   }
 
-  /** To be read or cloned, not changed. */
+  /** Returns the node's lists. The caller may read or clone them, but not change them. */
   on(node: number): NodePods {
-    return this.#nodes[node * NODE + IS_LISTED] === 1 ? (this.#lists[node] as NodePods) : this.#list(node);
+    return this.#nodes[node * ROW_SIZE + IS_LISTED] === 1
+      ? (this.#lists[node] as NodePods)
+      : this.#list(node);
   }
 
   hasBelow(priority: number): boolean {
@@ -48,7 +63,7 @@ export class PlacedPods {
 
   add(pod: PodInfo, node: number): void {
     const nodes = this.#nodes;
-    const row = node * NODE;
+    const row = node * ROW_SIZE;
     if (nodes[row + END] === nodes[row + LIMIT]) this.#makeSpace(row);
     const at = nodes[row + END] as number;
     this.#pods[at] = pod;
@@ -61,15 +76,15 @@ export class PlacedPods {
     this.#ports.set(node, ports);
   }
 
-  /** Keeps the order of the rest. */
+  /** Keeps the order of the remaining pods. */
   remove(pod: PodInfo, node: number): void {
     const nodes = this.#nodes;
     const pods = this.#pods;
-    const row = node * NODE;
+    const row = node * ROW_SIZE;
     const start = nodes[row + START] as number;
     const { shape } = pod;
     const last = (nodes[row + END] as number) - 1;
-    // Not by `===`, for which V8 looks into each of the others.
+    // `indexOf` is faster than a loop with `===`, for which V8 dereferences each of the other pods.
     const at = pods.indexOf(pod, start);
     assert(at >= start && at <= last, "a pod is on the node that it is removed from");
     pods[at] = undefined;
@@ -79,14 +94,14 @@ export class PlacedPods {
     if (shape.hostPorts.length > 0) this.#ports.get(node)?.remove(shape.hostPorts);
   }
 
-  #count({ shape: { priority } }: PodInfo, by: 1 | -1): void {
+  #count({ shape: { priority } }: PodInfo, delta: 1 | -1): void {
     const counted = this.#priorities.get(priority);
-    if (counted === undefined) this.#priorities.set(priority, { pods: by });
-    else counted.pods += by;
+    if (counted === undefined) this.#priorities.set(priority, { pods: delta });
+    else counted.pods += delta;
   }
 
   #list(node: number): NodePods {
-    const row = node * NODE;
+    const row = node * ROW_SIZE;
     const all: PodInfo[] = [];
     for (let at = this.#nodes[row + START] as number; at < (this.#nodes[row + END] as number); at++) {
       const pod = this.#pods[at];
@@ -98,7 +113,10 @@ export class PlacedPods {
     return lists;
   }
 
-  /** Closes the gaps; where they are few, in twice the space behind all others. */
+  /**
+   * Closes the gaps in a node's space. If there are few, it moves the pods to a space twice as large at the
+   * end of the array.
+   */
   #makeSpace(row: number): void {
     const nodes = this.#nodes;
     const pods = this.#pods;
@@ -106,9 +124,9 @@ export class PlacedPods {
     const end = nodes[row + END] as number;
     let gaps = 0;
     for (let at = start; at < end; at++) if (pods[at] === undefined) gaps++;
-    if (gaps * PLACES_A_GAP <= end - start) {
+    if (gaps * SLOTS_PER_GAP <= end - start) {
       nodes[row + START] = pods.length;
-      for (let more = Math.max(FIRST_PODS, 2 * (end - start)); more > 0; more--) pods.push(undefined);
+      for (let more = Math.max(INITIAL_SLOTS, 2 * (end - start)); more > 0; more--) pods.push(undefined);
       nodes[row + LIMIT] = pods.length;
     }
     let to = nodes[row + START] as number;

@@ -1,11 +1,11 @@
-/** Which PodGroup a pod belongs to, by its label, as scheduler-plugins has it (util.PodGroupLabel). */
+/** The label that assigns a pod to a PodGroup, as in scheduler-plugins (util.PodGroupLabel). */
 import type { KubernetesObject, Labels } from "../../kube/api/objects.js";
 import type { PodGroupInfo } from "./types.js";
 
 const LABEL = "scheduling.x-k8s.io/pod-group";
 
 export class PodGroups {
-  /** `namespace/name` */
+  /** Keyed by `namespace/name`. */
   readonly #groups = new Map<string, PodGroupInfo>();
 
   constructor(objects: readonly KubernetesObject[]) {
@@ -22,7 +22,7 @@ export class PodGroups {
     }
   }
 
-  /** undefined: the pod has no such label, or there is no such group. */
+  /** Returns undefined if the pod does not have the label or the group does not exist. */
   of(namespace: string, labels: Labels): PodGroupInfo | undefined {
     const name = labels[LABEL];
     return name === undefined ? undefined : this.#groups.get(`${namespace}/${name}`);

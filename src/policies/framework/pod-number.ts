@@ -2,8 +2,9 @@ import { entityNumber } from "../../engine/random.js";
 import type { PodInfo } from "./types.js";
 
 /**
- * A counter for a pod's draws, made from its namespace and name: the same under every policy. Its id is not, since an
- * eviction more under one policy shifts the ids of all pods made later.
+ * Returns a number that identifies the pod in random streams. It is derived from the namespace and name, so
+ * it is the same under every policy. The pod's id is not: one more eviction under one policy shifts the ids
+ * of all later pods.
  */
 export function podNumber(pod: PodInfo): number {
   return entityNumber(`${pod.shape.namespace}/${pod.name}`);

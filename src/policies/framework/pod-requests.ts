@@ -1,6 +1,7 @@
 /**
- * What a pod asks for (k8s.io/component-helpers/resource.PodRequests): exact sums and maxima over containers, init
- * steps and sidecars, pod-level amounts, overhead. Amounts are in nano-units until they are rounded up at the end.
+ * Computes a pod's requests (k8s.io/component-helpers/resource.PodRequests) from its containers, init
+ * containers, sidecars, pod-level resources and overhead. Amounts are exact, in nano-units, until they are
+ * rounded up at the end.
  */
 
 import { fromMilli, fromWhole, milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
@@ -9,9 +10,15 @@ import type { Container, PodSpec } from "../../kube/api/objects.js";
 /** Amounts by resource name. */
 export type Requests = ReadonlyMap<string, Quantity>;
 
-/** What scoring assumes of a container without a request (schedutil.DefaultMilliCPURequest: 0.1 core). */
+/**
+ * The CPU that scoring assumes for a container without a request (schedutil.DefaultMilliCPURequest, 0.1
+ * core).
+ */
 const DEFAULT_CPU = fromMilli(100);
-/** schedutil.DefaultMemoryRequest: 200 MB, there 200 * 1024 * 1024. */
+/**
+ * The memory that scoring assumes for a container without a request (schedutil.DefaultMemoryRequest, 200
+ * MiB).
+ */
 const DEFAULT_MEMORY = fromWhole(200 * 1024 * 1024);
 
 const NO_DEFAULTS: Requests = new Map();
@@ -20,13 +27,18 @@ const BOTH_DEFAULTS: Requests = new Map([
   ["memory", DEFAULT_MEMORY],
 ]);
 
-/** The three readings of one pod's requests. */
+/** The three ways in which the scheduler counts a pod's requests. */
 export interface PodRequests {
-  /** What must fit. */
+  /** The amounts that must fit on the node. */
   readonly effective: Requests;
-  /** What a *bound* pod counts for in scores: containers without cpu or memory count the defaults. */
+  /**
+   * How a *bound* pod counts in scores: a container without a CPU or memory request counts with the default.
+   */
   readonly nonZero: Requests;
-  /** What an *incoming* pod counts for in NodeResourcesFit's score: the same, pod-level amounts ignored. */
+  /**
+   * How an *incoming* pod counts in NodeResourcesFit's score: with the defaults, but without pod-level
+   * resources.
+   */
   readonly score: Requests;
 }
 
@@ -40,14 +52,17 @@ export function podRequestsOf(spec: PodSpec): PodRequests {
   };
 }
 
-/** cpu in whole milli, everything else in whole units, rounded up. */
+/** Returns the amount rounded up: to millicores for CPU, and to whole units for everything else. */
 export function roundedAmount(requests: Requests, name: string): number {
   const quantity = requests.get(name);
   if (quantity === undefined) return 0;
   return name === "cpu" ? milliValue(quantity) : wholeValue(quantity);
 }
 
-/** With pod-level requests the defaults stand in only for what the pod's total does not name at all. */
+/**
+ * If a pod has pod-level requests, a default applies only to a resource that its total does not contain at
+ * all.
+ */
 function nonZeroDefaults(spec: PodSpec, effective: Requests): Requests {
   if (!hasPodLevelRequests(spec)) return BOTH_DEFAULTS;
   const defaults = new Map<string, Quantity>();
@@ -66,7 +81,7 @@ function total(spec: PodSpec, defaults: Requests, podLevel: boolean): Requests {
   return requests;
 }
 
-/** Containers and sidecars together, or the greatest init step where that is more. */
+/** Returns the sum of containers and sidecars, or the largest init step if that is higher. */
 function aggregate(spec: PodSpec, defaults: Requests): Map<string, Quantity> {
   const requests = new Map<string, Quantity>();
   for (const container of spec.containers) addAll(requests, requestsOf(container, defaults));

@@ -1,4 +1,4 @@
-/** Pod affinity terms and spread constraints compiled to predicates over pods. */
+/** Compiles pod affinity terms and topology spread constraints to predicates over pods. */
 import type {
   LabelSelector,
   LabelSelectorRequirement,
@@ -9,15 +9,15 @@ import type {
 import { compileLabelSelector, isEmptySelector, labelOf, neededLabels } from "../../kube/api/selectors.js";
 import type { AffinityTerm, SpreadConstraint } from "./types.js";
 
-/** Whose terms they are. */
+/** The pod that the terms belong to. */
 interface Owner {
   readonly namespace: string;
   readonly labels: Labels;
 }
 
 /**
- * A term of a pod. matchLabelKeys and mismatchLabelKeys are merged into the selector as the API server does at
- * creation: keys that the pod lacks are ignored, an absent selector stays absent.
+ * Compiles an affinity term. matchLabelKeys and mismatchLabelKeys are merged into the selector as the API
+ * server does on creation: keys that the pod lacks are ignored, and an absent selector stays absent.
  */
 export function compileAffinityTerm(term: PodAffinityTerm, weight: number, owner: Owner): AffinityTerm {
   const matchesLabels = compileLabelSelector(
@@ -38,7 +38,7 @@ export function compileAffinityTerm(term: PodAffinityTerm, weight: number, owner
   };
 }
 
-/** A spread constraint of a pod, matchLabelKeys merged in. */
+/** Compiles a spread constraint, with matchLabelKeys merged into its selector. */
 export function compileSpreadConstraint(
   constraint: TopologySpreadConstraint,
   podLabels: Labels,

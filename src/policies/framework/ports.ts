@@ -3,11 +3,11 @@ import type { HostPort } from "./types.js";
 const ANY_IP = "0.0.0.0";
 
 /**
- * Host ports in use on a node (framework.HostPortInfo). A set, not a counter: where two bound pods illegally share a
- * port, removing one frees it.
+ * The host ports in use on a node (framework.HostPortInfo). It is a set and not a counter: if two bound pods
+ * illegally share a port, removing one of them frees it.
  */
 export class UsedPorts {
-  /** Protocol and port → the addresses bound. */
+  /** The bound addresses, by protocol and port. */
   readonly #addresses = new Map<string, Set<string>>();
 
   add(ports: readonly HostPort[]): void {
@@ -28,7 +28,7 @@ export class UsedPorts {
     }
   }
 
-  /** 0.0.0.0 clashes with any address; another clashes with itself and with 0.0.0.0. */
+  /** 0.0.0.0 conflicts with every address. Any other address conflicts with itself and with 0.0.0.0. */
   conflicts(ports: readonly HostPort[]): boolean {
     if (this.#addresses.size === 0) return false;
     for (const port of ports) {
@@ -50,7 +50,7 @@ function keyOf(port: HostPort): string {
   return `${port.protocol}/${port.port}`;
 }
 
-/** A host port with the API's defaults filled in: TCP, every address. */
+/** Returns a host port with the API's defaults filled in: TCP and all addresses. */
 export function hostPortOf(protocol: string, ip: string, port: number): HostPort {
   return { protocol: protocol === "" ? "TCP" : protocol, ip: ip === "" ? ANY_IP : ip, port };
 }

@@ -1,20 +1,20 @@
 import { assert } from "../../base/assert.js";
 import type { CounterBasedStream } from "../../engine/random.js";
 import { type AttemptShortcuts, DryRunShortcuts, NO_SHORTCUTS } from "../fast/dry-run-shortcuts.js";
+import { hasBuiltInPostFilter } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import {
+  excludedByPreFilter,
   failureText,
   type ListedRejections,
-  leftOutBy,
   NO_NODES_MESSAGE,
   preFilterText,
   RejectionMap,
 } from "./failure.js";
-import type { FilterRunner, PreFilterOutcome, Search } from "./filter-runner.js";
+import type { FilterRunner, PreFilterOutcome, ScanResult } from "./filter-runner.js";
 import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
 import { podNumber } from "./pod-number.js";
-import { hasShelvedPostFilter } from "./shortcuts.js";
 import { RejectionTally } from "./tally.js";
 import type {
   Decision,
@@ -26,63 +26,69 @@ import type {
   Rejection,
 } from "./types.js";
 
-/** What preemption looks at. */
-interface Victims {
+/** The cluster state that preemption reads. */
+interface PreemptionInputs {
   readonly cache: SchedulerCache;
   readonly nominator: Nominator;
-  readonly literalScan?: boolean;
+  readonly referenceScan?: boolean;
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
-const NOBODY: ListedRejections = [new Int32Array(0), []];
+const NO_REJECTIONS: ListedRejections = [new Int32Array(0), []];
 
-/** A copy: the next walk uses the same buffers. */
-function listed({ rejected, rejections }: Search): ListedRejections {
+/** Copies the rejections, because the next scan reuses the buffers. */
+function copyRejections({ rejected, rejections }: ScanResult): ListedRejections {
   return [rejected.slice(), [...rejections]];
 }
 
-/** Where no node takes the pod: says why, and has the PostFilter plugins make room. */
+/**
+ * Handles an attempt without a feasible node: it builds the failure message and runs the PostFilter plugins,
+ * which may preempt pods.
+ */
 export class PostFilterRunner {
   readonly #plugins: readonly Plugin[];
   readonly #filters: FilterRunner;
-  readonly #context: Victims;
-  readonly #draws: CounterBasedStream;
-  /** undefined: every scan is literal, or a plugin is a user's. */
+  readonly #context: PreemptionInputs;
+  readonly #random: CounterBasedStream;
+  /** Undefined if the reference scan is forced or a PostFilter plugin is user-defined. */
   readonly #shortcuts: DryRunShortcuts | undefined;
 
   constructor(
     plugins: readonly Plugin[],
     filters: FilterRunner,
-    context: Victims,
-    draws: CounterBasedStream,
+    context: PreemptionInputs,
+    random: CounterBasedStream,
   ) {
-    if (context.literalScan !== true && plugins.every(hasShelvedPostFilter))
+    if (context.referenceScan !== true && plugins.every(hasBuiltInPostFilter))
       this.#shortcuts = new DryRunShortcuts(context.cache, context.nominator);
     this.#plugins = plugins;
     this.#filters = filters;
     this.#context = context;
-    this.#draws = draws;
+    this.#random = random;
   }
 
-  /** The attempt's outcome. */
-  unschedulable(pod: PodInfo, search: Search): Decision {
+  /** Returns the decision for a scan that found no feasible node. */
+  unschedulable(pod: PodInfo, search: ScanResult): Decision {
     const { preFilter } = search;
     const plugins = new Set(preFilter.kind === "ready" ? preFilter.limitedBy : preFilter.plugins);
-    const walked = RejectionTally.of(search.rejections);
-    for (const plugin of walked.plugins) plugins.add(plugin);
-    const rejections = this.#rejectionsOf(search, walked);
+    const scanTally = RejectionTally.of(search.rejections);
+    for (const plugin of scanTally.plugins) plugins.add(plugin);
+    const rejections = this.#rejectionsOf(search, scanTally);
     return this.#outcome(pod, preFilter, rejections, plugins, search.rejected.length);
   }
 
-  /** The same where the refusals of all nodes were counted. `walk` is called if somebody lists them, `ask` for a single one. */
-  counted(
+  /**
+   * Like {@link unschedulable}, for rejections that were only counted. `scan` is called if they are iterated,
+   * and `filterNode` if a single one is looked up.
+   */
+  unschedulableByTally(
     pod: PodInfo,
     preFilter: PreFilterOutcome,
     tally: RejectionTally,
-    walk: () => Search,
-    ask: (node: number) => Rejection | undefined,
+    scan: () => ScanResult,
+    filterNode: (node: number) => Rejection | undefined,
   ): Decision {
-    const rejections = new RejectionMap(() => listed(walk()), tally, ask);
+    const rejections = new RejectionMap(() => copyRejections(scan()), tally, filterNode);
     return this.#outcome(pod, preFilter, rejections, tally.plugins, this.#context.cache.nodeOrder.length);
   }
 
@@ -98,8 +104,8 @@ export class PostFilterRunner {
       preFilter.kind === "rejected"
         ? preFilterText(nodes, preFilter.rejection.reasons.join(", "))
         : failureText(nodes, RejectionMap.tallyOf(rejections));
-    const { preemption, words } = this.#postFilter(pod, preFilter, rejections);
-    if (words.length > 0) message += ` ${words.join(", ")}`;
+    const { preemption, messages } = this.#postFilter(pod, preFilter, rejections);
+    if (messages.length > 0) message += ` ${messages.join(", ")}`;
     return {
       kind: "unschedulable",
       message,
@@ -110,71 +116,80 @@ export class PostFilterRunner {
     };
   }
 
-  /** Every live node's rejection: PreFilter's own for all, or the walk's, and for nodes that PreFilter left out. `walked` is used up. */
-  #rejectionsOf(search: Search, walked: RejectionTally): RejectionMap {
+  /**
+   * Returns a rejection for every live node: PreFilter's rejection for all of them, or the scan's rejections
+   * plus one for the nodes that PreFilter excluded. It takes ownership of `scanTally`.
+   */
+  #rejectionsOf(search: ScanResult, scanTally: RejectionTally): RejectionMap {
     const { preFilter } = search;
-    if (preFilter.kind === "rejected") return this.#withOthers(NOBODY, walked, preFilter.rejection);
-    if (preFilter.nodeNames === undefined) return new RejectionMap(listed(search), walked);
-    return this.#withOthers(listed(search), walked, leftOutBy(preFilter.limitedBy));
+    if (preFilter.kind === "rejected") return this.#withOthers(NO_REJECTIONS, scanTally, preFilter.rejection);
+    if (preFilter.nodeNames === undefined) return new RejectionMap(copyRejections(search), scanTally);
+    return this.#withOthers(copyRejections(search), scanTally, excludedByPreFilter(preFilter.limitedBy));
   }
 
-  /** All other nodes refuse for one reason, and are listed only for who asks: a DaemonSet has as many such pods as there are nodes. */
+  /**
+   * Gives all remaining nodes the same rejection, and lists them only on demand. A DaemonSet has one such pod
+   * per node, so listing them for each pod would take quadratic time.
+   */
   #withOthers(
     [nodes, rejections]: ListedRejections,
     tally: RejectionTally,
-    ofOthers: Rejection,
+    otherRejection: Rejection,
   ): RejectionMap {
     const order = this.#context.cache.nodeOrder;
     const list = (): ListedRejections => {
-      const looked = new Set(nodes);
-      const all = [...looked, ...order.filter((node) => !looked.has(node))];
-      return [Int32Array.from(all), all.map((_, i) => rejections[i] ?? ofOthers)];
+      const evaluatedNodes = new Set(nodes);
+      const all = [...evaluatedNodes, ...order.filter((node) => !evaluatedNodes.has(node))];
+      return [Int32Array.from(all), all.map((_, i) => rejections[i] ?? otherRejection)];
     };
-    return new RejectionMap(list, tally.add(ofOthers, order.length - nodes.length));
+    return new RejectionMap(list, tally.add(otherRejection, order.length - nodes.length));
   }
 
-  /** The first PostFilter plugin that nominates a node or fails ends the chain; the words of all are kept otherwise. */
+  /**
+   * Runs the PostFilter plugins until one nominates a node or fails. If none does, the messages of all of
+   * them are kept.
+   */
   #postFilter(
     pod: PodInfo,
     preFilter: PreFilterOutcome,
     rejections: RejectionMap,
-  ): { readonly preemption: PreemptionResult | undefined; readonly words: readonly string[] } {
-    // Refused as a whole, the pod has no filter states that a dry run could use: removing pods does not help.
+  ): { readonly preemption: PreemptionResult | undefined; readonly messages: readonly string[] } {
+    // After a PreFilter rejection there are no filter states for a dry run, and removing pods does not help.
     const unresolvable =
       preFilter.kind === "rejected"
-        ? this.#withOthers(NOBODY, new RejectionTally(), {
+        ? this.#withOthers(NO_REJECTIONS, new RejectionTally(), {
             ...preFilter.rejection,
             code: "UnschedulableAndUnresolvable",
           })
         : undefined;
     let preemption: PreemptionResult | undefined;
-    const words: string[] = [];
+    const messages: string[] = [];
     for (const plugin of this.#plugins) {
-      const answer = plugin.postFilter?.(
+      const result = plugin.postFilter?.(
         this.#postFilterContext(pod, preFilter),
         pod,
         unresolvable ?? rejections,
       );
-      if (answer === undefined) continue;
-      if (answer.kind === "nominated") return { preemption: answer, words: [] };
-      if (answer.kind === "failed") return { preemption: answer, words: [answer.message] };
-      words.push(answer.message);
-      if (answer.kind !== "idle") preemption ??= answer;
+      if (result === undefined) continue;
+      if (result.kind === "nominated") return { preemption: result, messages: [] };
+      if (result.kind === "failed") return { preemption: result, messages: [result.message] };
+      messages.push(result.message);
+      if (result.kind !== "idle") preemption ??= result;
     }
-    return { preemption, words };
+    return { preemption, messages };
   }
 
   #postFilterContext(pod: PodInfo, preFilter: PreFilterOutcome): PostFilterContext {
     let nth = 0;
-    let known: AttemptShortcuts | undefined;
+    let cachedShortcuts: AttemptShortcuts | undefined;
     let budgets: readonly DisruptionBudget[] | undefined;
-    const victims = this.#context;
-    const { cache } = victims;
+    const inputs = this.#context;
+    const { cache } = inputs;
     const filters = this.#filters;
     const shortcuts = (): AttemptShortcuts => {
       if (this.#shortcuts === undefined || preFilter.kind !== "ready") return NO_SHORTCUTS;
-      known ??= this.#shortcuts.of(pod, filters.activeIn(preFilter.cycle));
-      return known;
+      cachedShortcuts ??= this.#shortcuts.of(pod, filters.activeIn(preFilter.cycle));
+      return cachedShortcuts;
     };
     return {
       view: cache,
@@ -195,17 +210,17 @@ export class PostFilterRunner {
         filters.addPod(overlay, cycle, filtered, added, node),
       removePod: (overlay, cycle, filtered, removed, node) =>
         filters.removePod(overlay, cycle, filtered, removed, node),
-      below: (bound) => Math.floor(this.#draws.uniform(podNumber(pod), nth++) * bound),
-      // Most pods that find no node have nobody to preempt.
+      below: (bound) => Math.floor(this.#random.uniform(podNumber(pod), nth++) * bound),
+      // This is read lazily, because most unschedulable pods have no pod to preempt.
       get podDisruptionBudgets() {
-        budgets ??= victims.podDisruptionBudgets();
+        budgets ??= inputs.podDisruptionBudgets();
         return budgets;
       },
     };
   }
 }
 
-/** Of a cluster without nodes. */
+/** Returns the decision for a cluster without nodes. */
 export function noNodes(): Decision {
   return {
     kind: "unschedulable",

@@ -2,7 +2,10 @@ import { assert } from "../../base/assert.js";
 import type { ResourceIds } from "./types.js";
 import { CPU, EPHEMERAL_STORAGE, MEMORY } from "./types.js";
 
-/** Resource names as dense ids, in order of first mention after cpu, memory and ephemeral-storage. */
+/**
+ * Maps resource names to dense ids: cpu, memory and ephemeral-storage first, then the others in order of
+ * first use.
+ */
 export class ResourceTable implements ResourceIds {
   readonly #names: string[] = [];
   readonly #ids = new Map<string, number>();
@@ -27,7 +30,7 @@ export class ResourceTable implements ResourceIds {
     return this.#ids.get(name) ?? -1;
   }
 
-  /** The id of the name, given out on first mention. */
+  /** Returns the id of the name, and assigns one on first use. */
   intern(name: string): number {
     const known = this.#ids.get(name);
     if (known !== undefined) return known;
@@ -38,19 +41,23 @@ export class ResourceTable implements ResourceIds {
   }
 }
 
-/** `kubernetes.io/…` inside the name, or no domain at all: a resource that Kubernetes itself defines. */
+/**
+ * Returns true for a resource that Kubernetes itself defines: its name has no domain or contains
+ * `kubernetes.io/`.
+ */
 function isNative(name: string): boolean {
   return !name.includes("/") || name.includes("kubernetes.io/");
 }
 
-/** An extended resource, such as `nvidia.com/gpu` (v1helper.IsExtendedResourceName). */
+/** Returns true for an extended resource, such as `nvidia.com/gpu` (v1helper.IsExtendedResourceName). */
 export function isExtendedResource(name: string): boolean {
   return !isNative(name) && !name.startsWith("requests.");
 }
 
 /**
- * Resources that the scheduler counts besides cpu, memory and ephemeral-storage: extended ones, hugepages,
- * attachable volumes and prefixed native ones (schedutil.IsScalarResourceName).
+ * Returns true for the resources that the scheduler counts besides cpu, memory and ephemeral-storage:
+ * extended resources, hugepages, attachable volumes and prefixed native resources
+ * (schedutil.IsScalarResourceName).
  */
 export function isScalarResource(name: string): boolean {
   return (
@@ -61,7 +68,7 @@ export function isScalarResource(name: string): boolean {
   );
 }
 
-/** Does the scheduler count this resource at all? `pods` is counted on its own. */
+/** Returns true if the scheduler counts this resource. `pods` is counted separately. */
 export function isCountedResource(name: string): boolean {
   return name === "cpu" || name === "memory" || name === "ephemeral-storage" || isScalarResource(name);
 }

@@ -1,14 +1,15 @@
-/** Up to here every node is looked at (scheduler.minFeasibleNodesToFind). */
+/** A scan always looks for at least this many feasible nodes (scheduler.minFeasibleNodesToFind). */
 const MIN_FEASIBLE_NODES = 100;
-/** Adaptive sampling never goes below this share (scheduler.minFeasibleNodesPercentageToFind). */
+/** The adaptive percentage never falls below this (scheduler.minFeasibleNodesPercentageToFind). */
 const MIN_PERCENTAGE = 5;
 
 /**
- * After how many feasible nodes the search ends (numFeasibleNodesToFind of pkg/scheduler/schedule_one.go).
- * `percentage` 0 is adaptive: 50 % less a point for every 125 nodes.
+ * Returns the number of feasible nodes after which a scan stops (numFeasibleNodesToFind in
+ * pkg/scheduler/schedule_one.go). A `percentage` of 0 is adaptive: 50 %, minus one point for every 125 nodes.
  */
 export function feasibleNodesToFind(nodes: number, percentage: number): number {
   if (nodes < MIN_FEASIBLE_NODES || percentage >= 100) return nodes;
-  const share = percentage === 0 ? Math.max(MIN_PERCENTAGE, 50 - Math.floor(nodes / 125)) : percentage;
-  return Math.max(MIN_FEASIBLE_NODES, Math.floor((nodes * share) / 100));
+  const effectivePercentage =
+    percentage === 0 ? Math.max(MIN_PERCENTAGE, 50 - Math.floor(nodes / 125)) : percentage;
+  return Math.max(MIN_FEASIBLE_NODES, Math.floor((nodes * effectivePercentage) / 100));
 }

@@ -1,4 +1,4 @@
-/** PreScore, Score, NormalizeScore and weights of one profile. */
+/** Runs PreScore, Score and NormalizeScore for one profile, and applies the plugin weights. */
 import type { BaseView } from "./cache.js";
 import { normalize } from "./normalize.js";
 import type { Plugin, PodInfo } from "./types.js";
@@ -9,7 +9,7 @@ export interface ScorePlugin {
   readonly weight: number;
 }
 
-/** One plugin's scores in one attempt; `raw[i]` and `normalized[i]` belong to `nodes[i]`. */
+/** One plugin's scores in one attempt. `raw[i]` and `normalized[i]` belong to `nodes[i]`. */
 export interface PluginScores {
   readonly plugin: string;
   readonly weight: number;
@@ -19,7 +19,7 @@ export interface PluginScores {
 
 export class ScoreRunner {
   readonly #plugins: readonly ScorePlugin[];
-  /** Reused; overwritten by every attempt. */
+  /** Buffers that every attempt overwrites. */
   #scores = new Float64Array(0);
   #totals = new Float64Array(0);
 
@@ -32,8 +32,8 @@ export class ScoreRunner {
   }
 
   /**
-   * Weighted totals of the nodes, `[i]` belonging to `nodes[i]`; valid until the next call. A plugin skipped in
-   * PreScore adds 0. `details`, where given, receives what each plugin said.
+   * Returns the weighted totals, where entry i belongs to `nodes[i]`. They are valid until the next call. A
+   * plugin that PreScore skips adds 0. If `details` is given, each plugin's scores are appended to it.
    */
   run(view: BaseView, pod: PodInfo, nodes: Int32Array, details?: PluginScores[]): Float64Array {
     const totals = this.totalsFor(nodes);
@@ -41,13 +41,13 @@ export class ScoreRunner {
     return totals;
   }
 
-  /** Totals of so many nodes, all 0; valid until the next call. */
+  /** Returns a total of 0 for each node, valid until the next call. */
   totalsFor(nodes: Int32Array): Float64Array {
     this.#reserve(nodes.length);
     return this.#totals.fill(0, 0, nodes.length);
   }
 
-  /** Asks one plugin about each node, and adds what it says to the totals. */
+  /** Runs one plugin on each node and adds its weighted scores to the totals. */
   add(
     { plugin, weight }: ScorePlugin,
     view: BaseView,
@@ -98,7 +98,7 @@ export class ScoreRunner {
   }
 }
 
-/** A plugin gave a score that the framework does not take: the plugin's author must mend it. */
+/** A plugin returned a score outside the allowed range. This is a bug in the plugin. */
 export class InvalidScoreError extends Error {
   override readonly name = "InvalidScoreError";
 

@@ -5,7 +5,7 @@ import { sidecarsOf } from "../../kube/api/pods.js";
 import {
   compilePreferredNodeAffinity,
   compileRequiredNodeAffinity,
-  labelsAskedBy,
+  labelKeysReadBy,
   nodeNamesOf,
 } from "./node-selector.js";
 import { podRequestsOf, type Requests, roundedAmount } from "./pod-requests.js";
@@ -16,7 +16,7 @@ import type { AffinityTerm, HostPort, LabelPredicate, PodGroupInfo, PodShape } f
 import { EPHEMERAL_STORAGE } from "./types.js";
 import { podVolumesOf } from "./volumes.js";
 
-/** What a shape is compiled from. */
+/** The input from which a pod shape is compiled. */
 export interface ShapeInput {
   readonly namespace: string;
   readonly labels: Labels;
@@ -27,8 +27,8 @@ export interface ShapeInput {
 }
 
 /**
- * Compiles what the scheduler needs to know of the pods of one template in one namespace. `id` is the caller's dense
- * id. Names that no node has are fine: resources are interned.
+ * Compiles what the scheduler needs to know about the pods of one template in one namespace. `id` is a dense
+ * id that the caller assigns. A resource that no node has is allowed, and gets a new resource id.
  */
 export function compileShape(input: ShapeInput, resources: ResourceTable, id: number): PodShape {
   const { namespace, labels, spec } = input;
@@ -37,7 +37,8 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
   const scoreAmounts = amountsOf(requests.score, resources);
   const affinity = spec.affinity;
   return {
-    // What each decision and each departure reads stands together.
+    // The fields that every decision and every pod removal reads come first, so that they are adjacent in
+    // memory.
     id,
     namespace,
     priority: spec.priority ?? 0,
@@ -96,7 +97,7 @@ function affinityKeyOf({ podAffinity, podAntiAffinity }: NonNullable<PodSpec["af
 
 /** See {@link PodShape.nodeLabelsAsked}. */
 function nodeLabelsAsked({ nodeSelector, affinity }: PodSpec): readonly string[] | undefined {
-  const asked = labelsAskedBy(affinity?.nodeAffinity);
+  const asked = labelKeysReadBy(affinity?.nodeAffinity);
   return asked && [...new Set([...Object.keys(nodeSelector), ...asked])];
 }
 
@@ -118,7 +119,7 @@ function termsOf(
   );
 }
 
-/** Rounded amounts by resource id. */
+/** Returns the rounded amounts by resource id. */
 function amountsOf(requests: Requests, resources: ResourceTable): readonly number[] {
   const amounts: number[] = [];
   for (const name of requests.keys()) {
@@ -130,7 +131,10 @@ function amountsOf(requests: Requests, resources: ResourceTable): readonly numbe
   return amounts;
 }
 
-/** Amounts above 0: cpu, memory, ephemeral-storage, then scalars by name, so that reasons come in a fixed order. */
+/**
+ * Returns the amounts above 0 in a fixed order, which is also the order of rejection reasons: cpu, memory,
+ * ephemeral-storage, then scalar resources by name.
+ */
 function inOrder(amounts: readonly number[], resources: ResourceTable): PodShape["requests"] {
   const entries = amounts
     .map((amount, resource) => ({ resource, amount }))
@@ -142,7 +146,7 @@ function inOrder(amounts: readonly number[], resources: ResourceTable): PodShape
   });
 }
 
-/** Host ports of containers and of restartable init containers. */
+/** Returns the host ports of the containers and of the restartable init containers. */
 export function hostPortsOf(spec: PodSpec): readonly HostPort[] {
   const ports: HostPort[] = [];
   for (const container of [...sidecarsOf(spec), ...spec.containers]) {

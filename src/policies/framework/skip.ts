@@ -1,2 +1,5 @@
-/** PreFilter's or PreScore's answer where the plugin has nothing to say of the pod, as most have of most. */
+/**
+ * The result of PreFilter or PreScore when the plugin does not apply to the pod. It is a shared constant
+ * because it is the most common result.
+ */
 export const SKIP = { kind: "skip" } as const;

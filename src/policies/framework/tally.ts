@@ -1,17 +1,17 @@
 import type { Rejection } from "./types.js";
 
-/** How many nodes refuse a pod, and why, without which ones they are. */
+/** Counts how many nodes rejected a pod and why, without recording which nodes they are. */
 export class RejectionTally {
   /** A node counts once for each of its reasons. */
   readonly byReason = new Map<string, number>();
   readonly #byPlugin = new Map<string, number>();
-  /** Nodes where it may help if pods leave: their code is Unschedulable. */
+  /** The number of nodes with code Unschedulable, where removing pods may help. */
   resolvable = 0;
 
-  /** One for each node. */
+  /** Tallies a list that has one rejection per node. */
   static of(rejections: readonly Rejection[]): RejectionTally {
     const counts = new Map<Rejection, { nodes: number }>();
-    // Equal ones come in runs.
+    // Identical rejections usually come in runs.
     for (let from = 0, end = 0; from < rejections.length; from = end) {
       const rejection = rejections[from] as Rejection;
       while (end < rejections.length && rejections[end] === rejection) end++;
@@ -24,29 +24,29 @@ export class RejectionTally {
     return tally;
   }
 
-  /** Those that refuse a node. */
+  /** The plugins that rejected at least one node. */
   get plugins(): ReadonlySet<string> {
     return new Set(this.#byPlugin.keys());
   }
 
-  /** `nodes` below 0: takes back what was added. */
+  /** Adds a rejection for `nodes` nodes. A negative number undoes an earlier addition. */
   add({ plugin, code, reasons }: Rejection, nodes: number): this {
-    countIn(this.#byPlugin, plugin, nodes);
+    addToCount(this.#byPlugin, plugin, nodes);
     if (code === "Unschedulable") this.resolvable += nodes;
     for (const reason of reasons) this.addReason(reason, nodes);
     return this;
   }
 
-  /** So many of the nodes that were added have this reason, too. */
+  /** Adds a further reason for `nodes` of the nodes that were already added. */
   addReason(reason: string, nodes: number): void {
-    countIn(this.byReason, reason, nodes);
+    addToCount(this.byReason, reason, nodes);
   }
 }
 
-/** No count is 0. */
-function countIn(counts: Map<string, number>, key: string, by: number): void {
-  if (by === 0) return;
-  const count = (counts.get(key) ?? 0) + by;
+/** Adds to a count, and deletes it if it becomes 0. */
+function addToCount(counts: Map<string, number>, key: string, delta: number): void {
+  if (delta === 0) return;
+  const count = (counts.get(key) ?? 0) + delta;
   if (count === 0) counts.delete(key);
   else counts.set(key, count);
 }

@@ -4,36 +4,39 @@ import type { SchedulerCache } from "./cache.js";
 import { podNumber } from "./pod-number.js";
 import type { PodInfo, ProfileSpec } from "./types.js";
 
-/** Chooses among nodes that are equally good for a pod: by chance as kube-scheduler does, or by the profile's rule. */
+/**
+ * Chooses among the nodes that share the best total: at random, as kube-scheduler does, or by the profile's
+ * `tieBreak` rule.
+ */
 export class TieBreak {
   readonly #cache: SchedulerCache;
   readonly #rule: ProfileSpec["tieBreak"];
-  readonly #draws: CounterBasedStream;
-  /** Reused. */
+  readonly #random: CounterBasedStream;
+  /** A reused buffer. */
   #best = new Int32Array(0);
 
-  constructor(cache: SchedulerCache, rule: ProfileSpec["tieBreak"], draws: CounterBasedStream) {
+  constructor(cache: SchedulerCache, rule: ProfileSpec["tieBreak"], random: CounterBasedStream) {
     this.#cache = cache;
     this.#rule = rule;
-    this.#draws = draws;
+    this.#random = random;
   }
 
-  /** `start`: the place in the order of nodes from which they are counted. */
-  of(pod: PodInfo, equals: TiedNodes, start: number): number {
-    const { count } = equals;
-    if (count > 1 && this.#rule !== "random") return this.#first(equals.all());
-    return equals.nth(this.#draw(pod, count), start);
+  /** `start` is the position in the node order from which the ties are counted. */
+  choose(pod: PodInfo, ties: TiedNodes, start: number): number {
+    const { count } = ties;
+    if (count > 1 && this.#rule !== "random") return this.#first(ties.all());
+    return ties.nth(this.#randomIndex(pod, count), start);
   }
 
-  /** `equals` come in the order of the walk. */
-  ofListed(pod: PodInfo, equals: Int32Array): number {
-    const count = equals.length;
-    if (count > 1 && this.#rule !== "random") return this.#first(equals);
-    return equals[this.#draw(pod, count)] as number;
+  /** `ties` must be in scan order. */
+  chooseFromList(pod: PodInfo, ties: Int32Array): number {
+    const count = ties.length;
+    if (count > 1 && this.#rule !== "random") return this.#first(ties);
+    return ties[this.#randomIndex(pod, count)] as number;
   }
 
-  /** Of the nodes with the highest total; they come in the order of the walk. */
-  ofBest(pod: PodInfo, nodes: Int32Array, totals: Float64Array): number {
+  /** Chooses among the nodes with the highest total. `nodes` must be in scan order. */
+  chooseBest(pod: PodInfo, nodes: Int32Array, totals: Float64Array): number {
     if (this.#best.length < nodes.length) this.#best = new Int32Array(2 * nodes.length);
     const found = this.#best;
     let best = Number.NEGATIVE_INFINITY;
@@ -45,15 +48,15 @@ export class TieBreak {
       best = total;
       found[count++] = nodes[i] as number;
     }
-    return this.ofListed(pod, found.subarray(0, count));
+    return this.chooseFromList(pod, found.subarray(0, count));
   }
 
-  #draw(pod: PodInfo, count: number): number {
-    return count === 1 ? 0 : Math.floor(this.#draws.uniform(podNumber(pod)) * count);
+  #randomIndex(pod: PodInfo, count: number): number {
+    return count === 1 ? 0 : Math.floor(this.#random.uniform(podNumber(pod)) * count);
   }
 
-  #first(equals: Int32Array): number {
-    return equals.reduce((a, b) => (this.#goesBefore(b, a) ? b : a));
+  #first(ties: Int32Array): number {
+    return ties.reduce((a, b) => (this.#goesBefore(b, a) ? b : a));
   }
 
   #goesBefore(a: number, b: number): boolean {

@@ -1,7 +1,7 @@
 /**
- * The walls between the scheduling framework, its plugins and whoever runs it. Extension points, status codes and
- * semantics are those of kube-scheduler v1.34 (k8s.io/kube-scheduler/framework); nothing here knows about clocks,
- * queues or API servers.
+ * The interfaces between the scheduling framework, its plugins and its callers. Extension points, status
+ * codes and semantics are those of kube-scheduler v1.34 (k8s.io/kube-scheduler/framework). Nothing here
+ * depends on clocks, queues or API servers.
  */
 
 import type { RandomStreams } from "../../engine/random.js";
@@ -24,27 +24,30 @@ import type { SchedulerCache } from "./cache.js";
 import type { RejectionTally } from "./tally.js";
 import type { VolumesView } from "./volumes.js";
 
-/** Highest normalised score (framework.MaxNodeScore). */
+/** The highest normalised score (framework.MaxNodeScore). */
 export const MAX_NODE_SCORE = 100;
 
 /**
- * `Unschedulable`: removing pods may help, so preemption looks at the node. `UnschedulableAndUnresolvable`: it will
- * not.
+ * With `Unschedulable`, removing pods may help, so preemption considers the node. With
+ * `UnschedulableAndUnresolvable`, it does not.
  */
 export type RejectionCode = "Unschedulable" | "UnschedulableAndUnresolvable";
 
-/** Why a plugin refused a node (or, from PreFilter, every node). Plugins build constants once and return them. */
+/** Why a plugin rejected a node or, in PreFilter, all nodes. Plugins create these once and reuse them. */
 export interface Rejection {
   readonly plugin: string;
   readonly code: RejectionCode;
   readonly reasons: readonly string[];
 }
 
-/** Dense resource ids: 0 cpu (milli), 1 memory (bytes), 2 ephemeral-storage (bytes), then scalars as first seen. */
+/**
+ * Dense resource ids: 0 is cpu (millicores), 1 is memory (bytes) and 2 is ephemeral-storage (bytes). Scalar
+ * resources follow in order of first use.
+ */
 export interface ResourceIds {
   readonly count: number;
   nameOf(resource: number): string;
-  /** -1 when nothing has ever named this resource. */
+  /** Returns -1 if no node or pod has ever named this resource. */
   idOf(name: string): number;
 }
 
@@ -52,16 +55,16 @@ export const CPU = 0;
 export const MEMORY = 1;
 export const EPHEMERAL_STORAGE = 2;
 
-/** A pod's label or node selector compiled to a predicate over labels. */
+/** A label selector or node selector, compiled to a predicate over labels. */
 export type LabelPredicate = (labels: Labels) => boolean;
 
 /** A required or preferred pod (anti-)affinity term, compiled. */
 export interface AffinityTerm {
   readonly topologyKey: string;
   readonly weight: number;
-  /** Labels that all pods have whom the term selects, as selectors.ts writes them. */
+  /** Labels that every pod selected by the term has, in the format of selectors.ts. */
   readonly neededLabels: readonly string[];
-  /** Does this term select the given pod (namespace and labels)? `namespaceLabels` are those of the pod's namespace. */
+  /** Returns true if the term selects the pod. `namespaceLabels` are the labels of the pod's namespace. */
   matches(pod: Pick<PodShape, "namespace" | "labels">, namespaceLabels: Labels): boolean;
 }
 
@@ -69,8 +72,8 @@ export interface AffinityTerm {
 export interface SpreadConstraint extends TopologySpreadConstraint {
   readonly matches: LabelPredicate;
   /**
-   * The merged selector has no requirement: when counting pods on nodes it counts none, though it matches the pod
-   * itself (kube-scheduler v1.34.1, plugins/podtopologyspread/common.go).
+   * True if the merged selector has no requirements. Such a selector counts no existing pods, although it
+   * matches the incoming pod (kube-scheduler v1.34.1, plugins/podtopologyspread/common.go).
    */
   readonly selectorIsEmpty: boolean;
 }
@@ -81,33 +84,36 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** A pod's volume that some plugin looks at. The names of claims may follow the pod's, so that a shape can be shared. */
+/**
+ * A pod volume that some plugin reads. A claim's name can be derived from the pod's name, so that pods can
+ * share one shape.
+ */
 export type PodVolume =
   | { readonly kind: "claim"; readonly claimName: string }
-  /** The claim `name-pod`, of a StatefulSet's volumeClaimTemplates. */
+  /** The claim `<name>-<pod>`, from a StatefulSet's volumeClaimTemplates. */
   | { readonly kind: "statefulSet"; readonly name: string }
-  /** The claim `pod-name`. */
+  /** The claim `<pod>-<name>`. */
   | { readonly kind: "ephemeral"; readonly name: string }
   | { readonly kind: "disk"; readonly disk: InTreeDisk };
 
-/** Pods that run together or not at all. */
+/** A PodGroup: pods that are scheduled together or not at all. */
 export interface PodGroupInfo {
-  /** `namespace/name` */
+  /** The group's `namespace/name`. */
   readonly key: string;
-  /** So many have to have a node before any is bound. */
+  /** The number of pods that must have a node before any of them is bound. */
   readonly minMember: number;
-  /** µs; 0: there from the start. */
+  /** The creation time in µs, or 0 if the group existed from the start. */
   readonly createdUs: number;
-  /** How long they wait for each other; undefined: as the plugin has it. */
+  /** How long the pods wait for each other. If undefined, the plugin's default applies. */
   readonly timeoutUs: number | undefined;
 }
 
 /**
- * What the scheduler needs to know of a pod, compiled once and shared by all pods of one template in one namespace.
- * Amounts are integers: cpu in milli, everything else in whole units.
+ * What the scheduler needs to know about a pod. A shape is compiled once and shared by all pods of one
+ * template in one namespace. Amounts are integers: millicores for CPU, whole units for everything else.
  */
 export interface PodShape {
-  /** Dense id of the shape in a run; equal shapes may share caches. */
+  /** The shape's dense id within a run, which caches use as an index. */
   readonly id: number;
   readonly namespace: string;
   readonly labels: Labels;
@@ -115,76 +121,105 @@ export interface PodShape {
   readonly preemptionPolicy: "PreemptLowerPriority" | "Never";
   readonly schedulerName: string;
   readonly schedulingGates: readonly string[];
-  /** spec.nodeName as submitted (checked by the NodeName plugin); undefined where none. */
+  /** spec.nodeName as submitted, which the NodeName plugin checks. Undefined if it is not set. */
   readonly nodeName: string | undefined;
-  /** The effective request (init steps, sidecars, overhead, pod level) by resource id; only entries above 0. */
+  /**
+   * The effective requests, including init containers, sidecars, overhead and pod-level resources. Only
+   * amounts above 0 are listed.
+   */
   readonly requests: readonly { readonly resource: number; readonly amount: number }[];
-  /** Request of one resource, 0 if none. */
+  /** Returns the request for one resource, or 0. */
   requestOf(resource: number): number;
-  /** Requests as scoring counts them: a container without cpu counts 100m, without memory 200 MiB. */
+  /**
+   * The requests as scoring counts them: a container without a CPU request counts as 100m, and one without a
+   * memory request as 200 MiB.
+   */
   readonly nonZeroCpuMilli: number;
   readonly nonZeroMemoryBytes: number;
   /**
-   * As the two above for an *incoming* pod in NodeResourcesFit's score, which ignores pod-level resources
-   * (quirk of v1.34.1, plugins/noderesources/resource_allocation.go).
+   * The non-zero requests of an *incoming* pod in NodeResourcesFit's score, which ignores pod-level resources
+   * (a quirk of v1.34.1, plugins/noderesources/resource_allocation.go).
    */
   readonly scoreCpuMilli: number;
   readonly scoreMemoryBytes: number;
-  /** Request of any other resource as that score counts it: without pod-level resources. */
+  /** Returns the request for any other resource as that score counts it, without pod-level resources. */
   scoreRequestOf(resource: number): number;
   readonly hostPorts: readonly HostPort[];
   readonly tolerations: readonly Toleration[];
-  /** Normalised names of the images of init and regular containers, in order, with repeats. */
+  /** The normalised image names of the init containers and containers, in order, including duplicates. */
   readonly images: readonly string[];
-  /** nodeSelector AND required node affinity, compiled; undefined where neither is given. */
+  /**
+   * The compiled conjunction of nodeSelector and required node affinity. Undefined if the pod has neither.
+   */
   readonly nodeAffinity: ((node: NodeInfo) => boolean) | undefined;
-  /** Names allowed by `metadata.name` fields when every required term has one; undefined otherwise. */
+  /**
+   * The node names that `metadata.name` fields allow, if every required term has such a field. Otherwise
+   * undefined.
+   */
   readonly nodeAffinityNames: readonly string[] | undefined;
   readonly preferredNodeAffinity: readonly { readonly weight: number; matches(node: NodeInfo): boolean }[];
-  /** Keys of the node labels that all of these look at; undefined where one looks at a node's name, too. */
+  /**
+   * The node label keys that nodeSelector and node affinity read. Undefined if a term also matches on the
+   * node's name.
+   */
   readonly nodeLabelsAsked: readonly string[] | undefined;
-  /** Equal for pods whose nodeSelector and node affinity are the same. */
+  /** A key that is equal for pods with the same nodeSelector and node affinity. */
   readonly nodeAffinityKey: string;
-  /** Equal for pods of equal namespace and labels whose affinity terms, the four lists below, are the same; "": none. */
+  /**
+   * A key for the four lists of affinity terms below, or "" if the pod has none. Pods with the same
+   * namespace, labels and key have the same terms.
+   */
   readonly affinityKey: string;
   readonly requiredAffinity: readonly AffinityTerm[];
   readonly requiredAntiAffinity: readonly AffinityTerm[];
   readonly preferredAffinity: readonly AffinityTerm[];
-  /** Weights positive; the plugin subtracts. */
+  /** The weights are positive; the plugin subtracts them. */
   readonly preferredAntiAffinity: readonly AffinityTerm[];
   readonly spreadConstraints: readonly SpreadConstraint[];
   /**
-   * What services and controller owners select of this pod, merged, for default spread constraints; undefined where
-   * nothing does. Decided by the host when it compiles the shape.
+   * The merged selectors of the Services and controllers that select this pod, used for the default spread
+   * constraints. Undefined if there are none. The caller supplies it when it compiles the shape.
    */
   readonly defaultSpreadSelector: LabelPredicate | undefined;
   readonly podGroup: PodGroupInfo | undefined;
-  /** What nobody has measured yet is taken to use: by container its limit, else 1.5 times its request, else a core (Trimaran). */
+  /**
+   * The CPU usage that is assumed until the pod has been measured: per container, its limit, or else 1.5
+   * times its request, or else one core (Trimaran).
+   */
   readonly predictedCpuMilli: number;
   readonly volumes: readonly PodVolume[];
 }
 
 /** One pod as the scheduler sees it. */
 export interface PodInfo {
-  /** Dense id, unique in a run. */
+  /** A dense id that is unique within a run. */
   readonly id: number;
   readonly name: string;
   readonly shape: PodShape;
-  /** status.startTime in µs since the run's epoch; Infinity where it has not started. Decides victim importance. */
+  /**
+   * status.startTime in µs since the start of the run, or Infinity if the pod has not started. Preemption
+   * uses it to rank victims.
+   */
   startTimeUs: number;
-  /** Has a deletion timestamp. */
+  /** True if the pod has a deletion timestamp. */
   terminating: boolean;
-  /** Terminating because a preemptor chose it (DisruptionTarget, PreemptionByScheduler). */
+  /**
+   * True if the pod is terminating because it was preempted (condition DisruptionTarget, reason
+   * PreemptionByScheduler).
+   */
   terminatingByPreemption: boolean;
-  /** Dense node id of status.nominatedNodeName, or -1. */
+  /** The node id for status.nominatedNodeName, or -1. */
   nominatedNode: number;
-  /** How long it says that it will run once it has started, µs. Infinity or absent: for ever. */
+  /** The declared run time after the pod starts, in µs. Infinity or absent means that it never ends. */
   readonly durationUs?: number;
 }
 
-/** A node's facts that pods do not change. Replaced as a whole when the Node object changes. */
+/**
+ * The properties of a node that do not depend on its pods. The whole object is replaced when the Node object
+ * changes.
+ */
 export interface NodeInfo {
-  /** Dense id: the index of every per-node column. */
+  /** A dense id, which is the index into every per-node column. */
   readonly id: number;
   readonly name: string;
   readonly labels: Labels;
@@ -194,19 +229,23 @@ export interface NodeInfo {
 }
 
 /**
- * The scheduler's snapshot, read-only: nodes, the pods on them, and what they ask for. Node arguments are dense ids
- * of live nodes. The same questions are answered by an overlay in which pods were added to or removed from nodes.
+ * A read-only snapshot of the scheduler cache: the nodes, the pods on them and their requests. Node arguments
+ * are the ids of live nodes, which are the nodes whose Node object is in the cache. An overlay with added or
+ * removed pods implements the same interface.
  */
 export interface SchedulerView {
   readonly resources: ResourceIds;
-  /** Ids of live nodes in kube-scheduler's order: round robin over zones, each zone in order of addition. */
+  /**
+   * The ids of the live nodes in kube-scheduler's order: round robin over the zones, and in order of addition
+   * within a zone.
+   */
   readonly nodeOrder: Int32Array;
-  /** Upper bound of node ids + 1, for columns of a plugin's own. */
+  /** One more than the highest node id. A plugin can size its own per-node arrays with it. */
   readonly nodeIdsEnd: number;
   node(node: number): NodeInfo;
-  /** Id of the live node of this name, or -1. */
+  /** Returns the id of the live node with this name, or -1. */
   nodeByName(name: string): number;
-  /** Place of the node in nodeOrder, or -1 where it is not live. */
+  /** Returns the node's index in `nodeOrder`, or -1 if it is not live. */
   nodePosition(node: number): number;
   allocatable(node: number, resource: number): number;
   requested(node: number, resource: number): number;
@@ -215,192 +254,234 @@ export interface SchedulerView {
   podsMax(node: number): number;
   podCount(node: number): number;
   podsOn(node: number): readonly PodInfo[];
-  /** Lowest priority of a pod on the node; Infinity where there is none. */
+  /** Returns the lowest priority of any pod on the node, or Infinity if it has no pods. */
   lowestPriorityOn(node: number): number;
   /** Pods on the node that have required anti-affinity terms. */
   podsWithRequiredAntiAffinityOn(node: number): readonly PodInfo[];
   /** Pods on the node that have any pod affinity or anti-affinity term. */
   podsWithAffinityOn(node: number): readonly PodInfo[];
-  /** Ids of nodes where podsWithRequiredAntiAffinityOn / podsWithAffinityOn is not empty, in nodeOrder. */
+  /** This method and the next return the nodes that have such pods, in node order. */
   nodesWithRequiredAntiAffinityPods(): readonly number[];
   nodesWithAffinityPods(): readonly number[];
-  /** Would any of the ports clash with those in use on the node? */
+  /** Returns true if any of the ports conflicts with a host port in use on the node. */
   portsConflict(node: number, ports: readonly HostPort[]): boolean;
-  /** Labels of a namespace; {} where it is unknown. */
+  /** Returns the labels of a namespace, or {} if it is unknown. */
   namespaceLabels(namespace: string): Labels;
-  /** Live nodes that have an image of this normalised name, and the size the first of them reported. */
+  /**
+   * Returns how many live nodes have the image with this normalised name, and the size that the first of them
+   * reported.
+   */
   image(name: string): { readonly sizeBytes: number; readonly nodes: number } | undefined;
-  /** Claims, persistent volumes and what belongs to them; undefined: volumes are not modelled, no plugin asks. */
+  /**
+   * The claims, persistent volumes and related objects. If undefined, volumes are not modelled and the volume
+   * plugins do nothing.
+   */
   readonly volumes: VolumesView | undefined;
   /**
-   * Grows whenever anything that a plugin can see through this view has changed; a cache keyed by (view, version) is
-   * never stale.
+   * Increases whenever anything that a plugin can see through this view changes, so a cache keyed by view and
+   * version is never stale.
    */
   readonly version: number;
 }
 
-/** A view that shadows another: the dry run of preemption and nominated pods add and remove pods here. */
+/**
+ * A view on top of another one, in which pods can be added and removed. Preemption dry runs and the check
+ * with nominated pods use it.
+ */
 export interface OverlayView extends SchedulerView {
   addPod(pod: PodInfo, node: number): void;
   removePod(pod: PodInfo, node: number): void;
-  /** Back to the base. */
+  /** Discards all changes. */
   reset(): void;
 }
 
-/** What a plugin's answer depends on, so that the framework may cache and re-ask accordingly. */
+/** Declares what a plugin's result depends on. This is informational: the framework does not cache by it. */
 export type DependsOn =
-  /** The pod and the node's fixed facts. */
+  /** The pod and the Node object. */
   | "facts"
-  /** The node's current state besides. */
+  /** Also the pods that are currently on the node. */
   | "node"
-  /** Counters of topology domains. */
+  /** The pod counts of topology domains. */
   | "domain"
-  /** The whole cluster, or the plugin's own memory. */
+  /** The whole cluster, or the plugin's own state. */
   | "cluster";
 
-/** PreFilter's answer: nothing to say; skip this plugin's Filter; refuse all nodes; or a state, maybe a node set. */
+/**
+ * The result of PreFilter: skip this plugin's Filter, reject all nodes, or continue with a state and
+ * optionally a set of allowed node names.
+ */
 export type PreFilterResult<S> =
   | { readonly kind: "skip" }
   | { readonly kind: "reject"; readonly rejection: Rejection }
   | { readonly kind: "state"; readonly state: S; readonly nodeNames?: readonly string[] };
 
-/** PreScore's answer. */
+/** The result of PreScore. */
 export type PreScoreResult<S> = { readonly kind: "skip" } | { readonly kind: "state"; readonly state: S };
 
 /**
- * How raw scores become 0..100 over the scored nodes. `byMax` and `byMaxReversed` are helper.DefaultNormalizeScore;
- * `byMinMax` maps [min, max] linearly with truncation (all equal: 0); `none` takes raw integers as they are.
+ * How raw scores are mapped to 0..100 over the scored nodes. `byMax` and `byMaxReversed` are
+ * helper.DefaultNormalizeScore. `byMinMax` maps [min, max] linearly and truncates; if all scores are equal,
+ * they become 0. `none` leaves the raw integers unchanged.
  */
 export type Normalizer = "none" | "byMax" | "byMaxReversed" | "byMinMax";
 
 /**
- * What Permit says of a pod that has its node: it may be bound, and with it others that waited for it; or it keeps the node and
- * waits for leave.
+ * The result of Permit for an assumed pod. With "allow", the pod may be bound, together with `others` that
+ * were waiting for it. With "wait", it keeps its node and waits for at most `atMostUs`.
  */
 export type PermitResult =
   | { readonly kind: "allow"; readonly others: readonly PodInfo[] }
   | { readonly kind: "wait"; readonly atMostUs: number };
 
-/** A pod waiting in the queue, as its order sees it. */
+/** A pod in the scheduling queue, with the fields that QueueSort needs. */
 export interface QueuedPod {
   readonly pod: PodInfo;
-  /** When it (last) entered the queue, µs. */
+  /** When the pod last entered the queue, in µs. */
   readonly timestampUs: number;
-  /** Unique and growing: the last word among equals. */
+  /** A unique, increasing number that breaks the remaining ties. */
   readonly sequence: number;
 }
 
 /**
- * A plugin's rule for many nodes at once, from counts by group of nodes that are kept as pods come and go. It says of each
- * node what the plugin's own `filter`, `score` and normalisation say (a test holds both equal).
+ * A plugin's implementation for many nodes at once, used by the fast scan. It works from counts per node
+ * group that are updated as pods come and go. For each node it must give the same result as the plugin's own
+ * `filter`, `score` and normalisation, which differential tests check. ../fast/fast-scan.ts defines the terms
+ * used here.
  */
 export interface GroupedRule {
-  /** Turns to a pod; false: this one needs to be asked about node by node. What a rule says ends with the next call. */
+  /**
+   * Starts an attempt for the pod, which invalidates the rule's earlier results. Returns false if the pod
+   * needs the reference scan.
+   */
   begin(groups: ClusterGroups, pod: PodInfo): boolean;
-  /** The plugin's own PreFilter of the cache, without a walk over its pods. Of any pod, whether the rule has turned to it or not. */
+  /**
+   * Returns the result of the plugin's own PreFilter on the cache, without iterating over its pods. It may be
+   * called for any pod, without `begin`.
+   */
   preFilter?(groups: ClusterGroups, pod: PodInfo): PreFilterResult<unknown>;
   /**
-   * For a filter that goes by domains: the pods that it counts for this one. It says the same of a node whichever others leave it. As
-   * `preFilter`, of any pod.
+   * For a filter about topology domains: returns the pod classes that it counts for this pod. Removing pods
+   * of other classes never changes its result. It may be called for any pod, without `begin`.
    */
   counts?(groups: ClusterGroups, pod: PodInfo): readonly PodClass[];
   /**
-   * Refuses nodes: writes `verdicts[i]` for `nodes[i]`, `i < count`, where nobody has refused it yet. `areOrdinary`: none of them
-   * is shown by `apart`.
+   * Filters the first `count` nodes. It writes the result for `nodes[i]` to `verdicts[i]`, unless that
+   * already holds a rejection. `areOrdinary` is true if none of the nodes is an exception node.
    */
   filter?(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary?: boolean): void;
   /**
-   * The same without reasons: moves those of `nodes[from..end)` that the rule takes together, in order, and returns their end.
-   * Absent: `filter` is asked.
+   * Filters without reasons: compacts `nodes[from..end)` to the nodes that pass, keeping their order, and
+   * returns the new end. If absent, `filter` is used.
    */
   keep?(nodes: Int32Array, from: number, end: number): number;
-  /** Adds `weight` times the normalised score of each feasible node to its total. */
+  /** Adds `weight` times each feasible node's normalised score to its total. */
   score?(feasible: FeasibleNodes, totals: Float64Array, weight: number): void;
   /**
-   * Shows lists of nodes that, by the pods on them, the rule may refuse where it takes others of their group, or may like
-   * better. `areRefused`: it does refuse them, where they are live and not of a group that `isClosed` to the pod by its facts. Absent:
-   * there are none.
+   * Reports the exception nodes: those that the rule may filter differently from the rest of their group, or
+   * may score higher, because of the pods on them. `areRejected` is true if the rule rejects every live node
+   * in the list, apart from those in groups that a static filter rejects anyway (`isGroupRejected`). If
+   * absent, there are no exception nodes.
    */
-  apart?(visit: (nodes: NodeCounts, areRefused: boolean) => void, isClosed: (group: number) => boolean): void;
+  apart?(
+    visit: (nodes: NodeCounts, areRejected: boolean) => void,
+    isGroupRejected: (group: number) => boolean,
+  ): void;
   /**
-   * After `score` of samples: by how much the totals of nodes for which a sample stands are below the sample's, weighted, as the
-   * rule sees it. Absent or undefined: such nodes are alike.
+   * After `score` ran on representatives: returns the weighted penalty of the represented nodes relative to
+   * their representative. If absent or undefined, they all score the same.
    */
   less?(): Deduction | undefined;
   /**
-   * For a rule by which nodes of one group differ: says how, in terms of cpu and memory, which can be searched. False: this
-   * pod's needs more, and each node has to be looked at. Where it is true, the rule is not asked to filter or score. Asked once for
-   * all pods of a shape, until nodes have other images.
+   * For a rule whose result depends on a node's resources: describes it in `terms`, so that the best-node
+   * search can evaluate it, and returns true. The search then calls neither `filter` nor `score`. Returns
+   * false if the pod's result depends on more than CPU and memory, so that each node must be visited. It is
+   * called once per shape, and again when the set of known images changes.
    */
-  weighResources?(worth: ResourceTerms, weight: number): boolean;
-  /** For such a rule that filters: adds what it would say of these nodes. */
-  tallyLacking?(tally: RejectionTally, lacking: Shortages): void;
+  weighResources?(terms: ResourceTerms, weight: number): boolean;
+  /** For the resource filter: adds the rejections that it would return for nodes with these shortages. */
+  tallyLacking?(tally: RejectionTally, shortages: Shortages): void;
 }
 
-/** A scheduling plugin. Only the extension points it has are present. S: PreFilter state, T: PreScore state. */
+/**
+ * A scheduling plugin. It defines only the extension points that it implements. S is the PreFilter state and
+ * T the PreScore state.
+ */
 export interface Plugin<S = unknown, T = unknown> {
   readonly name: string;
   readonly dependsOn: DependsOn;
-  /** Order of the active queue: negative when `a` goes first. One plugin of a profile has it. */
+  /**
+   * Orders the active queue: the result is negative if `a` goes first. One plugin per profile implements it.
+   */
   queueSort?(a: QueuedPod, b: QueuedPod): number;
-  /** The order of pods that wait changes as others come to their nodes or leave them. */
+  /** Set if the order of pending pods changes when other pods are placed or removed. */
   readonly queueSortMoves?: true;
-  /** Refuses a pod before it enters the queue's active part; undefined lets it in. */
+  /** Returns a rejection to keep the pod out of the active queue, or undefined to admit it. */
   preEnqueue?(pod: PodInfo): Rejection | undefined;
   preFilter?(view: SchedulerView, pod: PodInfo): PreFilterResult<S>;
-  /** Keeps `state` as a fresh PreFilter would make it after `added` joined `node`. Contract-tested. */
+  /**
+   * Updates `state` to what a fresh PreFilter would return after `added` was placed on `node`. A contract
+   * test checks this.
+   */
   addPod?(state: S, view: SchedulerView, pod: PodInfo, added: PodInfo, node: number): void;
-  /** The same after `removed` left `node`. */
+  /** Like `addPod`, after `removed` was removed from `node`. */
   removePod?(state: S, view: SchedulerView, pod: PodInfo, removed: PodInfo, node: number): void;
-  /** A copy that addPod/removePod may change without touching the original. Required beside addPod. */
+  /**
+   * Returns a copy that `addPod` and `removePod` may change without affecting the original. Required if
+   * `addPod` is defined.
+   */
   cloneState?(state: S): S;
   filter?(view: SchedulerView, pod: PodInfo, node: number, state: S): Rejection | undefined;
-  /** `nodes`: the feasible ones. */
+  /** `nodes` are the feasible nodes. */
   preScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array): PreScoreResult<T>;
-  /** Raw score, an integer unless `normalizeScore` is the plugin's own. */
+  /** Returns the raw score. It must be an integer unless the plugin defines `normalizeScore`. */
   score?(view: SchedulerView, pod: PodInfo, node: number, state: T): number;
   readonly normalizer?: Normalizer;
-  /** Own normalisation, in place, instead of `normalizer`. `scores[i]` belongs to `nodes[i]`. */
+  /** Normalises the scores in place, instead of `normalizer`. `scores[i]` belongs to `nodes[i]`. */
   normalizeScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array, scores: Float64Array, state: T): void;
-  /** The pod was put on the node (Reserve): for plugins that remember (RoundRobin). */
+  /** Reserve: called when the pod is assigned to the node. Stateful plugins such as RoundRobin use it. */
   reserve?(view: SchedulerView, pod: PodInfo, node: number): void;
-  /** Permit: the pod is in the cache, on its node. Absent: it may be bound. */
+  /** Permit: called after the pod was assumed on its node. If absent, the pod may be bound. */
   permit?(pod: PodInfo): PermitResult;
   /**
-   * The pod found no node (`refused`), or lost the one on which it waited for leave (`lost`, Unreserve): pods that waited with it
-   * and give theirs back.
+   * Called when the pod found no node ("refused") or lost the node on which it was waiting in Permit ("lost",
+   * Unreserve). Returns the pods that were waiting with it and must release their nodes.
    */
   giveUp?(pod: PodInfo, why: "refused" | "lost"): readonly PodInfo[];
-  /** The pod's object is gone, whether it had a node or not: for plugins that remember. */
+  /** Called when the pod is deleted, whether or not it had a node, so that stateful plugins can drop it. */
   forget?(pod: PodInfo): void;
-  /** `rejections` are to be read during the call: nodes may be asked only then. */
+  /** `rejections` must be read during the call, because it may be computed lazily. */
   postFilter?(
     context: PostFilterContext,
     pod: PodInfo,
     rejections: ReadonlyMap<number, Rejection>,
   ): PostFilterResult;
   /**
-   * Cluster events after which a pod this plugin refused may fit (EventsToRegister). Absent: any event. A plugin that
-   * listens to NodeAdd hears of every change of a node's taints, too, as in v1.34 (scheduler.go, issue 109437).
+   * The cluster events after which a pod that this plugin rejected may fit (EventsToRegister). If absent, any
+   * event counts. A plugin that registers NodeAdd also receives every change of a node's taints, as in v1.34
+   * (scheduler.go, Kubernetes issue 109437).
    */
   readonly requeueOn?: readonly ClusterEvent[];
   /**
-   * For a plugin of facts: keys of the node labels that its answers for such a pod look at, besides taints and
-   * `unschedulable`. Nodes that agree in all these are asked about once. Absent or undefined: each node is asked.
+   * Marks a static plugin, whose result depends only on the pod's spec and the Node object. Returns the node
+   * label keys that it reads for this shape, besides taints and `unschedulable`. The plugin is then called
+   * once for all nodes that agree in these. If absent or undefined, it is called for each node.
    */
   nodeLabelsAsked?(shape: PodShape): readonly string[] | undefined;
-  /** For such a plugin: all of a pod that it looks at, as a text. Pods that agree in it are asked about once. Absent: each shape is. */
+  /**
+   * For a static plugin: returns everything that it reads from a pod, as a string. Pods with the same string
+   * share cached results. If absent, results are cached per shape.
+   */
   podFactsAsked?(shape: PodShape): string;
-  /** The rule for many nodes at once, where the plugin has one. */
+  /** The plugin's implementation for many nodes at once, if it has one. */
   readonly grouped?: GroupedRule;
   /**
-   * Whether this event, one of `requeueOn`, may help a pod that this plugin refused (QueueingHintFn: Queue or
-   * QueueSkip). Absent: each of them does.
+   * Returns true if this event, which is one of `requeueOn`, may make a pod schedulable that this plugin
+   * rejected (QueueingHintFn: Queue or QueueSkip). If absent, every such event may.
    */
   queueingHint?(pod: PodInfo, event: QueueEvent): boolean;
 }
 
-/** Events that the queue listens to (framework.ClusterEvent, by resource and action). */
+/** The events that the scheduling queue reacts to (framework.ClusterEvent, by resource and action). */
 export type ClusterEvent =
   | "NodeAdd"
   | "NodeAllocatableUpdate"
@@ -419,14 +500,16 @@ export type ClusterEvent =
   | "CSINodeAdd"
   | "CSINodeUpdate";
 
-/** A Node object as an event shows it: its facts, and what it has to give. */
+/** A Node object as it appears in an event, with its allocatable resources. */
 export interface EventNode {
   readonly info: NodeInfo;
   readonly podsMax: number;
   readonly allocatable: readonly { readonly resource: number; readonly amount: number }[];
 }
 
-/** An event with its object: a node as it was and as it is, a pod of a node, the waiting pod itself. */
+/**
+ * An event with its object: a node before and after the change, an assigned pod, or the pending pod itself.
+ */
 export type QueueEvent =
   | { readonly kind: "NodeAdd"; readonly node: EventNode }
   | {
@@ -443,28 +526,35 @@ export type QueueEvent =
 /** What a PostFilter plugin may use. */
 export interface PostFilterContext {
   readonly view: SchedulerView;
-  /** PreFilter refused the pod for all nodes, so that plugins have no states of this cycle. */
+  /** True if PreFilter rejected the pod for all nodes. The plugins then have no states for this cycle. */
   readonly refusedAsWhole: boolean;
-  /** False where it is known that no pod on any node has a lower priority. */
+  /** Returns false if no pod on any node has a lower priority. */
   mayHaveVictims(): boolean;
-  /** True where it is known that the node would refuse the pod as it did, in `rejection`, whichever pods of a lower priority left it. */
+  /**
+   * Returns true if the node is known to still give `rejection` after any lower-priority pods are removed
+   * from it.
+   */
   isBeyondHelp(node: number, rejection: Rejection): boolean;
   /**
-   * The same object in attempts in which the filters are known to say the same of each node, whichever pods leave it: those of like pods
-   * between which nothing has changed. undefined: that is not known of any other attempt.
+   * Returns a token for caching dry runs. Attempts get the same object if the filters are known to give the
+   * same results in them, whichever pods are removed: the pods have the same shape and nothing changed in
+   * between. Returns undefined if that is not known.
    */
   situation(): object | undefined;
-  /** A fresh overlay of the current state. */
+  /** Returns a new overlay on the current state. */
   overlay(): OverlayView;
-  /** The PreFilter states of the current cycle; pass a clone through add/removePod. */
+  /** Returns a copy of the current cycle's PreFilter states, for use with `addPod` and `removePod`. */
   cloneCycle(): CycleState;
-  /** Runs all Filter plugins for one node of an overlay, nominated pods included as kube-scheduler does. */
+  /**
+   * Runs all Filter plugins for one node of an overlay, and accounts for nominated pods as kube-scheduler
+   * does.
+   */
   filter(overlay: OverlayView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined;
-  /** Applies an add or removal to both an overlay and every plugin's state. */
+  /** This method and the next apply the change both to the overlay and to every plugin's state. */
   addPod(overlay: OverlayView, cycle: CycleState, pod: PodInfo, added: PodInfo, node: number): void;
   removePod(overlay: OverlayView, cycle: CycleState, pod: PodInfo, removed: PodInfo, node: number): void;
   readonly podDisruptionBudgets: readonly DisruptionBudget[];
-  /** Uniform integer below the bound, from the framework's named stream. */
+  /** Returns a uniform random integer below `bound`, from the framework's preemption stream. */
   below(bound: number): number;
 }
 
@@ -489,62 +579,76 @@ export type PostFilterResult =
     }
   | { readonly kind: "unschedulable"; readonly message: string }
   | { readonly kind: "notEligible"; readonly message: string }
-  /** Nothing to do with preemption; the next plugin is asked. */
+  /** The plugin had nothing to do, and the next one runs. */
   | { readonly kind: "idle"; readonly message: string }
-  /** An error: no other plugin is asked, and the pod keeps its nomination. */
+  /** An error: no further plugin runs, and the pod keeps its nomination. */
   | { readonly kind: "failed"; readonly message: string };
 
-/** What PostFilter comes to: its plugins' last answer that is about preemption. */
+/** The outcome of PostFilter as far as it concerns preemption. */
 export type PreemptionResult = Exclude<PostFilterResult, { readonly kind: "idle" }>;
 
-/** What a plugin's factory gets besides its arguments. */
+/** What a plugin's factory receives besides its arguments. */
 export interface PluginContext {
   readonly streams: RandomStreams;
   readonly resources: ResourceIds;
-  /** What runs where, for plugins that keep counts of it; absent where only filters are asked. */
+  /**
+   * The scheduler cache, for plugins that keep their own counts. It may be absent if only filters are run.
+   */
   readonly cache?: SchedulerCache;
-  /** Time of the cluster, µs; absent where only filters are asked. */
+  /** Returns the simulated time in µs. It may be absent if only filters are run. */
   readonly now?: () => number;
-  /** What metrics-server last said that a pod uses, in thousandths of a core; undefined: nothing. Absent: there is none. */
+  /**
+   * Returns a pod's CPU usage in millicores as last reported by metrics-server, or undefined if there is no
+   * report. Absent if there is no metrics-server.
+   */
   readonly cpuMilliOf?: (podId: number) => number | undefined;
 }
 
-/** A plugin on the shelf. */
+/** An entry in the policy registry, which creates the plugin for each run. */
 export interface PluginFactory {
   readonly name: string;
-  /** The rule in one sentence, for `seatrial policies` and the docs. */
+  /** A one-sentence description, for `seatrial policies` and the manual. */
   readonly description: string;
-  /** kube-scheduler's own, or for comparison only. */
+  /**
+   * Whether the plugin is part of kube-scheduler, a built-in policy for comparison, or from a user's policy
+   * file.
+   */
   readonly origin: "kubernetes" | "research" | "user";
-  /** Says who is next and who has to wait, in place of PrioritySort, and leaves the choice of nodes to kube-scheduler's own scores. */
+  /** Set if the plugin replaces PrioritySort and leaves node selection to kube-scheduler's default scores. */
   readonly ordersQueue?: true;
-  /** Asks what pods really use: a cluster whose load is modelled gets a metrics-server for it. */
+  /** Set if the plugin reads actual pod usage. A cluster with modelled load then gets a metrics-server. */
   readonly asksUsage?: true;
-  /** `args`: the plugin's pluginConfig arguments, validated and defaulted by the reader of the configuration. */
+  /**
+   * `args` are the plugin's pluginConfig arguments, already validated and defaulted by the configuration
+   * reader.
+   */
   create(args: unknown, context: PluginContext): Plugin;
 }
 
-/** A profile as plain data: which plugins run, with what weights and arguments. */
+/** A scheduler profile as plain data: the plugins that run, with their weights and arguments. */
 export interface ProfileSpec {
   readonly schedulerName: string;
-  /** Enabled plugins in MultiPoint order; a plugin acts at each extension point that it has. */
+  /** The enabled plugins in MultiPoint order. A plugin runs at each extension point that it implements. */
   readonly plugins: readonly {
     readonly name: string;
-    /** 0: its Score does not run. */
+    /** 0 disables the plugin's Score. */
     readonly scoreWeight: number;
-    /** Its Filter side (PreFilter, Filter) runs. */
+    /** Whether its PreFilter and Filter run. */
     readonly filter: boolean;
-    /** Its PostFilter runs. */
+    /** Whether its PostFilter runs. */
     readonly postFilter: boolean;
   }[];
   readonly args: Readonly<Record<string, unknown>>;
-  /** 0: adaptive, as kube-scheduler; 1..100. */
+  /** From 1 to 100, or 0 for kube-scheduler's adaptive percentage. */
   readonly percentageOfNodesToScore: number;
-  /** Among equal totals: uniform from a named stream, the first in node order, or the lowest name. */
+  /**
+   * How to choose among equal totals: uniformly at random from a named stream, the first in node order, or
+   * the lowest name.
+   */
   readonly tieBreak: "random" | "first" | "name";
 }
 
-/** What one scheduling attempt decided. */
+/** The result of one scheduling attempt. */
 export type Decision =
   | {
       readonly kind: "scheduled";
@@ -554,11 +658,17 @@ export type Decision =
     }
   | {
       readonly kind: "unschedulable";
-      /** kube-scheduler's own text, e.g. `0/3 nodes are available: 3 Insufficient cpu.` plus the preemption part. */
+      /**
+       * kube-scheduler's own message, such as `0/3 nodes are available: 3 Insufficient cpu.`, followed by the
+       * preemption part.
+       */
       readonly message: string;
-      /** Plugins that refused a node or the pod, for queueing hints. */
+      /** The plugins that rejected a node or the pod, for queueing hints. */
       readonly plugins: ReadonlySet<string>;
-      /** By node. Where the host asked for `rejectionsOnDemand`, a first look after the cluster has changed throws. */
+      /**
+       * The rejections by node. With `rejectionsOnDemand`, reading them for the first time after the cluster
+       * has changed throws.
+       */
       readonly rejections: ReadonlyMap<number, Rejection>;
       readonly evaluated: number;
       readonly preemption: PreemptionResult | undefined;

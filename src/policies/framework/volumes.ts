@@ -1,6 +1,6 @@
 /**
- * The volume objects that decisions look at: claims, volumes, storage classes, and what CSI drivers say of nodes. One
- * table may serve several caches (one a leader), as the API server's objects do.
+ * The storage objects that scheduling reads: claims, persistent volumes, storage classes, and the CSI
+ * objects. Like the API server's objects, one table may serve several caches (one per scheduler leader).
  */
 
 import { HeadedMap } from "../../base/units/headed-map.js";
@@ -19,89 +19,114 @@ import type {
   VolumeObject,
 } from "../../kube/api/objects.js";
 import { compileLabelSelector, labelOf } from "../../kube/api/selectors.js";
-import { compileNodeSelectorTerms, labelsAskedBy } from "./node-selector.js";
+import { type Pin, pinsOf, StorageClassPins } from "../fast/volume-pins.js";
+import { compileNodeSelectorTerms, labelKeysReadBy } from "./node-selector.js";
 import type { NodeInfo, PodVolume } from "./types.js";
-import { type Pin, PlacesOfClass, pinsOf } from "./volume-places.js";
 
 /** A persistent volume with its node affinity compiled. */
 export interface VolumeInfo {
   readonly object: PersistentVolume;
-  /** Can the node mount it? (CheckNodeAffinity) */
+  /** Returns true if the node can mount the volume (CheckNodeAffinity). */
   reaches(node: NodeInfo): boolean;
-  /** Labels of which each node that it reaches has one; undefined: there are none such. */
+  /**
+   * Labels of which every node that can mount the volume has at least one. Undefined if there is no such set.
+   */
   readonly pins: readonly Pin[] | undefined;
-  /** Keys of the labels that `reaches` looks at; undefined: at the node's name, too. */
+  /** The label keys that `reaches` reads, or undefined if it also reads the node's name. */
   readonly labelsAsked: readonly string[] | undefined;
 }
 
 /** A CSIStorageCapacity with its selector compiled. */
-export interface StorageRoom {
+export interface StorageCapacityInfo {
   readonly object: CSIStorageCapacity;
   readonly isFor: (labels: Labels) => boolean;
 }
 
-/** What plugins see of the table. */
+/** The read-only part of the table that plugins see. */
 export interface VolumesView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): VolumeInfo | undefined;
-  /** For users' policies. Like all lists here in the order in which they joined; upstream's order is that of a map. */
+  /**
+   * Provided for user-defined policies. Like all lists here, it is in order of addition; upstream uses the
+   * order of a Go map.
+   */
   volumesOfClass(storageClassName: string): readonly VolumeInfo[];
-  /** Volumes of any class whose claimRef has this name. This list and those below are valid until the next change. */
+  /**
+   * Returns the volumes of any class whose claimRef names this claim. This list and the ones below are valid
+   * until the next change.
+   */
   volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[];
-  /** Volumes of the class without a claimRef. With a node: all that reach it, and perhaps others. */
+  /**
+   * Returns the volumes of the class that have no claimRef. If a node is given, it returns all that the node
+   * can mount and possibly others.
+   */
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[];
-  /** The `labelsAsked` of those volumes together, and perhaps more. */
+  /**
+   * Returns a superset of the label keys that the class's unclaimed volumes read, or undefined if one reads
+   * node names.
+   */
   labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined;
-  /** Where those volumes have changed: the pins of each that came or went, oldest first. The list only grows. */
+  /**
+   * Returns the pins of each unclaimed volume of the class that was added or removed, oldest first. The list
+   * only grows.
+   */
   changesOfUnclaimed(storageClassName: string): readonly (readonly Pin[] | undefined)[];
-  /** Grows with each change of what says where volumes can be made: classes, drivers, their room. */
+  /**
+   * Incremented on each change to a StorageClass, CSIDriver or CSIStorageCapacity, which decide where volumes
+   * can be provisioned.
+   */
   readonly provisioningVersion: number;
   storageClass(name: string): StorageClass | undefined;
   csiNode(nodeName: string): CSINode | undefined;
   csiDriver(name: string): CSIDriver | undefined;
-  /** Where there is room for new volumes of the class, for drivers that tell. */
-  roomFor(storageClassName: string): readonly StorageRoom[];
+  /** Returns the class's CSIStorageCapacity objects. */
+  roomFor(storageClassName: string): readonly StorageCapacityInfo[];
   attachmentsTo(nodeName: string): readonly VolumeAttachment[];
-  /** Each node takes at least so many of the driver's volumes besides its VolumeAttachments. Infinity: none has a limit. */
+  /**
+   * Returns how many of the driver's volumes every node can attach in addition to its VolumeAttachments.
+   * Returns Infinity if no node has a limit.
+   */
   volumesTakenEverywhere(driver: string): number;
 }
 
-/** The heading of claims without a phase. */
-const UNSEEN = "unseen";
+/** The index key for claims without a phase. */
+const UNPROCESSED = "unseen";
 
 export class VolumeTable implements VolumesView {
   #version = 0;
   #provisioningVersion = 0;
   readonly #claims = new HeadedMap<PersistentVolumeClaim>(({ phase }) =>
-    phase === undefined ? [UNSEEN] : [],
+    phase === undefined ? [UNPROCESSED] : [],
   );
-  readonly #volumes = new HeadedMap(headingsOf);
-  /** By class. */
-  readonly #places = new Map<string, PlacesOfClass>();
+  readonly #volumes = new HeadedMap(indexKeysOf);
+  /** Keyed by storage class name. */
+  readonly #pinsByClass = new Map<string, StorageClassPins>();
   readonly #classes = new Map<string, StorageClass>();
   readonly #csiNodes = new Map<string, CSINode>();
   readonly #csiDrivers = new Map<string, CSIDriver>();
-  readonly #rooms = new HeadedMap<StorageRoom>(({ object }) => [object.storageClassName]);
+  readonly #capacities = new HeadedMap<StorageCapacityInfo>(({ object }) => [object.storageClassName]);
   readonly #attachments = new HeadedMap<VolumeAttachment>(({ nodeName }) => [nodeName]);
-  /** The lowest limit by driver, and the most attachments, that any node ever had. */
-  readonly #leastLimits = new Map<string, number>();
-  #mostAttachments = 0;
+  /**
+   * The lowest volume limit per driver, and the highest number of attachments, that any node has ever had.
+   */
+  readonly #minLimits = new Map<string, number>();
+  #maxAttachments = 0;
 
-  /** The volume objects among the given ones. */
+  /** Builds a table from the storage objects among the given ones. */
   static of(objects: Iterable<KubernetesObject>): VolumeTable {
     const table = new VolumeTable();
     for (const object of objects) if (isVolumeObject(object)) table.set(object);
     return table;
   }
 
-  /** All of it, as it is now. */
+  /** All objects that are currently in the table. */
   get objects(): readonly KubernetesObject[] {
-    const compiled = [...this.#volumes.values(), ...this.#rooms.values()].map(({ object }) => object);
+    const compiled = [...this.#volumes.values(), ...this.#capacities.values()].map(({ object }) => object);
     const others = [this.#classes, this.#csiNodes, this.#csiDrivers, this.#attachments, this.#claims];
     return [...compiled, ...others.flatMap((table) => [...table.values()])];
   }
 
-  /** Grows with every change. */
+  /** Incremented on every change. */
   get version(): number {
     return this.#version;
   }
@@ -110,16 +135,16 @@ export class VolumeTable implements VolumesView {
     return this.#provisioningVersion;
   }
 
-  /** Those that no controller has said anything of: they have no phase. */
+  /** The claims without a phase, which no controller has processed yet. */
   get unseenClaims(): readonly PersistentVolumeClaim[] {
-    return [...this.#claims.under(UNSEEN)];
+    return [...this.#claims.under(UNPROCESSED)];
   }
 
   get storageClasses(): Iterable<StorageClass> {
     return this.#classes.values();
   }
 
-  /** Adds the object, or puts it in the place of the one with its name. */
+  /** Adds the object, or replaces the one with the same name. */
   set(object: VolumeObject): void {
     this.#version++;
     const { name, namespace } = object.metadata;
@@ -137,19 +162,19 @@ export class VolumeTable implements VolumesView {
       case "CSINode":
         this.#csiNodes.set(name, object);
         for (const { name: driver, volumesMax = Number.POSITIVE_INFINITY } of object.drivers)
-          this.#leastLimits.set(driver, Math.min(volumesMax, this.#leastLimit(driver)));
+          this.#minLimits.set(driver, Math.min(volumesMax, this.#minLimit(driver)));
         break;
       case "CSIDriver":
         this.#csiDrivers.set(name, object);
         this.#provisioningVersion++;
         break;
       case "CSIStorageCapacity":
-        this.#rooms.set(`${namespace}/${name}`, roomOf(object));
+        this.#capacities.set(`${namespace}/${name}`, capacityInfoOf(object));
         this.#provisioningVersion++;
         break;
       case "VolumeAttachment":
         this.#attachments.set(name, object);
-        this.#mostAttachments = Math.max(this.#mostAttachments, this.attachmentsTo(object.nodeName).length);
+        this.#maxAttachments = Math.max(this.#maxAttachments, this.attachmentsTo(object.nodeName).length);
     }
   }
 
@@ -170,26 +195,26 @@ export class VolumeTable implements VolumesView {
   }
 
   volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[] {
-    return this.#volumes.under(keptFor(namespace, claimName));
+    return this.#volumes.under(reservedFor(namespace, claimName));
   }
 
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[] {
     if (node === undefined) return this.#volumes.under(unclaimed(storageClassName));
-    const headings = [unpinned(storageClassName)];
-    for (const key of this.#places.get(storageClassName)?.pinKeys ?? []) {
+    const indexKeys = [unpinned(storageClassName)];
+    for (const key of this.#pinsByClass.get(storageClassName)?.pinKeys ?? []) {
       const value = labelOf(node.labels, key);
-      if (value !== undefined) headings.push(pinned(storageClassName, { key, value }));
+      if (value !== undefined) indexKeys.push(pinned(storageClassName, { key, value }));
     }
-    return this.#volumes.underAny(headings);
+    return this.#volumes.underAny(indexKeys);
   }
 
   labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined {
     if (this.unclaimedVolumes(storageClassName).length === 0) return [];
-    return this.#places.get(storageClassName)?.labelsAsked;
+    return this.#pinsByClass.get(storageClassName)?.labelsAsked;
   }
 
   changesOfUnclaimed(storageClassName: string): readonly (readonly Pin[] | undefined)[] {
-    return this.#places.get(storageClassName)?.changes ?? [];
+    return this.#pinsByClass.get(storageClassName)?.changes ?? [];
   }
 
   storageClass(name: string): StorageClass | undefined {
@@ -204,8 +229,8 @@ export class VolumeTable implements VolumesView {
     return this.#csiDrivers.get(name);
   }
 
-  roomFor(storageClassName: string): readonly StorageRoom[] {
-    return this.#rooms.under(storageClassName);
+  roomFor(storageClassName: string): readonly StorageCapacityInfo[] {
+    return this.#capacities.under(storageClassName);
   }
 
   attachmentsTo(nodeName: string): readonly VolumeAttachment[] {
@@ -213,36 +238,36 @@ export class VolumeTable implements VolumesView {
   }
 
   volumesTakenEverywhere(driver: string): number {
-    return this.#leastLimit(driver) - this.#mostAttachments;
+    return this.#minLimit(driver) - this.#maxAttachments;
   }
 
-  #leastLimit(driver: string): number {
-    return this.#leastLimits.get(driver) ?? Number.POSITIVE_INFINITY;
+  #minLimit(driver: string): number {
+    return this.#minLimits.get(driver) ?? Number.POSITIVE_INFINITY;
   }
 
   #setVolume(volume: VolumeInfo): void {
     const { name } = volume.object.metadata;
     const before = this.#volumes.get(name);
-    if (before !== undefined) this.#notePlaces(before);
+    if (before !== undefined) this.#recordPins(before);
     this.#volumes.set(name, volume);
-    this.#notePlaces(volume);
+    this.#recordPins(volume);
   }
 
-  #notePlaces({ object: { storageClassName, claimRef }, pins, labelsAsked }: VolumeInfo): void {
+  #recordPins({ object: { storageClassName, claimRef }, pins, labelsAsked }: VolumeInfo): void {
     if (claimRef !== undefined) return;
-    const places = this.#places.get(storageClassName) ?? new PlacesOfClass();
-    places.note(pins, labelsAsked);
-    this.#places.set(storageClassName, places);
+    const pinIndex = this.#pinsByClass.get(storageClassName) ?? new StorageClassPins();
+    pinIndex.record(pins, labelsAsked);
+    this.#pinsByClass.set(storageClassName, pinIndex);
   }
 }
 
-function headingsOf({ object: { claimRef, storageClassName }, pins }: VolumeInfo): readonly string[] {
-  if (claimRef !== undefined) return [keptFor(claimRef.namespace, claimRef.name)];
-  const places = pins?.map((pin) => pinned(storageClassName, pin)) ?? [unpinned(storageClassName)];
-  return [unclaimed(storageClassName), ...places];
+function indexKeysOf({ object: { claimRef, storageClassName }, pins }: VolumeInfo): readonly string[] {
+  if (claimRef !== undefined) return [reservedFor(claimRef.namespace, claimRef.name)];
+  const pinIndex = pins?.map((pin) => pinned(storageClassName, pin)) ?? [unpinned(storageClassName)];
+  return [unclaimed(storageClassName), ...pinIndex];
 }
 
-const keptFor = (namespace: string, claimName: string): string => `kept ${namespace}/${claimName}`;
+const reservedFor = (namespace: string, claimName: string): string => `kept ${namespace}/${claimName}`;
 const unclaimed = (className: string): string => `unclaimed ${className}`;
 const unpinned = (className: string): string => `unpinned ${className}`;
 const pinned = (className: string, { key, value }: Pin): string => `pinned ${className} ${key}=${value}`;
@@ -259,7 +284,7 @@ function isVolumeObject(object: KubernetesObject): object is VolumeObject {
   );
 }
 
-function roomOf(object: CSIStorageCapacity): StorageRoom {
+function capacityInfoOf(object: CSIStorageCapacity): StorageCapacityInfo {
   const { nodeTopology } = object;
   return { object, isFor: nodeTopology === undefined ? () => false : compileLabelSelector(nodeTopology) };
 }
@@ -270,11 +295,11 @@ function infoOf(object: PersistentVolume): VolumeInfo {
     object,
     reaches: nodeAffinity === undefined ? () => true : compileNodeSelectorTerms(nodeAffinity),
     pins: nodeAffinity === undefined ? undefined : pinsOf(nodeAffinity),
-    labelsAsked: labelsAskedBy({ required: nodeAffinity ?? [], preferred: [] }),
+    labelsAsked: labelKeysReadBy({ required: nodeAffinity ?? [], preferred: [] }),
   };
 }
 
-/** The volumes of a pod that any plugin looks at; most pods have none. */
+/** Returns the volumes of a pod that some plugin reads. Most pods have none. */
 export function podVolumesOf(spec: PodSpec): readonly PodVolume[] {
   const volumes: PodVolume[] = [];
   for (const { name, claimName, ephemeral, volumeClaimTemplate, disk } of spec.volumes) {
@@ -286,16 +311,19 @@ export function podVolumesOf(spec: PodSpec): readonly PodVolume[] {
   return volumes;
 }
 
-/** The claim's name; a StatefulSet's is `template-pod`, an ephemeral volume's `pod-volume`. */
+/**
+ * Returns the claim's name: `<template>-<pod>` for a StatefulSet, and `<pod>-<volume>` for an ephemeral
+ * volume.
+ */
 export function claimNameOf(volume: Exclude<PodVolume, { kind: "disk" }>, podName: string): string {
   if (volume.kind === "claim") return volume.claimName;
   return volume.kind === "statefulSet" ? `${volume.name}-${podName}` : `${podName}-${volume.name}`;
 }
 
 /**
- * Makes the claims that the StatefulSet controller (before it makes a pod) and the ephemeral volume controller (after)
- * would make for the pod, where they are missing. Claims of a StatefulSet outlive their pod; those of ephemeral volumes
- * are the pod's own.
+ * Creates the missing claims that the StatefulSet controller (before it creates a pod) and the ephemeral
+ * volume controller (afterwards) would create for the pod. A StatefulSet's claims outlive the pod, while
+ * ephemeral claims are owned by it.
  */
 export function ensureClaims(
   table: VolumeTable,
@@ -323,7 +351,10 @@ export function ensureClaims(
   }
 }
 
-/** MatchTopologySelectorTerms: any term whose labels all have one of their values; an empty term matches nothing. */
+/**
+ * MatchTopologySelectorTerms: a node is allowed if, for some term, each label has one of the listed values.
+ * An empty term matches nothing.
+ */
 export function topologyAllows({ allowedTopologies }: StorageClass, labels: Labels): boolean {
   if (allowedTopologies.length === 0) return true;
   return allowedTopologies.some(

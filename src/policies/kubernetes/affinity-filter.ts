@@ -31,29 +31,35 @@ export const EXISTING_ANTI_AFFINITY: Rejection = {
 const NO_LABELS: Labels = {};
 
 /**
- * Does a term of the *incoming* pod select this pod? v1.34.1 unrolls the term's namespaceSelector into its list of
- * namespaces but also tests it against no labels at all, so that a selector which accepts those (DoesNotExist,
- * NotIn) accepts every namespace (reference kube-scheduler.md §3).
+ * Returns true if a term of the *incoming* pod selects this pod. kube-scheduler v1.34.1 expands the term's
+ * namespaceSelector into its list of namespaces, but also tests the selector against empty labels. So a
+ * selector that accepts empty labels (DoesNotExist, NotIn) accepts every namespace.
  */
 export function selectsForIncoming(term: AffinityTerm, shape: PodShape, namespaceLabels: Labels): boolean {
   return term.matches(shape, namespaceLabels) || term.matches(shape, NO_LABELS);
 }
 
 /**
- * The three count maps of the incoming pod (reference kube-scheduler.md §3, InterPodAffinity a, b, c). Everything
- * but `incoming`'s memory is equal between an updated state and a fresh one.
+ * InterPodAffinity's PreFilter state: the three count maps for the incoming pod. Apart from the cache inside
+ * `incoming`, an incrementally updated state equals a fresh one.
  */
 export interface AffinityState {
   readonly incoming: IncomingPod;
-  /** Pods matching all required affinity terms, by topology key in order of first mention. */
+  /**
+   * The pods that match all required affinity terms, with one entry per topology key in order of first
+   * mention.
+   */
   readonly affinity: readonly PairCounts[];
-  /** Pods matching a required anti-affinity term, likewise. */
+  /** The pods that match a required anti-affinity term, with one entry per topology key. */
   readonly antiAffinity: readonly PairCounts[];
-  /** Required anti-affinity terms of existing pods that match the incoming one, by topology key. None is empty. */
+  /**
+   * The required anti-affinity terms of existing pods that match the incoming pod, by topology key. No entry
+   * is empty.
+   */
   readonly existingAntiAffinity: Map<string, PairCounts>;
 }
 
-/** Before any pod is counted. */
+/** Returns the state before any pod is counted. */
 export function emptyAffinity(view: SchedulerView, shape: PodShape, columns: TopologyDomains): AffinityState {
   const empty = (key: string) => new PairCounts(columns.column(key));
   return {
@@ -64,7 +70,10 @@ export function emptyAffinity(view: SchedulerView, shape: PodShape, columns: Top
   };
 }
 
-/** Counts all pods of the cluster, as a fresh PreFilter does; undefined where no rule concerns the pod. */
+/**
+ * Counts all pods of the cluster, as PreFilter does. Returns undefined if no required term applies to the
+ * pod.
+ */
 export function countAffinity(
   view: SchedulerView,
   pod: PodInfo,
@@ -79,7 +88,7 @@ export function countAffinity(
     }
     return state;
   }
-  // A pod without terms of its own is refused only by others' anti-affinity.
+  // A pod without required terms can only be rejected by the anti-affinity of existing pods.
   for (const node of view.nodesWithRequiredAntiAffinityPods()) {
     const info = view.node(node);
     for (const existing of view.podsWithRequiredAntiAffinityOn(node)) update(state, view, existing, info, 1);
@@ -87,7 +96,7 @@ export function countAffinity(
   return state.existingAntiAffinity.size === 0 ? undefined : state;
 }
 
-/** The state after `changed` joined (+1) or left (-1) the node. */
+/** Updates the state after `changed` was added to (+1) or removed from (-1) the node. */
 export function updateAffinity(
   state: AffinityState,
   view: SchedulerView,
@@ -108,14 +117,14 @@ export function cloneAffinity(state: AffinityState): AffinityState {
   };
 }
 
-/** Own affinity is checked first, then own anti-affinity, then that of existing pods. */
+/** Checks the pod's affinity first, then its anti-affinity, and then the anti-affinity of existing pods. */
 export function filterAffinity(
   state: AffinityState,
   view: SchedulerView,
   node: number,
 ): Rejection | undefined {
   const info = view.node(node);
-  if (!holdsAffinity(state, info)) return REQUIRED_AFFINITY;
+  if (!satisfiesAffinity(state, info)) return REQUIRED_AFFINITY;
   const { antiAffinity } = state;
   for (let i = 0; i < antiAffinity.length; i++) {
     if ((antiAffinity[i] as PairCounts).on(info) > 0) return REQUIRED_ANTI_AFFINITY;
@@ -126,8 +135,8 @@ export function filterAffinity(
   return undefined;
 }
 
-/** The node needs every term's key, and a matching pod in each of those domains. */
-function holdsAffinity(state: AffinityState, info: NodeInfo): boolean {
+/** The node must have every term's topology key, and each of those domains must contain a matching pod. */
+function satisfiesAffinity(state: AffinityState, info: NodeInfo): boolean {
   const { affinity } = state;
   let podsExist = true;
   for (let i = 0; i < affinity.length; i++) {
@@ -135,7 +144,8 @@ function holdsAffinity(state: AffinityState, info: NodeInfo): boolean {
     if (counts.domains.of(info) < 0) return false;
     if (counts.on(info) <= 0) podsExist = false;
   }
-  // The first of a group that wants to be together with itself may go anywhere.
+  // If no pod matches yet and the pod matches its own affinity terms, it may go to any node that has the
+  // keys.
   return (
     podsExist || (state.incoming.matchesOwnAffinity && affinity.every((counts) => counts.counts.size === 0))
   );
@@ -151,11 +161,14 @@ function update(
   const effect = state.incoming.effectOf(changed.shape, view);
   for (const i of effect.affinity) (state.affinity[i] as PairCounts).add(info, delta);
   for (const i of effect.antiAffinity) (state.antiAffinity[i] as PairCounts).add(info, delta);
-  for (const column of effect.objections) addObjections(state, column, info, delta);
+  for (const column of effect.existingAntiAffinity) addExistingAntiAffinity(state, column, info, delta);
 }
 
-/** So many terms of pods on the node, more or fewer, keep the incoming pod out of its domain. */
-export function addObjections(
+/**
+ * Adds `delta` to the number of existing pods' anti-affinity terms that keep the incoming pod out of the
+ * node's domain.
+ */
+export function addExistingAntiAffinity(
   state: AffinityState,
   column: DomainColumn,
   info: NodeInfo,
@@ -169,12 +182,12 @@ export function addObjections(
 }
 
 /**
- * Pods of one topology key by domain. Pairs that fall to 0 are taken out, so that an updated map equals a fresh one.
- * Copies share the map until one of them changes it.
+ * Pod counts by domain for one topology key. A count that falls to 0 is deleted, so that an updated map
+ * equals a fresh one. Clones share the map until one of them changes it.
  */
 export class PairCounts {
   readonly domains: DomainColumn;
-  /** By domain id. *Invariant:* no count is 0. Only {@link add} writes. */
+  /** Keyed by domain id. *Invariant:* no count is 0. Only {@link add} changes the map. */
   counts = new Map<number, number>();
   #shared = false;
 
@@ -182,12 +195,12 @@ export class PairCounts {
     this.domains = domains;
   }
 
-  /** The count of the node's domain, 0 where it lacks the key. */
+  /** Returns the count of the node's domain, or 0 if the node lacks the key. */
   on(info: NodeInfo): number {
     return this.counts.get(this.domains.of(info)) ?? 0;
   }
 
-  /** A node without the key changes nothing. */
+  /** Does nothing for a node that lacks the key. */
   add(info: NodeInfo, delta: number): void {
     const domain = this.domains.of(info);
     if (domain < 0) return;
@@ -210,17 +223,20 @@ export class PairCounts {
   }
 }
 
-/** What one existing pod of some shape adds to the counts, an entry per matching term. */
+/** What one existing pod of a given shape adds to the counts, with one entry per matching term. */
 interface Effect {
-  /** Indices into `affinity`; empty unless it matches *all* required affinity terms. */
+  /** Indexes into `affinity`. Empty unless the pod matches *all* required affinity terms. */
   readonly affinity: readonly number[];
-  /** Indices into `antiAffinity`. */
+  /** Indexes into `antiAffinity`. */
   readonly antiAffinity: readonly number[];
-  /** Keys of its own required anti-affinity terms that match the incoming pod. */
-  readonly objections: readonly DomainColumn[];
+  /** The topology keys of its own required anti-affinity terms that match the incoming pod. */
+  readonly existingAntiAffinity: readonly DomainColumn[];
 }
 
-/** The incoming pod's terms against pods of other shapes, asked once a shape: shapes are few, pods many. */
+/**
+ * Matches the incoming pod's terms against existing pods. Results are cached per shape, because there are far
+ * fewer shapes than pods.
+ */
 class IncomingPod {
   readonly shape: PodShape;
   readonly namespaceLabels: Labels;
@@ -255,7 +271,7 @@ class IncomingPod {
       antiAffinity: requiredAntiAffinity
         .filter((term) => selectsForIncoming(term, existing, existingNamespaceLabels))
         .map((term) => antiAffinityKeys.indexOf(term.topologyKey)),
-      objections: existing.requiredAntiAffinity
+      existingAntiAffinity: existing.requiredAntiAffinity
         .filter((term) => term.matches(this.shape, this.namespaceLabels))
         .map((term) => this.#columns.column(term.topologyKey)),
     };
@@ -266,7 +282,7 @@ function keysOf(terms: readonly AffinityTerm[]): string[] {
   return [...new Set(terms.map((term) => term.topologyKey))];
 }
 
-/** No terms match nothing. */
+/** Returns true if all terms select the pod. An empty list matches nothing. */
 export function matchesAll(
   terms: readonly AffinityTerm[],
   shape: PodShape,

@@ -2,12 +2,14 @@ import type { Labels } from "../../kube/api/objects.js";
 import type { AffinityTerm, PodShape, SchedulerView } from "../framework/types.js";
 import type { TopologyDomains } from "./topology-domains.js";
 
-/** A term of an existing pod that may concern the incoming one, and what it has said of pods so far. */
+/** A term of an existing pod that may select an incoming pod, with its cached results. */
 export class ExistingTerm {
   readonly term: AffinityTerm;
   /** What a match adds to the score. */
   readonly weight: number;
-  /** By group of the incoming pod: 1 no, 2 yes; 0 or missing: not asked yet. */
+  /**
+   * By label set of the incoming pod: 1 for no match, 2 for a match, and 0 or missing if not evaluated yet.
+   */
   readonly #verdicts: number[] = [];
 
   constructor(term: AffinityTerm, weight: number) {
@@ -25,37 +27,46 @@ export class ExistingTerm {
   }
 }
 
-/** What affinity terms can tell apart about the pods of one shape, while their namespace keeps its labels. */
+/**
+ * What affinity terms can see of the pods of one shape. It is valid while the namespace's labels do not
+ * change.
+ */
 export interface AffinityRecord {
   readonly shape: PodShape;
   readonly namespaceLabels: Labels;
-  /** Dense id, equal for pods of equal namespace and labels: no term tells them apart. */
+  /** A dense id that is equal for pods with the same namespace and labels, which no term can distinguish. */
   readonly group: number;
-  /** The terms that weigh: required affinity by the hard weight, then preferred affinity and anti-affinity. */
+  /**
+   * The terms that contribute to scores: required affinity with hardPodAffinityWeight, then preferred
+   * affinity and anti-affinity.
+   */
   readonly scoring: readonly ExistingTerm[];
 }
 
 /**
- * Records of one plugin instance, so that a term is asked once for each group of pods and not once for each pair in
- * every attempt: pods' labels are few even where every pod has a shape of its own.
+ * The records of one plugin instance. They let a term be evaluated once per label set, instead of once per
+ * pair of pods in every attempt. There are few distinct label sets even if every pod has its own shape.
  */
 export class PodRecords {
   readonly columns: TopologyDomains;
   readonly #hardPodAffinityWeight: number;
-  /** *Invariant:* `#records[n]`, where present, is of the shape object it names; ids alone prove nothing. */
+  /**
+   * Indexed by shape id. Different shapes may have the same id, so a record is valid only for the shape
+   * object that it names.
+   */
   readonly #records: (AffinityRecord | undefined)[] = [];
-  /** Groups by the namespace's labels (as an object), then by namespace and labels. */
-  readonly #groups = new WeakMap<Labels, Map<string, number>>();
-  #groupCount = 0;
+  /** Label set ids, keyed by the namespace's labels object and then by namespace and pod labels. */
+  readonly #labelSets = new WeakMap<Labels, Map<string, number>>();
+  #labelSetCount = 0;
 
   constructor(columns: TopologyDomains, hardPodAffinityWeight: number) {
     this.columns = columns;
     this.#hardPodAffinityWeight = hardPodAffinityWeight;
   }
 
-  /** Groups given so far: every group is below it. */
-  get groupCount(): number {
-    return this.#groupCount;
+  /** The number of label set ids assigned so far. */
+  get labelSetCount(): number {
+    return this.#labelSetCount;
   }
 
   of(shape: PodShape, view: SchedulerView): AffinityRecord {
@@ -66,7 +77,7 @@ export class PodRecords {
     const record = {
       shape,
       namespaceLabels,
-      group: this.#groupOf(shape, namespaceLabels),
+      group: this.#labelSetOf(shape, namespaceLabels),
       scoring: scoringTerms(shape, this.#hardPodAffinityWeight),
     };
     for (let id = this.#records.length; id < shape.id; id++) this.#records[id] = undefined;
@@ -74,18 +85,18 @@ export class PodRecords {
     return record;
   }
 
-  #groupOf(shape: PodShape, namespaceLabels: Labels): number {
-    let groups = this.#groups.get(namespaceLabels);
-    if (groups === undefined) {
-      groups = new Map();
-      this.#groups.set(namespaceLabels, groups);
+  #labelSetOf(shape: PodShape, namespaceLabels: Labels): number {
+    let labelSets = this.#labelSets.get(namespaceLabels);
+    if (labelSets === undefined) {
+      labelSets = new Map();
+      this.#labelSets.set(namespaceLabels, labelSets);
     }
     const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
     const key = JSON.stringify([shape.namespace, labels]);
-    let group = groups.get(key);
+    let group = labelSets.get(key);
     if (group === undefined) {
-      group = this.#groupCount++;
-      groups.set(key, group);
+      group = this.#labelSetCount++;
+      labelSets.set(key, group);
     }
     return group;
   }

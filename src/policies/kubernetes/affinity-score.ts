@@ -17,10 +17,10 @@ export interface AffinityScoreState {
 }
 
 /**
- * Adds up what own preferred terms say of existing pods, and what existing pods' preferred and required terms say of
- * the incoming one. Undefined where nobody says anything.
+ * Sums the weights of the pod's preferred terms that match existing pods, and of the existing pods' preferred
+ * and required terms that match the pod. Returns undefined if no term matches.
  */
-export function weighAffinity(
+export function sumAffinityWeights(
   view: SchedulerView,
   pod: PodInfo,
   args: InterPodAffinityArgs,
@@ -28,20 +28,20 @@ export function weighAffinity(
 ): AffinityScoreState | undefined {
   const { preferredAffinity, preferredAntiAffinity } = pod.shape;
   const hasPreferences = preferredAffinity.length > 0 || preferredAntiAffinity.length > 0;
-  // This drops the weight of existing pods' required affinity too, as upstream does.
+  // This also drops the weight of existing pods' required affinity, as upstream does.
   if (args.ignorePreferredTermsOfExistingPods && !hasPreferences) return undefined;
-  const weighing = new Weighing(view, pod.shape, records);
+  const accumulator = new WeightAccumulator(view, pod.shape, records);
   const nodes = hasPreferences ? view.nodeOrder : view.nodesWithAffinityPods();
   for (const node of nodes) {
     const info = view.node(node);
     const pods = hasPreferences ? view.podsOn(node) : view.podsWithAffinityOn(node);
-    for (const existing of pods) weighing.add(existing.shape, info);
+    for (const existing of pods) accumulator.add(existing.shape, info);
   }
-  const keys = weighing.keys.filter((key) => key.isTouched);
+  const keys = accumulator.keys.filter((key) => key.isTouched);
   return keys.length === 0 ? undefined : { keys };
 }
 
-/** Raw score: the sum over the topology keys that the node has. May be negative. */
+/** Returns the raw score: the sum over the topology keys that the node has. It may be negative. */
 export function scoreAffinity(state: AffinityScoreState, view: SchedulerView, node: number): number {
   const info = view.node(node);
   const { keys } = state;
@@ -50,7 +50,10 @@ export function scoreAffinity(state: AffinityScoreState, view: SchedulerView, no
   return score;
 }
 
-/** Maps [min, max] to [0, 100] in floating point and truncates, in upstream's order of operations; all equal: 0. */
+/**
+ * Maps [min, max] to [0, 100] in floating point and truncates, in upstream's order of operations. If all
+ * scores are equal, they become 0.
+ */
 export function normalizeAffinity(scores: Float64Array): void {
   let min = Number.POSITIVE_INFINITY;
   let max = Number.NEGATIVE_INFINITY;
@@ -64,12 +67,12 @@ export function normalizeAffinity(scores: Float64Array): void {
   }
 }
 
-/** `range` is above 0. */
+/** `range` must be above 0. */
 export function normalizedAffinity(score: number, min: number, range: number): number {
   return Math.trunc(MAX_NODE_SCORE * ((score - min) / range));
 }
 
-/** Weights by domain of one topology key. */
+/** The weights by domain for one topology key. */
 class KeyWeights {
   readonly #domains: DomainColumn;
   #weights = new Float64Array(16);
@@ -79,12 +82,12 @@ class KeyWeights {
     this.#domains = domains;
   }
 
-  /** The weight of the node's domain, 0 where it lacks the key. */
+  /** Returns the weight of the node's domain, or 0 if the node lacks the key. */
   on(info: NodeInfo): number {
     return this.#weights[this.#domains.of(info)] ?? 0;
   }
 
-  /** A node without the key changes nothing. */
+  /** Does nothing for a node that lacks the key. */
   add(info: NodeInfo, weight: number): void {
     const domain = this.#domains.of(info);
     if (domain < 0) return;
@@ -98,26 +101,29 @@ class KeyWeights {
   }
 }
 
-/** What own preferred terms say of one group of existing pods: a weight for each key with a matching term. */
+/**
+ * What the incoming pod's preferred terms add for one label set of existing pods: a weight for each key that
+ * has a matching term.
+ */
 type OwnWeights = readonly { readonly key: KeyWeights; readonly weight: number }[];
 
 const NO_WEIGHTS: OwnWeights = [];
 
-/** Adds up what is said in one attempt. */
-class Weighing {
+/** Accumulates the term weights of one attempt. */
+class WeightAccumulator {
   readonly keys: KeyWeights[] = [];
   readonly #view: SchedulerView;
   readonly #records: PodRecords;
   readonly #incoming: AffinityRecord;
   readonly #keyByName = new Map<string, KeyWeights>();
-  /** By group of the existing pod. */
+  /** Indexed by the label set of the existing pod. */
   readonly #own: (OwnWeights | undefined)[];
 
   constructor(view: SchedulerView, incoming: PodShape, records: PodRecords) {
     this.#view = view;
     this.#records = records;
     this.#incoming = records.of(incoming, view);
-    this.#own = new Array<OwnWeights | undefined>(records.groupCount).fill(undefined);
+    this.#own = new Array<OwnWeights | undefined>(records.labelSetCount).fill(undefined);
   }
 
   add(shape: PodShape, info: NodeInfo): void {
@@ -134,13 +140,13 @@ class Weighing {
   #ownWeights(existing: AffinityRecord): OwnWeights {
     const { preferredAffinity, preferredAntiAffinity } = this.#incoming.shape;
     const sums = new Map<KeyWeights, number>();
-    const weigh = (term: AffinityTerm, weight: number) => {
+    const addTerm = (term: AffinityTerm, weight: number) => {
       if (!selectsForIncoming(term, existing.shape, existing.namespaceLabels)) return;
       const key = this.#key(term.topologyKey);
       sums.set(key, (sums.get(key) ?? 0) + weight);
     };
-    for (const term of preferredAffinity) weigh(term, term.weight);
-    for (const term of preferredAntiAffinity) weigh(term, -term.weight);
+    for (const term of preferredAffinity) addTerm(term, term.weight);
+    for (const term of preferredAntiAffinity) addTerm(term, -term.weight);
     const weights = sums.size === 0 ? NO_WEIGHTS : Array.from(sums, ([key, weight]) => ({ key, weight }));
     for (let group = this.#own.length; group < existing.group; group++) this.#own[group] = undefined;
     this.#own[existing.group] = weights;

@@ -1,9 +1,12 @@
-/** What the two resource scores share (resourceAllocationScorer of pkg/scheduler/framework/plugins/noderesources). */
+/**
+ * What the two resource scores share (resourceAllocationScorer in
+ * pkg/scheduler/framework/plugins/noderesources).
+ */
 import type { ResourceSpec } from "../args.js";
 import type { SchedulerView } from "../framework/types.js";
 import { EPHEMERAL_STORAGE } from "../framework/types.js";
 
-/** A configured resource that counts for one pod, and what the pod adds to it. */
+/** A configured resource that is scored for a pod, with the pod's request. */
 export interface ScoredResource {
   readonly resource: number;
   readonly weight: number;
@@ -11,8 +14,8 @@ export interface ScoredResource {
 }
 
 /**
- * The configured resources in order. Left out: those that nobody has ever named (no node can have them) and scalars
- * that the pod does not ask for.
+ * Returns the configured resources in order. It omits resources that no node or pod has ever named, and
+ * scalar resources that the pod does not request.
  */
 export function scoredResources(
   configured: readonly ResourceSpec[],

@@ -14,8 +14,8 @@ import type {
 import { VictimBudgets } from "./victim-budgets.js";
 
 /**
- * DefaultPreemption of kube-scheduler v1.34: when no node takes a pod, looks for a node that would if pods of lower
- * priority left it, and picks the node where this hurts least.
+ * DefaultPreemption of kube-scheduler v1.34. When no node is feasible, it looks for nodes that would be
+ * feasible without some lower-priority pods, and picks the node where removing them does the least harm.
  */
 export const defaultPreemption: PluginFactory = {
   name: "DefaultPreemption",
@@ -25,8 +25,9 @@ export const defaultPreemption: PluginFactory = {
   create: (args) => {
     const limits = argsOr(args, DEFAULT_PREEMPTION_ARGS);
     const budgets = new VictimBudgets();
-    // Where no node would do, all were tried: it does not matter from which one on, nor what budgets allow.
-    const inVain = new WeakMap<object, PostFilterResult>();
+    // A dry run without candidates tried every node, so its result depends neither on the random start nor on
+    // the disruption budgets, and can be cached.
+    const failedDryRuns = new WeakMap<object, PostFilterResult>();
     return {
       name: "DefaultPreemption",
       dependsOn: "cluster",
@@ -35,17 +36,17 @@ export const defaultPreemption: PluginFactory = {
         if (obstacle !== undefined) return { kind: "notEligible", message: `preemption: ${obstacle}` };
         const nodes = context.view.nodeOrder.length;
         const { resolvable } = RejectionMap.tallyOf(rejections);
-        // Where all pods are as important, no node needs to be tried.
+        // If no rejection is resolvable or no pod has a lower priority, no dry run is needed.
         if (resolvable === 0 || !context.mayHaveVictims())
-          return noHelp(nodes, new RejectionTally().add(NO_VICTIMS, resolvable), resolvable);
+          return noCandidateResult(nodes, new RejectionTally().add(NO_VICTIMS, resolvable), resolvable);
         const situation = context.situation();
-        const known = situation && inVain.get(situation);
-        if (known !== undefined) return known;
-        const { candidates, refusals } = dryRun(context, pod, rejections, limits, budgets);
+        const cached = situation && failedDryRuns.get(situation);
+        if (cached !== undefined) return cached;
+        const { candidates, failures } = dryRun(context, pod, rejections, limits, budgets);
         const best = pickOne(candidates, (node) => context.view.node(node).name);
         if (best !== undefined) return { kind: "nominated", ...best };
-        const result = noHelp(nodes, RejectionTally.of([...refusals.values()]), refusals.size);
-        if (situation !== undefined) inVain.set(situation, result);
+        const result = noCandidateResult(nodes, RejectionTally.of([...failures.values()]), failures.size);
+        if (situation !== undefined) failedDryRuns.set(situation, result);
         return result;
       },
       requeueOn: ["AssignedPodDelete"],
@@ -53,25 +54,28 @@ export const defaultPreemption: PluginFactory = {
   },
 };
 
-/** A node and the pods that would have to go. */
+/** A node and the pods that would have to be preempted on it. */
 export interface Candidate {
   readonly node: number;
-  /** Most important first, never empty. */
+  /** The most important victim comes first. The list is never empty. */
   readonly victims: readonly PodInfo[];
-  /** How many of the victims no disruption budget would let go. */
+  /** The number of victims whose removal would violate a PodDisruptionBudget. */
   readonly pdbViolations: number;
 }
 
-/** Nodes that would do, in the order looked at, and why the others of the dry run would not. */
+/**
+ * The candidates in the order in which they were found, and the rejections of the other nodes that were
+ * tried.
+ */
 export interface DryRun {
   readonly candidates: readonly Candidate[];
-  readonly refusals: ReadonlyMap<number, Rejection>;
+  readonly failures: ReadonlyMap<number, Rejection>;
 }
 
 const NOT_HELPFUL = rejection("Preemption is not helpful for scheduling");
 const NO_VICTIMS = rejection("No preemption victims found for incoming pod");
 
-/** The reason why the pod must not preempt (again), undefined where it may. */
+/** Returns the reason why the pod must not preempt, or undefined if it may. */
 function whyNotEligible(
   context: PostFilterContext,
   pod: PodInfo,
@@ -82,16 +86,16 @@ function whyNotEligible(
   if (nominated < 0 || context.view.nodePosition(nominated) < 0) return undefined;
   if (rejections.get(nominated)?.code === "UnschedulableAndUnresolvable") return undefined;
   const priority = pod.shape.priority;
-  // Its own victims are on their way out: wait for them.
-  const leaving = context.view
+  // Preempted pods on the nominated node are still terminating, so wait for them.
+  const hasTerminatingVictims = context.view
     .podsOn(nominated)
     .some((other) => other.shape.priority < priority && other.terminating && other.terminatingByPreemption);
-  return leaving ? "not eligible due to a terminating pod on the nominated node." : undefined;
+  return hasTerminatingVictims ? "not eligible due to a terminating pod on the nominated node." : undefined;
 }
 
 /**
- * Tries nodes whose refusal is exactly Unschedulable, from a random one on, until enough are found: 10 % of them, at
- * least 100, and one of them without a budget violated.
+ * Tries the nodes with code Unschedulable, starting at a random one, until there are enough candidates and
+ * one of them violates no budget. By default, enough is 10 % of these nodes, and at least 100.
  */
 export function dryRun(
   context: PostFilterContext,
@@ -103,16 +107,16 @@ export function dryRun(
   const { view } = context;
   const { nodes, byNode } = unschedulable(view, rejections);
   const candidates: Candidate[] = [];
-  const refusing: number[] = [];
-  const refused: Rejection[] = [];
-  if (nodes.length === 0) return { candidates, refusals: new Map() };
+  const failedNodes: number[] = [];
+  const priorRejection: Rejection[] = [];
+  if (nodes.length === 0) return { candidates, failures: new Map() };
   const offset = context.below(nodes.length);
   const wanted = candidatesWanted(nodes.length, limits);
   const trial = new Trial(context, pod, budgets);
   let nonViolating = false;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[(offset + i) % nodes.length] as number;
-    // Where nobody weaker is, nothing needs to be tried.
+    // A node without lower-priority pods needs no trial.
     const hasVictims = view.lowestPriorityOn(node) < pod.shape.priority;
     const outcome = hasVictims ? trial.selectVictims(node, byNode[node] as Rejection) : NO_VICTIMS;
     if ("victims" in outcome) {
@@ -120,21 +124,21 @@ export function dryRun(
       nonViolating ||= outcome.pdbViolations === 0;
       if (nonViolating && candidates.length >= wanted) break;
     } else {
-      refusing.push(node);
-      refused.push(outcome);
+      failedNodes.push(node);
+      priorRejection.push(outcome);
     }
   }
-  return { candidates, refusals: new RejectionMap([Int32Array.from(refusing), refused]) };
+  return { candidates, failures: new RejectionMap([Int32Array.from(failedNodes), priorRejection]) };
 }
 
-/** Nodes whose refusal is exactly Unschedulable, in node order, and their refusals. */
+/** Returns the nodes with code Unschedulable in node order, and their rejections by node id. */
 function unschedulable(
   { nodeOrder, nodeIdsEnd }: SchedulerView,
   rejections: ReadonlyMap<number, Rejection>,
 ): { readonly nodes: readonly number[]; readonly byNode: readonly (Rejection | undefined)[] } {
   const byNode = new Array<Rejection | undefined>(nodeIdsEnd);
-  rejections.forEach((refusal, node) => {
-    if (refusal.code === "Unschedulable") byNode[node] = refusal;
+  rejections.forEach((nodeRejection, node) => {
+    if (nodeRejection.code === "Unschedulable") byNode[node] = nodeRejection;
   });
   const nodes: number[] = [];
   for (const node of nodeOrder) if (byNode[node] !== undefined) nodes.push(node);
@@ -142,11 +146,11 @@ function unschedulable(
 }
 
 function candidatesWanted(nodes: number, limits: DefaultPreemptionArgs): number {
-  const share = Math.trunc((nodes * limits.minCandidateNodesPercentage) / 100);
-  return Math.min(nodes, Math.max(share, limits.minCandidateNodesAbsolute));
+  const byPercentage = Math.trunc((nodes * limits.minCandidateNodesPercentage) / 100);
+  return Math.min(nodes, Math.max(byPercentage, limits.minCandidateNodesAbsolute));
 }
 
-/** The dry run on one node after another, all on one overlay. */
+/** Runs the dry run on one node after another, reusing one overlay. */
 class Trial {
   readonly #context: PostFilterContext;
   readonly #pod: PodInfo;
@@ -160,10 +164,13 @@ class Trial {
     this.#overlay = context.overlay();
   }
 
-  /** The pods that must leave the node, after as many as possible were let back; or why that would not help. */
-  selectVictims(node: number, refused: Rejection): Candidate | Rejection {
+  /**
+   * Removes all lower-priority pods, reprieves as many as possible and returns the rest as victims. Returns a
+   * rejection if preemption does not help on this node.
+   */
+  selectVictims(node: number, priorRejection: Rejection): Candidate | Rejection {
     const context = this.#context;
-    if (context.isBeyondHelp(node, refused)) return refused;
+    if (context.isBeyondHelp(node, priorRejection)) return priorRejection;
     const overlay = this.#overlay;
     const pod = this.#pod;
     const potential = overlay.podsOn(node).filter((other) => other.shape.priority < pod.shape.priority);
@@ -171,8 +178,8 @@ class Trial {
     const cycle = context.cloneCycle();
     try {
       for (const other of potential) context.removePod(overlay, cycle, pod, other, node);
-      const refusal = context.filter(overlay, cycle, pod, node);
-      if (refusal !== undefined) return refusal;
+      const nodeRejection = context.filter(overlay, cycle, pod, node);
+      if (nodeRejection !== undefined) return nodeRejection;
       const { violating, others } = this.#budgets.split(
         inOrderOfImportance(potential),
         context.podDisruptionBudgets,
@@ -195,7 +202,7 @@ class Trial {
     }
   }
 
-  /** Puts the pod back and leaves it there if the preemptor still fits. */
+  /** Adds the pod back, and keeps it if the preemptor still fits. */
   #reprieve(cycle: CycleState, other: PodInfo, node: number): boolean {
     this.#context.addPod(this.#overlay, cycle, this.#pod, other, node);
     if (this.#context.filter(this.#overlay, cycle, this.#pod, node) === undefined) return true;
@@ -205,8 +212,9 @@ class Trial {
 }
 
 /**
- * Equals stay in the node's order, but those that have yet to start are turned round: each is compared as if it started now, later than
- * the one before (util.GetPodStartTime, MoreImportantPod).
+ * Sorts by importance. Equal pods keep their order on the node, but pods that have not started are reversed:
+ * upstream reads the clock for each as its start time, so each appears to start later than the one compared
+ * before (util.GetPodStartTime, MoreImportantPod).
  */
 function inOrderOfImportance(pods: PodInfo[]): readonly PodInfo[] {
   const started = pods.filter(({ startTimeUs }) => startTimeUs !== Number.POSITIVE_INFINITY);
@@ -215,14 +223,17 @@ function inOrderOfImportance(pods: PodInfo[]): readonly PodInfo[] {
   return [...started, ...others.reverse()].sort(byImportance);
 }
 
-/** More important pods first: by priority, then by how long they have run. */
+/** Orders more important pods first: by priority, then by earlier start. */
 function byImportance(a: PodInfo, b: PodInfo): number {
   if (a.shape.priority !== b.shape.priority) return b.shape.priority - a.shape.priority;
   if (a.startTimeUs === b.startTimeUs) return 0;
   return a.startTimeUs < b.startTimeUs ? -1 : 1;
 }
 
-/** Of the candidates whose victims matter least the one of the bytewise lowest name; upstream's order is random here. */
+/**
+ * Returns the least harmful candidate. Ties go to the bytewise lowest node name, whereas upstream's choice is
+ * random.
+ */
 export function pickOne(
   candidates: readonly Candidate[],
   nameOf: (node: number) => string,
@@ -234,21 +245,21 @@ export function pickOne(
 }
 
 /**
- * The candidates whose victims matter least (preemption.go, pickOneNodeForPreemption); each criterion decides only
- * among the best by the ones before.
+ * Returns the candidates whose victims matter least (pickOneNodeForPreemption in preemption.go). Each
+ * criterion only breaks the ties left by the previous ones.
  */
 export function leastHarmful(candidates: readonly Candidate[]): readonly Candidate[] {
   let best = candidates;
   for (const cost of COSTS) {
     if (best.length <= 1) break;
     const costs = best.map(cost);
-    const least = costs.reduce((a, b) => Math.min(a, b));
-    best = best.filter((_, i) => costs[i] === least);
+    const minCost = costs.reduce((a, b) => Math.min(a, b));
+    best = best.filter((_, i) => costs[i] === minCost);
   }
   return best;
 }
 
-/** Makes every priority's share of the sum positive, so that fewer victims cost less (MaxInt32 + 1). */
+/** MaxInt32 + 1. It makes every priority non-negative, so that fewer victims give a smaller sum. */
 const PRIORITY_OFFSET = 2_147_483_648;
 
 const COSTS: readonly ((candidate: Candidate) => number)[] = [
@@ -256,7 +267,7 @@ const COSTS: readonly ((candidate: Candidate) => number)[] = [
   (candidate) => highestPriority(candidate),
   (candidate) => candidate.victims.reduce((sum, victim) => sum + victim.shape.priority + PRIORITY_OFFSET, 0),
   (candidate) => candidate.victims.length,
-  // The victim that has run longest should have run as short as possible.
+  // Prefer the node where the longest-running of the highest-priority victims started latest.
   (candidate) => -earliestStartUs(candidate),
 ];
 
@@ -275,10 +286,10 @@ function earliestStartUs(candidate: Candidate): number {
 }
 
 /** Nodes outside the dry run count as not helped by preemption. */
-function noHelp(nodes: number, refusals: RejectionTally, tried: number): PostFilterResult {
+function noCandidateResult(nodes: number, failures: RejectionTally, tried: number): PostFilterResult {
   return {
     kind: "unschedulable",
-    message: `preemption: ${failureText(nodes, refusals.add(NOT_HELPFUL, nodes - tried))}`,
+    message: `preemption: ${failureText(nodes, failures.add(NOT_HELPFUL, nodes - tried))}`,
   };
 }
 

@@ -1,15 +1,17 @@
 import type { PluginFactory, PostFilterResult } from "../framework/types.js";
 
-const NOTHING_TO_GIVE_BACK: PostFilterResult = { kind: "idle", message: "no new claims to deallocate" };
+const NOTHING_TO_DEALLOCATE: PostFilterResult = { kind: "idle", message: "no new claims to deallocate" };
 
-/** Its own state, which is only there where its PreFilter was reached (framework.ErrNotFound). */
+/**
+ * The error for a missing plugin state, which exists only if the plugin's PreFilter ran
+ * (framework.ErrNotFound).
+ */
 const NO_STATE: PostFilterResult = { kind: "failed", message: "not found" };
 
 /**
- * DynamicResources of kube-scheduler v1.34, as far as it concerns pods without claims for devices: what its PostFilter adds to the
- * text of every failure. Where another plugin's PreFilter refused the pod as a whole, it fails, and preemption is not asked.
- *
- * Left out: the claims themselves.
+ * DynamicResources of kube-scheduler v1.34, for pods without device claims; the claims themselves are not
+ * modelled. Its PostFilter adds a sentence to every failure message. If another plugin's PreFilter rejected
+ * the pod, it fails, and preemption does not run.
  */
 export const dynamicResources: PluginFactory = {
   name: "DynamicResources",
@@ -18,7 +20,7 @@ export const dynamicResources: PluginFactory = {
   create: () => ({
     name: "DynamicResources",
     dependsOn: "facts",
-    postFilter: ({ refusedAsWhole }) => (refusedAsWhole ? NO_STATE : NOTHING_TO_GIVE_BACK),
+    postFilter: ({ refusedAsWhole }) => (refusedAsWhole ? NO_STATE : NOTHING_TO_DEALLOCATE),
     requeueOn: [],
   }),
 };

@@ -1,11 +1,11 @@
-/** The scoring strategies of NodeResourcesFit. All arithmetic is Go's on 64-bit integers. */
+/** The scoring strategies of NodeResourcesFit. All arithmetic matches Go's 64-bit integer arithmetic. */
 import type { ScoringStrategy, UtilizationShapePoint } from "../args.js";
 import { multiplyDivide } from "../framework/integers.js";
 import type { SchedulerView } from "../framework/types.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
 import type { ScoredResource } from "./allocation.js";
 
-/** What is requested on a node already. */
+/** Returns the amount of a resource that is already requested on a node. */
 export type RequestedOf = (view: SchedulerView, node: number, resource: number) => number;
 
 export type FitScorer = (
@@ -15,7 +15,7 @@ export type FitScorer = (
   requestedOf: RequestedOf,
 ) => number;
 
-/** Highest score of a shape point (config.MaxCustomPriorityScore). */
+/** The highest score of a shape point (config.MaxCustomPriorityScore). */
 const MAX_SHAPE_SCORE = 10;
 
 export function scorerOf(strategy: ScoringStrategy): FitScorer {
@@ -29,18 +29,21 @@ export function scorerOf(strategy: ScoringStrategy): FitScorer {
   }
 }
 
-/** Free share after placing the pod, 0..100. */
+/** Returns the free percentage after placing the pod. */
 export function leastAllocatedScore(requested: number, allocatable: number): number {
   if (requested > allocatable) return 0;
   return multiplyDivide(allocatable - requested, MAX_NODE_SCORE, allocatable);
 }
 
-/** Used share after placing the pod, 0..100. */
+/** Returns the used percentage after placing the pod. */
 export function mostAllocatedScore(requested: number, allocatable: number): number {
   return multiplyDivide(Math.min(requested, allocatable), MAX_NODE_SCORE, allocatable);
 }
 
-/** The broken line through the points (utilization, 10 * score), flat outside, truncated inside. */
+/**
+ * Evaluates the piecewise linear function through the points (utilization, 10 * score). It is constant
+ * outside the points and truncated between them.
+ */
 export function shapeScore(shape: readonly UtilizationShapePoint[], utilization: number): number {
   const scale = MAX_NODE_SCORE / MAX_SHAPE_SCORE;
   let before: UtilizationShapePoint | undefined;
@@ -56,7 +59,10 @@ export function shapeScore(shape: readonly UtilizationShapePoint[], utilization:
   return (before?.score ?? 0) * scale;
 }
 
-/** Integer division at both stages. Resources that the node does not have are left out. */
+/**
+ * Both the per-resource scores and their mean use integer division. Resources that the node does not have are
+ * skipped.
+ */
 function weightedMean(score: (requested: number, allocatable: number) => number): FitScorer {
   return (view, node, resources, requestedOf) => {
     let sum = 0;
@@ -71,7 +77,7 @@ function weightedMean(score: (requested: number, allocatable: number) => number)
   };
 }
 
-/** Resources scoring 0 are left out of the mean altogether, which is rounded half away from zero. */
+/** Resources that score 0 are left out of the mean. The mean is rounded half away from zero. */
 function requestedToCapacityRatio(shape: readonly UtilizationShapePoint[]): FitScorer {
   return (view, node, resources, requestedOf) => {
     let sum = 0;

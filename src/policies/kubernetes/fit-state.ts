@@ -1,21 +1,24 @@
 import type { Rejection } from "../framework/types.js";
 
-/** With more resources than this, the set of insufficient ones no longer fits an exact integer. */
-export const MOST_MEMORABLE = 50;
+/**
+ * With more requested resources than this, the bitmask of insufficient ones no longer fits exactly in a
+ * double.
+ */
+export const MAX_CACHEABLE_RESOURCES = 50;
 
-/** What Filter looks at for one pod. */
+/** NodeResourcesFit's PreFilter state for one pod. */
 export interface FitState {
   readonly requests: readonly { readonly resource: number; readonly amount: number }[];
-  /** Requests nothing at all: only the number of pods counts. */
+  /** True if the pod requests nothing, so that only the node's pod limit applies. */
   readonly bestEffort: boolean;
-  /** Rejections by the set of insufficient resources, so that refusing allocates nothing. */
+  /** Cached rejections by bitmask of insufficient resources, so that rejecting a node allocates nothing. */
   readonly rejections: Map<number, Rejection>;
 }
 
-/** The reason of a node that has as many pods as it may. */
+/** The reason for a node that has reached its pod limit. */
 export const TOO_MANY_PODS = "Too many pods";
 
-/** The reason of a node that lacks a resource. */
+/** Returns the reason for a node that has too little of a resource. */
 export function insufficient(resource: string): string {
   return `Insufficient ${resource}`;
 }

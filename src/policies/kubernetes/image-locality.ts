@@ -11,12 +11,17 @@ import type {
 import { MAX_NODE_SCORE } from "../framework/types.js";
 
 const MEBIBYTE = 1024 * 1024;
-/** Below this, images do not matter (imagelocality.minThreshold). */
+/** A total image size below this scores 0 (imagelocality.minThreshold). */
 const MIN_BYTES = 23 * MEBIBYTE;
-/** From here on, one more byte a container does not matter (imagelocality.maxContainerThreshold). */
+/**
+ * A total image size above this amount per container adds nothing more (imagelocality.maxContainerThreshold).
+ */
 const MAX_BYTES_PER_CONTAINER = 1000 * MEBIBYTE;
 
-/** ImageLocality: prefers nodes that have the pod's images, weighted by size and by how widely they are spread. */
+/**
+ * ImageLocality prefers nodes that already have the pod's images, weighted by image size and by the fraction
+ * of nodes that have each image.
+ */
 export const imageLocality: PluginFactory = {
   name: "ImageLocality",
   description:
@@ -34,7 +39,7 @@ export const imageLocality: PluginFactory = {
     };
     const plugin: Plugin = {
       name: "ImageLocality",
-      // How many nodes have an image changes every node's score.
+      // The number of nodes that have an image affects every node's score.
       dependsOn: "cluster",
       score(view, pod, node) {
         const { images } = pod.shape;
@@ -48,12 +53,12 @@ export const imageLocality: PluginFactory = {
       },
       normalizer: "none",
     };
-    return { ...plugin, grouped: new ImageGroups(plugin) };
+    return { ...plugin, grouped: new GroupedImageRule(plugin) };
   },
 };
 
-/** Where no node has any of the pod's images, all score 0. */
-class ImageGroups implements GroupedRule {
+/** The grouped rule of ImageLocality. If no node has any of the pod's images, all nodes score 0. */
+class GroupedImageRule implements GroupedRule {
   readonly #plugin: Plugin;
   #view: SchedulerView | undefined;
   #pod: PodInfo | undefined;
@@ -68,22 +73,25 @@ class ImageGroups implements GroupedRule {
     return true;
   }
 
-  /** Where an image is known, nodes of one group differ. */
+  /**
+   * If some node has one of the images, the nodes of a group can differ, so the best-node search does not
+   * apply.
+   */
   weighResources(): boolean {
-    return !this.#isKnown();
+    return !this.#isAnyImagePresent();
   }
 
   score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
     const view = this.#view;
     const pod = this.#pod;
-    if (view === undefined || pod === undefined || !this.#isKnown()) return;
+    if (view === undefined || pod === undefined || !this.#isAnyImagePresent()) return;
     for (let i = 0; i < nodes.length; i++) {
       const score = this.#plugin.score?.(view, pod, nodes[i] as number, undefined) ?? 0;
       totals[i] = (totals[i] as number) + weight * score;
     }
   }
 
-  #isKnown(): boolean {
+  #isAnyImagePresent(): boolean {
     return this.#pod?.shape.images.some((name) => this.#view?.image(name) !== undefined) === true;
   }
 }

@@ -21,13 +21,13 @@ import {
   type AffinityScoreState,
   normalizeAffinity,
   scoreAffinity,
-  weighAffinity,
+  sumAffinityWeights,
 } from "./affinity-score.js";
 import { TopologyDomains } from "./topology-domains.js";
 
 /**
- * InterPodAffinity of kube-scheduler v1.34: a pod's required and preferred terms about the pods already in a
- * topology domain, and theirs about it.
+ * InterPodAffinity of kube-scheduler v1.34. It applies the incoming pod's required and preferred terms to the
+ * pods in each topology domain, and those pods' terms to the incoming pod.
  */
 export const interPodAffinity: PluginFactory = {
   name: "InterPodAffinity",
@@ -53,21 +53,22 @@ function create(args: InterPodAffinityArgs): Plugin<AffinityState, AffinityScore
     cloneState: cloneAffinity,
     filter: (view, _pod, node, state) => filterAffinity(state, view, node),
     preScore(view, pod) {
-      const state = weighAffinity(view, pod, args, records);
+      const state = sumAffinityWeights(view, pod, args, records);
       return state === undefined ? SKIP : { kind: "state", state };
     },
     score: (view, _pod, node, state) => scoreAffinity(state, view, node),
     normalizeScore: (_view, _pod, _nodes, scores) => normalizeAffinity(scores),
     requeueOn: ["AssignedPodAdd", "AssignedPodDelete", "NodeAdd", "NodeLabelUpdate"],
-    queueingHint: (pod, event) => mayMeetTerms(pod.shape, event),
+    queueingHint: (pod, event) => maySatisfyTerms(pod.shape, event),
   };
 }
 
 /**
- * The pod's required terms alone decide, each with all its fellows; a pod kept away by another's anti-affinity waits
- * for the look at long-unschedulable pods (interpodaffinity/plugin.go). Namespace labels are not looked up there.
+ * The queueing hint (interpodaffinity/plugin.go). Only the pod's own required terms count, and another pod
+ * must match all terms of a kind. A pod that was rejected by an existing pod's anti-affinity therefore waits
+ * for the periodic flush of unschedulable pods. Upstream does not look up namespace labels here.
  */
-function mayMeetTerms({ requiredAffinity, requiredAntiAffinity }: PodShape, event: QueueEvent): boolean {
+function maySatisfyTerms({ requiredAffinity, requiredAntiAffinity }: PodShape, event: QueueEvent): boolean {
   const allMatch = (terms: readonly AffinityTerm[], { shape }: PodInfo): boolean =>
     terms.length > 0 && terms.every((term) => term.matches(shape, {}));
   switch (event.kind) {
@@ -77,7 +78,7 @@ function mayMeetTerms({ requiredAffinity, requiredAntiAffinity }: PodShape, even
       return allMatch(requiredAntiAffinity, event.pod);
     case "NodeAdd": {
       const { labels } = event.node.info;
-      // Nobody is near on a node that lacks the term's label.
+      // A new node without the topology key cannot satisfy an affinity term.
       return (
         requiredAntiAffinity.length > 0 || requiredAffinity.some(({ topologyKey }) => topologyKey in labels)
       );

@@ -2,7 +2,7 @@ import { argsOr, DEFAULT_NODE_AFFINITY_ARGS } from "../args.js";
 import {
   compileNodeSelectorTerms,
   compilePreferredNodeAffinity,
-  labelsAskedBy,
+  labelKeysReadBy,
 } from "../framework/node-selector.js";
 import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, PluginFactory, Rejection } from "../framework/types.js";
@@ -14,8 +14,8 @@ const ADDED_REJECTION = rejectionOf("node(s) didn't match scheduler-enforced nod
 const CONFLICT = rejectionOf("pod affinity terms conflict");
 
 /**
- * NodeAffinity: refuses nodes that nodeSelector or required node affinity do not select, and prefers those with the
- * greatest sum of weights of matching preferred terms.
+ * NodeAffinity rejects nodes that do not match the pod's nodeSelector or required node affinity. It prefers
+ * the nodes with the highest total weight of matching preferred terms.
  */
 export const nodeAffinity: PluginFactory = {
   name: NAME,
@@ -27,7 +27,7 @@ export const nodeAffinity: PluginFactory = {
     const addedRequired =
       addedAffinity?.required === undefined ? undefined : compileNodeSelectorTerms(addedAffinity.required);
     const addedPreferred = compilePreferredNodeAffinity(addedAffinity);
-    const addedLabels = addedAffinity === undefined ? [] : labelsAskedBy(addedAffinity);
+    const addedLabels = addedAffinity === undefined ? [] : labelKeysReadBy(addedAffinity);
     return {
       name: NAME,
       dependsOn: "facts",

@@ -6,7 +6,7 @@ const REJECTION: Rejection = {
   reasons: ["node(s) didn't match the requested node name"],
 };
 
-/** NodeName: a pod that names its node goes there or nowhere. */
+/** NodeName allows only the node named in spec.nodeName, if that is set. */
 export const nodeName: PluginFactory = {
   name: "NodeName",
   description: "Refuses every node but the one that the pod names in spec.nodeName.",

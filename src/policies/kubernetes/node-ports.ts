@@ -8,7 +8,7 @@ const REJECTION: Rejection = {
   reasons: ["node(s) didn't have free ports for the requested pod ports"],
 };
 
-/** NodePorts: refuses nodes where a host port that the pod asks for is in use. */
+/** NodePorts rejects nodes where a host port that the pod requests is in use. */
 export const nodePorts: PluginFactory = {
   name: "NodePorts",
   description: "Refuses nodes where one of the pod's host ports is in use.",

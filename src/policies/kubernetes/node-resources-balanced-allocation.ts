@@ -7,7 +7,7 @@ import { type ScoredResource, scoredResources } from "./allocation.js";
 
 const NAME = "NodeResourcesBalancedAllocation";
 
-/** NodeResourcesBalancedAllocation: prefers nodes whose resources would be used in equal shares. */
+/** NodeResourcesBalancedAllocation prefers nodes whose resources would be used in equal fractions. */
 export const nodeResourcesBalancedAllocation: PluginFactory = {
   name: NAME,
   description: "Prefers nodes whose resources would be used in equal shares (small standard deviation).",
@@ -29,8 +29,8 @@ export const nodeResourcesBalancedAllocation: PluginFactory = {
 };
 
 /**
- * Standard deviation of the used shares after placing the pod. With two resources it is half their difference, as
- * the original computes it; the order of floating-point operations is the original's too.
+ * Returns the standard deviation of the used fractions after placing the pod. For two resources it is half
+ * their difference. The floating-point operations are in the same order as upstream.
  */
 function deviation(view: SchedulerView, node: number, resources: readonly ScoredResource[]): number {
   let count = 0;
@@ -40,10 +40,10 @@ function deviation(view: SchedulerView, node: number, resources: readonly Scored
   for (const { resource, request } of resources) {
     const allocatable = view.allocatable(node, resource);
     if (allocatable === 0) continue;
-    const share = shareOf(view.requested(node, resource) + request, allocatable);
-    if (count === 0) first = share;
-    else if (count === 1) second = share;
-    total += share;
+    const fraction = usedFraction(view.requested(node, resource) + request, allocatable);
+    if (count === 0) first = fraction;
+    else if (count === 1) second = fraction;
+    total += fraction;
     count++;
   }
   if (count < 2) return 0;
@@ -53,12 +53,12 @@ function deviation(view: SchedulerView, node: number, resources: readonly Scored
   for (const { resource, request } of resources) {
     const allocatable = view.allocatable(node, resource);
     if (allocatable === 0) continue;
-    const distance = shareOf(view.requested(node, resource) + request, allocatable) - mean;
+    const distance = usedFraction(view.requested(node, resource) + request, allocatable) - mean;
     squares += distance * distance;
   }
   return Math.sqrt(squares / count);
 }
 
-function shareOf(requested: number, allocatable: number): number {
+function usedFraction(requested: number, allocatable: number): number {
   return Math.min(1, requested / allocatable);
 }

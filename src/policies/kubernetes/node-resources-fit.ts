@@ -13,15 +13,16 @@ import type {
 import { CPU, MEMORY } from "../framework/types.js";
 import { type ScoredResource, scoredResources } from "./allocation.js";
 import { scorerOf } from "./fit-scorers.js";
-import { type FitState, insufficient, MOST_MEMORABLE, TOO_MANY_PODS } from "./fit-state.js";
+import { type FitState, insufficient, MAX_CACHEABLE_RESOURCES, TOO_MANY_PODS } from "./fit-state.js";
 
 const NAME = "NodeResourcesFit";
 
 /**
- * NodeResourcesFit: refuses nodes without room for the pod's requests, and scores how full a node would be.
+ * NodeResourcesFit rejects nodes without enough free capacity for the pod's requests, and scores nodes by how
+ * full they would be.
  *
- * Filter and score read requests differently (plugins/noderesources/resource_allocation.go): what must fit is what is asked for;
- * for scoring, containers without cpu or memory requests count a little.
+ * Filter and Score count requests differently (plugins/noderesources/resource_allocation.go). Filter uses the
+ * actual requests, while Score assumes a small default for a container without a CPU or memory request.
  */
 export const nodeResourcesFit: PluginFactory = {
   name: NAME,
@@ -52,27 +53,28 @@ function createFit(
     },
     filter(view, _pod, node, state) {
       const tooManyPods = view.podCount(node) + 1 > view.podsMax(node);
-      // Bit 0: the pods; bit i + 1: the i-th request; one bit further: an amount above the whole allocatable.
-      let lacking = tooManyPods ? 1 : 0;
+      // Bit 0 means too many pods, and bit i + 1 means that request i does not fit. The bit after those means
+      // that a request exceeds the node's whole allocatable amount.
+      let shortage = tooManyPods ? 1 : 0;
       if (!state.bestEffort) {
         let bit = 2;
         let unresolvable = false;
         for (const { resource, amount } of state.requests) {
           const allocatable = view.allocatable(node, resource);
           if (amount > allocatable - view.requested(node, resource)) {
-            lacking += bit;
+            shortage += bit;
             if (amount > allocatable) unresolvable = true;
           }
           bit *= 2;
         }
-        if (unresolvable) lacking += bit;
+        if (unresolvable) shortage += bit;
       }
-      if (lacking === 0) return undefined;
-      if (state.requests.length > MOST_MEMORABLE) return rejectionOf(view, node, state, tooManyPods);
-      let rejection = state.rejections.get(lacking);
+      if (shortage === 0) return undefined;
+      if (state.requests.length > MAX_CACHEABLE_RESOURCES) return rejectionOf(view, node, state, tooManyPods);
+      let rejection = state.rejections.get(shortage);
       if (rejection === undefined) {
         rejection = rejectionOf(view, node, state, tooManyPods);
-        state.rejections.set(lacking, rejection);
+        state.rejections.set(shortage, rejection);
       }
       return rejection;
     },
@@ -92,7 +94,7 @@ function createFit(
         case "NodeAdd":
           return fitsEmpty(pod, event.node);
         case "NodeAllocatableUpdate":
-          return fitsEmpty(pod, event.node) && givesMore(pod, event.before, event.node);
+          return fitsEmpty(pod, event.node) && hasGrown(pod, event.before, event.node);
         case "AssignedPodDelete":
           return true;
         default:
@@ -103,14 +105,17 @@ function createFit(
   return { ...plugin, grouped: new GroupedFitRule(plugin, args.scoringStrategy) };
 }
 
-/** Would the pod fit if nothing else were on the node? Ignored resources are not ignored here (fit.go, isFit). */
+/**
+ * Returns true if the pod would fit on the empty node. Ignored resources are not ignored here (isFit in
+ * fit.go).
+ */
 function fitsEmpty(pod: PodInfo, node: EventNode): boolean {
   const { requests } = pod.shape;
   return node.podsMax >= 1 && requests.every(({ resource, amount }) => amount <= amountOf(node, resource));
 }
 
-/** Does the node give more of what the pod asks for, or take more pods? */
-function givesMore(pod: PodInfo, before: EventNode, node: EventNode): boolean {
+/** Returns true if the node now has more of a resource that the pod requests, or a higher pod limit. */
+function hasGrown(pod: PodInfo, before: EventNode, node: EventNode): boolean {
   if (node.podsMax > before.podsMax) return true;
   return pod.shape.requests.some(({ resource }) => amountOf(node, resource) > amountOf(before, resource));
 }
@@ -119,7 +124,7 @@ function amountOf({ allocatable }: EventNode, wanted: number): number {
   return allocatable.find(({ resource }) => resource === wanted)?.amount ?? 0;
 }
 
-/** The incoming pod as this plugin's score counts it. */
+/** Returns the incoming pod's request as this plugin's score counts it. */
 function scoreRequest(pod: PodInfo, resource: number): number {
   if (resource === CPU) return pod.shape.scoreCpuMilli;
   return resource === MEMORY ? pod.shape.scoreMemoryBytes : pod.shape.scoreRequestOf(resource);
@@ -132,7 +137,10 @@ function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
   return args.ignoredResources.includes(name) || args.ignoredResourceGroups.includes(group);
 }
 
-/** All that lacks is named; asking for more than the node has at all cannot be resolved by removing pods. */
+/**
+ * Names every insufficient resource. A request above the node's allocatable amount cannot be resolved by
+ * removing pods.
+ */
 function rejectionOf(view: SchedulerView, node: number, state: FitState, tooManyPods: boolean): Rejection {
   const reasons = tooManyPods ? [TOO_MANY_PODS] : [];
   let code: Rejection["code"] = "Unschedulable";

@@ -11,7 +11,7 @@ const REJECTION: Rejection = {
   reasons: ["node(s) were unschedulable"],
 };
 
-/** NodeUnschedulable: a cordoned node takes only pods that tolerate being there. */
+/** NodeUnschedulable rejects a cordoned node unless the pod tolerates the unschedulable taint. */
 export const nodeUnschedulable: PluginFactory = {
   name: "NodeUnschedulable",
   description: "Refuses cordoned nodes, unless the pod tolerates node.kubernetes.io/unschedulable.",

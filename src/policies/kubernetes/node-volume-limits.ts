@@ -1,12 +1,12 @@
 import { driverOf, handleOf } from "../../kube/api/migrated-volumes.js";
 import type { InTreeDisk, PersistentVolumeClaim } from "../../kube/api/objects.js";
 import type { ClusterGroups } from "../fast/cluster-groups.js";
+import { VolumeNodes } from "../fast/plugins/volume-nodes.js";
 import { type VolumeExceptions, withVolumeRule } from "../fast/plugins/volume-rule.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import type { VolumesView } from "../framework/volumes.js";
 import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.js";
-import { VolumeNodes } from "./volume-nodes.js";
 
 const NAME = "NodeVolumeLimits";
 
@@ -17,19 +17,19 @@ const TOO_MANY: Rejection = {
 };
 
 /**
- * NodeVolumeLimits of kube-scheduler v1.34: a CSI driver's volumes on the node, those of the pod included, must not pass
- * the count that the driver registered in the node's CSINode. A volume that several pods share counts once; so does one
- * that is attached though no pod uses it. Volumes still to be made count by their class' provisioner.
- * Volumes of Kubernetes' own plugins count for the driver that took over.
+ * NodeVolumeLimits of kube-scheduler v1.34. The number of a CSI driver's volumes on a node, including the
+ * pod's, must not exceed the limit in the node's CSINode. A volume counts once even if several pods share it,
+ * and also if it is attached but unused. A volume that is still to be provisioned counts for its class's
+ * provisioner, and an in-tree volume for the CSI driver that it was migrated to.
  */
 export const nodeVolumeLimits: PluginFactory = {
   name: NAME,
   description: "Refuses nodes where a CSI driver could not attach the pod's volumes besides those there.",
   origin: "kubernetes",
-  create: () => withVolumeRule(create(), nearTheirLimits),
+  create: () => withVolumeRule(create(), nodesNearLimit),
 };
 
-/** A volume's unique name → its driver. */
+/** Maps a volume's unique name to its driver. */
 type AttachedVolumes = Map<string, string>;
 
 function create(): Plugin<AttachedVolumes | Rejection> {
@@ -64,24 +64,34 @@ function create(): Plugin<AttachedVolumes | Rejection> {
   };
 }
 
-/** Nodes with so many volumes, of whichever driver, that they may refuse these. All others take them. */
-function nearTheirLimits(
+/**
+ * Returns the nodes that have enough volumes, of any driver, that they may exceed a limit. All other nodes
+ * pass.
+ */
+function nodesNearLimit(
   { cache }: ClusterGroups,
   volumes: VolumesView,
   state: AttachedVolumes | Rejection,
 ): VolumeExceptions | undefined {
   if (!(state instanceof Map)) return undefined;
-  const taken = Math.min(...Array.from(state.values(), (driver) => volumes.volumesTakenEverywhere(driver)));
-  if (taken === Number.POSITIVE_INFINITY) return undefined;
+  const guaranteedSlots = Math.min(
+    ...Array.from(state.values(), (driver) => volumes.volumesTakenEverywhere(driver)),
+  );
+  if (guaranteedSlots === Number.POSITIVE_INFINITY) return undefined;
   const nodes = VolumeNodes.of(cache);
-  return { nodes: taken < state.size ? nodes.all : nodes.byVolumes.above(taken - state.size) };
+  return {
+    nodes: guaranteedSlots < state.size ? nodes.all : nodes.byVolumes.above(guaranteedSlots - state.size),
+  };
 }
 
 function isAnyCounted({ shape }: PodInfo): boolean {
   return shape.volumes.some((volume) => isClaim(volume) || isMigrated(volume.disk));
 }
 
-/** The incoming pod's volumes by unique name; a rejection where a claim is missing or another pod's. */
+/**
+ * Returns the incoming pod's volumes by unique name, or a rejection if a claim is missing or belongs to
+ * another pod.
+ */
 function volumesOfIncoming(volumes: VolumesView, pod: PodInfo): AttachedVolumes | Rejection {
   const { namespace } = pod.shape;
   const found: AttachedVolumes = new Map();
@@ -95,7 +105,7 @@ function volumesOfIncoming(volumes: VolumesView, pod: PodInfo): AttachedVolumes 
   return found;
 }
 
-/** Disks that the pod mounts without a claim. */
+/** Adds the disks that the pod mounts without a claim. */
 function addDisks({ shape }: PodInfo, found: AttachedVolumes): void {
   for (const volume of shape.volumes) {
     if (isClaim(volume) || !isMigrated(volume.disk)) continue;
@@ -112,7 +122,7 @@ function isMigrated(disk: InTreeDisk): disk is MigratedDisk {
   return disk.type === "awsElasticBlockStore" || disk.type === "gcePersistentDisk";
 }
 
-/** A missing claim of a pod that runs counts nothing. */
+/** Adds an existing pod's volumes. A missing claim is ignored. */
 function addVolumesOfExisting(volumes: VolumesView, pod: PodInfo, found: AttachedVolumes): void {
   if (pod.shape.volumes.length === 0) return;
   for (const { claim } of claimsOf(volumes, pod, isClaim)) {
@@ -121,7 +131,10 @@ function addVolumesOfExisting(volumes: VolumesView, pod: PodInfo, found: Attache
   addDisks(pod, found);
 }
 
-/** By its volume's driver and handle; a claim without a volume by its class' provisioner and its own name. */
+/**
+ * Adds a claim under its volume's driver and handle. A claim without a volume is added under its class's
+ * provisioner and its own name.
+ */
 function addVolume(volumes: VolumesView, claim: PersistentVolumeClaim, found: AttachedVolumes): void {
   const { namespace, name } = claim.metadata;
   const volume = claim.spec.volumeName === undefined ? undefined : volumes.volume(claim.spec.volumeName);
@@ -136,7 +149,7 @@ function addVolume(volumes: VolumesView, claim: PersistentVolumeClaim, found: At
   if (driver !== "") found.set(`${driver}/claim ${namespace}/${name}`, driver);
 }
 
-/** CSI volumes that are attached to the node according to the API, whoever uses them. */
+/** Returns the CSI volumes that have a VolumeAttachment to the node, whether or not a pod uses them. */
 function attachedTo(volumes: VolumesView, node: string): AttachedVolumes {
   const found: AttachedVolumes = new Map();
   for (const { attacher, persistentVolumeName } of volumes.attachmentsTo(node)) {

@@ -2,18 +2,20 @@ import { argsOr, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS, type PodTopologySpreadArgs } 
 import { GroupedSpreadRule } from "../fast/plugins/spread-rule.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory } from "../framework/types.js";
-import { SpreadTasks } from "./spread-constraints.js";
+import { ConstraintCache } from "./spread-constraints.js";
 import { cloneHard, countHard, filterHard, type SpreadState, updateHard } from "./spread-filter.js";
 import { mayRebalance } from "./spread-hint.js";
 import { countSoft, normalizeSoft, type SpreadScoreState, scoreSoft } from "./spread-score.js";
 import { TopologyDomains } from "./topology-domains.js";
 
 /**
- * PodTopologySpread of kube-scheduler v1.34: keeps the number of matching pods in the domains of a topology key
- * within maxSkew of each other (DoNotSchedule), or prefers nodes that would (ScheduleAnyway).
+ * PodTopologySpread of kube-scheduler v1.34. It keeps the numbers of matching pods in the domains of a
+ * topology key within maxSkew of each other (DoNotSchedule, called hard here), or prefers nodes that would
+ * (ScheduleAnyway, called soft).
  *
- * One departure, for the sake of the rule that an updated state equals a fresh one: upstream's update after a
- * removal also takes off terminating pods and pods under an empty selector, which it never counted.
+ * It differs from upstream in one point, so that an updated state always equals a fresh one. When a pod is
+ * removed, upstream also subtracts terminating pods and pods matched by an empty selector, although it never
+ * counted them.
  */
 export const podTopologySpread: PluginFactory = {
   name: "PodTopologySpread",
@@ -23,7 +25,7 @@ export const podTopologySpread: PluginFactory = {
 };
 
 function create(args: PodTopologySpreadArgs): Plugin<SpreadState, SpreadScoreState> {
-  const tasks = new SpreadTasks(args, new TopologyDomains());
+  const tasks = new ConstraintCache(args, new TopologyDomains());
   return {
     name: "PodTopologySpread",
     dependsOn: "domain",

@@ -1,6 +1,6 @@
 import type { PluginFactory, QueuedPod } from "../framework/types.js";
 
-/** PrioritySort: higher priority first, then the pod that has waited longer. */
+/** PrioritySort orders pods by descending priority, and then by how long they have waited. */
 export const prioritySort: PluginFactory = {
   name: "PrioritySort",
   description: "Takes pods of higher priority first, and among equals those that have waited longer.",
@@ -8,7 +8,10 @@ export const prioritySort: PluginFactory = {
   create: () => ({ name: "PrioritySort", dependsOn: "facts", queueSort: comparePriority }),
 };
 
-/** Negative when `a` goes first. Pods queued in the same microsecond go in the order they came. */
+/**
+ * Returns a negative number if `a` goes first. Pods that were queued in the same microsecond keep their order
+ * of arrival.
+ */
 export function comparePriority(a: QueuedPod, b: QueuedPod): number {
   return (
     b.pod.shape.priority - a.pod.shape.priority || a.timestampUs - b.timestampUs || a.sequence - b.sequence

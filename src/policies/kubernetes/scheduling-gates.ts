@@ -1,6 +1,6 @@
 import type { PluginFactory } from "../framework/types.js";
 
-/** SchedulingGates: a pod with a gate does not enter the queue. */
+/** SchedulingGates keeps a pod out of the active queue while it has a scheduling gate. */
 export const schedulingGates: PluginFactory = {
   name: "SchedulingGates",
   description: "Keeps a pod out of the queue while it has scheduling gates.",

@@ -2,7 +2,7 @@ import type { Taint, Toleration } from "../../kube/api/objects.js";
 import { isTolerated } from "../../kube/api/tolerations.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../topology/topology.js";
 import type { PodTopologySpreadArgs } from "../args.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
+import { ShapeMap } from "../fast/shape-map.js";
 import type { LabelPredicate, NodeInfo, PodInfo, PodShape, SpreadConstraint } from "../framework/types.js";
 import type { DomainColumn, TopologyDomains } from "./topology-domains.js";
 
@@ -22,17 +22,20 @@ export interface CountedConstraint {
   readonly selfMatch: 0 | 1;
 }
 
-/** What PodTopologySpread has to do for a pod shape. */
-export interface SpreadTask {
+/** The constraints that PodTopologySpread applies to a pod shape. */
+export interface ShapeConstraints {
   /** DoNotSchedule constraints, in the order given. */
   readonly hard: readonly CountedConstraint[];
   /** ScheduleAnyway constraints, in the order given. */
   readonly soft: readonly CountedConstraint[];
-  /** Scoring ignores nodes that lack any soft key; only the system's default constraints do without. */
+  /**
+   * If true, scoring ignores nodes that lack any soft constraint's key. It is false only for the system
+   * default constraints.
+   */
   readonly scoreNeedsAllKeys: boolean;
 }
 
-/** The constraints that a pod gets where it has none of its own. */
+/** A constraint for pods that have none of their own. */
 type DefaultConstraint = Omit<SpreadConstraint, "matches" | "selectorIsEmpty" | "labelSelector">;
 
 /** defaultingType: System (podtopologyspread/plugin.go, systemDefaultConstraints). */
@@ -41,12 +44,12 @@ const SYSTEM_DEFAULTS: readonly DefaultConstraint[] = [
   { topologyKey: LABEL_ZONE, maxSkew: 5, ...softDefaults() },
 ];
 
-/** Reads a pod shape's constraints, defaults included, and remembers the answer. */
-export class SpreadTasks {
+/** Compiles and caches the constraints of each pod shape, including the defaults. */
+export class ConstraintCache {
   readonly #domains: TopologyDomains;
   readonly #defaults: readonly DefaultConstraint[];
   readonly #systemDefaulted: boolean;
-  readonly #tasks = new ShapeMemory<SpreadTask>();
+  readonly #byShape = new ShapeMap<ShapeConstraints>();
 
   constructor(args: PodTopologySpreadArgs, domains: TopologyDomains) {
     this.#domains = domains;
@@ -54,16 +57,16 @@ export class SpreadTasks {
     this.#defaults = this.#systemDefaulted ? SYSTEM_DEFAULTS : args.defaultConstraints;
   }
 
-  of(shape: PodShape): SpreadTask {
-    let task = this.#tasks.get(shape);
-    if (task === undefined) {
-      task = this.#compile(shape);
-      this.#tasks.set(shape, task);
+  of(shape: PodShape): ShapeConstraints {
+    let compiled = this.#byShape.get(shape);
+    if (compiled === undefined) {
+      compiled = this.#compile(shape);
+      this.#byShape.set(shape, compiled);
     }
-    return task;
+    return compiled;
   }
 
-  #compile(shape: PodShape): SpreadTask {
+  #compile(shape: PodShape): ShapeConstraints {
     const explicit = shape.spreadConstraints.length > 0;
     const constraints = explicit ? shape.spreadConstraints : this.#defaultsFor(shape);
     const hard: CountedConstraint[] = [];
@@ -85,7 +88,7 @@ export class SpreadTasks {
   }
 }
 
-/** Has the node the topology keys of all these constraints? */
+/** Returns true if the node has the topology keys of all these constraints. */
 export function hasAllKeys(constraints: readonly CountedConstraint[], node: NodeInfo): boolean {
   for (const constraint of constraints) {
     if (constraint.domains.of(node) < 0) return false;
@@ -93,20 +96,20 @@ export function hasAllKeys(constraints: readonly CountedConstraint[], node: Node
   return true;
 }
 
-/** Do the constraint's inclusion policies let this node take part in counting? */
+/** Returns true if the constraint's nodeAffinityPolicy and nodeTaintsPolicy make the node eligible. */
 export function includesNode(constraint: CountedConstraint, shape: PodShape, node: NodeInfo): boolean {
   if (constraint.honorsNodeAffinity && shape.nodeAffinity !== undefined && !shape.nodeAffinity(node))
     return false;
   return !constraint.honorsNodeTaints || toleratesAll(shape.tolerations, node.taints);
 }
 
-/** Is this pod one that the constraint of a pod in `namespace` counts? */
+/** Returns true if the constraint of an incoming pod in `namespace` counts this pod. */
 export function countsPod(constraint: CountedConstraint, namespace: string, pod: PodInfo): boolean {
   if (constraint.countsNothing || pod.terminating) return false;
   return pod.shape.namespace === namespace && constraint.matches(pod.shape.labels);
 }
 
-/** How many of these pods the constraint counts. */
+/** Returns how many of these pods the constraint counts. */
 export function countPods(
   constraint: CountedConstraint,
   namespace: string,
@@ -114,7 +117,7 @@ export function countPods(
 ): number {
   if (constraint.countsNothing) return 0;
   let count = 0;
-  // Pods of one template come in runs: the last answer is often the next.
+  // Pods of one template are usually adjacent, so the previous result can often be reused.
   let shape: PodShape | undefined;
   let matched = false;
   for (let i = 0; i < pods.length; i++) {
@@ -144,7 +147,7 @@ function counted(constraint: SpreadConstraint, shape: PodShape, domains: DomainC
   };
 }
 
-/** No taint that keeps pods off the node (NoSchedule, NoExecute) is left untolerated. */
+/** Returns true if all NoSchedule and NoExecute taints are tolerated. */
 function toleratesAll(tolerations: readonly Toleration[], taints: readonly Taint[]): boolean {
   for (const taint of taints) {
     if (taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint)) return false;
@@ -152,7 +155,7 @@ function toleratesAll(tolerations: readonly Toleration[], taints: readonly Taint
   return true;
 }
 
-/** What API defaulting adds to the system's default constraints. */
+/** Returns the remaining fields of the system default constraints, as API defaulting sets them. */
 function softDefaults() {
   return {
     whenUnsatisfiable: "ScheduleAnyway",

@@ -22,20 +22,20 @@ export const MISSING_KEY: Rejection = {
   reasons: [`${REASON} (missing required label)`],
 };
 
-/** The hard constraints of the incoming pod with their counts; `counts[i]` belongs to `constraints[i]`. */
+/** The incoming pod's hard constraints with their counts. `counts[i]` belongs to `constraints[i]`. */
 export interface SpreadState {
   readonly constraints: readonly CountedConstraint[];
   readonly counts: readonly DomainCounts[];
 }
 
-/** Counts over all nodes, as a fresh PreFilter does. */
+/** Counts the matching pods on all nodes, as PreFilter does. */
 export function countHard(
   view: SchedulerView,
   pod: PodInfo,
   constraints: readonly CountedConstraint[],
 ): SpreadState {
   const nodes = view.nodeOrder;
-  // All labels first: then the columns have room for every domain.
+  // Look up every node's domain first, so that the columns can be sized for all domains.
   for (const constraint of constraints) {
     for (const node of nodes) constraint.domains.of(view.node(node));
   }
@@ -55,7 +55,7 @@ export function countHard(
   return { constraints, counts: columns.map(DomainCounts.of) };
 }
 
-/** The state after `changed` joined (+1) or left (-1) the node. */
+/** Updates the state after `changed` was added to (+1) or removed from (-1) the node. */
 export function updateHard(
   state: SpreadState,
   view: SchedulerView,
@@ -78,7 +78,7 @@ export function cloneHard(state: SpreadState): SpreadState {
   return { constraints: state.constraints, counts: state.counts.map((counts) => counts.clone()) };
 }
 
-/** The first constraint, in order, that this node would break. */
+/** Returns the rejection for the first constraint that placing the pod on this node would violate. */
 export function filterHard(state: SpreadState, view: SchedulerView, node: number): Rejection | undefined {
   const info = view.node(node);
   const { constraints, counts } = state;
@@ -93,21 +93,21 @@ export function filterHard(state: SpreadState, view: SchedulerView, node: number
   return undefined;
 }
 
-/** A domain in which no node takes part in counting. It counts as 0, but not towards the minimum. */
+/** Marks a domain without an eligible node. Its count reads as 0, but it does not lower the minimum. */
 export const UNREGISTERED = -1;
 
 /**
- * Matching pods by domain of one constraint, and the smallest count. Copies share their counts until one of them
- * changes some: preemption clones the state for each node, and most victims do not match. What is public is equal
- * between an updated and a fresh one; only {@link add} writes.
+ * The matching pods by domain for one constraint, and the smallest count. Clones share their counts until one
+ * of them changes, because preemption clones the state for each node and most victims do not match. The
+ * public fields of an updated instance equal those of a fresh one, and only {@link add} changes them.
  */
 export class DomainCounts {
-  /** By domain id; {@link UNREGISTERED} where no node takes part. */
+  /** Indexed by domain id. A domain without an eligible node has {@link UNREGISTERED}. */
   counts: Int32Array;
   readonly registered: number;
-  /** Smallest count over registered domains, 0 if there are none. */
+  /** The smallest count of any registered domain, or 0 if there is none. */
   minimum: number;
-  /** How many registered domains have a count; derived from the counts when first needed. */
+  /** The number of registered domains with each count. It is built on first use. */
   #domainsByCount: Map<number, number> | undefined;
   #shared = false;
 
@@ -117,7 +117,7 @@ export class DomainCounts {
     this.minimum = minimum;
   }
 
-  /** Takes the array over. */
+  /** Takes ownership of the array. */
   static of(this: void, counts: Int32Array): DomainCounts {
     let registered = 0;
     let minimum = Number.POSITIVE_INFINITY;
@@ -151,7 +151,8 @@ export class DomainCounts {
     if (left === 0) histogram.delete(before);
     else histogram.set(before, left);
     histogram.set(after, (histogram.get(after) ?? 0) + 1);
-    // A step is one: if the smallest count has lost its last domain, that domain's new count is the smallest.
+    // Counts change by 1. So if this was the last domain with the smallest count, its new count is the new
+    // minimum.
     if (after < this.minimum || (left === 0 && before === this.minimum)) this.minimum = after;
     this.counts[domain] = after;
   }

@@ -3,7 +3,7 @@ import { sameTaints } from "../framework/node-taints.js";
 import type { NodeInfo, PodInfo, QueueEvent } from "../framework/types.js";
 import type { CountedConstraint } from "./spread-constraints.js";
 
-/** May the event help a pod that these hard constraints kept away? */
+/** Returns true if the event may make a pod schedulable that these hard constraints rejected. */
 export function mayRebalance(hard: readonly CountedConstraint[], pod: PodInfo, event: QueueEvent): boolean {
   switch (event.kind) {
     case "AssignedPodAdd":

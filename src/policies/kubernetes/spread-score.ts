@@ -4,28 +4,31 @@ import {
   countPods,
   hasAllKeys,
   includesNode,
-  type SpreadTask,
+  type ShapeConstraints,
 } from "./spread-constraints.js";
 
-/** What scoring one pod needs; arrays go by soft constraint. */
+/** PodTopologySpread's PreScore state for one pod. The arrays have one entry per soft constraint. */
 export interface SpreadScoreState {
   readonly constraints: readonly CountedConstraint[];
-  /** ln(size + 2), size being the number of domains: the fewer there are, the less a pod in one of them weighs. */
+  /** ln(size + 2), where size is the number of domains. With fewer domains, each pod weighs less. */
   readonly weights: readonly number[];
-  /** Matching pods by domain id, for domains seen on feasible nodes. Empty for hostname, counted when asked. */
+  /**
+   * The matching pods by domain id, for the domains of feasible nodes. It is empty for a hostname constraint,
+   * whose pods are counted per node in Score.
+   */
   readonly counts: readonly Float64Array[];
   readonly needsAllKeys: boolean;
 }
 
-/** A domain that no feasible node is in: its pods are not counted. */
+/** Marks a domain without a feasible node. Its pods are not counted. */
 const UNSEEN = -1;
 
-/** Counts matching pods over all nodes of the cluster, in the domains that the feasible nodes are in. */
+/** Counts the matching pods on all nodes of the cluster, for the domains that contain a feasible node. */
 export function countSoft(
   view: SchedulerView,
   pod: PodInfo,
   feasible: Int32Array,
-  task: SpreadTask,
+  task: ShapeConstraints,
 ): SpreadScoreState {
   const constraints = task.soft;
   const needsAllKeys = task.scoreNeedsAllKeys;
@@ -51,7 +54,7 @@ export function countSoft(
   return { constraints, weights, counts, needsAllKeys };
 }
 
-/** Raw score, the lower the better; 0 for an ignored node. */
+/** Returns the raw score, where lower is better, or 0 for an ignored node. */
 export function scoreSoft(state: SpreadScoreState, view: SchedulerView, pod: PodInfo, node: number): number {
   const info = view.node(node);
   if (isIgnored(state, view, node)) return 0;
@@ -65,11 +68,13 @@ export function scoreSoft(state: SpreadScoreState, view: SchedulerView, pod: Pod
       : ((state.counts[i] as Float64Array)[domain] as number);
     score += count * (state.weights[i] as number) + (constraint.maxSkew - 1);
   }
-  // Never negative, so that JavaScript's rounding is Go's.
+  // The score is never negative, so JavaScript rounds it as Go does.
   return Math.round(score);
 }
 
-/** 100*(max + min - raw)/max over the nodes that are not ignored; those get 0. */
+/**
+ * Maps each raw score to 100 * (max + min - raw) / max. Ignored nodes get 0 and do not affect min and max.
+ */
 export function normalizeSoft(
   state: SpreadScoreState,
   view: SchedulerView,
@@ -101,7 +106,7 @@ function emptyColumn(constraint: CountedConstraint, view: SchedulerView): Float6
   return new Float64Array(constraint.domains.size).fill(UNSEEN);
 }
 
-/** How many domains the feasible nodes spread over; marks them as seen in `column`. */
+/** Returns the number of domains that contain a feasible node, and marks them as seen in `column`. */
 function domainSize(
   view: SchedulerView,
   feasible: Int32Array,
@@ -126,7 +131,7 @@ function domainSize(
   return size;
 }
 
-/** A missing label reads as the value "", and so shares its domain. */
+/** A missing label is read as the value "", so it shares that value's domain. */
 function domainOrMissing(constraint: CountedConstraint, domain: number): number {
   return domain < 0 ? constraint.domains.ofValue("") : domain;
 }

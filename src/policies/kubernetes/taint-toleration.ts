@@ -3,8 +3,8 @@ import { isTolerated } from "../../kube/api/tolerations.js";
 import type { NodeInfo, Plugin, PluginFactory, Rejection } from "../framework/types.js";
 
 /**
- * TaintToleration: refuses nodes with a NoSchedule or NoExecute taint that the pod does not tolerate, and prefers
- * those with fewer untolerated PreferNoSchedule taints.
+ * TaintToleration rejects nodes with a NoSchedule or NoExecute taint that the pod does not tolerate. It
+ * prefers nodes with fewer untolerated PreferNoSchedule taints.
  */
 export const taintToleration: PluginFactory = {
   name: "TaintToleration",
@@ -12,7 +12,8 @@ export const taintToleration: PluginFactory = {
     "Refuses nodes with a taint that the pod does not tolerate; prefers fewer untolerated PreferNoSchedule taints.",
   origin: "kubernetes",
   create: () => {
-    // Taint objects live as long as their node's facts, and most nodes of a pool share theirs.
+    // Rejections are cached per Taint object, which lives as long as its NodeInfo and is usually shared
+    // within a node pool.
     const rejections = new WeakMap<Taint, Rejection>();
     const plugin: Plugin<unknown, readonly Toleration[]> = {
       name: "TaintToleration",
@@ -56,7 +57,7 @@ export const taintToleration: PluginFactory = {
   },
 };
 
-/** No taint of the node keeps the pod away. */
+/** Returns true if the pod tolerates all NoSchedule and NoExecute taints of the node. */
 function tolerates(tolerations: readonly Toleration[], { taints }: NodeInfo): boolean {
   return taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint));
 }

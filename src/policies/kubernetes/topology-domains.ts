@@ -2,13 +2,16 @@ import { labelOf } from "../../kube/api/selectors.js";
 import type { NodeInfo } from "../framework/types.js";
 
 /**
- * Topology domains as small integers: for one topology key, each label value that a node has ever had gets the next
- * id. Ids are never reused, so that they may be kept as long as the owner lives.
+ * Maps the topology domains of one key to small integers. Each label value gets the next id when it is first
+ * seen. Ids are never reused, so they stay valid for the lifetime of the column.
  */
 export class DomainColumn {
   readonly topologyKey: string;
   readonly #idByValue = new Map<string, number>();
-  /** *Invariant:* `#domains[n]` is the domain of the very object `#nodes[n]`; a replaced node is looked up anew. */
+  /**
+   * *Invariant:* `#domains[n]` is the domain of exactly the object `#nodes[n]`. An updated node is looked up
+   * again.
+   */
   readonly #nodes: (NodeInfo | undefined)[] = [];
   readonly #domains: number[] = [];
 
@@ -16,18 +19,18 @@ export class DomainColumn {
     this.topologyKey = topologyKey;
   }
 
-  /** Ids given so far: every id is below it. */
+  /** The number of domain ids assigned so far. */
   get size(): number {
     return this.#idByValue.size;
   }
 
-  /** The node's domain, -1 where it lacks the key. */
+  /** Returns the node's domain, or -1 if it lacks the key. */
   of(node: NodeInfo): number {
     const id = node.id;
     return this.#nodes[id] === node ? (this.#domains[id] as number) : this.#lookUp(node);
   }
 
-  /** The domain of a label value, made if need be. */
+  /** Returns the domain of a label value, and assigns an id if the value is new. */
   ofValue(value: string): number {
     let domain = this.#idByValue.get(value);
     if (domain === undefined) {
@@ -50,7 +53,7 @@ export class DomainColumn {
   }
 }
 
-/** The columns of one plugin instance, by topology key. */
+/** The domain columns of one plugin instance, by topology key. */
 export class TopologyDomains {
   readonly #columns = new Map<string, DomainColumn>();
 

@@ -1,16 +1,20 @@
 import { SelectorIndex } from "../../kube/api/selector-index.js";
-import { ShapeMemory } from "../framework/shape-memory.js";
+import { ShapeMap } from "../fast/shape-map.js";
 import type { DisruptionBudget, PodInfo, PodShape } from "../framework/types.js";
 
-/** Which of preemption's victims a disruption budget would keep. Who is under which budget is remembered while the selectors are the same. */
+/**
+ * Decides which preemption victims would violate a PodDisruptionBudget. It caches the budgets that cover each
+ * shape for as long as the selectors stay the same.
+ */
 export class VictimBudgets {
   #budgets: readonly DisruptionBudget[] = [];
   #index = new SelectorIndex([]);
-  #byShape = new ShapeMemory<readonly number[]>();
+  #byShape = new ShapeMap<readonly number[]>();
 
   /**
-   * Walks the pods in order, each taking one disruption from every budget that covers it; those that find a budget
-   * used up are violating. A list of `budgets` keeps its selectors.
+   * Goes through the pods in order. Each pod uses one disruption of every budget that covers it, and is
+   * violating if one of those budgets has none left. The selectors in a `budgets` array must not change
+   * between calls.
    */
   split(
     pods: readonly PodInfo[],
@@ -19,7 +23,7 @@ export class VictimBudgets {
     if (budgets.length === 0) return { violating: [], others: pods };
     if (budgets !== this.#budgets && !this.#index.isOf(budgets)) {
       this.#index = new SelectorIndex(budgets);
-      this.#byShape = new ShapeMemory();
+      this.#byShape = new ShapeMap();
     }
     this.#budgets = budgets;
     const taken: number[] = [];
@@ -27,31 +31,31 @@ export class VictimBudgets {
     const others: PodInfo[] = [];
     for (const pod of pods) {
       let violates = false;
-      for (const place of this.#covering(pod.shape)) {
-        const { disruptedPods, disruptionsAllowed } = budgets[place] as DisruptionBudget;
-        // The API server is already processing its disruption.
+      for (const index of this.#covering(pod.shape)) {
+        const { disruptedPods, disruptionsAllowed } = budgets[index] as DisruptionBudget;
+        // The API server is already processing this pod's disruption.
         if (disruptedPods.size > 0 && disruptedPods.has(pod.name)) continue;
-        taken.push(place);
-        violates ||= timesIn(taken, place) > disruptionsAllowed;
+        taken.push(index);
+        violates ||= countOccurrences(taken, index) > disruptionsAllowed;
       }
       (violates ? violating : others).push(pod);
     }
     return { violating, others };
   }
 
-  /** Places of the budgets; a pod without labels is under none. */
+  /** Returns the indexes of the budgets that cover the shape. No budget covers a pod without labels. */
   #covering(shape: PodShape): readonly number[] {
-    let places = this.#byShape.get(shape);
-    if (places === undefined) {
+    let indexes = this.#byShape.get(shape);
+    if (indexes === undefined) {
       const { namespace, labels } = shape;
-      places = Object.keys(labels).length === 0 ? [] : this.#index.matching(namespace, labels);
-      this.#byShape.set(shape, places);
+      indexes = Object.keys(labels).length === 0 ? [] : this.#index.matching(namespace, labels);
+      this.#byShape.set(shape, indexes);
     }
-    return places;
+    return indexes;
   }
 }
 
-function timesIn(list: readonly number[], wanted: number): number {
+function countOccurrences(list: readonly number[], wanted: number): number {
   let times = 0;
   for (const one of list) if (one === wanted) times++;
   return times;

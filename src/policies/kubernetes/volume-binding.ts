@@ -1,6 +1,7 @@
 import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/objects.js";
 import { exceptionsForClaims } from "../fast/plugins/volume-binding-exceptions.js";
 import { withVolumeRule } from "../fast/plugins/volume-rule.js";
+import { VolumeVerdictCache } from "../fast/plugins/volume-verdict-cache.js";
 import { SKIP } from "../framework/skip.js";
 import type { NodeInfo, Plugin, PluginFactory, PodInfo, Rejection } from "../framework/types.js";
 import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
@@ -13,11 +14,10 @@ import {
   NO_PROVISIONER,
   notFound,
   type PodClaims,
+  preBoundVolumes,
   SELECTED_NODE,
-  volumesKeptFor,
   whyNotOwned,
 } from "./volume-claims.js";
-import { VerdictsByClaims } from "./volume-verdicts.js";
 
 const NAME = "VolumeBinding";
 
@@ -27,9 +27,10 @@ const NO_SPACE = "node(s) did not have enough free storage";
 const VOLUME_MISSING = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
 
 /**
- * VolumeBinding of kube-scheduler v1.34: bound volumes must be within the node's reach; for each claim that waits for
- * its first consumer there must be a volume to bind there, or a provisioner that may make one. Immediate claims must be
- * bound before. It does not score: that needs a feature gate which is off.
+ * VolumeBinding of kube-scheduler v1.34. The node must be able to mount the pod's bound volumes. Each
+ * WaitForFirstConsumer claim needs a matching volume on the node, or a provisioner that can create one there.
+ * Immediate claims must already be bound. The plugin does not score, because that is behind a feature gate
+ * that is off by default.
  */
 export const volumeBinding: PluginFactory = {
   name: NAME,
@@ -37,14 +38,14 @@ export const volumeBinding: PluginFactory = {
     "Refuses nodes that the pod's volumes do not reach, and where its unbound claims could not be satisfied.",
   origin: "kubernetes",
   create() {
-    const known = new VerdictsByClaims();
+    const cached = new VolumeVerdictCache();
     return withVolumeRule(create(), (groups, volumes, claims) =>
-      exceptionsForClaims(groups, volumes, claims, known),
+      exceptionsForClaims(groups, volumes, claims, cached),
     );
   },
 };
 
-/** What would be done for the pod's delayed claims on a node. */
+/** The bindings and provisioning that the pod's WaitForFirstConsumer claims would get on a node. */
 export interface PodVolumes {
   readonly bindings: readonly { readonly claim: PersistentVolumeClaim; readonly volume: VolumeInfo }[];
   readonly provisions: readonly PersistentVolumeClaim[];
@@ -52,25 +53,25 @@ export interface PodVolumes {
 
 function create(): Plugin<PodClaims> {
   const rejections = new Map<string, Rejection>();
-  const refuse = (reasons: readonly string[]) => {
+  const rejectionFor = (reasons: readonly string[]) => {
     const key = reasons.join();
-    const known = rejections.get(key) ?? unresolvable(reasons);
-    rejections.set(key, known);
-    return known;
+    const cached = rejections.get(key) ?? unresolvable(reasons);
+    rejections.set(key, cached);
+    return cached;
   };
   return {
     name: NAME,
     dependsOn: "cluster",
     preFilter(view, pod) {
       if (view.volumes === undefined || !pod.shape.volumes.some(isClaim)) return SKIP;
-      const sorted = sortOut(view.volumes, pod);
+      const sorted = classifyClaims(view.volumes, pod);
       if (typeof sorted === "string") return { kind: "reject", rejection: unresolvable([sorted]) };
       return { kind: "state", state: sorted };
     },
     filter(view, _pod, node, claims) {
       if (view.volumes === undefined) return undefined;
       const found = findPodVolumes(view.volumes, claims, view.node(node));
-      return Array.isArray(found) ? refuse(found) : undefined;
+      return Array.isArray(found) ? rejectionFor(found) : undefined;
     },
     requeueOn: [
       "StorageClassAdd",
@@ -85,8 +86,8 @@ function create(): Plugin<PodClaims> {
   };
 }
 
-/** The pod's claims by what is to be done about them, or why no node can take the pod. */
-export function sortOut(volumes: VolumesView, pod: PodInfo): PodClaims | string {
+/** Sorts the pod's claims into bound and delayed ones, or returns the reason why no node is feasible. */
+export function classifyClaims(volumes: VolumesView, pod: PodInfo): PodClaims | string {
   const claims: PersistentVolumeClaim[] = [];
   for (const { name, ephemeral, claim } of claimsOf(volumes, pod, isClaim)) {
     const obstacle = whyUnusable(name, ephemeral, claim, pod);
@@ -103,7 +104,7 @@ export function sortOut(volumes: VolumesView, pod: PodInfo): PodClaims | string 
   return {
     bound: claims.filter(isFullyBound),
     delayed: unbound.sort(bySize),
-    kept: new Map(unbound.map((claim) => [claim, volumesKeptFor(volumes, claim)])),
+    kept: new Map(unbound.map((claim) => [claim, preBoundVolumes(volumes, claim)])),
   };
 }
 
@@ -128,7 +129,10 @@ function whyUnusable(
   return ephemeral ? whyNotOwned(claim, pod) : undefined;
 }
 
-/** What the claims would get on the node, or the reasons why they cannot have it (binder.go, FindPodVolumes). */
+/**
+ * Returns what the claims would get on the node, or the reasons why the node is infeasible (FindPodVolumes in
+ * binder.go).
+ */
 export function findPodVolumes(
   volumes: VolumesView,
   { bound, delayed, kept }: PodClaims,
@@ -140,7 +144,7 @@ export function findPodVolumes(
   const bindings: { claim: PersistentVolumeClaim; volume: VolumeInfo }[] = [];
   const provisions: PersistentVolumeClaim[] = [];
   const unmatched: PersistentVolumeClaim[] = [];
-  // One that is being provisioned for another node decides at once.
+  // A claim that is being provisioned for another node rejects this node immediately.
   const selected = (claim: PersistentVolumeClaim) => claim.metadata.annotations[SELECTED_NODE];
   if (delayed.some((claim) => selected(claim) !== undefined && selected(claim) !== node.name)) {
     return [...conflict, ...others];
@@ -160,17 +164,17 @@ export function findPodVolumes(
     }
   }
   provisions.push(...unmatched);
-  // The first claim that objects decides.
+  // The first claim that cannot be provisioned determines the reason.
   for (const claim of provisions) {
     const storageClass = volumes.storageClass(classOf(claim));
     if (!mayProvision(storageClass, node)) return [...conflict, ...others];
-    if (hasRoom(volumes, claim, storageClass, node)) continue;
+    if (hasEnoughCapacity(volumes, claim, storageClass, node)) continue;
     return [...reasons.filter((reason) => reason === NODE_CONFLICT), NO_SPACE, ...others];
   }
   return reasons.length > 0 ? reasons : { bindings, provisions };
 }
 
-/** The first claim that objects ends the walk. */
+/** Checks the bound claims, and stops at the first conflict. */
 function boundConflicts(
   volumes: VolumesView,
   bound: readonly PersistentVolumeClaim[],
@@ -190,8 +194,11 @@ function mayProvision(storageClass: StorageClass | undefined, node: NodeInfo): s
   return provisioner !== "" && provisioner !== NO_PROVISIONER && topologyAllows(storageClass, node.labels);
 }
 
-/** Has the provisioner said that it has room for the claim where the node is? Most say nothing (hasEnoughCapacity). */
-function hasRoom(
+/**
+ * Returns true if the driver reports enough capacity for the claim at the node, or does not report capacity
+ * at all, as most do not (hasEnoughCapacity).
+ */
+function hasEnoughCapacity(
   volumes: VolumesView,
   { spec }: PersistentVolumeClaim,
   { metadata, provisioner }: StorageClass,

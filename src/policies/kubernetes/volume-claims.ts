@@ -1,24 +1,29 @@
-/** Claims of a pod as the volume plugins look them up, and which persistent volume would suit one. */
+/** Looks up a pod's claims for the volume plugins, and finds a persistent volume that matches a claim. */
 import type { PersistentVolume, PersistentVolumeClaim } from "../../kube/api/objects.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { NodeInfo, PodInfo, PodVolume } from "../framework/types.js";
 import { claimNameOf, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
 
-/** Set by the volume controller when both sides of a binding are written (storagehelpers.AnnBindCompleted). */
+/**
+ * The annotation that the volume controller sets once both sides of a binding are written
+ * (storagehelpers.AnnBindCompleted).
+ */
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
-/** The node that a claim waits to be provisioned for (storagehelpers.AnnSelectedNode). */
+/**
+ * The annotation that names the node for which a claim is to be provisioned (storagehelpers.AnnSelectedNode).
+ */
 export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
-/** A class whose volumes are made by hand (storagehelpers.NotSupportedProvisioner). */
+/** The provisioner of a class whose volumes are created manually (storagehelpers.NotSupportedProvisioner). */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
 export type ClaimVolume = Exclude<PodVolume, { readonly kind: "disk" }>;
 
-/** The pod's claims, sorted out. */
+/** A pod's claims, sorted by what they need. */
 export interface PodClaims {
   readonly bound: readonly PersistentVolumeClaim[];
-  /** Unbound ones that wait for their first consumer, smallest request first. */
+  /** The unbound WaitForFirstConsumer claims, smallest request first. */
   readonly delayed: readonly PersistentVolumeClaim[];
-  /** The volumes that are kept for each of those. */
+  /** For each delayed claim, the volumes whose claimRef names it. */
   readonly kept: ReadonlyMap<PersistentVolumeClaim, readonly VolumeInfo[]>;
 }
 
@@ -26,12 +31,15 @@ export function isClaim(volume: PodVolume): volume is ClaimVolume {
   return volume.kind !== "disk";
 }
 
-/** Volumes that name a persistentVolumeClaim: what ephemeral ones become stands not in the pod. */
+/**
+ * Returns true for a volume that names a persistentVolumeClaim. An ephemeral volume's claim is not named in
+ * the pod spec.
+ */
 export function isNamedClaim(volume: PodVolume): volume is ClaimVolume {
   return volume.kind === "claim" || volume.kind === "statefulSet";
 }
 
-/** The claims of these volumes, each with its name; a claim may be missing. */
+/** Returns the name and the claim for each wanted volume. A claim is undefined if it does not exist. */
 export function claimsOf(
   volumes: VolumesView,
   pod: PodInfo,
@@ -52,7 +60,10 @@ export function notFound(claimName: string): string {
   return `persistentvolumeclaim "${claimName}" not found`;
 }
 
-/** An ephemeral volume's claim must be the pod's own, else why not (ephemeral.VolumeIsForPod). */
+/**
+ * Returns an error message if the pod does not own the ephemeral volume's claim, and otherwise undefined
+ * (ephemeral.VolumeIsForPod).
+ */
 export function whyNotOwned(claim: PersistentVolumeClaim, pod: PodInfo): string | undefined {
   const { name, namespace, ownerReferences } = claim.metadata;
   const owned = ownerReferences.some(
@@ -66,20 +77,23 @@ export function classOf(claim: PersistentVolumeClaim): string {
   return claim.spec.storageClassName ?? "";
 }
 
-/** Both sides know of each other. */
+/** Returns true if the claim names its volume and the binding is complete. */
 export function isFullyBound({ metadata, spec }: PersistentVolumeClaim): boolean {
   return spec.volumeName !== undefined && Object.hasOwn(metadata.annotations, BIND_COMPLETED);
 }
 
-/** Does the volume belong to the claim, or is it kept for it? */
+/** Returns true if the volume is bound or pre-bound to the claim. */
 export function isForClaim({ claimRef }: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean {
   if (claimRef === undefined) return false;
   if (claimRef.name !== metadata.name || claimRef.namespace !== metadata.namespace) return false;
   return claimRef.uid === "" || claimRef.uid === metadata.uid;
 }
 
-/** Volumes of the claim's class that are kept for a claim of its name. Beside unclaimed ones it can get no others. */
-export function volumesKeptFor(volumes: VolumesView, claim: PersistentVolumeClaim): readonly VolumeInfo[] {
+/**
+ * Returns the volumes of the claim's class whose claimRef names the claim. The claim can only get one of
+ * these or an unclaimed volume.
+ */
+export function preBoundVolumes(volumes: VolumesView, claim: PersistentVolumeClaim): readonly VolumeInfo[] {
   const { namespace, name } = claim.metadata;
   return volumes
     .volumesKeptFor(namespace, name)
@@ -87,10 +101,13 @@ export function volumesKeptFor(volumes: VolumesView, claim: PersistentVolumeClai
 }
 
 /**
- * The volume kept for the claim, else the smallest that suits it (component-helpers FindMatchingVolume): large enough,
- * of its mode, class and access modes, available, selected by it, and within reach of the node. Undefined where there
- * is none, or where the one kept for it is out of the node's reach. Without a node the volume controller asks, who
- * leaves other volumes to the scheduler when `delayed`.
+ * Returns the volume that is pre-bound to the claim, or else the smallest matching one (FindMatchingVolume in
+ * component-helpers). A volume matches if it is large enough, available and accessible from the node, and has
+ * the claim's volume mode, class, access modes and labels. Returns undefined if there is none, or if the node
+ * cannot access the pre-bound volume.
+ *
+ * The volume controller calls this without a node. If `delayed` is set, it then considers only pre-bound
+ * volumes and leaves the rest to the scheduler.
  */
 export function findMatchingVolume(
   claim: PersistentVolumeClaim,
@@ -107,11 +124,11 @@ export function findMatchingVolume(
     if (excluded.has(candidate) || (object.claimRef !== undefined && !isForClaim(object, claim))) continue;
     if (object.storage < storage || object.volumeMode !== volumeMode) continue;
     if (object.metadata.deletionTimestamp !== undefined) continue;
-    const inReach = node === undefined || candidate.reaches(node);
-    if (isForClaim(object, claim)) return inReach ? candidate : undefined;
+    const isAccessible = node === undefined || candidate.reaches(node);
+    if (isForClaim(object, claim)) return isAccessible ? candidate : undefined;
     if (node === undefined && delayed) continue;
     if (object.phase !== "Available" || object.storageClassName !== classOf(claim)) continue;
-    if (!inReach || !selects(object.metadata.labels)) continue;
+    if (!isAccessible || !selects(object.metadata.labels)) continue;
     if (!accessModes.every((mode) => object.accessModes.includes(mode))) continue;
     if (smallest === undefined || object.storage < smallest.object.storage) smallest = candidate;
   }

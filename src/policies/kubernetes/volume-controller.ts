@@ -1,7 +1,8 @@
 /**
- * What Kubernetes does to volume objects around a decision, all at once: the volume controller's bindings before it,
- * and after it those that the scheduler asks for in Reserve and PreBind, with the provisioner's part. Upstream the API
- * writes and the wait for the provisioner (at most bindTimeoutSeconds, 600) lie between.
+ * Applies the changes that Kubernetes makes to storage objects around a scheduling decision, without any
+ * delay. Before the decision, the volume controller binds claims. After it, the scheduler requests bindings
+ * in Reserve and PreBind, and the provisioner creates volumes. A real cluster also spends time on API writes
+ * and waits for the provisioner (up to bindTimeoutSeconds, 600 by default).
  */
 
 import { assert } from "../../base/assert.js";
@@ -16,26 +17,26 @@ import { labelOf } from "../../kube/api/selectors.js";
 import { LABEL_ZONE } from "../../kube/api/well-known.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
 import type { VolumeInfo, VolumesView, VolumeTable } from "../framework/volumes.js";
-import { findPodVolumes, sortOut } from "./volume-binding.js";
+import { classifyClaims, findPodVolumes } from "./volume-binding.js";
 import {
   BIND_COMPLETED,
   classOf,
   findMatchingVolume,
   isForClaim,
   NO_PROVISIONER,
-  volumesKeptFor,
+  preBoundVolumes,
 } from "./volume-claims.js";
 
 /**
- * Binds the claims that no controller has said anything of yet (manifests; a snapshot's claims have a phase): claims
- * that name their volume, claims that a volume is kept for, and those of immediate classes. A claim that names no class
- * gets the default one, as by admission.
+ * Binds the claims that have no phase yet, which come from manifests and not from snapshots. This covers
+ * claims that name their volume, claims with a pre-bound volume, and claims of Immediate classes. A claim
+ * without a class gets the default class, as it would from admission.
  */
 export function bindImmediateClaims(table: VolumeTable): void {
-  const byDefault = [...table.storageClasses].find(({ isDefault }) => isDefault)?.metadata.name;
+  const defaultClass = [...table.storageClasses].find(({ isDefault }) => isDefault)?.metadata.name;
   for (const given of table.unseenClaims) {
-    const named = given.spec.storageClassName !== undefined || byDefault === undefined;
-    const claim = named ? given : { ...given, spec: { ...given.spec, storageClassName: byDefault } };
+    const named = given.spec.storageClassName !== undefined || defaultClass === undefined;
+    const claim = named ? given : { ...given, spec: { ...given.spec, storageClassName: defaultClass } };
     const volume = immediateVolume(table, claim);
     if (volume !== undefined) bind(table, claim, volume.object);
     else table.set({ ...claim, phase: "Pending" });
@@ -53,13 +54,13 @@ function immediateVolume(table: VolumeTable, claim: PersistentVolumeClaim): Volu
   const storageClass = table.storageClass(classOf(claim));
   const delayed = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
   const unclaimed = delayed ? [] : table.unclaimedVolumes(classOf(claim));
-  const candidates = [...volumesKeptFor(table, claim), ...unclaimed];
+  const candidates = [...preBoundVolumes(table, claim), ...unclaimed];
   const found = findMatchingVolume(claim, candidates, undefined, new Set(), delayed);
   if (found !== undefined || delayed || storageClass === undefined || !canProvision(storageClass))
     return found;
-  // Which of the allowed places it gets is the provisioner's choice; here it is the first.
-  const [place] = storageClass.allowedTopologies;
-  const terms = place?.map(({ key, values }) => ({
+  // A real provisioner may choose any allowed topology. This one takes the first.
+  const [topology] = storageClass.allowedTopologies;
+  const terms = topology?.map(({ key, values }) => ({
     key,
     operator: "In" as const,
     values: values.slice(0, 1),
@@ -68,12 +69,12 @@ function immediateVolume(table: VolumeTable, claim: PersistentVolumeClaim): Volu
 }
 
 /**
- * Binds the pod's delayed claims as decided for the node: each to the volume found for it, or to a new one that only
- * nodes in the same place reach. The pod passes VolumeBinding's Filter there.
+ * Binds the pod's delayed claims for the chosen node: each to its matching volume, or to a new volume that is
+ * restricted to the node's topology. The pod must pass VolumeBinding's Filter on that node.
  */
 export function bindPodVolumes(table: VolumeTable, pod: PodInfo, node: NodeInfo): void {
   if (pod.shape.volumes.length === 0) return;
-  const claims = sortOut(table, pod);
+  const claims = classifyClaims(table, pod);
   assert(typeof claims !== "string", "the pod's claims were usable when its node was chosen");
   const found = findPodVolumes(table, claims, node);
   assert(!Array.isArray(found), "the node satisfies the pod's claims");
@@ -81,7 +82,7 @@ export function bindPodVolumes(table: VolumeTable, pod: PodInfo, node: NodeInfo)
   for (const claim of found.provisions) {
     const storageClass = table.storageClass(classOf(claim));
     assert(storageClass !== undefined, "a claim that is provisioned has a class");
-    const terms = placeOf(table, storageClass, node);
+    const terms = topologyOf(table, storageClass, node);
     bind(table, claim, provision(table, claim, storageClass, terms).object);
   }
 }
@@ -91,17 +92,18 @@ function canProvision({ provisioner }: StorageClass): boolean {
 }
 
 /**
- * Where a volume made for the node can be reached from: the node's values of the topology keys that the driver
- * registered there, else of those its class restricts, else of the zone.
+ * Returns the node affinity of a volume that is provisioned for the node. It uses the node's values for the
+ * topology keys that the driver registered there, or else for the keys that the class restricts, or else for
+ * the zone.
  */
-function placeOf(
+function topologyOf(
   volumes: VolumesView,
   { provisioner, allowedTopologies }: StorageClass,
   node: NodeInfo,
 ): NodeSelectorTerm["matchExpressions"] {
   const driver = volumes.csiNode(node.name)?.drivers.find(({ name }) => name === driverOf(provisioner));
   const restricted = [...new Set(allowedTopologies.flatMap((term) => term.map(({ key }) => key)))];
-  // Where the driver says nothing and the class allows all, a volume is bound to its zone.
+  // If the driver has not registered on the node and the class allows all topologies, the volume is zonal.
   const keys = driver?.topologyKeys ?? (restricted.length > 0 ? restricted : [LABEL_ZONE]);
   return keys.flatMap((key) => {
     const value = labelOf(node.labels, key);
@@ -113,7 +115,7 @@ function provision(
   table: VolumeTable,
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
-  place: NodeSelectorTerm["matchExpressions"] = [],
+  topology: NodeSelectorTerm["matchExpressions"] = [],
 ): VolumeInfo {
   const { namespace, name } = claim.metadata;
   const volumeName = `pvc-${namespace}-${name}`;
@@ -125,16 +127,16 @@ function provision(
     accessModes,
     storageClassName: storageClass.metadata.name,
     volumeMode,
-    ...(place.length === 0 ? {} : { nodeAffinity: [{ matchExpressions: place, matchFields: [] }] }),
+    ...(topology.length === 0 ? {} : { nodeAffinity: [{ matchExpressions: topology, matchFields: [] }] }),
     csi: { driver: driverOf(storageClass.provisioner), volumeHandle: volumeName },
     phase: "Available",
   });
-  const made = table.volume(volumeName);
-  assert(made !== undefined, "a volume just made is there");
-  return made;
+  const created = table.volume(volumeName);
+  assert(created !== undefined, "a volume just made is there");
+  return created;
 }
 
-/** Both sides of the binding, complete. */
+/** Writes both sides of a completed binding. */
 function bind(table: VolumeTable, claim: PersistentVolumeClaim, volume: PersistentVolume): void {
   const { namespace, name, uid, annotations } = claim.metadata;
   table.set({ ...volume, claimRef: { namespace, name, uid }, phase: "Bound" });

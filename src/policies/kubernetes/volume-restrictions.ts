@@ -1,6 +1,6 @@
 import type { InTreeDisk } from "../../kube/api/objects.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import { followPods } from "../framework/follow-pods.js";
+import { observePods } from "../framework/observe-pods.js";
 import { SKIP } from "../framework/skip.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection, SchedulerView } from "../framework/types.js";
 import { claimNameOf } from "../framework/volumes.js";
@@ -23,8 +23,9 @@ const CLAIM_IN_USE: Rejection = {
 };
 
 /**
- * VolumeRestrictions of kube-scheduler v1.34: a disk mounted on the node keeps other pods' mounts of it away unless all
- * are read-only (EBS volumes always), and a claim with ReadWriteOncePod serves one pod in the whole cluster.
+ * VolumeRestrictions of kube-scheduler v1.34. Two pods on one node cannot mount the same disk unless both
+ * mount it read-only, and never if it is an EBS volume. A ReadWriteOncePod claim can be used by only one pod
+ * in the whole cluster.
  */
 export const volumeRestrictions: PluginFactory = {
   name: NAME,
@@ -38,15 +39,18 @@ interface RestrictionsState {
   readonly disks: readonly InTreeDisk[];
   /** Names of the pod's ReadWriteOncePod claims. */
   readonly claims: ReadonlySet<string>;
-  /** How often pods on nodes use them. Upstream begins with one for each claim in use, however many use it. */
+  /**
+   * The number of uses of these claims by assigned pods. Upstream starts with 1 for each claim in use,
+   * however many pods use it.
+   */
   uses: number;
 }
 
 function create(cache: SchedulerCache | undefined): Plugin<RestrictionsState> {
-  /** Counted from the first pod with such a claim on. */
+  /** The counts are created when the first pod with a ReadWriteOncePod claim is scheduled. */
   let counted: ReadonlyMap<string, number> | undefined;
   const usesOf = (view: SchedulerView, pod: PodInfo, claims: ReadonlySet<string>): number => {
-    // An overlay has pods that the cache knows nothing of.
+    // An overlay may contain pods that the cache does not.
     if (cache === undefined || view !== cache) return usesInCluster(view, pod, claims);
     counted ??= countUses(cache);
     let uses = 0;
@@ -69,7 +73,7 @@ function create(cache: SchedulerCache | undefined): Plugin<RestrictionsState> {
       if (disks.length === 0 && uses === 0) return SKIP;
       return { kind: "state", state: { disks, claims, uses } };
     },
-    // Names alone are compared here, not namespaces, as upstream does.
+    // Only claim names are compared here, not namespaces, as upstream does.
     addPod: (state, _view, _pod, added) => {
       state.uses += usesBy(added, state.claims);
     },
@@ -82,15 +86,18 @@ function create(cache: SchedulerCache | undefined): Plugin<RestrictionsState> {
       return state.uses > 0 ? CLAIM_IN_USE : undefined;
     },
     requeueOn: ["AssignedPodDelete", "NodeAdd", "PersistentVolumeClaimAdd"],
-    queueingHint: (pod, event) => event.kind !== "AssignedPodDelete" || wasInTheWay(event.pod, pod),
+    queueingHint: (pod, event) => event.kind !== "AssignedPodDelete" || wasConflicting(event.pod, pod),
   };
 }
 
-/** Did the pod that is gone mount a disk or a claim of the one that waits? (isSchedulableAfterPodDeleted) */
-function wasInTheWay(gone: PodInfo, { name, shape }: PodInfo): boolean {
-  if (gone.shape.namespace !== shape.namespace) return false;
+/**
+ * Returns true if the deleted pod mounted a disk or a claim of the pending pod
+ * (isSchedulableAfterPodDeleted).
+ */
+function wasConflicting(deleted: PodInfo, { name, shape }: PodInfo): boolean {
+  if (deleted.shape.namespace !== shape.namespace) return false;
   const claims = new Set(shape.volumes.filter(isNamedClaim).map((volume) => claimNameOf(volume, name)));
-  return hasConflict(disksOf(shape), [gone]) || usesBy(gone, claims) > 0;
+  return hasConflict(disksOf(shape), [deleted]) || usesBy(deleted, claims) > 0;
 }
 
 function disksOf({ volumes }: PodInfo["shape"]): readonly InTreeDisk[] {
@@ -101,15 +108,18 @@ function missing(claimName: string): Rejection {
   return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [notFound(claimName)] };
 }
 
-/** How often pods on live nodes use each claim, by `namespace/name`: kept as they come and go. */
+/**
+ * Returns the number of uses of each claim by pods on live nodes, keyed by `namespace/name`. The map stays up
+ * to date.
+ */
 function countUses(cache: SchedulerCache): ReadonlyMap<string, number> {
   const uses = new Map<string, number>();
-  followPods(cache, {
-    pod({ name, shape }, by) {
+  observePods(cache, {
+    pod({ name, shape }, delta) {
       for (const volume of shape.volumes) {
         if (!isNamedClaim(volume)) continue;
         const claim = `${shape.namespace}/${claimNameOf(volume, name)}`;
-        uses.set(claim, (uses.get(claim) ?? 0) + by);
+        uses.set(claim, (uses.get(claim) ?? 0) + delta);
       }
     },
   });
@@ -142,7 +152,10 @@ function hasConflict(disks: readonly InTreeDisk[], pods: readonly PodInfo[]): bo
   );
 }
 
-/** Two mounts of the same disk, not both read-only. RBD images are the same if they share a monitor, pool and image. */
+/**
+ * Returns true for two mounts of the same disk that are not both read-only. Two RBD images are the same if
+ * they have the same pool and image and share a monitor.
+ */
 function conflict(a: InTreeDisk, b: InTreeDisk): boolean {
   if (a.type === "awsElasticBlockStore") return b.type === a.type && a.volumeID === b.volumeID;
   if (b.type === "awsElasticBlockStore" || (a.readOnly && b.readOnly)) return false;

@@ -14,15 +14,16 @@ const CONFLICT: Rejection = {
   reasons: ["node(s) had no available volume zone"],
 };
 
-/** Labels of old and what they are called since. */
+/** The deprecated beta topology labels and their current names. */
 const TOPOLOGY_LABELS: readonly string[] = [LABEL_ZONE_BETA, LABEL_REGION_BETA, LABEL_ZONE, LABEL_REGION];
 
-/** Between the zones of a volume that is in several. */
+/** Separates the zones in the label of a multi-zone volume. */
 const DELIMITER = "__";
 
 /**
- * VolumeZone of kube-scheduler v1.34: a bound volume's zone and region labels must fit the node's. A node without any
- * such label takes every volume. What a volume says in its node affinity is VolumeBinding's business.
+ * VolumeZone of kube-scheduler v1.34. The zone and region labels of a bound volume must match the node's. A
+ * node without any such label accepts every volume. A volume's node affinity is checked by VolumeBinding
+ * instead.
  */
 export const volumeZone: PluginFactory = {
   name: NAME,
@@ -59,7 +60,7 @@ function create(): Plugin<readonly VolumeTopology[]> {
   };
 }
 
-/** The zone and region labels of the pod's bound volumes, or why no node can take it. */
+/** Returns the zone and region labels of the pod's bound volumes, or the reason why no node is feasible. */
 function topologiesOf(volumes: VolumesView, pod: PodInfo): VolumeTopology[] | string {
   const topologies: VolumeTopology[] = [];
   for (const { name, claim } of claimsOf(volumes, pod, isNamedClaim)) {
@@ -71,7 +72,7 @@ function topologiesOf(volumes: VolumesView, pod: PodInfo): VolumeTopology[] | st
       if (className === "") return "PersistentVolumeClaim had no pv name and storageClass name";
       const storageClass = volumes.storageClass(className);
       if (storageClass === undefined) return `storageclass.storage.k8s.io "${className}" not found`;
-      // Where it will be is decided together with the node.
+      // The volume's zone is decided together with the node.
       if (storageClass.volumeBindingMode === "WaitForFirstConsumer") continue;
       return "PersistentVolume had no name";
     }
@@ -82,7 +83,7 @@ function topologiesOf(volumes: VolumesView, pod: PodInfo): VolumeTopology[] | st
   return topologies;
 }
 
-/** A label with an empty zone among its zones is ignored (volumehelpers.LabelZonesToSet). */
+/** A label that contains an empty zone name is ignored (volumehelpers.LabelZonesToSet). */
 function labelledTopologies({ metadata }: PersistentVolume): VolumeTopology[] {
   return TOPOLOGY_LABELS.flatMap((key) => {
     const label = labelOf(metadata.labels, key);
@@ -94,12 +95,12 @@ function labelledTopologies({ metadata }: PersistentVolume): VolumeTopology[] {
 function fits(topologies: readonly VolumeTopology[], { labels }: NodeInfo): boolean {
   if (!TOPOLOGY_LABELS.some((key) => labelOf(labels, key) !== undefined)) return true;
   return topologies.every(({ key, values }) => {
-    const value = labelOf(labels, key) ?? labelOf(labels, sinceRenamed(key));
+    const value = labelOf(labels, key) ?? labelOf(labels, currentLabelName(key));
     return value !== undefined && values.has(value);
   });
 }
 
-function sinceRenamed(key: string): string {
+function currentLabelName(key: string): string {
   if (key === LABEL_ZONE_BETA) return LABEL_ZONE;
   return key === LABEL_REGION_BETA ? LABEL_REGION : key;
 }

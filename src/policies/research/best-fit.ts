@@ -1,10 +1,10 @@
+import { freeFractionsAfter } from "../fast/batch-view-helpers.js";
 import { freeShareAfter } from "../view-helpers.js";
 import { defineResearchPolicy } from "./define.js";
-import { freeSharesAfter } from "./shares.js";
 
 /**
- * Best fit: prefers the node that would be left with the least free capacity (mean of free shares over the
- * node's resources). Resolution: one percent of a node.
+ * Best fit prefers the node that would have the least free capacity left, measured as the mean free fraction
+ * of its resources. The resolution is one percent of a node.
  */
 export const bestFit = defineResearchPolicy({
   name: "BestFit",
@@ -13,7 +13,7 @@ export const bestFit = defineResearchPolicy({
   dependsOn: "node",
   score: (view, pod, node) => 100 - Math.floor(100 * freeShareAfter(view, pod, node)),
   scoreAll(cache, pod, nodes, scores) {
-    freeSharesAfter(cache, pod, nodes, scores);
+    freeFractionsAfter(cache, pod, nodes, scores);
     for (let i = 0; i < nodes.length; i++) scores[i] = 100 - Math.floor(100 * (scores[i] as number));
   },
 });

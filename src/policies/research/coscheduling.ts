@@ -1,16 +1,20 @@
 import { present } from "../../base/assert.js";
-import { followPods } from "../framework/follow-pods.js";
+import { observePods } from "../framework/observe-pods.js";
 import type { PluginFactory, PodInfo, QueuedPod } from "../framework/types.js";
 
-/** Of the whole group, so that its last pods may still find room (PostFilter). */
-const GAP_FORGIVEN = 0.1;
+/**
+ * If at most this fraction of a group is still missing, one unschedulable pod does not make the others
+ * release their nodes (PostFilter).
+ */
+const TOLERATED_MISSING_FRACTION = 0.1;
 
-/** CoschedulingArgs.permitWaitingTimeSeconds */
+/** The default of CoschedulingArgs.permitWaitingTimeSeconds. */
 const TIMEOUT_US = 60_000_000;
 
 /**
- * Gang scheduling as the plugin of scheduler-plugins does it (pkg/coscheduling): pods of a PodGroup keep their nodes and wait until
- * `minMember` of them have one, then all are bound. When one finds none, or the time is over, all give theirs back.
+ * Gang scheduling as in scheduler-plugins (pkg/coscheduling). The pods of a PodGroup keep their nodes and
+ * wait until `minMember` of them have one, and are then all bound. If one pod finds no node or the timeout
+ * expires, all of them release their nodes.
  */
 export const coscheduling: PluginFactory = {
   name: "Coscheduling",
@@ -19,8 +23,8 @@ export const coscheduling: PluginFactory = {
   ordersQueue: true,
   create: (args, { cache }) => {
     const groups = new Groups();
-    followPods(present(cache, "who starts groups sees the cluster"), {
-      pod: (pod, by) => groups.placed(pod, by),
+    observePods(present(cache, "who starts groups sees the cluster"), {
+      pod: (pod, delta) => groups.placed(pod, delta),
     });
     const timeoutUs = timeoutOf(args) ?? TIMEOUT_US;
     return {
@@ -60,20 +64,20 @@ export const coscheduling: PluginFactory = {
         const { placed, waiting } = groups.of(podGroup.key);
         waiting.delete(pod);
         const missing = podGroup.minMember - placed;
-        if (why === "refused" && missing <= GAP_FORGIVEN * podGroup.minMember) return [];
+        if (why === "refused" && missing <= TOLERATED_MISSING_FRACTION * podGroup.minMember) return [];
         const others = [...waiting];
         waiting.clear();
         return others;
       },
-      forget: (pod) => groups.gone(pod),
+      forget: (pod) => groups.removeMember(pod),
     };
   },
 };
 
 interface Group {
-  /** Pods that there are, with a node or without. */
+  /** The ids of the group's existing pods, assigned or not. */
   readonly members: Set<number>;
-  /** Pods on live nodes, those that wait there for the others included. */
+  /** The number of its pods on live nodes, including those that are waiting in Permit. */
   placed: number;
   readonly waiting: Set<PodInfo>;
 }
@@ -94,19 +98,22 @@ class Groups {
     if (shape.podGroup !== undefined) this.of(shape.podGroup.key).members.add(id);
   }
 
-  placed(pod: PodInfo, by: 1 | -1): void {
+  placed(pod: PodInfo, delta: 1 | -1): void {
     const { podGroup } = pod.shape;
     if (podGroup === undefined) return;
     this.member(pod);
-    this.of(podGroup.key).placed += by;
+    this.of(podGroup.key).placed += delta;
   }
 
-  gone({ id, shape }: PodInfo): void {
+  removeMember({ id, shape }: PodInfo): void {
     if (shape.podGroup !== undefined) this.of(shape.podGroup.key).members.delete(id);
   }
 }
 
-/** Higher priority first, then the older group or pod, then by name, which keeps a group together (Less). */
+/**
+ * Orders by higher priority, then by the older group or pod, and then by name, which keeps a group together
+ * (Less).
+ */
 function compareGroups(a: QueuedPod, b: QueuedPod): number {
   const older = createdUs(a) - createdUs(b);
   return b.pod.shape.priority - a.pod.shape.priority || older || compareNames(a.pod, b.pod);

@@ -1,4 +1,7 @@
-/** How policies of the research shelf are made: as a user's own, and with a rule for many nodes at once. */
+/**
+ * Defines the built-in research policies. They use the same API as a user's policy, and may also score many
+ * nodes at once.
+ */
 
 import type { ClusterGroups } from "../fast/cluster-groups.js";
 import type { FeasibleNodes } from "../fast/feasible-nodes.js";
@@ -8,7 +11,7 @@ import type { GroupedRule, Plugin, PluginContext, PluginFactory, PodInfo } from 
 import { definePolicy, type PolicyDefinition, type PolicyRules } from "../policy.js";
 
 export interface ResearchRules extends PolicyRules {
-  /** Writes into `scores[i]` what `score` says of `nodes[i]`. */
+  /** Writes the result of `score` for `nodes[i]` into `scores[i]`. */
   scoreAll?(cache: SchedulerCache, pod: PodInfo, nodes: Int32Array, scores: Float64Array): void;
 }
 
@@ -21,13 +24,13 @@ export interface ResearchDefinition extends PolicyDefinition, ResearchRules {
 
 export function defineResearchPolicy(definition: ResearchDefinition): PluginFactory {
   const { create } = definition;
-  let made: ResearchRules = definition;
+  let rules: ResearchRules = definition;
   const factory = definePolicy({
     ...definition,
     ...(create !== undefined && {
       create: (context: PluginContext, args: unknown) => {
-        made = create(context, args);
-        return made;
+        rules = create(context, args);
+        return rules;
       },
     }),
   });
@@ -37,19 +40,19 @@ export function defineResearchPolicy(definition: ResearchDefinition): PluginFact
     ...(definition.asksUsage === true && { asksUsage: true }),
     create: (args, context) => {
       const plugin = factory.create(args, context);
-      const { scoreAll } = made;
-      return scoreAll === undefined ? plugin : { ...plugin, grouped: new ScoresAtOnce(plugin, scoreAll) };
+      const { scoreAll } = rules;
+      return scoreAll === undefined ? plugin : { ...plugin, grouped: new BatchScoreRule(plugin, scoreAll) };
     },
   };
 }
 
-/** Scores, normalised as the framework does it node by node. */
-class ScoresAtOnce implements GroupedRule {
+/** A grouped rule that calls `scoreAll` and normalises the result as the framework does. */
+class BatchScoreRule implements GroupedRule {
   readonly #plugin: Plugin;
   readonly #scoreAll: NonNullable<ResearchRules["scoreAll"]>;
   #cache: SchedulerCache | undefined;
   #pod: PodInfo | undefined;
-  /** Reused. */
+  /** A reused buffer. */
   #scores = new Float64Array(0);
 
   constructor(plugin: Plugin, scoreAll: NonNullable<ResearchRules["scoreAll"]>) {
@@ -63,7 +66,7 @@ class ScoresAtOnce implements GroupedRule {
     return true;
   }
 
-  /** Nodes of one group differ, by more than cpu and memory. */
+  /** These scores cannot be expressed as a resource query, so the best-node search does not apply. */
   weighResources(): boolean {
     return false;
   }

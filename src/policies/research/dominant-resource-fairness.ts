@@ -1,12 +1,13 @@
 import { present } from "../../base/assert.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import { followPods } from "../framework/follow-pods.js";
+import { observePods } from "../framework/observe-pods.js";
 import type { PluginFactory, PodInfo, QueuedPod } from "../framework/types.js";
 import { comparePriority } from "../kubernetes/priority-sort.js";
 
 /**
- * Dominant-resource fairness (Ghodsi et al., NSDI 2011): next is a pod of the namespace whose largest share of any resource of
- * the cluster is the smallest. Pods of higher priority go first all the same.
+ * Dominant resource fairness (Ghodsi et al., NSDI 2011). A namespace's dominant share is the largest fraction
+ * of any cluster resource that its pods request. The next pod comes from the namespace with the smallest
+ * dominant share, but pods of higher priority still go first.
  */
 export const dominantResourceFairness: PluginFactory = {
   name: "DominantResourceFairness",
@@ -14,7 +15,7 @@ export const dominantResourceFairness: PluginFactory = {
   origin: "research",
   ordersQueue: true,
   create: (_, { cache }) => {
-    const shares = new Shares(present(cache, "who orders a queue sees the cluster"));
+    const shares = new DominantShares(present(cache, "who orders a queue sees the cluster"));
     return {
       name: "DominantResourceFairness",
       dependsOn: "cluster",
@@ -27,23 +28,23 @@ export const dominantResourceFairness: PluginFactory = {
   },
 };
 
-/** What namespaces have of a cluster's resources. */
-class Shares {
-  /** By resource id. */
+/** Tracks each namespace's share of the cluster's resources. */
+class DominantShares {
+  /** Indexed by resource id. */
   readonly #total: number[] = [];
   readonly #used = new Map<string, number[]>();
 
   constructor(cache: SchedulerCache) {
-    followPods(cache, {
-      node: (node, by) => {
+    observePods(cache, {
+      node: (node, delta) => {
         for (let resource = 0; resource < cache.resources.count; resource++)
-          add(this.#total, resource, by * cache.allocatable(node, resource));
+          add(this.#total, resource, delta * cache.allocatable(node, resource));
       },
-      pod: (pod, by) => this.#count(pod, by),
+      pod: (pod, delta) => this.#count(pod, delta),
     });
   }
 
-  /** The dominant share, 0 to 1. */
+  /** Returns the dominant share, from 0 to 1. */
   of(namespace: string): number {
     let dominant = 0;
     for (const [resource, used] of (this.#used.get(namespace) ?? []).entries()) {
@@ -53,13 +54,13 @@ class Shares {
     return dominant;
   }
 
-  #count({ shape }: PodInfo, by: 1 | -1): void {
+  #count({ shape }: PodInfo, delta: 1 | -1): void {
     let used = this.#used.get(shape.namespace);
     if (used === undefined) {
       used = [];
       this.#used.set(shape.namespace, used);
     }
-    for (const { resource, amount } of shape.requests) add(used, resource, by * amount);
+    for (const { resource, amount } of shape.requests) add(used, resource, delta * amount);
   }
 }
 

@@ -1,11 +1,11 @@
+import { demandTimesFreeOn } from "../fast/batch-view-helpers.js";
 import { demandTimesFree } from "../view-helpers.js";
 import { defineResearchPolicy } from "./define.js";
-import { demandTimesFreeOn } from "./shares.js";
 
 /**
- * Dot product: prefers the node where the pod's request and what is free, both as shares of the node, have the
- * smallest dot product, as the DotProd baseline of FGD (USENIX ATC'23 §6.1). Resolution: one part in a million,
- * then a hundredth of the range over the feasible nodes.
+ * Prefers the node with the smallest dot product of the pod's requests and the free capacity, both as
+ * fractions of the node, like the DotProd baseline of FGD (USENIX ATC'23, section 6.1). The raw score has a
+ * resolution of one part in a million, and is normalised to a hundredth of its range over the feasible nodes.
  */
 export const dotProduct = defineResearchPolicy({
   name: "DotProduct",

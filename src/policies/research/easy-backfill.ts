@@ -2,19 +2,21 @@ import { present } from "../../base/assert.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { PluginFactory, PodInfo, QueuedPod, Rejection, SchedulerView } from "../framework/types.js";
 
-const KEPT: Rejection = {
+const RESERVED: Rejection = {
   plugin: "EasyBackfill",
   code: "UnschedulableAndUnresolvable",
   reasons: ["node(s) kept room for a pod that has waited longer"],
 };
 
-/** Who refuses a node that will do once others have ended. */
-const FOR_NOW: ReadonlySet<string> = new Set(["NodeResourcesFit", KEPT.plugin]);
+/** The plugins whose rejections go away when other pods finish. */
+const TEMPORARY_REJECTERS: ReadonlySet<string> = new Set(["NodeResourcesFit", RESERVED.plugin]);
 
 /**
- * EASY backfilling (Lifka, JSSPP 1995; Mu'alem and Feitelson, IEEE TPDS 12, 2001): first come, first served, and the first pod that
- * finds no room is promised the node where it will, by how long the pods there run. Later ones may go before it if they end by
- * then, or fit beside it. What pods say of their length is taken to be true; those that never end make no room.
+ * EASY backfilling (Lifka, JSSPP 1995; Mu'alem and Feitelson, IEEE TPDS 12, 2001). Pods are scheduled first
+ * come, first served. The first pod that does not fit gets a reservation on the node where it will fit
+ * earliest, given the durations of the pods there. A later pod may use that node only if it ends before the
+ * reservation starts or fits next to the reserved pod. Declared durations are trusted, and pods without one
+ * never free their resources.
  */
 export const easyBackfill: PluginFactory = {
   name: "EasyBackfill",
@@ -23,7 +25,7 @@ export const easyBackfill: PluginFactory = {
   origin: "research",
   ordersQueue: true,
   create: (_, { cache, now }) => {
-    const line = new Line(
+    const queue = new BackfillQueue(
       present(cache, "who keeps room sees the cluster"),
       present(now, "who keeps room knows the time"),
     );
@@ -31,37 +33,39 @@ export const easyBackfill: PluginFactory = {
       name: "EasyBackfill",
       dependsOn: "cluster",
       queueSort: ({ pod: a }: QueuedPod, { pod: b }: QueuedPod) => compare(a, b),
-      filter: (view, pod, node) => (line.mayTake(view, pod, node) ? undefined : KEPT),
+      filter: (view, pod, node) => (queue.mayUse(view, pod, node) ? undefined : RESERVED),
       postFilter: (_context, pod, rejections) => {
-        const nodes = [...rejections].flatMap(([node, { plugin }]) => (FOR_NOW.has(plugin) ? [node] : []));
-        line.wait(pod, nodes);
+        const nodes = [...rejections].flatMap(([node, { plugin }]) =>
+          TEMPORARY_REJECTERS.has(plugin) ? [node] : [],
+        );
+        queue.wait(pod, nodes);
         return { kind: "unschedulable", message: "Waits for others to end." };
       },
-      reserve: (_view, pod) => line.leave(pod),
-      forget: (pod) => line.leave(pod),
+      reserve: (_view, pod) => queue.leave(pod),
+      forget: (pod) => queue.leave(pod),
     };
   },
 };
 
-/** Higher priority first, then the pod that came first, however often it was refused. */
+/** Orders by higher priority, then by creation order, regardless of how often a pod was rejected. */
 function compare(a: PodInfo, b: PodInfo): number {
   return b.shape.priority - a.shape.priority || a.id - b.id;
 }
 
-interface Promised {
+interface Reservation {
   readonly pod: PodInfo;
   readonly node: number;
   readonly atUs: number;
 }
 
-/** Pods that found no room, and what the first of them is promised. */
-class Line {
+/** The pods that did not fit, and the reservation for the first of them. */
+class BackfillQueue {
   readonly #cache: SchedulerCache;
   readonly #now: () => number;
-  /** With the nodes that would do if others ended. */
+  /** For each waiting pod, the nodes that would be feasible once other pods finish. */
   readonly #waiting = new Map<PodInfo, readonly number[]>();
-  /** undefined: to be found anew; null: nobody is promised anything. */
-  #promise: Promised | null | undefined = null;
+  /** Undefined if the reservation must be recomputed, and null if there is none. */
+  #reservation: Reservation | null | undefined = null;
 
   constructor(cache: SchedulerCache, now: () => number) {
     this.#cache = cache;
@@ -70,76 +74,81 @@ class Line {
 
   wait(pod: PodInfo, nodes: readonly number[]): void {
     this.#waiting.set(pod, nodes);
-    this.#promise = undefined;
+    this.#reservation = undefined;
   }
 
   leave(pod: PodInfo): void {
-    if (this.#waiting.delete(pod)) this.#promise = undefined;
+    if (this.#waiting.delete(pod)) this.#reservation = undefined;
   }
 
-  mayTake(view: SchedulerView, pod: PodInfo, node: number): boolean {
-    const promise = this.#promised();
-    if (promise === null || promise.node !== node || compare(pod, promise.pod) <= 0) return true;
-    if (this.#now() + lengthUs(pod) <= promise.atUs) return true;
-    const beside = this.#stillThere(view, node, promise.atUs);
-    return fits(view, beside, [promise.pod, pod], node, promise.pod);
+  mayUse(view: SchedulerView, pod: PodInfo, node: number): boolean {
+    const reservation = this.#currentReservation();
+    if (reservation === null || reservation.node !== node || compare(pod, reservation.pod) <= 0) return true;
+    if (this.#now() + durationUsOf(pod) <= reservation.atUs) return true;
+    const remaining = this.#runningAt(view, node, reservation.atUs);
+    return fits(view, remaining, [reservation.pod, pod], node, reservation.pod);
   }
 
-  #promised(): Promised | null {
-    const known = this.#promise;
-    if (known !== undefined && (known === null || this.#cache.nodePosition(known.node) >= 0)) return known;
-    this.#promise = null;
-    // One that no end of another helps must not keep the next from being promised something.
+  #currentReservation(): Reservation | null {
+    const cached = this.#reservation;
+    if (cached !== undefined && (cached === null || this.#cache.nodePosition(cached.node) >= 0))
+      return cached;
+    this.#reservation = null;
+    // A pod that can never fit must not prevent the next one from getting a reservation.
     for (const [pod, nodes] of [...this.#waiting].sort(([a], [b]) => compare(a, b))) {
       for (const node of nodes) {
         const atUs = this.#earliest(pod, node);
-        if (atUs < (this.#promise?.atUs ?? Number.POSITIVE_INFINITY)) this.#promise = { pod, node, atUs };
+        if (atUs < (this.#reservation?.atUs ?? Number.POSITIVE_INFINITY))
+          this.#reservation = { pod, node, atUs };
       }
-      if (this.#promise !== null) break;
+      if (this.#reservation !== null) break;
     }
-    return this.#promise;
+    return this.#reservation;
   }
 
-  /** When the node has room for the pod, if nobody else comes; Infinity: never. */
+  /** Returns when the pod will fit on the node if no other pod arrives, or Infinity if it never will. */
   #earliest(pod: PodInfo, node: number): number {
     if (this.#cache.nodePosition(node) < 0) return Number.POSITIVE_INFINITY;
     const ends = [...new Set(this.#cache.podsOn(node).map((other) => this.#endUs(other)))];
     for (const atUs of [this.#now(), ...ends.sort((a, b) => a - b)]) {
       if (atUs === Number.POSITIVE_INFINITY) break;
-      if (fits(this.#cache, this.#stillThere(this.#cache, node, atUs), [pod], node, pod)) return atUs;
+      if (fits(this.#cache, this.#runningAt(this.#cache, node, atUs), [pod], node, pod)) return atUs;
     }
     return Number.POSITIVE_INFINITY;
   }
 
-  /** The pods that will still be on the node. */
-  #stillThere(view: SchedulerView, node: number, atUs: number): PodInfo[] {
+  /** Returns the pods that will still be running on the node at `atUs`. */
+  #runningAt(view: SchedulerView, node: number, atUs: number): PodInfo[] {
     return view.podsOn(node).filter((other) => this.#endUs(other) > atUs);
   }
 
-  /** One that is overdue is expected to end at once. */
+  /** Returns when the pod is expected to end. An overdue pod is expected to end immediately. */
   #endUs(pod: PodInfo): number {
     const now = this.#now();
     if (pod.terminating) return now;
     const startedUs = Number.isFinite(pod.startTimeUs) ? pod.startTimeUs : now;
-    return Math.max(now, startedUs + lengthUs(pod));
+    return Math.max(now, startedUs + durationUsOf(pod));
   }
 }
 
-function lengthUs({ durationUs = Number.POSITIVE_INFINITY }: PodInfo): number {
+function durationUsOf({ durationUs = Number.POSITIVE_INFINITY }: PodInfo): number {
   return durationUs;
 }
 
-/** Is there enough of all that `of` asks for, with `others` on the node and `added` too? */
+/**
+ * Returns true if the node can hold `others` and `added` together, checking the pod limit and the resources
+ * that `requester` requests.
+ */
 function fits(
   view: SchedulerView,
   others: readonly PodInfo[],
   added: readonly PodInfo[],
   node: number,
-  of: PodInfo,
+  requester: PodInfo,
 ): boolean {
   const all = [...others, ...added];
   if (all.length > view.podsMax(node)) return false;
-  return of.shape.requests.every(
+  return requester.shape.requests.every(
     ({ resource }) =>
       all.reduce((sum, { shape }) => sum + shape.requestOf(resource), 0) <= view.allocatable(node, resource),
   );

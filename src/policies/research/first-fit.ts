@@ -1,15 +1,15 @@
-import { bestAlone } from "../framework/normalize.js";
+import { keepOnlyBest } from "../framework/normalize.js";
 import { defineResearchPolicy } from "./define.js";
 
-/** First fit: takes the first node, in the scheduler's node order, on which the pod fits. */
+/** First fit selects the first feasible node in the scheduler's node order. */
 export const firstFit = defineResearchPolicy({
   name: "FirstFit",
   description: "Takes the first node, in the scheduler's order, on which the pod fits.",
-  // A node that comes or goes shifts the others' places.
+  // Adding or removing a node shifts the positions of the others.
   dependsOn: "cluster",
   score: (view, _pod, node) => -view.nodePosition(node),
   scoreAll(cache, _pod, nodes, scores) {
     for (let i = 0; i < nodes.length; i++) scores[i] = -cache.nodePosition(nodes[i] as number);
   },
-  normalizeScore: (_view, _pod, _nodes, scores) => bestAlone(scores),
+  normalizeScore: (_view, _pod, _nodes, scores) => keepOnlyBest(scores),
 });

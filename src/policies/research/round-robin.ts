@@ -1,7 +1,9 @@
-import { bestAlone } from "../framework/normalize.js";
+import { keepOnlyBest } from "../framework/normalize.js";
 import { defineResearchPolicy } from "./define.js";
 
-/** Round robin: takes the next node, in the scheduler's node order, after the one that it used last. */
+/**
+ * Round robin selects the next feasible node in the scheduler's node order after the one that it used last.
+ */
 export const roundRobin = defineResearchPolicy({
   name: "RoundRobin",
   description: "Takes the next node that fits, in the scheduler's order, after the one used last.",
@@ -12,7 +14,7 @@ export const roundRobin = defineResearchPolicy({
       reserve: (view, _pod, node) => {
         last = view.nodePosition(node);
       },
-      /** Minus the number of steps from the last node used; that node itself comes last. */
+      /** The negated distance from the last node used. That node itself scores lowest. */
       score: (view, _pod, node) => {
         const count = view.nodeOrder.length;
         return -((view.nodePosition(node) - last - 1 + 2 * count) % count);
@@ -22,7 +24,7 @@ export const roundRobin = defineResearchPolicy({
         for (let i = 0; i < nodes.length; i++)
           scores[i] = -((cache.nodePosition(nodes[i] as number) - last - 1 + 2 * count) % count);
       },
-      normalizeScore: (_view, _pod, _nodes, scores) => bestAlone(scores),
+      normalizeScore: (_view, _pod, _nodes, scores) => keepOnlyBest(scores),
     };
   },
 });

@@ -2,12 +2,13 @@ import type { PodInfo, SchedulerView } from "../framework/types.js";
 import { CPU } from "../framework/types.js";
 import { defineResearchPolicy } from "./define.js";
 
-/** TargetLoadPackingArgs.targetUtilization, percent. */
+/** The default of TargetLoadPackingArgs.targetUtilization, in percent. */
 const TARGET = 40;
 
 /**
- * Packing by what pods really use, as Trimaran's plugin does it (scheduler-plugins, pkg/trimaran/targetloadpacking): the fullest node
- * that stays below 40 % of its cpu, above it the emptiest. Pods that nobody has measured yet count as they are predicted to use.
+ * Packs nodes by actual usage, like Trimaran's plugin (scheduler-plugins, pkg/trimaran/targetloadpacking). It
+ * prefers the fullest node that stays at or below 40 % CPU usage, and above that the emptiest. Pods that have
+ * not been measured yet count with their predicted usage.
  */
 export const targetLoadPacking = defineResearchPolicy({
   name: "TargetLoadPacking",
@@ -17,12 +18,12 @@ export const targetLoadPacking = defineResearchPolicy({
   create: ({ cpuMilliOf = () => undefined }) => ({
     score: (view, pod, node) => {
       const max = view.allocatable(node, CPU);
-      return max === 0 ? 0 : worth((100 * usedWith(view, pod, node, cpuMilliOf)) / max);
+      return max === 0 ? 0 : scoreOf((100 * usedWith(view, pod, node, cpuMilliOf)) / max);
     },
   }),
 });
 
-/** Thousandths of a core that the node uses with the pod on it. */
+/** Returns the node's CPU usage in millicores with the pod on it. */
 function usedWith(
   view: SchedulerView,
   pod: PodInfo,
@@ -34,8 +35,8 @@ function usedWith(
   return used;
 }
 
-/** 40 to 100 from an idle node to the target, then 40 to 0. */
-function worth(percent: number): number {
+/** The score rises from 40 on an idle node to 100 at the target. Above the target it falls from 40 to 0. */
+function scoreOf(percent: number): number {
   if (percent > 100) return 0;
   if (percent > TARGET) return Math.round((TARGET * (100 - percent)) / (100 - TARGET));
   return Math.round(((100 - TARGET) * percent) / TARGET + TARGET);

@@ -1,10 +1,10 @@
+import { freeFractionsAfter } from "../fast/batch-view-helpers.js";
 import { freeShareAfter } from "../view-helpers.js";
 import { defineResearchPolicy } from "./define.js";
-import { freeSharesAfter } from "./shares.js";
 
 /**
- * Worst fit: prefers the node that would be left with the most free capacity (mean of free shares over the node's
- * resources). Resolution: one percent of a node.
+ * Worst fit prefers the node that would have the most free capacity left, measured as the mean free fraction
+ * of its resources. The resolution is one percent of a node.
  */
 export const worstFit = defineResearchPolicy({
   name: "WorstFit",
@@ -13,7 +13,7 @@ export const worstFit = defineResearchPolicy({
   dependsOn: "node",
   score: (view, pod, node) => Math.floor(100 * freeShareAfter(view, pod, node)),
   scoreAll(cache, pod, nodes, scores) {
-    freeSharesAfter(cache, pod, nodes, scores);
+    freeFractionsAfter(cache, pod, nodes, scores);
     for (let i = 0; i < nodes.length; i++) scores[i] = Math.floor(100 * (scores[i] as number));
   },
 });

@@ -6,7 +6,7 @@ import { Explainer, type Explanation } from "../../../src/analysis/snapshot/expl
 import type { KubernetesObject, LabelSelector, Pod } from "../../../src/kube/api/objects.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import type { ProfileSpec } from "../../../src/policies/framework/types.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
 import {
   type Json,
@@ -147,7 +147,7 @@ function ownersOf({ cluster }: Recording): KubernetesObject[] {
 
 function profileOf(recording: Recording): ProfileSpec {
   const place = { document: { file: recording.name, positionOf: () => ({ line: 1, column: 1 }) }, at: [] };
-  const shelf = new Set(shelfWith().keys());
+  const shelf = new Set(registryWith().keys());
   const read = readSchedulerConfiguration(recording.schedulerConfig, place, shelf, new Problems());
   const [profile] = read?.profiles ?? [];
   if (profile === undefined) throw new Error(`${recording.name}: expected a profile`);

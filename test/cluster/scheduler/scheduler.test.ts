@@ -11,7 +11,7 @@ import { ClusterStore } from "../../../src/cluster/store/store.js";
 import type { ApiChange, ApiWrite } from "../../../src/cluster/store/writes.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { type Handlers, Simulation } from "../../../src/engine/simulation.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { studyOf } from "../scenarios.js";
 
 interface Sent {
@@ -60,7 +60,7 @@ spec:
   const observer = { attempt, unschedulable: () => {} } as unknown as Observer;
   const noise = new Noise(streams, () => sim.now);
   const core = { model, sim, streams, store, api, observer, noise } as unknown as ClusterCore;
-  const scheduler = new Scheduler(core, policy, shelfWith(), () => []);
+  const scheduler = new Scheduler(core, policy, registryWith(), () => []);
   const ignored = Object.fromEntries(EVENT_NAMES.map((name) => [name, () => {}]));
   sim.handle({ ...ignored, ...scheduler.handlers } as unknown as Handlers<EventName>);
   scheduler.onStartedLeading(0);

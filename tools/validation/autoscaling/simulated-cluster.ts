@@ -21,7 +21,7 @@ import { ResourceTable } from "../../../src/policies/framework/resources.js";
 import { compileShape } from "../../../src/policies/framework/shape.js";
 import type { DisruptionBudget, PodInfo, PodShape } from "../../../src/policies/framework/types.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { UnreadableRecording } from "../decisions/recording.js";
 import type { ClusterRecording, Json, RecordedGroup } from "./cluster-recording.js";
 
@@ -58,7 +58,7 @@ export class SimulatedCluster {
     }
     this.groups = nodeGroups.map((group) => this.#groupOf(group));
     const streams = new RandomStreams("conformance");
-    const filters = filtersOf(defaultProfile(), shelfWith(), { resources: this.#resources, streams });
+    const filters = filtersOf(defaultProfile(), registryWith(), { resources: this.#resources, streams });
     this.simulation = new ClusterSimulation(this.#cache, filters, read.keys());
   }
 

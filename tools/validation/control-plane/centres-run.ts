@@ -6,7 +6,7 @@
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { Cluster } from "../../../src/cluster/cluster.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { flagFields, schedulerFields } from "./flags.js";
 import { type PassRhythm, passRhythm } from "./passes.js";
 import { compileRecorded, MACHINE, nodeObject, type Rebuilt } from "./rebuild.js";
@@ -265,7 +265,7 @@ export function simulateCentres(
   replication: number,
 ): CentresRun {
   const streams = new RandomStreams(`${model.seed}/${replication}`);
-  const cluster = new Cluster(model, policy, shelfWith(), streams, { events: true });
+  const cluster = new Cluster(model, policy, registryWith(), streams, { events: true });
   const ids = new Map(model.topology.nodes.map((node) => [node.name, node.id]));
   const silentUntilUs = BEFORE_MS * MILLISECOND;
   for (const { name, lastRenewMs, lastStatusMs } of recording.nodes) {

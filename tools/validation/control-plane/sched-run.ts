@@ -9,7 +9,7 @@ import type { ApiClient } from "../../../src/cluster/core.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import type { ApiWrite } from "../../../src/cluster/store/writes.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { flagFields } from "./flags.js";
 import { compileRecorded, MACHINE, nodeNames, nodeObject, type Rebuilt } from "./rebuild.js";
 import { type TimelineRow, UnusableRecording } from "./recording.js";
@@ -185,7 +185,7 @@ export function simulateSched(
   replication: number,
 ): SchedRun {
   const streams = new RandomStreams(`${model.seed}/${replication}`);
-  const cluster = new Cluster(model, policy, shelfWith(), streams, {});
+  const cluster = new Cluster(model, policy, registryWith(), streams, {});
   const rows = watchRows(cluster);
   const nowMs = (): number => cluster.sim.now / MILLISECOND;
   const attempts: { ms: number; name: string }[] = [];

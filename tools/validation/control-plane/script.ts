@@ -9,7 +9,7 @@ import type { ApiClient } from "../../../src/cluster/core.js";
 import type { LeaderElection } from "../../../src/cluster/leader-election/leader-election.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { TAINT_OUT_OF_SERVICE } from "../../../src/kube/api/well-known.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import type { PassRhythm } from "./passes.js";
 import { horizonUs, type Rebuilt } from "./rebuild.js";
 import {
@@ -50,7 +50,7 @@ export function playScript(
 ): TimelineRow[] {
   const streams = new RandomStreams(`${model.seed}/${replication}`);
   const study = { ...model, horizonUs: horizonUs(recording) + ROOM_MS * MILLISECOND };
-  const cluster = new Cluster(study, policy, shelfWith(), streams, { events: true });
+  const cluster = new Cluster(study, policy, registryWith(), streams, { events: true });
   pinHeartbeats(recording, cluster);
   if (rhythm !== undefined) pinPasses(cluster, rhythm, 0);
   const rows = everyRow(cluster);

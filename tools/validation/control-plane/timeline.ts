@@ -3,7 +3,7 @@
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { Cluster } from "../../../src/cluster/cluster.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { movedTo, type PassRhythm } from "./passes.js";
 import { horizonUs, type Rebuilt } from "./rebuild.js";
 import type { Recording, TimelineRow } from "./recording.js";
@@ -23,7 +23,7 @@ export function simulateTimeline(
   const cluster = new Cluster(
     { ...model, horizonUs: horizonUs(recording) },
     policy,
-    shelfWith(),
+    registryWith(),
     streams,
     {},
   );

@@ -6,7 +6,7 @@ import { Nominator } from "../../../src/policies/framework/nominator.js";
 import type { PodInfo, ProfileSpec } from "../../../src/policies/framework/types.js";
 import { type DryRun, defaultPreemption } from "../../../src/policies/kubernetes/default-preemption.js";
 import { dynamicResources } from "../../../src/policies/kubernetes/dynamic-resources.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
 import { ALL_CANDIDATES, watchedPreemption } from "./dry-runs.js";
 import { RecordedCluster } from "./recorded-cluster.js";
@@ -34,7 +34,7 @@ export class RecordedScheduler {
     { dryRuns, literalScan }: { readonly dryRuns: boolean; readonly literalScan: boolean },
   ) {
     this.cluster = new RecordedCluster(recording);
-    const shelf = new Map(shelfWith());
+    const shelf = new Map(registryWith());
     if (dryRuns) {
       const watched = watchedPreemption((found) => {
         this.dryRun = found;
@@ -77,7 +77,7 @@ function profileOf(recording: Recording): ProfileSpec {
     document: { file: "schedulerConfig", positionOf: () => ({ line: 1, column: 1 }) },
     at: [],
   };
-  const names = new Set(shelfWith().keys());
+  const names = new Set(registryWith().keys());
   const configuration = readSchedulerConfiguration(recording.schedulerConfig, place, names, problems);
   const [profile] = configuration?.profiles ?? [];
   if (profile === undefined) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));

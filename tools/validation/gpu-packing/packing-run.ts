@@ -21,7 +21,7 @@ import { ResourceTable } from "../../../src/policies/framework/resources.js";
 import { compileShape } from "../../../src/policies/framework/shape.js";
 import type { PluginFactory, PodInfo, PodShape, ProfileSpec } from "../../../src/policies/framework/types.js";
 import { DEFAULT_SCHEDULER_NAME } from "../../../src/policies/profiles.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { typicalPodsOf } from "../../../src/policies/research/gpu-cards/fragmentation.js";
 import type { GpuPlugin, GpuPolicyArgs } from "../../../src/policies/research/gpu-cards/gpu-policy.js";
 
@@ -71,9 +71,9 @@ export function packPods(policy: string, input: PackingInput): PackedPod[] {
   let plugin: GpuPlugin | undefined;
   const framework = new SchedulingFramework(
     profileOf(policy, { typicalPods, ...(nodeRanks === undefined ? {} : { nodeRanks }) }),
-    new Map(shelfWith()).set(
+    new Map(registryWith()).set(
       policy,
-      seen(shelfWith().get(policy), (made) => {
+      seen(registryWith().get(policy), (made) => {
         plugin = made;
       }),
     ),

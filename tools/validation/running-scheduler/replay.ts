@@ -10,7 +10,7 @@ import { readManifests } from "../../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
 import type { ProfileSpec } from "../../../src/policies/framework/types.js";
 import { type DryRun, leastHarmful } from "../../../src/policies/kubernetes/default-preemption.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
 import { Differences } from "../decisions/differences.js";
 import { watchedPreemption } from "../decisions/dry-runs.js";
@@ -43,7 +43,7 @@ export function replayRunning(recording: RunningRecording): Differences {
 class Replay {
   readonly #differences: Differences;
   readonly #profiles: readonly ProfileSpec[];
-  readonly #shelf = new Map(shelfWith());
+  readonly #shelf = new Map(registryWith());
   /** Of the last attempt, where preemption looked for victims. */
   #dryRun: DryRun | undefined;
 
@@ -138,7 +138,7 @@ function objectsOf(items: readonly Json[]): readonly KubernetesObject[] {
 function profilesOf(configuration: Json): readonly ProfileSpec[] {
   const problems = new Problems();
   const document = { file: "configuration", positionOf: () => ({ line: 1, column: 1 }) };
-  const names = new Set(shelfWith().keys());
+  const names = new Set(registryWith().keys());
   const read = readSchedulerConfiguration(configuration, { document, at: [] }, names, problems);
   if (read === undefined) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));
   return read.profiles;

@@ -14,7 +14,7 @@ import type { FileSource } from "../../../src/kube/read/files.js";
 import { podNumber } from "../../../src/policies/framework/pod-number.js";
 import type { PluginFactory } from "../../../src/policies/framework/types.js";
 import { definePolicy } from "../../../src/policies/policy.js";
-import { shelfWith } from "../../../src/policies/registry.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
 /** What the studies of a batch came to. */
@@ -51,7 +51,7 @@ export function playTrials({ from, to }: TrialBatch): TrialCounts {
   const values: [number, number][] = [];
   const coins = compiled(COINS);
   const queue = compiled(QUEUE);
-  const shelf = shelfWith([coin("Coin-a"), coin("Coin-b")]);
+  const shelf = registryWith([coin("Coin-a"), coin("Coin-b")]);
   for (let study = from; study < to; study++) {
     const pairs = Array.from({ length: POLICY_REPLICATIONS }, (_, replication): [number, number] => {
       const [a, b] = coins.policies.map((policy) =>

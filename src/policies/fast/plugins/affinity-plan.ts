@@ -5,12 +5,12 @@
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
-import { ShapeMemory } from "../../framework/shape-memory.js";
 import type { AffinityTerm, PodShape } from "../../framework/types.js";
 import { matchesAll, selectsForIncoming } from "../../kubernetes/affinity-filter.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { PodClass } from "../pod-class.js";
 import { ClassSelection } from "../pod-classes.js";
+import { ShapeMap } from "../shape-map.js";
 
 /**
  * An affinity term resolved to pod classes. It applies in the domains of `topologyKey` that contain pods of
@@ -61,7 +61,7 @@ export class AffinityPlans {
   readonly #plans = new WeakMap<PodClass, AffinityPlan>();
   readonly #existingTerms = new WeakMap<PodClass, ExistingTerms>();
   /** For shapes that no term applies to: the version (see {@link of}) at which this was last checked. */
-  readonly #unaffectedAt = new ShapeMemory<number>();
+  readonly #unaffectedAt = new ShapeMap<number>();
 
   constructor(args: InterPodAffinityArgs) {
     this.#args = args;

@@ -6,7 +6,7 @@ import { present } from "../../../base/assert.js";
 import type { NodeInfo, PodShape, SchedulerView } from "../../framework/types.js";
 import {
   type AffinityState,
-  addObjections,
+  addExistingAntiAffinity,
   emptyAffinity,
   type PairCounts,
 } from "../../kubernetes/affinity-filter.js";
@@ -38,7 +38,7 @@ export function affinityByClasses(
   for (const match of plan.antiAffinity) addMatches(state.antiAffinity, match);
   for (const match of plan.existingAntiAffinity) {
     const column = columns.column(match.topologyKey);
-    forEachNode(view, match, (node, pods) => addObjections(state, column, node, pods));
+    forEachNode(view, match, (node, pods) => addExistingAntiAffinity(state, column, node, pods));
   }
   const keys = state.affinity.length + state.antiAffinity.length + state.existingAntiAffinity.size;
   return keys === 0 ? undefined : state;

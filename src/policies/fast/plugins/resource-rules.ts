@@ -6,18 +6,23 @@
 import { assert } from "../../../base/assert.js";
 import type { ScoringStrategy } from "../../args.js";
 import type { BaseView, CacheColumns } from "../../framework/cache.js";
-import { ShapeMemory } from "../../framework/shape-memory.js";
 import type { RejectionTally } from "../../framework/tally.js";
 import type { GroupedRule, Plugin, PodInfo, Rejection } from "../../framework/types.js";
 import { CPU, MAX_NODE_SCORE, MEMORY } from "../../framework/types.js";
 import type { ScoredResource } from "../../kubernetes/allocation.js";
 import { leastAllocatedScore, mostAllocatedScore } from "../../kubernetes/fit-scorers.js";
-import { type FitState, insufficient, MOST_MEMORABLE, TOO_MANY_PODS } from "../../kubernetes/fit-state.js";
+import {
+  type FitState,
+  insufficient,
+  MAX_CACHEABLE_RESOURCES,
+  TOO_MANY_PODS,
+} from "../../kubernetes/fit-state.js";
 import type { Shortages } from "../capacity-counts.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 import type { FitRequest } from "../fit-cache.js";
 import type { ResourceTerms } from "../resource-query.js";
+import { ShapeMap } from "../shape-map.js";
 
 const NO_NODES = new Int32Array(0);
 
@@ -53,8 +58,8 @@ class ResourceRule {
 export class GroupedFitRule extends ResourceRule implements GroupedRule {
   readonly #strategy: ScoringStrategy;
   /** The plugin's PreFilter states. They depend only on the pod's shape. */
-  readonly #states = new ShapeMemory<FitState>();
-  readonly #requests = new ShapeMemory<FitRequest>();
+  readonly #states = new ShapeMap<FitState>();
+  readonly #requests = new ShapeMap<FitRequest>();
   /** Reused buffers. */
   #shortages = new Float64Array(0);
   #exceedsAllocatable = new Uint8Array(0);
@@ -70,7 +75,7 @@ export class GroupedFitRule extends ResourceRule implements GroupedRule {
     if (groups === undefined || pod === undefined) return;
     const { cache } = groups;
     const state = this.#stateFor(cache, pod);
-    if (state.requests.length > MOST_MEMORABLE) {
+    if (state.requests.length > MAX_CACHEABLE_RESOURCES) {
       for (let i = 0; i < count; i++) verdicts[i] ??= plugin.filter?.(cache, pod, nodes[i] as number, state);
       return;
     }

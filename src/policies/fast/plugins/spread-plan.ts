@@ -6,17 +6,17 @@
 
 import { orEmpty } from "../../../base/units/lists.js";
 import { labelOf, neededLabels } from "../../../kube/api/selectors.js";
-import { ShapeMemory } from "../../framework/shape-memory.js";
 import type { NodeInfo, PodShape } from "../../framework/types.js";
 import {
+  type ConstraintCache,
   type CountedConstraint,
   includesNode,
-  type SpreadTask,
-  type SpreadTasks,
+  type ShapeConstraints,
 } from "../../kubernetes/spread-constraints.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { PodClass } from "../pod-class.js";
 import { ClassSelection, type PodClasses } from "../pod-classes.js";
+import { ShapeMap } from "../shape-map.js";
 
 /** A constraint without its selector. */
 export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;
@@ -103,11 +103,11 @@ export class SpreadPlan {
 
 /** Caches the plan of each shape. */
 export class SpreadPlans {
-  readonly #tasks: SpreadTasks;
-  readonly #byShape = new ShapeMemory<SpreadPlan>();
+  readonly #tasks: ConstraintCache;
+  readonly #byShape = new ShapeMap<SpreadPlan>();
   readonly #rulesByKey = new Map<string, SpreadRules>();
 
-  constructor(tasks: SpreadTasks) {
+  constructor(tasks: ConstraintCache) {
     this.#tasks = tasks;
   }
 
@@ -132,7 +132,7 @@ function ruleOf({ matches, countsNothing, domains, ...rule }: CountedConstraint)
 }
 
 /** Returns one selection per constraint. Constraints with the same selector share a selection. */
-function selectionsFor({ namespace }: PodShape, { hard, soft }: SpreadTask): ClassSelection[] {
+function selectionsFor({ namespace }: PodShape, { hard, soft }: ShapeConstraints): ClassSelection[] {
   const bySelector = new Map<CountedConstraint["matches"], ClassSelection>();
   return [...hard, ...soft].map(({ matches, countsNothing }) => {
     if (countsNothing) return new ClassSelection(neededLabels(matches), () => false);
@@ -147,7 +147,7 @@ function selectionsFor({ namespace }: PodShape, { hard, soft }: SpreadTask): Cla
   });
 }
 
-function rulesFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: SpreadTask): SpreadRules {
+function rulesFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: ShapeConstraints): SpreadRules {
   const grouped = (
     rule: CountedConstraint,
     index: number,

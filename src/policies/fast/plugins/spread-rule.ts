@@ -6,7 +6,7 @@
  */
 import { SKIP } from "../../framework/skip.js";
 import type { GroupedRule, PodInfo, PreFilterResult, Rejection } from "../../framework/types.js";
-import type { SpreadTasks } from "../../kubernetes/spread-constraints.js";
+import type { ConstraintCache } from "../../kubernetes/spread-constraints.js";
 import {
   MISSING_KEY,
   SKEW_TOO_LARGE,
@@ -26,7 +26,7 @@ import { SpreadPreFilter } from "./spread-prefilter.js";
 import { SpreadScoring } from "./spread-scoring.js";
 
 export class GroupedSpreadRule implements GroupedRule {
-  readonly #tasks: SpreadTasks;
+  readonly #tasks: ConstraintCache;
   readonly #plans: SpreadPlans;
   readonly #states = new SpreadPreFilter();
   #groups: ClusterGroups | undefined;
@@ -43,7 +43,7 @@ export class GroupedSpreadRule implements GroupedRule {
   #hasHostnameConstraint = false;
   readonly #scoring = new SpreadScoring();
 
-  constructor(tasks: SpreadTasks) {
+  constructor(tasks: ConstraintCache) {
     this.#tasks = tasks;
     this.#plans = new SpreadPlans(tasks);
   }

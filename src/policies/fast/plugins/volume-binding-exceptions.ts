@@ -4,27 +4,27 @@
  * become exception nodes.
  */
 import type { PersistentVolumeClaim } from "../../../kube/api/objects.js";
-import type { Pin } from "../../framework/volume-places.js";
 import type { VolumeInfo, VolumesView } from "../../framework/volumes.js";
 import { classOf, type PodClaims, SELECTED_NODE } from "../../kubernetes/volume-claims.js";
-import { VolumeNodes } from "../../kubernetes/volume-nodes.js";
-import type { VerdictsByClaims } from "../../kubernetes/volume-verdicts.js";
 import type { ClusterGroups } from "../cluster-groups.js";
+import type { Pin } from "../volume-pins.js";
+import { VolumeNodes } from "./volume-nodes.js";
 import type { VolumeExceptions } from "./volume-rule.js";
+import type { VolumeVerdictCache } from "./volume-verdict-cache.js";
 
 /** Returns the nodes whose result may differ from the rest of their group, or undefined if there are none. */
 export function exceptionsForClaims(
   groups: ClusterGroups,
   volumes: VolumesView,
   claims: PodClaims,
-  verdictCache: VerdictsByClaims,
+  verdictCache: VolumeVerdictCache,
 ): VolumeExceptions | undefined {
   const { bound, delayed, kept } = claims;
   const nodes = VolumeNodes.of(groups.cache);
   const areGrouped = (keys: readonly string[] | undefined): boolean =>
-    keys !== undefined && !keys.some((key) => nodes.isFine(key)) && groups.ask(keys);
+    keys !== undefined && !keys.some((key) => nodes.isNearlyUnique(key)) && groups.ask(keys);
   if (!delayed.every((claim) => areGrouped(labelKeysFor(volumes, claim))))
-    return { nodes: nodes.all, memoize: verdictCache.recallFor(nodes, volumes, claims) };
+    return { nodes: nodes.all, memoize: verdictCache.memoizerFor(nodes, volumes, claims) };
   const assigned: VolumeInfo[] = [
     ...bound.flatMap(({ spec }) => volumes.volume(spec.volumeName ?? "") ?? []),
     ...[...kept.values()].flat(),

@@ -1,14 +1,17 @@
-/** The policies that FGD was compared with (Weng et al., USENIX ATC'23), as published, with their choice of card. */
+/**
+ * The baseline policies that FGD was compared with (Weng et al., USENIX ATC'23), as published, including
+ * their choice of card.
+ */
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { type GpuNode, holdingOf, leastFreeCards } from "./cards.js";
+import { type GpuNode, gpuCountKey, leastFreeCards } from "./cards.js";
 import type { GpuDemand } from "./demand.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
-/** What the published scores divide by: the largest node of the trace. */
+/** The published scores divide by the size of the largest node in the trace. */
 const CPU_MILLI_MAX = 128_000;
 const GPU_MILLI_MAX = 8_000;
 
-/** Least CPU and GPU left, each as a share of the largest node. */
+/** Prefers the node with the least CPU and GPU left, each as a fraction of the largest node. */
 export const fgdBestFit = defineGpuPolicy({
   name: "FgdBestFit",
   description: "Best fit of the FGD comparison: the least CPU and GPU left, as shares of the largest node.",
@@ -23,7 +26,9 @@ export const fgdBestFit = defineGpuPolicy({
   }),
 });
 
-/** Smallest dot product of what is free and what is asked for, as shares of the largest node. */
+/**
+ * Prefers the smallest dot product of the free and the requested amounts, as fractions of the largest node.
+ */
 export const fgdDotProd = defineGpuPolicy({
   name: "FgdDotProd",
   description: "Dot product of the FGD comparison: what is free and what is asked for align the least.",
@@ -39,7 +44,7 @@ export const fgdDotProd = defineGpuPolicy({
   }),
 });
 
-/** Cards in use first, then free cards of nodes in use, then nodes without any; CPU is not looked at. */
+/** Prefers partly used cards, then idle cards on nodes in use, then idle nodes. It ignores CPU. */
 export const fgdGpuPacking = defineGpuPolicy({
   name: "FgdGpuPacking",
   description: "GPU packing of the FGD comparison: cards in use first, then nodes in use, then idle ones.",
@@ -60,7 +65,7 @@ function packingScore(node: GpuNode, demand: GpuDemand): number {
   return Math.max(PACKING.usedCard - Math.trunc(tenths / 10), PACKING.idleCard);
 }
 
-/** Pods that hold as many GPUs together, on the fullest node; CPU is not looked at. */
+/** Places pods next to pods with the same number of GPUs, preferring the fullest node. It ignores CPU. */
 export const fgdGpuClustering = defineGpuPolicy({
   name: "FgdGpuClustering",
   description: "GPU clustering of the FGD comparison: next to pods that hold as many GPUs.",
@@ -71,21 +76,21 @@ function clusteringScore({ freeMilli, hosted }: GpuNode, demand: GpuDemand): num
   if (demand.gpus === 0) return 0;
   const fullness = Math.trunc((25 * (GPU_MILLI_MAX - freeMilli)) / GPU_MILLI_MAX);
   const kinds = hosted.size - (hosted.has(0) ? 1 : 0);
-  if (hosted.has(holdingOf(demand))) return (kinds === 1 ? 75 : 50) + fullness;
+  if (hosted.has(gpuCountKey(demand))) return (kinds === 1 ? 75 : 50) + fullness;
   return (kinds === 0 ? 25 : 0) + fullness;
 }
 
-/** Any node that fits, and any card of it. */
+/** Selects a random feasible node, and a random fitting card on it. */
 export const fgdRandom = defineGpuPolicy({
   name: "FgdRandom",
   description: "Random of the FGD comparison: any node that fits, and any card of it.",
   anyNode: true,
-  rule: ({ draw }) => ({
+  rule: ({ randomFor }) => ({
     score: () => 0,
     choose: (node, demand, pod) => {
       if (demand.gpus !== 1 || demand.gpuMilli === GPU_MILLI_PER_GPU) return leastFreeCards(node, demand);
       const fitting = node.free.flatMap((left, card) => (left >= demand.gpuMilli ? [card] : []));
-      const card = fitting[Math.floor(draw(pod, 0) * fitting.length)];
+      const card = fitting[Math.floor(randomFor(pod, 0) * fitting.length)];
       return card === undefined ? [] : [card];
     },
   }),

@@ -1,30 +1,33 @@
 /**
- * Which card of a node holds which pod. Kubernetes counts GPUs of a node as one amount; a share of a GPU has to fit on a
- * single card. Pods that somebody else placed are put on cards by the same rule when they are first seen.
+ * Tracks which GPU card of a node holds which pod. Kubernetes counts a node's GPUs as one amount, but a
+ * fractional GPU request must fit on a single card. Pods that were placed by another scheduler are assigned
+ * cards by the same rule when they are first seen.
  */
 import { GPU_MILLI, GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../kube/api/well-known.js";
 import type { NodeInfo, PodInfo, SchedulerView } from "../../framework/types.js";
 import { CPU } from "../../framework/types.js";
 import type { GpuDemand, GpuDemands } from "./demand.js";
 
-/** A node as the rules for GPUs see it. */
+/** A node as the GPU policies see it. */
 export interface GpuNode {
-  /** Dense id. */
+  /** The node's dense id. */
   readonly id: number;
   readonly cpuFreeMilli: number;
-  /** Free thousandths of each card. */
+  /** The free capacity of each card, in thousandths of a GPU. */
   readonly free: readonly number[];
-  /** Their sum. */
+  /** The sum of `free`. */
   readonly freeMilli: number;
-  /** "" where its GPUs have none, or there are none. */
+  /** The GPU model, or "" if the node has no model label. */
   readonly model: string;
-  /** Number of pods by how many GPUs they hold: the key is 0.5 for a share of one, 0 for none. */
+  /**
+   * The number of pods by how many GPUs they hold. The key is 0.5 for a fraction of one GPU, and 0 for none.
+   */
   readonly hosted: ReadonlyMap<number, number>;
-  /** Grows with every change of this node. */
+  /** Increases with every change to this node. */
   readonly version: number;
 }
 
-/** Which cards a pod gets on a node where it fits, ascending. */
+/** Returns the cards that a pod gets on a node where it fits, in ascending order. */
 export type ChooseCards = (node: GpuNode, demand: GpuDemand, pod: PodInfo) => readonly number[];
 
 interface Entry extends GpuNode {
@@ -36,17 +39,17 @@ interface Entry extends GpuNode {
   hosted: Map<number, number>;
   version: number;
   podCount: number;
-  /** The pod that came last: tells a replaced pod from the one before it. */
+  /** The id of the newest pod. It reveals that a pod was replaced even if the pod count is unchanged. */
   lastPod: number;
   pods: Map<number, readonly number[]>;
 }
 
-/** Key of {@link GpuNode.hosted}. */
-export function holdingOf({ gpus, gpuMilli }: GpuDemand): number {
+/** Returns the demand's key in {@link GpuNode.hosted}. */
+export function gpuCountKey({ gpus, gpuMilli }: GpuDemand): number {
   return gpus === 1 && gpuMilli < GPU_MILLI_PER_GPU ? 0.5 : gpus;
 }
 
-/** Would the demand fit on the node's cards? CPU and memory are NodeResourcesFit's. */
+/** Returns true if the demand fits on the node's cards. NodeResourcesFit checks CPU and memory. */
 export function fitsCards(node: GpuNode, { gpus, gpuMilli }: GpuDemand): boolean {
   let missing = gpus;
   for (let card = 0; missing > 0 && card < node.free.length; card++) {
@@ -55,7 +58,10 @@ export function fitsCards(node: GpuNode, { gpus, gpuMilli }: GpuDemand): boolean
   return missing === 0;
 }
 
-/** The fitting cards with the least free first, the lowest index among equals; as many as are asked for, ascending. */
+/**
+ * Returns the requested number of fitting cards with the least free capacity, in ascending order. Ties go to
+ * the lowest index.
+ */
 export function leastFreeCards({ free }: GpuNode, { gpus, gpuMilli }: GpuDemand): number[] {
   if (gpus === 1) {
     let best = -1;
@@ -74,7 +80,7 @@ export function leastFreeCards({ free }: GpuNode, { gpus, gpuMilli }: GpuDemand)
     .sort((a, b) => a - b);
 }
 
-/** Cards of all nodes, kept in step with a scheduler's view. */
+/** The cards of all nodes, kept in step with the scheduler's view. */
 export class GpuCards {
   readonly #demands: GpuDemands;
   readonly #choose: ChooseCards;
@@ -87,33 +93,36 @@ export class GpuCards {
     this.#choose = choose;
   }
 
-  /** The view that is the cluster; all others are trials on top of it (preemption, nominated pods). */
-  follow(view: SchedulerView): void {
+  /**
+   * Sets the view that represents the real cluster. Any other view is an overlay on it, for preemption or
+   * nominated pods.
+   */
+  setClusterView(view: SchedulerView): void {
     this.#cluster = view;
   }
 
-  /** The node as it is in the view now. What a trial adds or removes is not remembered. */
+  /** Returns the node's current state in the view. The changes in an overlay are not stored. */
   node(view: SchedulerView, node: number): GpuNode {
-    if (view !== this.#cluster) return this.#made(view, node, this.#entries[node]);
+    if (view !== this.#cluster) return this.#buildEntry(view, node, this.#entries[node]);
     const entry = this.#entries[node];
-    const same =
+    const isCurrent =
       entry !== undefined &&
       entry.podCount === view.podCount(node) &&
       entry.lastPod === lastOf(view.podsOn(node)) &&
       entry.info === view.node(node);
-    if (same) return entry;
-    const made = this.#made(view, node, entry);
-    this.#entries[node] = made;
-    return made;
+    if (isCurrent) return entry;
+    const built = this.#buildEntry(view, node, entry);
+    this.#entries[node] = built;
+    return built;
   }
 
-  /** Cards of a pod on its node; [] where it holds none or is unknown. */
+  /** Returns the cards of a pod on its node, or [] if it holds none or is unknown. */
   cardsOf(view: SchedulerView, pod: PodInfo, node: number): readonly number[] {
     return (this.node(view, node) as Entry).pods.get(pod.id) ?? [];
   }
 
-  /** The pods that left give back their cards, those that came get theirs. */
-  #made(view: SchedulerView, node: number, before: Entry | undefined): Entry {
+  /** Rebuilds a node's entry. Remaining pods keep their cards, and new pods are assigned theirs. */
+  #buildEntry(view: SchedulerView, node: number, before: Entry | undefined): Entry {
     const gpu = view.resources.idOf(GPU_MILLI);
     const cards = gpu < 0 ? 0 : Math.floor(view.allocatable(node, gpu) / GPU_MILLI_PER_GPU);
     const info = view.node(node);
@@ -134,21 +143,22 @@ export class GpuCards {
     for (const pod of view.podsOn(node)) {
       const held = before?.pods.get(pod.id);
       if (held === undefined || held.some((card) => card >= cards)) arrived.push(pod);
-      else this.#take(entry, pod, held);
+      else this.#assign(entry, pod, held);
     }
-    for (const pod of arrived) this.#take(entry, pod, this.#choose(entry, this.#demands.of(pod.shape), pod));
+    for (const pod of arrived)
+      this.#assign(entry, pod, this.#choose(entry, this.#demands.of(pod.shape), pod));
     return entry;
   }
 
-  #take(entry: Entry, pod: PodInfo, cards: readonly number[]): void {
+  #assign(entry: Entry, pod: PodInfo, cards: readonly number[]): void {
     const demand = this.#demands.of(pod.shape);
     entry.cpuFreeMilli -= demand.cpuMilli;
     for (const card of cards) {
       entry.free[card] = (entry.free[card] as number) - demand.gpuMilli;
       entry.freeMilli -= demand.gpuMilli;
     }
-    const holding = holdingOf(demand);
-    entry.hosted.set(holding, (entry.hosted.get(holding) ?? 0) + 1);
+    const countKey = gpuCountKey(demand);
+    entry.hosted.set(countKey, (entry.hosted.get(countKey) ?? 0) + 1);
     entry.pods.set(pod.id, cards);
   }
 }

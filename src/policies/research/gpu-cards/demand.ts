@@ -1,17 +1,22 @@
-/** What a pod wants of GPUs, read off its request for thousandths of a GPU. */
+/** A pod's GPU demand, derived from its request in thousandths of a GPU. */
 import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import type { PodShape, ResourceIds } from "../../framework/types.js";
 import { CPU } from "../../framework/types.js";
 
-/** `gpus` cards with `gpuMilli` thousandths free on each; no GPU: both 0. Several cards are always whole ones. */
+/**
+ * A demand for `gpus` cards with `gpuMilli` thousandths free on each. Both are 0 for a pod without GPUs. A
+ * demand for several cards is always for whole cards.
+ */
 export interface GpuDemand {
   readonly cpuMilli: number;
   readonly gpus: number;
-  /** Of each card, 0..1000. */
+  /** The amount per card, from 0 to 1000. */
   readonly gpuMilli: number;
 }
 
-/** Up to 1000 thousandths are a share of one card; above, whole cards. */
+/**
+ * A request of up to 1000 thousandths is a fraction of one card. A larger one is rounded up to whole cards.
+ */
 export function gpuDemandOf(cpuMilli: number, gpuMilliTotal: number): GpuDemand {
   if (gpuMilliTotal <= GPU_MILLI_PER_GPU) {
     return { cpuMilli, gpus: gpuMilliTotal > 0 ? 1 : 0, gpuMilli: gpuMilliTotal };
@@ -19,22 +24,22 @@ export function gpuDemandOf(cpuMilli: number, gpuMilliTotal: number): GpuDemand 
   return { cpuMilli, gpus: Math.ceil(gpuMilliTotal / GPU_MILLI_PER_GPU), gpuMilli: GPU_MILLI_PER_GPU };
 }
 
-/** A demand with a dense id: equal ones share it. */
-export interface KnownDemand extends GpuDemand {
+/** A demand with a dense id, which equal demands share. */
+export interface InternedDemand extends GpuDemand {
   readonly id: number;
 }
 
-/** Demands by shape, each worked out once. */
+/** Caches the demand of each shape. */
 export class GpuDemands {
   readonly #resources: ResourceIds;
-  readonly #byShape: (KnownDemand | undefined)[] = [];
-  readonly #byAmounts = new Map<string, KnownDemand>();
+  readonly #byShape: (InternedDemand | undefined)[] = [];
+  readonly #byAmounts = new Map<string, InternedDemand>();
 
   constructor(resources: ResourceIds) {
     this.#resources = resources;
   }
 
-  of(shape: PodShape): KnownDemand {
+  of(shape: PodShape): InternedDemand {
     const known = this.#byShape[shape.id];
     if (known !== undefined) return known;
     const gpu = this.#resources.idOf(GPU_MILLI);

@@ -5,8 +5,9 @@ import { Fragmentation, type GpuFree } from "./fragmentation.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
 /**
- * Fragmentation gradient descent (Weng et al., USENIX ATC'23): takes the node, and on it the card, where placing the pod
- * adds the least fragmentation. Resolution: a hundredth of a logistic curve over whole GPUs.
+ * Fragmentation gradient descent (Weng et al., USENIX ATC'23). It selects the node and the card where placing
+ * the pod adds the least fragmentation. The score is a logistic function of the change in GPUs, truncated to
+ * an integer from 0 to 100.
  */
 export const fgd = defineGpuPolicy({
   name: "Fgd",
@@ -14,8 +15,8 @@ export const fgd = defineGpuPolicy({
   rule: ({ typicalPods }) => {
     const fragmentation = new Fragmentation(typicalPods);
     return {
-      score: (node, demand) => steepest(node, demand, fragmentation).score,
-      choose: (node, demand) => steepest(node, demand, fragmentation).cards,
+      score: (node, demand) => bestPlacement(node, demand, fragmentation).score,
+      choose: (node, demand) => bestPlacement(node, demand, fragmentation).cards,
     };
   },
 });
@@ -25,15 +26,15 @@ interface Placement {
   readonly cards: readonly number[];
 }
 
-/** The best cards of the node and their score; of equal cards the first. */
-function steepest(node: GpuNode, demand: GpuDemand, fragmentation: Fragmentation): Placement {
+/** Returns the node's best cards and their score. Ties go to the first card. */
+function bestPlacement(node: GpuNode, demand: GpuDemand, fragmentation: Fragmentation): Placement {
   const before = fragmentation.of(node);
   const free = [...node.free];
   const shared = demand.gpus === 1 && demand.gpuMilli < GPU_MILLI_PER_GPU;
   if (!shared) {
     const cards = leastFreeCards(node, demand);
     for (const card of cards) free[card] = (free[card] as number) - demand.gpuMilli;
-    return { score: scoreOf(before, fragmentation.of(without(node, free, demand))), cards };
+    return { score: scoreOf(before, fragmentation.of(afterPlacing(node, free, demand))), cards };
   }
   let score = -1;
   let best = -1;
@@ -41,17 +42,21 @@ function steepest(node: GpuNode, demand: GpuDemand, fragmentation: Fragmentation
     const left = free[card] as number;
     if (left < demand.gpuMilli || node.free.indexOf(left) < card) continue;
     free[card] = left - demand.gpuMilli;
-    const here = scoreOf(before, fragmentation.of(without(node, free, demand)));
+    const cardScore = scoreOf(before, fragmentation.of(afterPlacing(node, free, demand)));
     free[card] = left;
-    if (here > score) {
-      score = here;
+    if (cardScore > score) {
+      score = cardScore;
       best = card;
     }
   }
   return { score, cards: best < 0 ? [] : [best] };
 }
 
-function without(node: GpuNode, free: readonly number[], { cpuMilli, gpus, gpuMilli }: GpuDemand): GpuFree {
+function afterPlacing(
+  node: GpuNode,
+  free: readonly number[],
+  { cpuMilli, gpus, gpuMilli }: GpuDemand,
+): GpuFree {
   return {
     cpuFreeMilli: node.cpuFreeMilli - cpuMilli,
     free,
@@ -60,7 +65,7 @@ function without(node: GpuNode, free: readonly number[], { cpuMilli, gpus, gpuMi
   };
 }
 
-/** 50 where nothing changes; more where fragmentation falls. */
+/** Returns 50 if fragmentation does not change, and more if it falls. */
 function scoreOf(before: number, after: number): number {
   return Math.trunc(100 / (1 + Math.exp((after - before) / GPU_MILLI_PER_GPU)));
 }

@@ -1,27 +1,27 @@
 /**
- * Fragmentation of GPUs as FGD measures it (Weng et al., USENIX ATC'23): of a node's free GPU, the part that the pods
- * that usually come could not use, each kind of pod weighted by its share.
+ * GPU fragmentation as FGD measures it (Weng et al., USENIX ATC'23): the part of a node's free GPU capacity
+ * that the typical pods could not use, with each kind of pod weighted by its frequency.
  */
 import type { GpuNode } from "./cards.js";
 import type { GpuDemand } from "./demand.js";
 
-/** A kind of pod that usually comes. */
+/** A kind of pod that is common in the workload. */
 export interface TypicalPod extends GpuDemand {
-  /** Allowed GPU models; empty: any. */
+  /** The allowed GPU models. An empty list allows any model. */
   readonly models: readonly string[];
-  /** Of all typical pods, 0..1. */
+  /** This kind's fraction of all typical pods, from 0 to 1. */
   readonly share: number;
 }
 
-/** A kind of pod with how many of it there are. */
+/** A kind of pod, with the number of such pods. */
 export type CountedPod = Omit<TypicalPod, "share"> & { readonly count: number };
 
-/** Of all pods, so many belong to the typical kinds. */
-const TYPICAL_SHARE = 0.95;
+/** The fraction of all pods that the typical kinds must cover. */
+const TYPICAL_FRACTION = 0.95;
 
 /**
- * The most frequent kinds that together are 95 % of the pods; among equally many the larger one first (CPU, share of a
- * card, cards, models).
+ * Returns the most frequent kinds that together make up 95 % of the pods. Among equally frequent kinds, the
+ * larger one comes first (by CPU, amount per card, number of cards, then models).
  */
 export function typicalPodsOf(pods: Iterable<CountedPod>): TypicalPod[] {
   const kinds = new Map<string, CountedPod>();
@@ -42,11 +42,11 @@ export function typicalPodsOf(pods: Iterable<CountedPod>): TypicalPod[] {
   const typical: CountedPod[] = [];
   let covered = 0;
   for (const kind of sorted) {
-    if (covered >= TYPICAL_SHARE * total) break;
+    if (covered >= TYPICAL_FRACTION * total) break;
     typical.push(kind);
     covered += kind.count;
   }
-  // In two steps, as published: see fragmentationOf on last bits.
+  // The division is done in two steps, as published, because the last bits matter; see `Fragmentation.of`.
   return typical.map(({ count, ...kind }) => ({
     ...kind,
     share: typical.length === sorted.length ? count / total : count / total / (covered / total),
@@ -54,9 +54,15 @@ export function typicalPodsOf(pods: Iterable<CountedPod>): TypicalPod[] {
 }
 
 /**
- * Why free GPU is of no use to a typical pod, in the order in which the published figures are summed: neither GPU nor CPU
- * suffice; the GPU does not (or some cards are too full); the CPU does not; a pod without GPU that fits; one that does not;
- * the model is not allowed.
+ * The reasons why free GPU capacity is of no use to a typical pod, in the order in which the published values
+ * are summed:
+ *
+ * - Neither GPU nor CPU is sufficient.
+ * - The GPUs are not sufficient, or some cards are too full.
+ * - The CPU is not sufficient.
+ * - The pod needs no GPU, and fits.
+ * - The pod needs no GPU, and does not fit.
+ * - The GPU model is not allowed.
  */
 const LACKS_BOTH = 0;
 const LACKS_GPU = 1;
@@ -66,62 +72,65 @@ const WANTS_NONE_LACKS_CPU = 4;
 const OTHER_MODEL = 5;
 const CAUSES = 6;
 
-/** What {@link Fragmentation.of} looks at of a node. */
+/** The fields of a node that {@link Fragmentation.of} reads. */
 export type GpuFree = Pick<GpuNode, "cpuFreeMilli" | "free" | "freeMilli" | "model">;
 
-/** Measures nodes against the pods that usually come. */
+/** Measures the fragmentation of nodes with respect to the typical pods. */
 export class Fragmentation {
   readonly #cpuMilli: Float64Array;
   readonly #gpus: Int32Array;
-  readonly #share: Float64Array;
-  /** Index of the pod's share of a card in `#shares`. */
-  readonly #shareIndex: Int32Array;
-  /** The different shares of a card that are asked for, thousandths. */
-  readonly #shares: Int32Array;
+  readonly #weights: Float64Array;
+  /** For each typical pod, the index of its per-card amount in `#cardAmounts`. */
+  readonly #cardAmountIndex: Int32Array;
+  /** The distinct per-card amounts that are requested, in thousandths of a GPU. */
+  readonly #cardAmounts: Int32Array;
   readonly #typical: readonly TypicalPod[];
-  /** By model: which typical pods may use it. */
+  /** By GPU model: 1 for each typical pod that may use it. */
   readonly #allowed = new Map<string, Uint8Array>();
-  /** Reused by every call: by share of a card, how many cards can give it, and what is free on the others. */
+  /**
+   * Reused buffers, by per-card amount: the number of cards that can supply it, and the free capacity of the
+   * other cards.
+   */
   readonly #fitting: Int32Array;
   readonly #tooFull: Int32Array;
   readonly #lost = new Float64Array(CAUSES);
 
   constructor(typical: readonly TypicalPod[]) {
-    const shares = [...new Set(typical.map(({ gpuMilli }) => gpuMilli))];
+    const cardAmounts = [...new Set(typical.map(({ gpuMilli }) => gpuMilli))];
     this.#typical = typical;
     this.#cpuMilli = Float64Array.from(typical, ({ cpuMilli }) => cpuMilli);
     this.#gpus = Int32Array.from(typical, ({ gpus }) => gpus);
-    this.#share = Float64Array.from(typical, ({ share }) => share);
-    this.#shareIndex = Int32Array.from(typical, ({ gpuMilli }) => shares.indexOf(gpuMilli));
-    this.#shares = Int32Array.from(shares);
-    this.#fitting = new Int32Array(shares.length);
-    this.#tooFull = new Int32Array(shares.length);
+    this.#weights = Float64Array.from(typical, ({ share }) => share);
+    this.#cardAmountIndex = Int32Array.from(typical, ({ gpuMilli }) => cardAmounts.indexOf(gpuMilli));
+    this.#cardAmounts = Int32Array.from(cardAmounts);
+    this.#fitting = new Int32Array(cardAmounts.length);
+    this.#tooFull = new Int32Array(cardAmounts.length);
   }
 
   /**
-   * Free thousandths of GPU on the node that are of no use to the typical pods, weighted by their shares. To a pod that
-   * would fit only the cards that are too full for it are lost.
+   * Returns the node's free GPU capacity, in thousandths, that the typical pods cannot use, weighted by their
+   * frequencies. For a pod that would fit, only the cards that are too full for it count.
    *
-   * Summed by cause first, as published: a score is cut down to a whole number, so that the last bit of a difference of
-   * nothing decides.
+   * The values are summed by cause first, as published. Scores are truncated to integers, so the last bit of
+   * a difference close to 0 can change the result.
    */
   of({ cpuFreeMilli, free, freeMilli, model }: GpuFree): number {
     this.#countCards(free);
     const allowed = this.#allowedOn(model);
     const lost = this.#lost.fill(0);
     for (let pod = 0; pod < allowed.length; pod++) {
-      const share = this.#share[pod] as number;
+      const share = this.#weights[pod] as number;
       const gpus = this.#gpus[pod] as number;
       const cpuFits = cpuFreeMilli >= (this.#cpuMilli[pod] as number);
       let cause: number;
       let amount = freeMilli;
       if (gpus === 0) cause = cpuFits ? WANTS_NONE : WANTS_NONE_LACKS_CPU;
       else if (allowed[pod] === 0) cause = OTHER_MODEL;
-      else if ((this.#fitting[this.#shareIndex[pod] as number] as number) < gpus) {
+      else if ((this.#fitting[this.#cardAmountIndex[pod] as number] as number) < gpus) {
         cause = cpuFits ? LACKS_GPU : LACKS_BOTH;
       } else if (cpuFits) {
         cause = LACKS_GPU;
-        amount = this.#tooFull[this.#shareIndex[pod] as number] as number;
+        amount = this.#tooFull[this.#cardAmountIndex[pod] as number] as number;
       } else cause = LACKS_CPU;
       lost[cause] = (lost[cause] as number) + share * amount;
     }
@@ -131,8 +140,8 @@ export class Fragmentation {
   }
 
   #countCards(free: ArrayLike<number>): void {
-    for (let index = 0; index < this.#shares.length; index++) {
-      const wanted = this.#shares[index] as number;
+    for (let index = 0; index < this.#cardAmounts.length; index++) {
+      const wanted = this.#cardAmounts[index] as number;
       let fitting = 0;
       let tooFull = 0;
       for (let card = 0; card < free.length; card++) {

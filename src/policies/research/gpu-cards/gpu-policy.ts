@@ -1,49 +1,53 @@
 /**
- * What the published GPU packing policies share: a pod fits where single cards can take it, the best score takes it, and
- * among equal scores the node of the lowest rank, drawn once a run; then the policy's own choice of cards.
+ * The common part of the published GPU packing policies. A node is feasible if its individual cards can hold
+ * the pod. The best score wins, and ties go to the node with the lowest rank, which is chosen at random once
+ * per run. The policy then selects the cards.
  */
 import type { CounterBasedStream } from "../../../engine/random.js";
-import { bestAlone } from "../../framework/normalize.js";
+import { keepOnlyBest } from "../../framework/normalize.js";
 import { podNumber } from "../../framework/pod-number.js";
 import type { Plugin, PluginFactory, PodInfo, Rejection, SchedulerView } from "../../framework/types.js";
 import { type ChooseCards, fitsCards, GpuCards, type GpuNode, leastFreeCards } from "./cards.js";
-import { type GpuDemand, GpuDemands, type KnownDemand } from "./demand.js";
+import { type GpuDemand, GpuDemands, type InternedDemand } from "./demand.js";
 import type { TypicalPod } from "./fragmentation.js";
 
-/** Arguments of all these policies, filled in by the scenario. */
+/** The arguments of these policies, which the scenario fills in. */
 export interface GpuPolicyArgs {
-  /** The kinds of pods that usually come; only Fgd asks. */
+  /** The kinds of pods that are common in the workload. Only Fgd uses them. */
   readonly typicalPods?: readonly TypicalPod[];
-  /** Rank by node name, the lowest wins among equal scores; absent: drawn. */
+  /** The rank of each node by name; the lowest rank wins ties. If absent, ranks are random. */
   readonly nodeRanks?: Readonly<Record<string, number>>;
 }
 
 /** The rule of one policy. */
 export interface GpuRule {
-  /** More is better; integers, since equal scores decide by rank. A function of node and demand. */
+  /**
+   * Returns an integer score, where higher is better and ties are broken by rank. It must depend only on the
+   * node and the demand.
+   */
   score(node: GpuNode, demand: GpuDemand): number;
-  /** Absent: the fitting cards with the least free. */
+  /** If absent, the fitting cards with the least free capacity are chosen. */
   readonly choose?: ChooseCards;
 }
 
-/** What a rule is made with. */
+/** The inputs from which a rule is created. */
 export interface GpuRuleContext {
   readonly typicalPods: readonly TypicalPod[];
-  /** Uniform in [0, 1) for this pod and what is asked about it. */
-  draw(pod: PodInfo, question: number): number;
+  /** Returns a uniform random number in [0, 1) that is determined by the pod and `index`. */
+  randomFor(pod: PodInfo, index: number): number;
 }
 
 export interface GpuPolicyDefinition {
   readonly name: string;
   readonly description: string;
   rule(context: GpuRuleContext): GpuRule;
-  /** Any node that fits, uniformly, instead of the best score. */
+  /** If true, a feasible node is chosen uniformly at random instead of by score. */
   readonly anyNode?: boolean;
 }
 
-/** The plugin with its book of cards, for whoever wants to see them. */
+/** A GPU plugin, which also exposes its card assignments. */
 export interface GpuPlugin extends Plugin {
-  /** Cards that the pod holds on its node, ascending. */
+  /** Returns the cards that the pod holds on its node, in ascending order. */
   cardsOf(view: SchedulerView, pod: PodInfo, node: number): readonly number[];
 }
 
@@ -66,30 +70,30 @@ export function defineGpuPolicy({
     origin: "research",
     create: (args, { streams, resources }) => {
       const { typicalPods = [], nodeRanks } = (args ?? {}) as GpuPolicyArgs;
-      const draws = streams.counted(`policies/${name}`);
+      const random = streams.counted(`policies/${name}`);
       const { score, choose = leastFreeCards } = rule({
         typicalPods,
-        draw: (pod, question) => draws.uniform(podNumber(pod), question),
+        randomFor: (pod, index) => random.uniform(podNumber(pod), index),
       });
       const demands = new GpuDemands(resources);
       const cards = new GpuCards(demands, choose);
-      const scores = new KnownScores(score);
+      const scores = new ScoreCache(score);
       const rankOf = ranks(nodeRanks, streams.counted(RANKS));
       return {
         name,
         dependsOn: "cluster",
         requeueOn: ["AssignedPodDelete", "NodeAdd", "NodeAllocatableUpdate"],
         preFilter: (view, pod) => {
-          cards.follow(view);
+          cards.setClusterView(view);
           return demands.of(pod.shape).gpus === 0 ? { kind: "skip" } : { kind: "state", state: undefined };
         },
         filter: (view, pod, node) =>
           fitsCards(cards.node(view, node), demands.of(pod.shape)) ? undefined : rejection,
         score: anyNode
-          ? (_view, pod, node) => draws.uniform(podNumber(pod), 1 + node)
+          ? (_view, pod, node) => random.uniform(podNumber(pod), 1 + node)
           : (view, pod, node) => scores.of(cards.node(view, node), demands.of(pod.shape)),
         normalizeScore: (view, _pod, nodes, scores) => {
-          bestAlone(scores);
+          keepOnlyBest(scores);
           keepLowestRank(view, nodes, scores, rankOf);
         },
         cardsOf: (view, pod, node) => cards.cardsOf(view, pod, node),
@@ -98,8 +102,8 @@ export function defineGpuPolicy({
   };
 }
 
-/** Scores by demand and node, asked anew where the node has changed. */
-class KnownScores {
+/** Caches scores by demand and node. A score is recomputed when its node has changed. */
+class ScoreCache {
   readonly #score: GpuRule["score"];
   readonly #byDemand: { readonly versions: number[]; readonly scores: number[] }[] = [];
 
@@ -107,13 +111,13 @@ class KnownScores {
     this.#score = score;
   }
 
-  of(node: GpuNode, demand: KnownDemand): number {
-    let known = this.#byDemand[demand.id];
-    if (known === undefined) {
-      known = { versions: [], scores: [] };
-      this.#byDemand[demand.id] = known;
+  of(node: GpuNode, demand: InternedDemand): number {
+    let cached = this.#byDemand[demand.id];
+    if (cached === undefined) {
+      cached = { versions: [], scores: [] };
+      this.#byDemand[demand.id] = cached;
     }
-    const { versions, scores } = known;
+    const { versions, scores } = cached;
     if (versions[node.id] !== node.version) {
       versions[node.id] = node.version;
       scores[node.id] = this.#score(node, demand);
@@ -124,16 +128,16 @@ class KnownScores {
 
 type RankOf = (view: SchedulerView, node: number) => number;
 
-function ranks(given: GpuPolicyArgs["nodeRanks"], draws: CounterBasedStream): RankOf {
+function ranks(given: GpuPolicyArgs["nodeRanks"], random: CounterBasedStream): RankOf {
   if (given !== undefined) return (view, node) => given[view.node(node).name] ?? Number.POSITIVE_INFINITY;
-  const drawn: number[] = [];
+  const randomRanks: number[] = [];
   return (_view, node) => {
-    drawn[node] ??= draws.uniform(node);
-    return drawn[node] as number;
+    randomRanks[node] ??= random.uniform(node);
+    return randomRanks[node] as number;
   };
 }
 
-/** Of several best nodes only that of the lowest rank stays; among equal ranks the first. */
+/** Of several best nodes, keeps only the one with the lowest rank. Among equal ranks it keeps the first. */
 function keepLowestRank(view: SchedulerView, nodes: Int32Array, scores: Float64Array, rankOf: RankOf): void {
   let best = -1;
   let lowest = Number.POSITIVE_INFINITY;

@@ -1,37 +1,37 @@
 /**
- * The questions of view-helpers.ts asked about many nodes at once, a resource after the other: each node's sum grows in the same
- * order, so that the results are the same to the last bit.
+ * Batch versions of the functions in view-helpers.ts, which process one resource at a time for many nodes.
+ * Each node's sum is built in the same order, so the results are identical to the last bit.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { PodInfo } from "../framework/types.js";
 
-/** freeShareAfter of each node. */
-export function freeSharesAfter(
+/** Computes `freeShareAfter` for each node. */
+export function freeFractionsAfter(
   cache: SchedulerCache,
   pod: PodInfo,
   nodes: Int32Array,
-  shares: Float64Array,
+  fractions: Float64Array,
 ): void {
   const { allocatable, requested } = cache.columns;
   const counts = new Uint16Array(nodes.length);
-  shares.fill(0);
+  fractions.fill(0);
   for (let resource = 0; resource < allocatable.length; resource++) {
     const max = allocatable[resource] as Float64Array;
     const used = requested[resource];
     const request = pod.shape.requestOf(resource);
     for (let i = 0; i < nodes.length; i++) {
       const node = nodes[i] as number;
-      const ofNode = max[node] as number;
-      if (ofNode === 0) continue;
-      const free = ofNode - (used === undefined ? 0 : (used[node] as number)) - request;
-      if (free > 0) shares[i] = (shares[i] as number) + free / ofNode;
+      const nodeMax = max[node] as number;
+      if (nodeMax === 0) continue;
+      const free = nodeMax - (used === undefined ? 0 : (used[node] as number)) - request;
+      if (free > 0) fractions[i] = (fractions[i] as number) + free / nodeMax;
       counts[i] = (counts[i] as number) + 1;
     }
   }
-  divide(shares, counts);
+  divide(fractions, counts);
 }
 
-/** demandTimesFree of each node. */
+/** Computes `demandTimesFree` for each node. */
 export function demandTimesFreeOn(
   cache: SchedulerCache,
   pod: PodInfo,
@@ -47,10 +47,10 @@ export function demandTimesFreeOn(
     const request = pod.shape.requestOf(resource);
     for (let i = 0; i < nodes.length; i++) {
       const node = nodes[i] as number;
-      const ofNode = max[node] as number;
-      if (ofNode === 0) continue;
-      const free = Math.max(0, ofNode - (used === undefined ? 0 : (used[node] as number))) / ofNode;
-      products[i] = (products[i] as number) + (request / ofNode) * free;
+      const nodeMax = max[node] as number;
+      if (nodeMax === 0) continue;
+      const free = Math.max(0, nodeMax - (used === undefined ? 0 : (used[node] as number))) / nodeMax;
+      products[i] = (products[i] as number) + (request / nodeMax) * free;
       counts[i] = (counts[i] as number) + 1;
     }
   }

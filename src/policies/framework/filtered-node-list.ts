@@ -1,37 +1,40 @@
 import type { SchedulerView } from "./types.js";
 
-/** After more changes it costs less to list all nodes anew than to move the list's tail for each. */
-const MOST_TOUCHED = 256;
+/** After more changes than this, rebuilding the list costs less than inserting or removing each node. */
+const MAX_TOUCHED = 256;
 
 type Order = Pick<SchedulerView, "nodeOrder" | "nodePosition">;
 
-/** The live nodes of which something holds, in order. Changes cost next to nothing until somebody asks for the list. */
-export class ListedNodes {
+/**
+ * The live nodes that satisfy a predicate, in node order. Changes are only recorded, and are applied when the
+ * list is read.
+ */
+export class FilteredNodeList {
   readonly #order: Order;
-  readonly #holds: (node: number) => boolean;
-  /** undefined: to be listed again. */
+  readonly #predicate: (node: number) => boolean;
+  /** Undefined if the list must be rebuilt. */
   #nodes: number[] | undefined;
   readonly #touched: number[] = [];
 
-  constructor(order: Order, holds: (node: number) => boolean) {
+  constructor(order: Order, predicate: (node: number) => boolean) {
     this.#order = order;
-    this.#holds = holds;
+    this.#predicate = predicate;
   }
 
   list(): readonly number[] {
-    this.#nodes ??= Array.from(this.#order.nodeOrder.filter(this.#holds));
+    this.#nodes ??= Array.from(this.#order.nodeOrder.filter(this.#predicate));
     for (const node of this.#touched) this.#relist(this.#nodes, node);
     this.#touched.length = 0;
     return this.#nodes;
   }
 
-  /** It may hold of this node now, or no longer. */
+  /** Records that the predicate may have changed for this node. */
   touch(node: number): void {
-    if (this.#nodes !== undefined && this.#touched.push(node) > MOST_TOUCHED) this.forget();
+    if (this.#nodes !== undefined && this.#touched.push(node) > MAX_TOUCHED) this.invalidate();
   }
 
-  /** The order has changed. */
-  forget(): void {
+  /** Discards the list, for example after the node order changed. */
+  invalidate(): void {
     this.#nodes = undefined;
     this.#touched.length = 0;
   }
@@ -46,7 +49,7 @@ export class ListedNodes {
       else high = middle;
     }
     const isListed = nodes[low] === node;
-    if (isListed === this.#holds(node)) return;
+    if (isListed === this.#predicate(node)) return;
     if (isListed) nodes.splice(low, 1);
     else nodes.splice(low, 0, node);
   }

@@ -1,30 +1,35 @@
-/** The lists of live nodes by which the volume plugins say whom no sample of a group stands for. Kept from the first such pod on. */
-import { labelOf } from "../../kube/api/selectors.js";
-import { NodeCounts } from "../fast/node-counts.js";
-import { Slabs } from "../fast/slabs.js";
-import type { CacheFollower, SchedulerCache } from "../framework/cache.js";
-import type { NodeInfo, PodInfo } from "../framework/types.js";
-import type { Pin } from "../framework/volume-places.js";
+/**
+ * Indexes the live nodes by volume count and by label, so that the volume plugins can report their exception
+ * nodes to the fast scan. The index is created when the first pod with volumes needs it.
+ */
+import { labelOf } from "../../../kube/api/selectors.js";
+import type { CacheObserver, SchedulerCache } from "../../framework/cache.js";
+import type { NodeInfo, PodInfo } from "../../framework/types.js";
+import { NodeCounts } from "../node-counts.js";
+import { Slabs } from "../slabs.js";
+import type { Pin } from "../volume-pins.js";
 
-/** A label with fewer nodes to a value than this makes no groups that are worth having. */
-const NODES_A_VALUE = 4;
+/** A label with fewer nodes per value than this is not worth grouping by. */
+const MIN_NODES_PER_VALUE = 4;
 
-/** Follows one cache. */
-export class VolumeNodes implements CacheFollower {
+export class VolumeNodes implements CacheObserver {
   readonly #slabs = new Slabs();
-  /** Each once. */
+  /** All live nodes, each with a count of 1. */
   readonly all = new NodeCounts(this.#slabs);
-  /** By how many volumes their pods name together; one that several share counts for each. */
+  /** For each node, the total number of volumes that its pods name. A shared volume counts once per pod. */
   readonly byVolumes = new NodeCounts(this.#slabs);
-  /** By node id, from 1: grows when the node joins, when its facts change, and by {@link stamp}. Read only. */
-  readonly stamps: number[] = [];
+  /**
+   * A version per node id, starting at 1. It increases when the node is added or updated, and through {@link
+   * invalidate}. Callers must not change it.
+   */
+  readonly versions: number[] = [];
   readonly #pinned = new NodeCounts(this.#slabs);
-  /** By the label keys that were asked about, then by value. */
+  /** Nodes by label key and then by value, for the keys that have been queried. */
   readonly #byLabel = new Map<string, Map<string, Set<number>>>();
   readonly #cache: SchedulerCache;
   static readonly #byCache = new WeakMap<SchedulerCache, VolumeNodes>();
 
-  /** The one of this cache, made for whoever asks first. */
+  /** Returns the instance for this cache, and creates it on first use. */
   static of(cache: SchedulerCache): VolumeNodes {
     const nodes = VolumeNodes.#byCache.get(cache) ?? new VolumeNodes(cache);
     VolumeNodes.#byCache.set(cache, nodes);
@@ -36,12 +41,12 @@ export class VolumeNodes implements CacheFollower {
     cache.follow(this);
   }
 
-  /** Does the label tell nearly all nodes apart, as a host's name does? */
-  isFine(key: string): boolean {
-    return this.#valuesOf(key).size * NODES_A_VALUE > this.all.size;
+  /** Returns true if few nodes share each value of the label, as with the hostname. */
+  isNearlyUnique(key: string): boolean {
+    return this.#valuesOf(key).size * MIN_NODES_PER_VALUE > this.all.size;
   }
 
-  /** Those that have one of the labels. Valid until the next call. */
+  /** Returns the nodes that have one of the labels. The result is valid until the next call. */
   withAny(pins: readonly Pin[]): NodeCounts {
     const pinned = this.#pinned;
     for (const node of [...pinned.nodes]) pinned.add(node, -1);
@@ -51,17 +56,17 @@ export class VolumeNodes implements CacheFollower {
     return pinned;
   }
 
-  /** Gives a new stamp to those that have one of the labels. */
-  stamp(pins: readonly Pin[]): void {
+  /** Increments the version of the nodes that have one of the labels. */
+  invalidate(pins: readonly Pin[]): void {
     for (const { key, value } of pins)
-      for (const node of this.#valuesOf(key).get(value) ?? []) this.#stamp(node);
+      for (const node of this.#valuesOf(key).get(value) ?? []) this.#bumpVersion(node);
   }
 
   nodeJoined(node: NodeInfo): void {
-    this.#stamp(node.id);
+    this.#bumpVersion(node.id);
     this.all.add(node.id, 1);
     for (const pod of this.#cache.podsOn(node.id)) this.podJoined(pod, node.id);
-    for (const [key, values] of this.#byLabel) list(values, key, node);
+    for (const [key, values] of this.#byLabel) addToIndex(values, key, node);
   }
 
   nodeLeaves({ id, labels }: NodeInfo): void {
@@ -83,9 +88,9 @@ export class VolumeNodes implements CacheFollower {
 
   namespacesChanged(): void {}
 
-  #stamp(node: number): void {
-    while (this.stamps.length <= node) this.stamps.push(0);
-    this.stamps[node] = (this.stamps[node] as number) + 1;
+  #bumpVersion(node: number): void {
+    while (this.versions.length <= node) this.versions.push(0);
+    this.versions[node] = (this.versions[node] as number) + 1;
   }
 
   #count({ shape: { volumes } }: PodInfo, node: number, delta: 1 | -1): void {
@@ -98,13 +103,13 @@ export class VolumeNodes implements CacheFollower {
     if (values === undefined) {
       values = new Map();
       this.#byLabel.set(key, values);
-      for (const node of this.#cache.nodeOrder) list(values, key, this.#cache.node(node));
+      for (const node of this.#cache.nodeOrder) addToIndex(values, key, this.#cache.node(node));
     }
     return values;
   }
 }
 
-function list(values: Map<string, Set<number>>, key: string, { id, labels }: NodeInfo): void {
+function addToIndex(values: Map<string, Set<number>>, key: string, { id, labels }: NodeInfo): void {
   const value = labelOf(labels, key);
   if (value !== undefined) values.set(value, (values.get(value) ?? new Set<number>()).add(id));
 }

@@ -1,11 +1,12 @@
-import type { PodShape } from "./types.js";
+import type { PodShape } from "../framework/types.js";
 
 /**
- * What is known of pods by shape. Shapes have dense ids: where there are a thousand of them, an array answers in a part of the time that
- * a WeakMap takes. *Invariant:* a value is of the shape object beside it; ids alone prove nothing.
+ * A map keyed by pod shape. Shapes have dense ids, and with a thousand shapes an array lookup is much faster
+ * than a WeakMap. *Invariant:* a value belongs to the shape object stored next to it, because different
+ * shapes may have the same id.
  */
-export class ShapeMemory<T extends NonNullable<unknown>> {
-  /** By id: a shape, then its value. */
+export class ShapeMap<T extends NonNullable<unknown>> {
+  /** Two entries per shape id: the shape and its value. */
   readonly #pairs: (PodShape | T | undefined)[] = [];
 
   get(shape: PodShape): T | undefined {

@@ -1,14 +1,14 @@
-import type { PreFilterOutcome, Search } from "./filter-runner.js";
+import type { PreFilterOutcome, ScanResult } from "./filter-runner.js";
 import type { Rejection } from "./types.js";
 
-/** Where a walk over nodes puts what it finds; reused by every attempt. */
-export class Found {
+/** The buffers in which a scan collects feasible and rejected nodes. Every attempt reuses them. */
+export class ScanBuffers {
   feasible = new Int32Array(0);
   rejected = new Int32Array(0);
   /** `rejections[i]` belongs to `rejected[i]`. */
   readonly rejections: Rejection[] = [];
 
-  /** For a walk over at most so many nodes. */
+  /** Empties the buffers and makes them large enough for a scan over `nodes` nodes. */
   clear(nodes: number): void {
     this.rejections.length = 0;
     if (this.feasible.length > nodes) return;
@@ -21,8 +21,8 @@ export class Found {
     this.rejections.push(rejection);
   }
 
-  /** The walk, which has found so many `feasible` nodes; valid until the next one. */
-  asSearch(preFilter: PreFilterOutcome, startIndex: number, feasible: number): Search {
+  /** Returns the result of a scan that found `feasible` feasible nodes. It is valid until the next scan. */
+  toResult(preFilter: PreFilterOutcome, startIndex: number, feasible: number): ScanResult {
     const { rejections } = this;
     return {
       preFilter,

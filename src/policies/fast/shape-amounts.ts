@@ -1,24 +1,28 @@
 import { withLength } from "../../base/units/columns.js";
 import { orEmpty } from "../../base/units/lists.js";
-import { ShapeMemory } from "./shape-memory.js";
-import { CPU, MEMORY, type PodShape } from "./types.js";
+import { CPU, MEMORY, type PodShape } from "../framework/types.js";
+import { ShapeMap } from "./shape-map.js";
 
-/** Amounts of a shape. */
+/** The number of amounts per shape. */
 const ROW = 4;
 
 /**
- * What pods ask for, side by side in a row for each shape. In the shape itself each request is an object, and each amount of memory
- * another one: among a thousand shapes, a wait for memory each.
+ * Stores the CPU and memory requests of each shape in one row of a typed array. In the shape itself, each
+ * request and each memory amount is a separate heap object, which costs a cache miss when there are thousands
+ * of shapes.
  */
 export class ShapeAmounts {
   #rows = new Float64Array(0);
   #at = 0;
-  readonly #others = new ShapeMemory<PodShape["requests"]>();
+  readonly #others = new ShapeMap<PodShape["requests"]>();
 
-  /** The getters are about this shape from now on. Returns its requests of other resources than cpu and memory. */
-  turnTo(shape: PodShape): PodShape["requests"] {
+  /**
+   * Selects the shape that the getters refer to. Returns its requests for resources other than CPU and
+   * memory.
+   */
+  select(shape: PodShape): PodShape["requests"] {
     this.#at = ROW * shape.id;
-    return this.#others.get(shape) ?? this.#meet(shape);
+    return this.#others.get(shape) ?? this.#register(shape);
   }
 
   get cpuMilli(): number {
@@ -37,7 +41,7 @@ export class ShapeAmounts {
     return this.#rows[this.#at + 3] as number;
   }
 
-  #meet(shape: PodShape): PodShape["requests"] {
+  #register(shape: PodShape): PodShape["requests"] {
     if (this.#at >= this.#rows.length) this.#rows = withLength(this.#rows, 2 * this.#at + ROW);
     this.#rows.set(
       [shape.requestOf(CPU), shape.requestOf(MEMORY), shape.nonZeroCpuMilli, shape.nonZeroMemoryBytes],

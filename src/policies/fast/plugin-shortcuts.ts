@@ -1,0 +1,44 @@
+/**
+ * Keeps user-defined plugins from inheriting the fast paths of built-in ones. The members in `SHORTCUTS` let
+ * the fast scan avoid calling a plugin for each node, and they are valid only for the plugin that defines
+ * them. A modified copy such as `{ ...plugin, filter }` would inherit them, and its own `filter` would never
+ * be called.
+ */
+import type { Plugin, PluginFactory } from "../framework/types.js";
+
+const SHORTCUTS = ["grouped", "nodeLabelsAsked", "podFactsAsked"] as const;
+const owners = new WeakMap<object, PluginFactory>();
+
+/** Wraps a built-in factory, so that the shortcuts of its plugins are recorded as belonging to it. */
+export function markBuiltIn(factory: PluginFactory): PluginFactory {
+  const owner: PluginFactory = {
+    ...factory,
+    create: (args, context) => {
+      const plugin = factory.create(args, context);
+      for (const name of SHORTCUTS) if (plugin[name] !== undefined) owners.set(plugin[name], owner);
+      if (plugin.postFilter !== undefined) owners.set(plugin.postFilter, owner);
+      return plugin;
+    },
+  };
+  return owner;
+}
+
+/** Returns the plugin without any shortcuts that it copied from a built-in factory other than `factory`. */
+export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin {
+  const inherited = SHORTCUTS.filter(
+    (name) => plugin[name] !== undefined && (owners.get(plugin[name]) ?? factory) !== factory,
+  );
+  if (inherited.length === 0) return plugin;
+  return Object.create(
+    plugin,
+    Object.fromEntries(inherited.map((name) => [name, { value: undefined }])),
+  ) as Plugin;
+}
+
+/**
+ * Returns false for a user-defined PostFilter. It may pass other nodes or filters on to a built-in one, which
+ * would invalidate the dry-run shortcuts.
+ */
+export function hasBuiltInPostFilter({ postFilter }: Plugin): boolean {
+  return postFilter !== undefined && owners.has(postFilter);
+}

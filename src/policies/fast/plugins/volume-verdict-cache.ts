@@ -1,0 +1,75 @@
+/**
+ * Caches VolumeBinding's filter result per node for unbound claims with equal specs. With local volumes no
+ * node can represent another, but few nodes change between two such pods.
+ */
+
+import type { Rejection } from "../../framework/types.js";
+import type { VolumesView } from "../../framework/volumes.js";
+import { classOf, type PodClaims, SELECTED_NODE } from "../../kubernetes/volume-claims.js";
+import type { VolumeNodes } from "./volume-nodes.js";
+import type { MemoizeFilter } from "./volume-rule.js";
+
+/** The cache is cleared when it holds more distinct claim specs than this. */
+const MAX_CLAIM_SPECS = 64;
+
+/**
+ * By node id: a filter result and the node's version at that time. The result is valid while the node has
+ * that version.
+ */
+interface CachedVerdicts {
+  readonly verdicts: (Rejection | undefined)[];
+  readonly versions: number[];
+}
+
+/** One instance belongs to one plugin, which serves one scheduler cache. */
+export class VolumeVerdictCache {
+  readonly #bySpecs = new Map<string, CachedVerdicts>();
+  /** By storage class: how many entries of its change list have been applied. */
+  readonly #changesApplied = new Map<string, number>();
+  #volumes: VolumesView | undefined;
+  #provisioningVersion = 0;
+
+  /**
+   * Returns a caching wrapper for one attempt. Returns undefined if a claim is bound, pre-bound or has a
+   * selected node.
+   */
+  memoizerFor(
+    nodes: VolumeNodes,
+    volumes: VolumesView,
+    { bound, delayed, kept }: PodClaims,
+  ): MemoizeFilter | undefined {
+    if (bound.length > 0 || [...kept.values()].some(({ length }) => length > 0)) return undefined;
+    if (delayed.some(({ metadata }) => metadata.annotations[SELECTED_NODE] !== undefined)) return undefined;
+    this.#invalidateChanged(nodes, volumes, delayed.map(classOf));
+    const specsKey = JSON.stringify(delayed.map(({ spec }) => ({ ...spec, storage: String(spec.storage) })));
+    const cached = this.#bySpecs.get(specsKey) ?? { verdicts: [], versions: [] };
+    this.#bySpecs.set(specsKey, cached);
+    const { verdicts, versions } = cached;
+    while (versions.length < nodes.versions.length) {
+      versions.push(0);
+      verdicts.push(undefined);
+    }
+    return (runFilter) => (node) => {
+      const version = nodes.versions[node] as number;
+      if (versions[node] !== version) verdicts[node] = runFilter(node);
+      versions[node] = version;
+      return verdicts[node];
+    };
+  }
+
+  #invalidateChanged(nodes: VolumeNodes, volumes: VolumesView, classNames: readonly string[]): void {
+    if (volumes !== this.#volumes) this.#changesApplied.clear();
+    const isSame = volumes === this.#volumes && volumes.provisioningVersion === this.#provisioningVersion;
+    if (!isSame || this.#bySpecs.size > MAX_CLAIM_SPECS) this.#bySpecs.clear();
+    this.#volumes = volumes;
+    this.#provisioningVersion = volumes.provisioningVersion;
+    for (const className of classNames) {
+      const changes = volumes.changesOfUnclaimed(className);
+      const fresh = changes.slice(this.#changesApplied.get(className) ?? 0);
+      this.#changesApplied.set(className, changes.length);
+      // A volume without pins may be accessible from any node.
+      if (fresh.includes(undefined)) this.#bySpecs.clear();
+      else nodes.invalidate(fresh.flatMap((pins) => pins ?? []));
+    }
+  }
+}
