@@ -7,6 +7,7 @@ import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Micros } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import type { KubernetesObject, PodTemplate } from "../kube/api/objects.js";
+import type { ScalableWorkload } from "../kube/rules/workload-kinds.js";
 import type { ArrivalOrder } from "../kube/traces/generators.js";
 import type { ProfileSpec } from "../policies/framework/types.js";
 import type { Topology } from "../topology/topology.js";
@@ -414,13 +415,19 @@ export type ActorStep =
   | { readonly kind: "deletePods"; readonly of: string | undefined; readonly force: boolean }
   | {
       readonly kind: "scale";
-      readonly workload: "Deployment" | "StatefulSet" | "ReplicaSet";
+      readonly workload: ScalableWorkload["kind"];
       readonly namespace: string;
       readonly name: string;
       readonly replicas: number;
     }
   /** Of a Deployment. */
-  | { readonly kind: "rolloutUndo"; readonly namespace: string; readonly name: string }
+  | {
+      readonly kind: "rolloutUndo";
+      /** Defaults to Deployment. */
+      readonly workload?: ScalableWorkload["kind"];
+      readonly namespace: string;
+      readonly name: string;
+    }
   | { readonly kind: "addMember" | "promote" | "removeMember"; readonly member: number | "seen" }
   | { readonly kind: "forceNewCluster" | "backup"; readonly member: number }
   /** A new group of these members, made of the last backup. */

@@ -1,4 +1,6 @@
 /** The model as one policy of a comparison has it: some leave out an autoscaler, or spare capacity. */
+
+import { subjectOf } from "../kube/rules/workload-kinds.js";
 import type { AutoscalingModel } from "./autoscaling/rules/model.js";
 import { Enforcement } from "./isolation/rules/enforce.js";
 import { arrivingWorkload } from "./isolation/rules/workloads.js";
@@ -10,9 +12,7 @@ export function modelUnder(all: Model, { without = [] }: PolicyModel): Model {
   const gone = new Set(without);
   const model = withoutRules(all, gone);
   const { autoscaling, objects } = model;
-  const kept = objects.filter(
-    ({ kind, metadata }) => !gone.has(`${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`),
-  );
+  const kept = objects.filter((object) => !gone.has(subjectOf(object)));
   const { descheduler, ...others } = model;
   return {
     ...others,

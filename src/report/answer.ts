@@ -6,6 +6,7 @@ import type { ConditionRow } from "../base/metrics/conditions.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import { SECOND } from "../base/units/time.js";
+import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 import { conditionSentences } from "./condition-sentences.js";
 import { incidentSentence, incidentsOf } from "./incidents.js";
 import { type MeanLedger, meanLedgers } from "./ledger-means.js";
@@ -131,7 +132,7 @@ function requests(count: number): string {
 function capacityLines(result: StudyResult, policy: string): string[] {
   // A DaemonSet's place is its node: nothing is missing elsewhere.
   const ledgers = meanLedgers(result, policy, "capacity").filter(
-    ({ workload }) => !/^(daemonset|job|pod|arrival)\//.test(workload),
+    ({ workload }) => workloadKindOfSubject(workload)?.size === "replicas",
   );
   const back = ledgers.filter(({ runs }) => runs > 0).sort((a, b) => b.totalUs - a.totalUs);
   const never = ledgers.filter(

@@ -1,5 +1,6 @@
 /** Figures and names as a sentence has them. */
 import { type Micros, SECOND } from "../base/units/time.js";
+import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 
 /** A span as people say it: `0.4 s`, `75 s`, `9 min 18 s`, `2 h 5 min`. */
 export function spanText(us: Micros): string {
@@ -49,12 +50,8 @@ export function listText(names: readonly string[], max = 3): string {
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
+/** Labels of the subjects that are not workloads. */
 const KINDS: Readonly<Record<string, string>> = {
-  deployment: "Deployment",
-  statefulset: "StatefulSet",
-  daemonset: "DaemonSet",
-  replicaset: "ReplicaSet",
-  job: "Job",
   cronjob: "CronJob",
   pod: "pod",
   service: "service",
@@ -69,7 +66,7 @@ export function nameText(of: string): string {
 
 /** `statefulset/default/db`: StatefulSet db. */
 export function subjectText(of: string): string {
-  const kind = KINDS[of.split("/", 1)[0] ?? ""];
+  const kind = workloadKindOfSubject(of)?.label ?? KINDS[of.split("/", 1)[0] ?? ""];
   return kind === undefined ? of : `${kind} ${nameText(of)}`;
 }
 

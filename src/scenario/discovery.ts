@@ -3,9 +3,9 @@ import { z } from "zod";
 import { hostVariable } from "../cluster/discovery/rules/environment.js";
 import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.js";
 import type { ContainerModel } from "../cluster/model.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
 import { compileMatchLabels } from "../kube/api/selectors.js";
 import type { Problems } from "../kube/read/problems.js";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
 import type { ScenarioObjects } from "./compile/objects.js";
 import { DNS_DEFAULTS } from "./defaults.js";
 import { flag, oneOf, optional } from "./fields.js";
@@ -70,7 +70,7 @@ export function compileDiscovery(
   const compiled = calls.flatMap((one, index): CallModel[] => {
     const here = placeBelow(place, "workload", "calls", index);
     const found = serviceNamed(one.to, read, placeBelow(here, "to"), problems);
-    if (!isWorkload(one.from, read, here, problems) || found === undefined) return [];
+    if (!checkWorkload(one.from, read, here, problems) || found === undefined) return [];
     const { share: asked = 1, by = "dns", retries = 0 } = one;
     const made = later.find(
       ({ namespace, service }) => namespace === found.namespace && service === found.service,
@@ -130,17 +130,13 @@ function serviceNamed(
   return found;
 }
 
-function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
-}
-
-function isWorkload(
+function checkWorkload(
   written: string,
   { objects, complete }: ScenarioObjects,
   place: Place,
   problems: Problems,
 ) {
-  const known = objects.filter((object) => "template" in object).map(keyOf);
+  const known = objects.filter(isWorkload).map(subjectOf);
   if (known.includes(written)) return true;
   if (complete)
     addUnknown(place, ["from"], { what: "a workload of the manifests", value: written, known }, problems);
@@ -190,8 +186,8 @@ function checkCircles(
     if (found?.kind !== "Service" || found.selector === undefined) return [];
     const selects = compileMatchLabels(found.selector);
     return objects.flatMap((one) =>
-      "template" in one && one.metadata.namespace === namespace && selects(one.template.labels)
-        ? [keyOf(one)]
+      isWorkload(one) && one.metadata.namespace === namespace && selects(one.template.labels)
+        ? [subjectOf(one)]
         : [],
     );
   };

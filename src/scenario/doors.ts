@@ -3,9 +3,9 @@ import { z } from "zod";
 import { MILLISECOND } from "../base/units/time.js";
 import type { DoorHost, DoorModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
 import type { PassiveHealth } from "../cluster/entry-points/rules/passive.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
 import { compileMatchLabels } from "../kube/api/selectors.js";
 import type { Problems } from "../kube/read/problems.js";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
 import type { Topology } from "../topology/topology.js";
 import type { ScenarioObjects } from "./compile/objects.js";
 import { DOOR_DEFAULTS } from "./defaults.js";
@@ -305,11 +305,9 @@ function serviceOf(
   place: Place,
   problems: Problems,
 ): { readonly namespace: string; readonly service: string } | undefined {
-  const keyOf = ({ kind, metadata }: KubernetesObject): string =>
-    `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
-  const workloads = objects.filter((object) => "template" in object);
-  const found = workloads.find((object) => keyOf(object) === workload);
-  if (found === undefined || !("template" in found)) {
+  const workloads = objects.filter(isWorkload);
+  const found = workloads.find((object) => subjectOf(object) === workload);
+  if (found === undefined) {
     if (workload === undefined) {
       addProblem(
         place,
@@ -318,7 +316,7 @@ function serviceOf(
         problems,
       );
     } else if (complete) {
-      const known = workloads.map(keyOf);
+      const known = workloads.map(subjectOf);
       addUnknown(
         place,
         ["workload"],

@@ -5,11 +5,11 @@ import type { Others } from "../cluster/isolation/rules/rules.js";
 import type { Workload } from "../cluster/isolation/rules/workloads.js";
 import type { RuntimeClass } from "../kube/api/objects.js";
 import type { Problems } from "../kube/read/problems.js";
+import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 import type { SubjectsWritten } from "./schema/isolation.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 const NAMESPACE = "namespace/";
-const DAEMON_SET = "daemonset/";
 
 export class Subjects {
   readonly runtimeClasses: readonly RuntimeClass[];
@@ -66,7 +66,7 @@ export class Subjects {
   #labelled({ labels, namespace }: Extract<SubjectsWritten, { labels: unknown }>, place: Place): Workload[] {
     const found = this.#workloads.filter(
       (workload) =>
-        !workload.key.startsWith(DAEMON_SET) &&
+        workloadKindOfSubject(workload.key)?.size !== "nodes" &&
         (namespace ?? workload.namespace) === workload.namespace &&
         Object.entries(labels).every(([key, value]) => workload.labels[key] === value),
     );
@@ -79,7 +79,8 @@ export class Subjects {
   #matching(pattern: string, place: Place): Workload[] {
     const shape = namePattern(pattern);
     const found = this.#workloads.filter(({ key, aliases, namespace }) => {
-      if (key.startsWith(DAEMON_SET) && !pattern.startsWith(DAEMON_SET)) return false;
+      if (workloadKindOfSubject(key)?.size === "nodes" && workloadKindOfSubject(pattern)?.size !== "nodes")
+        return false;
       return [key, ...aliases, `${NAMESPACE}${namespace}`].some((name) => shape.test(name));
     });
     if (found.length === 0 && this.#complete) {

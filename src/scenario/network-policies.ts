@@ -9,9 +9,16 @@ import {
 } from "../cluster/container-network/rules/network-policies.js";
 import type { CallModel, DeniedFlow } from "../cluster/discovery/rules/model.js";
 import type { ContainerModel } from "../cluster/model.js";
-import type { KubernetesObject, Labels, NetworkPolicy, Service } from "../kube/api/objects.js";
+import type {
+  KubernetesObject,
+  Labels,
+  NetworkPolicy,
+  Service,
+  WorkloadObject,
+} from "../kube/api/objects.js";
 import { compileMatchLabels } from "../kube/api/selectors.js";
 import type { Problems } from "../kube/read/problems.js";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
 import type { ScenarioObjects } from "./compile/objects.js";
 import { durationUs } from "./scalars.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
@@ -24,8 +31,6 @@ export interface Flow {
   readonly service: string;
   readonly at: Place;
 }
-
-type Owner = Extract<KubernetesObject, { readonly template: unknown }>;
 
 export function deniedFlows(
   { workload = {} }: ScenarioSpec,
@@ -69,9 +74,9 @@ export function deniedFlows(
       const [first] = spans;
       if (first === undefined) continue;
       const who = flow.from === "" ? "users" : flow.from;
-      warn(flow.at, `${first.by.join(", ")} keeps ${who} from ${keyOf(owner)}: these requests are lost`);
+      warn(flow.at, `${first.by.join(", ")} keeps ${who} from ${subjectOf(owner)}: these requests are lost`);
       for (const { fromUs, untilUs } of spans)
-        denied.push({ from: flow.from, to: keyOf(owner), fromUs, untilUs });
+        denied.push({ from: flow.from, to: subjectOf(owner), fromUs, untilUs });
     }
   }
   return denied;
@@ -143,28 +148,27 @@ function deniedBy(
   return verdicts.some((names) => names.length === 0) ? undefined : first;
 }
 
-function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
-}
-
 function peerOf(workload: string, objects: readonly KubernetesObject[]): PolicyPeer | undefined {
   if (workload === "") return "outside";
-  const owner = objects.find((object) => "template" in object && keyOf(object) === workload);
-  return owner !== undefined && "template" in owner ? podOf(owner, objects) : undefined;
+  const owner = objects.find((object) => isWorkload(object) && subjectOf(object) === workload);
+  return owner !== undefined && isWorkload(owner) ? podOf(owner, objects) : undefined;
 }
 
-function ownersBehind({ metadata, selector }: Service, objects: readonly KubernetesObject[]): Owner[] {
+function ownersBehind(
+  { metadata, selector }: Service,
+  objects: readonly KubernetesObject[],
+): WorkloadObject[] {
   if (selector === undefined) return [];
   const selects = compileMatchLabels(selector);
   return objects.filter(
-    (object): object is Owner =>
-      "template" in object &&
+    (object): object is WorkloadObject =>
+      isWorkload(object) &&
       object.metadata.namespace === metadata.namespace &&
       selects(object.template.labels),
   );
 }
 
-function podOf({ metadata, template }: Owner, objects: readonly KubernetesObject[]): PolicyPod {
+function podOf({ metadata, template }: WorkloadObject, objects: readonly KubernetesObject[]): PolicyPod {
   const { namespace } = metadata;
   const labels: Labels =
     objects.find((object) => object.kind === "Namespace" && object.metadata.name === namespace)?.metadata

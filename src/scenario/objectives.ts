@@ -6,6 +6,7 @@ import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/t
 import { DOMAINS } from "../cluster/isolation/rules/words.js";
 import { closestOf } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
+import { workloadPrefixes } from "../kube/rules/workload-kinds.js";
 import type { ObjectiveWritten } from "./schema/scenario.js";
 
 /** A bound on the mean of a metric. Exactly one bound is given, in the metric's unit. */
@@ -83,15 +84,13 @@ export function subjectPrefixes({ subjects }: Metric): string[] {
   return [...new Set(subjects.flatMap((kind) => SUBJECT_PREFIXES[kind]))];
 }
 
-const SCALABLE_KINDS = ["deployment", "statefulset", "replicaset", "replicationcontroller"];
-
 const SUBJECT_PREFIXES: Readonly<Record<SubjectKind, readonly string[]>> = {
   cluster: ["cluster"],
   service: ["service"],
   serviceFromCentre: ["service"],
-  workload: [...SCALABLE_KINDS, "daemonset", "job", "pod", "arrival"],
-  scalableWorkload: SCALABLE_KINDS,
-  job: ["job"],
+  workload: [...workloadPrefixes(() => true), "pod", "arrival"],
+  scalableWorkload: workloadPrefixes(({ size }) => size === "replicas"),
+  job: workloadPrefixes(({ controller }) => controller === "Job"),
   workloadByDomain: DOMAINS,
   resource: ["resource"],
   pool: ["pool"],

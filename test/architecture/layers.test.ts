@@ -5,7 +5,8 @@ import { describe, expect, it } from "vitest";
 import { localImports, parse, ROOT, SOURCES, type SourceFile } from "./sources.js";
 
 const RANDOM = ["engine/random.ts", "engine/variates.ts"];
-const OBJECTS = ["base", "kube/api", "topology"];
+const WORKLOAD_KINDS = "kube/rules/workload-kinds.ts";
+const OBJECTS = ["base", "kube/api", WORKLOAD_KINDS, "topology"];
 
 /** Components whose `rules` folder is pure: it knows neither the event queue nor the rest of the cluster. */
 const RULES = [
@@ -30,6 +31,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   topology: ["base", "kube/api"],
   "kube/api": ["base"],
   "kube/read": OBJECTS,
+  "kube/rules": ["base", "kube/api", WORKLOAD_KINDS, "kube/read/problems.ts", "kube/read/kinds/resources.ts"],
+  [WORKLOAD_KINDS]: ["kube/api", "kube/read/field.ts", "kube/read/kinds"],
   "kube/traces": [...OBJECTS, ...RANDOM, "kube/read"],
   policies: [...OBJECTS, ...RANDOM],
   etcd: ["base", "engine", "raft"],
@@ -49,8 +52,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   "scenario/init": [...MODEL, "scenario", "analysis/runner", "analysis/statistics"],
   analysis: [...MODEL, "scenario", "analysis", "report"],
-  "analysis/snapshot": [...OBJECTS, ...RANDOM, "kube", "policies", "cluster/controllers/daemon-set.ts"],
-  report: ["base"],
+  "analysis/snapshot": [...OBJECTS, ...RANDOM, "kube", "policies"],
+  report: [WORKLOAD_KINDS, "base"],
   "report/terminal": [...MODEL, "scenario", "analysis", "report"],
   "app/web": [...MODEL, "scenario", "analysis", "report"],
   "app/cli": [...MODEL, "scenario", "analysis", "report"],

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { KubernetesObject, PodSpec } from "../../src/kube/api/objects.js";
-import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/read/admission.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
+import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
 import { objectsOf } from "./helpers.js";
 
 const CLASSES =
@@ -87,7 +88,7 @@ describe("Default tolerations", () => {
       `kind: ${kind}\nmetadata: {name: a}\nspec:\n  selector: {matchLabels: {a: b}}\n  template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c}]}}\n`;
     const { objects } = admit(`${owner("Deployment")}---\n${owner("DaemonSet")}`);
     const counts = objects.map((object) =>
-      "template" in object ? object.template.spec.tolerations.length : -1,
+      isWorkload(object) ? object.template.spec.tolerations.length : -1,
     );
     expect(counts).toEqual([2, 0]);
     const off = admitObjects(objectsOf(owner("Deployment")), { file: "f" }, new Problems());

@@ -9,12 +9,12 @@ import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatQuantity } from "../../src/base/units/quantity.js";
 import type { Container, ResourceList } from "../../src/kube/api/objects.js";
-import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/read/admission.js";
-import { LimitRanges } from "../../src/kube/read/limits.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { Quotas } from "../../src/kube/read/quotas.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
+import { LimitRanges } from "../../src/kube/rules/limit-ranges.js";
+import { Quotas } from "../../src/kube/rules/quotas.js";
 import { ask, askForPods } from "./api-server/ask.js";
 import { type ApiCase, fileOf, readCases, withAnswers } from "./api-server/cases.js";
 

@@ -1,8 +1,8 @@
 /** LimitRanges and ResourceQuotas as the API server holds pods to them. */
 import { describe, expect, it } from "vitest";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { admitObjects, DEFAULT_ADMISSION, withinQuotas } from "../../src/kube/read/admission.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { admitObjects, DEFAULT_ADMISSION, withinQuotas } from "../../src/kube/rules/admission.js";
 import { objectsOf, podJson } from "../analysis/snapshot/support.js";
 
 const range = (...limits: object[]) => ({

@@ -8,6 +8,7 @@ import { namePattern } from "../../base/name-pattern.js";
 import type { Model } from "../../cluster/model.js";
 import type { KubernetesObject, Node, Pod } from "../../kube/api/objects.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import {
   LABEL_HOSTNAME,
   LABEL_RACK,
@@ -16,7 +17,7 @@ import {
   type TopologyNode,
 } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../snapshot/cluster.js";
-import { isDaemonPod, isMirrorPod } from "../snapshot/nodes.js";
+import { isDaemonPod, isDrained, isTiedToNode } from "../snapshot/nodes.js";
 import { schedulePending } from "../snapshot/schedule.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
 import { type Aftermath, abandoned, deadNode, recreated, whatIf } from "../snapshot/what-if.js";
@@ -171,7 +172,7 @@ export class PlanEstate {
     }
     for (const name of drained) {
       for (const { key, object } of cluster.podsOn(name)) {
-        if (isDaemonPod(object) || isMirrorPod(object)) continue;
+        if (!isDrained(object)) continue;
         cluster.removePod(key);
         const again = recreated(object);
         if (again !== undefined) cluster.addPod(again);
@@ -184,7 +185,7 @@ export class PlanEstate {
     for (const name of nodes) {
       if (cluster.node(name) === undefined) continue;
       for (const { key, object } of cluster.podsOn(name)) {
-        if (isDaemonPod(object) || isMirrorPod(object)) continue;
+        if (isTiedToNode(object)) continue;
         const { listed, again } = abandoned(object, (at) => this.#byKey.get(at));
         if (listed === undefined) continue;
         cluster.relist(key, { ...listed, spec: { ...listed.spec, nodeName: name } });
@@ -246,7 +247,9 @@ export class PlanEstate {
   }
 
   #waits(key: string, { metadata }: Pod): boolean {
-    const ofJob = metadata.ownerReferences.some(({ controller, kind }) => controller && kind === "Job");
+    const ofJob = metadata.ownerReferences.some(
+      ({ controller, kind }) => controller && workloadKindOf(kind)?.controller === "Job",
+    );
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
     return this.#mayWait.some((pattern) => pattern.test(key));
   }

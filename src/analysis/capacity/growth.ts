@@ -1,5 +1,8 @@
 /** Workloads that grow, and how long the nodes last. */
+
+import { unreachable } from "../../base/assert.js";
 import type { KubernetesObject, PodSpec, ResourceList } from "../../kube/api/objects.js";
+import { isWorkload, withController } from "../../kube/rules/workload-kinds.js";
 import type { Answer, Counts, PlanEstate } from "./estate.js";
 
 /**
@@ -9,20 +12,26 @@ import type { Answer, Counts, PlanEstate } from "./estate.js";
 export function grown(objects: readonly KubernetesObject[], factor: number): KubernetesObject[] {
   const more = (count: number): number => (count === 0 ? 0 : Math.max(1, Math.round(count * factor)));
   return objects.map((object): KubernetesObject => {
-    switch (object.kind) {
+    if (!isWorkload(object)) return object;
+    const { controller, workload } = withController(object);
+    switch (controller) {
       case "Deployment":
       case "ReplicaSet":
-      case "ReplicationController":
-        return { ...object, replicas: more(object.replicas) };
+        return { ...workload, replicas: more(workload.replicas) };
       case "Job": {
-        const { completions } = object;
+        const { completions } = workload;
         const all = completions === undefined ? {} : { completions: more(completions) };
-        return { ...object, parallelism: more(object.parallelism), ...all };
+        return { ...workload, parallelism: more(workload.parallelism), ...all };
       }
       case "StatefulSet":
-        return { ...object, template: { ...object.template, spec: larger(object.template.spec, factor) } };
+        return {
+          ...workload,
+          template: { ...workload.template, spec: larger(workload.template.spec, factor) },
+        };
+      case "DaemonSet":
+        return workload;
       default:
-        return object;
+        return unreachable(controller);
     }
   });
 }

@@ -1,5 +1,6 @@
 /** What more replicas of a workload cost: none at first, since nodes are whole, and then the price of more nodes. */
 import type { KubernetesObject } from "../../kube/api/objects.js";
+import { isScalable } from "../../kube/rules/workload-kinds.js";
 import { headroomFor, nextPodOf } from "../snapshot/headroom.js";
 import type { Counts, PlanEstate } from "./estate.js";
 import { Answers, type PlanTask } from "./plan.js";
@@ -46,7 +47,7 @@ function withMore(
   let found = false;
   const changed = objects.map((object): KubernetesObject => {
     const { namespace, name } = object.metadata;
-    if (!("replicas" in object) || `${namespace}/${name}` !== workload) return object;
+    if (!isScalable(object) || `${namespace}/${name}` !== workload) return object;
     found = true;
     return { ...object, replicas: object.replicas + more };
   });

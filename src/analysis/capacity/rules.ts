@@ -1,5 +1,6 @@
 /** Workloads without their hard rules about other pods: what such a rule costs is the difference. */
 import type { KubernetesObject, PodSpec } from "../../kube/api/objects.js";
+import { isWorkload } from "../../kube/rules/workload-kinds.js";
 
 /**
  * The objects with the hard spread constraints and required pod (anti-)affinity of one workload, `namespace/name`, made
@@ -12,7 +13,7 @@ export function withoutRules(
   let found = false;
   const changed = objects.map((object): KubernetesObject => {
     const { namespace, name } = object.metadata;
-    if (!("template" in object) || `${namespace}/${name}` !== workload) return object;
+    if (!isWorkload(object) || `${namespace}/${name}` !== workload) return object;
     const { spec } = object.template;
     const { podAffinity, podAntiAffinity } = spec.affinity ?? {};
     const hard =

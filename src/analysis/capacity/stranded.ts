@@ -1,8 +1,12 @@
 /** Pods that a loss has taken and that nothing makes again: none of them is pending, and none of them runs. */
 import type { FailureRow, PodRow } from "../../base/metrics/replication.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 
-/** Workloads whose controllers replace what is lost; a StatefulSet's pods wait for their node. */
-const REPLACED = /^(?:deployment|replicaset|replicationcontroller)\//;
+/** Whether the workload's controller replaces a lost pod. A StatefulSet's pods wait for their node instead. */
+function replacesLostPods(workload: string): boolean {
+  const controller = workloadKindOfSubject(workload)?.controller;
+  return controller === "Deployment" || controller === "ReplicaSet";
+}
 
 /** By workload, `deployment/shop/web`, the most of any failure; workloads of which `mayWait` is true are left out. */
 export function strandedPods(
@@ -11,7 +15,7 @@ export function strandedPods(
 ): ReadonlyMap<string, number> {
   const stranded = new Map<string, number>();
   for (const { workload, capacity } of run.failures) {
-    if (capacity === undefined || !REPLACED.test(workload) || mayWait(workload)) continue;
+    if (capacity === undefined || !replacesLostPods(workload) || mayWait(workload)) continue;
     const pending = run.pods.filter((pod) => pod.workload === workload && pod.outcome === "Pending").length;
     const count = capacity.missingPods - pending;
     if (count > 0) stranded.set(workload, Math.max(count, stranded.get(workload) ?? 0));

@@ -1,119 +1,148 @@
-/**
- * Disruption budgets as the eviction API applies them (pkg/registry/core/pod/storage/eviction.go): whom a drain may
- * evict now, and who is refused again and again.
- */
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+/** Applies the rules for PodDisruptionBudgets to a snapshot, and follows their status as pods are evicted and replaced. */
 import type { IntOrPercent, KubernetesObject, Pod, PodDisruptionBudget } from "../../kube/api/objects.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { hasEnded, podKey } from "./cluster.js";
+import { type BudgetStatus, budgetStatus } from "../../kube/rules/disruption-budgets.js";
+import { evictionVerdict } from "../../kube/rules/eviction.js";
+import { isScalable, managedBy, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { hasEnded } from "./cluster.js";
 
-interface Allowance {
-  readonly budget: PodDisruptionBudget;
-  readonly matches: (pod: Pod) => boolean;
-  /** Evictions that it still allows. */
-  allowed: number;
-  readonly healthy: number;
-  readonly desired: number;
-}
-
-/** Budgets of a snapshot, kept up to date through evictions and replacements. */
 export class Budgets {
-  readonly #allowances: readonly Allowance[];
+  readonly #budgets: readonly TrackedBudget[];
 
   constructor(objects: readonly KubernetesObject[]) {
-    const pods = objects.filter((object) => object.kind === "Pod" && !hasEnded(object)) as readonly Pod[];
-    const sizes = sizesOf(objects);
-    this.#allowances = objects.flatMap((object) =>
-      object.kind === "PodDisruptionBudget" ? [allowanceOf(object, pods, sizes)] : [],
+    const pods = objects.filter((object) => object.kind === "Pod");
+    const scalable = new Map(objects.filter(isScalable).map((object) => [keyOf(object), object]));
+    this.#budgets = objects.flatMap((object) =>
+      object.kind === "PodDisruptionBudget" ? [new TrackedBudget(object, pods, scalable)] : [],
     );
   }
 
-  /** Why the eviction API refuses the pod now; undefined where it lets it go. */
+  /** Returns why the eviction API refuses to evict the pod now, or undefined if it grants the eviction. */
   refusal(pod: Pod): string | undefined {
-    // Not running, or on its way out: no budget counts it.
-    if (pod.status.phase === "Pending" || pod.metadata.deletionTimestamp !== undefined) return undefined;
-    const own = this.#allowances.filter(({ matches }) => matches(pod));
-    const [first] = own;
-    if (first === undefined) return undefined;
-    if (own.length > 1) {
-      const names = own.map(({ budget }) => nameOf(budget));
-      return `it has ${own.length} budgets (${names.join(", ")}), and the eviction API serves no pod with more than one`;
+    const budgets = this.#selecting(pod);
+    const { phase, ready } = pod.status;
+    const terminating = pod.metadata.deletionTimestamp !== undefined;
+    switch (evictionVerdict({ phase, ready, terminating }, budgets)) {
+      case "allowed":
+        return undefined;
+      case "multipleBudgets": {
+        const names = budgets.map(({ name }) => name).join(", ");
+        return `it has ${budgets.length} budgets (${names}), and the eviction API serves no pod with more than one`;
+      }
+      case "budgetExhausted":
+        return budgets[0]?.refusal;
     }
-    if (first.allowed > 0) return undefined;
-    if (!pod.status.ready && first.budget.unhealthyPodEvictionPolicy === "AlwaysAllow") return undefined;
-    // unhealthyPodEvictionPolicy IfHealthyBudget: a pod that serves nobody may go while enough others do.
-    if (!pod.status.ready && first.healthy >= first.desired && first.desired > 0) return undefined;
-    return `budget ${nameOf(first.budget)} (${rulesOf(first.budget)}) allows no disruption, ${first.healthy} of the ${first.desired} pods that it wants are healthy`;
   }
 
-  /** The pod was evicted. */
+  /** Records that the pod was evicted, or was lost with its node. */
   evicted(pod: Pod): void {
-    for (const allowance of this.#allowances) if (allowance.matches(pod)) allowance.allowed--;
+    if (isHealthy(pod)) for (const budget of this.#selecting(pod)) budget.addHealthy(-1);
   }
 
-  /** What replaces an evicted pod runs: the budget has one more again. */
+  /** Records that the replacement of a pod is Ready. */
   replaced(pod: Pod): void {
-    for (const allowance of this.#allowances) if (allowance.matches(pod)) allowance.allowed++;
+    for (const budget of this.#selecting(pod)) budget.addHealthy(1);
+  }
+
+  #selecting(pod: Pod): TrackedBudget[] {
+    return this.#budgets.filter((budget) => budget.selects(pod));
   }
 }
 
-function allowanceOf(budget: PodDisruptionBudget, pods: readonly Pod[], sizes: Sizes): Allowance {
-  const { selector, minAvailable, maxUnavailable, metadata } = budget;
-  const selects = selector === undefined ? () => false : compileLabelSelector(selector);
-  const matches = (pod: Pod): boolean =>
-    pod.metadata.namespace === metadata.namespace && selects(pod.metadata.labels);
-  const own = pods.filter(matches);
-  const healthy = own.filter(
-    ({ status, metadata: { deletionTimestamp } }) => status.ready && deletionTimestamp === undefined,
-  ).length;
-  const expected = expectedOf(own, sizes);
-  const desired =
-    maxUnavailable !== undefined
-      ? Math.max(0, expected - resolved(maxUnavailable, expected))
-      : minAvailable === undefined
-        ? expected
-        : resolved(minAvailable, expected);
-  // What the disruption controller said is the truth; a budget straight from a manifest has no status yet.
-  const allowed = budget.disruptionsAllowed ?? Math.max(0, healthy - desired);
-  return { budget, matches, allowed, healthy, desired };
-}
+/** The workloads that have replicas, by `Kind/namespace/name`. */
+type ScalableWorkloads = ReadonlyMap<string, KubernetesObject & { readonly replicas: number }>;
 
-/** Replicas by owner, `Kind/namespace/name`. */
-type Sizes = ReadonlyMap<string, number>;
+class TrackedBudget {
+  readonly name: string;
+  readonly unhealthyPodEvictionPolicy: PodDisruptionBudget["unhealthyPodEvictionPolicy"];
+  readonly selects: (pod: Pod) => boolean;
+  readonly #object: PodDisruptionBudget;
+  readonly #expectedScale: number | undefined;
+  readonly #initial: BudgetStatus;
+  #healthy: number;
 
-function sizesOf(objects: readonly KubernetesObject[]): Sizes {
-  return new Map(
-    objects.flatMap((object) =>
-      "replicas" in object
-        ? [[`${object.kind}/${object.metadata.namespace}/${object.metadata.name}`, object.replicas] as const]
-        : [],
-    ),
-  );
-}
-
-/** The sizes of the pods' owners; pods whose owner is not in the snapshot count themselves (getExpectedScale). */
-function expectedOf(pods: readonly Pod[], sizes: Sizes): number {
-  const owners = new Map<string, number>();
-  for (const { metadata } of pods) {
-    const owner = metadata.ownerReferences.find(({ controller }) => controller);
-    const key =
-      owner === undefined ? podKey({ metadata }) : `${owner.kind}/${metadata.namespace}/${owner.name}`;
-    const size = sizes.get(key);
-    owners.set(key, size ?? (owners.get(key) ?? 0) + 1);
+  constructor(object: PodDisruptionBudget, pods: readonly Pod[], scalable: ScalableWorkloads) {
+    const { namespace, name } = object.metadata;
+    const matches = compileLabelSelector(object.selector);
+    this.name = `${namespace}/${name}`;
+    this.unhealthyPodEvictionPolicy = object.unhealthyPodEvictionPolicy;
+    this.selects = ({ metadata }) => metadata.namespace === namespace && matches(metadata.labels);
+    const selected = pods.filter(this.selects);
+    this.#object = object;
+    this.#expectedScale = expectedScale(selected, scalable);
+    this.#healthy = selected.filter(isHealthy).length;
+    this.#initial = this.#computed();
   }
-  return [...owners.values()].reduce((sum, size) => sum + size, 0);
+
+  /**
+   * A status in the snapshot takes precedence, because the real controller saw objects that the snapshot may lack. It
+   * then changes by one for each healthy pod that is removed or added.
+   */
+  get status(): BudgetStatus {
+    const computed = this.#computed();
+    const recorded = this.#object.disruptionsAllowed;
+    if (recorded === undefined) return computed;
+    const { currentHealthy, desiredHealthy } = this.#initial;
+    const margin = recorded > 0 ? recorded : Math.min(0, currentHealthy - desiredHealthy);
+    return { ...computed, disruptionsAllowed: Math.max(0, margin + this.#healthy - currentHealthy) };
+  }
+
+  get refusal(): string {
+    const { currentHealthy, desiredHealthy } = this.status;
+    const { minAvailable, maxUnavailable } = this.#object;
+    const needsScale =
+      maxUnavailable !== undefined || (minAvailable !== undefined && "percent" in minAvailable);
+    const cause =
+      needsScale && !this.#expectedScale
+        ? "it selects pods that do not belong to a workload with replicas"
+        : `${currentHealthy} of the ${desiredHealthy} pods that it wants are healthy`;
+    return `budget ${this.name} (${boundText(this.#object)}) allows no disruption, ${cause}`;
+  }
+
+  addHealthy(pods: number): void {
+    this.#healthy += pods;
+  }
+
+  #computed(): BudgetStatus {
+    return budgetStatus(this.#object, this.#healthy, () => this.#expectedScale);
+  }
 }
 
-/** A share is rounded up, of minAvailable and maxUnavailable alike. */
-function resolved(amount: IntOrPercent, of: number): number {
-  return resolveIntOrPercent(amount, of, "up");
+function isHealthy(pod: Pod): boolean {
+  return pod.status.ready && !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
-function nameOf({ metadata }: PodDisruptionBudget): string {
-  return `${metadata.namespace}/${metadata.name}`;
+/** See {@link budgetStatus}. An owner that the snapshot lacks is assumed to want the pods that it has. */
+function expectedScale(pods: readonly Pod[], scalable: ScalableWorkloads): number | undefined {
+  const scales = new Map<string, number>();
+  for (const pod of pods) {
+    const owner = controllerOf(pod);
+    if (owner === undefined) continue;
+    if ((workloadKindOf(owner.kind)?.size ?? "replicas") !== "replicas") return undefined;
+    const workload = scalable.get(owner.key);
+    if (workload === undefined) {
+      if (!hasEnded(pod)) scales.set(owner.key, (scales.get(owner.key) ?? 0) + 1);
+      continue;
+    }
+    const parent = scalable.get(controllerOf(workload)?.key ?? "");
+    const counted = (parent && managedBy("Deployment", parent)) ?? workload;
+    scales.set(keyOf(counted), counted.replicas);
+  }
+  return [...scales.values()].reduce((sum, scale) => sum + scale, 0);
 }
 
-function rulesOf({ minAvailable, maxUnavailable }: PodDisruptionBudget): string {
+function controllerOf({
+  metadata,
+}: KubernetesObject): { readonly kind: string; readonly key: string } | undefined {
+  const owner = metadata.ownerReferences.find(({ controller }) => controller);
+  return owner && { kind: owner.kind, key: `${owner.kind}/${metadata.namespace}/${owner.name}` };
+}
+
+function keyOf({ kind, metadata }: KubernetesObject): string {
+  return `${kind}/${metadata.namespace}/${metadata.name}`;
+}
+
+function boundText({ minAvailable, maxUnavailable }: PodDisruptionBudget): string {
   const text = (amount: IntOrPercent): string =>
     "absolute" in amount ? String(amount.absolute) : `${amount.percent}%`;
   if (maxUnavailable !== undefined) return `maxUnavailable ${text(maxUnavailable)}`;

@@ -25,7 +25,7 @@ import type {
 import { ensureClaims, VolumeTable } from "../../policies/framework/volumes.js";
 import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.js";
 import { registryWith } from "../../policies/registry.js";
-import { PodShapes } from "./shapes.js";
+import { ShapesByContent } from "./shapes.js";
 
 export interface ClusterOptions {
   readonly profiles: readonly ProfileSpec[];
@@ -68,7 +68,7 @@ export function hasEnded({ status }: Pod): boolean {
 export class PlacementCluster {
   readonly cache: SchedulerCache;
   readonly #options: ClusterOptions;
-  readonly #shapes: PodShapes;
+  readonly #shapes: ShapesByContent;
   readonly #nominator = new Nominator();
   readonly #frameworks: ReadonlyMap<string, SchedulingFramework>;
   readonly #nodes = new Map<string, LiveNode>();
@@ -85,7 +85,7 @@ export class PlacementCluster {
 
   private constructor(
     options: ClusterOptions,
-    shapes: PodShapes,
+    shapes: ShapesByContent,
     resources: ResourceTable,
     budgets: readonly DisruptionBudget[],
     namespaces: readonly Extract<KubernetesObject, { kind: "Namespace" }>[],
@@ -122,7 +122,7 @@ export class PlacementCluster {
     const resources = new ResourceTable();
     const cluster = new PlacementCluster(
       options,
-      new PodShapes(resources, objects),
+      new ShapesByContent(resources, objects),
       resources,
       objects.flatMap((object) => (object.kind === "PodDisruptionBudget" ? [budgetOf(object)] : [])),
       objects.filter((object) => object.kind === "Namespace"),

@@ -1,10 +1,9 @@
-/** The pods that controllers would make of workloads, in one step and all at once. */
+/**
+ * Creates the pods that workloads lack in a snapshot. The simulated controllers follow the same rules but take time.
+ * Here all pods appear at once, including those of an OrderedReady StatefulSet.
+ */
 
-import { DAEMON_HOST_NETWORK_TOLERATION, DAEMON_TOLERATIONS } from "../../cluster/controllers/daemon-set.js";
 import type {
-  DaemonSet,
-  Deployment,
-  Job,
   KubernetesObject,
   Labels,
   Node,
@@ -12,16 +11,32 @@ import type {
   Pod,
   PodTemplate,
   ReplicaSet,
-  ReplicationController,
-  StatefulSet,
   WorkloadObject,
 } from "../../kube/api/objects.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
+import {
+  daemonEligibility,
+  daemonPodTemplate,
+  pinnedToNode,
+  targetNodeOf,
+} from "../../kube/rules/daemon-pods.js";
+import {
+  desiredJobPods,
+  jobPodTemplate,
+  jobProgress,
+  statefulPodLabels,
+  statefulPodName,
+} from "../../kube/rules/desired-pods.js";
+import {
+  isScalable,
+  type ManagedBy,
+  managedBy,
+  WORKLOAD_KINDS,
+  withController,
+  withSize,
+} from "../../kube/rules/workload-kinds.js";
 import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
 import { hasEnded, podKey } from "./cluster.js";
-import { forNode } from "./nodes.js";
-
-const HASH_LABEL = "pod-template-hash";
 
 /** What is there already: a workload that has some of its pods gets the rest. Kept by owner, since each workload asks. */
 export class Existing {
@@ -69,6 +84,8 @@ function ownerKey(kind: string, namespace: string, name: string): string {
   return `${kind}/${namespace}/${name}`;
 }
 
+const NO_PODS: Expansion = { pods: [], replicaSets: [], surplus: 0 };
+
 export interface Expansion {
   readonly pods: readonly Pod[];
   /** ReplicaSets that Deployments make, for what selects by owner. */
@@ -77,124 +94,104 @@ export interface Expansion {
   readonly surplus: number;
 }
 
-export function isWorkload(object: KubernetesObject): object is WorkloadObject {
-  return "template" in object;
-}
-
-/** The pods of a workload that are missing, pending, in the order in which its controller makes them. */
-export function expandWorkload(workload: WorkloadObject, existing: Existing): Expansion {
-  const { names } = existing;
-  switch (workload.kind) {
+/** Returns the pods that a workload lacks, as Pending pods in the order in which its controller creates them. */
+export function expandWorkload(object: WorkloadObject, existing: Existing): Expansion {
+  const { controller, workload } = withController(object);
+  switch (controller) {
     case "Deployment":
-      return expandDeployment(workload, existing, names);
+      return expandDeployment(workload, existing);
     case "ReplicaSet":
-    case "ReplicationController":
-      return expandReplicaSet(workload, existing, names);
+      return expandReplicaSet(workload, existing);
     case "StatefulSet":
-      return expandStatefulSet(workload, existing, names);
+      return expandStatefulSet(workload, existing);
     case "DaemonSet":
-      return expandDaemonSet(workload, existing, names);
+      return expandDaemonSet(workload, existing);
     case "Job":
-      return expandJob(workload, existing, names);
+      return expandJob(workload, existing);
   }
 }
 
+/** Returns the workload with one replica, neither paused nor suspended, so that it shows what its pods look like. */
+export function withSamplePod(object: KubernetesObject): KubernetesObject {
+  const job = managedBy("Job", object);
+  if (job !== undefined) return { ...job, suspend: false, status: { succeeded: 0, failed: 0 } };
+  const deployment = managedBy("Deployment", object);
+  if (deployment !== undefined) return { ...deployment, paused: false, replicas: 1 };
+  return isScalable(object) ? withSize(object, 1) : object;
+}
+
 /** With a ReplicaSet of the Deployment already there, its pods go on in that one. */
-function expandDeployment(deployment: Deployment, existing: Existing, names: ReadonlySet<string>): Expansion {
+function expandDeployment(deployment: ManagedBy<"Deployment">, existing: Existing): Expansion {
   const { metadata, template, selector, minReadySeconds } = deployment;
   const owned = existing.replicaSetsOf(deployment);
+  if (owned.length === 0 && deployment.paused) return NO_PODS;
   const present = owned.reduce((sum, replicaSet) => sum + podsOf(replicaSet, existing).length, 0);
   const newest = [...owned].sort((a, b) => b.replicas - a.replicas)[0];
-  const hash = newest?.metadata.labels[HASH_LABEL] ?? hashOf(template);
-  const labels = { ...template.labels, [HASH_LABEL]: hash };
+  const hash = newest?.metadata.labels[LABEL_POD_TEMPLATE_HASH] ?? hashOf(template);
+  const labels = { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: hash };
   const replicaSet: ReplicaSet = newest ?? {
     kind: "ReplicaSet",
     metadata: madeBy(deployment, `${metadata.name}-${hash}`, labels),
     replicas: deployment.replicas,
-    selector: { ...selector, matchLabels: { ...selector.matchLabels, [HASH_LABEL]: hash } },
+    selector: { ...selector, matchLabels: { ...selector.matchLabels, [LABEL_POD_TEMPLATE_HASH]: hash } },
     template: { ...template, labels },
     minReadySeconds,
   };
-  const pods = numbered(replicaSet, { ...template, labels }, deployment.replicas - present, names);
+  const pods = numbered(replicaSet, { ...template, labels }, deployment.replicas - present, existing.names);
   const surplus = Math.max(0, present - deployment.replicas);
   return { pods, replicaSets: newest === undefined ? [replicaSet] : [], surplus };
 }
 
-function expandReplicaSet(
-  owner: ReplicaSet | ReplicationController,
-  existing: Existing,
-  names: ReadonlySet<string>,
-): Expansion {
+function expandReplicaSet(owner: ManagedBy<"ReplicaSet">, existing: Existing): Expansion {
   const present = podsOf(owner, existing).length;
-  const pods = numbered(owner, owner.template, owner.replicas - present, names);
+  const pods = numbered(owner, owner.template, owner.replicas - present, existing.names);
   return { pods, replicaSets: [], surplus: Math.max(0, present - owner.replicas) };
 }
 
-function expandStatefulSet(set: StatefulSet, existing: Existing, names: ReadonlySet<string>): Expansion {
+function expandStatefulSet(set: ManagedBy<"StatefulSet">, existing: Existing): Expansion {
   const { namespace, name } = set.metadata;
+  // The controller deletes a pod that has ended and creates it again under the same name.
+  const ended = new Set(existing.podsOf(set).filter(hasEnded).map(podKey));
   const pods: Pod[] = [];
   for (let ordinal = 0; ordinal < set.replicas; ordinal++) {
-    const podName = `${name}-${ordinal}`;
-    if (names.has(`${namespace}/${podName}`)) continue;
-    const labels = {
-      ...set.template.labels,
-      "statefulset.kubernetes.io/pod-name": podName,
-      "apps.kubernetes.io/pod-index": String(ordinal),
-    };
-    pods.push(podOf(set, { ...set.template, labels }, podName));
+    const podName = statefulPodName(name, ordinal);
+    const key = `${namespace}/${podName}`;
+    if (existing.names.has(key) && !ended.has(key)) continue;
+    pods.push(
+      podOf(set, { ...set.template, labels: statefulPodLabels(set.template, podName, ordinal) }, podName),
+    );
   }
   return { pods, replicaSets: [], surplus: Math.max(0, podsOf(set, existing).length - set.replicas) };
 }
 
-/** Succeeded pods count as done, as they do for the Job controller. */
-function expandJob(job: Job, existing: Existing, names: ReadonlySet<string>): Expansion {
-  const done = existing.podsOf(job).filter(({ status }) => status.phase === "Succeeded").length;
-  const wanted = Math.min(job.parallelism, (job.completions ?? Number.POSITIVE_INFINITY) - done);
-  const labels = {
-    ...job.template.labels,
-    "job-name": job.metadata.name,
-    "batch.kubernetes.io/job-name": job.metadata.name,
-  };
-  const missing = wanted - podsOf(job, existing).length;
-  return { pods: numbered(job, { ...job.template, labels }, missing, names), replicaSets: [], surplus: 0 };
+function expandJob(job: ManagedBy<"Job">, existing: Existing): Expansion {
+  const unended = existing.podsOf(job).filter((pod) => !hasEnded(pod)).length;
+  const active = podsOf(job, existing).length;
+  // The status also counts pods that were deleted after they succeeded, but a manifest has no status.
+  const succeeded = Math.max(
+    job.status.succeeded,
+    existing.podsOf(job).filter(({ status }) => status.phase === "Succeeded").length,
+  );
+  const desired = desiredJobPods({ ...jobProgress(job), succeeded }, active);
+  const missing = desired - (job.podReplacementPolicy === "Failed" ? unended : active);
+  return { ...NO_PODS, pods: numbered(job, jobPodTemplate(job), missing, existing.names) };
 }
 
-/** A pod for each node that it may run on and that has none (daemon.NodeShouldRunDaemonPod). */
-function expandDaemonSet(set: DaemonSet, existing: Existing, names: ReadonlySet<string>): Expansion {
-  const { template, metadata } = set;
+function expandDaemonSet(set: ManagedBy<"DaemonSet">, existing: Existing): Expansion {
+  const template = daemonPodTemplate(set.template);
   const { spec } = template;
-  const tolerations = [
-    ...spec.tolerations,
-    ...DAEMON_TOLERATIONS,
-    ...(spec.hostNetwork ? [DAEMON_HOST_NETWORK_TOLERATION] : []),
-  ];
   const matches = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
-  const served = new Set(podsOf(set, existing).map(nodeOfDaemonPod));
+  const covered = new Set(podsOf(set, existing).map((pod) => targetNodeOf(pod.spec)));
   const pods: Pod[] = [];
-  for (const [id, node] of existing.nodes.entries()) {
-    const { name, labels } = node.metadata;
-    const { taints, unschedulable } = node;
-    if (served.has(name) || names.has(`${metadata.namespace}/${metadata.name}-${name}`)) continue;
-    if (spec.nodeName !== undefined && spec.nodeName !== name) continue;
-    if (matches?.({ id, name, labels, taints, unschedulable, images: [] }) === false) continue;
-    const refusing = taints.some(
-      (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint),
-    );
-    if (refusing) continue;
-    const affinity = forNode(spec.affinity, name);
-    pods.push(
-      podOf(set, { ...template, spec: { ...spec, tolerations, affinity } }, `${metadata.name}-${name}`),
-    );
+  for (const [id, { metadata, taints, unschedulable }] of existing.nodes.entries()) {
+    const node = { id, name: metadata.name, labels: metadata.labels, taints, unschedulable, images: [] };
+    const name = `${set.metadata.name}-${node.name}`;
+    if (covered.has(node.name) || existing.names.has(`${set.metadata.namespace}/${name}`)) continue;
+    if (!daemonEligibility(spec, node, matches?.(node) ?? true).run) continue;
+    const affinity = pinnedToNode(spec.affinity, node.name);
+    pods.push(podOf(set, { ...template, spec: { ...spec, affinity } }, name));
   }
-  return { pods, replicaSets: [], surplus: 0 };
-}
-
-/** Where a DaemonSet's pod is, or is pinned to. */
-export function nodeOfDaemonPod({ spec }: Pod): string | undefined {
-  if (spec.nodeName !== undefined) return spec.nodeName;
-  const [term] = spec.affinity?.nodeAffinity?.required ?? [];
-  return term?.matchFields.find(({ key, operator }) => key === "metadata.name" && operator === "In")
-    ?.values[0];
+  return { ...NO_PODS, pods };
 }
 
 type Owner = Pick<WorkloadObject, "kind" | "metadata">;
@@ -226,7 +223,7 @@ function podOf(owner: Owner, { labels, annotations, spec }: PodTemplate, name: s
 }
 
 function madeBy({ kind, metadata }: Owner, name: string, labels: Labels): ObjectMeta {
-  const apiVersion = kind === "Job" ? "batch/v1" : kind === "ReplicationController" ? "v1" : "apps/v1";
+  const { apiVersion } = WORKLOAD_KINDS[kind];
   return {
     name,
     namespace: metadata.namespace,

@@ -6,7 +6,7 @@ import { CPU, type PodInfo } from "../../policies/framework/types.js";
 import { type Change, roundedUp } from "./changes.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
 import type { Fix } from "./fix.js";
-import { areSiblings, isDaemonPod, isMirrorPod } from "./nodes.js";
+import { areSiblings, isTiedToNode } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /** The name under which a node says how many pods it takes. */
@@ -100,7 +100,7 @@ function reduction({ pod }: Sandbox, { resource, name, requested, by }: Shortage
 
 /** Pods that a person would think of moving: not those that belong to the node. */
 export function movable({ object }: PlacedPod): boolean {
-  return !isDaemonPod(object) && !isMirrorPod(object);
+  return !isTiedToNode(object);
 }
 
 /** The least important pod that alone makes room, else the greatest of the least important until there is room. */

@@ -1,5 +1,6 @@
 /** How many more pods of a kind a cluster takes, and where: pods are added one after the other until one finds no node. */
 import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { movedPod } from "./changes.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { podKey } from "./cluster.js";
@@ -82,7 +83,7 @@ export function nextPodOf(
     if (owner === undefined) continue;
     const above = owner.kind === "ReplicaSet" ? deployments.get(`${namespace}/${owner.name}`) : undefined;
     for (const { kind, name } of above === undefined ? [owner] : [above, owner]) {
-      const names = [`${namespace}/${name}`, `${kind.toLowerCase()}/${namespace}/${name}`];
+      const names = [`${namespace}/${name}`, subjectOf({ kind, metadata: { namespace, name } })];
       if (names.includes(wanted)) return recreated(object);
     }
   }

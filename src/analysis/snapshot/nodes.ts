@@ -1,14 +1,17 @@
 /** Nodes made after the picture of others, and the DaemonSet pods that come with them. */
-import type { Affinity, Labels, Node, Pod, Taint } from "../../kube/api/objects.js";
+import type { Labels, Node, Pod, Taint } from "../../kube/api/objects.js";
+import { isMirrorPod } from "../../kube/api/pods.js";
 import {
   NODE_TAINT_PREFIX,
   TAINT_NOT_READY,
   TAINT_OUT_OF_SERVICE,
   TAINT_UNREACHABLE,
 } from "../../kube/api/well-known.js";
+import { pinnedToNode } from "../../kube/rules/daemon-pods.js";
+import { isEvictedByDrain } from "../../kube/rules/eviction.js";
+import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 
-const METADATA_NAME = "metadata.name";
 /** A node of another name: same labels (but for the hostname), taints and capacity, ready and uncordoned. */
 export function nodeLike(like: Node, name: string, own: Labels = {}): Node {
   const { annotations } = like.metadata;
@@ -55,12 +58,20 @@ export function areSiblings(a: Pod, b: Pod): boolean {
 }
 
 export function isDaemonPod({ metadata }: Pod): boolean {
-  return metadata.ownerReferences.some(({ controller, kind }) => controller && kind === "DaemonSet");
+  return metadata.ownerReferences.some(
+    ({ controller, kind }) => controller && workloadKindOf(kind)?.controller === "DaemonSet",
+  );
 }
 
-/** Run by a kubelet from a file: no controller and no scheduler has a say (kubernetes.io/config.mirror). */
-export function isMirrorPod({ metadata }: Pod): boolean {
-  return Object.hasOwn(metadata.annotations, "kubernetes.io/config.mirror");
+/** Whether a drain of the pod's node tries to evict the pod. */
+export function isDrained(pod: Pod): boolean {
+  const { annotations } = pod.metadata;
+  return isEvictedByDrain({ phase: pod.status.phase, annotations, ownedByDaemonSet: isDaemonPod(pod) });
+}
+
+/** Whether the pod exists only for its node, so that nothing replaces it on another node. */
+export function isTiedToNode(pod: Pod): boolean {
+  return isDaemonPod(pod) || isMirrorPod(pod.metadata);
 }
 
 /** The DaemonSet pods on `like` once more, on the node `name`. `bound: false`: they look for their way there. */
@@ -72,14 +83,14 @@ export function daemonPodsFor(
 ): Pod[] {
   return podsOnLike.filter(isDaemonPod).map((pod) => {
     const { nodeName, ...spec } = pod.spec;
-    const affinity = forNode(spec.affinity, name);
+    const affinity = pinnedToNode(spec.affinity, name);
     const { uid, deletionTimestamp, ...metadata } = pod.metadata;
     return {
       ...pod,
       metadata: { ...metadata, uid: "", name: `${pod.metadata.name}-${suffixOf(name, like)}` },
       spec: {
         ...spec,
-        ...(affinity === undefined ? {} : { affinity }),
+        affinity,
         ...(bound ? { nodeName: name } : {}),
       },
       status: { phase: bound ? "Running" : "Pending", ready: bound },
@@ -89,17 +100,4 @@ export function daemonPodsFor(
 
 function suffixOf(name: string, like: string): string {
   return name.startsWith(`${like}-`) ? name.slice(like.length + 1) : name;
-}
-
-/** As the DaemonSet controller pins a pod (util.ReplaceDaemonSetPodNodeNameNodeAffinity): in place of its required terms. */
-export function forNode(affinity: Affinity | undefined, name: string): Affinity {
-  const pin = { key: METADATA_NAME, operator: "In", values: [name] } as const;
-  const { nodeAffinity } = affinity ?? {};
-  return {
-    ...affinity,
-    nodeAffinity: {
-      preferred: nodeAffinity?.preferred ?? [],
-      required: [{ matchExpressions: [], matchFields: [pin] }],
-    },
-  };
 }

@@ -9,27 +9,24 @@ import type {
   ResourceList,
 } from "../../kube/api/objects.js";
 import { countedSpec } from "../../kube/api/pods.js";
-import { allOf, compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
-import { PodGroups } from "../../policies/framework/pod-groups.js";
+import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
+import { managedBy } from "../../kube/rules/workload-kinds.js";
+import { PodShapes } from "../../policies/framework/pod-shapes.js";
 import type { ResourceTable } from "../../policies/framework/resources.js";
-import { compileShape, type ShapeInput } from "../../policies/framework/shape.js";
 import type { LabelPredicate, PodShape } from "../../policies/framework/types.js";
 
-export class PodShapes {
-  readonly #resources: ResourceTable;
+export class ShapesByContent {
+  readonly #compiler: PodShapes;
   readonly #selectors: SpreadSelectors;
-  readonly #groups: PodGroups;
   readonly #byKey = new Map<string, PodShape>();
   /** Of objects met before: what is tried out in a sandbox is put back again and again. */
   readonly #byObject = new WeakMap<Pod, PodShape>();
   /** By a spec that pods share, as those of one template do, and by whatever else of them counts. */
   readonly #bySpec = new WeakMap<PodSpec, Map<string, PodShape>>();
-  #count = 0;
 
   constructor(resources: ResourceTable, objects: readonly KubernetesObject[]) {
-    this.#resources = resources;
+    this.#compiler = new PodShapes(resources, objects);
     this.#selectors = new SpreadSelectors(objects);
-    this.#groups = new PodGroups(objects);
   }
 
   /** A pod without spec.nodeName looks for a node, any other has it already: there it is what others see of it. */
@@ -64,7 +61,7 @@ export class PodShapes {
 
   #ofAlike(pod: Pod): PodShape {
     const key = this.#keyOf(pod);
-    const shape = this.#byKey.get(key) ?? this.#compile(this.#inputOf(pod));
+    const shape = this.#byKey.get(key) ?? this.#compile(pod);
     this.#byKey.set(key, shape);
     return shape;
   }
@@ -73,25 +70,22 @@ export class PodShapes {
   ofSingle(pod: Pod): PodShape {
     let shape = this.#byObject.get(pod);
     if (shape === undefined) {
-      shape = this.#compile(this.#inputOf(pod));
+      shape = this.#compile(pod);
       this.#byObject.set(pod, shape);
     }
     return shape;
   }
 
-  #inputOf(pod: Pod): ShapeInput {
+  #compile(pod: Pod): PodShape {
     const { namespace, labels } = pod.metadata;
     const { nodeName, ...spec } = countedSpec(pod);
-    const podGroup = this.#groups.of(namespace, labels);
-    if (nodeName !== undefined) return { namespace, labels, spec, podGroup };
-    const selector = this.#selectors.of(pod.metadata)?.matches;
-    return {
+    const selectors = nodeName === undefined ? this.#selectors.of(pod.metadata) : [];
+    return this.#compiler.compile(
       namespace,
       labels,
       spec,
-      podGroup,
-      ...(selector === undefined ? {} : { defaultSpreadSelector: selector }),
-    };
+      selectors.map(({ matches }) => matches),
+    );
   }
 
   /** Default constraints are a matter of pods that look for a node. */
@@ -99,11 +93,10 @@ export class PodShapes {
     const { namespace, labels } = pod.metadata;
     const key = `${keyOf(namespace, labels, countedSpec(pod))}${claimsKey(pod)}`;
     if (pod.spec.nodeName !== undefined) return key;
-    return `${key}|${this.#selectors.of(pod.metadata)?.key ?? ""}`;
-  }
-
-  #compile(input: ShapeInput): PodShape {
-    return compileShape(input, this.#resources, this.#count++);
+    return `${key}|${this.#selectors
+      .of(pod.metadata)
+      .map(({ key }) => key)
+      .join()}`;
   }
 }
 
@@ -159,12 +152,7 @@ interface SpreadSelector {
   readonly matches: LabelPredicate;
 }
 
-type Owner = Extract<KubernetesObject, { kind: "ReplicaSet" | "StatefulSet" | "ReplicationController" }>;
-
-/**
- * What default spread constraints count: pods that the pod's services and its controller select, all at once
- * (helper.DefaultSelector of pkg/scheduler/framework/plugins/helper/spread.go).
- */
+/** Finds the selectors of a pod's Services and of its ReplicaSet or StatefulSet, for the default spread constraints. */
 class SpreadSelectors {
   readonly #services = new Map<string, { readonly key: string; readonly matches: LabelPredicate }[]>();
   readonly #owners = new Map<string, LabelSelector>();
@@ -172,27 +160,20 @@ class SpreadSelectors {
   constructor(objects: readonly KubernetesObject[]) {
     for (const object of objects) {
       if (object.kind === "Service") this.#addService(object);
-      else if (isOwner(object)) {
-        this.#owners.set(
-          `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`,
-          object.selector,
-        );
-      }
+      const owner = managedBy("ReplicaSet", object) ?? managedBy("StatefulSet", object);
+      if (owner === undefined) continue;
+      this.#owners.set(`${owner.kind}/${owner.metadata.namespace}/${owner.metadata.name}`, owner.selector);
     }
   }
 
-  of({ namespace, labels, ownerReferences }: ObjectMeta): SpreadSelector | undefined {
+  of({ namespace, labels, ownerReferences }: ObjectMeta): SpreadSelector[] {
     const parts = (this.#services.get(namespace) ?? []).filter(({ matches }) => matches(labels));
     const owner = ownerReferences.find(({ controller }) => controller);
     const selector = owner && this.#owners.get(`${owner.kind}/${namespace}/${owner.name}`);
     if (selector !== undefined) {
       parts.push({ key: JSON.stringify(selector), matches: compileLabelSelector(selector) });
     }
-    if (parts.length === 0) return undefined;
-    return {
-      key: parts.map(({ key }) => key).join(),
-      matches: allOf(parts.map(({ matches }) => matches)),
-    };
+    return parts;
   }
 
   #addService({ metadata, selector }: Extract<KubernetesObject, { kind: "Service" }>): void {
@@ -201,8 +182,4 @@ class SpreadSelectors {
     services.push({ key: JSON.stringify(selector), matches: compileMatchLabels(selector) });
     this.#services.set(metadata.namespace, services);
   }
-}
-
-function isOwner(object: KubernetesObject): object is Owner {
-  return ["ReplicaSet", "StatefulSet", "ReplicationController"].includes(object.kind);
 }

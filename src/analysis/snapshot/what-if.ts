@@ -2,14 +2,16 @@
 import type { KubernetesObject, Node, Pod, Taint } from "../../kube/api/objects.js";
 import { toleratesTaint } from "../../kube/api/tolerations.js";
 import { TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
-import { admitObjects, DEFAULT_ADMISSION } from "../../kube/read/admission.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
-import { Quotas } from "../../kube/read/quotas.js";
 import { placeOf } from "../../kube/read/snapshot.js";
+import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../../kube/rules/admission.js";
+import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
+import { Quotas } from "../../kube/rules/quotas.js";
+import { isWorkload, managedBy, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { Budgets } from "./budgets.js";
 import { hasEnded, podKey, VOLUME_KINDS } from "./cluster.js";
-import { Existing, expandWorkload, isWorkload, nodeOfDaemonPod } from "./expand.js";
-import { daemonPodsFor, isDaemonPod, isMirrorPod, nodeLike } from "./nodes.js";
+import { Existing, expandWorkload } from "./expand.js";
+import { daemonPodsFor, isDaemonPod, isDrained, isTiedToNode, nodeLike } from "./nodes.js";
 
 export interface Doings {
   /** Nodes that join, named after the one that they are like. */
@@ -95,9 +97,10 @@ export function abandoned(pod: Pod, objectAt: (key: string) => KubernetesObject 
 
 function waitsForTheOld({ metadata }: Pod, objectAt: (key: string) => KubernetesObject | undefined): boolean {
   const owner = metadata.ownerReferences.find(({ controller }) => controller);
-  if (owner?.kind !== "Job") return owner?.kind === "StatefulSet";
-  const job = objectAt(`Job/${metadata.namespace}/${owner.name}`);
-  return job?.kind === "Job" && job.podReplacementPolicy === "Failed";
+  if (owner === undefined) return false;
+  if (workloadKindOf(owner.kind)?.controller === "StatefulSet") return true;
+  const workload = objectAt(`${owner.kind}/${metadata.namespace}/${owner.name}`);
+  return workload !== undefined && managedBy("Job", workload)?.podReplacementPolicy === "Failed";
 }
 
 /** The node as the node lifecycle controller leaves it once it no longer reports. */
@@ -105,14 +108,15 @@ export function deadNode(node: Node): Node {
   return { ...node, ready: false, taints: [...node.taints, ...UNREACHABLE] };
 }
 
-/** Kinds that decide about others at their creation. */
-const ADMITTING: readonly KubernetesObject["kind"][] = ["PriorityClass", "LimitRange"];
-
 /** What the node lifecycle controller writes on a node that does not report (both of it, after a while). */
 const UNREACHABLE: readonly Taint[] = [
   { key: TAINT_UNREACHABLE, value: "", effect: "NoSchedule" },
   { key: TAINT_UNREACHABLE, value: "", effect: "NoExecute" },
 ];
+
+function notReady(pod: Pod): Pod {
+  return { ...pod, status: { ...pod.status, ready: false } };
+}
 
 function keyOf({ kind, metadata }: KubernetesObject): string {
   return `${kind}/${metadata.namespace}/${metadata.name}`;
@@ -177,12 +181,15 @@ class Estate implements Aftermath {
     const names = new Set(gone);
     for (const pod of this.#pods()) {
       // Also a DaemonSet's pod that was still to be placed there.
-      const node = isDaemonPod(pod) ? nodeOfDaemonPod(pod) : pod.spec.nodeName;
+      const node = isDaemonPod(pod) ? targetNodeOf(pod.spec) : pod.spec.nodeName;
       if (node === undefined || !names.has(node)) continue;
-      const stays = isDaemonPod(pod) || isMirrorPod(pod);
+      // A pod on a lost node is not Ready, so it no longer counts as healthy.
+      this.budgets.evicted(pod);
+      const stays = isTiedToNode(pod);
       if (deleted && stays) this.#objects.delete(keyOf(pod));
       else if (deleted) this.#evict(pod, node);
-      else if (!stays) this.#abandon(pod, node);
+      else if (stays) this.#put(notReady(pod));
+      else this.#abandon(notReady(pod), node);
     }
   }
 
@@ -206,7 +213,7 @@ class Estate implements Aftermath {
     const others = node.taints.filter(({ key }) => key !== cordon.key);
     this.#put({ ...node, unschedulable: true, taints: [...others, cordon] });
     for (const pod of this.#podsOn(name)) {
-      if (isDaemonPod(pod) || isMirrorPod(pod) || hasEnded(pod)) continue;
+      if (!isDrained(pod)) continue;
       const reason = this.budgets.refusal(pod);
       if (reason === undefined) {
         this.budgets.evicted(pod);
@@ -219,8 +226,8 @@ class Estate implements Aftermath {
   apply(add: readonly KubernetesObject[]): void {
     const shown = [...this.#objects.values()].some(({ kind }) => VOLUME_KINDS.includes(kind));
     const before = shown ? [] : this.#pods();
-    const classes = this.objects.filter(({ kind }) => ADMITTING.includes(kind));
-    const own = new Set(add.filter(({ kind }) => ADMITTING.includes(kind)).map(keyOf));
+    const classes = this.objects.filter(({ kind }) => ADMISSION_INPUT_KINDS.includes(kind));
+    const own = new Set(add.filter(({ kind }) => ADMISSION_INPUT_KINDS.includes(kind)).map(keyOf));
     const known = classes.filter((object) => !own.has(keyOf(object)));
     const options = { ...DEFAULT_ADMISSION, file: "--add" };
     const admitted = admitObjects([...known, ...add], options, this.#problems).slice(known.length);
@@ -237,9 +244,11 @@ class Estate implements Aftermath {
     const quotas = new Quotas(
       this.objects.filter((object) => object.kind !== "Pod" || !this.added.has(podKey(object))),
     );
-    for (const pod of admitted) if (pod.kind === "Pod") this.#hold(quotas, [pod], `Pod ${podKey(pod)}`);
     const existing = new Existing(this.objects, nodes);
-    for (const workload of admitted.filter(isWorkload)) {
+    // Pods and workloads use up a quota in the order of the manifests.
+    for (const workload of admitted) {
+      if (workload.kind === "Pod") this.#hold(quotas, [workload], `Pod ${podKey(workload)}`);
+      if (!isWorkload(workload)) continue;
       const { pods, replicaSets, surplus } = expandWorkload(workload, existing);
       for (const replicaSet of replicaSets) {
         this.#put(replicaSet);

@@ -2,12 +2,14 @@
 
 import { BadInput, stopOnErrors } from "../../analysis/input/bad-input.js";
 import type { PlacementCluster } from "../../analysis/snapshot/cluster.js";
+import { withSamplePod } from "../../analysis/snapshot/expand.js";
 import { type Headroom, headroomFor, nextPodOf } from "../../analysis/snapshot/headroom.js";
 import { readObjects } from "../../analysis/snapshot/read.js";
 import { whatIf } from "../../analysis/snapshot/what-if.js";
 import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
 import { fileSource } from "../../kube/read/files.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
+import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { headroomText } from "../../report/terminal/headroom.js";
 import { EXIT } from "./exit.js";
 import type { Terminal } from "./terminal.js";
@@ -45,7 +47,7 @@ function podsFor(argument: string, cluster: PlacementCluster, objects: readonly 
   const { objects: read } = readObjects([argument], files, problems);
   stopOnErrors(problems);
   // One replica says how the others look; names that are taken do not matter here.
-  const single = read.map((object) => ("replicas" in object ? { ...object, replicas: 1 } : object));
+  const single = read.map(withSamplePod);
   const others = objects.filter(({ kind }) => kind !== "Pod");
   const { added, objects: after } = whatIf(others, { add: single }, problems);
   stopOnErrors(problems);
@@ -60,9 +62,7 @@ function podsFor(argument: string, cluster: PlacementCluster, objects: readonly 
 }
 
 function unknown(argument: string, objects: readonly KubernetesObject[]): BadInput {
-  const names = objects
-    .filter((object) => "template" in object)
-    .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  const names = objects.filter(isWorkload).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   const suggestion = closestOf(argument, names);
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   return new BadInput([

@@ -4,10 +4,10 @@ import { formatQuantity } from "../../base/units/quantity.js";
 import { taintOf } from "../../cluster/isolation/rules/fields.js";
 import { changed, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.js";
 import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
-import { keyOf, podSpecOf } from "../../cluster/isolation/rules/workloads.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { apiVersionOf } from "../../kube/read/unmodelled.js";
 import { writeYaml } from "../../kube/read/yaml.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_RACK } from "../../topology/topology.js";
 
 type Plain = Readonly<Record<string, unknown>>;
@@ -35,10 +35,12 @@ export class IsolationExport {
 
   constructor(input: ExportInput) {
     this.#input = input;
-    const plain = new Map((input.isolation.plain?.objects ?? []).map((object) => [keyOf(object), object]));
-    const enforced = new Map(input.objects.map((object) => [keyOf(object), object]));
+    const plain = new Map(
+      (input.isolation.plain?.objects ?? []).map((object) => [subjectOf(object), object]),
+    );
+    const enforced = new Map(input.objects.map((object) => [subjectOf(object), object]));
     this.#all = [...input.raw].map(([object, raw]) => {
-      const key = keyOf(object);
+      const key = subjectOf(object);
       return { object, raw, changes: changesTo(plain.get(key), enforced.get(key)) };
     });
   }

@@ -5,6 +5,7 @@ import { isDaemonPod } from "../../analysis/snapshot/nodes.js";
 import type { RawObject, ReadObjects } from "../../analysis/snapshot/read.js";
 import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
 import { writeYaml } from "../../kube/read/yaml.js";
+import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import type { PlacementRow } from "../../report/terminal/placement.js";
 
 /** A List of the pods that were placed, in the order of the rows. `objects`: everything there is, for who owns whom. */
@@ -50,7 +51,7 @@ class WrittenSpecs {
       for (const [object, value] of raw) {
         const spec = asObject(value.spec);
         if (object.kind === "Pod") this.#specs.set(keyOf(object), spec);
-        else if ("template" in object) this.#specs.set(keyOf(object), asObject(asObject(spec.template).spec));
+        else if (isWorkload(object)) this.#specs.set(keyOf(object), asObject(asObject(spec.template).spec));
       }
     }
     for (const object of objects) {

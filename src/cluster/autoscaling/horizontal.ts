@@ -4,16 +4,13 @@
  */
 
 import { milliValue } from "../../base/units/quantity.js";
-import type {
-  CrossVersionObjectReference,
-  HorizontalPodAutoscaler,
-  MetricSpec,
-} from "../../kube/api/autoscaling.js";
+import type { HorizontalPodAutoscaler, MetricSpec } from "../../kube/api/autoscaling.js";
 import type { PodSpec } from "../../kube/api/objects.js";
 import { sidecarsOf } from "../../kube/api/pods.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { Load } from "../load/load.js";
 import type { PodRecord } from "../store/records.js";
+import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
 import type { MetricsServer } from "./metrics-server.js";
 import { horizontalPass } from "./rules/horizontal/pass.js";
 import {
@@ -29,16 +26,9 @@ import {
 } from "./rules/horizontal/types.js";
 import type { HorizontalModel } from "./rules/model.js";
 
-/** What an autoscaler scales. */
-interface Target {
-  readonly kind: "Deployment" | "StatefulSet" | "ReplicaSet";
-  readonly id: number;
-  readonly workload: string;
-}
-
 export interface Scaled {
   readonly autoscaler: HorizontalPodAutoscaler;
-  readonly target: Target;
+  readonly target: ScaleTarget;
   memory: HorizontalMemory;
   status: HorizontalStatus;
 }
@@ -67,7 +57,8 @@ export class HorizontalController implements Controller {
     this.#metrics = metrics;
     this.#client = core.api.client(this.name, () => this.#centre, clientQps, clientBurst);
     this.scaled = model.autoscalers.flatMap((autoscaler) => {
-      const target = targetOf(core, autoscaler.metadata.namespace, autoscaler.spec.scaleTargetRef);
+      const { kind, name } = autoscaler.spec.scaleTargetRef;
+      const target = findScaleTarget(core.store, kind, { namespace: autoscaler.metadata.namespace, name });
       return target === undefined ? [] : [{ autoscaler, target, memory: FORGOTTEN, status: NO_STATUS }];
     });
   }
@@ -154,7 +145,7 @@ export class HorizontalController implements Controller {
     return this.scaled.some((other) => other !== scaled && other.target.workload === scaled.target.workload);
   }
 
-  #podsOf({ kind, id }: Target): PodRecord[] {
+  #podsOf({ kind, id }: ScaleTarget): PodRecord[] {
     const { store } = this.#core;
     if (kind === "StatefulSet") return [...store.statefulSet(id).pods];
     const replicaSets = kind === "Deployment" ? store.deployment(id).replicaSets : [id];
@@ -244,19 +235,4 @@ function collect(
     if (value !== undefined) values.set(String(pod.id), value);
   }
   return values.size === 0 ? undefined : values;
-}
-
-function targetOf(
-  { store }: ClusterCore,
-  namespace: string,
-  { kind, name }: CrossVersionObjectReference,
-): Target | undefined {
-  const tables = {
-    Deployment: store.deployments,
-    StatefulSet: store.statefulSets,
-    ReplicaSet: store.replicaSets,
-  } as const;
-  if (kind !== "Deployment" && kind !== "StatefulSet" && kind !== "ReplicaSet") return undefined;
-  const found = tables[kind].find((one) => one.namespace === namespace && one.name === name);
-  return found === undefined ? undefined : { kind, id: found.id, workload: found.workload };
 }

@@ -1,5 +1,4 @@
 /** The pods under each PodDisruptionBudget, counted by their changes when somebody asks instead of by a walk over all of them. */
-import { isTerminal } from "../../kube/api/pods.js";
 import { type Selecting, SelectorIndex } from "../../kube/api/selector-index.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
@@ -8,16 +7,15 @@ import { isTerminating } from "./pods.js";
 
 /** How a pod counts, in bits. */
 const EXISTS = 1;
-const UNENDED = 2;
-const HEALTHY = 4;
+const HEALTHY = 2;
 
 /** A budget with the pods that it selects and that are not removed. */
 export interface CountedBudget extends Selecting {
   readonly record: PodDisruptionBudgetRecord;
   /** Ready and not terminating. */
   healthy: number;
-  /** In no terminal phase. */
-  unended: number;
+  /** The number of pods whose owner has no scale subresource. */
+  ofUnscalable: number;
   /** By the owner's id: how many are its pods. None is 0. */
   readonly ofReplicaSets: Map<number, number>;
   readonly ofStatefulSets: Map<number, number>;
@@ -40,7 +38,7 @@ export class BudgetCounts {
       namespace: record.namespace,
       matches: compileLabelSelector(record.selector),
       healthy: 0,
-      unended: 0,
+      ofUnscalable: 0,
       ofReplicaSets: new Map(),
       ofStatefulSets: new Map(),
     }));
@@ -73,18 +71,16 @@ export class BudgetCounts {
 
   #note(pod: PodRecord): void {
     const before = this.#counted[pod.id] ?? 0;
-    const after = pod.removed
-      ? 0
-      : EXISTS + (isTerminal(pod) ? 0 : UNENDED) + (pod.ready && !isTerminating(pod) ? HEALTHY : 0);
+    const after = pod.removed ? 0 : EXISTS + (pod.ready && !isTerminating(pod) ? HEALTHY : 0);
     if (after === before) return;
     this.#counted[pod.id] = after;
     const step = (bit: number): number => Math.sign((after & bit) - (before & bit));
     const { owner } = pod;
     for (const budget of this.#selecting(pod)) {
       budget.healthy += step(HEALTHY);
-      budget.unended += step(UNENDED);
       if (owner.kind === "ReplicaSet") count(budget.ofReplicaSets, owner.id, step(EXISTS));
       else if (owner.kind === "StatefulSet") count(budget.ofStatefulSets, owner.id, step(EXISTS));
+      else if (owner.kind !== "None") budget.ofUnscalable += step(EXISTS);
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
+import type { DaemonEligibility } from "../../kube/rules/daemon-pods.js";
 import type { DaemonSetRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import {
@@ -16,18 +17,12 @@ import { Marks } from "./marks.js";
 import type { PodPlaces } from "./pod-places.js";
 import { isTerminating } from "./pods.js";
 
-/** Whether a node should get a pod, and may keep the one it has. */
-export interface Eligibility {
-  readonly run: boolean;
-  readonly keep: boolean;
-}
-
 /** Of one set, for one term of a leader. Who changes a node's eligibility touches its place. */
 export class DaemonSetNodes {
   readonly #store: ClusterStore;
   readonly #set: DaemonSetRecord;
   readonly #places: PodPlaces;
-  readonly #eligibility: (node: number) => Eligibility;
+  readonly #eligibility: (node: number) => DaemonEligibility;
   readonly #byNode = new Marks<"wanted" | "missing" | "surplus">();
   /** By the id of a node's oldest pod: an update takes nodes in that order. */
   readonly #byAge = new Marks<UpdateMark>();
@@ -40,7 +35,7 @@ export class DaemonSetNodes {
     store: ClusterStore,
     set: DaemonSetRecord,
     places: PodPlaces,
-    eligibility: (node: number) => Eligibility,
+    eligibility: (node: number) => DaemonEligibility,
   ) {
     this.#store = store;
     this.#set = set;

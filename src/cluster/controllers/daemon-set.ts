@@ -1,24 +1,14 @@
 /** The DaemonSet controller (pkg/controller/daemon): one pod on each node that fits, and none is moved. */
 
 import { present } from "../../base/assert.js";
-import type { Toleration } from "../../kube/api/objects.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
-import {
-  TAINT_DISK_PRESSURE,
-  TAINT_MEMORY_PRESSURE,
-  TAINT_NETWORK_UNAVAILABLE,
-  TAINT_NOT_READY,
-  TAINT_PID_PRESSURE,
-  TAINT_UNREACHABLE,
-  TAINT_UNSCHEDULABLE,
-} from "../../kube/api/well-known.js";
+import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.js";
 import { compileRequiredNodeAffinity, type NodePredicate } from "../../policies/framework/node-selector.js";
 import type { ClusterCore, Controller } from "../core.js";
 import type { DaemonSetRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
-import { DaemonSetNodes, type Eligibility } from "./daemon-set-nodes.js";
+import { DaemonSetNodes } from "./daemon-set-nodes.js";
 import type { UpdateStep } from "./daemon-set-update.js";
 import { PodPlaces } from "./pod-places.js";
 import type { WorkQueues } from "./work-queue.js";
@@ -28,33 +18,13 @@ const BURST_REPLICAS = 250;
 /** --concurrent-daemonset-syncs. */
 const WORKERS = 2;
 
-/**
- * Tolerations that every DaemonSet pod gets (daemon/util, AddOrUpdateDaemonPodTolerations): never evicted for a
- * failed node, placed on cordoned and pressed ones. initial-objects.ts adds them to the template.
- */
-export const DAEMON_TOLERATIONS: readonly Toleration[] = [
-  daemonToleration(TAINT_NOT_READY, "NoExecute"),
-  daemonToleration(TAINT_UNREACHABLE, "NoExecute"),
-  daemonToleration(TAINT_DISK_PRESSURE, "NoSchedule"),
-  daemonToleration(TAINT_MEMORY_PRESSURE, "NoSchedule"),
-  daemonToleration(TAINT_PID_PRESSURE, "NoSchedule"),
-  daemonToleration(TAINT_UNSCHEDULABLE, "NoSchedule"),
-];
-
-/** For pods on the host's network besides. */
-export const DAEMON_HOST_NETWORK_TOLERATION = daemonToleration(TAINT_NETWORK_UNAVAILABLE, "NoSchedule");
-
-function daemonToleration(key: string, effect: "NoSchedule" | "NoExecute"): Toleration {
-  return { key, operator: "Exists", value: "", effect };
-}
-
 export class DaemonSetController implements Controller {
   readonly name = "daemonset-controller";
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #statuses = new Map<number, string>();
   /** By set, then node; an entry is empty after its node's taints changed. */
-  readonly #eligible: (Eligibility | undefined)[][] = [];
+  readonly #eligible: (DaemonEligibility | undefined)[][] = [];
   readonly #affinity: (NodePredicate | undefined)[] = [];
   /** By set. */
   readonly #places: readonly PodPlaces[];
@@ -161,32 +131,23 @@ export class DaemonSetController implements Controller {
     return present(this.#places[id], "each set's pods are followed");
   }
 
-  #eligibility(set: DaemonSetRecord, node: number): Eligibility {
+  #eligibility(set: DaemonSetRecord, node: number): DaemonEligibility {
     const row = this.#eligible[set.id] ?? [];
     let answer = row[node];
     if (answer === undefined) {
-      answer = this.#judge(set, node);
+      answer = this.#computeEligibility(set, node);
       row[node] = answer;
     }
     return answer;
   }
 
-  #judge(set: DaemonSetRecord, node: number): Eligibility {
+  #computeEligibility(set: DaemonSetRecord, node: number): DaemonEligibility {
     const machine = this.#core.model.topology.nodes[node];
     const { taints, unschedulable, exists } = this.#core.store.node(node);
     const affinity = this.#affinity[set.id];
-    const { nodeName, tolerations } = set.template.spec;
-    if (machine === undefined || !exists) return { run: false, keep: false };
+    if (machine === undefined || !exists) return NOT_ELIGIBLE;
     const info = { id: node, name: machine.name, labels: machine.labels, taints, unschedulable, images: [] };
-    if (nodeName !== undefined && nodeName !== machine.name) return { run: false, keep: false };
-    if (affinity !== undefined && !affinity(info)) return { run: false, keep: false };
-    const untolerated = taints.filter(
-      (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint),
-    );
-    return {
-      run: untolerated.length === 0,
-      keep: untolerated.every(({ effect }) => effect !== "NoExecute"),
-    };
+    return daemonEligibility(set.template.spec, info, affinity?.(info) ?? true);
   }
 
   #writeStatus(set: DaemonSetRecord, done: (ok: boolean) => void): void {

@@ -2,6 +2,7 @@
 
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
+import { desiredJobPods } from "../../kube/rules/desired-pods.js";
 import type { ClusterCore, Controller } from "../core.js";
 import type { JobRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -150,7 +151,7 @@ export class JobController implements Controller {
 
   #manage(job: JobRecord, memory: Memory, pods: JobPods, done: Done): void {
     const { active } = pods;
-    const wanted = wantedPods(job, active.size);
+    const wanted = desiredJobPods(job, active.size);
     if (active.size > wanted) {
       const count = Math.min(active.size - wanted, BURST_PODS);
       this.#loop.deletePods(job.id, jobSurplus(this.#core, [...active], count), done);
@@ -254,13 +255,6 @@ function isRestartedTooOften({ template, backoffLimit }: JobRecord, active: Read
   if (template.spec.restartPolicy !== "OnFailure") return false;
   const restarts = [...active].reduce((sum, pod) => sum + pod.restarts, 0);
   return restarts > 0 && restarts >= backoffLimit;
-}
-
-/** How many pods should be active now. A work queue starts no more once one has succeeded. */
-function wantedPods(job: JobRecord, active: number): number {
-  if (job.suspended) return 0;
-  if (job.completions < 0) return job.succeeded > 0 ? active : job.parallelism;
-  return Math.max(0, Math.min(job.completions - job.succeeded, job.parallelism));
 }
 
 /** `index`: its number in an indexed Job. */

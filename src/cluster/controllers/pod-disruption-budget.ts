@@ -1,8 +1,9 @@
 /**
- * disruptionsAllowed of PodDisruptionBudgets (pkg/controller/disruption), computed when somebody asks instead of by
- * a controller: the scheduler's preemption, the eviction API and node autoscalers do.
+ * Applies the rules for PodDisruptionBudgets to the store. No controller maintains their status. It is computed on demand
+ * for preemption, the eviction API and the node autoscalers.
  */
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import { type BudgetStatus, budgetStatus } from "../../kube/rules/disruption-budgets.js";
+import { evictionVerdict, isEvictedByDrain } from "../../kube/rules/eviction.js";
 import type { DisruptionBudget } from "../../policies/framework/types.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -11,74 +12,54 @@ import { isTerminating } from "./pods.js";
 
 const NONE_DISRUPTED: ReadonlySet<string> = new Set();
 
-/** The budgets as they stand, in order of ids. */
+/** Returns the current state of all budgets, in id order. */
 export function disruptionBudgets(store: ClusterStore): DisruptionBudget[] {
   return store.budgetCounts.all().map((budget) => {
     const { namespace, matches } = budget;
-    const disruptionsAllowed = allowedBy(standingOf(store, budget));
+    const { disruptionsAllowed } = statusOf(store, budget);
     return { namespace, matches, disruptionsAllowed, disruptedPods: NONE_DISRUPTED };
   });
 }
 
-/**
- * What the eviction API says (pkg/registry/core/pod/storage/eviction.go): a pod that does not run yet or no more is not asked
- * for; one that runs and is not ready may go while all that the budget wants are healthy, or always where it says so; two
- * budgets for one pod are an error.
- */
+/** Whether the eviction API would grant the pod's eviction now. */
 export function mayEvict(store: ClusterStore, pod: PodRecord): boolean {
-  if (pod.phase !== "Running" || isTerminating(pod)) return true;
-  const own = store.budgetCounts.of(pod);
-  const [first] = own;
-  if (first === undefined) return true;
-  if (own.length > 1) return false;
-  if (!pod.ready && first.record.unhealthyPodEvictionPolicy === "AlwaysAllow") return true;
-  const standing = standingOf(store, first);
-  const { healthy, desired } = standing;
-  return allowedBy(standing) > 0 || (!pod.ready && healthy >= desired && desired > 0);
+  const budgets = store.budgetCounts.of(pod).map((budget) => ({
+    status: statusOf(store, budget),
+    unhealthyPodEvictionPolicy: budget.record.unhealthyPodEvictionPolicy,
+  }));
+  const { phase, ready } = pod;
+  return evictionVerdict({ phase, ready, terminating: isTerminating(pod) }, budgets) === "allowed";
 }
 
-/** Ready pods that no drain would get rid of as things stand, since their budgets allow no disruption. */
+/** Whether a drain of the pod's node tries to evict the pod. */
+export function isDrained({ phase, template, owner }: PodRecord): boolean {
+  const { annotations } = template;
+  return isEvictedByDrain({ phase, annotations, ownedByDaemonSet: owner.kind === "DaemonSet" });
+}
+
+/** Returns the Ready pods that would block a drain now, because a budget of theirs allows no disruption. */
 export function keptByBudgets(store: ClusterStore): PodRecord[] {
   const { budgetCounts } = store;
-  const closed = new Set(budgetCounts.all().filter((budget) => allowedBy(standingOf(store, budget)) === 0));
-  if (closed.size === 0) return [];
-  const isKept = (pod: PodRecord): boolean => budgetCounts.of(pod).some((budget) => closed.has(budget));
+  const exhausted = new Set(
+    budgetCounts.all().filter((budget) => statusOf(store, budget).disruptionsAllowed === 0),
+  );
+  if (exhausted.size === 0) return [];
+  const isKept = (pod: PodRecord): boolean => budgetCounts.of(pod).some((budget) => exhausted.has(budget));
   return [...store.livePods].filter(
-    (pod) => pod.ready && !isTerminating(pod) && pod.owner.kind !== "DaemonSet" && isKept(pod),
+    (pod) => pod.ready && !isTerminating(pod) && isDrained(pod) && isKept(pod),
   );
 }
 
-/** A budget's status. */
-interface Standing {
-  readonly healthy: number;
-  readonly desired: number;
-  readonly expected: number;
+function statusOf(store: ClusterStore, budget: Readonly<CountedBudget>): BudgetStatus {
+  return budgetStatus(budget.record, budget.healthy, () => expectedScale(store, budget));
 }
 
-function allowedBy({ healthy, desired, expected }: Standing): number {
-  return expected > 0 ? Math.max(0, healthy - desired) : 0;
-}
-
-function standingOf(store: ClusterStore, budget: Readonly<CountedBudget>): Standing {
-  const { healthy } = budget;
-  const { minAvailable, maxUnavailable } = budget.record;
-  if (maxUnavailable !== undefined) {
-    const expected = expectedPods(store, budget);
-    const desired = Math.max(0, expected - resolveIntOrPercent(maxUnavailable, expected, "up"));
-    return { healthy, desired, expected };
-  }
-  if (minAvailable === undefined) return { healthy, desired: 0, expected: 0 };
-  if ("absolute" in minAvailable)
-    return { healthy, desired: minAvailable.absolute, expected: budget.unended };
-  const expected = expectedPods(store, budget);
-  return { healthy, desired: resolveIntOrPercent(minAvailable, expected, "up"), expected };
-}
-
-/** The sum of the sizes of the pods' owners that have one (Deployment, ReplicaSet, StatefulSet). */
-function expectedPods(
+/** See {@link budgetStatus}. */
+function expectedScale(
   store: ClusterStore,
-  { ofReplicaSets, ofStatefulSets }: Readonly<CountedBudget>,
-): number {
+  { ofReplicaSets, ofStatefulSets, ofUnscalable }: Readonly<CountedBudget>,
+): number | undefined {
+  if (ofUnscalable > 0) return undefined;
   let sum = 0;
   for (const id of ofStatefulSets.keys()) sum += store.statefulSet(id).replicas;
   const deployments = new Set<number>();

@@ -4,6 +4,7 @@
  * partition, or no strategy's details at all, says so (newVersionedStatefulSetPod).
  */
 import { present } from "../../base/assert.js";
+import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.js";
 import type { ClusterCore, Controller } from "../core.js";
 import type { StatefulSetRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -116,13 +117,11 @@ function revisionFor({ onDelete, partition, revision, status }: StatefulSetRecor
 
 function newPodOf(store: ClusterStore, set: StatefulSetRecord, ordinal: number): NewPod {
   const owner = { kind: "StatefulSet", id: set.id } as const;
-  const name = `${set.name}-${ordinal}`;
+  const name = statefulPodName(set.name, ordinal);
   const revision = revisionFor(set, ordinal);
   const { template } = set;
   const labels = {
-    ...template.labels,
-    "statefulset.kubernetes.io/pod-name": name,
-    "apps.kubernetes.io/pod-index": String(ordinal),
+    ...statefulPodLabels(template, name, ordinal),
     "controller-revision-hash": `${set.name}-${revision}`,
   };
   return {

@@ -8,6 +8,7 @@ import type { Replication } from "../../base/metrics/replication.js";
 import type { KubernetesObject, PodTemplate } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { isSandbox } from "../../kube/api/runtime-classes.js";
+import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf } from "../failures/failure-targets.js";
 import type { PodRecord } from "../store/records.js";
@@ -18,7 +19,7 @@ import type { Carried } from "./rules/audit/carried.js";
 import type { Check, PodKind } from "./rules/audit/check.js";
 import { BreachLedger, WorstLedger } from "./rules/ledger.js";
 import { DOMAINS } from "./rules/words.js";
-import { arrivingWorkload, podSpecOf, workloadsOf } from "./rules/workloads.js";
+import { arrivingWorkload, workloadsOf } from "./rules/workloads.js";
 
 /** The fullest place of one kind, when it was looked at. */
 interface Fullest {

@@ -6,7 +6,7 @@
 import { IdSet } from "../../engine/id-set.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
-import { Quotas } from "../../kube/read/quotas.js";
+import { Quotas } from "../../kube/rules/quotas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange, NewPod } from "../store/writes.js";

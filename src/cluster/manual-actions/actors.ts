@@ -3,6 +3,7 @@
  * its steps one after another. What it has acted on it leaves alone until that was well in between.
  */
 
+import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { quantile } from "../../engine/variates.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
@@ -10,6 +11,7 @@ import type { ClusterCore } from "../core.js";
 import { nodesOf, podKey, targetsNow } from "../failures/failure-targets.js";
 import type { ActorModel, ActorStep, FailureTarget } from "../model.js";
 import type { PodRecord } from "../store/records.js";
+import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
 import type { Etcdctl } from "./etcdctl.js";
 import type { Kubectl } from "./kubectl.js";
 import type { NodeUpgrades } from "./node-upgrades.js";
@@ -165,10 +167,10 @@ export class Actors {
         next();
         return;
       case "scale":
-        kubectl.scale(step.workload, this.#idOf(step), step.replicas, next);
+        kubectl.scale(this.#workloadOf(step.workload, step), step.replicas, next);
         return;
       case "rolloutUndo":
-        kubectl.undoRollout(this.#idOf({ ...step, workload: "Deployment" }), next);
+        kubectl.undoRollout(this.#workloadOf(step.workload ?? "Deployment", step).id, next);
         return;
       case "forceNewCluster":
         this.#etcdctl.forceNewCluster(step.member, name, next);
@@ -222,15 +224,11 @@ export class Actors {
     return [...this.#core.store.livePods].filter((pod) => pod.workload === of || podKey(pod) === of);
   }
 
-  #idOf({
-    workload,
-    namespace,
-    name,
-  }: Pick<Extract<ActorStep, { kind: "scale" }>, "workload" | "namespace" | "name">): number {
-    const { deployments, statefulSets, replicaSets } = this.#core.store;
-    const records =
-      workload === "Deployment" ? deployments : workload === "StatefulSet" ? statefulSets : replicaSets;
-    return records.findIndex((record) => record.namespace === namespace && record.name === name);
+  #workloadOf(kind: string, metadata: { readonly namespace: string; readonly name: string }): ScaleTarget {
+    return present(
+      findScaleTarget(this.#core.store, kind, metadata),
+      "a manual action names a workload of the model",
+    );
   }
 }
 

@@ -7,11 +7,12 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
-import { keptByBudgets } from "../controllers/pod-disruption-budget.js";
+import { isDrained, keptByBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
 import type { ConditionFact } from "../observer.js";
 import type { PodRecord } from "../store/records.js";
-import type { ApiWrite, ScalableKind } from "../store/writes.js";
+import type { ScaleTarget } from "../store/scale-targets.js";
+import type { ApiWrite } from "../store/writes.js";
 
 /** A request that got no answer is typed again after this; assumed. */
 const RETRY_US = SECOND;
@@ -78,7 +79,7 @@ export class Kubectl {
     this.#insist({ type: "nodeTaints", node, add, remove }, done);
   }
 
-  scale(kind: ScalableKind, id: number, replicas: number, done: Done): void {
+  scale({ kind, id }: ScaleTarget, replicas: number, done: Done): void {
     this.#insist({ type: "scale", kind, id, replicas }, done);
   }
 
@@ -94,14 +95,14 @@ export class Kubectl {
     this.#insist({ type: "deletePod", pod: pod.id, gracePeriodUs }, done);
   }
 
-  /** Cordons the node, evicts its pods but those of DaemonSets, and is done when they are gone. Uncordoning calls it off. */
+  /** Cordons the node, evicts its pods and calls `done` when they are gone. Uncordoning the node cancels the drain. */
   drain(node: number, done: Done): void {
     const turn = ++this.#turns;
     this.#drains.set(node, turn);
     const goesOn = (): boolean => this.#drains.get(node) === turn;
     this.#tellOfDrain(node, new Set());
     const cordoned = (): void => {
-      const pods = [...this.#core.store.node(node).pods].filter(({ owner }) => owner.kind !== "DaemonSet");
+      const pods = [...this.#core.store.node(node).pods].filter(isDrained);
       const { observer, model } = this.#core;
       const name = `drain/${model.topology.nodes[node]?.name}`;
       const refused = new Set<PodRecord>();

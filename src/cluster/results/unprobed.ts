@@ -2,8 +2,8 @@
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Model } from "../model.js";
-import { workloadKey } from "../store/initial-objects.js";
 import type { ClusterStore } from "../store/store.js";
 import type { PodsByWorkload } from "./conditions-rollouts.js";
 
@@ -17,7 +17,7 @@ export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWo
       (one) => one.kind === kind && one.metadata.namespace === namespace && one.metadata.name === name,
     );
     if (change.kind !== "template" || object === undefined || !hasNoProbe(object)) return [];
-    const workload = workloadKey(object);
+    const workload = subjectOf(object);
     const pods = (podsOf.get(workload) ?? []).filter((pod) => pod.createdUs >= atUs && pod.readyUs >= 0);
     const asked = pods.filter(({ services }) => services.some((service) => hasUsers(model, store, service)));
     if (asked.length === 0) return [];
@@ -37,7 +37,7 @@ export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWo
 }
 
 function hasNoProbe(object: KubernetesObject): boolean {
-  if (!("template" in object)) return false;
+  if (!isWorkload(object)) return false;
   return object.template.spec.containers.every(({ readinessProbe }) => readinessProbe === undefined);
 }
 

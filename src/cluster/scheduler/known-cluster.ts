@@ -11,7 +11,7 @@ import { SchedulingFramework } from "../../policies/framework/framework.js";
 import { type CompiledNode, compileNode } from "../../policies/framework/node.js";
 import { isTaintEvent } from "../../policies/framework/node-taints.js";
 import { Nominator } from "../../policies/framework/nominator.js";
-import { PodGroups } from "../../policies/framework/pod-groups.js";
+import { PodShapes } from "../../policies/framework/pod-shapes.js";
 import { ResourceTable } from "../../policies/framework/resources.js";
 import type { DisruptionBudget, PluginFactory, PodInfo } from "../../policies/framework/types.js";
 import { ensureClaims, type VolumeTable } from "../../policies/framework/volumes.js";
@@ -20,7 +20,7 @@ import type { ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
-import { PodShapes } from "./pod-shapes.js";
+import { ShapesByTemplate } from "./pod-shapes.js";
 import { SchedulingQueue } from "./scheduling-queue.js";
 
 /** What a scheduler is set up with, and what outlives its leaders. */
@@ -44,7 +44,7 @@ export class KnownCluster {
   readonly #core: ClusterCore;
   readonly #setup: SchedulerSetup;
   readonly #resources = new ResourceTable();
-  readonly #shapes: PodShapes;
+  readonly #shapes: ShapesByTemplate;
   readonly #frameworks: ReadonlyMap<string, SchedulingFramework>;
   readonly #infos = new IdMap<PodInfo>();
   /** Node by pod in the cache, assumed ones included. */
@@ -61,7 +61,7 @@ export class KnownCluster {
     const { policy, shelf, budgets, volumes, literalScan, cpuMilliOf } = setup;
     this.#core = core;
     this.#setup = setup;
-    this.#shapes = new PodShapes(store, model.topology, this.#resources, new PodGroups(model.objects));
+    this.#shapes = new ShapesByTemplate(store, model.topology, new PodShapes(this.#resources, model.objects));
     this.cache.setVolumes(volumes);
     for (const object of model.objects) {
       if (object.kind === "Namespace")

@@ -2,29 +2,25 @@
 
 import { present } from "../../base/assert.js";
 import type { PodSpec } from "../../kube/api/objects.js";
-import { allOf, compileMatchLabels } from "../../kube/api/selectors.js";
-import type { PodGroups } from "../../policies/framework/pod-groups.js";
-import type { ResourceTable } from "../../policies/framework/resources.js";
-import { compileShape } from "../../policies/framework/shape.js";
+import { compileMatchLabels } from "../../kube/api/selectors.js";
+import { pinnedToNode } from "../../kube/rules/daemon-pods.js";
+import type { PodShapes } from "../../policies/framework/pod-shapes.js";
 import type { LabelPredicate, PodShape } from "../../policies/framework/types.js";
 import type { Topology } from "../../topology/topology.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-export class PodShapes {
+export class ShapesByTemplate {
   readonly #store: ClusterStore;
   readonly #topology: Topology;
-  readonly #resources: ResourceTable;
-  readonly #groups: PodGroups;
+  readonly #compiler: PodShapes;
   /** By template, then by the only node that will do: one for each namespace. */
   readonly #shapes = new Map<object, Map<number, PodShape[]>>();
-  #count = 0;
 
-  constructor(store: ClusterStore, topology: Topology, resources: ResourceTable, groups: PodGroups) {
-    this.#groups = groups;
+  constructor(store: ClusterStore, topology: Topology, compiler: PodShapes) {
     this.#store = store;
     this.#topology = topology;
-    this.#resources = resources;
+    this.#compiler = compiler;
   }
 
   of(pod: PodRecord): PodShape {
@@ -38,22 +34,12 @@ export class PodShapes {
   }
 
   #compile(pod: PodRecord): PodShape {
-    const selector = this.#defaultSpreadSelector(pod);
-    return compileShape(
-      {
-        namespace: pod.namespace,
-        labels: pod.template.labels,
-        spec: specOf(pod, this.#topology),
-        ...(selector === undefined ? {} : { defaultSpreadSelector: selector }),
-        podGroup: this.#groups.of(pod.namespace, pod.template.labels),
-      },
-      this.#resources,
-      this.#count++,
-    );
+    const spec = specOf(pod, this.#topology);
+    return this.#compiler.compile(pod.namespace, pod.template.labels, spec, this.#spreadSelectors(pod));
   }
 
-  /** helper.DefaultSelector: what the pod's services select, and its ReplicaSet or StatefulSet. */
-  #defaultSpreadSelector(pod: PodRecord): LabelPredicate | undefined {
+  /** Returns the selectors of the pod's Services and of its ReplicaSet or StatefulSet. */
+  #spreadSelectors(pod: PodRecord): LabelPredicate[] {
     const predicates: LabelPredicate[] = [];
     for (const id of pod.services) {
       const { matches } = this.#store.service(id);
@@ -64,7 +50,7 @@ export class PodShapes {
     } else if (pod.owner.kind === "StatefulSet") {
       predicates.push(compileMatchLabels(this.#store.statefulSet(pod.owner.id).template.labels));
     }
-    return predicates.length === 0 ? undefined : allOf(predicates);
+    return predicates;
   }
 }
 
@@ -72,16 +58,5 @@ export class PodShapes {
 export function specOf({ template: { spec }, onlyNode }: PodRecord, { nodes }: Topology): PodSpec {
   if (onlyNode < 0) return spec;
   const { name } = present(nodes[onlyNode], "a pinned pod's node exists");
-  const field = { key: "metadata.name", operator: "In" as const, values: [name] };
-  const terms = spec.affinity?.nodeAffinity?.required ?? [{ matchExpressions: [], matchFields: [] }];
-  return {
-    ...spec,
-    affinity: {
-      ...spec.affinity,
-      nodeAffinity: {
-        preferred: spec.affinity?.nodeAffinity?.preferred ?? [],
-        required: terms.map((term) => ({ ...term, matchFields: [field] })),
-      },
-    },
-  };
+  return { ...spec, affinity: pinnedToNode(spec.affinity, name) };
 }

@@ -7,22 +7,30 @@
 import { assert, present, unreachable } from "../../base/assert.js";
 import { type Micros, parseDuration, SECOND } from "../../base/units/time.js";
 import type {
-  DaemonSet,
-  Deployment,
-  Job,
   KubernetesObject,
   ObjectMeta,
   Pod,
+  PodDisruptionBudget,
   PodTemplate,
   ReplicaSet,
-  ReplicationController,
   Service,
-  StatefulSet,
+  WorkloadObject,
 } from "../../kube/api/objects.js";
 import { countedSpec, gracePeriodUs } from "../../kube/api/pods.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
 import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
-import { DAEMON_HOST_NETWORK_TOLERATION, DAEMON_TOLERATIONS } from "../controllers/daemon-set.js";
+import { daemonPodTemplate } from "../../kube/rules/daemon-pods.js";
+import { jobPodTemplate, jobProgress, statefulPodOrdinal } from "../../kube/rules/desired-pods.js";
+import {
+  isWorkload,
+  type ManagedBy,
+  type ManagedWorkload,
+  managedBy,
+  subjectOf,
+  type WorkloadController,
+  withController,
+  workloadKindOf,
+} from "../../kube/rules/workload-kinds.js";
 import { isActive } from "../controllers/pods.js";
 import type { Model } from "../model.js";
 import { hasTaint, MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
@@ -51,7 +59,7 @@ class InitialObjects {
   readonly #store: ClusterStore;
   readonly #tables: StoreTables;
   readonly #model: Model;
-  /** `Kind/namespace/name` → id. */
+  /** The id of each workload in its controller's table, by `Kind/namespace/name`. */
   readonly #ids = new Map<string, number>();
   readonly #nodeIds: ReadonlyMap<string, number>;
 
@@ -67,7 +75,10 @@ class InitialObjects {
     const { objects } = this.#model;
     // Services first: a pod's services are found when it is made. Then owners before what they own.
     for (const object of objects) if (object.kind === "Service") this.#service(object);
-    for (const object of objects) this.#workload(object);
+    for (const object of objects) {
+      if (isWorkload(object)) this.#workload(withController(object));
+      else if (object.kind === "PodDisruptionBudget") this.#budget(object);
+    }
     const replicaSets = objects.filter((object) => object.kind === "ReplicaSet");
     // Where no revision is written, the ReplicaSet with most pods is taken for the newest.
     replicaSets.sort((a, b) => writtenRevision(a) - writtenRevision(b) || a.replicas - b.replicas);
@@ -115,15 +126,16 @@ class InitialObjects {
     });
   }
 
-  #workload(object: KubernetesObject): void {
+  #workload({ controller, workload: object }: ManagedWorkload): void {
     const tables = this.#tables;
-    switch (object.kind) {
+    switch (controller) {
       case "Deployment":
         this.#remember(object, tables.deployments.length);
         tables.deployments.push(deploymentRecord(object, tables.deployments.length));
         return;
-      case "ReplicationController":
-        this.#addReplicaSet(object, -1, workloadKey(object), 1);
+      case "ReplicaSet":
+        // A ReplicaSet proper may belong to a Deployment, so it is added after all Deployments.
+        if (object.kind !== "ReplicaSet") this.#addReplicaSet(object, -1, subjectOf(object), 1);
         return;
       case "StatefulSet":
         this.#remember(object, tables.statefulSets.length);
@@ -149,7 +161,7 @@ class InitialObjects {
         tables.daemonSets.push({
           id: tables.daemonSets.length,
           ...named(object),
-          template: daemonTemplate(object.template),
+          template: daemonPodTemplate(object.template),
           revision: 1,
           onDelete: object.updateStrategy === "OnDelete",
           maxSurge: object.maxSurge,
@@ -163,72 +175,47 @@ class InitialObjects {
         tables.jobs.push({
           id: tables.jobs.length,
           ...named(object),
-          template: jobTemplate(object),
-          parallelism: object.parallelism,
-          completions: object.completions ?? -1,
+          template: jobPodTemplate(object),
+          ...jobProgress(object),
           indexed: object.completionMode === "Indexed",
           doneIndexes: new Set(object.status.completedIndexes),
           backoffLimit: object.backoffLimit,
           replaceFailedOnly: object.podReplacementPolicy === "Failed",
           ...(object.onDisruption && { onDisruption: object.onDisruption }),
-          suspended: object.suspend,
           startedUs: -1,
           activeDeadlineUs: (object.activeDeadlineSeconds ?? Number.POSITIVE_INFINITY) * SECOND,
           durationUs: durationOf(object.metadata, object.template),
           pods: new Set(),
+          // The counts are set after the Job's pods are added.
           succeeded: 0,
           failed: 0,
-          finished: object.status.finished ?? "",
         });
-        return;
-      case "PodDisruptionBudget":
-        tables.podDisruptionBudgets.push({
-          id: tables.podDisruptionBudgets.length,
-          namespace: object.metadata.namespace,
-          name: object.metadata.name,
-          selector: object.selector,
-          minAvailable: object.minAvailable,
-          maxUnavailable: object.maxUnavailable,
-          ...(object.unhealthyPodEvictionPolicy && {
-            unhealthyPodEvictionPolicy: object.unhealthyPodEvictionPolicy,
-          }),
-        });
-        return;
-      case "ReplicaSet":
-      case "Pod":
-      case "Service":
-      case "PriorityClass":
-      case "LimitRange":
-      case "ResourceQuota":
-      case "RuntimeClass":
-      case "PodGroup":
-      case "Node":
-      case "Namespace":
-      case "NetworkPolicy":
-      case "Ingress":
-      case "HTTPRoute":
-      case "MutatingWebhookConfiguration":
-      case "ValidatingWebhookConfiguration":
-      case "PersistentVolumeClaim":
-      case "PersistentVolume":
-      case "StorageClass":
-      case "CSINode":
-      case "CSIDriver":
-      case "CSIStorageCapacity":
-      case "VolumeAttachment":
-      case "HorizontalPodAutoscaler":
-      case "CronJob":
         return;
       default:
-        unreachable(object);
+        unreachable(controller);
     }
+  }
+
+  #budget(object: PodDisruptionBudget): void {
+    const tables = this.#tables;
+    tables.podDisruptionBudgets.push({
+      id: tables.podDisruptionBudgets.length,
+      namespace: object.metadata.namespace,
+      name: object.metadata.name,
+      selector: object.selector,
+      minAvailable: object.minAvailable,
+      maxUnavailable: object.maxUnavailable,
+      ...(object.unhealthyPodEvictionPolicy && {
+        unhealthyPodEvictionPolicy: object.unhealthyPodEvictionPolicy,
+      }),
+    });
   }
 
   #replicaSet(object: ReplicaSet): void {
     const owner = this.#controllerOf(object.metadata);
     const id = owner?.kind === "Deployment" ? owner.id : undefined;
     if (id === undefined) {
-      this.#addReplicaSet(object, -1, workloadKey(object), 1);
+      this.#addReplicaSet(object, -1, subjectOf(object), 1);
       return;
     }
     const deployment = present(this.#tables.deployments[id], "an owner that was found");
@@ -243,7 +230,7 @@ class InitialObjects {
   }
 
   #addReplicaSet(
-    object: ReplicaSet | ReplicationController,
+    object: ManagedBy<"ReplicaSet">,
     deployment: number,
     workload: string,
     revision: number,
@@ -300,8 +287,7 @@ class InitialObjects {
     const free = { ...named, incarnation: 0, revision: 0, onlyNode: -1 };
     const store = this.#store;
     switch (owner?.kind) {
-      case "ReplicaSet":
-      case "ReplicationController": {
+      case "ReplicaSet": {
         const { workload, revision } = store.replicaSet(owner.id);
         const controller = { kind: "ReplicaSet", id: owner.id } as const;
         return { ...free, workload, revision, owner: controller, ordinal: store.numberPod(controller) };
@@ -309,7 +295,7 @@ class InitialObjects {
       case "StatefulSet": {
         const { workload, revision } = store.statefulSet(owner.id);
         const controller = { kind: "StatefulSet", id: owner.id } as const;
-        const ordinal = Number(/-(\d+)$/.exec(metadata.name)?.[1] ?? 0);
+        const ordinal = statefulPodOrdinal(metadata.name);
         const incarnation = store.numberPod(controller, ordinal);
         return { ...free, workload, revision, owner: controller, ordinal, incarnation };
       }
@@ -333,7 +319,7 @@ class InitialObjects {
       default:
         break;
     }
-    return { ...free, workload: workloadKey(pod), owner: { kind: "None" } as const, ordinal: 0 };
+    return { ...free, workload: subjectOf(pod), owner: { kind: "None" } as const, ordinal: 0 };
   }
 
   /** ReplicaSets that came with their pods know of them; a Deployment goes by that from its first sync on. */
@@ -359,10 +345,9 @@ class InitialObjects {
 
   /** Pods that a Job has counted may be gone; those that are there have been counted when they were applied. */
   #adoptJobCounts(objects: readonly KubernetesObject[]): void {
-    for (const object of objects) {
-      if (object.kind !== "Job") continue;
+    for (const object of objects.flatMap((object) => managedBy("Job", object) ?? [])) {
       const { namespace, name } = object.metadata;
-      const id = this.#ids.get(`Job/${namespace}/${name}`);
+      const id = this.#ids.get(`${object.kind}/${namespace}/${name}`);
       const job = id === undefined ? undefined : this.#tables.jobs[id];
       if (job === undefined) continue;
       job.succeeded = Math.max(job.succeeded, object.status.succeeded);
@@ -387,11 +372,15 @@ class InitialObjects {
     }
   }
 
-  #controllerOf({ namespace, ownerReferences }: ObjectMeta): { kind: string; id: number } | undefined {
+  #controllerOf({
+    namespace,
+    ownerReferences,
+  }: ObjectMeta): { kind: WorkloadController; id: number } | undefined {
     for (const { kind, name, controller } of ownerReferences) {
       if (!controller) continue;
       const id = this.#ids.get(`${kind}/${namespace}/${name}`);
-      if (id !== undefined) return { kind, id };
+      const entry = workloadKindOf(kind);
+      if (id !== undefined && entry !== undefined) return { kind: entry.controller, id };
     }
     return undefined;
   }
@@ -403,11 +392,6 @@ class InitialObjects {
   #nodeNamed(name: string): number {
     return this.#nodeIds.get(name) ?? -1;
   }
-}
-
-/** What results and draws are named after: `deployment/shop/web`. */
-export function workloadKey({ kind, metadata }: KubernetesObject): string {
-  return `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
 }
 
 /** The Deployment's revision that a ReplicaSet says it belongs to; 0: it says none. */
@@ -425,7 +409,7 @@ function durationOf(metadata: ObjectMeta, template: PodTemplate): Micros {
 /** The highest int32 stands for none (util.HasProgressDeadline). */
 const NO_DEADLINE = 2_147_483_647;
 
-function deploymentRecord(object: Deployment, id: number) {
+function deploymentRecord(object: ManagedBy<"Deployment">, id: number) {
   const { strategy } = object;
   const rolling = strategy.type === "RollingUpdate";
   return {
@@ -449,32 +433,7 @@ function deploymentRecord(object: Deployment, id: number) {
   };
 }
 
-/** With the labels that services and spread constraints may go by. */
-function jobTemplate({ metadata: { name }, template }: Job): PodTemplate {
-  return {
-    ...template,
-    labels: { ...template.labels, "job-name": name, "batch.kubernetes.io/job-name": name },
-  };
-}
-
-/** The template with the tolerations that the DaemonSet controller gives each pod. */
-function daemonTemplate(template: PodTemplate): PodTemplate {
-  const { spec } = template;
-  const host = spec.hostNetwork ? [DAEMON_HOST_NETWORK_TOLERATION] : [];
-  const tolerations = [...spec.tolerations];
-  for (const given of [...DAEMON_TOLERATIONS, ...host]) {
-    // One for a while gives way to the endless one (AddOrUpdateTolerationInPodSpec, MatchToleration).
-    const own = tolerations.findIndex(
-      ({ key, effect, operator, value }) =>
-        key === given.key && effect === given.effect && operator === given.operator && value === given.value,
-    );
-    if (own < 0) tolerations.push(given);
-    else tolerations[own] = given;
-  }
-  return { ...template, spec: { ...spec, tolerations } };
-}
-
-function named(object: Deployment | ReplicaSet | ReplicationController | StatefulSet | DaemonSet | Job) {
+function named(object: WorkloadObject) {
   const { namespace, name } = object.metadata;
-  return { namespace, name, workload: workloadKey(object) };
+  return { namespace, name, workload: subjectOf(object) };
 }

@@ -10,6 +10,7 @@ import type {
   Pod,
   ReplicaSet,
 } from "../../kube/api/objects.js";
+import { WORKLOAD_KINDS } from "../../kube/rules/workload-kinds.js";
 import type { PluginFactory } from "../../policies/framework/types.js";
 import { registryWith } from "../../policies/registry.js";
 import type { TopologyNode } from "../../topology/topology.js";
@@ -104,7 +105,7 @@ function ownersOf({ owner }: PodRecord, store: Cluster["store"]): OwnerReference
     DaemonSet: store.daemonSets,
     Job: store.jobs,
   };
-  const apiVersion = owner.kind === "Job" ? "batch/v1" : "apps/v1";
+  const { apiVersion } = WORKLOAD_KINDS[owner.kind];
   const name = tables[owner.kind][owner.id]?.name ?? "";
   return [
     { apiVersion, kind: owner.kind, name, uid: `${owner.kind.toLowerCase()}/${owner.id}`, controller: true },

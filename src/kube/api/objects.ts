@@ -709,12 +709,7 @@ export interface PodGroup {
 export type KubernetesObject =
   | Pod
   | PodGroup
-  | Deployment
-  | ReplicaSet
-  | ReplicationController
-  | StatefulSet
-  | DaemonSet
-  | Job
+  | WorkloadObject
   | Service
   | PriorityClass
   | PodDisruptionBudget
@@ -730,5 +725,5 @@ export type KubernetesObject =
   | HorizontalPodAutoscaler
   | VolumeObject;
 
-/** The kinds that own pods through a template. */
+/** The kinds that create pods from a template. Each has an entry in `WORKLOAD_KINDS`. */
 export type WorkloadObject = Deployment | ReplicaSet | ReplicationController | StatefulSet | DaemonSet | Job;

@@ -65,6 +65,11 @@ export function isTerminal({ phase }: { readonly phase: PodPhase }): boolean {
   return phase === "Succeeded" || phase === "Failed";
 }
 
+/** Whether the pod represents a static pod, which a kubelet runs from a file without a controller or scheduler. */
+export function isMirrorPod({ annotations }: { readonly annotations: Labels }): boolean {
+  return Object.hasOwn(annotations, "kubernetes.io/config.mirror");
+}
+
 const SLEEP = /\bsleep\s+([0-9]+(?:\.[0-9]+)?)([smhd]?)(?![\w.])/g;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 

@@ -1,5 +1,6 @@
 /** Kubernetes manifests: from documents to objects with the API's defaults, all mistakes collected. */
-import type { KubernetesObject } from "../api/objects.js";
+import type { KubernetesObject, WorkloadObject } from "../api/objects.js";
+import { WORKLOAD_KINDS } from "../rules/workload-kinds.js";
 import { checkObject } from "./api-rules/check.js";
 import { heldInRange } from "./autoscaler.js";
 import { Field, formatPath } from "./field.js";
@@ -30,14 +31,6 @@ import {
   readVolumeAttachment,
 } from "./kinds/volumes.js";
 import { readWebhookConfiguration } from "./kinds/webhooks.js";
-import {
-  readDaemonSet,
-  readDeployment,
-  readJob,
-  readReplicaSet,
-  readReplicationController,
-  readStatefulSet,
-} from "./kinds/workloads.js";
 import { checkNodePorts } from "./node-ports.js";
 import { type Problem, Problems } from "./problems.js";
 import { groupOf, LeftOut, refuseSlip } from "./unmodelled.js";
@@ -46,15 +39,14 @@ import type { ListOfItem, YamlDocument, YamlPath } from "./yaml-document.js";
 
 type Reader = (object: Field, options: ReadOptions) => KubernetesObject;
 
-/** API group and reader of every kind that Seatrial models. */
-const KINDS: Readonly<Record<KubernetesObject["kind"], { readonly group: string; readonly read: Reader }>> = {
+interface KindReader {
+  readonly group: string;
+  readonly read: Reader;
+}
+
+/** The API group and the reader of every modelled kind that is not a workload. */
+const OTHER_KINDS: Readonly<Record<Exclude<KubernetesObject, WorkloadObject>["kind"], KindReader>> = {
   Pod: { group: "", read: readPod },
-  Deployment: { group: "apps", read: readDeployment },
-  ReplicaSet: { group: "apps", read: readReplicaSet },
-  ReplicationController: { group: "", read: readReplicationController },
-  StatefulSet: { group: "apps", read: readStatefulSet },
-  DaemonSet: { group: "apps", read: readDaemonSet },
-  Job: { group: "batch", read: readJob },
   CronJob: { group: "batch", read: readCronJob },
   Service: { group: "", read: readService },
   PriorityClass: { group: "scheduling.k8s.io", read: readPriorityClass },
@@ -85,6 +77,17 @@ const KINDS: Readonly<Record<KubernetesObject["kind"], { readonly group: string;
   CSIStorageCapacity: { group: "storage.k8s.io", read: readCSIStorageCapacity },
   VolumeAttachment: { group: "storage.k8s.io", read: readVolumeAttachment },
 };
+
+const KINDS = {
+  ...Object.fromEntries(
+    Object.entries(WORKLOAD_KINDS).map(([kind, { apiVersion, read }]): [string, KindReader] => [
+      kind,
+      { group: groupOf(apiVersion), read },
+    ]),
+  ),
+  ...OTHER_KINDS,
+} as Readonly<Record<KubernetesObject["kind"], KindReader>>;
+
 
 /** Groups that have been another kind's home and are still met in old files. */
 const OLD_GROUPS: ReadonlySet<string> = new Set(["extensions"]);

@@ -4,8 +4,9 @@
  */
 
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import type { Job, KubernetesObject, Node } from "../api/objects.js";
+import type { KubernetesObject, Node } from "../api/objects.js";
 import { isTerminal } from "../api/pods.js";
+import { type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.js";
 import { expandPaths, type FileSource } from "./files.js";
 import { readDocuments } from "./json-documents.js";
 import { readManifests } from "./manifests.js";
@@ -196,7 +197,7 @@ function cleaned(object: KubernetesObject, raw: Readonly<Record<string, unknown>
   const kept = keptStatus(object, asPlain(status));
   return {
     // An item of a typed list says neither (DeploymentList).
-    apiVersion: apiVersion ?? apiVersionOf(object.kind),
+    apiVersion: apiVersion ?? workloadKindOf(object.kind)?.apiVersion ?? apiVersionOf(object.kind),
     kind: kind ?? object.kind,
     metadata: meta,
     ...body,
@@ -210,7 +211,8 @@ function keptStatus(object: KubernetesObject, status: Plain): Plain | undefined 
   if (object.kind === "PersistentVolumeClaim" || object.kind === "PersistentVolume") {
     return status.phase === undefined ? undefined : { phase: status.phase };
   }
-  if (object.kind === "Job") return jobStatus(object);
+  const job = managedBy("Job", object);
+  if (job !== undefined) return jobStatus(job);
   if (object.kind !== "Pod" || object.status.phase === "Pending") return undefined;
   const ready = object.status.ready ? { conditions: [{ type: "Ready", status: "True" }] } : {};
   const { startTime } = object.status;
@@ -218,7 +220,7 @@ function keptStatus(object: KubernetesObject, status: Plain): Plain | undefined 
 }
 
 /** How far a job is: a finished one must not begin again. */
-function jobStatus({ status: { finished, succeeded, failed } }: Job): Plain | undefined {
+function jobStatus({ status: { finished, succeeded, failed } }: ManagedBy<"Job">): Plain | undefined {
   const kept: Plain = {
     ...(succeeded === 0 ? {} : { succeeded }),
     ...(failed === 0 ? {} : { failed }),

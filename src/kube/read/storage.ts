@@ -1,5 +1,6 @@
 /** Storage that a cluster has and a team's manifests seldom bring: classes for the claims among the objects, and claims. */
-import type { ClaimSpec, KubernetesObject, PodSpec } from "../api/objects.js";
+import type { ClaimSpec, KubernetesObject } from "../api/objects.js";
+import { podSpecOf } from "../rules/workload-kinds.js";
 
 /** Who claims, and what of the cluster's storage is not among the objects. */
 export interface MissingStorage {
@@ -51,11 +52,6 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
     }
   }
   return [...found.values()];
-}
-
-function podSpecOf(object: KubernetesObject): PodSpec | undefined {
-  if (object.kind === "Pod") return object.spec;
-  return "template" in object ? object.template.spec : undefined;
 }
 
 /** Name of the class that is made where claims name none. */

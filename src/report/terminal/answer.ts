@@ -1,6 +1,7 @@
 /** What `run` and `compare` end with: the question, the answer in sentences, and one short table. */
 
 import { tableBlocks } from "../../base/text-table.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { answerOf } from "../answer.js";
 import type { StudyResult } from "../result.js";
 import { nameText } from "../words.js";
@@ -53,7 +54,7 @@ function linesOf(view: ResultView): Line[] {
   const slowest = (metric: string, label: string): Line[] => {
     const all = view.slowestFirst(metric);
     // A DaemonSet's place is its node: nothing is missing elsewhere.
-    const of = all.find((one) => !one.startsWith("daemonset/")) ?? all[0];
+    const of = all.find((one) => workloadKindOfSubject(one)?.size !== "nodes") ?? all[0];
     return of === undefined ? [] : [{ label: `${label}, ${nameText(of)}`, metric, of }];
   };
   const hasUsers = view.subjects("availability").length > 0;

@@ -1,6 +1,7 @@
 /** The first table: what users and pods got, by policy; then how policies differ from the first one. */
 
 import { type TextTable, tableBlocks } from "../../base/text-table.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { differenceText, figureText, NONE, neverText, SIGNIFICANT } from "./figures.js";
 import type { ResultView } from "./result-view.js";
 
@@ -73,7 +74,8 @@ function linesOf(view: ResultView): Line[] {
 /** Without its kind, where that is plain: `service/shop/frontend` is shop/frontend. */
 function named(of: string): string {
   if (of === "cluster") return "all services";
-  return of.replace(/^(?:service|deployment|statefulset|daemonset|resource)\//, "");
+  const isPlain = workloadKindOfSubject(of) !== undefined || /^(?:service|resource)\//.test(of);
+  return isPlain ? of.slice(of.indexOf("/") + 1) : of;
 }
 
 function footnotes(view: ResultView, lines: readonly Line[]): string[] {

@@ -1,19 +1,18 @@
 /** People and runbooks of a scenario: what they name is looked up, their steps become the model's. */
 import type { ActorModel, ActorStep, PolicyModel, SightKind } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
+import {
+  isScalable,
+  managedBy,
+  subjectOf,
+  type WorkloadController,
+} from "../../kube/rules/workload-kinds.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, fullReference, variateUs } from "../scalars.js";
 import type { ActorWritten, StepWritten } from "../schema/actors.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { type Estate, struckBy } from "./failures.js";
 import type { ScenarioObjects } from "./objects.js";
-
-/** Kinds that can be scaled, as results name them. */
-const SCALABLE = {
-  deployment: "Deployment",
-  statefulset: "StatefulSet",
-  replicaset: "ReplicaSet",
-} as const;
 
 /** A policy by its name; a mistake is told at `place`. */
 export type PolicyLookup = (name: string, place: Place) => PolicyModel | undefined;
@@ -47,7 +46,7 @@ export function compileActors(
     });
     if (actor.when?.rolloutFailed !== undefined) {
       const written = actor.when.rolloutFailed;
-      scalableOf(written, ["Deployment"], estate.read, placeBelow(at, "when"), "rolloutFailed", problems);
+      scalableOf(written, "Deployment", estate.read, placeBelow(at, "when"), "rolloutFailed", problems);
     }
     return { name: actor.name, trigger: triggerOf(actor), afterUs: variateUs(actor.after ?? "0s"), steps };
   });
@@ -96,14 +95,13 @@ function stepOf(
     }
     case "scale": {
       const { of, replicas } = step.scale ?? { of: "", replicas: 0 };
-      const kinds = Object.values(SCALABLE);
-      const found = scalableOf(of, kinds, estate.read, placeBelow(place, "scale"), "of", problems);
+      const found = scalableOf(of, undefined, estate.read, placeBelow(place, "scale"), "of", problems);
       return found && { kind: "scale", ...found, replicas };
     }
     case "rolloutUndo": {
       const written = step.rolloutUndo ?? "";
-      const found = scalableOf(written, ["Deployment"], estate.read, place, "rolloutUndo", problems);
-      return found && { kind: "rolloutUndo", namespace: found.namespace, name: found.name };
+      const found = scalableOf(written, "Deployment", estate.read, place, "rolloutUndo", problems);
+      return found && { kind: "rolloutUndo", ...found };
     }
     case "upgrade": {
       const { nodes = "seen", takes = "5m", atOnce = 1 } = step.upgrade ?? {};
@@ -153,28 +151,27 @@ function memberOf(
   return undefined;
 }
 
-/** The workload that `written` names, of one of these kinds; a mistake is told at `field`. */
+/** Finds the scalable workload that `written` names, optionally only among those of one controller. Reports errors at `field`. */
 function scalableOf(
   written: string,
-  kinds: readonly (typeof SCALABLE)[keyof typeof SCALABLE][],
+  controller: WorkloadController | undefined,
   { objects, complete }: ScenarioObjects,
   place: Place,
   field: string,
   problems: Problems,
 ): Pick<Extract<ActorStep, { kind: "scale" }>, "workload" | "namespace" | "name"> | undefined {
   const of = fullReference(written);
-  const known = objects.flatMap(({ kind, metadata }) => {
-    const workload = kinds.find((scalable) => scalable === kind);
-    if (workload === undefined) return [];
-    const { namespace, name } = metadata;
-    return [{ workload, namespace, name, key: `${kind.toLowerCase()}/${namespace}/${name}` }];
+  const known = objects.filter(isScalable).flatMap((object) => {
+    if (controller !== undefined && managedBy(controller, object) === undefined) return [];
+    const { namespace, name } = object.metadata;
+    return [{ workload: object.kind, namespace, name, key: subjectOf(object) }];
   });
   const found = known.find(({ key }) => key === of);
   if (found !== undefined) {
     const { workload, namespace, name } = found;
     return { workload, namespace, name };
   }
-  const what = kinds.length === 1 ? "a Deployment" : "a workload with replicas";
+  const what = controller === undefined ? "a workload with replicas" : `a ${controller}`;
   if (complete) addUnknown(place, [field], { what, value: of, known: known.map(({ key }) => key) }, problems);
   return undefined;
 }

@@ -12,6 +12,7 @@ import type {
 } from "../../cluster/autoscaling/rules/model.js";
 import type { LoadModel } from "../../cluster/load/rules/model.js";
 import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { withDefaults } from "../fields.js";
 import { durationUs, shareOf, variateUs } from "../scalars.js";
@@ -82,7 +83,7 @@ function canScale(
   { place, problems }: ObjectContext,
 ): boolean {
   const { kind, name } = spec.scaleTargetRef;
-  const target = `${kind.toLowerCase()}/${metadata.namespace}/${name}`;
+  const target = subjectOf({ kind, metadata: { namespace: metadata.namespace, name } });
   if (load?.costs.has(target) === true) return true;
   const message = `HorizontalPodAutoscaler ${metadata.namespace}/${metadata.name} only keeps its target within its range: workload.load does not say what a request costs ${target}`;
   addProblem(place, ["workload"], { message, severity: "warning" }, problems);

@@ -7,6 +7,7 @@ import { DOMAINS } from "../../cluster/isolation/rules/words.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import type { Model, StudyModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { Scenario } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
@@ -21,8 +22,7 @@ export function checkSchedulerNames(
   if (model === undefined) return;
   const asked = new Map<string, string>();
   for (const object of model.objects) {
-    const spec =
-      object.kind === "Pod" ? object.spec : "template" in object ? object.template.spec : undefined;
+    const spec = podSpecOf(object);
     if (spec === undefined || asked.has(spec.schedulerName)) continue;
     asked.set(spec.schedulerName, `${object.kind} ${object.metadata.namespace}/${object.metadata.name}`);
   }
@@ -48,9 +48,7 @@ export function checkWithout(
   problems: Problems,
 ): void {
   if (model === undefined) return;
-  const workloads = model.objects.map(
-    ({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
-  );
+  const workloads = model.objects.map(subjectOf);
   const rules = (model.isolation?.rules ?? []).map(({ name }) => `isolation/${name}`);
   const repair = model.descheduler === undefined ? [] : ["descheduler"];
   const known = [

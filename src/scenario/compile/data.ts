@@ -1,6 +1,7 @@
 /** `spec.data` of a scenario: centres and workloads looked up. */
 import type { DataModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { durationUs, fullReference, ratePerSecond } from "../scalars.js";
 import type { DataWritten } from "../schema/data.js";
@@ -15,9 +16,7 @@ export function compileData(
   place: Place,
   problems: Problems,
 ): DataModel[] {
-  const known = objects.map(
-    ({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
-  );
+  const known = objects.map(subjectOf);
   return written.flatMap(({ of: name, copies, writes }, index): DataModel[] => {
     const at = placeBelow(place, index);
     const writesPerSecond = ratePerSecond(writes);

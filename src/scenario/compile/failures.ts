@@ -3,6 +3,7 @@
 import type { DoorHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel, FailureModel, FailureTarget } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { PUBLISHED_RATES } from "../defaults.js";
 import { keysGiven } from "../fields.js";
@@ -271,11 +272,7 @@ export function struckBy(scope: ScopeWritten, estate: Estate, place: Place, prob
 /** Whether the manifests have that workload. Pods that controllers make have names that only the run knows. */
 function isKnown(workload: string, { objects, complete }: ScenarioObjects, place: Place, problems: Problems) {
   if (workload.startsWith("pod/")) return true;
-  const known = objects.flatMap((object) =>
-    "template" in object
-      ? [`${object.kind.toLowerCase()}/${object.metadata.namespace}/${object.metadata.name}`]
-      : [],
-  );
+  const known = objects.flatMap((object) => (isWorkload(object) ? [subjectOf(object)] : []));
   if (known.includes(workload)) return true;
   if (complete)
     addUnknown(place, [], { what: "a workload of the manifests", value: workload, known }, problems);

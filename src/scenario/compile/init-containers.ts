@@ -1,14 +1,14 @@
 /** How long init containers work, by workload and container; undefined where the scenario says nothing of it. */
 
 import type { Variate } from "../../base/units/variate.js";
-import { podSpecOf } from "../../cluster/isolation/rules/workloads.js";
 import type { KubeletModel } from "../../cluster/model.js";
 import type { Job, KubernetesObject } from "../../kube/api/objects.js";
 import { isSidecar } from "../../kube/api/pods.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { variateUs } from "../scalars.js";
 import type { InitContainerWritten } from "../schema/load.js";
 import { addUnknown, placeBelow } from "../shape.js";
-import { type ObjectContext, type ScenarioObjects, workloadKey, workloadsNamed } from "./objects.js";
+import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
 
 /** `jobs`: the runs of the CronJobs. */
 export function compileInitContainers(
@@ -24,7 +24,7 @@ export function compileInitContainers(
     const workloads = workloadsNamed(of, read, at, problems);
     const steps = workloads.flatMap((workload) =>
       initContainersOf(workload).flatMap((name) =>
-        [workload, ...runsOf(workload, jobs)].map((run) => ({ name, key: `${workloadKey(run)}/${name}` })),
+        [workload, ...runsOf(workload, jobs)].map((run) => ({ name, key: `${subjectOf(run)}/${name}` })),
       ),
     );
     const meant = steps.filter(({ name }) => container === undefined || name === container);

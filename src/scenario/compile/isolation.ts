@@ -9,6 +9,7 @@ import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isol
 import type { ArrivalModel } from "../../cluster/model.js";
 import type { KubernetesObject, NodeSelectorRequirement } from "../../kube/api/objects.js";
 import type { Problems } from "../../kube/read/problems.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { LABEL_POOL, type Topology } from "../../topology/topology.js";
 import { contradictions } from "../isolation-contradictions.js";
 import { Subjects } from "../isolation-subjects.js";
@@ -131,7 +132,8 @@ function checkSubjects(
   }
   if (demand.kind !== "spread" && demand.kind !== "survivors" && demand.kind !== "apart") return;
   for (const { key, selector, replicas } of found) {
-    if (key.startsWith("daemonset/")) complain(`${key} has a pod on each node: nothing spreads it`);
+    if (workloadKindOfSubject(key)?.size === "nodes")
+      complain(`${key} has a pod on each node: nothing spreads it`);
     else if (selector === undefined)
       complain(`the pods of ${key} have no labels: nothing tells them from others`);
     else if (demand.kind === "survivors" && replicas === undefined) {

@@ -7,13 +7,14 @@ import type { Demand, DemandStep } from "../../cluster/load/rules/demand.js";
 import type { LoadModel, UsersModel } from "../../cluster/load/rules/model.js";
 import type { TrafficModel } from "../../cluster/model.js";
 import { readCsv } from "../../kube/read/csv.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pathBeside } from "../paths.js";
 import { durationUs, quantityOf } from "../scalars.js";
 import type { RequestCostWritten, ShapeWritten } from "../schema/load.js";
 import type { WorkloadWritten } from "../schema/workload.js";
 import { addProblem, type Place, placeBelow } from "../shape.js";
 import { type ServiceUsers, saysMore } from "../traffic.js";
-import { type ObjectContext, type ScenarioObjects, workloadKey, workloadsNamed } from "./objects.js";
+import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
 
 /** Queues are looked at so often. */
 const STEP_US = SECOND;
@@ -35,7 +36,7 @@ export function compileLoad(
     const at = placeBelow(place, "load", index);
     const cost = costOf(one, at, context);
     for (const found of workloadsNamed(one.of, read, at, context.problems)) {
-      costs.set(workloadKey(found), cost);
+      costs.set(subjectOf(found), cost);
     }
   }
   const models = new Map<string, UsersModel>();

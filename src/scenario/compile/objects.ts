@@ -5,12 +5,6 @@ import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { ArrivalClass, ArrivalModel } from "../../cluster/model.js";
 import type { KubernetesObject, Node, PodTemplate, PriorityClass } from "../../kube/api/objects.js";
-import {
-  type AdmissionOptions,
-  admitObjects,
-  DEFAULT_ADMISSION,
-  withinQuotas,
-} from "../../kube/read/admission.js";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { readManifests } from "../../kube/read/manifests.js";
@@ -18,6 +12,13 @@ import { Problems } from "../../kube/read/problems.js";
 import { describeMissing, missingStorage } from "../../kube/read/storage.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
+import {
+  type AdmissionOptions,
+  admitObjects,
+  DEFAULT_ADMISSION,
+  withinQuotas,
+} from "../../kube/rules/admission.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pathBeside } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
@@ -66,17 +67,12 @@ export function workloadsNamed(
   problems: Problems,
 ): readonly KubernetesObject[] {
   const pattern = namePattern(of);
-  const found = objects.filter((object) => pattern.test(workloadKey(object)));
+  const found = objects.filter((object) => pattern.test(subjectOf(object)));
   if (found.length === 0 && complete) {
-    const known = objects.map(workloadKey);
+    const known = objects.map(subjectOf);
     addUnknown(place, ["of"], { what: "a workload of the manifests", value: of, known }, problems);
   }
   return found;
-}
-
-/** As in results: deployment/shop/web. */
-export function workloadKey({ kind, metadata }: KubernetesObject): string {
-  return `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
 }
 
 /** Everything that is applied at time 0. */

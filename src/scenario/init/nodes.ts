@@ -1,5 +1,6 @@
 /** Nodes on which a folder's workloads fit, with one zone lost too: a first guess, made of what their pods ask for. */
 import type { KubernetesObject, Labels, NodeSelectorTerm, PodSpec } from "../../kube/api/objects.js";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
@@ -65,10 +66,10 @@ export function estateFor(objects: readonly KubernetesObject[], more = 1): Estat
 
 function groupOf(object: KubernetesObject): Group[] {
   if (object.kind === "Pod") return [{ spec: object.spec, replicas: 1 }];
-  if (!("template" in object)) return [];
+  if (!isWorkload(object)) return [];
   const { spec } = object.template;
-  if (object.kind === "DaemonSet") return [{ spec, replicas: 0 }];
-  const replicas = object.kind === "Job" ? object.parallelism : object.replicas;
+  const replicas = workloadSize(object);
+  if (replicas === undefined) return [{ spec, replicas: 0 }];
   return replicas === 0 ? [] : [{ spec, replicas }];
 }
 

@@ -4,6 +4,7 @@ import { formatDuration, MINUTE, type Micros } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { assumedStorage } from "../../kube/read/storage.js";
 import { writeYaml } from "../../kube/read/yaml.js";
+import { isWorkload, podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { Estate, NodePool } from "./nodes.js";
 
 /** A promise with the figure that a trial has reached. */
@@ -108,8 +109,7 @@ export function assumedObjects(objects: readonly KubernetesObject[]): Readonly<R
   const classes = new Set(objects.flatMap((o) => (o.kind === "PriorityClass" ? [o.metadata.name] : [])));
   const wanted = new Set<string>();
   for (const object of objects) {
-    const spec =
-      object.kind === "Pod" ? object.spec : "template" in object ? object.template.spec : undefined;
+    const spec = podSpecOf(object);
     const name = spec?.priorityClassName;
     if (name !== undefined && !classes.has(name) && !name.startsWith("system-")) wanted.add(name);
   }
@@ -137,7 +137,7 @@ export function servedServices(objects: readonly KubernetesObject[]): string[] {
   const pods = objects.flatMap((object) => {
     const { namespace } = object.metadata;
     if (object.kind === "Pod") return [{ namespace, labels: object.metadata.labels }];
-    return "template" in object ? [{ namespace, labels: object.template.labels }] : [];
+    return isWorkload(object) ? [{ namespace, labels: object.template.labels }] : [];
   });
   return objects.flatMap((object) => {
     if (object.kind !== "Service" || object.selector === undefined) return [];

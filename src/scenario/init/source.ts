@@ -4,6 +4,7 @@ import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readSnapshotFiles, topologyOf } from "../../kube/read/snapshot.js";
 import { type TextFile, withTexts } from "../../kube/read/texts.js";
+import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { EXAMPLE } from "./example.js";
 import { type FoundManifests, findManifests, shortestPaths } from "./manifests.js";
 import type { FirstScenario } from "./scenario.js";
@@ -41,9 +42,7 @@ export function sourceOf(
   const rendered = paths.includes("-") ? from.readFile("-") : undefined;
   const found = findManifests(named, from);
   if (rendered !== undefined && !found.files.includes("-")) return { mistakes: found.refused };
-  if (
-    !found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || "template" in object)
-  )
+  if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
     return withoutManifests(paths, name, found, from);
   for (const line of found.refused) tell(`left out: ${line}`);
   for (const line of found.notes) tell(line);

@@ -1,7 +1,7 @@
 /** Controllers that look only at what has changed do what they would after a walk over all pods. */
 import { describe, expect, it } from "vitest";
 import type { Micros } from "../../../src/base/units/time.js";
-import { DaemonSetNodes, type Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
+import { DaemonSetNodes } from "../../../src/cluster/controllers/daemon-set-nodes.js";
 import { JobPods } from "../../../src/cluster/controllers/job-pods.js";
 import { PodPlaces } from "../../../src/cluster/controllers/pod-places.js";
 import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
@@ -9,6 +9,7 @@ import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.j
 import { type Action, StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
 import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
 import { isTerminal } from "../../../src/kube/api/pods.js";
+import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
 import { daemonSet, job, replicaSet, statefulSet } from "../workload-harness.js";
 import { daemonSetByWalk } from "./daemon-set-walk.js";
 import { PLACES, RandomPods } from "./random-pods.js";
@@ -48,8 +49,9 @@ describe("a sync that looks at what has changed", () => {
       const { store } = life;
       const set = store.daemonSet(0);
       const [places] = PodPlaces.follow(store, "DaemonSet") as [PodPlaces];
-      const eligible: Eligibility[] = store.nodes.map(() => ({ run: true, keep: true }));
-      const lead = () => new DaemonSetNodes(store, set, places, (node) => eligible[node] as Eligibility);
+      const eligible: DaemonEligibility[] = store.nodes.map(() => ({ run: true, keep: true }));
+      const lead = () =>
+        new DaemonSetNodes(store, set, places, (node) => eligible[node] as DaemonEligibility);
       let nodes = lead();
       for (let step = 0; step < STEPS; step++) {
         life.step(set.revision);

@@ -1,7 +1,6 @@
 /** A DaemonSet's sync as upstream writes it, by a walk over all nodes and pods: the twin of `DaemonSetNodes`. */
 
 import type { Micros } from "../../../src/base/units/time.js";
-import type { Eligibility } from "../../../src/cluster/controllers/daemon-set-nodes.js";
 import {
   maySurge,
   pairOn,
@@ -12,12 +11,13 @@ import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pod
 import type { DaemonSetRecord, PodRecord } from "../../../src/cluster/store/records.js";
 import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
 import { isTerminal } from "../../../src/kube/api/pods.js";
+import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
 
 /** In the order of their oldest pods. */
 type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;
 
 /** All that a sync could do. `nodes`: by id. */
-export function daemonSetByWalk(set: DaemonSetRecord, nodes: readonly Eligibility[], now: Micros) {
+export function daemonSetByWalk(set: DaemonSetRecord, nodes: readonly DaemonEligibility[], now: Micros) {
   const byNode = new Map<number, PodRecord[]>();
   for (const pod of set.pods) byNode.set(pod.onlyNode, [...(byNode.get(pod.onlyNode) ?? []), pod]);
   const missing = nodes.flatMap(({ run }, node) => (run && !byNode.has(node) ? [node] : []));

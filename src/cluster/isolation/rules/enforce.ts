@@ -7,6 +7,7 @@ import type {
   Taint,
 } from "../../../kube/api/objects.js";
 import { isSandbox } from "../../../kube/api/runtime-classes.js";
+import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import { compileNodeSelectorTerms, type NodePredicate } from "../../../policies/framework/node-selector.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { fieldsOf, type PodFields, taintOf, withFields } from "./fields.js";
@@ -55,7 +56,7 @@ export class Enforcement {
     const fields = this.#fields.get(this.#homes.of(object));
     if (fields === undefined) return object;
     if (object.kind === "Pod") return { ...object, spec: fields.reduce(withFields, object.spec) };
-    return "template" in object ? { ...object, template: joined(object.template, fields) } : object;
+    return isWorkload(object) ? { ...object, template: joined(object.template, fields) } : object;
   }
 
   /** Objects that the rules need besides: priority classes, and the quotas of tenants. */

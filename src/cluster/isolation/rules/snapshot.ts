@@ -3,6 +3,7 @@ import type { KubernetesObject, Labels, Node, Pod } from "../../../kube/api/obje
 import { isTerminal } from "../../../kube/api/pods.js";
 import { isSandbox } from "../../../kube/api/runtime-classes.js";
 import { LABEL_POD_TEMPLATE_HASH } from "../../../kube/api/well-known.js";
+import { subjectOf, workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { Audit } from "./audit/audit.js";
 import type { PodKind, Ruling } from "./audit/check.js";
 import type { IsolationRule } from "./rules.js";
@@ -137,7 +138,7 @@ function homeOf(pod: Pod, homes: Homes): string {
   const suffix = `-${labels[LABEL_POD_TEMPLATE_HASH]}`;
   return owner.kind === "ReplicaSet" && owner.name.endsWith(suffix)
     ? `deployment/${namespace}/${owner.name.slice(0, -suffix.length)}`
-    : `${owner.kind.toLowerCase()}/${namespace}/${owner.name}`;
+    : subjectOf({ kind: owner.kind, metadata: { namespace, name: owner.name } });
 }
 
 /** Those of the objects, and those that are known by their pods alone: so many are asked for as are there. */
@@ -157,7 +158,7 @@ export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workloa
     const [first] = own;
     if (first === undefined) return [];
     const { labels, namespace } = first.pod.metadata;
-    const replicas = key.startsWith("daemonset/") ? undefined : own.length;
+    const replicas = workloadKindOfSubject(key)?.size === "nodes" ? undefined : own.length;
     const { [LABEL_POD_TEMPLATE_HASH]: _, ...lasting } = labels;
     const selector = { matchLabels: lasting, matchExpressions: [] };
     const { spec } = first.pod;

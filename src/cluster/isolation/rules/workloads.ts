@@ -8,6 +8,13 @@ import type {
 } from "../../../kube/api/objects.js";
 
 import { isSandbox } from "../../../kube/api/runtime-classes.js";
+import {
+  isWorkload,
+  podSpecOf,
+  subjectOf,
+  withController,
+  workloadSize,
+} from "../../../kube/rules/workload-kinds.js";
 
 /** Pods of a Job carry it. */
 const JOB_NAME = "batch.kubernetes.io/job-name";
@@ -29,11 +36,6 @@ export interface Workload {
   readonly sandboxed: boolean;
 }
 
-/** `deployment/shop/web`: what results and draws are named after. */
-export function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
-}
-
 /** The workloads of some objects, in their order: those that no other one of them owns, and the Jobs of CronJobs. */
 export function workloadsOf(objects: readonly KubernetesObject[]): Workload[] {
   const homes = new Homes(objects);
@@ -43,40 +45,22 @@ export function workloadsOf(objects: readonly KubernetesObject[]): Workload[] {
     ),
   );
   return objects.flatMap((object): Workload[] => {
-    const key = keyOf(object);
+    const key = subjectOf(object);
     if (homes.of(object) !== key) return [];
     const { runtimeClassName = "" } = podSpecOf(object) ?? {};
     const sandboxed = sandboxes.has(runtimeClassName);
     const own = { sandboxed, key, aliases: homes.ownersOf(object), namespace: object.metadata.namespace };
-    switch (object.kind) {
-      case "Pod": {
-        const { labels } = object.metadata;
-        return [{ ...own, labels, selector: selectorOf(labels), replicas: 1, spec: object.spec }];
-      }
-      case "Job": {
-        const { labels, spec } = object.template;
-        const selector = selectorOf({ [JOB_NAME]: object.metadata.name });
-        return [{ ...own, labels, selector, replicas: object.parallelism, spec }];
-      }
-      case "DaemonSet":
-      case "Deployment":
-      case "StatefulSet":
-      case "ReplicaSet":
-      case "ReplicationController": {
-        const { labels, spec } = object.template;
-        const replicas = object.kind === "DaemonSet" ? undefined : object.replicas;
-        return [{ ...own, labels, selector: object.selector, replicas, spec }];
-      }
-      default:
-        return [];
+    if (object.kind === "Pod") {
+      const { labels } = object.metadata;
+      return [{ ...own, labels, selector: selectorOf(labels), replicas: 1, spec: object.spec }];
     }
+    if (!isWorkload(object)) return [];
+    const { controller, workload } = withController(object);
+    const { labels, spec } = workload.template;
+    const selector =
+      controller === "Job" ? selectorOf({ [JOB_NAME]: workload.metadata.name }) : workload.selector;
+    return [{ ...own, labels, selector, replicas: workloadSize(workload), spec }];
   });
-}
-
-/** The spec of a pod, or of those that an object makes. */
-export function podSpecOf(object: KubernetesObject): PodSpec | undefined {
-  if (object.kind === "Pod") return object.spec;
-  return "template" in object ? object.template.spec : undefined;
 }
 
 /** A stream of pods that arrive one by one. */
@@ -102,7 +86,7 @@ export class Homes {
   readonly #byKey: ReadonlyMap<string, KubernetesObject>;
 
   constructor(objects: readonly KubernetesObject[]) {
-    this.#byKey = new Map(objects.map((object) => [keyOf(object), object]));
+    this.#byKey = new Map(objects.map((object) => [subjectOf(object), object]));
   }
 
   /** Key of the workload; the object's own where nothing owns it. */
@@ -110,12 +94,12 @@ export class Homes {
     const owners = this.#ownersOf(object);
     // Each run of a CronJob is a workload of its own.
     const home = owners.filter(({ kind }) => kind !== "CronJob").at(-1);
-    return keyOf(home ?? object);
+    return subjectOf(home ?? object);
   }
 
   /** Keys of those that own it, from the nearest on. */
   ownersOf(object: KubernetesObject): string[] {
-    return this.#ownersOf(object).map(keyOf);
+    return this.#ownersOf(object).map(subjectOf);
   }
 
   /** Objects that a file has own each other end the search. */
@@ -131,7 +115,7 @@ export class Homes {
   #ownerOf({ metadata }: KubernetesObject): KubernetesObject | undefined {
     for (const { kind, name, controller } of metadata.ownerReferences) {
       const owner = controller
-        ? this.#byKey.get(`${kind.toLowerCase()}/${metadata.namespace}/${name}`)
+        ? this.#byKey.get(subjectOf({ kind, metadata: { namespace: metadata.namespace, name } }))
         : undefined;
       if (owner !== undefined) return owner;
     }

@@ -1,5 +1,6 @@
 /** Which promises of the pods' network a configuration gives up, and by what. */
 import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { PRINCIPLES, type Principle } from "../../container-network/rules/principles.js";
 
 export interface NetworkChoices {
@@ -16,10 +17,9 @@ export function givenUpBy({ objects, hasPolicies, unrouted }: NetworkChoices): s
   const say = (principle: Principle, by: string): unknown =>
     found.set(principle, [...(found.get(principle) ?? []), by]);
   for (const object of objects) {
-    const name = `${object.kind.toLowerCase()}/${object.metadata.namespace}/${object.metadata.name}`;
+    const name = subjectOf(object);
     if (object.kind === "NetworkPolicy" && hasPolicies) say("flat", name);
-    const spec =
-      "template" in object ? object.template.spec : object.kind === "Pod" ? object.spec : undefined;
+    const spec = podSpecOf(object);
     if (spec === undefined) continue;
     if (spec.hostNetwork) say("ownAddress", `${name} (hostNetwork)`);
     else if (spec.containers.some(({ ports }) => ports.some(({ hostPort }) => hostPort !== 0))) {

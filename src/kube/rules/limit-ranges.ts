@@ -5,7 +5,7 @@
 
 import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
 import type { Container, KubernetesObject, LimitRange, PodSpec, ResourceList } from "../api/objects.js";
-import { podLevelResources } from "./kinds/resources.js";
+import { podLevelResources } from "../read/kinds/resources.js";
 
 /** The LimitRanges of a number of objects, by namespace. */
 export class LimitRanges {

@@ -1,7 +1,7 @@
 /**
- * What the API server's admission plugins add to pods: the priority of their class, the overhead and nodes of
- * their RuntimeClass, requests and limits by the namespace's LimitRanges, and how long they tolerate a node that is not ready or unreachable; and whom they refuse. Optional, since pods of a snapshot and of the scheduler's golden data have been
- * through it or are meant not to.
+ * The API server's admission plugins for pods. They add the priority of the PriorityClass, the overhead and node
+ * selector of the RuntimeClass, the defaults of LimitRanges and the default tolerations, and they refuse pods that
+ * break a limit or a quota. Admission is separate from reading, because the pods of a snapshot have already passed it.
  */
 import {
   type KubernetesObject,
@@ -16,10 +16,12 @@ import { qosClassOf } from "../api/qos.js";
 import { whyBelow } from "../api/security.js";
 import { isTolerated } from "../api/tolerations.js";
 import { TAINT_MEMORY_PRESSURE, TAINT_NOT_READY, TAINT_UNREACHABLE } from "../api/well-known.js";
-import { LimitRanges } from "./limits.js";
-import { closestOf, type Problems } from "./problems.js";
+import { closestOf, type Problems } from "../read/problems.js";
+import { initialPodCount } from "./desired-pods.js";
+import { LimitRanges } from "./limit-ranges.js";
 import { Quotas } from "./quotas.js";
 import { RuntimeClasses } from "./runtime-classes.js";
+import { isWorkload, managedBy, podSpecOf, withSize } from "./workload-kinds.js";
 
 /** Classes that every cluster has (pkg/apis/scheduling/v1/helpers.go). */
 const SYSTEM_PRIORITY_CLASSES: ReadonlyMap<string, number> = new Map([
@@ -29,6 +31,14 @@ const SYSTEM_PRIORITY_CLASSES: ReadonlyMap<string, number> = new Map([
 
 /** kube-apiserver --default-not-ready-toleration-seconds and --default-unreachable-toleration-seconds. */
 export const DEFAULT_TOLERATION_SECONDS = 300;
+
+/** The kinds that {@link admitObjects} consults when it admits a pod. */
+export const ADMISSION_INPUT_KINDS: readonly KubernetesObject["kind"][] = [
+  "PriorityClass",
+  "LimitRange",
+  "RuntimeClass",
+  "Namespace",
+];
 
 const NO_EXECUTE: TaintEffect = "NoExecute";
 
@@ -98,12 +108,12 @@ export function admitObjects(
         options.file,
         problems,
       );
-      if (object.kind === "DaemonSet") return withPriority;
+      if (managedBy("DaemonSet", object) !== undefined) return withPriority;
       const tolerating = withDefaultTolerations(withPriority, options);
       return options.podTolerationRestriction === true ? bearingMemoryPressure(tolerating) : tolerating;
     };
     if (object.kind === "Pod") return { ...object, spec: admit(object.spec, "spec") };
-    if (!("template" in object)) return object;
+    if (!isWorkload(object)) return object;
     return {
       ...object,
       template: { ...object.template, spec: admit(object.template.spec, "spec.template.spec") },
@@ -140,16 +150,15 @@ export function withinQuotas(
     const { namespace, name, ownerReferences } = object.metadata;
     // What a controller of these objects made is in its owner's count.
     if (ownerReferences.some(({ controller }) => controller)) return [object];
-    // A DaemonSet's pods are as many as there are nodes for it: not known here, and not held.
-    if (object.kind === "DaemonSet" || !(object.kind === "Pod" || "template" in object)) return [object];
-    const spec = object.kind === "Pod" ? object.spec : object.template.spec;
-    const wanted = object.kind === "Pod" ? 1 : object.kind === "Job" ? object.parallelism : object.replicas;
+    const spec = podSpecOf(object);
+    const wanted = isWorkload(object) ? initialPodCount(object) : 1;
+    // The number of a DaemonSet's pods is not known here. They are checked against the quota when they are created.
+    if (spec === undefined || wanted === undefined) return [object];
     const { pods, reason } = quotas.create(spec, namespace, wanted);
     if (reason === undefined) return [object];
     const message = `${object.kind} ${namespace}/${name}: ${pods} of ${wanted} pods are created: ${reason}`;
     problems.add({ file, path: "", message, severity: "warning" });
-    if (object.kind === "Pod") return [];
-    return [object.kind === "Job" ? { ...object, parallelism: pods } : { ...object, replicas: pods }];
+    return isWorkload(object) ? [withSize(object, pods)] : [];
   });
 }
 

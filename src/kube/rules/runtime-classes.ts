@@ -1,7 +1,7 @@
 /** The RuntimeClass admission plugin (plugin/pkg/admission/runtimeclass): what a pod's class costs, and where it can run. */
 import type { KubernetesObject, PodSpec, RuntimeClass } from "../api/objects.js";
 import { withRuntimeClass } from "../api/runtime-classes.js";
-import type { Problems } from "./problems.js";
+import type { Problems } from "../read/problems.js";
 
 export class RuntimeClasses {
   readonly #classes: ReadonlyMap<string, RuntimeClass>;

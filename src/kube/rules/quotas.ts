@@ -6,7 +6,7 @@
 import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
 import type { KubernetesObject, PodSpec, QuotaScope, ResourceList, ResourceQuota } from "../api/objects.js";
 import { qosClassOf } from "../api/qos.js";
-import { amountsOf } from "./limits.js";
+import { amountsOf } from "./limit-ranges.js";
 
 const ONE = 1_000_000_000n;
 

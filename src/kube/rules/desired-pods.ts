@@ -1,0 +1,83 @@
+/** How many pods a workload wants, and the names and labels that its controller gives them. */
+import { unreachable } from "../../base/assert.js";
+import type { Labels, PodTemplate, WorkloadObject } from "../api/objects.js";
+import { type ManagedBy, withController } from "./workload-kinds.js";
+
+/**
+ * Returns how many pods a workload wants when it is applied to a cluster that has none of its pods. Returns undefined
+ * for a DaemonSet, whose pods depend on the nodes.
+ */
+export function initialPodCount(object: WorkloadObject): number | undefined {
+  const managed = withController(object);
+  switch (managed.controller) {
+    case "Deployment":
+      // A paused Deployment scales its existing ReplicaSets but creates none (pkg/controller/deployment/sync.go).
+      return managed.workload.paused ? 0 : managed.workload.replicas;
+    case "ReplicaSet":
+    case "StatefulSet":
+      return managed.workload.replicas;
+    case "Job":
+      return desiredJobPods(jobProgress(managed.workload), 0);
+    case "DaemonSet":
+      return undefined;
+    default:
+      return unreachable(managed);
+  }
+}
+
+/** The part of a Job's spec and status that determines how many pods it wants. */
+export interface JobProgress {
+  readonly suspended: boolean;
+  /** Empty while the Job runs. */
+  readonly finished: "" | "Complete" | "Failed";
+  readonly parallelism: number;
+  /** -1 for a work queue, which has no fixed number of completions. */
+  readonly completions: number;
+  readonly succeeded: number;
+}
+
+export function jobProgress({ suspend, parallelism, completions, status }: ManagedBy<"Job">): JobProgress {
+  return {
+    suspended: suspend,
+    finished: status.finished ?? "",
+    parallelism,
+    completions: completions ?? -1,
+    succeeded: status.succeeded,
+  };
+}
+
+/**
+ * Returns how many pods of a Job should be active, given that `active` are. Once a pod of a work queue has succeeded,
+ * the others keep running but are not replaced (manageJob in pkg/controller/job).
+ */
+export function desiredJobPods(job: JobProgress, active: number): number {
+  if (job.suspended || job.finished !== "") return 0;
+  if (job.completions < 0) return job.succeeded > 0 ? active : job.parallelism;
+  return Math.max(0, Math.min(job.completions - job.succeeded, job.parallelism));
+}
+
+/** Returns a Job's template with the labels that the API server adds. Services and spread constraints can select them. */
+export function jobPodTemplate({ metadata: { name }, template }: ManagedBy<"Job">): PodTemplate {
+  return {
+    ...template,
+    labels: { ...template.labels, "job-name": name, "batch.kubernetes.io/job-name": name },
+  };
+}
+
+export function statefulPodName(setName: string, ordinal: number): string {
+  return `${setName}-${ordinal}`;
+}
+
+/** The inverse of {@link statefulPodName}. Returns 0 for a name that does not end in an ordinal. */
+export function statefulPodOrdinal(podName: string): number {
+  return Number(/-(\d+)$/.exec(podName)?.[1] ?? 0);
+}
+
+/** Returns the template's labels and those that identify the pod (pkg/controller/statefulset, updateIdentity). */
+export function statefulPodLabels(template: PodTemplate, podName: string, ordinal: number): Labels {
+  return {
+    ...template.labels,
+    "statefulset.kubernetes.io/pod-name": podName,
+    "apps.kubernetes.io/pod-index": String(ordinal),
+  };
+}

@@ -1,0 +1,43 @@
+/** The status of a PodDisruptionBudget, as the disruption controller computes it (pkg/controller/disruption). */
+import { resolveIntOrPercent } from "../api/int-or-percent.js";
+import type { IntOrPercent } from "../api/objects.js";
+
+export interface BudgetSpec {
+  readonly minAvailable?: IntOrPercent | undefined;
+  readonly maxUnavailable?: IntOrPercent | undefined;
+}
+
+export interface BudgetStatus {
+  readonly currentHealthy: number;
+  readonly desiredHealthy: number;
+  readonly disruptionsAllowed: number;
+}
+
+/**
+ * Computes a budget's status from `currentHealthy`, the number of its pods that are Ready and not terminating.
+ *
+ * `expectedScale` is called only for maxUnavailable or a percentage. It returns the sum of the replicas of the
+ * workloads that own the selected pods, where a Deployment stands for all of its ReplicaSets and a pod without a
+ * controller adds nothing. It returns undefined if an owner has no scale subresource, like a Job or a DaemonSet. The
+ * controller then cannot compute the status and allows no disruption (getExpectedScale, failSafe).
+ */
+export function budgetStatus(
+  { minAvailable, maxUnavailable }: BudgetSpec,
+  currentHealthy: number,
+  expectedScale: () => number | undefined,
+): BudgetStatus {
+  const bound = maxUnavailable ?? minAvailable;
+  if (bound !== undefined && maxUnavailable === undefined && "absolute" in bound) {
+    return statusOf(currentHealthy, bound.absolute);
+  }
+  const expected = bound === undefined ? 0 : (expectedScale() ?? 0);
+  if (bound === undefined || expected === 0)
+    return { currentHealthy, desiredHealthy: 0, disruptionsAllowed: 0 };
+  // Percentages round up for both fields.
+  const pods = resolveIntOrPercent(bound, expected, "up");
+  return statusOf(currentHealthy, maxUnavailable === undefined ? pods : Math.max(0, expected - pods));
+}
+
+function statusOf(currentHealthy: number, desiredHealthy: number): BudgetStatus {
+  return { currentHealthy, desiredHealthy, disruptionsAllowed: Math.max(0, currentHealthy - desiredHealthy) };
+}

@@ -1,0 +1,42 @@
+/** Which pods `kubectl drain` tries to evict, and which evictions the API server grants. */
+import type { Labels, PodPhase } from "../api/objects.js";
+import { isMirrorPod, isTerminal } from "../api/pods.js";
+import type { BudgetStatus } from "./disruption-budgets.js";
+
+/**
+ * Decides whether `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` evicts a pod. It skips mirror pods,
+ * and the pods of DaemonSets unless they have ended (k8s.io/kubectl/pkg/drain/filters.go).
+ */
+export function isEvictedByDrain(pod: {
+  readonly phase: PodPhase;
+  readonly annotations: Labels;
+  readonly ownedByDaemonSet: boolean;
+}): boolean {
+  return !isMirrorPod(pod) && (!pod.ownedByDaemonSet || isTerminal(pod));
+}
+
+export type EvictionVerdict = "allowed" | "budgetExhausted" | "multipleBudgets";
+
+export interface EvictionBudget {
+  readonly status: BudgetStatus;
+  readonly unhealthyPodEvictionPolicy?: "AlwaysAllow" | undefined;
+}
+
+/** Returns the eviction API's answer, given the budgets that select the pod (pkg/registry/core/pod/storage/eviction.go). */
+export function evictionVerdict(
+  pod: { readonly phase: PodPhase; readonly ready: boolean; readonly terminating: boolean },
+  budgets: readonly EvictionBudget[],
+): EvictionVerdict {
+  // Evicting such a pod disrupts nothing (canIgnorePDB).
+  if (pod.phase === "Pending" || isTerminal(pod) || pod.terminating) return "allowed";
+  const [budget] = budgets;
+  if (budget === undefined) return "allowed";
+  if (budgets.length > 1) return "multipleBudgets";
+  const { currentHealthy, desiredHealthy, disruptionsAllowed } = budget.status;
+  if (!pod.ready) {
+    if (budget.unhealthyPodEvictionPolicy === "AlwaysAllow") return "allowed";
+    // The default policy is IfHealthyBudget.
+    if (currentHealthy >= desiredHealthy && desiredHealthy > 0) return "allowed";
+  }
+  return disruptionsAllowed > 0 ? "allowed" : "budgetExhausted";
+}

@@ -1,0 +1,196 @@
+/**
+ * The table of workload kinds. A workload is an object that creates pods from a template.
+ *
+ * Seatrial models five controllers, and each kind names the one that manages it. The controller determines which pods
+ * the workload wants and how it replaces them. Other code switches on the controller, never on the kind, so a custom
+ * resource that behaves like a built-in kind needs only an entry here and a member in `WorkloadObject`.
+ */
+import type {
+  DaemonSet,
+  Deployment,
+  Job,
+  KubernetesObject,
+  PodSpec,
+  ReplicaSet,
+  StatefulSet,
+  WorkloadObject,
+} from "../api/objects.js";
+import type { Field } from "../read/field.js";
+import {
+  readDaemonSet,
+  readDeployment,
+  readJob,
+  readReplicaSet,
+  readReplicationController,
+  readStatefulSet,
+} from "../read/kinds/workloads.js";
+
+export interface WorkloadKind<Workload = WorkloadObject> {
+  readonly apiVersion: string;
+  /** Reads a manifest and applies the API server's defaults. */
+  readonly read: (manifest: Field) => Workload;
+  /** Creates and replaces the pods. The compiler checks that the workload has every field that the controller reads. */
+  readonly controller: ControllerFor<Workload>;
+  /** What sets the number of pods. Only `replicas` can be scaled, and only it counts for a disruption budget. */
+  readonly size: SizeFor<Workload>;
+  /** The kind's name in text for people. */
+  readonly label: string;
+  /** The first segment of the workload's name in results and scenarios, as in `deployment/shop/web`. */
+  readonly subjectPrefix: string;
+}
+
+export const WORKLOAD_KINDS: {
+  readonly [Workload in WorkloadObject as Workload["kind"]]: WorkloadKind<Workload>;
+} = {
+  Deployment: {
+    apiVersion: "apps/v1",
+    read: readDeployment,
+    controller: "Deployment",
+    size: "replicas",
+    label: "Deployment",
+    subjectPrefix: "deployment",
+  },
+  StatefulSet: {
+    apiVersion: "apps/v1",
+    read: readStatefulSet,
+    controller: "StatefulSet",
+    size: "replicas",
+    label: "StatefulSet",
+    subjectPrefix: "statefulset",
+  },
+  DaemonSet: {
+    apiVersion: "apps/v1",
+    read: readDaemonSet,
+    controller: "DaemonSet",
+    size: "nodes",
+    label: "DaemonSet",
+    subjectPrefix: "daemonset",
+  },
+  ReplicaSet: {
+    apiVersion: "apps/v1",
+    read: readReplicaSet,
+    controller: "ReplicaSet",
+    size: "replicas",
+    label: "ReplicaSet",
+    subjectPrefix: "replicaset",
+  },
+  ReplicationController: {
+    apiVersion: "v1",
+    read: readReplicationController,
+    controller: "ReplicaSet",
+    size: "replicas",
+    label: "ReplicationController",
+    subjectPrefix: "replicationcontroller",
+  },
+  Job: {
+    apiVersion: "batch/v1",
+    read: readJob,
+    controller: "Job",
+    size: "parallelism",
+    label: "Job",
+    subjectPrefix: "job",
+  },
+};
+
+/** The fields that each controller reads. */
+interface ControllerInputs {
+  readonly Deployment: Omit<Deployment, "kind">;
+  readonly ReplicaSet: Omit<ReplicaSet, "kind">;
+  readonly StatefulSet: Omit<StatefulSet, "kind">;
+  readonly DaemonSet: Omit<DaemonSet, "kind">;
+  readonly Job: Omit<Job, "kind">;
+}
+
+export type WorkloadController = keyof ControllerInputs;
+
+type ControllerFor<Workload> = {
+  [Controller in WorkloadController]: Workload extends ControllerInputs[Controller] ? Controller : never;
+}[WorkloadController];
+
+type SizeFor<Workload> = Workload extends { readonly replicas: number }
+  ? "replicas"
+  : Workload extends { readonly parallelism: number }
+    ? "parallelism"
+    : "nodes";
+
+/** A workload of any kind that the controller can manage. */
+export type ManagedBy<Controller extends WorkloadController> = Extract<
+  WorkloadObject,
+  ControllerInputs[Controller]
+>;
+
+/** A workload together with its controller, for exhaustive switches. */
+export type ManagedWorkload = {
+  [Controller in WorkloadController]: {
+    readonly controller: Controller;
+    readonly workload: ManagedBy<Controller>;
+  };
+}[WorkloadController];
+
+/** A workload that has the scale subresource. */
+export type ScalableWorkload = Extract<WorkloadObject, { readonly replicas: number }>;
+
+const BY_KIND: ReadonlyMap<string, WorkloadKind> = new Map(Object.entries(WORKLOAD_KINDS));
+
+/** Looks up any kind, such as that of an owner reference. Returns undefined if it is not a workload kind. */
+export function workloadKindOf(kind: string): WorkloadKind | undefined {
+  return BY_KIND.get(kind);
+}
+
+/** Returns the kind of a subject such as `deployment/shop/web`, or undefined if the subject is not a workload. */
+export function workloadKindOfSubject(subject: string): WorkloadKind | undefined {
+  const [prefix] = subject.split("/", 1);
+  return Object.values(WORKLOAD_KINDS).find(({ subjectPrefix }) => subjectPrefix === prefix);
+}
+
+/** Returns the subject prefixes of the kinds that pass the test, in table order. */
+export function workloadPrefixes(test: (kind: WorkloadKind) => boolean): string[] {
+  return [...BY_KIND.values()].filter(test).map(({ subjectPrefix }) => subjectPrefix);
+}
+
+/** Returns the name that identifies an object in results, scenarios and random streams: `deployment/shop/web`. */
+export function subjectOf(object: {
+  readonly kind: string;
+  readonly metadata: { readonly namespace: string; readonly name: string };
+}): string {
+  const { kind, metadata } = object;
+  return `${BY_KIND.get(kind)?.subjectPrefix ?? kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
+}
+
+export function isWorkload(object: KubernetesObject): object is WorkloadObject {
+  return BY_KIND.has(object.kind);
+}
+
+export function isScalable(object: KubernetesObject): object is ScalableWorkload {
+  return BY_KIND.get(object.kind)?.size === "replicas";
+}
+
+export function withController(workload: WorkloadObject): ManagedWorkload {
+  // The type of the table guarantees that the two belong together.
+  return { controller: WORKLOAD_KINDS[workload.kind].controller, workload } as ManagedWorkload;
+}
+
+/** Returns the object if the controller manages it, and undefined otherwise. */
+export function managedBy<Controller extends WorkloadController>(
+  controller: Controller,
+  object: KubernetesObject,
+): ManagedBy<Controller> | undefined {
+  return BY_KIND.get(object.kind)?.controller === controller ? (object as ManagedBy<Controller>) : undefined;
+}
+
+/** Returns the most pods that the workload runs at once, or undefined if it runs one on each node. */
+export function workloadSize(workload: WorkloadObject): number | undefined {
+  return isScalable(workload) ? workload.replicas : managedBy("Job", workload)?.parallelism;
+}
+
+/** Returns the workload with another size. A workload that runs one pod on each node is returned unchanged. */
+export function withSize(workload: WorkloadObject, pods: number): WorkloadObject {
+  const { size } = WORKLOAD_KINDS[workload.kind];
+  return size === "nodes" ? workload : { ...workload, [size]: pods };
+}
+
+/** Returns the spec of a pod, or of the pods that a workload creates. */
+export function podSpecOf(object: KubernetesObject): PodSpec | undefined {
+  if (object.kind === "Pod") return object.spec;
+  return isWorkload(object) ? object.template.spec : undefined;
+}

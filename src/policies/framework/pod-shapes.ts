@@ -1,0 +1,28 @@
+/** Compiles pods into shapes, the form in which the scheduler sees them. Callers cache the shapes that pods share. */
+import type { KubernetesObject, Labels, PodSpec } from "../../kube/api/objects.js";
+import { allOf } from "../../kube/api/selectors.js";
+import { PodGroups } from "./pod-groups.js";
+import type { ResourceTable } from "./resources.js";
+import { compileShape } from "./shape.js";
+import type { LabelPredicate, PodShape } from "./types.js";
+
+export class PodShapes {
+  readonly #resources: ResourceTable;
+  readonly #groups: PodGroups;
+  #count = 0;
+
+  constructor(resources: ResourceTable, objects: readonly KubernetesObject[]) {
+    this.#resources = resources;
+    this.#groups = new PodGroups(objects);
+  }
+
+  /**
+   * Returns a shape with a new id. `selectors` belong to the pod's Services and to its ReplicaSet or StatefulSet. The
+   * default spread constraints count the pods that match all of them (helper.DefaultSelector).
+   */
+  compile(namespace: string, labels: Labels, spec: PodSpec, selectors: readonly LabelPredicate[]): PodShape {
+    const podGroup = this.#groups.of(namespace, labels);
+    const spread = selectors.length === 0 ? {} : { defaultSpreadSelector: allOf(selectors) };
+    return compileShape({ namespace, labels, spec, podGroup, ...spread }, this.#resources, this.#count++);
+  }
+}
