@@ -26,7 +26,7 @@ export type { CellOutcome } from "./analysis/runner/pool.js";
 export type { Divergence } from "./analysis/search/divergence.js";
 export { firstDivergence } from "./analysis/search/divergence.js";
 export type { BindingConstraint } from "./analysis/snapshot/binding.js";
-export { bindingConstraints } from "./analysis/snapshot/binding.js";
+export { bindingConstraints } from "./analysis/snapshot/binding-from-messages.js";
 export type { Change } from "./analysis/snapshot/changes.js";
 export { applyChanges } from "./analysis/snapshot/changes.js";
 export type { ClusterOptions, PlacedPod } from "./analysis/snapshot/cluster.js";

@@ -483,6 +483,8 @@ export interface RunOptions {
   readonly audit?: boolean;
   /** Check every invariant after every event. */
   readonly checkInvariants?: boolean;
+  /** Add `reasons` to the rows of the pods that have no node at the end. */
+  readonly pendingReasons?: boolean;
   readonly stepsMax?: number;
   /** Quiet time is played event by event, each autoscaler's pass is made and each response time computed: the twin of the fast ways. */
   readonly literal?: boolean;

@@ -40,7 +40,14 @@ export function simulate(
   cluster.start();
   cluster.sim.run(model.horizonUs);
   const warnings = [...cluster.scheduler.warnings];
-  const tables = cluster.recorder.finish(policy.name, replication, model.seed, cluster.sim.steps, warnings);
+  const tables = cluster.recorder.finish(
+    policy.name,
+    replication,
+    model.seed,
+    cluster.sim.steps,
+    warnings,
+    options.pendingReasons,
+  );
   const timed = cluster.latency === undefined ? tables : withMore(tables, cluster.latency.metrics(), []);
   const all = cluster.elasticity.addTo(timed);
   const audited = cluster.isolation?.addTo(all) ?? all;

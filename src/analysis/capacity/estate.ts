@@ -4,11 +4,13 @@
  */
 
 import { present } from "../../base/assert.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Model } from "../../cluster/model.js";
 import type { KubernetesObject, Node, Pod } from "../../kube/api/objects.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import {
   LABEL_HOSTNAME,
   LABEL_RACK,
@@ -32,7 +34,11 @@ export interface Left {
   /** `namespace/name` */
   readonly pod: string;
   readonly message: string;
+  /** The same as data. It is not written to plan.json. */
+  readonly reasons?: PendingReasons | undefined;
 }
+
+type Refusal = Omit<Left, "pod">;
 
 /** Whether everything runs, whatever is lost. */
 export interface Answer {
@@ -238,11 +244,11 @@ export class PlanEstate {
       ({ key, object, info, node }) => node === undefined && !info.terminating && !this.#waits(key, object),
     );
     // Alike pods are refused alike; only what each has of its own, its volumes, may differ.
-    const known = new Map<number, string>();
+    const known = new Map<number, Refusal>();
     return pods.map(({ key, object, info: { shape } }) => {
-      const message = known.get(shape.id) ?? refusalOf(cluster, key, object);
-      if (shape.volumes.length === 0) known.set(shape.id, message);
-      return { pod: key, message };
+      const refusal = known.get(shape.id) ?? refusalOf(cluster, key, object);
+      if (shape.volumes.length === 0) known.set(shape.id, refusal);
+      return { pod: key, ...refusal };
     });
   }
 
@@ -259,14 +265,16 @@ export class PlanEstate {
  * Why the pod finds no node. Where one that asks for nothing would find none either, its message: a node that is full is not asked
  * for more, so that a rule which no room would satisfy hides behind the lack of it.
  */
-function refusalOf(cluster: PlacementCluster, key: string, object: Pod): string {
-  const messageOf = ({ info }: PlacedPod): string => {
+function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal {
+  const attempt = ({ info }: PlacedPod): Refusal => {
     const decision = cluster.framework(info)?.schedule(info);
-    return decision?.kind === "unschedulable" ? decision.message : "";
+    return decision?.kind === "unschedulable"
+      ? { message: decision.message, reasons: pendingReasonsOf(decision) }
+      : { message: "" };
   };
-  const message = messageOf(cluster.pod(key));
+  const refusal = attempt(cluster.pod(key));
   // A twin of a pod with volumes would need claims of its own.
-  if (object.spec.volumes.length > 0) return message;
+  if (object.spec.volumes.length > 0) return refusal;
   const { resources, ...spec } = object.spec;
   const nothing = { requests: {}, limits: {} };
   const light = (containers: Pod["spec"]["containers"]) =>
@@ -276,9 +284,9 @@ function refusalOf(cluster: PlacementCluster, key: string, object: Pod): string 
   const initContainers = light(spec.initContainers);
   const asking = { ...object, metadata, spec: { ...spec, containers, initContainers, overhead: {} } };
   const pod = cluster.addPod(asking, { single: true });
-  const other = messageOf(pod);
+  const other = attempt(pod);
   cluster.removePod(pod.key);
-  return other === "" ? message : other;
+  return other.message === "" ? refusal : other;
 }
 
 export function poolOf({ centres }: Topology, { centre, pool }: TopologyNode): string {

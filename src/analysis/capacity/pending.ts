@@ -1,10 +1,13 @@
 /** What keeps the pods pending that a run's tables show. */
 import type { Replication } from "../../base/metrics/replication.js";
-import { type BindingConstraint, bindingConstraints } from "../snapshot/binding.js";
+import { type BindingConstraint, constraintsOf } from "../snapshot/binding.js";
 
-/** Of all pods that wait for a node when the runs end, what binds them, most pods first; pods are counted over all runs. */
+/**
+ * Returns the constraints that keep pods Pending at the end of the runs, counting pods over all runs. The runs need the
+ * option `pendingReasons`.
+ */
 export function bindingOfRuns(replications: readonly Pick<Replication, "pods">[]): BindingConstraint[] {
-  return bindingConstraints(
+  return constraintsOf(
     replications.flatMap(({ pods }) => pods.filter(({ outcome }) => outcome === "Pending")),
   );
 }

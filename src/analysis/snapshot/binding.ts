@@ -1,8 +1,8 @@
 /**
- * What keeps pods from their nodes, in a word and with what helps, read from the scheduler's own messages: for runs,
- * whose cluster is gone when they are told about. Where the cluster is at hand, `causes.ts` gives the figures too.
+ * Names the constraint that keeps a pod Pending, and its remedy, from the reasons that the scheduler's plugins gave. It
+ * needs no cluster, so it also serves finished runs. When the cluster is available, `causes.ts` adds the amounts.
  */
-import { failureParts } from "../../policies/framework/failure.js";
+import { NO_REASONS, type PendingReasons, type ReasonCount } from "../../base/metrics/pending-reasons.js";
 
 export type BindingKind =
   | "resource"
@@ -20,13 +20,6 @@ export type BindingKind =
   | "quota"
   | "gate"
   | "other";
-
-/** One thing that the scheduler's message counts. */
-export interface RefusalCount {
-  readonly nodes: number;
-  /** kube-scheduler's words, such as `Insufficient cpu`. */
-  readonly reason: string;
-}
 
 /** What binds a number of pending pods. */
 export interface BindingConstraint {
@@ -164,65 +157,41 @@ const RULES: readonly Rule[] = [
 
 const OTHER: Rule = { kind: "other", matches: /^/, rank: 0, moreNodesHelp: true, text: (reason) => reason };
 
-/** What a FailedScheduling message counts, without its part on preemption; a reason without a number holds for all nodes. */
-export function refusalsOf(message: string): RefusalCount[] {
-  return countsOf(failureParts(message)[0]);
-}
-
-/**
- * What still refuses the pod where preemption would free all that it may: a node that lacks cpu may refuse it for another reason
- * too, which shows only there. Empty where nothing could be freed, so that nothing is known.
- */
-function refusalsWithRoom(message: string): RefusalCount[] {
-  const [, preemption] = failureParts(message)[1].split(/(?:^|, )preemption: /);
-  if (preemption === undefined) return [];
-  const counts = countsOf(preemption).filter(({ reason }) => !/^Preemption is not helpful/.test(reason));
-  return counts.some(({ reason }) => /^(?:No preemption victims|Insufficient|Too many pods)/.test(reason))
-    ? []
-    : counts;
-}
-
-function countsOf(head: string): RefusalCount[] {
-  const found = /^0\/(\d+) nodes are available: ?(.*?)\.?$/s.exec(head);
-  if (found === null) return [{ nodes: 0, reason: head.replace(/\.$/, "") }];
-  const all = Number(found[1]);
-  return (found[2] ?? "")
-    .split(/, (?=\d+ )/)
-    .filter((part) => part !== "")
-    .map((part) => {
-      const [, count, reason = part] = /^(\d+) (.*)$/s.exec(part) ?? [];
-      return { nodes: count === undefined ? all : Number(count), reason };
-    });
-}
-
-/**
- * The constraints that bind pending pods, the one with most pods first. `pending`: each pod's last message, as in the
- * column `message` of pods.csv.
- */
-export function bindingConstraints(
-  pending: Iterable<{ readonly message: string; readonly pods?: number }>,
+/** Returns the constraints that keep pods Pending. The one with most pods comes first. */
+export function constraintsOf(
+  pending: Iterable<{ readonly reasons?: PendingReasons | undefined; readonly pods?: number }>,
 ): BindingConstraint[] {
   const found = new Map<string, BindingConstraint>();
-  for (const { message, pods = 1 } of pending) {
-    if (message === "") continue;
-    const withRoom = refusalsWithRoom(message).filter(({ reason }) => ruleOf(reason) !== OTHER);
-    const [binding] = (withRoom.length > 0 ? withRoom : refusalsOf(message))
-      .map((refusal) => ({ ...refusal, rule: ruleOf(refusal.reason) }))
-      .sort((a, b) => b.rule.rank - a.rule.rank || b.nodes - a.nodes);
+  for (const { reasons = NO_REASONS, pods = 1 } of pending) {
+    const [binding] = decisiveReasons(reasons)
+      .map((count) => ({ ...count, rule: ruleOf(count.reason) }))
+      .sort((a, b) => b.rule.rank - a.rule.rank || b.nodes - a.nodes || (a.reason < b.reason ? -1 : 1));
     if (binding === undefined) continue;
     const { rule, reason } = binding;
-    const key = `${rule.kind} ${rule.text(reason)}`;
-    const before = found.get(key);
     const { kind, moreNodesHelp } = rule;
-    found.set(key, {
-      kind,
-      reason,
-      moreNodesHelp,
-      text: rule.text(reason),
-      pods: pods + (before?.pods ?? 0),
-    });
+    const text = rule.text(reason);
+    const key = `${kind} ${text}`;
+    found.set(key, { kind, reason, moreNodesHelp, text, pods: pods + (found.get(key)?.pods ?? 0) });
   }
   return [...found.values()].sort((a, b) => b.pods - a.pods);
+}
+
+/** Whether a node rejected the pod for lack of resources, pod slots or host ports. */
+export function lacksCapacity({ filters }: PendingReasons): boolean {
+  return filters.some(({ reason }) => ["resource", "pods", "ports"].includes(ruleOf(reason).kind));
+}
+
+/**
+ * Filtering stops at a node's first rejection, so a full node can hide a second reason. Preemption's dry run shows that
+ * reason, provided that it could free enough capacity on every node that it tried.
+ */
+function decisiveReasons({ filters, preemption }: PendingReasons): readonly ReasonCount[] {
+  const staysFull = preemption.some(
+    ({ reason }) =>
+      reason.startsWith("No preemption victims") || ["resource", "pods"].includes(ruleOf(reason).kind),
+  );
+  const revealed = staysFull ? [] : preemption.filter(({ reason }) => ruleOf(reason) !== OTHER);
+  return revealed.length > 0 ? revealed : filters;
 }
 
 function ruleOf(reason: string): Rule {

@@ -1,6 +1,9 @@
 /** How many more pods of a kind a cluster takes, and where: pods are added one after the other until one finds no node. */
+
+import { type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
 import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { movedPod } from "./changes.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { podKey } from "./cluster.js";
@@ -18,6 +21,8 @@ export interface Headroom {
   readonly nodes: ReadonlyMap<string, number>;
   /** The scheduler's message for the first that finds none; undefined where the limit came first. */
   readonly message: string | undefined;
+  /** The same as data. It is not written to JSON output. */
+  readonly reasons?: PendingReasons;
 }
 
 /** Where nothing ends it (a pod that asks for nothing on nodes without end), counting does. */
@@ -37,11 +42,18 @@ export function headroomFor(cluster: PlacementCluster, pod: Pod, limit = HEADROO
     const framework = copy.framework(info);
     if (framework === undefined) {
       const message = `no profile for the scheduler ${info.shape.schedulerName}`;
-      return { pod: key, more, limited: false, nodes, message };
+      return { pod: key, more, limited: false, nodes, message, reasons: podLevelReason(message) };
     }
     const decision = framework.schedule(info);
     if (decision.kind !== "scheduled") {
-      return { pod: key, more, limited: false, nodes: inOrder(copy, nodes), message: decision.message };
+      return {
+        pod: key,
+        more,
+        limited: false,
+        nodes: inOrder(copy, nodes),
+        message: decision.message,
+        reasons: pendingReasonsOf(decision),
+      };
     }
     const node = copy.cache.node(decision.node).name;
     copy.removePod(nextKey);

@@ -1,12 +1,21 @@
 /** Places all pending pods of a cluster that stands still, one after the other, as one scheduler would. */
+
+import { NO_REASONS, type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import type { PodInfo, QueuedPod } from "../../policies/framework/types.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { pendingPods } from "./explain.js";
 import { recreated } from "./what-if.js";
 
+interface PendingOutcome {
+  readonly kind: "pending";
+  readonly message: string;
+  readonly reasons: PendingReasons;
+}
+
 export type Outcome =
   | { readonly kind: "placed"; readonly node: string; readonly evicted: readonly string[] }
-  | { readonly kind: "pending"; readonly message: string }
+  | PendingOutcome
   | { readonly kind: "gated"; readonly message: string }
   | { readonly kind: "otherScheduler"; readonly message: string };
 
@@ -43,7 +52,7 @@ class Scheduling {
   readonly #evicted = new Map<string, string>();
   readonly #lost = new Map<string, string>();
   /** Of pods that failed: by shape, with the state of the cluster in which they did. */
-  readonly #failures = new Map<number, { readonly version: number; readonly message: string }>();
+  readonly #failures = new Map<number, { readonly version: number; readonly outcome: PendingOutcome }>();
   /** Victims that their controllers have made anew. */
   #returned: string[] = [];
   /** Pods that have a node and wait there for others of their group (Permit). */
@@ -103,7 +112,11 @@ class Scheduling {
       groups.add(this.#groupOf(key));
       this.#cluster.unbind(key);
       const message = "others of its group found no node";
-      this.#end(key, this.#cluster.pod(key).info, { kind: "pending", message });
+      this.#end(key, this.#cluster.pod(key).info, {
+        kind: "pending",
+        message,
+        reasons: podLevelReason(message),
+      });
     }
     this.#promised.clear();
     return groups;
@@ -134,26 +147,26 @@ class Scheduling {
     }
     const gate = framework.preEnqueue(info);
     if (gate !== undefined) return this.#end(key, info, { kind: "gated", message: gate.reasons.join(", ") });
-    const message = this.#known(info) ?? this.#place(key, info);
-    if (message === undefined) return true;
-    this.#failures.set(info.shape.id, { version: this.#cluster.cache.version, message });
-    this.#end(key, info, { kind: "pending", message });
+    const outcome = this.#known(info) ?? this.#place(key, info);
+    if (outcome === undefined) return true;
+    this.#failures.set(info.shape.id, { version: this.#cluster.cache.version, outcome });
+    this.#end(key, info, outcome);
     return false;
   }
 
-  /** The message of a pod of the same shape that failed with nothing changed since. Each pod's claims are its own. */
-  #known({ shape, nominatedNode }: PodInfo): string | undefined {
+  /** Reuses the outcome of a pod of the same shape if nothing has changed since. Pods with claims are never reused. */
+  #known({ shape, nominatedNode }: PodInfo): PendingOutcome | undefined {
     const failure = shape.volumes.length > 0 ? undefined : this.#failures.get(shape.id);
     return nominatedNode < 0 && failure?.version === this.#cluster.cache.version
-      ? failure.message
+      ? failure.outcome
       : undefined;
   }
 
-  /** Binds the pod, with preemption where that helps; the scheduler's message where nothing does. */
-  #place(key: string, info: PodInfo): string | undefined {
+  /** Binds the pod, preempting others if that helps. Returns an outcome only if the pod stays Pending. */
+  #place(key: string, info: PodInfo): PendingOutcome | undefined {
     const cluster = this.#cluster;
     const evicted: string[] = [];
-    let message = "";
+    let outcome: PendingOutcome = { kind: "pending", message: "", reasons: NO_REASONS };
     for (let preemptions = 0; preemptions <= PREEMPTIONS_MAX; preemptions++) {
       const decision = cluster.framework(info)?.schedule(info);
       if (decision === undefined) break;
@@ -164,7 +177,7 @@ class Scheduling {
         this.#end(key, info, { kind: "placed", node, evicted });
         return undefined;
       }
-      message = decision.message;
+      outcome = { kind: "pending", message: decision.message, reasons: pendingReasonsOf(decision) };
       const { preemption } = decision;
       if (preemption?.kind !== "nominated") break;
       const node = cluster.cache.node(preemption.node).name;
@@ -175,7 +188,7 @@ class Scheduling {
       cluster.nominate(info, preemption.node);
     }
     cluster.denominate(info);
-    return message;
+    return outcome;
   }
 
   #permit(key: string, info: PodInfo): void {

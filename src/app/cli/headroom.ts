@@ -6,6 +6,7 @@ import { withSamplePod } from "../../analysis/snapshot/expand.js";
 import { type Headroom, headroomFor, nextPodOf } from "../../analysis/snapshot/headroom.js";
 import { readObjects } from "../../analysis/snapshot/read.js";
 import { whatIf } from "../../analysis/snapshot/what-if.js";
+import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
 import { fileSource } from "../../kube/read/files.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
@@ -33,7 +34,7 @@ export function tellHeadroom(
 
 function jsonOf(headrooms: readonly Headroom[]): string {
   const headroom = headrooms.map((one) => ({ ...one, nodes: Object.fromEntries(one.nodes) }));
-  return JSON.stringify({ headroom }, undefined, 2);
+  return JSON.stringify({ headroom }, omitReasons, 2);
 }
 
 function podsFor(argument: string, cluster: PlacementCluster, objects: readonly KubernetesObject[]): Pod[] {

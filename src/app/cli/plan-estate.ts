@@ -16,6 +16,7 @@ import {
 } from "../../analysis/input/open-scenario.js";
 import { makeFolder } from "../../analysis/results/results-folder.js";
 import { headroomFor, nextPodOf } from "../../analysis/snapshot/headroom.js";
+import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
@@ -160,7 +161,7 @@ export async function planEstate(
         ? {}
         : { rules: rulesOf(answers.estate, task, options.withoutRules) }),
     };
-    const document = `${JSON.stringify({ seatrial: VERSION, ...report }, undefined, 2)}\n`;
+    const document = `${JSON.stringify({ seatrial: VERSION, ...report }, omitReasons, 2)}\n`;
     writeFiles(folder, [{ path: "plan.json", text: document }]);
     if (options.json === true) terminal.out(document.trimEnd());
     else if (options.quiet !== true) terminal.out(`${estatePlanText(report)}\nWritten to ${folder}`);

@@ -173,8 +173,8 @@ export class Prover {
     const stranded = [...(forsaken === undefined ? [] : strandedPods(forsaken, mayWait))];
     const failing =
       result.replications.find(({ pods }) => pods.some(({ outcome }) => outcome === "Pending")) ?? forsaken;
-    const left = (failing?.pods ?? []).flatMap(({ pod, outcome, message }) =>
-      outcome === "Pending" ? [{ pod, message }] : [],
+    const left = (failing?.pods ?? []).flatMap(({ pod, outcome, message, reasons }) =>
+      outcome === "Pending" ? [{ pod, message, reasons }] : [],
     );
     const [binding] = bindingOfRuns(result.replications);
     const hopeless = loss === undefined ? undefined : hopelessText(result.replications);

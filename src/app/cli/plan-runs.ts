@@ -35,7 +35,7 @@ export async function runUntilDecided(
       (_, index): Cell => ({ policyIndex: 0, replication: outcomes.length + index }),
     );
     let finished = outcomes.length;
-    const more = await runCells(study, cells, {
+    const more = await runCells({ ...study, options: { ...study.options, pendingReasons: true } }, cells, {
       ...pool,
       onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: replications, outcome }),
     });

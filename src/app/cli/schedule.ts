@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { stopOnErrors } from "../../analysis/input/bad-input.js";
 import { csvChunks } from "../../analysis/results/csv.js";
-import { bindingConstraints } from "../../analysis/snapshot/binding.js";
+import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { PlacementCluster } from "../../analysis/snapshot/cluster.js";
 import { Explainer } from "../../analysis/snapshot/explain.js";
 import type { ReadObjects } from "../../analysis/snapshot/read.js";
@@ -153,7 +153,7 @@ function causesByMessage(
     if (outcome.kind !== "pending" || causes.has(outcome.message)) continue;
     if (causes.size >= CAUSES_MAX) break;
     const found = explainer.explain(pod, { suggestions: false }).causes;
-    const [binding] = bindingConstraints([{ message: outcome.message }]);
+    const [binding] = constraintsOf([outcome]);
     causes.set(outcome.message, found.length > 0 || binding === undefined ? found : [binding.text]);
   }
   return causes;

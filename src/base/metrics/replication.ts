@@ -6,6 +6,7 @@ import type { Micros } from "../units/time.js";
 import type { ConditionRow } from "./conditions.js";
 import type { IsolationTables } from "./isolation.js";
 import type { CapacityStage, LedgerSpan, UserStage } from "./ledgers.js";
+import type { PendingReasons } from "./pending-reasons.js";
 
 /**
  * The stages between a fault and the recovery of a workload, in the order in which they are usually reached:
@@ -110,6 +111,8 @@ export interface PodRow {
   readonly attempts: number;
   /** Why it is pending, or how it ended. */
   readonly message: string;
+  /** Why a pod without a node is pending, as data. Present only with the run option `pendingReasons`. */
+  readonly reasons?: PendingReasons;
 }
 
 /** Levels sampled on a fixed grid: a row holds each column's time-weighted mean over one interval. */

@@ -45,8 +45,10 @@ export class PodOutcomes {
     if (createdUs >= this.#model.warmUpUs) this.#starts.add((readyUs - createdUs) / SECOND);
   }
 
-  rows(): PodRow[] {
-    return this.#store.pods.map((pod) => this.#row(pod));
+  rows(withReasons: boolean): PodRow[] {
+    return this.#store.pods.map((pod) =>
+      withReasons && pod.node < 0 ? { ...this.#row(pod), reasons: pod.reasons } : this.#row(pod),
+    );
   }
 
   metrics(): Measurement[] {

@@ -106,6 +106,7 @@ export class ClusterRecorder implements Observer {
     seed: string,
     steps: number,
     warnings: readonly string[],
+    pendingReasons = false,
   ): Replication {
     const { horizonUs } = this.#model;
     const histories = new Map<string, ShareHistory | undefined>();
@@ -138,7 +139,7 @@ export class ClusterRecorder implements Observer {
         ...this.#earlyStops.rows(),
         ...this.#splitBrains.rows(horizonUs),
       ],
-      pods: this.#pods.rows(),
+      pods: this.#pods.rows(pendingReasons),
       series: this.#usage.series(horizonUs),
       ...this.#log.tables(),
       steps,

@@ -7,11 +7,13 @@
  */
 
 import { present } from "../../base/assert.js";
+import { podLevelReason } from "../../base/metrics/pending-reasons.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
 import type { Taint } from "../../kube/api/objects.js";
 import { gracePeriodUs } from "../../kube/api/pods.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import type { Decision, DisruptionBudget, PluginFactory, PodInfo } from "../../policies/framework/types.js";
 import { VolumeTable } from "../../policies/framework/volumes.js";
 import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.js";
@@ -258,7 +260,13 @@ export class Scheduler {
     known.unplace(pod, (assumed) => assumed === node);
     observer.unschedulable(record, message);
     known.queue.refused(waiting, PERMIT_REFUSED, sim.now);
-    this.#client.submit({ type: "podUnschedulable", pod: record.id, message, nominatedNode: -1 });
+    this.#client.submit({
+      type: "podUnschedulable",
+      pod: record.id,
+      message,
+      reasons: podLevelReason(message),
+      nominatedNode: -1,
+    });
   }
 
   #flushPromised(): void {
@@ -312,7 +320,13 @@ export class Scheduler {
       return;
     }
     this.#client.submit(
-      { type: "podUnschedulable", pod: record.id, message: decision.message, nominatedNode },
+      {
+        type: "podUnschedulable",
+        pod: record.id,
+        message: decision.message,
+        reasons: pendingReasonsOf(decision),
+        nominatedNode,
+      },
       () => this.#next(),
     );
   }
@@ -327,8 +341,8 @@ export class Scheduler {
     const { nominator } = this.#leader;
     for (const weaker of nominator.lowerPriorityOn(node, pod.shape.priority)) {
       nominator.denominate(weaker);
-      const { message } = store.pod(weaker.id);
-      this.#client.submit({ type: "podUnschedulable", pod: weaker.id, message, nominatedNode: -1 });
+      const { message, reasons } = store.pod(weaker.id);
+      this.#client.submit({ type: "podUnschedulable", pod: weaker.id, message, reasons, nominatedNode: -1 });
     }
     nominator.nominate(pod, node);
     const last = victims.at(-1);

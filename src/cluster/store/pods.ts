@@ -3,6 +3,7 @@
  * and who has to know of a pod that comes or goes (its owner, its node).
  */
 
+import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodTemplate } from "../../kube/api/objects.js";
 import { gracePeriodUs, isTerminal } from "../../kube/api/pods.js";
@@ -78,10 +79,16 @@ export class PodStorage {
   }
 
   /** The scheduler found no node, for the reason in `message`, and may have nominated one (-1: none). */
-  setUnschedulable(id: number, message: string, nominatedNode: number): ApplyOutcome {
+  setUnschedulable({
+    pod: id,
+    message,
+    reasons,
+    nominatedNode,
+  }: Extract<ApiWrite, { type: "podUnschedulable" }>): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined || pod.node >= 0) return "notFound";
     pod.message = message;
+    pod.reasons = reasons;
     if (pod.nominatedNode !== nominatedNode) {
       pod.nominatedNode = nominatedNode;
       this.#log.append({ type: "podNominated", pod });
@@ -98,6 +105,7 @@ export class PodStorage {
     pod.boundUs = now;
     pod.nominatedNode = -1;
     pod.message = "";
+    pod.reasons = NO_REASONS;
     recordAt(this.#tables.nodes, node, "node").pods.add(pod);
     this.#log.append({ type: "podBound", pod });
     return "ok";

@@ -3,6 +3,7 @@
  * the store changes them (as {@link Writable}).
  */
 
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type {
   IntOrPercent,
@@ -69,6 +70,8 @@ export interface PodRecord {
   readonly endedUs: Micros;
   /** Why the last scheduling attempt found no node, or "". */
   readonly message: string;
+  /** The same as data. */
+  readonly reasons: PendingReasons;
   /** How often its containers were started again (restartCount). */
   readonly restarts: number;
 }

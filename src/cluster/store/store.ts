@@ -110,7 +110,7 @@ export class ClusterStore {
       case "bindPod":
         return this.#pods.bind(operation.pod, operation.node, now);
       case "podUnschedulable":
-        return this.#pods.setUnschedulable(operation.pod, operation.message, operation.nominatedNode);
+        return this.#pods.setUnschedulable(operation);
       case "removeGates":
         return this.#pods.removeGates(operation.pod);
       case "podStatus":

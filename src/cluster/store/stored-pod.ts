@@ -1,5 +1,6 @@
 /** A pod as the store makes it. What its fields mean says {@link PodRecord}. */
 
+import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodTemplate } from "../../kube/api/objects.js";
 import type { PodRecord } from "./records.js";
@@ -37,6 +38,7 @@ export class StoredPod implements PodRecord {
   gracePeriodUs: Micros = 0;
   disruptionReason = "";
   message = "";
+  reasons = NO_REASONS;
   restarts = 0;
 
   constructor(id: number, spec: NewPod, services: readonly number[], now: Micros) {

@@ -1,5 +1,6 @@
 /** What can be written to the API, and what its watchers hear of it. */
 
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodPhase, PodTemplate, Taint } from "../../kube/api/objects.js";
 import type { RolloutProgress } from "../controllers/deployment-progress.js";
@@ -28,6 +29,7 @@ export type ApiWrite =
       readonly type: "podUnschedulable";
       readonly pod: number;
       readonly message: string;
+      readonly reasons: PendingReasons;
       readonly nominatedNode: number;
     }
   /** The author's script: all scheduling gates of a pod go. */

@@ -88,7 +88,6 @@ const KINDS = {
   ...OTHER_KINDS,
 } as Readonly<Record<KubernetesObject["kind"], KindReader>>;
 
-
 /** Groups that have been another kind's home and are still met in old files. */
 const OLD_GROUPS: ReadonlySet<string> = new Set(["extensions"]);
 

@@ -2,9 +2,11 @@
  * Explains why no node was found: the rejection of each node, and kube-scheduler's message
  * (framework.FitError).
  */
+
+import { type PendingReasons, podLevelReason, type ReasonCount } from "../../base/metrics/pending-reasons.js";
 import { sortTexts } from "../../base/units/lists.js";
 import { RejectionTally } from "./tally.js";
-import type { Rejection } from "./types.js";
+import type { Decision, Rejection } from "./types.js";
 
 /** The message for a cluster without nodes (scheduler.ErrNoNodesAvailable). */
 export const NO_NODES_MESSAGE = "no nodes available to schedule pods";
@@ -114,4 +116,19 @@ export function excludedByPreFilter(plugins: readonly string[]): Rejection {
     code: "UnschedulableAndUnresolvable",
     reasons: [`node(s) didn't satisfy plugin(s) [${plugins.join(" ")}]`],
   };
+}
+
+/** Returns the reasons behind a decision's message. */
+export function pendingReasonsOf(decision: Extract<Decision, { kind: "unschedulable" }>): PendingReasons {
+  const { message, rejections, preemption } = decision;
+  const { byReason } = RejectionMap.tallyOf(rejections);
+  if (byReason.size === 0) return podLevelReason(message);
+  const afterPreemption = preemption?.kind === "unschedulable" ? preemption.nodesByReason : undefined;
+  return { filters: reasonCounts(byReason), preemption: reasonCounts(afterPreemption ?? []) };
+}
+
+function reasonCounts(nodesByReason: Iterable<readonly [string, number]>): ReasonCount[] {
+  const counts: ReasonCount[] = [];
+  for (const [reason, nodes] of nodesByReason) counts.push({ nodes, reason });
+  return counts;
 }

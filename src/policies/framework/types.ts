@@ -577,7 +577,12 @@ export type PostFilterResult =
       readonly victims: readonly PodInfo[];
       readonly pdbViolations: number;
     }
-  | { readonly kind: "unschedulable"; readonly message: string }
+  | {
+      readonly kind: "unschedulable";
+      readonly message: string;
+      /** The number of nodes for each reason in `message`. */
+      readonly nodesByReason?: ReadonlyMap<string, number>;
+    }
   | { readonly kind: "notEligible"; readonly message: string }
   /** The plugin had nothing to do, and the next one runs. */
   | { readonly kind: "idle"; readonly message: string }

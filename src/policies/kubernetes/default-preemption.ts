@@ -290,6 +290,7 @@ function noCandidateResult(nodes: number, failures: RejectionTally, tried: numbe
   return {
     kind: "unschedulable",
     message: `preemption: ${failureText(nodes, failures.add(NOT_HELPFUL, nodes - tried))}`,
+    nodesByReason: failures.byReason,
   };
 }
 

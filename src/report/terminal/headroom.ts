@@ -1,5 +1,5 @@
 /** Room for more pods as people read it. */
-import { bindingConstraints } from "../../analysis/snapshot/binding.js";
+import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import type { Headroom } from "../../analysis/snapshot/headroom.js";
 import { counted, listLines } from "../../base/text-table.js";
 
@@ -10,10 +10,10 @@ export function headroomText(headrooms: readonly Headroom[]): string {
   return headrooms.map(one).join("\n\n");
 }
 
-function one({ pod, more, limited, nodes, message }: Headroom): string {
+function one({ pod, more, limited, nodes, message, reasons }: Headroom): string {
   const shown = [...nodes].slice(0, NODES_SHOWN);
   const left = nodes.size - shown.length;
-  const [binding] = message === undefined ? [] : bindingConstraints([{ message }]);
+  const [binding] = constraintsOf([{ reasons }]);
   return [
     `${limited ? "at least " : ""}${more} more like ${pod} ${more === 1 ? "fits" : "fit"} on ${counted(nodes.size, "node")}`,
     ...(shown.length === 0

@@ -6,7 +6,7 @@ import type { StaticPlan } from "../../analysis/capacity/plan.js";
 import type { ReplicaPrice } from "../../analysis/capacity/replicas.js";
 import { countsText, type SearchPool } from "../../analysis/capacity/search.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
-import { bindingConstraints } from "../../analysis/snapshot/binding.js";
+import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, tableLines } from "../../base/text-table.js";
 
 /** One simulation of a variant. */
@@ -98,7 +98,7 @@ function lossesText(survive: readonly Survival[]): string {
 
 /** `with centre north lost 3 pods find no node: …` */
 function missingText({ lost, left }: Answer): string {
-  const [binding] = bindingConstraints(left);
+  const [binding] = constraintsOf(left);
   const state = lost === undefined ? "" : `with ${lost} lost `;
   // Simulation has said so: what was lost is not made again.
   if (left.length === 0) return `${state}pods are not replaced`;

@@ -1,6 +1,7 @@
 /** A first scenario is tried before it is handed over: nodes that hold the pods, promises that were kept. */
 
 import { type ExperimentOptions, type Progress, runExperiment } from "../../analysis/runner/experiment.js";
+import { lacksCapacity } from "../../analysis/snapshot/binding.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import type { PodRow } from "../../base/metrics/replication.js";
 import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
@@ -45,10 +46,10 @@ export async function tried(
     const { study, problems } = compiled(first, { horizonUs: QUIET_SPAN, warmUpUs: 0 });
     if (study === undefined) return { mistakes: problems.list().map(formatProblem) };
     const [policy] = study.policies;
-    const pods = policy === undefined ? [] : simulate(study.model, policy, 0).pods;
+    const pods = policy === undefined ? [] : simulate(study.model, policy, 0, { pendingReasons: true }).pods;
     const waiting = pods.filter(({ scheduledUs, endedUs }) => scheduledUs === null && endedUs === null);
-    const isForWant = waiting.some(({ message }) => /Insufficient|Too many pods|free ports/.test(message));
-    if (!isForWant || source.places !== undefined || attempt === TRIES_MAX) {
+    const needsMoreNodes = waiting.some(({ reasons }) => reasons !== undefined && lacksCapacity(reasons));
+    if (!needsMoreNodes || source.places !== undefined || attempt === TRIES_MAX) {
       options.onNodes();
       first = { ...first, warmUpUs: warmUpFor(pods) };
       for (const { pod, message } of waiting.slice(0, 5))

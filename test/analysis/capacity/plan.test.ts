@@ -7,7 +7,7 @@ import { Answers, planStatic } from "../../../src/analysis/capacity/plan.js";
 import { priceOfReplica } from "../../../src/analysis/capacity/replicas.js";
 import { cheapest } from "../../../src/analysis/capacity/search.js";
 import type { Survival } from "../../../src/analysis/capacity/survivals.js";
-import { bindingConstraints } from "../../../src/analysis/snapshot/binding.js";
+import { constraintsOf } from "../../../src/analysis/snapshot/binding.js";
 import type { Model } from "../../../src/cluster/model.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -64,7 +64,7 @@ it("names the rule that no room would satisfy, not the cpu that full nodes lack"
   });
   const { left, lost } = estateOf({ ...model, objects }, ["anyCentre"]).answer({ "c0/p": 1, "c1/p": 1 });
   expect(lost).toBe("centre c0");
-  expect(bindingConstraints(left)[0]?.kind).toBe("spread");
+  expect(constraintsOf(left)[0]?.kind).toBe("spread");
 });
 
 it("never says that one more replica costs less than none", () => {

@@ -1,13 +1,13 @@
 /** What binds pending pods, from kube-scheduler's own messages. */
 import { describe, expect, it } from "vitest";
-import { bindingConstraints, refusalsOf } from "../../../src/analysis/snapshot/binding.js";
+import { bindingConstraints, parseReasons } from "../../../src/analysis/snapshot/binding-from-messages.js";
 
 const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";
 
 describe("what a message counts", () => {
   it("is told apart from what it says of preemption", () => {
     const message = `0/5 nodes are available: ${TAINTED}, 4 Insufficient cpu. preemption: 0/5 nodes are available: 5 Preemption is not helpful for scheduling.`;
-    expect(refusalsOf(message)).toEqual([
+    expect(parseReasons(message).filters).toEqual([
       { nodes: 1, reason: "node(s) had untolerated taint {dedicated: gpu}" },
       { nodes: 4, reason: "Insufficient cpu" },
     ]);
@@ -15,7 +15,7 @@ describe("what a message counts", () => {
 
   it("holds for every node where there is no number", () => {
     const message = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
-    expect(refusalsOf(message)[0]?.nodes).toBe(3);
+    expect(parseReasons(message).filters[0]?.nodes).toBe(3);
   });
 });
 

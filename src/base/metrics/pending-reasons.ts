@@ -1,0 +1,25 @@
+/** Why the scheduler found no node for a pod: the data from which it writes its FailedScheduling message. */
+export interface PendingReasons {
+  /** Why the filter plugins rejected the nodes. A node counts once for each of its reasons. */
+  readonly filters: readonly ReasonCount[];
+  /** Why the nodes still reject the pod in preemption's dry run. Empty if there was no dry run. */
+  readonly preemption: readonly ReasonCount[];
+}
+
+export interface ReasonCount {
+  readonly nodes: number;
+  /** One status reason of a plugin, such as `Insufficient cpu`. */
+  readonly reason: string;
+}
+
+export const NO_REASONS: PendingReasons = { filters: [], preemption: [] };
+
+/** For a reason that concerns the pod and no node in particular. */
+export function podLevelReason(reason: string): PendingReasons {
+  return { filters: [{ nodes: 0, reason }], preemption: [] };
+}
+
+/** A replacer for `JSON.stringify` that omits `reasons`. JSON output has the scheduler's message instead. */
+export function omitReasons(key: string, value: unknown): unknown {
+  return key === "reasons" ? undefined : value;
+}
