@@ -11,8 +11,8 @@ const BUILT = [
   "test/report/page.test.ts",
 ];
 
-/** Tests that put a planted bug in the place of a module, and so need the modules for themselves. */
-const PLANTED = ["test/raft/planted*.test.ts"];
+/** Tests that inject a bug by mocking a module, and therefore need their own copies of the modules. */
+const INJECTED_BUG = ["test/raft/injected-bug-*.test.ts"];
 
 /** Tests that take tens of seconds. `npm test` leaves them to `npm run test:slow`. */
 const SLOW = ["test/**/*.slow.test.ts"];
@@ -30,11 +30,11 @@ export default defineConfig({
         test: {
           name: "source",
           include: ["test/**/*.test.ts"],
-          exclude: [...SLOW, ...BUILT, ...PLANTED],
+          exclude: [...SLOW, ...BUILT, ...INJECTED_BUG],
           isolate: false,
         },
       },
-      { extends: true, test: { name: "planted", include: PLANTED } },
+      { extends: true, test: { name: "injected-bug", include: INJECTED_BUG } },
       {
         extends: true,
         test: { name: "built", include: BUILT, exclude: SLOW, globalSetup: "test/build.ts", isolate: false },

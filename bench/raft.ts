@@ -27,7 +27,7 @@ class IdleGroup {
         ...ETCD_RAFT_DEFAULTS,
         id,
         voters,
-        drawElectionTicks: () => ETCD_RAFT_DEFAULTS.electionTicks + id,
+        sampleElectionTicks: () => ETCD_RAFT_DEFAULTS.electionTicks + id,
       }),
     );
     this.#applyEffects(1, this.#node(1).campaign());

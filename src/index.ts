@@ -67,9 +67,9 @@ export type {
   StudyModel,
 } from "./cluster/model.js";
 export { simulate } from "./cluster/simulate.js";
-export type { EtcdStudyModel, EtcdVariant as StudyCell } from "./etcd/standalone/model.js";
+export type { EtcdStudyModel, EtcdVariant, EtcdVariant as StudyCell } from "./etcd/standalone/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
-export { runEtcdVariant as playCell } from "./etcd/standalone/run.js";
+export { runEtcdVariant, runEtcdVariant as playCell } from "./etcd/standalone/run.js";
 export type { FileSource } from "./kube/read/files.js";
 export { fileSource } from "./kube/read/files.js";
 export type { Problem, Severity } from "./kube/read/problems.js";

@@ -14,7 +14,7 @@ import { loadEtcdStudy } from "../src/scenario/etcd-study/etcd-study.js";
 import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "../tools/digests/cases.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const library = { loadScenario, loadEtcdStudy, fileSource, simulate, playCell: runEtcdVariant };
+const library = { loadScenario, loadEtcdStudy, fileSource, simulate, runEtcdVariant };
 const REGENERATE =
   "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write";
 

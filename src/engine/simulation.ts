@@ -119,7 +119,7 @@ export class Simulation<Name extends string> {
 
   /** Registers the handlers. Call it once, before the first `run`. */
   handle(handlers: Handlers<Name>): void {
-    assert(this.#handlers === undefined, "handlers wired twice");
+    assert(this.#handlers === undefined, "handlers registered twice");
     this.#handlers = this.#names.map((name) =>
       present(handlers[name], `no handler for events of kind "${name}"`),
     );
@@ -129,7 +129,7 @@ export class Simulation<Name extends string> {
    * Attaches the nested simulation. At most one is allowed, and it must be attached before the first `run`.
    */
   attachNested(nested: NestedSimulation): void {
-    assert(this.#nested === undefined, "a simulation has one guest");
+    assert(this.#nested === undefined, "a nested simulation is already attached");
     this.#nested = nested;
   }
 
@@ -162,10 +162,10 @@ export class Simulation<Name extends string> {
    */
   run(until: Micros): void {
     const handlers = this.#handlers;
-    assert(handlers !== undefined, "run before the handlers were wired");
+    assert(handlers !== undefined, "run was called before the handlers were registered");
     // Build the message only on failure, because a nested simulation calls `run` once per event.
     if (!(until >= this.#now && Number.isSafeInteger(until)))
-      throw new AssertionError(`run until ${until}: not whole µs, or in the past`);
+      throw new AssertionError(`cannot run until ${until}: the time is not whole µs or is in the past`);
     this.#stopped = false;
     this.#until = until;
     const event = this.#popped;
@@ -198,7 +198,9 @@ export class Simulation<Name extends string> {
     const name = this.#names[kind];
     assert(name !== undefined, `event of unknown kind ${kind}`);
     assert(Number.isSafeInteger(at), `event ${name} scheduled at ${at}, which is not whole µs`);
-    throw new AssertionError(`event ${name} scheduled at ${at} µs, in the past: it is ${this.#now} µs`);
+    throw new AssertionError(
+      `event ${name} scheduled at ${at} µs, which is in the past (the clock is at ${this.#now} µs)`,
+    );
   }
 
   #countStep(kind: number): void {
@@ -209,7 +211,7 @@ export class Simulation<Name extends string> {
     }
     if (++this.#stepsAtInstant > this.#stepsPerInstantMax) {
       throw new LivelockError(
-        `more than ${this.#stepsPerInstantMax} events at ${formatDuration(this.#now)} without the clock moving, the last of kind "${this.#names[kind]}": the model goes round in a circle`,
+        `more than ${this.#stepsPerInstantMax} events at ${formatDuration(this.#now)} without the clock moving, the last of kind "${this.#names[kind]}"; the model is in an infinite loop`,
       );
     }
   }

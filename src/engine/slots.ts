@@ -36,7 +36,7 @@ export class SlotTable<T extends NonNullable<unknown>> {
     const value = this.#values[slot];
     assert(
       value !== undefined && this.#generations[slot] === Math.floor(handle / 0x1_0000_0000),
-      "a slot's handle used after its value was taken",
+      "a slot handle was used after its value was taken",
     );
     return value;
   }

@@ -41,7 +41,7 @@ export function quantile(variate: Variate, u: number): number {
     case "boundedPareto":
       return boundedParetoQuantile(variate.shape, variate.min, variate.max, u);
     case "gamma":
-      assert(variate.shape <= GAMMA_SHAPE_MAX, `a gamma shape is at most ${GAMMA_SHAPE_MAX}`);
+      assert(variate.shape <= GAMMA_SHAPE_MAX, `a gamma shape must be at most ${GAMMA_SHAPE_MAX}`);
       return variate.scale * inverseLowerGamma(variate.shape, u);
     case "empirical":
       return empiricalQuantile(variate.values, variate.weights, u);
@@ -196,7 +196,7 @@ function empiricalQuantile(
   weights: readonly number[] | undefined,
   u: number,
 ): number {
-  assert(values.length > 0, "an empirical variate has at least one value");
+  assert(values.length > 0, "an empirical distribution needs at least one value");
   if (weights === undefined)
     return values[Math.min(values.length - 1, Math.floor(u * values.length))] as number;
   const sums = runningSums(weights);

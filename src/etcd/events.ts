@@ -22,7 +22,7 @@ export const ETCD_EVENTS = [
   "member-timer",
   /** A client's timer fires (think time, timeout, next operation). The arguments are (client, slot). */
   "client-timer",
-  /** An action scheduled with `EtcdWorld.at` runs. The argument is its slot. */
+  /** An action scheduled with `EtcdSimulation.at` runs. The argument is its slot. */
   "etcd-planned",
 ] as const;
 

@@ -164,7 +164,7 @@ export class EtcdGroup implements EtcdGroupControl, GroupContext {
   }
 
   snapshotDataOf(snapshot: Snapshot): StoreSnapshot {
-    return present(this.#snapshotData.get(snapshot), "what was sent has a content");
+    return present(this.#snapshotData.get(snapshot), "the snapshot has no data attached");
   }
 
   nextId(): number {
@@ -212,12 +212,12 @@ export class EtcdGroup implements EtcdGroupControl, GroupContext {
   }
 
   #accept(member: Member, socket: Socket, purpose: NonNullable<unknown>): SocketOwner {
-    const server = present(member.server, "who listens has a process");
+    const server = present(member.server, "a listening member has no server");
     if (purpose === CLIENT_PURPOSE) return server.handler.accept(socket);
     return (server.peers as HttpPeers).accept(socket, purpose);
   }
 
   #member(number: MemberNumber): Member {
-    return present(this.members[number], "a member of this group");
+    return present(this.members[number], "unknown member number");
   }
 }

@@ -125,13 +125,13 @@ export class MemberTicks implements IdleGroup {
 
   roundsOnTime(leader: MemberId, maxRounds: number): number {
     const { incarnation, server } = this.#ticker(leader - 1).member;
-    const { ticks } = present(server, "a leader has a process").loop;
+    const { ticks } = present(server, "the leader has no running process").loop;
     return this.#forecast.roundsOnTime(this.#hostOf(leader), { incarnation, tick: ticks }, maxRounds);
   }
 
   heartbeatDelayUs(leader: MemberId, follower: MemberId, tick: number): Micros {
     const { incarnation, server } = this.#ticker(leader - 1).member;
-    const { ticks } = present(server, "a leader has a process").loop;
+    const { ticks } = present(server, "the leader has no running process").loop;
     const heartbeatId = { incarnation, tick: ticks + tick };
     return this.#network.heartbeatDelayUs(this.#hostOf(leader), this.#hostOf(follower), heartbeatId);
   }
@@ -174,7 +174,7 @@ export class MemberTicks implements IdleGroup {
     }
     for (const ticker of [leader, ...others].sort((a, b) => a.order - b.order)) {
       const { server } = ticker.member;
-      present(server, "it is up").skipTicks(rounds);
+      present(server, "the member has no running process").skipTicks(rounds);
       this.#scheduleTick(ticker, ticker.nextUs + rounds * tickUs);
     }
     return true;
@@ -224,7 +224,7 @@ export class MemberTicks implements IdleGroup {
   }
 
   #ticker(member: MemberNumber): Ticker {
-    return present(this.#tickers[member], "a member of this group");
+    return present(this.#tickers[member], "unknown member number");
   }
 }
 
@@ -233,7 +233,7 @@ function followerOf(ticker: Ticker): IdleFollower {
 }
 
 function serverOf({ member }: Ticker): Server {
-  return present(member.server, "it is up");
+  return present(member.server, "the member has no running process");
 }
 
 /** Whether the leader is probing the member, and so sends it only heartbeats until it responds. */

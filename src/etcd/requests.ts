@@ -232,7 +232,8 @@ export type Outcome =
   | { readonly type: "compact" }
   | {
       readonly type: "lease";
-      readonly id: number /** `ttl` is in seconds, or -1 if there is no such lease. */;
+      readonly id: number;
+      /** The time to live in seconds, or -1 if there is no such lease. */
       readonly ttl: number;
     }
   | { readonly type: "alarm"; readonly members: readonly MemberNumber[] }
@@ -249,7 +250,8 @@ export type Outcome =
   | { readonly type: "defragmented" }
   | { readonly type: "watchCreated" }
   | {
-      readonly type: "watchCanceled" /** `compactRevision` is positive if the watch requested compacted revisions. */;
+      readonly type: "watchCanceled";
+      /** Positive if the watch requested compacted revisions. */
       readonly compactRevision: number;
     }
   | { readonly type: "published" }

@@ -28,7 +28,7 @@ export class EtcdSimulation {
       ...this.network.handlers,
       ...this.group.handlers,
       "client-timer": (client, detail) =>
-        present(this.#clients[client], "a client's timer").handleTimer(detail),
+        present(this.#clients[client], "a timer fired for an unknown client").handleTimer(detail),
       "etcd-planned": (slot) => this.#actions.take(slot)(),
     });
   }

@@ -1,6 +1,6 @@
 /**
- * Checks the five safety properties in figure 3 of the Raft paper, and four more on which they depend. {@link
- * RaftInvariants} is incremental: after each event it examines only what changed at the member that stepped.
+ * Checks the five safety properties in figure 3 of the Raft paper, and four more on which they depend.
+ * {@link RaftInvariants} is incremental: after each event it examines only what changed at the member that stepped.
  * {@link checkEverything} examines the full state.
  */
 import { AssertionError } from "../base/assert.js";
@@ -195,7 +195,7 @@ export class RaftInvariants {
     if (base < observed.compactedIndex && !observed.hasRestarted) {
       throw new RaftViolation(
         "State Machine Safety",
-        `member ${node.id} has entry ${base + 1}, which it had compacted away`,
+        `member ${node.id} has entry ${base + 1}, which it had already compacted`,
       );
     }
     observed.compactedIndex = base;
@@ -229,7 +229,7 @@ export class RaftInvariants {
     if (observed.hasRestarted && common < observed.stableIndex) {
       throw new RaftViolation(
         "Nothing Durable Is Lost",
-        `member ${node.id} had its log through ${observed.stableIndex} on disk and came back with it through ${common}`,
+        `member ${node.id} had its log through ${observed.stableIndex} on disk but restarted with it only through ${common}`,
       );
     }
     entries.length = common;
@@ -280,7 +280,7 @@ export class RaftInvariants {
     if (observed.entries[index - 1]?.term === committed.term) return;
     throw new RaftViolation(
       "Leader Completeness",
-      `leader ${leader} of term ${term} lacks entry ${index} of term ${committed.term}, committed before`,
+      `leader ${leader} of term ${term} lacks entry ${index} of term ${committed.term}, which was committed earlier`,
     );
   }
 
@@ -366,7 +366,7 @@ function checkLogsMatch(a: RaftView, b: RaftView): void {
     if (x.term !== y.term || x.data !== y.data) {
       throw new RaftViolation(
         "Log Matching",
-        `members ${a.id} and ${b.id} differ at index ${index}, yet agree above it`,
+        `members ${a.id} and ${b.id} differ at index ${index} but match at a higher index`,
       );
     }
   }
@@ -376,6 +376,6 @@ function checkSameEntry(id: MemberId, entry: Entry, committed: Entry): void {
   if (entry.term === committed.term && entry.data === committed.data) return;
   throw new RaftViolation(
     "State Machine Safety",
-    `member ${id} holds (term ${entry.term}, data ${entry.data}) for committed at index ${committed.index}, where another holds (term ${committed.term}, data ${committed.data})`,
+    `member ${id} committed (term ${entry.term}, data ${entry.data}) at index ${committed.index}, where another member committed (term ${committed.term}, data ${committed.data})`,
   );
 }

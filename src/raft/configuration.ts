@@ -59,7 +59,7 @@ export function applySimpleChange(before: Configuration, changes: readonly Membe
   const joining = after.voters.filter((id) => !before.voters.includes(id)).length;
   const leaving = before.voters.filter((id) => !after.voters.includes(id)).length;
   if (joining + leaving > 1)
-    return { refusal: "more than one voter changes, which takes a joint configuration" };
+    return { refusal: "more than one voter changes, which requires a joint configuration" };
   return { configuration: after };
 }
 
@@ -69,7 +69,7 @@ export function enterJoint(
   changes: readonly MemberChange[],
   autoLeave: boolean,
 ): ChangeResult {
-  if (isJoint(before)) return { refusal: "the configuration is joint already" };
+  if (isJoint(before)) return { refusal: "the configuration is already joint" };
   if (before.voters.length === 0) return { refusal: "a configuration without voters cannot be made joint" };
   const after = applyChanges({ ...before, votersOutgoing: before.voters, autoLeave }, changes);
   if (after.voters.length === 0) return { refusal: "no voter would be left" };
@@ -91,7 +91,7 @@ export function leaveJoint(before: Configuration): ChangeResult {
 export function describeConfiguration(configuration: Configuration): string {
   const { voters, votersOutgoing, learners, learnersNext, autoLeave } = configuration;
   const joint = isJoint(configuration) ? ` with ${votersOutgoing.join(" ")}` : "";
-  const leaving = autoLeave ? " (leaving by itself)" : "";
+  const leaving = autoLeave ? " (auto-leave)" : "";
   const learning = learners.length > 0 ? `; learners ${learners.join(" ")}` : "";
   const next = learnersNext.length > 0 ? `; learners next ${learnersNext.join(" ")}` : "";
   return `${voters.join(" ")}${joint}${leaving}${learning}${next}`;

@@ -101,7 +101,7 @@ export class RaftCore {
     this.votedFor = votedFor;
     assert(
       appliedIndex <= commitIndex,
-      `applied index ${appliedIndex} beyond the commit index ${commitIndex}`,
+      `applied index ${appliedIndex} is beyond the commit index ${commitIndex}`,
     );
     assert(this.log.lastTerm <= term, `the log's last term ${this.log.lastTerm} is above the term ${term}`);
     // If the state machine is behind the snapshot, the host restores it from the snapshot.
@@ -130,7 +130,7 @@ export class RaftCore {
    * pre-candidate starts with this.
    */
   reset(term: number): void {
-    assert(term >= this.term, `term ${term} after ${this.term}`);
+    assert(term >= this.term, `the term cannot decrease from ${this.term} to ${term}`);
     if (term !== this.term) this.setTermAndVote(term, NONE);
     this.leader = NONE;
     this.electionElapsed = 0;
@@ -195,7 +195,7 @@ export class RaftCore {
       const changed = changeConfiguration(configuration, change);
       assert(
         changed.configuration !== undefined,
-        `a change in the log that fits nowhere: ${changed.refusal}`,
+        `the log contains an invalid configuration change: ${changed.refusal}`,
       );
       configuration = changed.configuration;
     }
@@ -353,12 +353,12 @@ export class RaftCore {
       this.#sampleTerm = this.term;
       this.#sampleCount = 0;
     }
-    const ticks = this.config.drawElectionTicks(this.id, this.term, this.#sampleCount);
+    const ticks = this.config.sampleElectionTicks(this.id, this.term, this.#sampleCount);
     this.#sampleCount += 1;
     const minimum = this.config.electionTicks;
     assert(
       Number.isInteger(ticks) && ticks >= minimum && ticks < 2 * minimum,
-      `drew ${ticks} of ${minimum}..2x-1 ticks`,
+      `an election timeout of ${ticks} ticks is not between ${minimum} and ${2 * minimum - 1}`,
     );
     this.randomizedElectionTicks = ticks;
   }
@@ -373,15 +373,18 @@ function checkConfig(config: RaftConfig): void {
     new Set(initialMembers).size === initialMembers.length,
     `a member is named twice: ${initialMembers.join(", ")}`,
   );
-  assert(Number.isInteger(heartbeatTicks) && heartbeatTicks >= 1, `heartbeat of ${heartbeatTicks} ticks`);
+  assert(
+    Number.isInteger(heartbeatTicks) && heartbeatTicks >= 1,
+    `heartbeatTicks must be a positive integer, got ${heartbeatTicks}`,
+  );
   assert(
     Number.isInteger(electionTicks) && electionTicks > heartbeatTicks,
-    `election timeout of ${electionTicks} ticks, heartbeat of ${heartbeatTicks}`,
+    `electionTicks must be an integer above heartbeatTicks (${heartbeatTicks}), got ${electionTicks}`,
   );
   assert(
     readOnlyOption === "safe" || checkQuorum,
-    "reads by lease need check-quorum: without it nothing keeps a lease",
+    "lease-based reads require check-quorum, which enforces the lease",
   );
-  assert(inflightMessagesMax >= 1, `window of ${inflightMessagesMax} messages`);
-  assert(entriesPerMessageMax >= 1, `messages of ${entriesPerMessageMax} entries`);
+  assert(inflightMessagesMax >= 1, `inflightMessagesMax must be at least 1, got ${inflightMessagesMax}`);
+  assert(entriesPerMessageMax >= 1, `entriesPerMessageMax must be at least 1, got ${entriesPerMessageMax}`);
 }

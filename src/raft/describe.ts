@@ -7,7 +7,7 @@ import type { Progress } from "./progress.js";
 export function describeCore(core: RaftCore): string {
   const { id, role, term, votedFor, leader, log, wal, reads } = core;
   const lines = [
-    `${id} ${role} term ${term} vote ${votedFor} leader ${leader} handing over to ${core.leadTransferee}`,
+    `${id} ${role} term ${term} vote ${votedFor} leader ${leader} transferee ${core.leadTransferee}`,
     `elapsed ${core.electionElapsed} of ${core.randomizedElectionTicks}, heartbeat ${core.heartbeatElapsed}`,
     `log ${log.firstIndex}..${log.lastIndex} of term ${log.lastTerm}, stable ${log.stableIndex}, commit ${log.commitIndex}, delivered ${core.deliveredIndex}`,
     `writes ${wal.durableSequence} of ${wal.writeSequence}, reads ${reads.isEmpty ? "none" : reads.latestRound}`,
@@ -24,5 +24,5 @@ function describeProgress(progress: Progress): string {
     progress.probeSent ? ", probe sent" : "",
     progress.pendingSnapshot > 0 ? `, snapshot at ${progress.pendingSnapshot}` : "",
   ];
-  return `member ${id}: ${state} match ${matchIndex} next ${nextIndex} under way ${inflights.count} round ${progress.readRound} ${flags.join("")}`;
+  return `member ${id}: ${state} match ${matchIndex} next ${nextIndex} in flight ${inflights.count} round ${progress.readRound} ${flags.join("")}`;
 }

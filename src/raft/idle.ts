@@ -50,8 +50,8 @@ export function skipTicksAsLeader(
   count: number,
   responded: readonly RaftCore[] = followers,
 ): void {
-  assert(Number.isSafeInteger(count) && count > 0, `${count} quiet ticks`);
-  assert(isIdle(leader, followers), `member ${leader.id} leads no quiet group`);
+  assert(Number.isSafeInteger(count) && count > 0, `cannot skip ${count} ticks`);
+  assert(isIdle(leader, followers), `member ${leader.id} does not lead an idle group`);
   const { electionTicks, heartbeatTicks, checkQuorum } = leader.config;
   const lastHeartbeat = lastHeartbeatWithin(leader, count);
   leader.heartbeatElapsed = (leader.heartbeatElapsed + count) % heartbeatTicks;
@@ -74,11 +74,14 @@ export function skipTicksAsFollower(
   count: number,
   ticksSinceHeartbeat: number | undefined,
 ): void {
-  assert(follower.role === "follower" && follower.leader !== NONE, `member ${follower.id} follows nobody`);
+  assert(
+    follower.role === "follower" && follower.leader !== NONE,
+    `member ${follower.id} is not following a leader`,
+  );
   follower.electionElapsed = ticksSinceHeartbeat ?? follower.electionElapsed + count;
   assert(
     follower.electionElapsed < follower.config.electionTicks || !isVoter(follower.configuration, follower.id),
-    `member ${follower.id} would have campaigned in its quiet time`,
+    `member ${follower.id} would have campaigned during the skipped ticks`,
   );
 }
 

@@ -49,8 +49,11 @@ export class RaftLog implements LogView {
       this.#offsetTerm = snapshot.term;
     }
     const lastIndex = this.#offset + entries.length;
-    assert(commitIndex <= lastIndex, `commit index ${commitIndex} beyond the log's end ${lastIndex}`);
-    assert(commitIndex >= this.#offset, `commit index ${commitIndex} before the snapshot's ${this.#offset}`);
+    assert(commitIndex <= lastIndex, `commit index ${commitIndex} is beyond the last index ${lastIndex}`);
+    assert(
+      commitIndex >= this.#offset,
+      `commit index ${commitIndex} is below the snapshot index ${this.#offset}`,
+    );
     this.#entries = entries.slice();
     this.#stableIndex = lastIndex;
     this.#commitIndex = commitIndex;
@@ -132,7 +135,7 @@ export class RaftLog implements LogView {
   truncateAfter(index: number): void {
     assert(
       index >= this.#commitIndex,
-      `cutting off committed entries: ${index} < commit index ${this.#commitIndex}`,
+      `cannot truncate committed entries: ${index} < commit index ${this.#commitIndex}`,
     );
     this.#entries.length = index - this.#offset;
     if (this.#stableIndex > index) this.#stableIndex = index;
@@ -151,9 +154,10 @@ export class RaftLog implements LogView {
 
   /** Appends one entry. The caller must register its write with {@link RaftLog.trackWrite}. */
   append(entry: Entry): void {
-    if (entry.index !== this.lastIndex + 1) fail(`entry ${entry.index} after ${this.lastIndex}`);
+    if (entry.index !== this.lastIndex + 1)
+      fail(`cannot append entry ${entry.index} after ${this.lastIndex}`);
     if (!(entry.term >= this.lastTerm))
-      fail(`an entry of term ${entry.term} after one of term ${this.lastTerm}`);
+      fail(`cannot append an entry of term ${entry.term} after one of term ${this.lastTerm}`);
     this.#entries.push(entry);
   }
 
@@ -166,7 +170,7 @@ export class RaftLog implements LogView {
 
   /** Discards the entries through `index`, which must be committed and covered by a snapshot. */
   compact(index: number): void {
-    assert(index >= this.firstIndex && index <= this.#commitIndex, `no compaction through ${index}`);
+    assert(index >= this.firstIndex && index <= this.#commitIndex, `cannot compact through index ${index}`);
     const term = this.termAt(index);
     this.#entries.splice(0, index - this.#offset);
     this.#offset = index;
@@ -178,7 +182,10 @@ export class RaftLog implements LogView {
    * its write with {@link RaftLog.trackWrite}.
    */
   restore(snapshot: Snapshot): void {
-    assert(snapshot.index > this.#commitIndex, `a snapshot at ${snapshot.index} would take commits back`);
+    assert(
+      snapshot.index > this.#commitIndex,
+      `a snapshot at ${snapshot.index} is not above the commit index`,
+    );
     // Only the committed part of the old log is certain to match the new one.
     if (this.#stableIndex > this.#commitIndex) this.#stableIndex = this.#commitIndex;
     this.#unstableSequence.length = 0;
@@ -203,7 +210,7 @@ export class RaftLog implements LogView {
   /** Raises the commit index to `index`. The commit index never decreases. */
   commitTo(index: number): void {
     if (index <= this.#commitIndex) return;
-    if (!(index <= this.lastIndex)) fail(`commit index ${index} beyond the log's end ${this.lastIndex}`);
+    if (!(index <= this.lastIndex)) fail(`commit index ${index} is beyond the last index ${this.lastIndex}`);
     this.#commitIndex = index;
   }
 }

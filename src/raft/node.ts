@@ -9,8 +9,8 @@
  *    immediately), and pass incoming messages to {@link RaftNode.receive}. The network may delay, drop,
  *    duplicate and reorder them.
  * 3. Keep an fsync running while `effects.writeSequence` is above the last sequence that it reported. An
- *    fsync covers all writes made before it started. When it completes, the host calls {@link
- *    RaftNode.persisted} with that sequence and releases the messages that waited for it. Reported sequences
+ *    fsync covers all writes made before it started. When it completes, the host calls
+ *    {@link RaftNode.persisted} with that sequence and releases the messages that waited for it. Reported sequences
  *    must not decrease.
  * 4. Restore its state machine from `effects.snapshot` if there is one, apply `effects.committed` in order,
  *    and serve `effects.readStates` once their indexes are applied.
@@ -261,14 +261,14 @@ export class RaftNode {
     const core = this.#core;
     const { role, leader } = core;
     core.beginStep();
-    assert(data.length > 0, "an empty proposal");
+    assert(data.length > 0, "a proposal must not be empty");
     handlePropose(core, data, false);
     return endStep(core, role, leader);
   }
 
   /**
-   * Proposes a configuration change in an entry that carries `data`. The outcome appears in {@link
-   * RaftNode.configuration}.
+   * Proposes a configuration change in an entry that carries `data`. The outcome appears in
+   * {@link RaftNode.configuration}.
    */
   proposeChange(change: ConfigurationChange, data: number = EMPTY_DATA): Effects {
     const core = this.#core;
@@ -410,7 +410,7 @@ export class RaftNode {
 }
 
 function throwMisdelivered(message: Message, id: MemberId): never {
-  throw new AssertionError(`a message for ${message.to} came to ${id}`);
+  throw new AssertionError(`a message for ${message.to} was delivered to ${id}`);
 }
 
 function endStep(core: RaftCore, roleBefore: Role, leaderBefore: MemberId): Effects {

@@ -15,9 +15,9 @@ export function takeSnapshot(core: RaftCore, index: number, compactThrough: numb
   const before = core.snapshot?.index ?? 0;
   assert(
     index > before && index <= core.deliveredIndex,
-    `no snapshot at ${index}: the last was at ${before}, applied is ${core.deliveredIndex}`,
+    `no snapshot at ${index} is possible: the last one is at ${before} and the applied index is ${core.deliveredIndex}`,
   );
-  assert(compactThrough <= index, `compaction through ${compactThrough}, beyond the snapshot at ${index}`);
+  assert(compactThrough <= index, `compaction through ${compactThrough} is beyond the snapshot at ${index}`);
   const snapshot: Snapshot = {
     index,
     term: log.termAt(index),

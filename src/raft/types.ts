@@ -363,8 +363,8 @@ export interface RaftConfig {
   readonly readOnlyOption: "safe" | "lease-based";
   /**
    * Whether entries are returned for applying only after they are durable on this member, as in etcd's raft
-   * library with asynchronous storage writes. It does not affect when messages are sent; see {@link
-   * Effects.sendAfter}.
+   * library with asynchronous storage writes. It does not affect when messages are sent; see
+   * {@link Effects.sendAfter}.
    */
   readonly appliesStableOnly: boolean;
   /**
@@ -390,7 +390,7 @@ export interface RaftConfig {
    * calls in `term` since the node was created, from 0. It must be a pure function so that runs are
    * reproducible.
    */
-  readonly drawElectionTicks: (id: MemberId, term: number, nth: number) => number;
+  readonly sampleElectionTicks: (id: MemberId, term: number, nth: number) => number;
 }
 
 /**

@@ -185,7 +185,7 @@ export function layOutTopology(spec: TopologySpec): Topology {
   };
   for (const centre of spec.sites.flatMap((site) => site.centres)) {
     const placed = centreByName.get(centre.name);
-    assert(placed !== undefined, `centre ${centre.name} was laid out`);
+    assert(placed !== undefined, `centre ${centre.name} is missing from the topology`);
     const firstRack = firstRackOf.get(centre.name) ?? 0;
     let machine = 0;
     for (const pool of centre.nodePools) {
@@ -203,7 +203,7 @@ export function layOutTopology(spec: TopologySpec): Topology {
   }
   for (const node of spec.nodes) {
     const centre = centreByName.get(node.centre);
-    assert(centre !== undefined, `node ${node.name} is in a known centre`);
+    assert(centre !== undefined, `node ${node.name} is in an unknown centre`);
     const rack = node.rack < 0 ? undefined : racks[(firstRackOf.get(node.centre) ?? 0) + node.rack];
     addNode(node, centre, "", rack);
   }
@@ -278,6 +278,6 @@ function allLinks(spec: TopologySpec, centres: readonly Centre[]): Link[] {
 export function linkBetween(topology: Topology, from: number, to: number): Link {
   const count = topology.centres.length;
   const link = topology.links[from * (count - 1) + (to > from ? to - 1 : to)];
-  assert(link !== undefined && link.from === from && link.to === to, "links are in order of (from, to)");
+  assert(link !== undefined && link.from === from && link.to === to, "links must be sorted by (from, to)");
   return link;
 }

@@ -131,7 +131,7 @@ describe("Simulation", () => {
     const simulation = new Simulation<Kind>(KINDS);
     expect(() => simulation.run(1)).toThrow("handlers");
     simulation.handle({ tick: () => {}, bell: () => {} });
-    expect(() => simulation.handle({ tick: () => {}, bell: () => {} })).toThrow("wired twice");
+    expect(() => simulation.handle({ tick: () => {}, bell: () => {} })).toThrow("registered twice");
   });
 
   it("numbers event kinds in the order given", () => {

@@ -126,15 +126,15 @@ function scheduleFault(world: EtcdSimulation, random: RandomStream, count: numbe
 it("idle fast-forward changes no leader, term, applied entry, response or state in random runs", () => {
   let rounds = 0;
   const runs = 12;
-  const lossless = { lives: 0, rounds: 0 };
+  const lossless = { runs: 0, rounds: 0 };
   for (let seed = 1; seed <= runs; seed++) {
     const [full, fast] = [randomRun(seed, false), randomRun(seed, true)];
     for (let i = 0; i < Math.max(full.lines.length, fast.lines.length); i++)
       if (full.lines[i] !== fast.lines[i])
-        expect(`life ${seed}: ${fast.lines[i]}`).toBe(`life ${seed}: ${full.lines[i]}`);
+        expect(`seed ${seed}: ${fast.lines[i]}`).toBe(`seed ${seed}: ${full.lines[i]}`);
     rounds += fast.rounds;
     if (fast.isLossless) {
-      lossless.lives++;
+      lossless.runs++;
       lossless.rounds += fast.rounds;
     }
     expect(full.rounds).toBe(0);
@@ -142,6 +142,6 @@ it("idle fast-forward changes no leader, term, applied entry, response or state 
   const roundsPerRun = END / (100 * MILLISECOND);
   expect(rounds).toBeGreaterThan(0.25 * runs * roundsPerRun);
   // A lost heartbeat and its consequences must be simulated, so only lossless runs can skip most rounds.
-  expect(lossless.lives).toBeGreaterThan(2);
-  expect(lossless.rounds).toBeGreaterThan(0.4 * lossless.lives * roundsPerRun);
+  expect(lossless.runs).toBeGreaterThan(2);
+  expect(lossless.rounds).toBeGreaterThan(0.4 * lossless.runs * roundsPerRun);
 });

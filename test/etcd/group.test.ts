@@ -41,7 +41,7 @@ describe("when the leader crashes", () => {
     const from = lab.world.now;
     const dead = lab.leader;
     lab.group.kill(dead);
-    lab.until("another leads", () => lab.group.leader() !== undefined);
+    lab.until("another member leads", () => lab.group.leader() !== undefined);
     const first = changes.find(({ what }) => what === "pre-candidate");
     const elected = changes.find(({ what }) => what === "leader");
     const afterUs = (first?.atUs ?? 0) - from;
@@ -62,7 +62,7 @@ describe("when the leader crashes", () => {
         acknowledged.push(`k${k}`);
       }
       lab.group.kill(lab.leader);
-      lab.until("another leads", () => lab.group.leader() !== undefined);
+      lab.until("another member leads", () => lab.group.leader() !== undefined);
       lab.run(S);
       const { outcome } = lab.request(lab.leader, { type: "range", key: "k", rangeEnd: "l" });
       expect(outcome.type === "range" && outcome.count).toBe(acknowledged.length);
@@ -130,7 +130,7 @@ describe("when the leader is isolated", () => {
       lab.put(old, "k");
       lab.isolate(old);
       const write = lab.send(old, { type: "put", key: "in-vain", value: "v" });
-      lab.until("another leads", () =>
+      lab.until("another member leads", () =>
         lab.group.members.some(({ number, role }) => number !== old && role === "leader"),
       );
       if (lab.group.member(old).role === "leader") both++;
@@ -149,7 +149,7 @@ describe("tick phases of the initial members", () => {
       for (const seed of SEEDS) {
         const lab = new TestGroup({ ...modelOf(3), tickPhase }, seed);
         const begun = new Map<number, number>();
-        lab.until("all are there", () => {
+        lab.until("all members have booted", () => {
           for (const { number, server } of lab.group.members)
             if (server !== undefined && !begun.has(number)) begun.set(number, lab.world.now);
           return begun.size === 3;

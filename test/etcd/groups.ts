@@ -79,14 +79,14 @@ export class TestGroup {
   until(description: string, condition: () => boolean, limitUs: Micros = 30 * S, stepUs: Micros = MS): void {
     const end = this.world.now + limitUs;
     while (!condition()) {
-      if (this.world.now >= end) throw new Error(`in vain until ${description}`);
+      if (this.world.now >= end) throw new Error(`timed out waiting until ${description}`);
       this.run(stepUs);
     }
   }
 
   /** Runs until every initial member is ready. */
   untilReady(): this {
-    this.until("everybody is ready", () =>
+    this.until("all members are ready", () =>
       this.group.members.every(({ isReady, model }) => isReady || model.joinsLater === true),
     );
     return this;
@@ -94,7 +94,7 @@ export class TestGroup {
 
   get leader(): MemberNumber {
     const leader = this.group.leader();
-    if (leader === undefined) throw new Error("nobody leads");
+    if (leader === undefined) throw new Error("there is no leader");
     return leader;
   }
 
@@ -124,9 +124,9 @@ export class TestGroup {
    */
   request(member: MemberNumber, request: Request, limitUs: Micros = 20 * S): TimedResponse {
     let call = this.send(member, request);
-    this.until(`a word on ${request.type}`, () => call.result !== undefined, limitUs, 100);
+    this.until(`the ${request.type} call ends`, () => call.result !== undefined, limitUs, 100);
     if (call.result?.type === "connection") call = this.send(member, request);
-    this.until(`an answer to ${request.type}`, () => call.result !== undefined, limitUs, 100);
+    this.until(`the ${request.type} request gets a response`, () => call.result !== undefined, limitUs, 100);
     return call.completed;
   }
 
@@ -166,7 +166,8 @@ export class PendingCall {
   }
 
   get completed(): TimedResponse {
-    if (this.result?.type !== "response") throw new Error(`no response but ${JSON.stringify(this.result)}`);
+    if (this.result?.type !== "response")
+      throw new Error(`expected a response, got ${JSON.stringify(this.result)}`);
     const { response } = this.result;
     return { outcome: response.outcome, response, tookUs: this.endUs - this.#sinceUs };
   }

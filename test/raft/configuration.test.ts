@@ -50,16 +50,16 @@ const EMPTY = simpleConfiguration([]);
 describe("sequences of changes from an empty configuration", () => {
   it.each<[string, [string, string][]]>([
     [
-      "the wish to leave by itself is carried along, and joint within joint is refused",
+      "auto-leave is recorded, and a nested joint configuration is rejected",
       [
         ["simple +1", "1"],
-        ["auto joint +2 +3", "1 2 3 with 1 (leaving by itself)"],
-        ["joint", "refused: the configuration is joint already"],
+        ["auto joint +2 +3", "1 2 3 with 1 (auto-leave)"],
+        ["joint", "refused: the configuration is already joint"],
         ["leave", "1 2 3"],
       ],
     ],
     [
-      "doing again what is done, and undoing what is not, changes nothing",
+      "repeated changes and removals of non-members have no effect",
       [
         ["simple +1", "1"],
         ["joint -1 -2 -9 +2 +3 +4 +2 +3 +4 ~2 ~2 -4 -4 ~1 ~1", "3 with 1; learners 2; learners next 1"],
@@ -67,7 +67,7 @@ describe("sequences of changes from an empty configuration", () => {
       ],
     ],
     [
-      "a voter made learner in a joint configuration waits until that is left",
+      "a demoted voter becomes a learner only when the joint configuration is left",
       [
         ["simple +1", "1"],
         ["joint +2 ~1", "2 with 1; learners next 1"],
@@ -75,7 +75,7 @@ describe("sequences of changes from an empty configuration", () => {
       ],
     ],
     [
-      "what does not fit is refused and changes nothing",
+      "invalid changes are rejected and have no effect",
       [
         ["leave", "refused: the configuration is not joint"],
         ["joint", "refused: a configuration without voters cannot be made joint"],
@@ -83,17 +83,17 @@ describe("sequences of changes from an empty configuration", () => {
         ["simple +1", "1"],
         ["leave", "refused: the configuration is not joint"],
         ["joint", "1 with 1"],
-        ["joint", "refused: the configuration is joint already"],
+        ["joint", "refused: the configuration is already joint"],
         ["leave", "1"],
         ["joint -1 +2 +3 ~4", "2 3 with 1; learners 4"],
-        ["joint +12", "refused: the configuration is joint already"],
+        ["joint +12", "refused: the configuration is already joint"],
         ["simple ~15", "refused: a joint configuration must be left first"],
         ["leave", "2 3; learners 4"],
         ["simple ~9", "2 3; learners 4 9"],
       ],
     ],
     [
-      "in single steps, voters come, go, and are made learners",
+      "simple changes add, remove and demote voters",
       [
         ["simple +1", "1"],
         ["simple +1", "1"],
@@ -108,7 +108,7 @@ describe("sequences of changes from an empty configuration", () => {
       ],
     ],
     [
-      "promotion and demotion, also back and forth within one change",
+      "members can be promoted and demoted, even both in one change",
       [
         ["simple +1", "1"],
         ["simple +2", "1 2"],
@@ -120,15 +120,15 @@ describe("sequences of changes from an empty configuration", () => {
       ],
     ],
     [
-      "in one step no more than one voter may change, and one must stay",
+      "a simple change may affect at most one voter and must leave at least one",
       [
         ["simple ~1", "refused: no voter would be left"],
         ["simple +1", "1"],
         ["simple +2 ~3", "1 2; learners 3"],
-        ["simple -1 +5", "refused: more than one voter changes, which takes a joint configuration"],
+        ["simple -1 +5", "refused: more than one voter changes, which requires a joint configuration"],
         ["simple -1 -2", "refused: no voter would be left"],
-        ["simple +3 +4", "refused: more than one voter changes, which takes a joint configuration"],
-        ["simple ~1 +5", "refused: more than one voter changes, which takes a joint configuration"],
+        ["simple +3 +4", "refused: more than one voter changes, which requires a joint configuration"],
+        ["simple ~1 +5", "refused: more than one voter changes, which requires a joint configuration"],
         ["simple ~1 ~2", "refused: no voter would be left"],
         ["simple ~2 ~3 ~4 ~5", "1; learners 2 3 4 5"],
         ["simple -1", "refused: no voter would be left"],
@@ -136,7 +136,7 @@ describe("sequences of changes from an empty configuration", () => {
       ],
     ],
     [
-      "an update, and member 0, are passed over",
+      "updates and changes to member 0 are ignored",
       [
         ["simple +1 -0 +0 ~0", "1"],
         ["simple +2 =1", "1 2"],
@@ -157,8 +157,8 @@ describe("a change in the log", () => {
   const three = simpleConfiguration([1, 2, 3]);
   it.each([
     ["auto", "+4", "1 2 3 4"],
-    ["auto", "+4 -1", "2 3 4 with 1 2 3 (leaving by itself)"],
-    ["implicit", "+4", "1 2 3 4 with 1 2 3 (leaving by itself)"],
+    ["auto", "+4 -1", "2 3 4 with 1 2 3 (auto-leave)"],
+    ["implicit", "+4", "1 2 3 4 with 1 2 3 (auto-leave)"],
     ["explicit", "+4", "1 2 3 4 with 1 2 3"],
     ["explicit", "", "1 2 3 with 1 2 3"],
   ] as const)("with transition %s and changes %s", (transition, text, expected) => {

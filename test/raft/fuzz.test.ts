@@ -11,7 +11,7 @@ function seeded(seed: number): FuzzCounts {
   try {
     return fuzzRaft({ seed, steps: STEPS });
   } catch (error) {
-    throw new Error(`swarm seed ${seed}: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new Error(`fuzzer seed ${seed}: ${error instanceof Error ? error.message : String(error)}`, {
       cause: error,
     });
   }

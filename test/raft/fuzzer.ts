@@ -95,7 +95,7 @@ export function fuzzRaft(options: FuzzOptions): FuzzCounts {
       ignoresSendAfter: options.ignoresSendAfter === true,
       stepDownOnRemoval: random.below(2) === 0,
       appliesStableOnly: random.below(4) === 0,
-      drawElectionTicks: (id, term, nth) =>
+      sampleElectionTicks: (id, term, nth) =>
         electionTicks + Math.floor(timeouts.uniform(id * 1_000_000 + term, nth) * electionTicks),
     },
   );
@@ -375,7 +375,7 @@ class RaftFuzzer {
         membersOf(group.node(leader).configuration).every((id) => group.applied.get(id)?.includes(last));
     }
     if (!isDone && isBlockedByRemoved(group)) this.#counts.stranded += 1;
-    else assert(isDone, "no progress after everything was mended");
+    else assert(isDone, "no progress after all faults ended");
     group.settle();
     checkEverything(group.nodes, group.invariants);
     this.#checkApplied();

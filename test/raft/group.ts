@@ -189,7 +189,7 @@ export class Group {
     for (let message = this.network.shift(); message !== undefined; message = this.network.shift()) {
       if (this.partitioned.has(`${message.from}>${message.to}`)) this.lose(message);
       else this.deliver(message);
-      assert(this.steps < 1_000_000, "the group does not come to rest");
+      assert(this.steps < 1_000_000, "the group never stops sending messages");
     }
   }
 
@@ -251,7 +251,7 @@ export class Group {
     const config: RaftConfig = {
       ...ETCD_RAFT_DEFAULTS,
       // By default, lower ids time out first, which makes tests predictable.
-      drawElectionTicks: (member) => Math.min(10 + member, 19),
+      sampleElectionTicks: (member) => Math.min(10 + member, 19),
       ...settings,
       id,
       voters: this.voters,

@@ -42,7 +42,7 @@ function groupWithLeader(one: Case): Group {
     heartbeatTicks: Math.min(one.heartbeatTicks, one.electionTicks - 1),
     checkQuorum: one.checkQuorum,
     preVote: one.preVote,
-    drawElectionTicks: (id) => one.electionTicks + (id % one.electionTicks),
+    sampleElectionTicks: (id) => one.electionTicks + (id % one.electionTicks),
   });
   for (const id of members.slice(one.size)) group.add(id);
   group.campaign(1);
@@ -203,6 +203,6 @@ describe("an idle group", () => {
     const group = idleFive();
     for (const id of [3, 4, 5]) group.crash(id);
     expect(isIdle(group)).toBe(false);
-    expect(() => group.node(1).skipTicksAsLeader([group.node(2)], 1)).toThrow("no quiet group");
+    expect(() => group.node(1).skipTicksAsLeader([group.node(2)], 1)).toThrow("does not lead an idle group");
   });
 });

@@ -10,7 +10,7 @@ function coreWith(
   outgoing: readonly MemberId[],
   learners: readonly MemberId[] = [],
 ) {
-  const config = { ...ETCD_RAFT_DEFAULTS, id: voters[0] ?? 1, voters, drawElectionTicks: () => 10 };
+  const config = { ...ETCD_RAFT_DEFAULTS, id: voters[0] ?? 1, voters, sampleElectionTicks: () => 10 };
   const hardState = { term: 1, votedFor: NONE, commitIndex: 0 };
   const core = new RaftCore(config, { hardState, entries: [] }, 0);
   const simple = simpleConfiguration(voters, learners);

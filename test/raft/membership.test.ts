@@ -311,7 +311,7 @@ describe("joint consensus (§6)", () => {
     while (group.node(2).votersOutgoing.length === 0)
       group.deliver(group.network.shift() ?? expect.fail("never joint"));
     expect(describeConfiguration(group.node(2).configuration)).toBe(
-      "1 2 3 with 1 2 3 (leaving by itself); learners 4",
+      "1 2 3 with 1 2 3 (auto-leave); learners 4",
     );
     group.settle();
     heartbeatRound(group);

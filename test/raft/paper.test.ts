@@ -203,11 +203,11 @@ describe("elections (§5.2)", () => {
 
 describe("randomised timeouts (§5.2)", () => {
   const stream = new RandomStreams("raft-paper").counted("timeouts");
-  const drawElectionTicks = (id: number, term: number, nth: number) =>
+  const sampleElectionTicks = (id: number, term: number, nth: number) =>
     10 + Math.floor(stream.uniform(id * 1_000_000 + term, nth) * 10);
 
   it("are sampled for each election and cover all whole ticks from E to 2E-1", () => {
-    const group = new Group([1, 2, 3], { ...PLAIN, drawElectionTicks });
+    const group = new Group([1, 2, 3], { ...PLAIN, sampleElectionTicks });
     const timeouts = new Set<number>();
     for (let election = 0; election < 200; election++) {
       timeouts.add(group.node(1).randomizedElectionTicks);
@@ -223,7 +223,7 @@ describe("randomised timeouts (§5.2)", () => {
     const rounds = 1000;
     let conflicts = 0;
     for (let round = 1; round <= rounds; round++) {
-      const timeouts = [1, 2, 3, 4, 5].map((id) => drawElectionTicks(id, round, 0)).sort((a, b) => a - b);
+      const timeouts = [1, 2, 3, 4, 5].map((id) => sampleElectionTicks(id, round, 0)).sort((a, b) => a - b);
       if (timeouts[0] === timeouts[1]) conflicts += 1;
     }
     expect(conflicts / rounds).toBeLessThan(0.3);
@@ -233,7 +233,7 @@ describe("randomised timeouts (§5.2)", () => {
   it("are sampled at every role change except to pre-candidate", () => {
     const calls: string[] = [];
     const group = new Group([1, 2, 3], {
-      drawElectionTicks: (id, term, nth) => {
+      sampleElectionTicks: (id, term, nth) => {
         if (id === 1) calls.push(`${term}/${nth}`);
         return 10;
       },

@@ -246,13 +246,13 @@ describe("CheckQuorum", () => {
 
 describe("the first timeout after a leader's crash", () => {
   it("fires at the sampled tick, and two equal timeouts split the vote", () => {
-    const apart = groupWithLeader(3, { drawElectionTicks: (id) => E + id });
+    const apart = groupWithLeader(3, { sampleElectionTicks: (id) => E + id });
     apart.crash(1);
     tickAll(apart, E + 1);
     expect(apart.leader).toBeUndefined();
     tickAll(apart, 1);
     expect(apart.leader).toBe(2);
-    const together = groupWithLeader(3, { drawElectionTicks: (_id, _term, nth) => E + nth });
+    const together = groupWithLeader(3, { sampleElectionTicks: (_id, _term, nth) => E + nth });
     together.crash(1);
     for (let i = 0; i < 2 * E && together.node(2).role === "follower"; i++) {
       together.tick(2);

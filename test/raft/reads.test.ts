@@ -185,7 +185,7 @@ describe("lease-based reads", () => {
 
   it("require CheckQuorum", () => {
     const config = { ...ETCD_RAFT_DEFAULTS, readOnlyOption: "lease-based", checkQuorum: false } as const;
-    expect(() => RaftNode.start({ ...config, id: 1, voters: [1], drawElectionTicks: () => 10 })).toThrow(
+    expect(() => RaftNode.start({ ...config, id: 1, voters: [1], sampleElectionTicks: () => 10 })).toThrow(
       /check-quorum/,
     );
   });

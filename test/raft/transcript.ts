@@ -1,7 +1,7 @@
 /**
  * Runs data-driven Raft tests. In a transcript, a line that starts with ">" is a command, and a line that
- * starts with "#" is a comment. Indented lines are the output of the preceding command, which {@link
- * runTranscript} regenerates. A command after ">>" runs without output. The commands are:
+ * starts with "#" is a comment. Indented lines are the output of the preceding command, which
+ * {@link runTranscript} regenerates. A command after ">>" runs without output. The commands are:
  *
  *   disk 2 term 4 log 1 1 4 commit 1    sets member 2's initial disk; must come before "group"
  *   group 1 2 3 learners=4 pre-vote=no  starts the members; see {@link OPTIONS}
@@ -91,7 +91,7 @@ class TranscriptRunner {
     const texts = sent.map(messageText);
     for (const text of new Set(texts)) {
       const times = texts.filter((one) => one === text).length;
-      this.#lines.push(`under way: ${text}${times > 1 ? ` (${times} times)` : ""}`);
+      this.#lines.push(`in flight: ${text}${times > 1 ? ` (${times} times)` : ""}`);
     }
     return this.#lines.length > 0 ? this.#lines : ["nothing happens"];
   }
@@ -155,13 +155,13 @@ class TranscriptRunner {
         other === NONE ? group.sync(id) : group.persisted(id, group.node(id).durableSequence + other),
       crash: () => group.crash(id),
       restart: () => group.restart(id),
-      cut: () => group.isolate(id),
+      isolate: () => group.isolate(id),
       heal: () => group.heal(),
     };
     const action = actions[verb];
     assert(action !== undefined, `no command ${verb}`);
     action();
-    const silentCommands = ["add", "hold", "crash", "restart", "cut", "heal"];
+    const silentCommands = ["add", "hold", "crash", "restart", "isolate", "heal"];
     if (verb === "crash") this.#reported.delete(id);
     if (verb === "add" || verb === "restart") this.#reported.set(id, stateOf(group.node(id)));
     if (silentCommands.includes(verb) && this.#lines.length === 0) this.#lines.push("done");
@@ -282,7 +282,7 @@ function effectTexts(effects: Effects): string[] {
   if (effects.snapshot !== undefined) texts.push(`installs the snapshot at ${effects.snapshot.index}`);
   if (effects.committed.length > 0)
     texts.push(`applies ${range(effects.committed.map(({ index }) => index))}`);
-  for (const data of effects.dropped) texts.push(`refuses ${data}`);
+  for (const data of effects.dropped) texts.push(`drops proposal ${data}`);
   for (const { context, index } of effects.readStates) texts.push(`may serve read ${context} at ${index}`);
   return texts;
 }
@@ -327,10 +327,10 @@ function detailOf(message: Message): string {
     case "PreVote":
       return `log ends at ${message.lastLogIndex}:${message.lastLogTerm}`;
     case "RequestVote":
-      return `log ends at ${message.lastLogIndex}:${message.lastLogTerm}${message.isTransfer ? ", by the leader's wish" : ""}`;
+      return `log ends at ${message.lastLogIndex}:${message.lastLogTerm}${message.isTransfer ? ", leadership transfer" : ""}`;
     case "PreVoteResponse":
     case "RequestVoteResponse":
-      return message.voteGranted ? "granted" : "refused";
+      return message.voteGranted ? "granted" : "rejected";
     case "AppendEntries": {
       const entries = message.entries.map(
         ({ index, term, change }) => `${index}:${term}${change === undefined ? "" : " (a change)"}`,
@@ -341,7 +341,7 @@ function detailOf(message: Message): string {
     case "AppendEntriesResponse":
       return message.success
         ? `has ${message.index}`
-        : `refused after ${message.index}, try ${message.hintIndex}:${message.hintTerm}`;
+        : `rejected after ${message.index}, hint ${message.hintIndex}:${message.hintTerm}`;
     case "Heartbeat":
       return `committed ${message.leaderCommit}${message.context > 0 ? `, round ${message.context}` : ""}`;
     case "HeartbeatResponse":

@@ -405,7 +405,7 @@ export class BareGroup implements IdleGroup {
       ...settings,
       id,
       voters: this.#members.map((member) => raftId(member.number)),
-      drawElectionTicks: (member, term, nth) =>
+      sampleElectionTicks: (member, term, nth) =>
         electionTicks + Math.floor(timeouts.uniform(member * 0x1_0000_0000 + term, nth) * electionTicks),
     };
   }

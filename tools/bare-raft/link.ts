@@ -42,8 +42,8 @@ export class BareLink {
   }
 
   /**
-   * Returns the delay in µs of the next message that is not a heartbeat or a heartbeat response, or {@link
-   * LOST}. It ignores partitions.
+   * Returns the delay in µs of the next message that is not a heartbeat or a heartbeat response, or
+   * {@link LOST}. It ignores partitions.
    */
   nextDelayUs(): Micros {
     if (this.#constantUs !== undefined) return this.#constantUs;

@@ -15,7 +15,7 @@ export interface BareGroupModel {
    */
   readonly phaseSpreadUs: Micros;
   /** Raft settings that differ from etcd's defaults. */
-  readonly raft?: Partial<Omit<RaftConfig, "id" | "voters" | "drawElectionTicks">>;
+  readonly raft?: Partial<Omit<RaftConfig, "id" | "voters" | "sampleElectionTicks">>;
   /** Indexed by sending member, then by receiving member. */
   readonly paths: readonly (readonly PathModel[])[];
   /** The duration of one fsync, which covers all writes made before it starts. */

@@ -22,7 +22,7 @@ export interface DigestLibrary {
 export interface StudyDigestLibrary {
   readonly loadEtcdStudy: typeof loadEtcdStudy;
   readonly fileSource: typeof fileSource;
-  readonly playCell: typeof runEtcdVariant;
+  readonly runEtcdVariant: typeof runEtcdVariant;
 }
 
 export function shippedScenarios(root: string): string[];

@@ -67,7 +67,7 @@ export function studyDigestRows(library, root, name) {
   });
   if (study === undefined) throw new Error(`${file}: ${JSON.stringify(problems.list(), null, 2)}`);
   return study.cells.map((cell, index) => {
-    const { digest, steps, ...tables } = library.playCell(study, index, 0);
+    const { digest, steps, ...tables } = library.runEtcdVariant(study, index, 0);
     return { scenario: name, policy: cell.name, digest, steps, tables: hash(JSON.stringify(tables)) };
   });
 }

@@ -38,7 +38,7 @@ async function rowsHere() {
     "scenario/etcd-study/etcd-study.js",
     "kube/read/files.js",
     "cluster/simulate.js",
-    "etcd/standalone/play.js",
+    "etcd/standalone/run.js",
   ];
   const parts = await Promise.all(
     files.map((file) => import(new URL(`../../build/src/${file}`, import.meta.url).href)),

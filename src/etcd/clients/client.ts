@@ -114,7 +114,7 @@ export class ClientHost {
    * includes the dial. With Infinity, only the network's own timeouts apply.
    */
   call(memberHost: HostId, request: Request, timeoutUs: Micros, done: (result: CallResult) => void): void {
-    assert(timeoutUs > 0, "a call has some time");
+    assert(timeoutUs > 0, "a call's timeout must be positive");
     this.#connection(memberHost).begin(++this.#calls, request, this.#clock.now + timeoutUs, done);
   }
 
@@ -123,7 +123,7 @@ export class ClientHost {
    * the watch must complete within `timeoutUs`.
    */
   watch(memberHost: HostId, request: WatchRequest, timeoutUs: Micros, listener: WatchListener): Watch {
-    assert(timeoutUs > 0, "a watch has some time to be made");
+    assert(timeoutUs > 0, "a watch's timeout must be positive");
     const watch = new WatchConnection(++this.#calls, request, listener);
     watch.open(this.#network.dial(this.host, memberHost, CLIENT_PURPOSE, 0, watch));
     if (timeoutUs < Number.POSITIVE_INFINITY) this.wakeAt(this.#clock.now + timeoutUs, watch);
@@ -193,7 +193,7 @@ class Connection implements SocketOwner, Sleeper {
   }
 
   begin(number: number, request: Request, deadlineUs: Micros, done: (result: CallResult) => void): void {
-    assert(this.#number === 0, "a connection has one call at a time");
+    assert(this.#number === 0, "the connection already has a call in flight");
     this.#number = number;
     this.#done = done;
     this.#deadlineUs = deadlineUs;
@@ -212,7 +212,10 @@ class Connection implements SocketOwner, Sleeper {
 
   received(_socket: Socket, item: NonNullable<unknown>): void {
     const message = item as ClientMessage;
-    assert(message.type === "response" && message.number === this.#number, "an answer to another request");
+    assert(
+      message.type === "response" && message.number === this.#number,
+      "received a response to another request",
+    );
     this.#finish({ type: "response", response: message.response }, true);
   }
 
@@ -285,11 +288,14 @@ class WatchConnection implements SocketOwner, Sleeper, Watch {
     if (this.#socket !== socket) return;
     const message = item as ClientMessage;
     if (message.type === "watch") {
-      assert(message.response.watch === this.#number, "events of another watch");
+      assert(message.response.watch === this.#number, "received events of another watch");
       this.#listener.events(message.response);
       return;
     }
-    assert(message.type === "response" && message.number === this.#number, "an answer to another watch");
+    assert(
+      message.type === "response" && message.number === this.#number,
+      "received a response to another watch",
+    );
     const outcome = message.response.outcome;
     if (outcome.type === "watchCreated") {
       this.#isCreated = true;
@@ -297,7 +303,7 @@ class WatchConnection implements SocketOwner, Sleeper, Watch {
     } else if (outcome.type === "watchCanceled") {
       this.#end({ type: "canceled", compactRevision: outcome.compactRevision });
     } else {
-      assert(outcome.type === "error", `a watch answered with "${outcome.type}"`);
+      assert(outcome.type === "error", `unexpected response "${outcome.type}" to a watch`);
       this.#end({ type: "error", code: outcome.code, message: outcome.message });
     }
   }

@@ -119,7 +119,7 @@ export class SequentialClient implements Sleeper {
 
   #end(result: CallResult): void {
     const record = this.#record;
-    assert(record !== undefined, "an operation ends once");
+    assert(record !== undefined, "an operation ended twice");
     this.#record = undefined;
     record.end(this.#host.now, result);
     const pauseUs = this.#source.ended(record);
@@ -178,7 +178,7 @@ export class ConcurrentWriters {
     },
   ) {
     // A request can fail immediately, so without a pause the clock would never advance.
-    assert(options.pauseAfterFailureUs > 0, "writers rest after a failure");
+    assert(options.pauseAfterFailureUs > 0, "the pause after a failure must be positive");
     this.writers = Array.from(
       { length: options.writers },
       (_, writer) =>
@@ -209,7 +209,7 @@ export class OpenLoopWriter implements Sleeper {
   #isStopped = false;
 
   constructor(host: ClientHost, options: OpenLoopOptions) {
-    assert(options.intervalUs > 0, "puts at fixed times have an interval");
+    assert(options.intervalUs > 0, "the interval between puts must be positive");
     this.#host = host;
     this.#options = options;
     this.#operationOf = putsOf(options);

@@ -25,7 +25,7 @@ export class ClientConnection implements SocketOwner {
 
   received(_: Socket, item: NonNullable<unknown>): void {
     const message = item as ClientMessage;
-    assert(message.type === "request", "clients send requests");
+    assert(message.type === "request", "a client sent a message that is not a request");
     const { number, request } = message;
     const cancel = this.#api.handleRequest(request, (outcome, revision) => {
       this.#cancels.delete(number);

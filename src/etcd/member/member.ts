@@ -147,7 +147,10 @@ export class Member implements MemberState {
    * `bootUs` or, by default, a sampled boot time.
    */
   start(options: StartOptions, bootUs: number | undefined): number {
-    assert(!this.isUp && this.#hasPower, `${this.name} cannot be started: it runs, or has no power`);
+    assert(
+      !this.isUp && this.#hasPower,
+      `${this.name} cannot be started because it is already running or has no power`,
+    );
     this.incarnation++;
     this.#isBooting = true;
     if (options.wiped === true) this.#disk = this.#emptyDisk();
@@ -301,7 +304,7 @@ export class Member implements MemberState {
    * snapshot.
    */
   #restore(backup: Backup, members: readonly MemberNumber[]): void {
-    assert(members.includes(this.number), `${this.name} is none of the restored group's members`);
+    assert(members.includes(this.number), `${this.name} is not a member of the restored group`);
     const voters = members.map(raftId).sort((a, b) => a - b);
     const index = voters.length;
     const snapshot = { index, term: 1, configuration: { ...simpleConfiguration(voters, []) } };
@@ -320,9 +323,12 @@ export class Member implements MemberState {
   #stateAt({ store, appliedIndex, checkpoints, image }: Disk, index: number): Store {
     if (appliedIndex === index) return store;
     const from = image.snapshot?.index ?? 0;
-    assert(index < appliedIndex && index >= from, `no state at ${index} between ${from} and ${appliedIndex}`);
+    assert(
+      index < appliedIndex && index >= from,
+      `index ${index} is not between ${from} and ${appliedIndex}`,
+    );
     const base = checkpoints.find((one) => one.index === from)?.store;
-    assert(base !== undefined || from === 0, `no state at ${from}, where the log begins`);
+    assert(base !== undefined || from === 0, `no checkpoint at index ${from}, where the log starts`);
     const rebuilt =
       base === undefined ? new Store(this.#group.model) : Store.restore(base, this.#group.model);
     for (const entry of image.entries) {
@@ -364,7 +370,7 @@ export class Member implements MemberState {
       appliesStableOnly: true,
       entriesPerMessageMax: Math.floor(ETCD_LIMITS.appendBytesMax / ENTRY_BYTES_ASSUMED),
       // `nth` restarts at 0 in each process, so the incarnation is part of the counter.
-      drawElectionTicks: (_, term, nth) =>
+      sampleElectionTicks: (_, term, nth) =>
         electionTicks +
         Math.floor(stream.uniform(term, incarnation * SAMPLES_PER_PROCESS + nth) * electionTicks),
     };

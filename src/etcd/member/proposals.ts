@@ -22,7 +22,7 @@ export type Respond = (outcome: Outcome) => void;
 export type Cancel = () => void;
 
 interface PendingRequest {
-  readonly answer: Respond;
+  readonly respond: Respond;
   readonly request: LoggedRequest | undefined;
   readonly change: ConfigurationChange | undefined;
   readonly sinceUs: Micros;
@@ -66,13 +66,13 @@ export class Proposals {
       respond(errors.REQUEST_TOO_LARGE);
       return undefined;
     }
-    const cancel = this.#begin(this.#requests, { answer: respond, request, change: undefined });
+    const cancel = this.#begin(this.#requests, { respond: respond, request, change: undefined });
     this.#scheduleTimeoutCheck();
     return cancel;
   }
 
   proposeChange(change: ConfigurationChange, respond: Respond): Cancel {
-    return this.#begin(this.#changes, { answer: respond, request: undefined, change });
+    return this.#begin(this.#changes, { respond: respond, request: undefined, change });
   }
 
   /** Proposes the held requests once Raft knows a leader. */
@@ -135,7 +135,7 @@ export class Proposals {
 
   #begin(
     requests: Map<number, PendingRequest>,
-    fields: Pick<PendingRequest, "answer" | "request" | "change">,
+    fields: Pick<PendingRequest, "respond" | "request" | "change">,
   ): Cancel {
     const id = this.#group.nextId();
     const pending: PendingRequest = { ...fields, sinceUs: this.#group.clock.now, data: 0 };
@@ -166,7 +166,7 @@ export class Proposals {
     if (pending === undefined) return;
     this.#requests.delete(id);
     this.#changes.delete(id);
-    pending.answer(outcome);
+    pending.respond(outcome);
   }
 
   /** One timer serves all requests, because they time out in order of arrival. */

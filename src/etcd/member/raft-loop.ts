@@ -74,8 +74,8 @@ export class RaftLoop {
   /** The sequence number of the write being synced, or 0 if the loop is not waiting for the disk. */
   #saving = 0;
   /**
-   * Messages of the batch being saved, which are sent afterwards. This buffer is swapped with {@link
-   * #outgoing} for each batch.
+   * Messages of the batch being saved, which are sent afterwards. This buffer is swapped with
+   * {@link #outgoing} for each batch.
    */
   #held = new Outbox();
   #missedTick = false;

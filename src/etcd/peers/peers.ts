@@ -88,7 +88,7 @@ export class HttpPeers implements PeerTransport {
 
   addPeer(member: MemberNumber, host: HostId): void {
     if (this.#peers.has(member)) return;
-    assert(member !== this.#context.self, "a member is no peer of itself");
+    assert(member !== this.#context.self, "a member cannot be its own peer");
     this.#removed.delete(member);
     const peer = new Peer(this.#context, member, host);
     this.#peers.set(member, peer);
@@ -152,7 +152,7 @@ export class HttpPeers implements PeerTransport {
 
   /** Accepts a connection that a peer dialled and returns its handler. */
   accept(socket: Socket, purpose: NonNullable<unknown>): SocketOwner {
-    assert(isPeerPurpose(purpose), "a connection dialled by a peer's transport");
+    assert(isPeerPurpose(purpose), "the connection was not dialled by a peer's transport");
     const { channel, from } = purpose;
     switch (channel) {
       case "append":

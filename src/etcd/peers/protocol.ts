@@ -31,7 +31,7 @@ export const STREAM_ACCEPTED = Object.freeze({ peer: "stream accepted" });
 export const STREAM_REFUSED = Object.freeze({ peer: "stream refused" });
 /** The requesting member was removed. */
 export const STREAM_GONE = Object.freeze({ peer: "stream gone" });
-export const POST_ACCEPTED = Object.freeze({ peer: "post taken" });
+export const POST_ACCEPTED = Object.freeze({ peer: "post accepted" });
 /** The sending member was removed. */
 export const POST_REFUSED = Object.freeze({ peer: "post refused" });
 

@@ -85,7 +85,7 @@ export class StreamWriter {
     if (this.#blocked.length > 0) this.#dropBlocked();
     this.#socket = socket;
     this.#status.activate();
-    socket.ping(ETCD_LIMITS.streamHeartbeatUs, this.#firstPingUs, LINK_HEARTBEAT_BYTES);
+    socket.startPings(ETCD_LIMITS.streamHeartbeatUs, this.#firstPingUs, LINK_HEARTBEAT_BYTES);
   }
 
   /** Returns false if the buffer is full. Call it only while `isWorking` is true. */

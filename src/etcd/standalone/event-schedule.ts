@@ -107,7 +107,7 @@ export class EventSchedule {
 
   #repeat(index: number, nominalUs: Micros, nth: number): void {
     const { occurrence } = this.#event(index);
-    assert(occurrence.kind === "every", "only what is repeated is");
+    assert(occurrence.kind === "every", "the event is not periodic");
     if (nominalUs >= this.#variant.horizonUs || nth > (occurrence.count ?? Number.POSITIVE_INFINITY)) return;
     this.#schedule(index, nominalUs);
     this.#host.at(nominalUs, () => this.#repeat(index, nominalUs + occurrence.everyUs, nth + 1));

@@ -118,7 +118,7 @@ export class Leadership {
   }
 
   get #simulation(): EtcdSimulation {
-    return present(this.#world, "attached before the group starts");
+    return present(this.#world, "attach must be called before the group starts");
   }
 
   #elected(member: MemberNumber, term: number, leaderlessUs: Micros): void {
@@ -214,7 +214,7 @@ export class Leadership {
   #centreOf(member: MemberNumber): string {
     const host = this.#simulation.group.hostOf(member);
     const centre = this.#model.hosts[host]?.centre;
-    assert(centre !== undefined, `host ${host} stands in a centre`);
+    assert(centre !== undefined, `host ${host} has no centre`);
     return centre;
   }
 }

@@ -33,7 +33,7 @@ export function runEtcdVariant(
   variantIndex: number,
   replication: number,
 ): EtcdReplication {
-  const variant = present(study.cells[variantIndex], `cell ${variantIndex} is in the study`);
+  const variant = present(study.cells[variantIndex], `the study has no variant ${variantIndex}`);
   const run = new Run(variant, `${study.seed}/${replication}`);
   run.run();
   const { elections, occurrences, digest, steps } = run;

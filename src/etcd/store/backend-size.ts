@@ -66,7 +66,7 @@ export class BackendSize {
 
   /** Restores the peak, because a copy of the file includes its free pages. */
   restorePeak(peak: number): void {
-    assert(peak >= this.#used, "no more is in use than ever was");
+    assert(peak >= this.#used, "the peak size is below the size in use");
     this.#peak = peak;
   }
 }

@@ -154,7 +154,7 @@ export class KeySpace {
    * is kept (as in etcd 3.5.16 and later), so that a watch can start there.
    */
   compact(revision: number): ErrorOutcome | undefined {
-    assert(this.#committed === this.#changes.length, "nothing is compacted in the midst of a request");
+    assert(this.#committed === this.#changes.length, "cannot compact during a request");
     if (revision <= this.#compactRevision) return COMPACTED;
     if (revision > this.#revision) return FUTURE_REVISION;
     this.#compactRevision = revision;
@@ -197,7 +197,7 @@ export class KeySpace {
   }
 
   snapshot(): KeySpaceSnapshot {
-    assert(this.#committed === this.#changes.length, "no snapshot in the midst of a request");
+    assert(this.#committed === this.#changes.length, "cannot take a snapshot during a request");
     return {
       revision: this.#revision,
       compactRevision: this.#compactRevision,
@@ -208,7 +208,7 @@ export class KeySpace {
 
   /** Restores a snapshot into an empty key space. The leases must have been restored first. */
   restore(snapshot: KeySpaceSnapshot): void {
-    assert(this.#changes.length === 0, "a snapshot is restored into an empty key space");
+    assert(this.#changes.length === 0, "cannot restore a snapshot into a non-empty key space");
     snapshot.changes.forEach((kv, i) => {
       this.#record(this.#histories.get(kv.key), kv, snapshot.changeBytes[i] as number);
     });
@@ -242,7 +242,7 @@ export class KeySpace {
       this.#histories.set(kv.key, created);
       this.#unsorted.push(created);
     } else {
-      assert(history.latest.modRevision < kv.modRevision, "a request changes a key at most once");
+      assert(history.latest.modRevision < kv.modRevision, "a request changed a key twice");
       if (history.past === undefined) history.past = [history.latest];
       else history.past.push(history.latest);
       history.latest = kv;

@@ -114,7 +114,7 @@ export class Lessor {
   }
 
   attach(id: number, key: Key): void {
-    present(this.#leases.get(id), `lease ${id} was looked up before a key was put with it`).keys.add(key);
+    present(this.#leases.get(id), `cannot attach a key to unknown lease ${id}`).keys.add(key);
   }
 
   detach(id: number, key: Key): void {
@@ -222,7 +222,7 @@ export class Lessor {
   #spreadExpiries(extendUs: Micros, nowUs: Micros): void {
     const byExpiry = [...this.#leases.values()].sort((a, b) => a.expiryUs - b.expiryUs || a.id - b.id);
     const perSecond = Math.floor((3 * LEASE_REVOKE_RATE) / 4);
-    let baseUs = present(byExpiry[0], "there are leases to spread").expiryUs - nowUs;
+    let baseUs = present(byExpiry[0], "there are no leases to spread").expiryUs - nowUs;
     let nextUs = baseUs + SECOND;
     let expiries = 0;
     for (const lease of byExpiry) {
@@ -270,7 +270,7 @@ class ExpiryQueue {
 
   pop(): { readonly atUs: Micros; readonly id: number } {
     const last = this.#ids.length - 1;
-    assert(last >= 0, "nothing is popped from an empty queue");
+    assert(last >= 0, "pop from an empty queue");
     this.#swap(0, last);
     const first = { atUs: this.#atUs.pop() as number, id: this.#ids.pop() as number };
     let parent = 0;

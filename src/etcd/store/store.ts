@@ -136,11 +136,11 @@ export class Store {
   }
 
   /**
-   * Applies a committed entry. Each entry must be applied once, in order. The request must have passed {@link
-   * import("../member/request-checks.js").validateRequest} before it was proposed.
+   * Applies a committed entry. Each entry must be applied once, in order. The request must have passed
+   * {@link import("../member/request-checks.js").validateRequest} before it was proposed.
    */
   apply(request: LoggedRequest, index: number, nowUs: Micros): ApplyResult {
-    assert(index > this.#appliedIndex, "an entry is applied once, after those before it");
+    assert(index > this.#appliedIndex, "an entry was applied twice or out of order");
     this.#appliedIndex = index;
     switch (request.type) {
       case "put":
@@ -176,7 +176,7 @@ export class Store {
 
   /** Runs a read-only transaction, which does not go through the log. */
   readTxn(request: TxnRequest): Outcome {
-    assert(isReadOnlyTxn(request), "a transaction that writes goes through the log");
+    assert(isReadOnlyTxn(request), "a transaction that writes must go through the log");
     return this.#txn(request).outcome;
   }
 
@@ -334,7 +334,7 @@ export class Store {
         return { type: "deleteRange", deleted: this.#keys.deleteRange(operation.key, operation.rangeEnd) };
       case "range": {
         const outcome = this.range(operation);
-        assert(outcome.type === "range", "a transaction's ranges are checked before it");
+        assert(outcome.type === "range", "a transaction's range failed after it was checked");
         return outcome;
       }
     }

@@ -1,7 +1,7 @@
 /**
  * The watches of one process (server/mvcc/watchable_store.go and watcher_group.go in etcd 3.5). A synced
- * watch receives every change as it is applied. An unsynced watch is caught up from history by {@link
- * WatchHub.sync}, which the process calls every 100 ms while there are any. Watches end with the process.
+ * watch receives every change as it is applied. An unsynced watch is caught up from history by
+ * {@link WatchHub.sync}, which the process calls every 100 ms while there are any. Watches end with the process.
  * Slow clients are not modelled, so every delivery is accepted.
  *
  * Deliveries to different watches are ordered by the creation of the watches, whereas etcd uses the iteration
@@ -92,7 +92,7 @@ export class WatchHub {
 
   /** Creates a watch. The caller chooses `watch`, which must be a unique id. */
   create(watch: number, request: WatchRequest): Outcome {
-    assert(!this.#watchers.has(watch), "watches have numbers of their own");
+    assert(!this.#watchers.has(watch), "the watch id is already in use");
     const { rangeEnd, startRevision } = request;
     const { revision } = this.#history;
     // An empty key is replaced by the smallest key.
@@ -277,6 +277,6 @@ function eventsFor(
 
 function remove(list: Watcher[], watcher: Watcher): void {
   const position = list.indexOf(watcher);
-  assert(position >= 0, "a watch is where its state says");
+  assert(position >= 0, "the watch is missing from the list for its state");
   list.splice(position, 1);
 }

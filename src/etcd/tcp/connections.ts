@@ -84,8 +84,8 @@ export class Connections {
     for (const timer of [
       EndpointTimer.KEEP_ALIVE,
       EndpointTimer.PROBE,
-      EndpointTimer.PROBE_ANSWER,
-      EndpointTimer.PULSE,
+      EndpointTimer.PROBE_RESPONSE,
+      EndpointTimer.PING,
     ])
       endpoint.timers.disarm(timer);
     endpoint.push(FIN, 0, undefined);

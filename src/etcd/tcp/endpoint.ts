@@ -115,7 +115,7 @@ export class TcpEndpoint implements Socket {
   }
 
   get peer(): TcpEndpoint {
-    assert(this.#peer !== undefined, "a connection has two ends");
+    assert(this.#peer !== undefined, "the endpoint has no peer");
     return this.#peer;
   }
 
@@ -163,8 +163,8 @@ export class TcpEndpoint implements Socket {
     this.push(item, bytes, heartbeatId);
   }
 
-  ping(periodUs: Micros, startUs: Micros, bytes: number): void {
-    assert(periodUs > 0, "a pulse has a period");
+  startPings(periodUs: Micros, startUs: Micros, bytes: number): void {
+    assert(periodUs > 0, "the ping period must be positive");
     this.pings.start(periodUs, startUs, bytes);
     if (!this.isClean) this.pings.armNext(this.#kernel.clock.now);
   }
@@ -289,8 +289,8 @@ export class TcpEndpoint implements Socket {
     const now = this.#kernel.clock.now;
     this.#dropAcknowledged(now);
     this.#queue.loseAcknowledgements();
-    const { ACK, FAST, PROBE_ANSWER, SYN_ANSWER, RESET } = EndpointTimer;
-    for (const timer of [ACK, FAST, PROBE_ANSWER, SYN_ANSWER, RESET]) this.timers.disarm(timer);
+    const { ACK, FAST, PROBE_RESPONSE, SYN_RESPONSE, RESET } = EndpointTimer;
+    for (const timer of [ACK, FAST, PROBE_RESPONSE, SYN_RESPONSE, RESET]) this.timers.disarm(timer);
     this.#stallIfUnacknowledged(now);
   }
 

@@ -78,7 +78,7 @@ export class Handshakes {
 
   unblockDials(host: HostId): void {
     this.#blockCounts[host] = (this.#blockCounts[host] as number) - 1;
-    assert((this.#blockCounts[host] as number) >= 0, "a host is barred before it is let in again");
+    assert((this.#blockCounts[host] as number) >= 0, "unblockDials was called without blockDials");
   }
 
   acceptsDials({ from, to }: TcpPath): boolean {
@@ -98,7 +98,7 @@ export class Handshakes {
       listenerGeneration: -1,
     });
     this.sendSyn(dialler);
-    if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_LIMIT, this.#kernel.clock.now + timeoutUs);
+    if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_TIMEOUT, this.#kernel.clock.now + timeoutUs);
     return dialler;
   }
 
@@ -108,9 +108,9 @@ export class Handshakes {
     const dial = { purpose, heartbeatId: undefined, tries: 1, listenerGeneration: -1 };
     const dialler = this.#connections.add(path, reversePath, owner, dial);
     if (times.arriveUs >= now) dialler.timers.arm(EndpointTimer.SYN, times.arriveUs);
-    else dialler.timers.arm(EndpointTimer.SYN_ANSWER, times.responseUs);
-    dialler.timers.arm(EndpointTimer.SYN_AGAIN, Math.max(now, kernelTimerUs(times.sentUs, SYN_TIMEOUT_US)));
-    if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_LIMIT, times.sentUs + timeoutUs);
+    else dialler.timers.arm(EndpointTimer.SYN_RESPONSE, times.responseUs);
+    dialler.timers.arm(EndpointTimer.SYN_RETRY, Math.max(now, kernelTimerUs(times.sentUs, SYN_TIMEOUT_US)));
+    if (timeoutUs > 0) dialler.timers.arm(EndpointTimer.DIAL_TIMEOUT, times.sentUs + timeoutUs);
     return dialler;
   }
 
@@ -125,7 +125,7 @@ export class Handshakes {
     dial.tries++;
     if (dialler.path.isUp && !dialler.path.losesDial(heartbeatIdOf(dial)))
       dialler.timers.arm(EndpointTimer.SYN, now + dialler.path.delayUs(heartbeatIdOf(dial)));
-    dialler.timers.arm(EndpointTimer.SYN_AGAIN, kernelTimerUs(now, SYN_TIMEOUT_US * 2 ** (dial.tries - 1)));
+    dialler.timers.arm(EndpointTimer.SYN_RETRY, kernelTimerUs(now, SYN_TIMEOUT_US * 2 ** (dial.tries - 1)));
   }
 
   /** Handles the arrival of the SYN at the other host. */
@@ -134,7 +134,7 @@ export class Handshakes {
     dial.listenerGeneration = this.acceptsDials(dialler.path) ? (this.#exits[dialler.remote] as number) : -1;
     if (dialler.reversePath.isUp && !dialler.reversePath.losesDial(heartbeatIdOf(dial)))
       dialler.timers.arm(
-        EndpointTimer.SYN_ANSWER,
+        EndpointTimer.SYN_RESPONSE,
         this.#kernel.clock.now + dialler.reversePath.delayUs(heartbeatIdOf(dial)),
       );
   }
@@ -146,7 +146,7 @@ export class Handshakes {
       this.#connections.destroy(dialler, "refused");
       return;
     }
-    for (const timer of [EndpointTimer.SYN, EndpointTimer.SYN_AGAIN, EndpointTimer.DIAL_LIMIT])
+    for (const timer of [EndpointTimer.SYN, EndpointTimer.SYN_RETRY, EndpointTimer.DIAL_TIMEOUT])
       dialler.timers.disarm(timer);
     dialler.state = EndpointState.OPEN;
     dialler.push(ACCEPT, 0, undefined);
@@ -175,7 +175,7 @@ export class Handshakes {
 }
 
 function dialOf(dialler: TcpEndpoint): Dial {
-  return present(dialler.dial, "an end that dials");
+  return present(dialler.dial, "the endpoint did not dial");
 }
 
 /** Only the first SYN uses the dial's heartbeat id. Retries use the path's ordinary random sequence. */

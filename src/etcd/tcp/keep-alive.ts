@@ -87,7 +87,7 @@ export class KeepAlive {
     if (endpoint.peer.state === EndpointState.GONE) this.#kernel.sendReset(endpoint);
     else if (endpoint.reversePath.isUp && !endpoint.reversePath.loses(1))
       endpoint.timers.arm(
-        EndpointTimer.PROBE_ANSWER,
+        EndpointTimer.PROBE_RESPONSE,
         this.#kernel.clock.now + endpoint.reversePath.delayUs(),
       );
   }

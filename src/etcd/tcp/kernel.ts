@@ -23,25 +23,25 @@ export const EndpointTimer = {
   ACK: 2,
   /** The third duplicate ACK arrives. */
   FAST: 3,
-  PULSE: 4,
+  PING: 4,
   /** A reset arrives, because the other kernel does not know the connection. */
   RESET: 5,
   KEEP_ALIVE: 6,
   PROBE: 7,
-  PROBE_ANSWER: 8,
+  PROBE_RESPONSE: 8,
   SYN: 9,
-  SYN_ANSWER: 10,
-  SYN_AGAIN: 11,
-  DIAL_LIMIT: 12,
+  SYN_RESPONSE: 10,
+  SYN_RETRY: 11,
+  DIAL_TIMEOUT: 12,
   COUNT: 16,
 } as const;
 
 /** The contents of control segments, which are never delivered to a process. */
-export const ACCEPT: NonNullable<unknown> = Object.freeze({ segment: "last of the handshake" });
-export const FIN: NonNullable<unknown> = Object.freeze({ segment: "goodbye" });
+export const ACCEPT: NonNullable<unknown> = Object.freeze({ segment: "final ACK of the handshake" });
+export const FIN: NonNullable<unknown> = Object.freeze({ segment: "FIN" });
 /** The content of an unused segment. */
-export const UNUSED: NonNullable<unknown> = Object.freeze({ segment: "nothing" });
-export const PING: NonNullable<unknown> = Object.freeze({ segment: "pulse" });
+export const UNUSED: NonNullable<unknown> = Object.freeze({ segment: "unused" });
+export const PING: NonNullable<unknown> = Object.freeze({ segment: "ping" });
 
 /** The clock and the event list that all endpoints of a network share. */
 export interface KernelEvents {

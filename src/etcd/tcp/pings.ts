@@ -34,13 +34,13 @@ export class Pings {
 
   /** Starts sending real pings when something goes wrong with the connection. */
   startSending(now: Micros): void {
-    if (this.#periodUs > 0 && !this.#timers.isArmed(EndpointTimer.PULSE)) this.armNext(now);
+    if (this.#periodUs > 0 && !this.#timers.isArmed(EndpointTimer.PING)) this.armNext(now);
   }
 
   /** Arms the timer for the next ping. */
   armNext(now: Micros): void {
     const periods = Math.max(0, Math.floor((now - this.#startUs) / this.#periodUs) + 1);
-    this.#timers.arm(EndpointTimer.PULSE, this.#startUs + periods * this.#periodUs);
+    this.#timers.arm(EndpointTimer.PING, this.#startUs + periods * this.#periodUs);
   }
 
   /**
@@ -48,7 +48,7 @@ export class Pings {
    * `sinceUs`. It is valid only while the connection is healthy, or at the moment when it fails.
    */
   lastUs(sinceUs: Micros, now: Micros): Micros {
-    if (this.#periodUs === 0 || this.#timers.isArmed(EndpointTimer.PULSE)) return Number.NEGATIVE_INFINITY;
+    if (this.#periodUs === 0 || this.#timers.isArmed(EndpointTimer.PING)) return Number.NEGATIVE_INFINITY;
     const periods = Math.floor((now - this.#startUs) / this.#periodUs);
     const last = this.#startUs + periods * this.#periodUs;
     return periods >= 0 && last >= sinceUs ? last : Number.NEGATIVE_INFINITY;

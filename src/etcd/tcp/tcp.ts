@@ -62,7 +62,7 @@ export class TcpNetwork implements Network {
     this.#isPowered = model.hosts.map(() => true);
     this.#paths = model.hosts.flatMap((_, from) =>
       model.hosts.map((_, to) => {
-        const path = present(model.paths[from]?.[to], `a path from host ${from} to host ${to}`);
+        const path = present(model.paths[from]?.[to], `no path from host ${from} to host ${to}`);
         return new TcpPath(from, to, path, streams);
       }),
     );
@@ -184,7 +184,7 @@ export class TcpNetwork implements Network {
 
   heal(from: HostId, to: HostId): void {
     const path = this.#path(from, to);
-    assert(path.partitions > 0, "healed what was not cut");
+    assert(path.partitions > 0, "healed a path that is not partitioned");
     path.partitions--;
     this.#refresh(path);
   }
@@ -265,7 +265,7 @@ export class TcpNetwork implements Network {
   }
 
   #path(from: HostId, to: HostId): TcpPath {
-    return present(this.#paths[from * this.#hosts + to], "a path between two of the hosts");
+    return present(this.#paths[from * this.#hosts + to], "no path between these hosts");
   }
 
   /** The number of connections that at least one kernel still knows, for tests and statistics. */
@@ -322,7 +322,7 @@ export class TcpNetwork implements Network {
       case EndpointTimer.FAST:
         endpoint.fastRetransmit();
         break;
-      case EndpointTimer.PULSE:
+      case EndpointTimer.PING:
         endpoint.sendPing();
         break;
       case EndpointTimer.RESET:
@@ -335,24 +335,24 @@ export class TcpNetwork implements Network {
       case EndpointTimer.PROBE:
         this.#keepAlive.probeArrives(endpoint);
         break;
-      case EndpointTimer.PROBE_ANSWER:
+      case EndpointTimer.PROBE_RESPONSE:
         this.#keepAlive.probeAnswered(endpoint);
         break;
       case EndpointTimer.SYN:
         this.#handshakes.synArrives(endpoint);
         break;
-      case EndpointTimer.SYN_ANSWER:
+      case EndpointTimer.SYN_RESPONSE:
         this.#handshakes.synResponseArrives(endpoint);
         break;
-      case EndpointTimer.SYN_AGAIN:
+      case EndpointTimer.SYN_RETRY:
         this.#handshakes.sendSyn(endpoint);
         break;
-      case EndpointTimer.DIAL_LIMIT:
+      case EndpointTimer.DIAL_TIMEOUT:
         this.counters.dialTimeouts++;
         this.#connections.destroy(endpoint, "dialTimeout");
         break;
       default:
-        assert(false, `an end's timer ${timer}`);
+        assert(false, `unknown endpoint timer ${timer}`);
     }
   }
 }

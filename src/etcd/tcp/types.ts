@@ -33,7 +33,7 @@ export interface Socket {
    * Sends a ping of size `bytes` every `periodUs` from `startUs`, as protocols do to keep a link alive. The
    * other endpoint's owner never sees the pings, and they cost no events while the connection is healthy.
    */
-  ping(periodUs: Micros, startUs: Micros, bytes: number): void;
+  startPings(periodUs: Micros, startUs: Micros, bytes: number): void;
   /**
    * Whether unacknowledged data may have been lost, so that new data may have to wait for a retransmission to
    * succeed.

@@ -49,8 +49,8 @@ export class FakeSocket implements Socket {
     this.world.later(DELAY_US, () => this.world.arrived(this, message));
   }
 
-  ping(): void {
-    throw new Error("clients send nothing to keep a link alive");
+  startPings(): void {
+    throw new Error("clients must not send pings");
   }
 
   close(): void {
@@ -142,7 +142,7 @@ export class FakeNetwork implements Pick<Network, "dial"> {
   }
 
   arrived(socket: FakeSocket, message: ClientMessage): void {
-    if (message.type !== "request") throw new Error("a client sends requests");
+    if (message.type !== "request") throw new Error("expected a request");
     this.arrivals.push({ atUs: this.now, host: socket.remote, request: message.request });
     const answer = this.members[socket.remote]?.answer?.(message.request, message.number, socket);
     if (answer === undefined) return;
@@ -181,6 +181,6 @@ export function plainOutcome(request: Request): Outcome {
     case "watch":
       return { type: "watchCreated" };
     default:
-      throw new Error(`nobody asks for "${request.type}" here`);
+      throw new Error(`unexpected request "${request.type}"`);
   }
 }

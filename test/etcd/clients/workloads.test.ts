@@ -428,7 +428,7 @@ describe("the watcher", () => {
   function eventSource(world: () => FakeNetwork, events: number, compactRevision = 0): Behaviour {
     return {
       answer: (request, number, link) => {
-        if (request.type !== "watch") throw new Error("a watcher watches");
+        if (request.type !== "watch") throw new Error("expected a watch request");
         const from = request.startRevision;
         if (from < compactRevision) {
           return { afterUs: 0, outcome: { type: "watchCanceled", compactRevision } };

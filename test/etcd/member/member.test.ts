@@ -93,11 +93,13 @@ describe("a member that crashes and restarts", () => {
       const before = cluster.group.member(follower).image.entries.length;
       cluster.group.powerOff(follower);
       expect(cluster.group.member(follower).image.entries.length).toBeLessThanOrEqual(before);
-      cluster.until("the others went on", () => writes.every(({ result }) => result !== undefined));
+      cluster.until("the other members have committed the writes", () =>
+        writes.every(({ result }) => result !== undefined),
+      );
       cluster.group.powerOn(follower);
       cluster.group.startMember(follower);
       cluster.until(
-        "it has all",
+        "it has caught up",
         () => cluster.group.member(follower).isReady && keysAt(cluster, follower) === 8,
       );
     }
@@ -189,7 +191,7 @@ describe("--force-new-cluster after a loss of quorum", () => {
     );
     cluster.group.startMember(1, { wiped: true });
     cluster.until(
-      "the learner has it all",
+      "the learner has caught up",
       () => cluster.group.member(1).isReady && keysAt(cluster, 1) === 1,
     );
     expect(cluster.request(0, { type: "memberPromote", member: 1 }).outcome.type).toBe("members");

@@ -63,7 +63,7 @@ function loopOf(
     id: 1,
     voters: Array.from({ length: voters }, (_, m) => m + 1),
     appliesStableOnly: true,
-    drawElectionTicks: () => 10,
+    sampleElectionTicks: () => 10,
   };
   return { loop: new RaftLoop(config, image, appliedIndex, 1, host), host };
 }

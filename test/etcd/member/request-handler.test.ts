@@ -84,7 +84,7 @@ describe("linearizable reads", () => {
     cluster.put(old, "k", "before");
     cluster.isolate(old);
     const read = cluster.send(old, { type: "range", key: "k" });
-    cluster.until("another leads", () => cluster.leader !== old);
+    cluster.until("another member leads", () => cluster.leader !== old);
     cluster.put(cluster.leader, "k", "after");
     const stale = cluster.request(old, { type: "range", key: "k", serializable: true });
     expect(stale.outcome).toMatchObject({ type: "range", kvs: [{ value: "before" }] });
@@ -102,7 +102,7 @@ describe("linearizable reads", () => {
     cluster.put(follower, "k");
     cluster.group.kill(cluster.leader);
     const read = cluster.send(follower, { type: "range", key: "k" });
-    cluster.until("somebody leads", () => cluster.group.leader() !== undefined);
+    cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     cluster.run(50 * MS);
     expect(outcomeOf(read)).toBe("Unavailable: etcdserver: leader changed");
     expect(cluster.request(follower, { type: "range", key: "k" }).outcome.type).toBe("range");
@@ -116,9 +116,13 @@ describe("writes without a working leader", () => {
     const leader = cluster.leader;
     cluster.put(follower, "k");
     cluster.group.kill(leader);
-    cluster.until("nobody is believed in", () => cluster.group.member(follower).leader === undefined, 5 * S);
+    cluster.until(
+      "the follower knows no leader",
+      () => cluster.group.member(follower).leader === undefined,
+      5 * S,
+    );
     const write = cluster.send(follower, { type: "put", key: "held", value: "v" });
-    cluster.until("somebody leads", () => cluster.group.leader() !== undefined);
+    cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     cluster.run(50 * MS);
     expect(outcomeOf(write)).toBe("put");
   });
@@ -130,7 +134,7 @@ describe("writes without a working leader", () => {
     cluster.group.kill(leader);
     cluster.run(10 * MS);
     const write = cluster.send(follower, { type: "put", key: "lost", value: "v" });
-    cluster.until("somebody leads", () => cluster.group.leader() !== undefined);
+    cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     cluster.run(S);
     expect(outcomeOf(write)).toBe("none");
     expect(cluster.put(follower, "other").outcome.type).toBe("put");
@@ -149,7 +153,11 @@ describe("writes without a working leader", () => {
     expect(leader).not.toBe(follower);
     cluster.run(5 * MS);
     const proposed = cluster.send(follower, { type: "put", key: "a", value: "v" });
-    cluster.until("nobody is believed in", () => cluster.group.member(follower).leader === undefined, 5 * S);
+    cluster.until(
+      "the follower knows no leader",
+      () => cluster.group.member(follower).leader === undefined,
+      5 * S,
+    );
     const held = cluster.send(follower, { type: "put", key: "b", value: "v" });
     cluster.run(TIMEOUT_US + 10 * MS);
     expect(outcomeOf(proposed)).toBe("Unavailable: etcdserver: request timed out");
@@ -180,7 +188,7 @@ describe("writes without a working leader", () => {
         .filter(({ isUp }) => isUp)
         .map(({ number }) => [number, cluster.send(number, { type: "put", key: "x", value: "v" })]),
     );
-    cluster.until("somebody leads", () => cluster.group.leader() !== undefined);
+    cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     const winner = cluster.leader;
     cluster.run(TIMEOUT_US + 10 * MS);
     for (const [member, write] of writes)
@@ -195,12 +203,16 @@ describe("writes without a working leader", () => {
     cluster.put(follower, "k");
     const others = [0, 1, 2].filter((member) => member !== follower);
     for (const member of others) cluster.group.kill(member);
-    cluster.until("nobody is believed in", () => cluster.group.member(follower).leader === undefined, 5 * S);
+    cluster.until(
+      "the follower knows no leader",
+      () => cluster.group.member(follower).leader === undefined,
+      5 * S,
+    );
     cluster.send(follower, { type: "put", key: "given-up", value: "v" }, 20 * MS);
     const patient = cluster.send(follower, { type: "put", key: "kept", value: "v" });
     cluster.run(S);
     for (const member of others) cluster.group.startMember(member);
-    cluster.until("somebody leads", () => cluster.group.leader() !== undefined);
+    cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     cluster.run(S);
     expect(outcomeOf(patient)).toBe("put");
     expect(cluster.request(follower, { type: "range", key: "given-up" }).outcome).toMatchObject({ count: 0 });
@@ -283,7 +295,10 @@ describe("leases", () => {
     const other = cluster.follower();
     cluster.put(other, "x");
     cluster.group.kill(old);
-    cluster.until("another leads", () => cluster.group.leader() !== undefined && cluster.leader !== old);
+    cluster.until(
+      "another member leads",
+      () => cluster.group.leader() !== undefined && cluster.leader !== old,
+    );
     const from = cluster.world.now;
     cluster.until("the key is gone", () => cluster.group.member(other).store?.get("k") === undefined, 10 * S);
     const livedUs = cluster.world.now - from;

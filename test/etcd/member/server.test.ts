@@ -61,7 +61,7 @@ describe("a starting process", () => {
     cluster.run(S);
     const from = cluster.world.now;
     for (let m = 0; m < 3; m++) cluster.group.startMember(m);
-    cluster.until("somebody leads", () => cluster.group.leader() !== undefined);
+    cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     // The boot takes 50 ms and peers connect within 200 ms. Advancing 8 of E to 2E-1 ticks leaves at most 12.
     expect(cluster.world.now - from).toBeLessThanOrEqual(1.45 * S);
   });
@@ -116,7 +116,7 @@ describe("snapshots", () => {
     cluster.group.kill(follower);
     writes(cluster, 8, 45);
     cluster.group.startMember(follower);
-    cluster.until("it has all", () => cluster.group.member(follower).isReady && equalStores(cluster));
+    cluster.until("it has caught up", () => cluster.group.member(follower).isReady && equalStores(cluster));
     expect(sent).toEqual([]);
   });
 
@@ -128,7 +128,7 @@ describe("snapshots", () => {
     const applied = cluster.group.member(cluster.leader).appliedIndex;
     expect(cluster.group.member(cluster.leader).server?.loop.node.snapshot?.index).toBeLessThan(applied);
     cluster.group.startMember(follower);
-    cluster.until("it has all", () => cluster.group.member(follower).isReady && equalStores(cluster));
+    cluster.until("it has caught up", () => cluster.group.member(follower).isReady && equalStores(cluster));
     expect(sent).toEqual([applied]);
     expect(events).toContainEqual([follower, "snapshotInstalled"]);
     cluster.run(S);
@@ -170,7 +170,7 @@ describe("snapshots", () => {
     cluster.group.kill(follower);
     writes(cluster, 130);
     cluster.group.startMember(follower);
-    cluster.until("a snapshot is on its way", () => sent.length > 0);
+    cluster.until("a snapshot is in flight", () => sent.length > 0);
     cluster.partition(leader, follower);
     cluster.request(leader, { type: "memberRemove", member: follower });
     const before = firstIndex();
@@ -189,7 +189,7 @@ describe("snapshots", () => {
       cluster.group.kill(follower);
       writes(cluster, 65);
       cluster.group.startMember(follower);
-      cluster.until("a snapshot is on its way", () => sent.length > 0);
+      cluster.until("a snapshot is in flight", () => sent.length > 0);
       cluster.run(ms * MS);
       if (ms % 4 === 0) cluster.group.kill(follower);
       else {
@@ -197,7 +197,7 @@ describe("snapshots", () => {
         cluster.group.powerOn(follower);
       }
       cluster.group.startMember(follower);
-      cluster.until("it has all", () => cluster.group.member(follower).isReady && equalStores(cluster));
+      cluster.until("it has caught up", () => cluster.group.member(follower).isReady && equalStores(cluster));
     }
   });
 
@@ -299,7 +299,7 @@ describe("membership", () => {
     const { leader } = cluster;
     cluster.request(leader, { type: "memberRemove", member: leader });
     cluster.until(
-      "another leads",
+      "another member leads",
       () => cluster.group.leader() !== undefined && cluster.leader !== leader,
       10 * S,
     );

@@ -18,9 +18,9 @@ const PAIRS = [
 
 class RandomRun {
   readonly rig: PeersRig;
-  readonly counts = { cut: 0, heal: 0, kill: 0, power: 0, unreachable: 0, heard: 0 };
+  readonly counts = { cut: 0, heal: 0, kill: 0, power: 0, unreachable: 0, received: 0 };
   readonly #partitions: [number, number][] = [];
-  readonly #state: ("up" | "killed" | "dark")[] = ["up", "up", "up"];
+  readonly #state: ("up" | "killed" | "poweredOff")[] = ["up", "up", "up"];
   #next = 0;
 
   constructor(seed: number) {
@@ -70,12 +70,12 @@ class RandomRun {
         this.counts.power++;
         network.powerOff(from);
       }
-      this.#state[from] = choice === 6 ? "killed" : "dark";
+      this.#state[from] = choice === 6 ? "killed" : "poweredOff";
     }
   }
 
   #restart(member: number): void {
-    if (this.#state[member] === "dark") this.rig.network.powerOn(member);
+    if (this.#state[member] === "poweredOff") this.rig.network.powerOn(member);
     this.#state[member] = "up";
     this.rig.start(member);
   }
@@ -87,7 +87,7 @@ class RandomRun {
 
   #count(): void {
     this.counts.unreachable = Math.max(this.counts.unreachable, this.rig.process(0).unreachables.length);
-    this.counts.heard += this.rig.process(0).messages.length;
+    this.counts.received += this.rig.process(0).messages.length;
   }
 }
 

@@ -78,15 +78,15 @@ describe("a leader that is killed", () => {
 
 describe("a permanent loss of quorum", () => {
   const run = runStudy(`${CONSTANT_STUDY}${WRITERS}  events:
-    - { name: dark, kind: powerOff, scope: { members: [a-0, b-0] }, at: 25s }
+    - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, at: 25s }
 `);
 
   it("gives metrics that are marked as lower bounds", () => {
     expect(metric(run, "leaderless")).toBe(15);
     expect(isCensored(run, "writeOutageLongest", "clients")).toBe(true);
-    expect(metric(run, "timeToWrite", "event/dark")).toBe(15);
-    expect(isCensored(run, "timeToWrite", "event/dark")).toBe(true);
-    expect(isCensored(run, "timeToLeader", "event/dark")).toBe(true);
+    expect(metric(run, "timeToWrite", "event/power")).toBe(15);
+    expect(isCensored(run, "timeToWrite", "event/power")).toBe(true);
+    expect(isCensored(run, "timeToLeader", "event/power")).toBe(true);
     expect(metric(run, "lostWrites", "clients")).toBeUndefined();
   });
 });
@@ -149,9 +149,9 @@ describe("a forced recovery", () => {
   events:
     - { name: lead, kind: moveLeader, scope: { member: a-0 }, at: 5s }
     - { name: copy, kind: backup, scope: { member: c-0 }, at: 18s }
-    - { name: lines, kind: isolate, scope: { member: c-0 }, at: 20s }
-    - { name: dark, kind: powerOff, scope: { members: [a-0, b-0] }, after: { event: lines } }
-    - { name: again, kind: forceNewCluster, scope: { member: c-0 }, after: { event: lines, delay: 3s } }
+    - { name: partition, kind: isolate, scope: { member: c-0 }, at: 20s }
+    - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, after: { event: partition } }
+    - { name: again, kind: forceNewCluster, scope: { member: c-0 }, after: { event: partition, delay: 3s } }
   network:
     centres: [a, b, c]
     withinCentre: 100us
@@ -223,7 +223,7 @@ describe("membership changes", () => {
       "members: [{ name: a-0, centre: a }, { name: b-0, centre: b }, { name: c-0, centre: c, learner: true }]",
     );
     const run = runStudy(`${text}  events:
-    - { name: dark, kind: powerOff, scope: { members: [a-0, b-0] }, at: 20s }
+    - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, at: 20s }
     - { name: promote, kind: promote, scope: { member: c-0 }, at: 25s }
 `);
     expect(run.occurrences[1]).toMatchObject({ event: "promote", doneUs: null });

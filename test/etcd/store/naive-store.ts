@@ -177,7 +177,7 @@ export class NaiveStore {
     if (operation.type === "deleteRange")
       return { type: "deleteRange", deleted: this.#deleteRange(operation.key, operation.rangeEnd) };
     const outcome = this.range(operation);
-    if (outcome.type !== "range") throw new Error("checked before");
+    if (outcome.type !== "range") throw new Error("the range should have been validated");
     return outcome;
   }
 

@@ -331,12 +331,12 @@ describe("request validation", () => {
     ["a delete without a key is refused", { type: "deleteRange", key: "" }, EMPTY],
     ["a put without a key in a transaction is refused", txn(["put", ""]), EMPTY],
     [
-      "a key is needed in what is done on failure",
+      "a put without a key in the failure branch is refused",
       { type: "txn", compare: [], success: [], failure: [{ type: "put", key: "", value: "" }] },
       EMPTY,
     ],
     [
-      "a key is needed in a compare",
+      "a compare without a key is refused",
       {
         type: "txn",
         compare: [{ key: "", target: "version", result: "equal", operand: 0 }],
@@ -345,10 +345,14 @@ describe("request validation", () => {
       },
       EMPTY,
     ],
-    ["a key put twice is refused", txn(["put", "a"], ["put", "a"]), DUPLICATE],
-    ["a key put and deleted is refused", txn(["put", "a"], ["delete", "a"]), DUPLICATE],
-    ["a key deleted by a range and put is refused", txn(["delete", "a", "c"], ["put", "b"]), DUPLICATE],
-    ["a key deleted from a key on and put is refused", txn(["delete", "a", "\0"], ["put", "b"]), DUPLICATE],
+    ["putting a key twice is refused", txn(["put", "a"], ["put", "a"]), DUPLICATE],
+    ["putting and deleting the same key is refused", txn(["put", "a"], ["delete", "a"]), DUPLICATE],
+    ["putting a key in a deleted range is refused", txn(["delete", "a", "c"], ["put", "b"]), DUPLICATE],
+    [
+      "putting a key in an open-ended deleted range is refused",
+      txn(["delete", "a", "\0"], ["put", "b"]),
+      DUPLICATE,
+    ],
     ["a key at the end of a deleted range may be put", txn(["delete", "a", "c"], ["put", "c"]), undefined],
     ["deletes may overlap", txn(["delete", "a", "c"], ["delete", "b"]), undefined],
     ["128 operations are allowed", txn(...manyPuts.slice(1)), undefined],

@@ -22,7 +22,7 @@ class RandomRun {
   readonly directions: Direction[] = [];
   readonly log: string[] = [];
   readonly counts = { cut: 0, heal: 0, exit: 0, power: 0, path: 0, closed: 0, reset: 0, timeout: 0, item: 0 };
-  readonly #sockets: { readonly socket: Socket; readonly line: Direction }[] = [];
+  readonly #sockets: { readonly socket: Socket; readonly direction: Direction }[] = [];
   readonly #partitions: [number, number][] = [];
   readonly #isPowered = [true, true, true];
   #next = 0;
@@ -42,7 +42,7 @@ class RandomRun {
     for (let n = 0; n < 25; n++) this.rig.at(1000 + below(40_000), () => this.#injectFault(below));
     this.rig.at(HEALED_MS, () => this.#healAll());
     this.rig.at(HEALED_MS + 1, () => {
-      for (const { socket, line: direction } of this.#sockets)
+      for (const { socket, direction } of this.#sockets)
         if (socket.isOpen) this.#sendItem(socket, direction, 100);
     });
   }
@@ -60,9 +60,9 @@ class RandomRun {
 
   /** `incoming` records what this endpoint receives, and `outgoing` records what it sends. */
   #owner(socket: Socket | undefined, incoming: Direction, outgoing: Direction): SocketOwner {
-    if (socket !== undefined) this.#sockets.push({ socket, line: outgoing });
+    if (socket !== undefined) this.#sockets.push({ socket, direction: outgoing });
     return {
-      connected: (opened) => this.#sockets.push({ socket: opened, line: outgoing }),
+      connected: (opened) => this.#sockets.push({ socket: opened, direction: outgoing }),
       received: (_socket, item) => {
         incoming.received.push(item as number);
         this.counts.item++;
@@ -86,9 +86,9 @@ class RandomRun {
 
   #send(below: (bound: number) => number): void {
     if (this.#sockets.length === 0) return;
-    const { socket, line: direction } = this.#sockets[below(this.#sockets.length)] as {
+    const { socket, direction } = this.#sockets[below(this.#sockets.length)] as {
       socket: Socket;
-      line: Direction;
+      direction: Direction;
     };
     if (!socket.isOpen) return;
     const items = 1 + below(6);
@@ -151,7 +151,7 @@ class RandomRun {
   }
 
   /** Yields the sockets that are still open, with the data that was sent on them. */
-  *open(): Iterable<{ readonly socket: Socket; readonly line: Direction }> {
+  *open(): Iterable<{ readonly socket: Socket; readonly direction: Direction }> {
     for (const one of this.#sockets) if (one.socket.isOpen) yield one;
   }
 }
@@ -174,7 +174,7 @@ describe("connections under random failures", () => {
   it("deliver everything after the failures end, if they stay open", () => {
     let checked = 0;
     for (const [seed, run] of runs.entries())
-      for (const { socket, line: direction } of run.open()) {
+      for (const { socket, direction } of run.open()) {
         checked++;
         expect(direction.received, `seed ${seed}`).toEqual(direction.sent);
         expect(socket.unacknowledgedBytes, `seed ${seed}`).toBe(0);

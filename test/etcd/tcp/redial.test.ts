@@ -43,7 +43,7 @@ function scheduleFaults(rig: PeersRig, random: RandomStream): string[] {
     const heal = randomMs(cut, 600);
     rig.at(cut, () => rig.network.partition(a, b));
     rig.at(heal, () => rig.network.heal(a, b));
-    lines.push(`cut ${a} to ${b} ${cut} to ${heal}`);
+    lines.push(`partition ${a} to ${b} ${cut} to ${heal}`);
   }
   return lines;
 }
@@ -55,7 +55,7 @@ describe("skipped dials", () => {
       const [a, b] = [randomRun(seed, false), randomRun(seed, true)];
       for (let i = 0; i < b.lines.length; i++)
         if (a.lines[i] !== b.lines[i])
-          expect(`life ${seed}, ${a.lines[i]}`).toBe(`life ${seed}, ${b.lines[i]}`);
+          expect(`seed ${seed}, ${a.lines[i]}`).toBe(`seed ${seed}, ${b.lines[i]}`);
       skippingSteps += a.steps;
       fullSteps += b.steps;
     }

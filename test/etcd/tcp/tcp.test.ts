@@ -136,17 +136,17 @@ describe("a two-way partition", () => {
     // 816 → 2464, + 1632 → 4128 and + 3264 → 7424, which is the first after the partition.
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a, b } = rig.pair();
-    rig.at(999, () => send(a, "lost on its way"));
+    rig.at(999, () => send(a, "lost in flight"));
     rig.at(1000, () => rig.partitionBoth(0, 1));
     for (let n = 1; n < 40; n++) rig.at(1000 + 100 * n, () => send(a, `${n}`));
     rig.at(5000, () => rig.healBoth(0, 1));
     rig.until(20_000);
     const retransmission = 7424;
-    expect(b.arrivals[0]).toEqual({ at: retransmission + 1.25, what: "lost on its way" });
+    expect(b.arrivals[0]).toEqual({ at: retransmission + 1.25, what: "lost in flight" });
     // The rest arrives one round trip later, because forty small items fit into a few packets.
     expect(b.arrivals[1]).toEqual({ at: retransmission + 3.75, what: "1" });
     expect(b.arrivals[3]).toEqual({ at: retransmission + 3.75, what: "3" });
-    expect(b.items).toEqual(["lost on its way", ...Array.from({ length: 39 }, (_, n) => `${n + 1}`)]);
+    expect(b.items).toEqual(["lost in flight", ...Array.from({ length: 39 }, (_, n) => `${n + 1}`)]);
   });
 
   it("causes a retransmission only after two round trips without new data, or when the window is full", () => {
@@ -345,11 +345,11 @@ describe("a process that exits", () => {
     const rig = new Rig({ oneWayMs: 15 });
     const { a, b } = rig.pair();
     rig.at(1000, () => {
-      send(b, "last words");
+      send(b, "last item");
       rig.network.exit(1);
     });
     rig.until(2000);
-    expect(a.arrivals).toEqual([{ at: 1015, what: "last words" }]);
+    expect(a.arrivals).toEqual([{ at: 1015, what: "last item" }]);
     expect(a.end).toEqual({ at: 1015, reason: "closed" });
     expect(b.end).toBeUndefined();
     expect(rig.network.connections).toBe(0);
@@ -376,7 +376,7 @@ describe("a process that exits", () => {
       rig.listen(1);
     });
     rig.at(1300, () => rig.healBoth(0, 1));
-    rig.at(1400, () => send(a, "who is there"));
+    rig.at(1400, () => send(a, "after the exit"));
     rig.until(5000);
     expect(a.end).toEqual({ at: 1402.5, reason: "reset" });
     expect(rig.accepted.at(-1)?.arrivals).toEqual([]);
@@ -401,7 +401,7 @@ describe("a host without power", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a } = rig.pair();
     rig.at(1000, () => rig.network.powerOff(1));
-    rig.at(1100, () => send(a, "into the dark"));
+    rig.at(1100, () => send(a, "during the outage"));
     rig.at(2000, () => {
       rig.network.powerOn(1);
       rig.listen(1);
@@ -440,7 +440,7 @@ describe("pings", () => {
   it("cost no events on a healthy connection", () => {
     const rig = new Rig();
     const { a } = rig.pair();
-    a.socket?.ping(1_666_667, rig.simulation.now, 20);
+    a.socket?.startPings(1_666_667, rig.simulation.now, 20);
     // The dial's own timers have expired by then.
     rig.until(2000);
     const steps = rig.simulation.steps;
@@ -451,7 +451,7 @@ describe("pings", () => {
   it("start the retransmission timer on an otherwise idle connection", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a, b } = rig.pair();
-    a.socket?.ping(1_666_667, 300_000, 20);
+    a.socket?.startPings(1_666_667, 300_000, 20);
     rig.at(2000, () => rig.partitionBoth(0, 1));
     rig.at(4000, () => send(a, "x"));
     rig.at(4500, () => rig.healBoth(0, 1));
@@ -464,7 +464,7 @@ describe("pings", () => {
   it("can be in flight when a partition starts", () => {
     const rig = new Rig({ oneWayMs: 15 });
     const { a, b } = rig.pair();
-    a.socket?.ping(1_000_000, 300_000, 20);
+    a.socket?.startPings(1_000_000, 300_000, 20);
     rig.at(1310, () => rig.partitionBoth(0, 1));
     rig.at(1400, () => send(a, "x"));
     rig.at(1500, () => rig.healBoth(0, 1));
@@ -475,7 +475,7 @@ describe("pings", () => {
   it("detect a rebooted host within one period", () => {
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a } = rig.pair();
-    a.socket?.ping(1_666_667, 300_000, 20);
+    a.socket?.startPings(1_666_667, 300_000, 20);
     rig.at(1000, () => rig.network.powerOff(1));
     rig.at(1100, () => rig.network.powerOn(1));
     rig.until(20_000);

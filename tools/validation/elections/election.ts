@@ -65,7 +65,7 @@ const TERM_BEFORE = 1;
 /** Keeps the addresses of the members' draws apart. */
 const MEMBERS_MAX = 16;
 /** RaftNode's own timer is never used. */
-const UNUSED_TIMER = { electionTicks: 2, heartbeatTicks: 1, drawElectionTicks: () => 2 } as const;
+const UNUSED_TIMER = { electionTicks: 2, heartbeatTicks: 1, sampleElectionTicks: () => 2 } as const;
 
 interface Server {
   readonly node: RaftNode;
