@@ -3,11 +3,30 @@
  * (parseScenario, compile, simulate, summarise, writeResult), and what policy files import.
  */
 
+export type { CapacityResult, CapacitySearch, Evaluation, Judgement } from "./analysis/capacity/bisection.js";
+export { findCapacity } from "./analysis/capacity/bisection.js";
+export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-pool.js";
+export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capacity.js";
+export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
+export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
+export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
+export { importOpenb, type OpenbImportOptions } from "./analysis/import/openb.js";
+export { importSnapshot, type SnapshotImportOptions } from "./analysis/import/snapshot.js";
+export { type ImportedTrace, importTrace, type TraceImportOptions } from "./analysis/import/trace.js";
+export type { ImportedScenario } from "./analysis/import/write-scenario.js";
+export { BadInput } from "./analysis/input/bad-input.js";
+export { type AddressUsage, addressUsage } from "./analysis/inspect/addresses.js";
+export { explainPendingAt, type InspectedRun, nodeViews } from "./analysis/inspect/run-state.js";
+export { type ValidatedFile, validateFiles } from "./analysis/inspect/validate.js";
+export { type AuditQuery, auditIsolation } from "./analysis/isolation/audit.js";
+export {
+  type ExportedIsolation,
+  exportIsolation,
+  type IsolationExportOptions,
+} from "./analysis/isolation/export.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
 export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
-export type { CapacityResult, CapacitySearch, Evaluation, Judgement } from "./analysis/runner/capacity.js";
-export { findCapacity } from "./analysis/runner/capacity.js";
 export type { EtcdExperimentOptions, EtcdExperimentResult } from "./analysis/runner/etcd-experiment.js";
 export { runEtcdExperiment } from "./analysis/runner/etcd-experiment.js";
 export type {
@@ -36,6 +55,17 @@ export { Explainer } from "./analysis/snapshot/explain.js";
 export type { Headroom } from "./analysis/snapshot/headroom.js";
 export { headroomFor } from "./analysis/snapshot/headroom.js";
 export type { NodeAnswer } from "./analysis/snapshot/node-answer.js";
+export {
+  type ExplainedSnapshot,
+  type ExplainQuery,
+  explainSnapshot,
+} from "./analysis/snapshot/queries/explain-snapshot.js";
+export {
+  fitIntoSnapshot,
+  type ScheduledSnapshot,
+  type ScheduleQuery,
+  scheduleSnapshot,
+} from "./analysis/snapshot/queries/schedule-snapshot.js";
 export type { ReadObjects } from "./analysis/snapshot/read.js";
 export { readObjects } from "./analysis/snapshot/read.js";
 export type { Outcome, Placement, ScheduleResult } from "./analysis/snapshot/schedule.js";
@@ -74,6 +104,7 @@ export type { FileSource } from "./kube/read/files.js";
 export { fileSource } from "./kube/read/files.js";
 export type { Problem, Severity } from "./kube/read/problems.js";
 export { formatProblem, Problems } from "./kube/read/problems.js";
+export { TRACE_FORMATS } from "./kube/traces/formats.js";
 export * from "./policies/authoring.js";
 export { loadPolicy, PolicyFileError } from "./policies/load.js";
 export { PolicyDefinitionError } from "./policies/policy.js";

@@ -19,6 +19,7 @@ export const RENAMED_KEYS: ReadonlyMap<string, string> = new Map([
   ["mayWait", "allowPending"],
   ["most", "maxFraction"],
   ["recoveryShare", "recoveryThreshold"],
+  ["says", "description"],
   ["share", "fraction"],
   ["takes", "duration"],
 ]);

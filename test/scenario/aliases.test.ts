@@ -132,9 +132,18 @@ describe("a replaced name", () => {
   const schemas = JSON.stringify([scenarioJsonSchema(), etcdStudyJsonSchema()]);
   const tables = scenarioReference() + etcdStudyReference();
 
-  it.each([
-    ...RENAMED_KEYS,
-  ])("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
+  // `says` belongs to the file of a container network, which has no JSON Schema.
+  it.each(["says", "description"])("%s describes a container network", (key) => {
+    const files = {
+      "s.yaml": STANDARD.replace("  network:\n", "  network:\n    container: { file: net.yaml }\n"),
+      "net.yaml": `{ name: own, ${key}: A plain network., modes: { plain: {} } }`,
+    };
+    expect(loadScenario("s.yaml", memory(files)).problems.list().map(formatProblem)).toEqual([]);
+  });
+
+  it.each(
+    [...RENAMED_KEYS].filter(([old]) => old !== "says"),
+  )("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
     expect(schemas).toContain(`"description":"Deprecated: use ${standard}."`);
     expect(tables).toContain(`\n| \`${standard}\` |`);
     expect(tables).not.toContain(`\n| \`${old}\` |`);

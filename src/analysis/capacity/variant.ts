@@ -1,5 +1,6 @@
 /** A scenario with other nodes and one loss in place of its failures: what a plan's proofs play. */
 import type { PlanWritten, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { OpenedScenario } from "../input/open-scenario.js";
 import type { Counts } from "./estate.js";
 import type { Loss } from "./survivals.js";
 
@@ -52,4 +53,9 @@ export function withLoss(
     loss === undefined ? [] : [{ name: "loss", kind: "power" as const, scope, at: `${atUs / 1_000_000}s` }];
   const objectives = spec.objectives ?? [{ metric: "podsPendingAtEnd", atMost: 0 }];
   return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, failures, objectives } };
+}
+
+/** The opened scenario with another specification. */
+export function withScenario(opened: OpenedScenario, scenario: Scenario): OpenedScenario {
+  return { ...opened, parsed: { ...opened.parsed, scenario } };
 }

@@ -1,5 +1,5 @@
 /** How the library reports invalid input. */
-import { formatProblem, type Problems } from "../../kube/read/problems.js";
+import { closestOf, formatProblem, type Problems } from "../../kube/read/problems.js";
 
 /** Validation errors, formatted for the user. The command line prints them and exits with code 2. */
 export class BadInput extends Error {
@@ -15,4 +15,25 @@ export class BadInput extends Error {
 /** Throws {@link BadInput} with all problems, warnings included, if at least one is an error. */
 export function stopOnErrors(problems: Problems): void {
   if (problems.hasErrors) throw new BadInput(problems.list().map(formatProblem));
+}
+
+/** The error for a name that does not exist, with the closest known name as a suggestion. */
+export function unknownValue(
+  source: string,
+  expected: string,
+  value: string,
+  known: Iterable<string>,
+): BadInput {
+  const suggestion = closestOf(value, known);
+  const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
+  return new BadInput([`${source}: expected ${expected}, got "${value}"${hint}`]);
+}
+
+/** Receives each warning as a formatted line. */
+export type Warn = (line: string) => void;
+
+/** Throws like {@link stopOnErrors}; if there are only warnings, passes them to `warn`. */
+export function stopOrWarn(problems: Problems, warn: Warn): void {
+  stopOnErrors(problems);
+  for (const problem of problems.list()) warn(formatProblem(problem));
 }

@@ -1,6 +1,6 @@
 /** What a file is, by its first document's own words. */
 
-import type { FileSource } from "../../kube/read/files.js";
+import type { FileSource } from "../../kube/read/file-source.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { SCENARIO_API_VERSION } from "../../scenario/schema/scenario.js";
@@ -55,3 +55,8 @@ const COMMANDS: ReadonlyMap<string, string> = new Map([
   ["Study", "run"],
   ["EtcdStudy", "etcd"],
 ]);
+
+/** The Seatrial kind that a text declares at its top level. It does not parse the text, so it suits large files. */
+export function declaredKind(text: string): string | undefined {
+  return /^kind: *["']?(Scenario|Study|EtcdStudy)\b/m.exec(text)?.[1];
+}

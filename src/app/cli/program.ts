@@ -17,24 +17,24 @@ type AddCommand = (program: Command, run: Run) => void;
 
 /** In the order of the help. Loaded by name: all of them together are most of the product, which takes long to load. */
 const COMMANDS = new Map<string, () => Promise<AddCommand>>([
-  ["init", async () => (await import("./init.js")).addInitCommand],
-  ["ui", async () => (await import("./ui.js")).addUiCommand],
+  ["init", async () => (await import("./commands/init.js")).addInitCommand],
+  ["ui", async () => (await import("./commands/ui.js")).addUiCommand],
   ["run", async () => (await import("./run.js")).addRunCommand],
   ["compare", async () => (await import("./compare.js")).addCompareCommand],
   ["job", async () => (await import("./job.js")).addJobCommand],
   ["merge", async () => (await import("./merge.js")).addMergeCommand],
-  ["plan", async () => (await import("./plan.js")).addPlanCommand],
+  ["plan", async () => (await import("./commands/plan.js")).addPlanCommand],
   ["worst", async () => (await import("./worst.js")).addWorstCommand],
-  ["views", async () => (await import("./believe.js")).addViewsCommand],
+  ["views", async () => (await import("./commands/views.js")).addViewsCommand],
   ["etcd", async () => (await import("./etcd.js")).addEtcdCommand],
-  ["explain", async () => (await import("./explain.js")).addExplainCommand],
-  ["schedule", async () => (await import("./schedule.js")).addScheduleCommand],
-  ["validate", async () => (await import("./validate.js")).addValidateCommand],
-  ["import", async () => (await import("./import.js")).addImportCommand],
-  ["addresses", async () => (await import("./addresses.js")).addAddressesCommand],
-  ["isolation", async () => (await import("./isolation.js")).addIsolationCommand],
-  ["policies", async () => (await import("./policies.js")).addPoliciesCommand],
-  ["schema", async () => (await import("./schema.js")).addSchemaCommand],
+  ["explain", async () => (await import("./commands/explain.js")).addExplainCommand],
+  ["schedule", async () => (await import("./commands/schedule.js")).addScheduleCommand],
+  ["validate", async () => (await import("./commands/validate.js")).addValidateCommand],
+  ["import", async () => (await import("./commands/import.js")).addImportCommand],
+  ["addresses", async () => (await import("./commands/addresses.js")).addAddressesCommand],
+  ["isolation", async () => (await import("./commands/isolation.js")).addIsolationCommand],
+  ["policies", async () => (await import("./commands/policies.js")).addPoliciesCommand],
+  ["schema", async () => (await import("./commands/schema.js")).addSchemaCommand],
 ]);
 
 const EXIT_CODES = `

@@ -1,5 +1,7 @@
 /** Where a command writes: results to the standard output, everything about the run to the standard error. */
 
+import type { Warn } from "../../analysis/input/bad-input.js";
+
 export interface Terminal {
   /** Writes lines to the standard output. */
   out(text: string): void;
@@ -45,5 +47,12 @@ export function processTerminal(): Terminal {
       shown = true;
     },
     width: Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : WIDTH_OF_A_FILE),
+  };
+}
+
+/** Writes warnings to the standard error, unless `--quiet` is given. */
+export function warningsTo(terminal: Terminal, { quiet }: { readonly quiet?: boolean } = {}): Warn {
+  return (line) => {
+    if (quiet !== true) terminal.err(line);
   };
 }

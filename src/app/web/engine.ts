@@ -1,5 +1,6 @@
 /** The simulator as a Web Worker: reads files, runs scenarios, and lends the same script to the workers of its pool. */
 
+import { BadInput } from "../../analysis/input/bad-input.js";
 import { runCell } from "../../analysis/runner/run-cell.js";
 import { errorText } from "../../analysis/runner/worker-messages.js";
 import type { StudyModel } from "../../cluster/model.js";
@@ -55,6 +56,7 @@ async function answer(request: EngineRequest): Promise<EngineReply> {
   try {
     return await answerOf(request);
   } catch (error) {
+    if (error instanceof BadInput) return { kind: "mistakes", lines: error.lines };
     const line = limitReached(error);
     return line === undefined
       ? { kind: "broken", error: errorText(error) }

@@ -1,10 +1,11 @@
 /** From files that were dropped on the page to a scenario: the one among them, or a first one made of manifests. */
+
+import { declaredKind } from "../../analysis/input/file-kind.js";
 import { type ExperimentResult, runExperiment } from "../../analysis/runner/experiment.js";
 import { decodeText } from "../../base/units/text.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { scenarioText } from "../../scenario/init/scenario.js";
-import { sourceOf } from "../../scenario/init/source.js";
-import { tried } from "../../scenario/init/trial.js";
+import { generateScenario, SCENARIO_FILE } from "../../scenario/init/first-scenario.js";
+import { scenarioName } from "../../scenario/init/name.js";
 import type { EngineReply, GivenFile, Opened } from "./messages.js";
 
 export interface OpenOptions {
@@ -50,7 +51,7 @@ export async function openFiles(
 
 function kindOf({ text }: TextFile): string | undefined {
   if (!/^apiVersion: *["']?seatrial\.dev\//m.test(text)) return undefined;
-  return /^kind: *["']?(Scenario|Study|EtcdStudy)\b/m.exec(text)?.[1];
+  return declaredKind(text);
 }
 
 /** `scenario.yaml` before others, what lies higher before what lies deeper. */
@@ -69,13 +70,12 @@ async function firstScenario(
   };
   const given = withTexts(NO_FILES, "", files);
   const paths = [...new Set(files.map(({ path }) => path.split("/", 1)[0] ?? path))];
-  const source = sourceOf({ paths, name: nameFor(paths), out: "" }, given, note);
-  if ("mistakes" in source) return { kind: "mistakes", lines: source.mistakes };
-  tell({ kind: "progress", text: "Looking for nodes that hold it", share: 0 });
+  const name = scenarioName((paths[0] ?? "").replace(/\.(?:ya?ml|json)$/, ""), "cluster");
   let result: ExperimentResult | undefined;
-  const first = await tried(source, PATH, withTexts(given, "", source.files), {
+  const generated = await generateScenario({ paths, name, out: "" }, given, {
     workers,
     tell: note,
+    onSource: () => tell({ kind: "progress", text: "Looking for nodes that hold it", share: 0 }),
     // Its first run is the one that is played.
     run: async (study, how) => {
       result = await runExperiment({ ...study, eventsOf: 0 }, how);
@@ -85,25 +85,11 @@ async function firstScenario(
     onProgress: ({ finished, total }) =>
       tell({ kind: "progress", text: "A trial run", share: finished / total }),
   });
-  if ("mistakes" in first) return { kind: "mistakes", lines: first.mistakes };
+  if ("mistakes" in generated) return { kind: "mistakes", lines: generated.mistakes };
+  const { files: made, source } = generated;
   const isNamed = ({ path }: TextFile): boolean =>
     source.manifests.some((named) => path === named || path.startsWith(`${named}/`));
-  const text = scenarioText(first);
-  trial = result && { text, result };
-  const made = [{ path: PATH, text }, ...source.files];
+  trial = result && { text: made[0]?.text ?? "", result };
   const kept = files.filter((file) => isNamed(file) && !made.some(({ path }) => path === file.path));
-  return { kind: "opened", folder: { path: PATH, files: [...made, ...kept] }, notes };
-}
-
-const PATH = "scenario.yaml";
-
-/** A name as scenarios have them. */
-function nameFor([first = ""]: readonly string[]): string {
-  const name = first
-    .replace(/\.(?:ya?ml|json)$/, "")
-    .toLowerCase()
-    .replace(/[^a-z0-9-]+/g, "-")
-    .slice(0, 63)
-    .replace(/^-+|-+$/g, "");
-  return name === "" ? "cluster" : name;
+  return { kind: "opened", folder: { path: SCENARIO_FILE, files: [...made, ...kept] }, notes };
 }

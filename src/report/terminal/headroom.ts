@@ -1,6 +1,8 @@
 /** Room for more pods as people read it. */
+
 import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import type { Headroom } from "../../analysis/snapshot/headroom.js";
+import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { counted, listLines } from "../../base/text-table.js";
 
 /** Nodes named one by one. */
@@ -23,4 +25,9 @@ function one({ pod, more, limited, nodes, message, reasons }: Headroom): string 
     ...(message === undefined ? [] : ["", `The next is pending: ${message}`]),
     ...(binding === undefined ? [] : [`  What binds: ${binding.text}.`]),
   ].join("\n");
+}
+
+export function headroomJson(headrooms: readonly Headroom[]): string {
+  const headroom = headrooms.map((one) => ({ ...one, nodes: Object.fromEntries(one.nodes) }));
+  return JSON.stringify({ headroom }, omitReasons, 2);
 }

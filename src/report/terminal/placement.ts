@@ -1,37 +1,9 @@
 /** Placements as kubectl would list pods, what is left over and why, and how full the zones are. */
+
+import type { PlacementReport, PlacementRow } from "../../analysis/snapshot/queries/placement-report.js";
 import type { Share, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
 import type { HeldPod } from "../../analysis/snapshot/what-if.js";
 import { counted, listLines } from "../../base/text-table.js";
-
-export interface PlacementRow {
-  readonly namespace: string;
-  readonly name: string;
-  readonly priority: number;
-  /** undefined: it found none. */
-  readonly node: string | undefined;
-  readonly zone: string | undefined;
-  /** The node that it had to leave. */
-  readonly from: string | undefined;
-  readonly origin: "pending" | "added" | "moved" | "evicted";
-  readonly outcome: "placed" | "pending" | "gated" | "otherScheduler";
-  /** Pods that were evicted for it. */
-  readonly evicted: readonly string[];
-  readonly message: string | undefined;
-}
-
-export interface PlacementReport {
-  readonly rows: readonly PlacementRow[];
-  readonly evicted: ReadonlyMap<string, string>;
-  readonly lost: ReadonlyMap<string, string>;
-  /** Pods that a drain cannot evict. */
-  readonly held: ReadonlyMap<string, HeldPod>;
-  /** Pods of dead nodes that nobody makes again. */
-  readonly stranded: ReadonlyMap<string, string>;
-  /** What binds pending pods, by their message. */
-  readonly causes: ReadonlyMap<string, readonly string[]>;
-  readonly before: readonly ZoneUtilisation[];
-  readonly after: readonly ZoneUtilisation[];
-}
 
 const NONE = "<none>";
 /** With more pods than this it is also told how many went to each node. */

@@ -1,58 +1,14 @@
 /** A plan of several pools as people read it. */
 
-import type { Answer, Counts, Left } from "../../analysis/capacity/estate.js";
+import type { Answer, Counts } from "../../analysis/capacity/estate.js";
 import type { Growth } from "../../analysis/capacity/growth.js";
+import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { StaticPlan } from "../../analysis/capacity/plan.js";
 import type { ReplicaPrice } from "../../analysis/capacity/replicas.js";
 import { countsText, type SearchPool } from "../../analysis/capacity/search.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
 import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, tableLines } from "../../base/text-table.js";
-
-/** One simulation of a variant. */
-export interface Proof {
-  readonly counts: Counts;
-  readonly lost: string | undefined;
-  readonly met: boolean;
-  /** What placement said. */
-  readonly expected: boolean;
-  readonly replications: number;
-  readonly detail: string;
-  readonly left: readonly Left[];
-  /** What binds the pods that are left. */
-  readonly binding?: string;
-  /** The command that plays a failing replication again. */
-  readonly replay?: string;
-  /** The pool that has one node less. */
-  readonly pool?: string;
-  /** What is missing, where no number of nodes helps. */
-  readonly hopeless?: string;
-}
-
-export interface EstatePlan {
-  readonly name: string;
-  readonly policy: string;
-  readonly survive: readonly Survival[];
-  readonly pools: readonly SearchPool[];
-  readonly now: Counts;
-  readonly plan: StaticPlan;
-  readonly proofs: readonly Proof[];
-  readonly simulated: boolean;
-  /** Simulation has seen the answer hold, and one node less of each pool fail. */
-  readonly settled: boolean;
-  /** Why no number of nodes is enough. */
-  readonly hopeless?: string;
-  readonly growth?: Growth & { readonly rate: number; readonly alive: Growth };
-  readonly headroom?: readonly {
-    readonly workload: string;
-    readonly more: readonly { readonly lost: string | undefined; readonly more: number }[];
-  }[];
-  /** Nodes of one size alone; null: no number would do. */
-  readonly sizes?: readonly { readonly size: string; readonly nodes: number | null }[];
-  readonly replicas?: readonly ReplicaPrice[];
-  /** The cheapest counts without a workload's hard rules about other pods; null: none that was tried is enough. */
-  readonly rules?: readonly { readonly workload: string; readonly cost: number | null }[];
-}
 
 const LOSSES: Readonly<Record<Survival, string>> = {
   anyNode: "node",
@@ -70,7 +26,7 @@ export function jointLine(survive: Survival, plan: StaticPlan): string {
   return `All pools at once, ${loss}, by placement: ${countsText(counts)} (the ${least}; --survive ${survive} proves it).`;
 }
 
-export function estatePlanText(report: EstatePlan): string {
+export function multiPoolText(report: MultiPoolReport): string {
   const { plan } = report;
   const blocks = [
     [
@@ -106,7 +62,7 @@ function missingText({ lost, left }: Answer): string {
   return `${state}${counted(left.length, "pod finds", "pods find")} no node${why}`;
 }
 
-function answerLines({ plan, pools, now, hopeless }: EstatePlan): string[] {
+function answerLines({ plan, pools, now, hopeless }: MultiPoolReport): string[] {
   const { search, alone, oneLess } = plan;
   if (hopeless !== undefined) return [`No number of nodes is enough: ${hopeless}.`];
   if (search.counts === null) {
@@ -145,7 +101,7 @@ function answerLines({ plan, pools, now, hopeless }: EstatePlan): string[] {
   return [...table, certainty, ...worse, ...(bind.length === 0 ? [] : ["", "What binds:", ...bind])];
 }
 
-function proofLines({ proofs, simulated, settled }: EstatePlan): string[] {
+function proofLines({ proofs, simulated, settled }: MultiPoolReport): string[] {
   if (!simulated) return ["By placement alone; no simulation has proven it."];
   return [
     settled
@@ -165,7 +121,13 @@ function proofLines({ proofs, simulated, settled }: EstatePlan): string[] {
   ];
 }
 
-function growthLines({ rate, months, limited, after, alive }: NonNullable<EstatePlan["growth"]>): string[] {
+function growthLines({
+  rate,
+  months,
+  limited,
+  after,
+  alive,
+}: NonNullable<MultiPoolReport["growth"]>): string[] {
   const percent = `${number(rate * 100)} %`;
   const last = (growth: Growth): string =>
     growth.limited ? `more than ${growth.months}` : String(growth.months);
@@ -175,7 +137,7 @@ function growthLines({ rate, months, limited, after, alive }: NonNullable<Estate
   ];
 }
 
-function headroomLines(headroom: NonNullable<EstatePlan["headroom"]>): string[] {
+function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>): string[] {
   const states = headroom[0]?.more.map(({ lost }) => (lost === undefined ? "now" : `${lost} lost`)) ?? [];
   return tableLines({
     header: ["more pods that fit", ...states],
@@ -184,7 +146,7 @@ function headroomLines(headroom: NonNullable<EstatePlan["headroom"]>): string[] 
 }
 
 /** Which of two sizes is cheaper depends on what a node of each costs. */
-function sizeLines(sizes: NonNullable<EstatePlan["sizes"]>): string[] {
+function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>): string[] {
   const found = sizes.flatMap(({ size, nodes }) => (nodes === null ? [] : [{ size, nodes }]));
   const [first, second] = [...found].sort((a, b) => b.nodes - a.nodes);
   const lines = sizes.map(({ size, nodes }) =>
@@ -207,7 +169,7 @@ function replicaLines(replicas: readonly ReplicaPrice[]): string[] {
   });
 }
 
-function ruleLines(rules: NonNullable<EstatePlan["rules"]>): string[] {
+function ruleLines(rules: NonNullable<MultiPoolReport["rules"]>): string[] {
   return rules.map(({ workload, cost }) =>
     cost === null
       ? `Without the hard rules of ${workload} about other pods: no counts that were tried are enough.`

@@ -51,7 +51,7 @@ export function scenarioText(first: FirstScenario): string {
     ...trafficLines(first),
     "",
     "  failures: # other kinds and scopes: docs/reference/scenario.md",
-    `    - { name: zone-lost, kind: power, scope: { centre: ${first.zones[0]} }, at: ${formatDuration(first.warmUpUs + QUIET_US)}, for: 10m }`,
+    `    - { name: zone-lost, kind: power, scope: { zone: ${first.zones[0]} }, at: ${formatDuration(first.warmUpUs + QUIET_US)}, for: 10m }`,
     ...promiseLines(first.promises),
   ].join("\n")}\n`;
 }
@@ -66,9 +66,9 @@ function topologyLines(estate: Estate | undefined): string[] {
   return [
     "",
     "  topology: # your zones, and the nodes in them: a guess by what the pods ask for",
-    "    sites:",
+    "    regions:",
     `      - name: ${estate.region}`,
-    "        centres:",
+    "        zones:",
     ...estate.zones.flatMap((zone, index) => [
       `          - name: ${zone}`,
       ...(index === 0

@@ -1,0 +1,80 @@
+/** Evaluates objectives on a scenario's replications, and adds replications while the result is undecided. */
+
+import type { StudyModel } from "../../cluster/model.js";
+import type { Objective } from "../../scenario/objectives.js";
+import {
+  type ExperimentOptions,
+  type ExperimentResult,
+  resultOf,
+  runExperiment,
+} from "../runner/experiment.js";
+import { evaluateObjectives, type Verdict } from "../runner/objectives.js";
+import { planCells } from "../runner/plan.js";
+import { runCells } from "../runner/pool.js";
+import { type Undecided, undecidedOf } from "./certainty.js";
+import type { PlanExecution } from "./plan-options.js";
+
+export interface EvaluatedRuns {
+  readonly result: ExperimentResult;
+  readonly verdicts: readonly Verdict[];
+  readonly undecided: readonly Undecided[];
+}
+
+/** An objective that is still undecided after this many replications stays undecided. */
+const REPLICATIONS_MAX = 5_000;
+
+/**
+ * Runs a scenario with one policy. With `until`, replications are added while a confidence interval contains an
+ * objective's bound and its half-width is more than that fraction of its midpoint.
+ */
+export async function runUntilDecided(
+  compiled: StudyModel,
+  objectives: readonly Objective[],
+  until: number | undefined,
+  options: ExperimentOptions,
+): Promise<EvaluatedRuns> {
+  const study = { ...compiled, options: { ...compiled.options, pendingReasons: true } };
+  let result = await runExperiment(study, options);
+  for (;;) {
+    const { policies, replications } = result.study;
+    const verdicts = evaluateObjectives(objectives, policies, result.summary);
+    const undecided = undecidedOf(verdicts, result.summary);
+    const needed = until === undefined ? 0 : replicationsNeeded(undecided, until, replications);
+    if (!result.complete || needed <= replications) return { result, verdicts, undecided };
+    result = await extended(result, { ...study, replications: needed }, options);
+  }
+}
+
+/** Runs only the replications of `study` that `result` lacks. */
+async function extended(
+  result: ExperimentResult,
+  study: StudyModel,
+  { onProgress, repeatCommand, ...pool }: ExperimentOptions,
+): Promise<ExperimentResult> {
+  let finished = result.outcomes.length;
+  const added = await runCells(study, planCells(1, study.replications).slice(finished), {
+    ...pool,
+    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: study.replications, outcome }),
+  });
+  return resultOf(study, [...result.outcomes, ...added], repeatCommand);
+}
+
+/** At most doubles the count, because the variance of a few runs is only a rough estimate. */
+function replicationsNeeded(undecided: readonly Undecided[], until: number, replications: number): number {
+  const wide = undecided.filter(({ low, high }) => high - low > until * Math.abs(high + low));
+  if (wide.length === 0) return 0;
+  const needed = Math.max(...wide.map((one) => one.replications));
+  return Math.min(needed, 2 * replications, REPLICATIONS_MAX);
+}
+
+/** The runner's options for one batch of a plan's simulations. */
+export function batchOptions(execution: PlanExecution, label: string): ExperimentOptions {
+  const { workers, workerHeapMiB, signal } = execution;
+  const onProgress = execution.onSimulating?.(label);
+  return {
+    workers,
+    ...(workerHeapMiB === undefined ? {} : { workerHeapMiB }),
+    ...(signal === undefined ? {} : { signal }),
+    ...(onProgress === undefined ? {} : { onProgress }),
+  };
+}

@@ -1,0 +1,171 @@
+/** Simulates a scenario with given node counts and one loss, and saves each failing case as a scenario of its own. */
+
+import { dirname, isAbsolute, join, relative } from "node:path";
+import { CAUSES } from "../../base/metrics/conditions.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { quoted } from "../../base/shell-word.js";
+import { counted } from "../../base/text-table.js";
+import type { Model } from "../../cluster/model.js";
+import { writeYaml } from "../../kube/read/yaml.js";
+import { withDocumentedNames } from "../../scenario/aliases.js";
+import { mapPaths } from "../../scenario/paths.js";
+import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
+import { writeFiles } from "../input/files.js";
+import { compileStudy, type OpenedScenario } from "../input/open-scenario.js";
+import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
+import type { Counts, Left } from "./estate.js";
+import { bindingOfRuns } from "./pending.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { strandedPods } from "./stranded.js";
+import type { Loss } from "./survivals.js";
+import { withCounts, withLoss, withScenario } from "./variant.js";
+
+/** The result of one simulation. */
+export interface Proof {
+  readonly counts: Counts;
+  readonly lost: string | undefined;
+  readonly met: boolean;
+  /** What placement predicted for `met`. */
+  readonly expected: boolean;
+  readonly replications: number;
+  readonly detail: string;
+  readonly left: readonly Left[];
+  /** The constraint that keeps the pods of `left` Pending. */
+  readonly binding?: string;
+  /** The command that repeats a failing replication. */
+  readonly replay?: string;
+  /** The pool that has one node fewer than the answer. */
+  readonly pool?: string;
+  /** The cause of the failure, if no number of nodes would fix it. */
+  readonly hopeless?: string;
+}
+
+export class LossSimulator {
+  readonly #opened: OpenedScenario<PlanOptions>;
+  readonly #model: Model;
+  readonly #folder: string;
+  readonly #execution: PlanExecution;
+  readonly #proofs = new Map<string, Proof>();
+
+  constructor(opened: OpenedScenario<PlanOptions>, model: Model, folder: string, execution: PlanExecution) {
+    this.#opened = opened;
+    this.#model = model;
+    this.#folder = folder;
+    this.#execution = execution;
+  }
+
+  get simulations(): number {
+    return this.#proofs.size;
+  }
+
+  async simulate(counts: Counts, loss: Loss | undefined): Promise<Proof> {
+    const key = JSON.stringify([counts, loss?.name]);
+    const proof = this.#proofs.get(key) ?? (await this.#prove(counts, loss));
+    this.#proofs.set(key, proof);
+    return proof;
+  }
+
+  async #prove(counts: Counts, loss: Loss | undefined): Promise<Proof> {
+    const variant = withLoss(withCounts(this.#opened.parsed.scenario, counts), loss, this.#model);
+    const { result, verdicts } = await this.#run(
+      variant,
+      loss === undefined ? "no loss" : `loss of ${loss.name}`,
+    );
+    const runs = result.replications;
+    // A lost pod that is never replaced is not Pending either, so the objectives alone could miss it.
+    const mayWait = waiting(variant.spec.plan?.mayWait ?? []);
+    const strandingRun = runs.find((run) => strandedPods(run, mayWait).size > 0);
+    const stranded = strandingRun === undefined ? [] : [...strandedPods(strandingRun, mayWait)];
+    const failing =
+      runs.find(({ pods }) => pods.some(({ outcome }) => outcome === "Pending")) ?? strandingRun;
+    const hopeless = loss === undefined ? undefined : hopelessText(runs);
+    const failures = [
+      ...verdicts.filter(({ met }) => !met).map(({ detail }) => detail),
+      ...(hopeless === undefined ? [] : [hopeless]),
+      ...stranded.map(([workload, count]) => `${counted(count, "lost pod")} of ${workload} never replaced`),
+    ];
+    const proof: Proof = {
+      counts,
+      lost: loss?.name,
+      met: failures.length === 0 && result.complete,
+      expected: true,
+      replications: result.study.replications,
+      detail: (failures.length > 0 ? failures : verdicts.map(({ detail }) => detail)).join("; "),
+      left: (failing?.pods ?? []).flatMap(({ pod, outcome, message, reasons }) =>
+        outcome === "Pending" ? [{ pod, message, reasons }] : [],
+      ),
+    };
+    if (proof.met) return proof;
+    const [binding] = bindingOfRuns(runs);
+    const counterExample = withCapacityObjectives(
+      variant,
+      stranded.map(([workload]) => workload),
+    );
+    return {
+      ...proof,
+      ...(binding === undefined ? {} : { binding: binding.text }),
+      ...(hopeless === undefined ? {} : { hopeless: `with ${loss?.name} lost, ${hopeless}` }),
+      replay: this.#save(counterExample, failing?.replication ?? 0),
+    };
+  }
+
+  async #run(variant: Scenario, label: string): Promise<EvaluatedRuns> {
+    // The variant sets its own horizon, long enough for the loss to take effect.
+    const { horizon, ...options } = this.#opened.options;
+    const { study, objectives } = await compileStudy({ ...withScenario(this.#opened, variant), options });
+    const runs = await runUntilDecided(
+      study,
+      objectives,
+      options.until,
+      batchOptions(this.#execution, label),
+    );
+    if (this.#execution.signal?.aborted === true) throw new PlanStopped(this.#folder);
+    this.#execution.onFailedRuns?.(runs.result.failed);
+    return runs;
+  }
+
+  /** Writes the scenario to the results folder, and returns the command that repeats the failing replication. */
+  #save(scenario: Scenario, replication: number): string {
+    const name = `counter-example-${this.#proofs.size + 1}.yaml`;
+    const origin = dirname(this.#opened.parsed.file);
+    const rebased = (path: string): string =>
+      isAbsolute(path) ? path : relative(this.#folder, join(origin, path)).replaceAll("\\", "/");
+    const { seed, terms } = this.#model;
+    const { plan, ...spec } = mapPaths(scenarioSchema, scenario, rebased).spec;
+    const text = writeYaml(
+      withDocumentedNames(scenarioSchema, { ...scenario, spec: { ...spec, seed } }, terms),
+    );
+    writeFiles(this.#folder, [{ path: name, text }]);
+    const policy = this.#opened.policies[0]?.argument ?? "default";
+    const words = ["run", join(this.#folder, name), "--policy", policy, "--replication", String(replication)];
+    return ["npx", "seatrial", ...words].map(quoted).join(" ");
+  }
+}
+
+/** Whether a workload's pods may stay Pending. The patterns match pod names, which start with the workload's name. */
+function waiting(mayWait: readonly string[]): (workload: string) => boolean {
+  const patterns = mayWait.map(namePattern);
+  return (workload) =>
+    patterns.some((pattern) => pattern.test(`${workload.slice(workload.indexOf("/") + 1)}-0`));
+}
+
+/** Why lost pods are not replaced, if the cause has nothing to do with the number of nodes. */
+function hopelessText(runs: readonly Replication[]): string | undefined {
+  const rows = runs.flatMap(({ conditions = [] }) => conditions);
+  const leaderless = rows.find(({ condition, untilUs }) => condition === "noLeader" && untilUs === null);
+  if (leaderless !== undefined) {
+    const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
+    return `${leaderless.of} has no leader any more${why}: nothing that is lost is replaced`;
+  }
+  const tolerated = rows.find(({ condition, cause }) => condition === "notReplaced" && cause === "tolerated");
+  if (tolerated === undefined) return undefined;
+  return `${counted(tolerated.amount, "pod")} of ${tolerated.of} not replaced: ${CAUSES.tolerated}`;
+}
+
+/** Adds objectives that these workloads miss, so that running the counter-example shows the failure. */
+function withCapacityObjectives(scenario: Scenario, workloads: readonly string[]): Scenario {
+  const { spec } = scenario;
+  const added = workloads.map((of) => ({ metric: "fullCapacity", of, atMost: spec.horizon }));
+  return { ...scenario, spec: { ...spec, objectives: [...(spec.objectives ?? []), ...added] } };
+}

@@ -1,0 +1,155 @@
+/** Finds the smallest node count of one pool that meets the objectives, by simulating each count that bisection asks for. */
+
+import { join } from "node:path";
+import { VERSION } from "../../base/version.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { PlanRange } from "../../scenario/compile/compile.js";
+import { BadInput, stopOnErrors } from "../input/bad-input.js";
+import {
+  checkPool,
+  compileStudy,
+  type OpenedScenario,
+  repeatCommand,
+  resultsFolder,
+} from "../input/open-scenario.js";
+import { studyInputs } from "../input/provenance.js";
+import { writeResult } from "../results/csv.js";
+import { makeFolder, writeKept } from "../results/results-folder.js";
+import type { BindingConstraint } from "../snapshot/binding.js";
+import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
+import { type CapacityResult, type Evaluation, findCapacity, type Judgement } from "./bisection.js";
+import type { Undecided } from "./certainty.js";
+import { bindingOfRuns } from "./pending.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+
+/** The verdict on one node count. */
+interface CountVerdict extends Judgement {
+  /** Set if more replications were run than the scenario asks for. */
+  readonly replications?: number;
+  /** Objectives whose confidence interval contains the bound. */
+  readonly undecided?: readonly Undecided[];
+  /** The constraint that keeps most of the Pending pods off the nodes. */
+  readonly binding?: BindingConstraint;
+}
+
+export type CountEvaluation = Evaluation & CountVerdict;
+
+export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict> {
+  readonly name: string;
+  readonly policy: string | undefined;
+}
+
+export interface SinglePoolPlan {
+  readonly kind: "singlePool";
+  readonly isFeasible: boolean;
+  readonly folder: string;
+  readonly report: SinglePoolReport;
+  readonly scenario: OpenedScenario;
+  /** The command that repeats all replications of one evaluation. */
+  readonly replayCommand: (evaluation: CountEvaluation) => string;
+}
+
+interface Search {
+  readonly opened: OpenedScenario<PlanOptions>;
+  readonly pool: string;
+  readonly folder: string;
+  readonly execution: PlanExecution;
+}
+
+/** Writes the results of each evaluated count to `nodes-COUNT` below the results folder. */
+export async function planSinglePool(
+  opened: OpenedScenario<PlanOptions>,
+  execution: PlanExecution,
+): Promise<SinglePoolPlan> {
+  const base = await compileStudy(opened);
+  const range = rangeOf(opened, base.plan);
+  const { pool, min, max } = range;
+  if (base.objectives.length === 0) {
+    throw new BadInput([
+      `${opened.file}: expected spec.objectives: plan looks for the fewest nodes that meet them`,
+    ]);
+  }
+  // The smallest pool has the fewest node names, so a reference to a missing node fails here, before any run.
+  await compileStudy(opened, [{ pool, count: min }]);
+  const { name } = base.study.model;
+  const folder = resultsFolder(opened.options, name, "-plan");
+  makeFolder(folder);
+  for (const line of base.warnings) execution.onWarning?.(line);
+  execution.onSearch?.(range, base.study);
+  const found = await findCapacity({
+    min,
+    max,
+    evaluate: (count) => evaluateCount({ opened, pool, folder, execution }, count),
+    onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
+  });
+  return {
+    kind: "singlePool",
+    isFeasible: found.count !== null,
+    folder,
+    report: { name, ...range, policy: opened.policies[0]?.name, ...found },
+    scenario: opened,
+    replayCommand: ({ count, replications }) => replayCommand(opened, { pool, count }, replications),
+  };
+}
+
+function rangeOf(
+  { file, parsed, options }: OpenedScenario<PlanOptions>,
+  written: PlanRange | undefined,
+): PlanRange {
+  const pool = options.pool ?? written?.pool;
+  const min = options.min ?? written?.min ?? 1;
+  const max = options.max ?? written?.max;
+  if (pool === undefined || max === undefined) {
+    const missing = pool === undefined ? "--pool centre/pool" : "--max";
+    throw new BadInput([`${missing}: expected it, since ${file} has no spec.plan that says so`]);
+  }
+  const problems = new Problems();
+  checkPool(parsed, pool, "--pool", problems);
+  stopOnErrors(problems);
+  if (min > max) throw new BadInput([`--min: expected at most the maximum of ${max}, got ${min}`]);
+  return { pool, min, max };
+}
+
+async function evaluateCount(
+  { opened, pool, folder, execution }: Search,
+  count: number,
+): Promise<CountVerdict> {
+  const nodes = [{ pool, count }];
+  const { study, objectives } = await compileStudy(opened, nodes);
+  const { result, verdicts, undecided } = await runUntilDecided(study, objectives, opened.options.until, {
+    ...batchOptions(execution, `${count} nodes`),
+    repeatCommand: (run) => repeatCommand(opened, run, nodes),
+  });
+  if (execution.signal?.aborted === true) throw new PlanStopped(folder);
+  execution.onFailedRuns?.(result.failed);
+  const { replications } = result.study;
+  const isExtended = replications > study.replications;
+  const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
+  const inputs = studyInputs(asRun, study, { nodes });
+  const own = join(folder, `nodes-${count}`);
+  const { complaints } = writeKept(own, () => writeResult(own, result, { version: VERSION, inputs }));
+  for (const line of complaints) execution.onWriteError?.(line);
+  if (result.failed.length > 0) throw new PlanStopped(folder);
+  const missed = verdicts.filter(({ met }) => !met);
+  const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];
+  return {
+    met: missed.length === 0,
+    detail: (missed.length > 0 ? missed : verdicts).map(({ detail }) => detail).join("; "),
+    ...(undecided.length === 0 ? {} : { undecided }),
+    ...(isExtended ? { replications } : {}),
+    ...(binding === undefined ? {} : { binding }),
+  };
+}
+
+function replayCommand(
+  opened: OpenedScenario,
+  nodes: { pool: string; count: number },
+  more: number | undefined,
+): string {
+  const seed = opened.options.seed ?? String(opened.parsed.scenario.spec.seed ?? "1");
+  const policy = opened.policies[0]?.name ?? "default";
+  const single = repeatCommand(opened, { policy, replication: 0, seed }, [nodes]);
+  const replications = more ?? opened.options.replications;
+  const all = replications === undefined ? "" : ` --replications ${replications}`;
+  return single.replace(" --replication 0", all).replace(/ --workers 0$/, "");
+}

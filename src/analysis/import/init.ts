@@ -1,0 +1,54 @@
+/** Writes a first scenario for the user's manifests into a folder. */
+
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { generateScenario, SCENARIO_FILE } from "../../scenario/init/first-scenario.js";
+import { servedServices } from "../../scenario/init/scenario.js";
+import type { TrialOptions } from "../../scenario/init/trial.js";
+import { BadInput } from "../input/bad-input.js";
+import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
+import { projectName } from "./names.js";
+import type { ImportedScenario } from "./write-scenario.js";
+
+export interface InitOptions extends TrialOptions {
+  /** The scenario's folder. */
+  readonly out: string;
+  /** Called with the scenario's name once the input is read. */
+  readonly onStart?: (name: string) => void;
+}
+
+export interface InitializedScenario extends ImportedScenario {
+  readonly zones: number;
+  /** The number of Services that receive traffic. */
+  readonly services: number;
+}
+
+/** Overwrites nothing. `nodes` is 0 in the result if the input has its own Node objects. */
+export async function initScenario(
+  paths: readonly string[],
+  options: InitOptions,
+): Promise<InitializedScenario> {
+  const { out } = options;
+  const file = join(out, SCENARIO_FILE);
+  if (existsSync(file)) {
+    throw new BadInput([`${file}: is there already; --out DIR puts a new one into another folder`]);
+  }
+  const name = projectName(paths, out);
+  const generated = await generateScenario({ paths, name, out }, userFiles(), {
+    ...options,
+    onSource: ({ files }) => {
+      refuseToOverwrite(out, files, false);
+      options.onStart?.(name);
+    },
+  });
+  if ("mistakes" in generated) throw new BadInput(generated.mistakes);
+  const { files, source, scenario } = generated;
+  const { pools = [], zones = [] } = scenario.estate ?? {};
+  return {
+    paths: writeFiles(out, files),
+    nodes: zones.length * pools.reduce((sum, { count }) => sum + count, 0),
+    zones: scenario.zones.length,
+    objects: source.objects.length,
+    services: servedServices(source.objects).length,
+  };
+}

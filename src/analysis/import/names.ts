@@ -1,0 +1,19 @@
+/** Names for generated scenarios, derived from paths. */
+
+import { basename, resolve } from "node:path";
+import { scenarioName } from "../../scenario/init/name.js";
+
+/** A scenario name made of the last part of a path. */
+export function nameOfPath(path: string): string {
+  return scenarioName(basename(resolve(path)), "imported");
+}
+
+/** Names that manifest folders have in many projects, and that therefore say nothing about this one. */
+const GENERIC = /^(?:\.|-|k8s|kubernetes|manifests?|deploy(?:ment)?s?|release|yaml|base|config)$/i;
+
+/** The name of the first input file or folder, or of its nearest parent if that name is generic. */
+export function projectName([first = "."]: readonly string[], out: string): string {
+  const path = first === "-" ? resolve(out) : resolve(first.replace(/\.(?:ya?ml|json)$/, ""));
+  const steps = path.split(/[/\\]/).filter((step) => step !== "");
+  return nameOfPath(steps.findLast((step) => !GENERIC.test(step) && !/[*?]/.test(step)) ?? out);
+}

@@ -1,0 +1,119 @@
+/** Writes the tasks of a trace to `tasks.csv` as they are read, and keeps the totals that its scenario needs. */
+
+import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Machine, TraceTask } from "../../kube/traces/format.js";
+import { TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
+import { CHUNK_LENGTH } from "./streams.js";
+
+export const TASKS_FILE = "tasks.csv";
+
+/** Which tasks to keep, and the machine that the trace's relative sizes refer to. */
+export interface TaskSelection {
+  /** In millicores. */
+  readonly cpu: number;
+  /** In MiB. */
+  readonly memory: number;
+  /** Leaves out tasks that arrive earlier. */
+  readonly from?: Micros;
+  /** Keeps only tasks that arrive within this time after `from`. */
+  readonly span?: Micros;
+  /** Keeps only this fraction of the tasks, evenly spaced. */
+  readonly fraction?: number;
+}
+
+export class TaskTable {
+  count = 0;
+  pods = 0;
+  lastSeconds = 0;
+  readonly #folder: string;
+  readonly #file: number;
+  readonly #fromSeconds: number;
+  readonly #untilSeconds: number;
+  readonly #fraction: number;
+  #seen = 0;
+  /** Unwritten lines are kept as bytes; as strings they would live long enough to burden the garbage collector. */
+  readonly #bytes = Buffer.allocUnsafe(CHUNK_LENGTH);
+  #length = 0;
+  #isKept = false;
+  readonly #demand = { cpu: new TraceDemand(), memory: new TraceDemand() };
+  readonly #machine: Machine;
+
+  constructor(folder: string, { from = 0, span, fraction = 1, cpu, memory }: TaskSelection) {
+    this.#machine = { cpuMilli: cpu, memoryMib: memory };
+    this.#folder = folder;
+    this.#fromSeconds = from / SECOND;
+    this.#untilSeconds = span === undefined ? Number.POSITIVE_INFINITY : (from + span) / SECOND;
+    this.#fraction = fraction;
+    mkdirSync(folder, { recursive: true });
+    this.#file = openSync(this.#partial, "w");
+    this.#write(TASKS_HEADER);
+  }
+
+  get #partial(): string {
+    return join(this.#folder, `${TASKS_FILE}.partial`);
+  }
+
+  add(task: TraceTask): void {
+    if (task.atSeconds < this.#fromSeconds || task.atSeconds >= this.#untilSeconds) return;
+    const before = Math.floor(this.#seen * this.#fraction);
+    this.#seen += 1;
+    if (Math.floor(this.#seen * this.#fraction) === before) return;
+    const atSeconds = task.atSeconds - this.#fromSeconds;
+    this.count += 1;
+    this.pods += task.pods;
+    this.lastSeconds = Math.max(this.lastSeconds, atSeconds);
+    const { cpuMilli, memoryMib } = this.#machine;
+    this.#demand.cpu.add((task.cpuMilli * task.pods) / cpuMilli, atSeconds, task.seconds);
+    this.#demand.memory.add((task.memoryMib * task.pods) / memoryMib, atSeconds, task.seconds);
+    this.#write(taskLine({ ...task, atSeconds }));
+  }
+
+  /** The mean demand while tasks arrive, in machines: of CPU or of memory, whichever is higher. */
+  meanMachines(): number {
+    const { cpu, memory } = this.#demand;
+    return Math.max(cpu.mean(this.lastSeconds), memory.mean(this.lastSeconds));
+  }
+
+  /** Gives the finished table its final name. */
+  keep(): void {
+    this.#flush();
+    renameSync(this.#partial, join(this.#folder, TASKS_FILE));
+    this.#isKept = true;
+  }
+
+  close(): void {
+    closeSync(this.#file);
+    if (!this.#isKept) rmSync(this.#partial, { force: true });
+  }
+
+  /** Lines are ASCII, so one character is one byte. */
+  #write(line: string): void {
+    if (this.#length + line.length > CHUNK_LENGTH) this.#flush();
+    this.#length += this.#bytes.write(line, this.#length, "latin1");
+  }
+
+  #flush(): void {
+    writeFileSync(this.#file, this.#bytes.subarray(0, this.#length));
+    this.#length = 0;
+  }
+}
+
+/** Sums the demand of tasks in machine-seconds. A task without an end counts from its arrival on. */
+class TraceDemand {
+  #ending = 0;
+  #staying = 0;
+  #stayingFrom = 0;
+
+  add(machines: number, atSeconds: number, seconds: number | undefined): void {
+    if (seconds === undefined) {
+      this.#staying += machines;
+      this.#stayingFrom += machines * atSeconds;
+    } else this.#ending += machines * seconds;
+  }
+
+  mean(spanSeconds: number): number {
+    return (this.#ending + this.#staying * spanSeconds - this.#stayingFrom) / Math.max(1, spanSeconds);
+  }
+}

@@ -1,0 +1,164 @@
+/** Converts a published trace of any size to a table of tasks and a scenario that replays it, in constant memory. */
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { formatDuration, MINUTE, SECOND } from "../../base/units/time.js";
+import { expandPaths } from "../../kube/read/files.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
+import {
+  type Machine,
+  RowProblems,
+  type TableReader,
+  type TraceContext,
+  type TraceFormat,
+} from "../../kube/traces/format.js";
+import { LineFeeder } from "../../kube/traces/lines.js";
+import { BadInput, stopOnErrors, type Warn } from "../input/bad-input.js";
+import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
+import { nameOfPath } from "./names.js";
+import { decompressedChunks } from "./streams.js";
+import { TASKS_FILE, type TaskSelection, TaskTable } from "./task-table.js";
+import type { ImportTarget } from "./write-scenario.js";
+
+/** The names are those of the flags of `seatrial import FORMAT`. */
+export interface TraceImportOptions extends ImportTarget, TaskSelection {
+  /** The table of machine or task types, for the formats that have one. */
+  readonly types?: string;
+  /** The number of machines. Default: enough for a mean demand of 70 %. */
+  readonly nodes?: number;
+  readonly skipBadRows?: boolean;
+}
+
+export interface TraceImportObserver {
+  readonly warn: Warn;
+  readonly onProgress?: (file: string, bytesRead: number) => void;
+}
+
+export interface ImportedTrace {
+  readonly tasksFile: string;
+  readonly scenarioFile: string;
+  readonly tasks: number;
+  readonly pods: number;
+}
+
+/** `written` lists the files of the trace in order, or patterns. Throws {@link BadInput}. */
+export async function importTrace(
+  format: TraceFormat,
+  written: readonly string[],
+  options: TraceImportOptions,
+  observer: TraceImportObserver,
+): Promise<ImportedTrace> {
+  const problems = new Problems();
+  const files = written.flatMap((path) =>
+    existsSync(path) ? [path] : expandPaths([path], userFiles(), problems),
+  );
+  for (const path of [...files, ...(options.types === undefined ? [] : [options.types])]) {
+    if (!existsSync(path) || statSync(path).isDirectory())
+      problems.addFileError(path, "expected a file that can be read");
+  }
+  stopOnErrors(problems);
+  const { out, force = false } = options;
+  refuseToOverwrite(
+    out,
+    [
+      { path: TASKS_FILE, text: "" },
+      { path: "scenario.yaml", text: "" },
+    ],
+    force,
+  );
+  const table = new TaskTable(out, options);
+  try {
+    const rows = new RowProblems();
+    const machine: Machine = { cpuMilli: options.cpu, memoryMib: options.memory };
+    const context: TraceContext = { machine, rows, emit: (task) => table.add(task) };
+    const tasks = await readerOf(format, context, options, observer);
+    for (const file of files) await readTable(file, tasks, rows, observer);
+    tasks.end();
+    const isWrong = rows.count > 0 && options.skipBadRows !== true;
+    const more = rows.count - rows.kept.length;
+    const lines = [
+      ...rows.kept.map((problem) => formatProblem(isWrong ? problem : { ...problem, severity: "warning" })),
+      ...(more > 0 ? [`${more} more rows are not as published`] : []),
+    ];
+    if (isWrong) throw new BadInput([...lines, "--skip-bad-rows leaves them out"]);
+    for (const line of lines) observer.warn(line);
+    if (table.count === 0) throw new BadInput([`${files.join(" ")}: expected tasks, but none is left`]);
+    table.keep();
+  } finally {
+    table.close();
+  }
+  const [scenario = ""] = writeFiles(out, [
+    { path: "scenario.yaml", text: scenarioText(format, options, table) },
+  ]);
+  return { tasksFile: join(out, TASKS_FILE), scenarioFile: scenario, tasks: table.count, pods: table.pods };
+}
+
+async function readerOf(
+  format: TraceFormat,
+  context: TraceContext,
+  { types }: TraceImportOptions,
+  observer: TraceImportObserver,
+): Promise<TableReader> {
+  if (format.types === undefined || types === undefined) return format.read(context);
+  const [first, tasks] = format.types.read(context);
+  await readTable(types, first, context.rows, observer);
+  first.end();
+  return tasks;
+}
+
+async function readTable(
+  file: string,
+  table: TableReader,
+  rows: RowProblems,
+  observer: TraceImportObserver,
+): Promise<void> {
+  const feeder = new LineFeeder(file, rows, (line, cellsOf) => table.line(line, cellsOf));
+  let bytes = 0;
+  try {
+    for await (const chunk of decompressedChunks(file)) {
+      feeder.write(chunk);
+      bytes += chunk.length;
+      observer.onProgress?.(file, bytes);
+    }
+  } catch (error) {
+    throw new BadInput([`${file}: ${error instanceof Error ? error.message : String(error)}`]);
+  }
+  feeder.end();
+}
+
+/** The default number of machines puts the mean demand at this fraction of their capacity. */
+const TARGET_UTILISATION = 0.7;
+
+function scenarioText(format: TraceFormat, options: TraceImportOptions, table: TaskTable): string {
+  const { cpu, memory, nodes, out } = options;
+  const count = nodes ?? Math.max(1, Math.ceil(table.meanMachines() / TARGET_UTILISATION));
+  const horizon = (Math.floor((table.lastSeconds * SECOND) / MINUTE) + 1) * MINUTE;
+  return `# Question: how do ways of placing pods compare on ${format.description}?
+#
+# The trace says what ran, not on how many of which machines: they are set here.
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata:
+  name: ${nameOfPath(out)}
+spec:
+  seed: "1"
+  replications: 8
+  horizon: ${formatDuration(horizon)}
+
+  controlPlane: { mode: ideal }
+
+  topology:
+    sites:
+      - name: site
+        centres:
+          - name: centre
+            nodePools:
+              - { name: machine, count: ${count}, allocatable: { cpu: "${cpu / 1000}", memory: ${memory}Mi, pods: "1000" } }
+
+  workload:
+    traces:
+      # resampled: each replication draws other tasks for the same moments, so that intervals say something
+      - tasks: { file: ${TASKS_FILE}, order: resampled }
+
+  policies: [default, BestFit, WorstFit]
+`;
+}

@@ -1,0 +1,36 @@
+/** Validates a generated scenario and writes its folder. */
+
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
+import { loadScenario } from "../../scenario/compile/compile.js";
+import { stopOrWarn, type Warn } from "../input/bad-input.js";
+import { refuseToOverwrite, writeFiles } from "../input/files.js";
+
+export interface ImportTarget {
+  /** The scenario's folder. */
+  readonly out: string;
+  /** Overwrites existing files. */
+  readonly force?: boolean;
+}
+
+export interface ImportedScenario {
+  /** The written files, `scenario.yaml` first. */
+  readonly paths: readonly string[];
+  readonly nodes: number;
+  readonly objects: number;
+}
+
+/** Writes nothing unless the scenario compiles. */
+export function writeScenario(
+  files: readonly TextFile[],
+  { out, force }: ImportTarget,
+  warn: Warn,
+): ImportedScenario {
+  const { study, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+  stopOrWarn(problems, warn);
+  refuseToOverwrite(out, files, force === true);
+  return {
+    paths: writeFiles(out, files),
+    nodes: study?.model.topology.nodes.length ?? 0,
+    objects: study?.model.objects.length ?? 0,
+  };
+}

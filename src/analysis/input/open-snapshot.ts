@@ -1,0 +1,114 @@
+/** Reads the inputs of the analyses that place pods without simulating time. */
+
+import type { Micros } from "../../base/units/time.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { Problems } from "../../kube/read/problems.js";
+import { readYaml } from "../../kube/read/yaml-reader.js";
+import { PriorityClasses } from "../../kube/rules/admission.js";
+import type { ProfileSpec } from "../../policies/framework/types.js";
+import { defaultProfile } from "../../policies/profiles.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
+import { VOLUME_KINDS } from "../snapshot/cluster.js";
+import { type ReadObjects, readObjects } from "../snapshot/read.js";
+import { BadInput, stopOnErrors, stopOrWarn, type Warn } from "./bad-input.js";
+import { userFiles } from "./files.js";
+import { isScenario, type OpenedSnapshot, scenarioSnapshot } from "./scenario-snapshot.js";
+
+export interface SnapshotFiles {
+  readonly snapshot: readonly string[];
+  readonly config?: string;
+  readonly add?: readonly string[];
+  readonly strict?: boolean;
+  /** For a scenario: start with its pods placed rather than Pending. */
+  readonly settled?: boolean;
+  /** For a scenario: take the cluster at this time of its first run. */
+  readonly at?: Micros;
+}
+
+/** Throws {@link BadInput} with all validation errors. */
+export function openSnapshot(
+  { snapshot, config, add = [], strict = false, settled = false, at }: SnapshotFiles,
+  warn: Warn,
+): OpenedSnapshot {
+  const problems = new Problems();
+  const from = userFiles();
+  const [first = "", ...more] = snapshot;
+  if (more.length === 0 && isScenario(first, from)) {
+    const moment = { isSettled: settled || add.length > 0, atUs: at };
+    const input = scenarioSnapshot(first, from, moment, warn);
+    const added = readObjects(add, from, problems);
+    const profiles = config === undefined ? input.profiles : readProfiles(config, from, problems, "warning");
+    stopOnErrors(problems);
+    return { ...input, added, profiles };
+  }
+  if (at !== undefined)
+    throw new BadInput([`--at: expected a scenario, whose run has moments, got ${snapshot.join(" ")}`]);
+  const unmodelled = strict ? "error" : "warning";
+  const read = readObjects(snapshot, from, problems, { unmodelled, isSnapshot: true });
+  if (!problems.hasErrors && !read.objects.some(({ kind }) => kind === "Node")) {
+    problems.addFileError(snapshot.join(" "), "expected Node objects (kubectl get nodes,pods,… -A -o yaml)");
+  }
+  const added = readObjects(add, from, problems, { unmodelled });
+  const profiles =
+    config === undefined ? [defaultProfile()] : readProfiles(config, from, problems, unmodelled);
+  warnOfMissingVolumes([...read.objects, ...added.objects], snapshot.join(" "), problems);
+  const prioritized = withPriorities(read, snapshot.join(" "), problems);
+  stopOrWarn(problems, warn);
+  const leftOut = [...read.leftOut, ...added.leftOut].map(([kind, count]) => `${count} ${kind}`);
+  if (leftOut.length > 0) warn(`left out, deciding nothing about placement: ${leftOut.join(", ")}`);
+  return { snapshot: prioritized, added, profiles };
+}
+
+/** If pods have claims but there is no volume object at all, the snapshot was probably taken without them. */
+function warnOfMissingVolumes(objects: readonly KubernetesObject[], file: string, problems: Problems): void {
+  if (objects.some(({ kind }) => VOLUME_KINDS.includes(kind))) return;
+  const claiming = objects.find(
+    (object) =>
+      object.kind === "Pod" &&
+      object.spec.nodeName === undefined &&
+      object.spec.volumes.some(({ claimName, ephemeral }) => (claimName ?? ephemeral) !== undefined),
+  );
+  if (claiming === undefined) return;
+  const { namespace, name } = claiming.metadata;
+  const message = `pod ${namespace}/${name} has claims, but there is no volume object here: volumes are not looked at (kubectl get pv,pvc,storageclasses,csinodes)`;
+  problems.add({ file, path: "", message, severity: "warning" });
+}
+
+function readProfiles(
+  file: string,
+  from: FileSource,
+  problems: Problems,
+  unmodelled: "error" | "warning",
+): readonly ProfileSpec[] {
+  const text = from.readFile(file);
+  if (text === undefined) {
+    problems.addFileError(file, "expected a KubeSchedulerConfiguration that can be read");
+    return [];
+  }
+  const [document] = readYaml(text, file, problems);
+  if (document === undefined) {
+    if (!problems.hasErrors)
+      problems.addFileError(file, "expected a KubeSchedulerConfiguration, found nothing");
+    return [];
+  }
+  const shelf = new Set(POLICY_REGISTRY.map(({ name }) => name));
+  const place = { document, at: [] };
+  const options = { unmodelled };
+  return readSchedulerConfiguration(document.data, place, shelf, problems, options)?.profiles ?? [];
+}
+
+/** Pods from a cluster carry their priority; a hand-written pod may name only its PriorityClass. */
+function withPriorities(read: ReadObjects, file: string, problems: Problems): ReadObjects {
+  const classes = new PriorityClasses(read.objects);
+  const raw = new Map(read.raw);
+  const objects = read.objects.map((object): KubernetesObject => {
+    if (object.kind !== "Pod" || object.spec.priority !== undefined) return object;
+    const path = `Pod ${object.metadata.namespace}/${object.metadata.name}: spec`;
+    const admitted = { ...object, spec: classes.admit(object.spec, path, file, problems) };
+    raw.set(admitted, read.raw.get(object) ?? {});
+    return admitted;
+  });
+  return { ...read, objects, raw };
+}

@@ -1,0 +1,97 @@
+/** Turns a scenario into a snapshot: its nodes, and the pods of its manifests, either Pending or placed. */
+
+import { formatDuration, type Micros } from "../../base/units/time.js";
+import { objectsAt } from "../../cluster/store/objects-at.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import type { ProfileSpec } from "../../policies/framework/types.js";
+import { loadScenario } from "../../scenario/compile/compile.js";
+import type { ScenarioFile } from "../../scenario/scenario.js";
+import { PlanEstate } from "../capacity/estate.js";
+import { movedPod } from "../snapshot/changes.js";
+import type { RawObject, ReadObjects } from "../snapshot/read.js";
+import { BadInput, stopOrWarn, type Warn } from "./bad-input.js";
+import { declaredKind } from "./file-kind.js";
+import { writtenManifests } from "./written-manifests.js";
+
+/** Looks only at the start of the file, because a snapshot may be too large to read twice. */
+export function isScenario(path: string, from: FileSource): boolean {
+  if (path === "-" || from.list(path) !== undefined) return false;
+  for (const chunk of from.readChunks?.(path, { offset: 0, length: HEAD_BYTES }) ?? []) {
+    return declaredKind(new TextDecoder().decode(chunk)) === "Scenario";
+  }
+  return false;
+}
+const HEAD_BYTES = 1 << 14;
+
+export interface OpenedSnapshot {
+  readonly snapshot: ReadObjects;
+  /** Manifests to apply to the snapshot. */
+  readonly added: ReadObjects;
+  readonly profiles: readonly ProfileSpec[];
+  /** true: the snapshot is known to contain every claim and volume. */
+  readonly volumes?: boolean;
+}
+
+export interface ScenarioMoment {
+  /** true: the scenario's first policy has placed the pods. false: they are Pending. */
+  readonly isSettled: boolean;
+  /** The time in the first run at which to take the snapshot; undefined: before the run. */
+  readonly atUs: Micros | undefined;
+}
+
+export function scenarioSnapshot(
+  file: string,
+  from: FileSource,
+  { isSettled, atUs }: ScenarioMoment,
+  warn: Warn,
+): OpenedSnapshot {
+  const { study, scenario, problems } = loadScenario(file, from);
+  stopOrWarn(problems, warn);
+  const profiles = study?.policies[0]?.profiles ?? [];
+  const nothing = {
+    objects: [],
+    raw: new Map<KubernetesObject, RawObject>(),
+    leftOut: new Map<string, number>(),
+  };
+  if (study === undefined || scenario === undefined) return { snapshot: nothing, added: nothing, profiles };
+  const [policy] = study.policies;
+  if (atUs !== undefined && policy !== undefined) {
+    const { horizonUs } = study.model;
+    if (atUs > horizonUs)
+      throw new BadInput([
+        `--at: expected a moment of the run, which ends at ${formatDuration(horizonUs)}, got ${formatDuration(atUs)}`,
+      ]);
+    const objects = objectsAt(study.model, policy, 0, atUs);
+    return { snapshot: { ...nothing, objects }, added: nothing, profiles, volumes: true };
+  }
+  const estate = new PlanEstate(study.model, { profiles, seed: study.model.seed, survive: [] });
+  const { objects } = estate.made({});
+  const raw = manifestsOf(study.model.objects, scenario, from);
+  if (!isSettled) return { snapshot: { ...nothing, objects, raw }, added: nothing, profiles };
+  const placed = estate.place({});
+  const pods = Array.from(placed.pods, ({ object, node }) =>
+    node === undefined ? object : movedPod(object, node),
+  );
+  const others = objects.filter(({ kind }) => kind !== "Pod");
+  return { snapshot: { ...nothing, objects: [...others, ...pods], raw }, added: nothing, profiles };
+}
+
+/** Pairs each compiled object with the manifest that it came from. */
+function manifestsOf(
+  objects: readonly KubernetesObject[],
+  scenario: ScenarioFile,
+  from: FileSource,
+): Map<KubernetesObject, RawObject> {
+  const keyOf = ({ kind, metadata }: KubernetesObject): string =>
+    `${kind}/${metadata.namespace}/${metadata.name}`;
+  const written = new Map(
+    Array.from(writtenManifests(scenario, from), ([object, raw]) => [keyOf(object), raw]),
+  );
+  return new Map(
+    objects.flatMap((object) => {
+      const raw = written.get(keyOf(object));
+      return raw === undefined ? [] : [[object, raw] as const];
+    }),
+  );
+}

@@ -1,0 +1,28 @@
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { expandPaths } from "../../kube/read/files.js";
+import { readDocuments } from "../../kube/read/json-documents.js";
+import { readManifests } from "../../kube/read/manifests.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { pathBeside } from "../../scenario/paths.js";
+import type { ScenarioFile } from "../../scenario/scenario.js";
+
+/** The manifests of a valid scenario as their author wrote them, in order, by the object read from each. */
+export function writtenManifests(
+  parsed: ScenarioFile,
+  from: FileSource,
+): Map<KubernetesObject, Record<string, unknown>> {
+  const { manifests = [], objects = [] } = parsed.scenario.spec.workload ?? {};
+  const problems = new Problems();
+  const raw = new Map<KubernetesObject, Record<string, unknown>>();
+  const paths = manifests.flatMap((path) => expandPaths([pathBeside(parsed.file, path)], from, problems));
+  const documents = [...new Set(paths)].flatMap((path) => [...readDocuments(path, from, problems)]);
+  const inline = objects.map(
+    (data): YamlDocument => ({ file: parsed.file, data, positionOf: () => ({ line: 1, column: 1 }) }),
+  );
+  readManifests([...documents, ...inline], problems, {
+    onObject: (object, field) => raw.set(object, field.value as Record<string, unknown>),
+  });
+  return raw;
+}

@@ -1,0 +1,37 @@
+/** Looks inside one run by simulating it again. The command line and the web page share these functions. */
+
+import type { Micros } from "../../base/units/time.js";
+import type { Model, PolicyModel } from "../../cluster/model.js";
+import { type NodeSight, nodeSights } from "../../cluster/node-views/node-sights.js";
+import { objectsAt } from "../../cluster/store/objects-at.js";
+import { loadPolicy } from "../../policies/load.js";
+import { registryWith } from "../../policies/registry.js";
+import { unknownValue } from "../input/bad-input.js";
+import { PlacementCluster } from "../snapshot/cluster.js";
+import { Explainer, type Explanation } from "../snapshot/explain.js";
+
+/** One run: a compiled scenario, one of its policies, and a replication. */
+export interface InspectedRun {
+  readonly model: Model;
+  readonly policy: PolicyModel;
+  readonly replication: number;
+}
+
+/** How the kubelet, node controller, scheduler, proxies and users see a node: one row for each change. */
+export async function nodeViews(
+  { model, policy, replication }: InspectedRun,
+  name: string,
+): Promise<NodeSight[]> {
+  const names = model.topology.nodes.map((node) => node.name);
+  if (!names.includes(name)) throw unknownValue(model.name, "a node of the scenario", name, names);
+  const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  return [...nodeSights(model, policy, names.indexOf(name), replication, registryWith(own))];
+}
+
+/** Why each pod that is Pending at a time of the run has no node. */
+export function explainPendingAt({ model, policy, replication }: InspectedRun, atUs: Micros): Explanation[] {
+  const objects = objectsAt(model, policy, replication, atUs);
+  return new Explainer(
+    PlacementCluster.of(objects, { profiles: policy.profiles, volumes: true }),
+  ).explainPending();
+}

@@ -1,0 +1,138 @@
+/** Validates scenarios, studies, manifests, scheduler configurations and policy files. */
+
+import { extname } from "node:path";
+import { counted } from "../../base/text-table.js";
+import { termFor } from "../../base/topology-terms.js";
+import { givenUpBy } from "../../cluster/traffic/rules/given-up.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { loadManifests } from "../../kube/read/manifests.js";
+import { Problems } from "../../kube/read/problems.js";
+import { readYaml } from "../../kube/read/yaml-reader.js";
+import { loadPolicy, PolicyFileError } from "../../policies/load.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { loadScenario } from "../../scenario/compile/compile.js";
+import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
+import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
+import { kindOfFile } from "../input/file-kind.js";
+import { userFiles } from "../input/files.js";
+import { checkStudy } from "../input/open-study.js";
+import type { ScenarioOptions } from "../input/options.js";
+import { checkPolicyFiles } from "../input/policy-choice.js";
+
+/** `traces` is the folder that holds the scenarios' trace files. */
+export type ValidateOptions = Pick<ScenarioOptions, "traces">;
+
+export interface ValidatedFile {
+  readonly file: string;
+  /** What the file is, in a few words. */
+  readonly what: string;
+  /** Remarks on a valid file. */
+  readonly notes?: readonly string[];
+  readonly problems: Problems;
+}
+
+/** Reads each file and every file that it names. Nothing is simulated. */
+export async function validateFiles(
+  files: readonly string[],
+  options: ValidateOptions = {},
+): Promise<ValidatedFile[]> {
+  const from = userFiles();
+  const validated: ValidatedFile[] = [];
+  for (const file of files) validated.push(await check(file, options, from));
+  return validated;
+}
+
+async function check(file: string, options: ValidateOptions, from: FileSource): Promise<ValidatedFile> {
+  if ([".ts", ".mts", ".js", ".mjs"].includes(extname(file))) return checkPolicy(file);
+  switch (kindOfFile(file, from)) {
+    case "Scenario":
+      return checkScenarioFile(file, options, from);
+    case "Study":
+      return checkStudyFile(file, options, from);
+    case "EtcdStudy":
+      return checkEtcdStudy(file, from);
+    case "KubeSchedulerConfiguration":
+      return checkConfiguration(file, from);
+    case "manifests": {
+      const problems = new Problems();
+      const objects = loadManifests([file], from, problems, { toApply: true });
+      return { file, what: counted(objects.length, "object"), problems };
+    }
+  }
+}
+
+async function checkScenarioFile(
+  file: string,
+  options: ValidateOptions,
+  from: FileSource,
+): Promise<ValidatedFile> {
+  const overrides = options.traces === undefined ? {} : { tracesFolder: options.traces };
+  const { study, problems, scenario } = loadScenario(file, from, overrides);
+  if (study === undefined) return { file, what: "scenario", problems };
+  await checkPolicyFiles(study, problems);
+  const { topology, objects } = study.model;
+  const counts = [
+    counted(topology.centres.length, termFor("centre", study.model.terms)),
+    counted(topology.nodes.length, "node"),
+    counted(objects.length, "object"),
+    counted(study.policies.length, "policy", "policies"),
+    counted(study.replications, "replication"),
+  ];
+  const peers = scenario?.scenario.spec.network?.addresses?.peers ?? [];
+  const notes = givenUpBy({
+    objects,
+    hasPolicies: study.model.network.container?.network.policies !== undefined,
+    unrouted: peers.filter(({ routed }) => routed === false).map(({ name }) => name),
+  });
+  return { file, what: `scenario ${study.model.name}: ${counts.join(", ")}`, notes, problems };
+}
+
+async function checkStudyFile(
+  file: string,
+  options: ValidateOptions,
+  from: FileSource,
+): Promise<ValidatedFile> {
+  const { study, policies, problems } = await checkStudy(file, options, from);
+  if (study === undefined) return { file, what: "study", problems };
+  const counts = [counted(study.variants.length, "variant"), counted(policies.length, "policy", "policies")];
+  return { file, what: `study ${study.written.metadata.name}: ${counts.join(", ")}`, problems };
+}
+
+function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
+  const { study, problems } = loadEtcdStudy(file, from);
+  if (study === undefined) return { file, what: "study of etcd", problems };
+  const [first] = study.cells;
+  const counts = [
+    counted(study.cells.length, "cell"),
+    ...(study.cells.length > 1 || first === undefined
+      ? []
+      : [counted(first.etcd.members.length, "member"), counted(first.clients.length, "client")]),
+    counted(study.replications, "replication"),
+  ];
+  return { file, what: `study of etcd ${study.name}: ${counts.join(", ")}`, problems };
+}
+
+function checkConfiguration(file: string, from: FileSource): ValidatedFile {
+  const problems = new Problems();
+  const [document] = readYaml(from.readFile(file) ?? "", file, problems);
+  const shelf = new Set(POLICY_REGISTRY.map(({ name }) => name));
+  const place = document === undefined ? undefined : { document, at: [] };
+  const configuration =
+    document === undefined || place === undefined
+      ? undefined
+      : readSchedulerConfiguration(document.data, place, shelf, problems);
+  const profiles = configuration?.profiles.map(({ schedulerName }) => schedulerName) ?? [];
+  return { file, what: `scheduler configuration: ${profiles.join(", ")}`, problems };
+}
+
+async function checkPolicy(file: string): Promise<ValidatedFile> {
+  const problems = new Problems();
+  try {
+    const { name } = await loadPolicy(file);
+    return { file, what: `policy ${name}`, problems };
+  } catch (error) {
+    if (!(error instanceof PolicyFileError)) throw error;
+    problems.addFileError(file, error.message);
+    return { file, what: "policy", problems };
+  }
+}

@@ -1,0 +1,69 @@
+/** Exports a scenario's isolation rules as the Kubernetes fields that enforce them. */
+
+import type { TextFile } from "../../kube/read/texts.js";
+import { BadInput } from "../input/bad-input.js";
+import { compileStudy, openScenario } from "../input/open-scenario.js";
+import { writtenManifests } from "../input/written-manifests.js";
+import { IsolationExport } from "./export-files.js";
+
+export interface IsolationExportOptions {
+  /** true: whole manifests with the fields in them. Default: a kustomize component with patches. */
+  readonly manifests?: boolean;
+  /** The node label that names racks, if it is not Seatrial's. */
+  readonly rackLabel?: string;
+}
+
+export interface ExportedIsolation {
+  /** The export as files of a folder. */
+  readonly files: readonly TextFile[];
+  /** The same as one YAML stream. */
+  readonly text: string;
+  /** kubectl commands for what no manifest can hold: node taints and namespace labels. */
+  readonly commands: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Holds the objects that a component needs besides its patches. */
+const RESOURCES = "resources.yaml";
+
+export async function exportIsolation(
+  file: string,
+  options: IsolationExportOptions = {},
+): Promise<ExportedIsolation> {
+  const opened = await openScenario(file, {}, "first");
+  const { study, warnings } = await compileStudy(opened);
+  const { isolation, objects } = study.model;
+  if (isolation === undefined || isolation.rules.length === 0) {
+    throw new BadInput([
+      `${file}: expected spec.isolation, such as [{ name: spread, of: deployment/shop/web, over: centre }]`,
+    ]);
+  }
+  const { rackLabel } = options;
+  const exported = new IsolationExport({
+    isolation,
+    objects,
+    raw: writtenManifests(opened.parsed, opened.from),
+    ...(rackLabel === undefined ? {} : { rackLabel }),
+  });
+  const output =
+    options.manifests === true ? singleFile("manifests.yaml", exported.manifests()) : componentOf(exported);
+  return { ...output, commands: exported.commands(), warnings };
+}
+
+type Output = Pick<ExportedIsolation, "files" | "text">;
+
+function componentOf(exported: IsolationExport): Output {
+  const resources = exported.resources();
+  if (resources === "") return singleFile("kustomization.yaml", exported.component());
+  return {
+    files: [
+      { path: "kustomization.yaml", text: exported.component(RESOURCES) },
+      { path: RESOURCES, text: resources },
+    ],
+    text: `${exported.component()}---\n${resources}`,
+  };
+}
+
+function singleFile(path: string, text: string): Output {
+  return { files: [{ path, text }], text };
+}

@@ -1,0 +1,56 @@
+/** The placements of `schedule` as CSV and as JSON. */
+
+import type { PlacementReport, PlacementRow } from "../snapshot/queries/placement-report.js";
+import { csvChunks } from "./csv.js";
+
+export function placementCsv({ rows }: PlacementReport): string {
+  return [...csvChunks(csvTable(rows))].join("");
+}
+
+export function placementJson(report: PlacementReport): string {
+  return JSON.stringify(plain(report), undefined, 2);
+}
+
+function csvTable(rows: readonly PlacementRow[]) {
+  return {
+    file: "placements.csv",
+    header: [
+      "namespace",
+      "name",
+      "priority",
+      "origin",
+      "from",
+      "outcome",
+      "node",
+      "zone",
+      "evicted",
+      "message",
+    ],
+    rows: rows.map((row) => [
+      row.namespace,
+      row.name,
+      row.priority,
+      row.origin,
+      row.from ?? null,
+      row.outcome,
+      row.node ?? null,
+      row.zone ?? null,
+      row.evicted.join(" "),
+      row.message ?? null,
+    ]),
+  };
+}
+
+function plain({ rows, evicted, lost, held, stranded, causes, before, after }: PlacementReport): object {
+  const zones = (list: PlacementReport["before"]) =>
+    list.map(({ resources, ...zone }) => ({ ...zone, resources: Object.fromEntries(resources) }));
+  return {
+    placements: rows,
+    evicted: Object.fromEntries(evicted),
+    lost: Object.fromEntries(lost),
+    held: Object.fromEntries(held),
+    stranded: Object.fromEntries(stranded),
+    causes: Object.fromEntries(causes),
+    utilisation: { before: zones(before), after: zones(after) },
+  };
+}

@@ -1,0 +1,61 @@
+/** Explains why the pods of a snapshot are Pending, or why they go where they go. */
+
+import { unknownValue, type Warn } from "../../input/bad-input.js";
+import { openSnapshot, type SnapshotFiles } from "../../input/open-snapshot.js";
+import { PlacementCluster } from "../cluster.js";
+import { Explainer, type Explanation } from "../explain.js";
+import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import type { HeldPod } from "../what-if.js";
+import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.js";
+
+export interface ExplainQuery extends Omit<SnapshotFiles, "settled">, ChangeOptions {
+  /** `namespace/name`. Default: every Pending pod. */
+  readonly pod?: string;
+  /** Restricts the explanation to this node. */
+  readonly node?: string;
+}
+
+export interface ExplainedSnapshot {
+  readonly explanations: readonly Explanation[];
+  /** Pods that a drain cannot evict. */
+  readonly held: ReadonlyMap<string, HeldPod>;
+  /** Pods of lost nodes that are not replaced, with their node. */
+  readonly stranded: ReadonlyMap<string, string>;
+}
+
+/** After changes, every pod that fits is placed first, so the pods that remain Pending show what the changes cost. */
+export function explainSnapshot(query: ExplainQuery, warn: Warn): ExplainedSnapshot {
+  const opened = openSnapshot({ ...query, settled: hasChanges(query) }, warn);
+  const { profiles } = opened;
+  if (!hasChanges(query)) {
+    const cluster = PlacementCluster.of(opened.snapshot.objects, {
+      profiles,
+      volumes: opened.volumes === true,
+    });
+    return { explanations: explanationsOf(cluster, query), held: new Map(), stranded: new Map() };
+  }
+  const changed = changedSnapshot(opened, query, warn);
+  const cluster = PlacementCluster.of(changed.objects, { profiles, volumes: changed.volumes });
+  const { held } = scheduleAfterChanges(cluster, changed);
+  return { explanations: explanationsOf(cluster, query), held, stranded: changed.stranded };
+}
+
+function explanationsOf(cluster: PlacementCluster, { pod, node }: ExplainQuery): Explanation[] {
+  if (node !== undefined && cluster.node(node) === undefined) {
+    throw unknownValue(
+      "--node",
+      "a node of the snapshot",
+      node,
+      cluster.nodes.map(({ metadata }) => metadata.name),
+    );
+  }
+  const options = node === undefined ? {} : { node };
+  const explainer = new Explainer(cluster);
+  if (pod === undefined) return explainer.explainPending(options);
+  const key = pod.includes("/") ? pod : `default/${pod}`;
+  if (cluster.find(key) === undefined) {
+    const known = Array.from(cluster.pods, (one) => one.key);
+    throw unknownValue("--pod", "a pod of the snapshot as namespace/name", pod, known);
+  }
+  return [explainer.explain(key, options)];
+}

@@ -1,0 +1,56 @@
+/** Counts how many more pods of a kind fit into a cluster, and where. */
+
+import type { KubernetesObject, Pod } from "../../../kube/api/objects.js";
+import { fileSource } from "../../../kube/read/files.js";
+import { Problems } from "../../../kube/read/problems.js";
+import { isWorkload } from "../../../kube/rules/workload-kinds.js";
+import { BadInput, stopOnErrors, unknownValue } from "../../input/bad-input.js";
+import type { PlacementCluster } from "../cluster.js";
+import { withSamplePod } from "../expand.js";
+import { type Headroom, headroomFor, nextPodOf } from "../headroom.js";
+import { readObjects } from "../read.js";
+import { whatIf } from "../what-if.js";
+
+/**
+ * Each pod is counted by itself, on top of what the cluster holds. `wanted` lists workloads of `objects`, or files with
+ * a Pod or a workload.
+ */
+export function headroomOfPods(
+  cluster: PlacementCluster,
+  objects: readonly KubernetesObject[],
+  wanted: readonly string[],
+): Headroom[] {
+  return wanted
+    .flatMap((argument) => podsFor(argument, cluster, objects))
+    .map((pod) => headroomFor(cluster, pod));
+}
+
+function podsFor(argument: string, cluster: PlacementCluster, objects: readonly KubernetesObject[]): Pod[] {
+  const own = nextPodOf(cluster.pods, objects, argument);
+  if (own !== undefined) return [own];
+  const files = fileSource();
+  if (files.readFile(argument) === undefined && files.list(argument) === undefined) {
+    throw unknown(argument, objects);
+  }
+  const problems = new Problems();
+  const { objects: read } = readObjects([argument], files, problems);
+  stopOnErrors(problems);
+  // One replica is enough as a template. Existing pods are left out, so that their names cannot collide with it.
+  const single = read.map(withSamplePod);
+  const others = objects.filter(({ kind }) => kind !== "Pod");
+  const { added, objects: after } = whatIf(others, { add: single }, problems);
+  stopOnErrors(problems);
+  const pods = after.filter(
+    (object): object is Pod =>
+      object.kind === "Pod" && added.has(`${object.metadata.namespace}/${object.metadata.name}`),
+  );
+  if (pods.length === 0)
+    throw new BadInput([`--fit: expected a file with a Pod or a workload, got "${argument}"`]);
+  const kinds = new Map(pods.map((pod) => [pod.metadata.ownerReferences[0]?.name ?? pod.metadata.name, pod]));
+  return [...kinds.values()];
+}
+
+function unknown(argument: string, objects: readonly KubernetesObject[]): BadInput {
+  const names = objects.filter(isWorkload).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  return unknownValue("--fit", "a manifest, or a workload with pods as namespace/name", argument, names);
+}

@@ -1,0 +1,89 @@
+/** The outcome of scheduling a changed snapshot, one row per pod. */
+
+import { placeOf } from "../../../kube/read/snapshot.js";
+import { constraintsOf } from "../binding.js";
+import type { PlacementCluster } from "../cluster.js";
+import { Explainer } from "../explain.js";
+import type { ScheduledChanges } from "../schedule-after-changes.js";
+import type { ZoneUtilisation } from "../utilisation.js";
+import type { Aftermath, HeldPod } from "../what-if.js";
+
+export interface PlacementRow {
+  readonly namespace: string;
+  readonly name: string;
+  readonly priority: number;
+  /** undefined: the pod was not placed. */
+  readonly node: string | undefined;
+  readonly zone: string | undefined;
+  /** The node that it had to leave. */
+  readonly from: string | undefined;
+  readonly origin: "pending" | "added" | "moved" | "evicted";
+  readonly outcome: "placed" | "pending" | "gated" | "otherScheduler";
+  /** Pods that were evicted for it. */
+  readonly evicted: readonly string[];
+  readonly message: string | undefined;
+}
+
+export interface PlacementReport {
+  readonly rows: readonly PlacementRow[];
+  readonly evicted: ReadonlyMap<string, string>;
+  readonly lost: ReadonlyMap<string, string>;
+  /** Pods that a drain cannot evict. */
+  readonly held: ReadonlyMap<string, HeldPod>;
+  /** Pods of lost nodes that are not replaced. */
+  readonly stranded: ReadonlyMap<string, string>;
+  /** The constraints that keep pods Pending, by the scheduler's message. */
+  readonly causes: ReadonlyMap<string, readonly string[]>;
+  readonly before: readonly ZoneUtilisation[];
+  readonly after: readonly ZoneUtilisation[];
+}
+
+/** At most this many distinct messages are explained, because each explanation evaluates every node. */
+const CAUSES_MAX = 8;
+
+export function causesByMessage(
+  cluster: PlacementCluster,
+  result: ScheduledChanges,
+): Map<string, readonly string[]> {
+  const explainer = new Explainer(cluster);
+  const causes = new Map<string, readonly string[]>();
+  for (const { pod, outcome } of result.placements) {
+    if (outcome.kind !== "pending" || causes.has(outcome.message)) continue;
+    if (causes.size >= CAUSES_MAX) break;
+    const found = explainer.explain(pod, { suggestions: false }).causes;
+    const [binding] = constraintsOf([outcome]);
+    causes.set(outcome.message, found.length > 0 || binding === undefined ? found : [binding.text]);
+  }
+  return causes;
+}
+
+export function placementRows(
+  cluster: PlacementCluster,
+  result: ScheduledChanges,
+  { added }: Aftermath,
+): PlacementRow[] {
+  const { moved } = result;
+  return result.placements.map(({ pod, priority, outcome }) => {
+    const [namespace = "", name = ""] = pod.split("/");
+    const node = outcome.kind === "placed" ? outcome.node : undefined;
+    const at = node === undefined ? undefined : cluster.node(node);
+    return {
+      namespace,
+      name,
+      priority,
+      node,
+      zone: at === undefined ? undefined : placeOf(at).zone,
+      from: result.evicted.get(pod) ?? moved.get(pod),
+      origin: result.evicted.has(pod)
+        ? "evicted"
+        : moved.has(pod)
+          ? "moved"
+          : added.has(pod)
+            ? "added"
+            : "pending",
+      outcome: outcome.kind,
+      evicted: outcome.kind === "placed" ? outcome.evicted : [],
+      message: outcome.kind === "placed" ? undefined : outcome.message,
+    };
+  });
+}

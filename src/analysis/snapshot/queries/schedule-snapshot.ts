@@ -1,0 +1,76 @@
+/** Places the Pending pods of a snapshot after optional changes. No time passes: pods start and stop at once. */
+
+import type { ProfileSpec } from "../../../policies/framework/types.js";
+import type { Warn } from "../../input/bad-input.js";
+import { openSnapshot, type SnapshotFiles } from "../../input/open-snapshot.js";
+import { PlacementCluster } from "../cluster.js";
+import type { Headroom } from "../headroom.js";
+import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import { utilisationOf } from "../utilisation.js";
+import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.js";
+import { headroomOfPods } from "./fit.js";
+import { causesByMessage, type PlacementReport, placementRows } from "./placement-report.js";
+import { podsYaml } from "./pods-yaml.js";
+
+export interface ScheduleQuery extends Omit<SnapshotFiles, "settled" | "at">, ChangeOptions {
+  /** Default: true. */
+  readonly preemption?: boolean;
+  /** Default: `random`. */
+  readonly tieBreak?: ProfileSpec["tieBreak"];
+  /** Default: "1". */
+  readonly seed?: string;
+}
+
+export interface ScheduledSnapshot {
+  readonly report: PlacementReport;
+  /** No pod stays Pending, and no drain is blocked. */
+  readonly isComplete: boolean;
+  /** The placed pods as a YAML List, each with its `spec.nodeName`. */
+  readonly manifests: () => string;
+}
+
+export function scheduleSnapshot(query: ScheduleQuery, warn: Warn): ScheduledSnapshot {
+  const { opened, settings, changed, cluster, result } = schedule(query, hasChanges(query), warn);
+  const report: PlacementReport = {
+    rows: placementRows(cluster, result, changed),
+    evicted: result.evicted,
+    lost: result.lost,
+    held: result.held,
+    stranded: changed.stranded,
+    causes: causesByMessage(cluster, result),
+    before: utilisationOf(PlacementCluster.of(opened.snapshot.objects, settings)),
+    after: utilisationOf(cluster),
+  };
+  return {
+    report,
+    isComplete: report.held.size === 0 && report.rows.every(({ outcome }) => outcome !== "pending"),
+    manifests: () => podsYaml(report.rows, cluster, changed.objects, [opened.snapshot, opened.added]),
+  };
+}
+
+/** Schedules like {@link scheduleSnapshot}, then counts how many more pods of each workload or manifest fit. */
+export function fitIntoSnapshot(query: ScheduleQuery, wanted: readonly string[], warn: Warn): Headroom[] {
+  const { cluster, changed } = schedule(query, true, warn);
+  return headroomOfPods(cluster, changed.objects, wanted);
+}
+
+function schedule(query: ScheduleQuery, settled: boolean, warn: Warn) {
+  const opened = openSnapshot({ ...query, settled }, warn);
+  const changed = changedSnapshot(opened, query, warn);
+  const settings = {
+    profiles: opened.profiles.map((profile) => adjusted(profile, query)),
+    seed: query.seed ?? "1",
+  };
+  const cluster = PlacementCluster.of(changed.objects, { ...settings, volumes: changed.volumes });
+  return { opened, settings, changed, cluster, result: scheduleAfterChanges(cluster, changed) };
+}
+
+function adjusted(
+  profile: ProfileSpec,
+  { preemption = true, tieBreak = "random" }: ScheduleQuery,
+): ProfileSpec {
+  const plugins = preemption
+    ? profile.plugins
+    : profile.plugins.map((plugin) => ({ ...plugin, postFilter: false }));
+  return { ...profile, plugins, tieBreak };
+}

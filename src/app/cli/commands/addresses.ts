@@ -1,0 +1,43 @@
+/** `seatrial addresses`: a scenario's address plan, how much fits, and what runs out first. */
+import type { Command } from "commander";
+import { addressUsage } from "../../../analysis/inspect/addresses.js";
+import { addressLines } from "../../../report/terminal/addresses.js";
+import { EXIT } from "../exit.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
+
+const EXAMPLES = `
+The ranges are those of spec.network.addresses:
+  network:
+    addresses: { pods: 10.244.0.0/16, services: 10.96.0.0/12, nodes: 192.168.0.0/16, nodeMask: 24 }
+
+Examples:
+  seatrial addresses scenario.yaml
+  seatrial addresses scenario.yaml --json`;
+
+interface Options {
+  readonly json?: boolean;
+}
+
+export function addAddressesCommand(program: Command, run: Run): void {
+  program
+    .command("addresses")
+    .summary("how many nodes, pods and Services a scenario's address ranges hold")
+    .description(
+      "Checks a scenario's address ranges and shows how much fits, what is in use and what runs out first.",
+    )
+    .argument("<scenario>", "scenario file, or the name of a shipped one")
+    .option("--json", "as JSON")
+    .addHelpText("after", EXAMPLES)
+    .action((file: string, options: Options) => run((terminal) => showAddresses(file, options, terminal)));
+}
+
+async function showAddresses(file: string, options: Options, terminal: Terminal): Promise<number> {
+  const { warnings, ...usage } = await addressUsage(file);
+  if (options.json === true) terminal.out(JSON.stringify(usage, undefined, 2));
+  else {
+    for (const warning of warnings) terminal.err(warning);
+    terminal.out(addressLines(usage).join("\n"));
+  }
+  return EXIT.fine;
+}

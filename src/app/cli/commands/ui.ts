@@ -1,0 +1,65 @@
+/** `seatrial ui`: the simulator as a page, in the user's browser. */
+import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Command } from "commander";
+import { refuseToOverwrite, writeFiles } from "../../../analysis/input/files.js";
+import { builtFile } from "../../../base/package-files.js";
+import { EXIT } from "../exit.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
+
+const EXAMPLES = `
+Examples:
+  seatrial ui                        opens the page
+  seatrial ui --out seatrial.html    one file to hand on: it needs neither Node.js nor a network`;
+
+interface Options {
+  readonly out?: string;
+  readonly force?: boolean;
+}
+
+export function addUiCommand(program: Command, run: Run): void {
+  program
+    .command("ui")
+    .summary("open the simulator as a page in your browser")
+    .description(
+      "Opens the simulator as a page: drop manifests, look at the run, make things fail by hand. Nothing leaves your machine.",
+    )
+    .option("--out <file>", "write the page into this file and open nothing")
+    .option("--force", "overwrite the file if it is there already")
+    .addHelpText("after", EXAMPLES)
+    .action((options: Options) => run((terminal) => ui(options, terminal)));
+}
+
+async function ui({ out, force }: Options, terminal: Terminal): Promise<number> {
+  const page = fileURLToPath(builtFile("seatrial.html"));
+  if (out !== undefined) {
+    const files = [{ path: basename(out), text: readFileSync(page, "utf8") }];
+    refuseToOverwrite(dirname(out), files, force === true);
+    for (const path of writeFiles(dirname(out), files)) terminal.out(path);
+    return EXIT.fine;
+  }
+  terminal.out(page);
+  if (!(await isOpened(page))) terminal.err("No browser could be started: open this file in one.");
+  return EXIT.fine;
+}
+
+/** What each system opens a file with, as a double click would. */
+const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
+  darwin: ["open"],
+  win32: ["rundll32", "url.dll,FileProtocolHandler"],
+};
+
+function isOpened(file: string): Promise<boolean> {
+  const [command = "", ...words] = OPENERS[process.platform] ?? ["xdg-open"];
+  return new Promise((resolve) => {
+    const opener = spawn(command, [...words, file], { detached: true, stdio: "ignore" });
+    opener.once("error", () => resolve(false));
+    opener.once("spawn", () => {
+      opener.unref();
+      resolve(true);
+    });
+  });
+}

@@ -1,0 +1,63 @@
+/** `seatrial validate`: every mistake in scenarios, manifests, scheduler configurations and policy files. */
+import type { Command } from "commander";
+import { validateFiles } from "../../../analysis/inspect/validate.js";
+import { counted } from "../../../base/text-table.js";
+import { formatProblem, type Problems } from "../../../kube/read/problems.js";
+import { EXIT } from "../exit.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
+
+const EXAMPLES = `
+A file is taken for what it says it is: a scenario, a study of etcd, a KubeSchedulerConfiguration, else Kubernetes
+manifests; .ts and .js are policy files. Folders and patterns are manifests.
+
+Examples:
+  seatrial validate scenario.yaml
+  seatrial validate manifests/ scheduler.yaml mine.ts
+  seatrial validate scenario.yaml --json`;
+
+interface Options {
+  readonly json?: boolean;
+  readonly traces?: string;
+}
+
+export function addValidateCommand(program: Command, run: Run): void {
+  program
+    .command("validate")
+    .summary("show every mistake in scenarios and manifests")
+    .description(
+      "Reads the files and all that they name, and shows every mistake with its place. Runs nothing.",
+    )
+    .argument(
+      "<file...>",
+      "scenarios, manifests (files, folders, patterns), scheduler configurations, policies",
+    )
+    .option("--traces <dir>", "folder with the files that the scenarios' traces name")
+    .option("--json", "the mistakes as JSON on the standard output")
+    .addHelpText("after", EXAMPLES)
+    .action((files: readonly string[], options: Options) =>
+      run((terminal) => validate(files, options, terminal)),
+    );
+}
+
+async function validate(files: readonly string[], options: Options, terminal: Terminal): Promise<number> {
+  const checked = await validateFiles(files, options);
+  const problems = checked.flatMap((one) => one.problems.list());
+  const errors = problems.filter(({ severity }) => severity === "error").length;
+  if (options.json === true) terminal.out(JSON.stringify(problems.map(plain), undefined, 2));
+  else {
+    for (const problem of problems) terminal.err(formatProblem(problem));
+    for (const { file, what, notes = [], problems: own } of checked) {
+      if (own.hasErrors) continue;
+      terminal.out(`${file}: fine (${what})`);
+      for (const note of notes) terminal.out(`  ${note}`);
+    }
+    if (errors > 0) terminal.err(counted(errors, "error"));
+  }
+  return errors > 0 ? EXIT.badInput : EXIT.fine;
+}
+
+/** As JSON: a value that JSON does not know (a whole number beyond 2^53) as text. */
+function plain(problem: ReturnType<Problems["list"]>[number]): object {
+  return typeof problem.value === "bigint" ? { ...problem, value: String(problem.value) } : problem;
+}

@@ -1,0 +1,45 @@
+/** The output of `explain`, as text and as JSON. */
+
+import { describeChanges } from "../../analysis/snapshot/change-text.js";
+import { type Explanation, eventNote } from "../../analysis/snapshot/explain.js";
+import { explanationText } from "../../analysis/snapshot/explanation-text.js";
+import type { ExplainedSnapshot } from "../../analysis/snapshot/queries/explain-snapshot.js";
+
+export function explainedSnapshotText(
+  { explanations, held, stranded }: ExplainedSnapshot,
+  width: number,
+): string {
+  return [
+    ...Array.from(
+      held,
+      ([pod, { node, reason }]) => `${pod}: kubectl drain never gets it off ${node}: ${reason}`,
+    ),
+    ...Array.from(stranded, ([pod, node]) => `${pod}: waits for its dead node ${node}`),
+    explanationsText(explanations, width),
+  ].join("\n");
+}
+
+export function explanationsText(explanations: readonly Explanation[], width: number): string {
+  if (explanations.length === 0) return "no pod is pending";
+  return explanations.map((explanation) => explanationText(explanation, width)).join("\n\n");
+}
+
+export function explanationsJson({ explanations }: ExplainedSnapshot): string {
+  return JSON.stringify({ explanations: explanations.map(withEvent) }, undefined, 2);
+}
+
+/** Adds the event that kube-scheduler would write, and a sentence for each suggestion. */
+function withEvent(explanation: Explanation): object {
+  const { message, suggestions, ...rest } = explanation;
+  const { verdict } = rest;
+  const failed = message !== undefined && verdict.kind !== "gated";
+  return {
+    ...rest,
+    message,
+    ...(failed ? { event: { type: "Warning", reason: "FailedScheduling", note: eventNote(message) } } : {}),
+    suggestions: suggestions.map((suggestion) => ({
+      ...suggestion,
+      text: describeChanges(suggestion.changes),
+    })),
+  };
+}

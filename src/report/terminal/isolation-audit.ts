@@ -1,0 +1,48 @@
+/** The text of `isolation check`. */
+
+import { counted, listLines, tableLines } from "../../base/text-table.js";
+import type { Finding, SnapshotAudit } from "../../cluster/isolation/rules/snapshot.js";
+import { DOMAINS } from "../../cluster/isolation/rules/words.js";
+
+/** This many pods and workloads are listed; the rest are only counted. */
+const PODS_SHOWN = 3;
+const WORKLOADS_SHOWN = 20;
+
+export function auditLines({ findings, carried }: SnapshotAudit): string[] {
+  const wrong = findings.filter(({ extent }) => extent > 0);
+  const required = wrong.filter(({ ruling }) => ruling.level === "required");
+  const preferred = wrong.filter(({ ruling }) => ruling.level === "preferred");
+  const held = findings.length - wrong.length;
+  const head = `${counted(required.length, "rule")} broken, ${counted(preferred.length, "preference")} not met, ${held} kept`;
+  const section = (title: string, list: readonly Finding[]): string[] =>
+    list.length === 0 ? [] : ["", title, ...listLines(list.map(findingCells)).map((line) => `  ${line}`)];
+  // Sorted by the fraction of pods in the fullest centre, the loss that operators usually plan for.
+  const worst = carried
+    .filter(({ running }) => running > 1)
+    .toSorted((a, b) => b.fullest.centre.pods / b.running - a.fullest.centre.pods / a.running);
+  const rows = worst.slice(0, WORKLOADS_SHOWN).map(({ workload, running, fullest }) => [
+    workload,
+    String(running),
+    ...DOMAINS.map((domain) => {
+      const { pods, place } = fullest[domain];
+      return place === "" ? "–" : `${Math.round((100 * pods) / running)} % ${place}`;
+    }),
+  ]);
+  const more = worst.length - rows.length;
+  return [
+    head,
+    ...section("Broken", required),
+    ...section("Not met", preferred),
+    ...(rows.length === 0
+      ? []
+      : ["", ...tableLines({ header: ["Most pods in one", "pods", ...DOMAINS], rows })]),
+    ...(more > 0 ? [`and ${counted(more, "workload")} more; --json has all`] : []),
+  ];
+}
+
+function findingCells({ ruling, extent, pods }: Finding): string[] {
+  const { rule, workload, dimension } = ruling;
+  const named = pods.slice(0, PODS_SHOWN).join(", ");
+  const others = pods.length > PODS_SHOWN ? ` and ${pods.length - PODS_SHOWN} more` : "";
+  return [workload === "" ? "all" : workload, dimension, rule, counted(extent, "pod"), `${named}${others}`];
+}

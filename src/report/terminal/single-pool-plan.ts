@@ -1,0 +1,57 @@
+/** The text of the search for the smallest node count of one pool. */
+
+import type { Evaluation } from "../../analysis/capacity/bisection.js";
+import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
+import { counted } from "../../base/text-table.js";
+import type { StudyModel } from "../../cluster/model.js";
+import type { PlanRange } from "../../scenario/compile/compile.js";
+
+export function searchHeading(
+  { pool, min, max }: PlanRange,
+  { model, policies, replications }: StudyModel,
+): string {
+  return `${model.name}: fewest nodes of ${pool}, ${min} to ${max}, policy ${policies[0]?.name}, ${counted(replications, "replication")}`;
+}
+
+export function singlePoolLines({ report, replayCommand }: SinglePoolPlan): string[] {
+  const { pool, min, max, count, enough, tooFew, nonMonotone, evaluations } = report;
+  if (count === null) {
+    const most = evaluations.at(-1);
+    return [
+      `No count from ${min} to ${max} nodes of ${pool} meets every objective.`,
+      ...(most === undefined ? [] : bindingLines(most)),
+    ];
+  }
+  const repeat = (evaluation: CountEvaluation): string => `    ${replayCommand(evaluation)}`;
+  return [
+    `${counted(count, "node")} of ${pool} ${count === 1 ? "is" : "are"} enough${tooFew === null ? ` (the fewest considered)` : `, ${count - 1} ${count === 2 ? "is" : "are"} not`}.`,
+    ...(enough === null ? [] : [`  ${count}: ${enough.detail}`, repeat(enough)]),
+    ...(tooFew === null ? [] : [`  ${count - 1}: ${tooFew.detail}`, ...bindingLines(tooFew), repeat(tooFew)]),
+    ...[enough, tooFew].flatMap((one) => (one === null ? [] : undecidedLines(one))),
+    ...nonMonotone.map(
+      ({ kept, broken }) =>
+        `  But more is not always better here: ${kept} nodes meet the objectives, ${broken} do not.`,
+    ),
+  ];
+}
+
+function bindingLines({ count, binding }: CountEvaluation): string[] {
+  if (binding === undefined) return [];
+  const { text, moreNodesHelp } = binding;
+  return [
+    `  What binds with ${counted(count, "node")}: ${text}.`,
+    ...(moreNodesHelp ? [] : ["  More nodes of this pool change nothing about it."]),
+  ];
+}
+
+/** Warns of verdicts that another seed could reverse. */
+function undecidedLines({ count, undecided = [] }: CountEvaluation): string[] {
+  return undecided.map(({ metric, of, bound, low, high, replications }) => {
+    const interval = `${Number(low.toPrecision(3))} to ${Number(high.toPrecision(3))}`;
+    return `  Undecided for ${counted(count, "node")}: the 95 % interval of ${metric} of ${of}, ${interval}, holds the promised ${bound}; about ${replications} replications would decide it (--replications ${replications}, or --until 5% to take them as needed).`;
+  });
+}
+
+export function evaluationLine({ count, met, detail }: Evaluation): string {
+  return `  ${String(count).padStart(6)} nodes  ${met ? "met   " : "MISSED"}  ${detail}`;
+}

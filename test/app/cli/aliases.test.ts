@@ -1,0 +1,74 @@
+/** The released and alternative spellings of commands and flags work, and the help does not show them. */
+import { afterAll, describe, expect, it } from "vitest";
+import { deployment, Workshop } from "./harness.js";
+
+const shop = new Workshop();
+afterAll(() => shop.remove());
+shop.write("web.yaml", deployment(3));
+shop.write(
+  "scenario.yaml",
+  `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: aliases }
+spec:
+  replications: 1
+  horizon: 8m
+  topology:
+    regions:
+      - name: eu
+        zones:
+          - { name: a, nodePools: &pools [{ name: web, count: 1, allocatable: { cpu: 4, memory: 16Gi } }] }
+          - { name: b, nodePools: *pools }
+          - { name: c, nodePools: *pools }
+  workload: { manifests: [web.yaml] }
+  failures: [{ kind: power, scope: { zone: a }, at: 3m }]
+  objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
+`,
+);
+
+const run = (line: string) => shop.inProcess(...line.split(" "));
+
+describe("an alias", () => {
+  it.each([
+    ["views scenario.yaml a-web-0", "views", "believe"],
+    ["help views", "views", "believe"],
+    ["run scenario.yaml --workers 0 --out out --json --reference-scan", "--reference-scan", "--literal-scan"],
+    [
+      "worst scenario.yaml --workers 0 --out worst.yaml --tries 1 --max-failures 1",
+      "--max-failures",
+      "--most",
+    ],
+    [
+      "schedule --snapshot scenario.yaml --without-centre a --without-centre b",
+      "--without-centre",
+      "--without-zone",
+    ],
+    ["explain --snapshot scenario.yaml --without-centre a", "--without-centre", "--without-center"],
+    [
+      "plan scenario.yaml --out out --no-simulate --max 2 --pool a/web --survive anyCentre",
+      "anyCentre",
+      "anyZone",
+    ],
+  ])("gives the same output as: %s", async (line, documented, alias) => {
+    const expected = await run(line);
+    expect(expected.code, expected.stderr).toBeLessThan(2);
+    expect(await run(line.replace(documented, alias))).toEqual(expected);
+  });
+
+  it("is validated like the documented flag, and named in the error", async () => {
+    const { code, stderr } = await run("import alibaba-2018 tasks.csv --out out --share 200%");
+    expect(code).toBe(2);
+    expect(stderr).toContain("'--share <percent>' argument '200%' is invalid");
+  });
+
+  it.each([
+    ["--help", "views", "believe"],
+    ["run --help", "--reference-scan", "--literal-scan"],
+    ["worst --help", "--max-failures", "--most"],
+    ["import alibaba-2018 --help", "--fraction", "--share"],
+  ])("is hidden from %s", async (line, documented, alias) => {
+    const { stdout } = await run(line);
+    expect(stdout).toContain(documented);
+    expect(stdout).not.toContain(alias);
+  });
+});
