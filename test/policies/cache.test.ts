@@ -6,17 +6,17 @@ import { compileNode } from "../../src/policies/framework/node.js";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import { CPU, type PodInfo, type SchedulerView } from "../../src/policies/framework/types.js";
-import { type NodeWords, type PodWords, Small } from "./small-framework.js";
+import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
 
-const zone = (name: string, region = "r"): NodeWords => ({
+const zone = (name: string, region = "r"): NodeFixture => ({
   labels: { "topology.kubernetes.io/zone": name, "topology.kubernetes.io/region": region },
 });
 
-function order(small: Small): string[] {
+function order(small: SmallFramework): string[] {
   return [...small.cache.nodeOrder].map((node) => small.cache.node(node).name);
 }
 
-const ANTI: PodWords = {
+const ANTI: PodFixture = {
   affinity: {
     podAntiAffinity: {
       required: [{ namespaces: [], topologyKey: "zone", matchLabelKeys: [], mismatchLabelKeys: [] }],
@@ -24,7 +24,7 @@ const ANTI: PodWords = {
     },
   },
 };
-const PREFERS: PodWords = {
+const PREFERS: PodFixture = {
   affinity: {
     podAffinity: {
       required: [],
@@ -37,13 +37,13 @@ const PREFERS: PodWords = {
     },
   },
 };
-const PORT: PodWords = {
+const PORT: PodFixture = {
   containers: [{ requests: { cpu: "250m", "x.io/y": "2" }, hostPorts: [{ hostPort: 80 }] }],
 };
 
 describe("the node order", () => {
-  it("takes one node a zone in turn, zones in order of first appearance, and skips exhausted ones", () => {
-    const small = new Small({
+  it("takes one node per zone in turn, with zones in order of first appearance, and skips exhausted zones", () => {
+    const small = new SmallFramework({
       b1: zone("b"),
       a1: zone("a"),
       b2: zone("b"),
@@ -55,8 +55,8 @@ describe("the node order", () => {
     expect(order(small)).toEqual(["b1", "a1", "c1", "n", "b2", "a2", "b3"]);
   });
 
-  it("a zone that lost its last node comes back last, a node that changes zone goes to the new one's end", () => {
-    const small = new Small({ b1: zone("b"), a1: zone("a"), a2: zone("a") });
+  it("puts a zone that lost its last node last when it returns, and a node that changes zone at the end of its new zone", () => {
+    const small = new SmallFramework({ b1: zone("b"), a1: zone("a"), a2: zone("a") });
     small.cache.removeNode(0);
     expect(order(small)).toEqual(["a1", "a2"]);
     small.node("b1", zone("b"), 0);
@@ -69,8 +69,8 @@ describe("the node order", () => {
 });
 
 describe("the cache", () => {
-  it("keeps pods accounted to a node whose object is gone, until they go too", () => {
-    const small = new Small({ a: "4", b: "4" });
+  it("keeps pods accounted to a deleted node until they are removed too", () => {
+    const small = new SmallFramework({ a: "4", b: "4" });
     const pod = small.on(0, ANTI);
     expect(small.cache.nodesWithRequiredAntiAffinityPods()).toEqual([0]);
     small.cache.removeNode(0);
@@ -83,21 +83,23 @@ describe("the cache", () => {
     expect(small.cache.podCount(0)).toBe(0);
   });
 
-  it.each([3, 900])("has the pods of each node as plain lists have them, asked each %i changes", (every) => {
-    const chance = new RandomStreams("lists").stream("steps");
+  it.each([3, 900])("has the same pods per node as plain lists, when read every %i changes", (every) => {
+    const random = new RandomStreams("lists").stream("steps");
     const lists = Array.from({ length: 40 }, (): PodInfo[] => []);
-    const small = new Small(Object.fromEntries(lists.map((_, node) => [`n${node}`, zone(`z${node % 3}`)])));
+    const small = new SmallFramework(
+      Object.fromEntries(lists.map((_, node) => [`n${node}`, zone(`z${node % 3}`)])),
+    );
     const { cache } = small;
     const templates = [ANTI, PREFERS, { priority: 3 }, { priority: -1 }].map((words) => small.pod(words));
     for (let step = 0; step < 4_000; step++) {
-      const node = chance.below(2) * chance.below(lists.length);
+      const node = random.below(2) * random.below(lists.length);
       const list = lists[node] as PodInfo[];
-      if (chance.below(10) < (step < 2_000 ? 6 : 3)) {
-        // Those of one template share an id, as pods made for a trial may.
-        const pod = { ...(templates[chance.below(templates.length)] as PodInfo), name: `pod-${step}` };
+      if (random.below(10) < (step < 2_000 ? 6 : 3)) {
+        // Pods of one template share an id here, as pods that are created for a what-if check may.
+        const pod = { ...(templates[random.below(templates.length)] as PodInfo), name: `pod-${step}` };
         list.push(pod);
         cache.addPod(pod, node);
-      } else for (const pod of list.splice(chance.below(list.length + 1), 1)) cache.removePod(pod, node);
+      } else for (const pod of list.splice(random.below(list.length + 1), 1)) cache.removePod(pod, node);
       if (step % every > 0) continue;
       const names = (pods: readonly PodInfo[]) => pods.map(({ name }) => name).join();
       const having = (kinds: number) =>
@@ -112,16 +114,16 @@ describe("the cache", () => {
     }
   });
 
-  it("stops when a pod leaves a node it is not on, or a node comes twice", () => {
-    const small = new Small({ a: "4", b: "4" });
+  it("throws when a pod is removed from a node that it is not on, or a node is added twice", () => {
+    const small = new SmallFramework({ a: "4", b: "4" });
     const pod = small.on(0);
     expect(() => small.cache.removePod(pod, 1)).toThrow(/is on the node/);
     expect(() => small.node("a", "4", 0)).toThrow(/not live yet/);
     expect(() => small.node("a", "4", 7)).toThrow(/no live node is called a/);
   });
 
-  it("grows its version with every change", () => {
-    const small = new Small({ a: "4" });
+  it("increases its version with every change", () => {
+    const small = new SmallFramework({ a: "4" });
     const versions = [small.cache.version];
     const changed = () => versions.push(small.cache.version);
     const pod = small.on(0);
@@ -138,8 +140,8 @@ describe("the cache", () => {
     expect([...versions].sort((a, b) => a - b)).toEqual(versions);
   });
 
-  it("keeps its figures when it grows beyond its first size", () => {
-    const small = new Small(
+  it("keeps its values when it grows beyond its initial size", () => {
+    const small = new SmallFramework(
       Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`n${i}`, String(i + 1)])),
     );
     const pod = small.on(0, { cpu: "500m" });
@@ -153,8 +155,8 @@ describe("the cache", () => {
   });
 });
 
-/** Everything that plugins can see of the nodes' pods. */
-function seen(view: SchedulerView): unknown {
+/** Returns everything that plugins can see of the nodes' pods. */
+function snapshotOf(view: SchedulerView): unknown {
   const ports = [{ protocol: "TCP", ip: "0.0.0.0", port: 80 }];
   const nodes = [...view.nodeOrder].map((node) => ({
     requested: Array.from({ length: view.resources.count }, (_, resource) => view.requested(node, resource)),
@@ -169,34 +171,34 @@ function seen(view: SchedulerView): unknown {
 }
 
 describe("an overlay", () => {
-  const words = fc.constantFrom<PodWords>(ANTI, PREFERS, PORT, { cpu: "1" }, {});
+  const words = fc.constantFrom<PodFixture>(ANTI, PREFERS, PORT, { cpu: "1" }, {});
   const step = fc.record({ node: fc.nat({ max: 4 }), words, leaving: fc.boolean(), at: fc.nat({ max: 9 }) });
   const steps = fc.array(step, { maxLength: 20 });
 
-  it("shows what the cache would show had the same changes really been made, and leaves the cache alone", () => {
+  it("shows what the cache would show after the same changes, and does not change the cache", () => {
     fc.assert(
       fc.property(steps, steps, (before, changes) => {
-        const small = new Small({ a: zone("x"), b: zone("x"), c: zone("y"), d: {}, e: zone("y") });
+        const small = new SmallFramework({ a: zone("x"), b: zone("x"), c: zone("y"), d: {}, e: zone("y") });
         small.resources.intern("x.io/y");
         apply(small, before, small.cache);
-        const untouched = seen(small.cache);
+        const untouched = snapshotOf(small.cache);
         const overlay = new Overlay(small.cache);
         const journal = apply(small, changes, overlay);
-        expect(seen(small.cache)).toEqual(untouched);
-        const shown = seen(overlay);
+        expect(snapshotOf(small.cache)).toEqual(untouched);
+        const shown = snapshotOf(overlay);
         const nested = new Overlay(overlay);
         apply(small, before, nested);
-        expect(seen(overlay)).toEqual(shown);
+        expect(snapshotOf(overlay)).toEqual(shown);
         nested.reset();
-        expect(seen(nested)).toEqual(shown);
+        expect(snapshotOf(nested)).toEqual(shown);
         overlay.reset();
-        expect(seen(overlay)).toEqual(untouched);
+        expect(snapshotOf(overlay)).toEqual(untouched);
         for (const { pod, node, leaving } of journal) {
           if (leaving) small.cache.removePod(pod, node);
           else small.cache.addPod(pod, node);
         }
-        expect(seen(small.cache)).toEqual(shown);
-        expect(seen(overlay)).toEqual(shown);
+        expect(snapshotOf(small.cache)).toEqual(shown);
+        expect(snapshotOf(overlay)).toEqual(shown);
       }),
       { numRuns: 150, seed: 20_250_602 },
     );
@@ -206,9 +208,9 @@ describe("an overlay", () => {
     addPod(pod: PodInfo, node: number): void;
     removePod(pod: PodInfo, node: number): void;
   }
-  type Step = { node: number; words: PodWords; leaving: boolean; at: number };
+  type Step = { node: number; words: PodFixture; leaving: boolean; at: number };
 
-  function apply(small: Small, changes: readonly Step[], target: Target) {
+  function apply(small: SmallFramework, changes: readonly Step[], target: Target) {
     const journal: { pod: PodInfo; node: number; leaving: boolean }[] = [];
     for (const { node, words: text, leaving, at } of changes) {
       const present = target.podsOn(node);
@@ -222,7 +224,7 @@ describe("an overlay", () => {
   }
 });
 
-it("shows each node in its columns while the cluster outgrows them", () => {
+it("has every node in the cache's columns while they are being resized", () => {
   const resources = new ResourceTable();
   const cache = new SchedulerCache(resources);
   for (let node = 0; node < 200; node++) {

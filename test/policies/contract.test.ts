@@ -1,4 +1,7 @@
-/** What every policy on the shelf promises, checked on random clusters. A new one is in by being on the shelf. */
+/**
+ * The contract that every built-in policy must satisfy, checked on random clusters. A new policy is covered
+ * as soon as it is in the registry.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fromWhole } from "../../src/base/units/quantity.js";
@@ -17,12 +20,12 @@ import { POLICY_REGISTRY } from "../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { checkIncremental } from "./incremental.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
-import { affinity, type NodeText, type PodText, SmallCluster } from "./small-cluster.js";
-import { Small, scoresOf, verdicts } from "./small-framework.js";
+import { affinity, SmallCluster, type TestNode, type TestPod } from "./small-cluster.js";
+import { SmallFramework, scoresOf, verdicts } from "./small-framework.js";
 import { claim, csiNode, storageClass, tableOf, volume, within } from "./small-volumes.js";
 
-/** Pods with a bit of everything, most of it rarely. */
-const pods: fc.Arbitrary<PodText> = podsWith({
+/** Pods that use every feature, most of them rarely. */
+const pods: fc.Arbitrary<TestPod> = podsWith({
   spread: true,
   affinity: true,
   extra: fc.record({
@@ -39,8 +42,9 @@ const pods: fc.Arbitrary<PodText> = podsWith({
     ),
   }),
 })
-  // Claims are in one namespace: VolumeRestrictions follows pods by the claim's name alone, as upstream does.
-  .map((text) => (text.namespace === "default" ? text : { ...text, volumes: [] }));
+  // Claims are used in only one namespace, because VolumeRestrictions compares claim names without
+  // namespaces, as upstream does.
+  .map((testPod) => (testPod.namespace === "default" ? testPod : { ...testPod, volumes: [] }));
 
 const VOLUMES = [
   claim("single", { accessModes: ["ReadWriteOncePod"], volumeName: "pv" }),
@@ -57,9 +61,9 @@ const VOLUMES = [
   csiNode("n1", 2),
 ];
 
-/** A random cluster with these volumes. */
-function clusterOf(texts: readonly NodeText[]): SmallCluster {
-  const cluster = new SmallCluster(texts, NAMESPACES);
+/** Builds a cluster with the volumes above. */
+function clusterOf(testNodes: readonly TestNode[]): SmallCluster {
+  const cluster = new SmallCluster(testNodes, NAMESPACES);
   cluster.cache.setVolumes(tableOf(...VOLUMES));
   return cluster;
 }
@@ -67,13 +71,13 @@ function clusterOf(texts: readonly NodeText[]): SmallCluster {
 const RUNS = 40;
 const SEED = 20_250_603;
 
-/** All that a plugin says of a pod on the nodes of a view. */
-function opinion(plugin: Plugin, view: SchedulerView, pod: PodInfo) {
+/** Returns a plugin's filter results and scores for a pod on all nodes of a view. */
+function resultsOf(plugin: Plugin, view: SchedulerView, pod: PodInfo) {
   const feasible = view.nodeOrder;
   return { verdicts: verdicts(plugin, view, pod), scores: scoresOf(plugin, view, pod, feasible) };
 }
 
-/** A digest of everything that a plugin could have changed. */
+/** Returns a snapshot of everything that a plugin could have changed. */
 function contents(view: SchedulerView): unknown {
   return {
     version: view.version,
@@ -85,14 +89,17 @@ function contents(view: SchedulerView): unknown {
   };
 }
 
-/** What may happen to a node other than the one asked about, or (pods alone, of "facts") on it. */
+/**
+ * A kind of change to a node other than the observed one. For a plugin that depends on "facts", the pods on
+ * the observed node may change too.
+ */
 type Step = (typeof STEPS)[number];
 const STEPS = ["podJoins", "podLeaves", "factsChange", "nodeJoins", "nodeGoes"] as const;
 
 interface Change {
   readonly what: Step;
   readonly at: number;
-  readonly pod: PodText;
+  readonly pod: TestPod;
 }
 
 const changes: fc.Arbitrary<readonly Change[]> = fc.array(
@@ -100,28 +107,33 @@ const changes: fc.Arbitrary<readonly Change[]> = fc.array(
   { minLength: 1, maxLength: 8 },
 );
 
-/** Changes something that is not the asked node's own: for "facts" pods may come and go there too. */
-function change(cluster: SmallCluster, asked: number, dependsOn: DependsOn, { what, at, pod }: Change): void {
+/** Applies a change that the plugin's `dependsOn` says cannot affect the observed node. */
+function change(
+  cluster: SmallCluster,
+  observed: number,
+  dependsOn: DependsOn,
+  { what, at, pod }: Change,
+): void {
   const { cache } = cluster;
-  const others = [...cache.nodeOrder].filter((node) => node !== asked);
-  const hosts = dependsOn === "facts" ? [asked, ...others] : others;
+  const others = [...cache.nodeOrder].filter((node) => node !== observed);
+  const hosts = dependsOn === "facts" ? [observed, ...others] : others;
   const host = hosts[at % Math.max(1, hosts.length)];
   const other = others[at % Math.max(1, others.length)];
   const present = host === undefined ? [] : cache.podsOn(host);
   const leaving = present[at % Math.max(1, present.length)];
   if (what === "nodeJoins")
-    cache.addNode(stranger(cluster, cache.nodeIdsEnd, `joined-${cache.nodeIdsEnd}`, at));
+    cache.addNode(outsider(cluster, cache.nodeIdsEnd, `joined-${cache.nodeIdsEnd}`, at));
   else if (what === "podJoins" && host !== undefined) cache.addPod(cluster.pod(pod), host);
   else if (what === "podLeaves" && host !== undefined && leaving !== undefined)
     cache.removePod(leaving, host);
   else if (what === "factsChange" && other !== undefined) {
-    cache.updateNode(stranger(cluster, other, cache.node(other).name, at));
+    cache.updateNode(outsider(cluster, other, cache.node(other).name, at));
   } else if (what === "nodeGoes" && other !== undefined && cache.podCount(other) === 0)
     cache.removeNode(other);
 }
 
-/** A node as none of the random ones is, in several ways. */
-function stranger(cluster: SmallCluster, id: number, name: string, variant: number): CompiledNode {
+/** Returns a node that differs from the generated ones, in a way that depends on `variant`. */
+function outsider(cluster: SmallCluster, id: number, name: string, variant: number): CompiledNode {
   const taints: Taint[] = variant % 2 === 0 ? [] : [{ key: "gpu", value: "", effect: "NoSchedule" }];
   const labels = variant % 3 === 0 ? {} : { [LABEL_ZONE]: "a", rack: "r9", [LABEL_HOSTNAME]: name };
   const allocatable = {
@@ -133,16 +145,16 @@ function stranger(cluster: SmallCluster, id: number, name: string, variant: numb
   return compileNode(facts, id, cluster.resources);
 }
 
-/** Verdict and raw score of one node; a PreFilter or PreScore that skips says it of all nodes. */
-function opinionOn(plugin: Plugin, view: SchedulerView, pod: PodInfo, node: number) {
-  const { verdicts: refusals, scores } = opinion(plugin, view, pod);
+/** Returns one node's filter result and raw score. A Skip from PreFilter or PreScore applies to all nodes. */
+function resultOn(plugin: Plugin, view: SchedulerView, pod: PodInfo, node: number) {
+  const { verdicts: rejections, scores } = resultsOf(plugin, view, pod);
   const position = view.nodeOrder.indexOf(node);
-  return { refusal: refusals[position], raw: scores?.raw[position] };
+  return { refusal: rejections[position], raw: scores?.raw[position] };
 }
 
-/** The pod with its affinity terms for its own namespace alone. */
-function withoutOtherNamespaces(text: PodText): PodText {
-  const { affinity: terms, ...rest } = text;
+/** Returns the pod with its affinity terms restricted to its own namespace. */
+function withoutOtherNamespaces(testPod: TestPod): TestPod {
+  const { affinity: terms, ...rest } = testPod;
   if (terms === undefined) return { ...rest, namespace: "default" };
   const own = ({ namespaceSelector: _, ...term }: PodAffinityTerm): PodAffinityTerm => ({
     ...term,
@@ -170,38 +182,38 @@ describe.each(
   const clusters = nodes(pods);
   const onClusters = (check: (cluster: SmallCluster, pod: PodInfo, again: () => SmallCluster) => void) =>
     fc.assert(
-      fc.property(clusters, pods, (texts, text: PodText) => {
-        const cluster = clusterOf(texts);
-        check(cluster, cluster.pod(text), () => clusterOf(texts));
+      fc.property(clusters, pods, (testNodes, testPod: TestPod) => {
+        const cluster = clusterOf(testNodes);
+        check(cluster, cluster.pod(testPod), () => clusterOf(testNodes));
       }),
       { numRuns: RUNS, seed: SEED },
     );
 
-  it("says what it does in one sentence", () => {
+  it("has a valid name and a one-sentence description", () => {
     expect(factory.description).toMatch(/^[A-Z].*\.$/);
     expect(factory.name).toMatch(/^[A-Z][A-Za-z]+$/);
   });
 
-  it("is called as its factory is, with and without arguments", () => {
-    const cluster = new Small({ a: "1" });
+  it("creates a plugin with the factory's name", () => {
+    const cluster = new SmallFramework({ a: "1" });
     expect(cluster.plugin(factory).name).toBe(factory.name);
   });
 
-  it("says the same of the same, and changes nothing by being asked", () => {
+  it("gives the same results for the same input, and has no side effects", () => {
     onClusters((cluster, pod, again) => {
       const plugin = cluster.plugin(factory);
       const before = contents(cluster.cache);
-      const first = opinion(plugin, cluster.cache, pod);
-      expect(opinion(plugin, cluster.cache, pod), "asked twice").toEqual(first);
+      const first = resultsOf(plugin, cluster.cache, pod);
+      expect(resultsOf(plugin, cluster.cache, pod), "asked twice").toEqual(first);
       expect(contents(cluster.cache), "the state it saw").toEqual(before);
-      expect(opinion(cluster.plugin(factory), cluster.cache, pod), "a fresh instance").toEqual(first);
-      expect(opinion(again().plugin(factory), cluster.cache, pod), "one made elsewhere").toEqual(first);
+      expect(resultsOf(cluster.plugin(factory), cluster.cache, pod), "a fresh instance").toEqual(first);
+      expect(resultsOf(again().plugin(factory), cluster.cache, pod), "one made elsewhere").toEqual(first);
     });
   });
 
-  it("scores whole numbers from 0 to 100 after normalisation", () => {
+  it("gives integer scores from 0 to 100 after normalisation", () => {
     onClusters((cluster, pod) => {
-      for (const score of opinion(cluster.plugin(factory), cluster.cache, pod).scores?.normalized ?? []) {
+      for (const score of resultsOf(cluster.plugin(factory), cluster.cache, pod).scores?.normalized ?? []) {
         expect(Number.isInteger(score)).toBe(true);
         expect(score).toBeGreaterThanOrEqual(0);
         expect(score).toBeLessThanOrEqual(MAX_NODE_SCORE);
@@ -209,20 +221,20 @@ describe.each(
     });
   });
 
-  it("sees on an overlay what it would see had the changes really been made", () => {
+  it("gives the same results on an overlay as on a cache with the same changes", () => {
     fc.assert(
-      fc.property(clusters, pods, pods, fc.nat(), (texts, text, added, where) => {
-        const cluster = clusterOf(texts);
-        const pod = cluster.pod(text);
+      fc.property(clusters, pods, pods, fc.nat(), (testNodes, testPod, added, where) => {
+        const cluster = clusterOf(testNodes);
+        const pod = cluster.pod(testPod);
         const joining = cluster.pod(added);
-        const node = where % texts.length;
+        const node = where % testNodes.length;
         const leaving = cluster.cache.podsOn(node)[0];
         const overlay = new Overlay(cluster.cache);
         const targets = [overlay, cluster.cache];
         const [shadow, real] = targets.map((target) => {
           target.addPod(joining, node);
           if (leaving !== undefined) target.removePod(leaving, node);
-          const seen = opinion(cluster.plugin(factory), target, pod);
+          const seen = resultsOf(cluster.plugin(factory), target, pod);
           if (target === overlay) overlay.reset();
           return seen;
         });
@@ -232,48 +244,48 @@ describe.each(
     );
   });
 
-  const { dependsOn } = new Small({ a: "1" }).plugin(factory);
+  const { dependsOn } = new SmallFramework({ a: "1" }).plugin(factory);
 
   if (dependsOn === "facts" || dependsOn === "node") {
-    it(`says the same of a node whatever changes elsewhere, as it depends on ${dependsOn} alone`, () => {
+    it(`gives the same result for a node whatever changes elsewhere, because it depends only on ${dependsOn}`, () => {
       fc.assert(
-        fc.property(clusters, pods, fc.nat(), changes, (texts, text, where, steps) => {
-          const cluster = clusterOf(texts);
-          const pod = cluster.pod(text);
+        fc.property(clusters, pods, fc.nat(), changes, (testNodes, testPod, where, steps) => {
+          const cluster = clusterOf(testNodes);
+          const pod = cluster.pod(testPod);
           const plugin = cluster.plugin(factory);
-          const asked = where % texts.length;
-          const before = opinionOn(plugin, cluster.cache, pod, asked);
+          const observed = where % testNodes.length;
+          const before = resultOn(plugin, cluster.cache, pod, observed);
           for (const step of steps) {
-            change(cluster, asked, dependsOn, step);
-            expect(opinionOn(plugin, cluster.cache, pod, asked)).toEqual(before);
+            change(cluster, observed, dependsOn, step);
+            expect(resultOn(plugin, cluster.cache, pod, observed)).toEqual(before);
           }
         }),
         { numRuns: RUNS, seed: SEED },
       );
     });
   } else if (dependsOn === "domain") {
-    it("says the same of every node while pods of a namespace that no rule selects come and go", () => {
+    it("gives the same results while pods that no rule selects are added and removed", () => {
       fc.assert(
-        fc.property(clusters, pods, fc.array(fc.nat(), { maxLength: 6 }), (texts, text, places) => {
-          const cluster = clusterOf(texts);
-          const pod = cluster.pod(withoutOtherNamespaces(text));
+        fc.property(clusters, pods, fc.array(fc.nat(), { maxLength: 6 }), (testNodes, testPod, places) => {
+          const cluster = clusterOf(testNodes);
+          const pod = cluster.pod(withoutOtherNamespaces(testPod));
           const plugin = cluster.plugin(factory);
-          const before = opinion(plugin, cluster.cache, pod);
+          const before = resultsOf(plugin, cluster.cache, pod);
           for (const place of places) {
-            const stranger = cluster.pod({ namespace: "strangers", labels: { app: "a", tier: "x" } });
-            cluster.cache.addPod(stranger, place % texts.length);
-            expect(opinion(plugin, cluster.cache, pod)).toEqual(before);
-            if (place % 2 === 0) cluster.cache.removePod(stranger, place % texts.length);
+            const outsider = cluster.pod({ namespace: "strangers", labels: { app: "a", tier: "x" } });
+            cluster.cache.addPod(outsider, place % testNodes.length);
+            expect(resultsOf(plugin, cluster.cache, pod)).toEqual(before);
+            if (place % 2 === 0) cluster.cache.removePod(outsider, place % testNodes.length);
           }
         }),
         { numRuns: RUNS, seed: SEED },
       );
     });
   }
-  // What depends on the whole cluster says nothing that a change elsewhere could contradict: no test.
+  // A plugin that depends on the whole cluster makes no such guarantee, so there is nothing to test.
 
-  it("keeps its PreFilter state as a fresh one would be while pods come and go", () => {
-    const plugin = new Small({ a: "1" }).plugin(factory);
+  it("keeps its PreFilter state equal to a fresh one while pods are added and removed", () => {
+    const plugin = new SmallFramework({ a: "1" }).plugin(factory);
     const compared = checkIncremental(factory, pods, pods, RUNS, clusterOf);
     const incremental = plugin.cloneState !== undefined;
     expect(incremental).toBe(plugin.addPod !== undefined);

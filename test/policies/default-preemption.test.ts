@@ -30,15 +30,15 @@ import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
 import { NAMESPACES, nodes, pods } from "./random-clusters.js";
 import {
   affinity,
-  type NodeText,
-  type PodText,
   SmallCluster,
   selector,
   spreadOver,
+  type TestNode,
+  type TestPod,
   term,
 } from "./small-cluster.js";
 
-const SHELF: readonly PluginFactory[] = [
+const PLUGINS: readonly PluginFactory[] = [
   taintToleration,
   nodeAffinity,
   nodePorts,
@@ -50,22 +50,25 @@ const SHELF: readonly PluginFactory[] = [
 
 const PROFILE: ProfileSpec = {
   schedulerName: "default-scheduler",
-  plugins: SHELF.map(({ name }) => ({ name, scoreWeight: 0, filter: true, postFilter: true })),
+  plugins: PLUGINS.map(({ name }) => ({ name, scoreWeight: 0, filter: true, postFilter: true })),
   args: {},
   percentageOfNodesToScore: 100,
   tieBreak: "name",
 };
 
-/** A small cluster with a scheduler on it. */
+/** A small cluster with a scheduler. */
 class Scheduler {
   readonly cluster: SmallCluster;
   readonly framework: SchedulingFramework;
-  /** What the dry run of the last attempt looked at, with this limit and offset, when asked for. */
+  /**
+   * If `probe` is set, each attempt also does a dry run with this limit and offset, and stores the result in
+   * `probed`.
+   */
   probe: { readonly limit: number; readonly offset: number } | undefined;
   probed: DryRun | undefined;
 
-  constructor(texts: readonly NodeText[], budgets: readonly DisruptionBudget[] = []) {
-    this.cluster = new SmallCluster(texts, NAMESPACES);
+  constructor(testNodes: readonly TestNode[], budgets: readonly DisruptionBudget[] = []) {
+    this.cluster = new SmallCluster(testNodes, NAMESPACES);
     const probing: PluginFactory = {
       ...defaultPreemption,
       create: (args, context) => {
@@ -87,10 +90,10 @@ class Scheduler {
         return { ...plugin, postFilter };
       },
     };
-    const shelf = SHELF.map((factory) => (factory === defaultPreemption ? probing : factory));
+    const factories = PLUGINS.map((factory) => (factory === defaultPreemption ? probing : factory));
     this.framework = new SchedulingFramework(
       PROFILE,
-      new Map(shelf.map((factory) => [factory.name, factory])),
+      new Map(factories.map((factory) => [factory.name, factory])),
       {
         cache: this.cluster.cache,
         nominator: new Nominator(),
@@ -100,8 +103,8 @@ class Scheduler {
     );
   }
 
-  /** The outcome in one line: node and victims, or the message. */
-  attempt(pod: PodText | PodInfo): string {
+  /** Returns the outcome in one line: the node and its victims, or the failure message. */
+  attempt(pod: TestPod | PodInfo): string {
     return this.outcome(this.framework.schedule("shape" in pod ? pod : this.cluster.pod(pod)));
   }
 
@@ -115,11 +118,11 @@ class Scheduler {
   }
 }
 
-function node(name: string, cpu: string, existing: readonly PodText[], zone = "a"): NodeText {
+function node(name: string, cpu: string, existing: readonly TestPod[], zone = "a"): TestNode {
   return { name, cpu, pods: existing, labels: { [LABEL_HOSTNAME]: name, [LABEL_ZONE]: zone } };
 }
 
-function pod(name: string, priority: number, cpu: string, rest: Partial<PodText> = {}): PodText {
+function pod(name: string, priority: number, cpu: string, rest: Partial<TestPod> = {}): TestPod {
   return { name, priority, cpu, labels: { app: "a" }, ...rest };
 }
 
@@ -133,15 +136,15 @@ function budget(
 }
 
 describe("DefaultPreemption selects victims on a node", () => {
-  it("lets back whom it can, the most important first", () => {
+  it("reprieves as many pods as possible, the most important first", () => {
     const low = [pod("one", 1, "1"), pod("three", 3, "1"), pod("two", 2, "2")];
     expect(new Scheduler([node("n1", "4", low)]).attempt(pod("x", 10, "1"))).toBe("n1: one");
-    // 2 cpu: three (1) and then two (2) would leave 1 too little for two; one fits beside three.
+    // For 2 CPUs: "three" (1 CPU) is reprieved, "two" (2 CPUs) no longer fits, and "one" (1 CPU) does.
     expect(new Scheduler([node("n1", "4", low)]).attempt(pod("x", 10, "2"))).toBe("n1: two");
     expect(new Scheduler([node("n1", "4", low)]).attempt(pod("x", 10, "4"))).toBe("n1: three two one");
   });
 
-  it("counts who has run longer as more important, and who has not started as the least", () => {
+  it("treats pods that have run longer as more important, and pods that have not started as least important", () => {
     const equals = [
       pod("young", 1, "1", { startTimeUs: 200 }),
       pod("unstarted", 1, "1", { startTimeUs: Number.POSITIVE_INFINITY }),
@@ -151,15 +154,15 @@ describe("DefaultPreemption selects victims on a node", () => {
     expect(new Scheduler([node("n1", "3", equals)]).attempt(pod("x", 2, "2"))).toBe("n1: young unstarted");
   });
 
-  it("lets back those that have yet to start from the last to the first, others from the first to the last", () => {
+  it("reprieves equal pods in order, but in reverse order if they have not started", () => {
     const equals = (startTimeUs: number) => ["a", "b", "c"].map((name) => pod(name, 1, "1", { startTimeUs }));
-    const victimOf = (existing: readonly PodText[]) =>
+    const victimOf = (existing: readonly TestPod[]) =>
       new Scheduler([node("n1", "3", existing)]).attempt(pod("x", 2, "1"));
     expect(victimOf(equals(Number.POSITIVE_INFINITY))).toBe("n1: a");
     expect(victimOf(equals(100))).toBe("n1: c");
   });
 
-  it("never takes a pod of equal or higher priority", () => {
+  it("never preempts a pod of equal or higher priority", () => {
     const scheduler = new Scheduler([node("n1", "2", [pod("equal", 5, "1"), pod("higher", 6, "1")])]);
     expect(scheduler.attempt(pod("x", 5, "1"))).toBe(
       "0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: " +
@@ -167,30 +170,31 @@ describe("DefaultPreemption selects victims on a node", () => {
     );
   });
 
-  it("looks only at nodes whose refusal pods leaving may cure, and words the rest as kube-scheduler does", () => {
+  it("tries only nodes with a resolvable rejection, and reports the others as kube-scheduler does", () => {
     const gpu = { key: "gpu", value: "", effect: "NoSchedule" as const };
-    const texts = [
+    const testNodes = [
       node("n1", "2", [pod("low", 1, "1"), pod("high", 9, "2")]),
       { ...node("n2", "2", [pod("low2", 1, "1")]), taints: [gpu] },
-      // More than the whole node: removing pods cannot help.
+      // The request exceeds the whole node, so removing pods cannot help.
       node("n3", "1", [pod("low3", 1, "1")]),
       node("n4", "2", [pod("high4", 9, "2")]),
     ];
-    expect(new Scheduler(texts).attempt(pod("x", 5, "2"))).toBe(
+    expect(new Scheduler(testNodes).attempt(pod("x", 5, "2"))).toBe(
       "0/4 nodes are available: 1 node(s) had untolerated taint {gpu: }, 3 Insufficient cpu. " +
         "preemption: 0/4 nodes are available: 1 Insufficient cpu, 1 No preemption victims found for incoming pod, " +
         "2 Preemption is not helpful for scheduling.",
     );
   });
 
-  it("frees host ports, topology domains and the neighbourhood of anti-affinity", () => {
+  it("resolves conflicts over host ports, topology spread and anti-affinity", () => {
     const port = { hostPort: 8080 };
     expect(
       new Scheduler([node("n1", "9", [pod("web", 1, "1", port), pod("b", 1, "1")])]).attempt(
         pod("x", 2, "1", port),
       ),
     ).toBe("n1: web");
-    // Zone a holds 2, zone b is full of priority 9: to go to a, one of the two has to leave; to b, nobody can.
+    // Zone a has two matching pods, and one must go. Zone b is filled by a pod of priority 9, which cannot be
+    // preempted.
     const spread = { spread: [spreadOver(LABEL_ZONE, { maxSkew: 1 })] };
     const zones = [
       node("n1", "9", [pod("s1", 1, "1"), pod("s2", 1, "1")], "a"),
@@ -200,23 +204,26 @@ describe("DefaultPreemption selects victims on a node", () => {
     const away = affinity({ requiredAnti: [term(LABEL_ZONE, selector({ app: "a" }))] });
     const lonely = [node("n1", "9", [pod("near", 1, "1"), pod("b", 1, "1", { labels: { app: "b" } })])];
     expect(new Scheduler(lonely).attempt(pod("x", 2, "1", { affinity: away }))).toBe("n1: near");
-    // Anti-affinity of the existing pod, against the incoming one.
+    // Here the existing pod has the anti-affinity against the incoming one.
     const averse = [
       node("n1", "9", [pod("averse", 1, "1", { labels: {}, affinity: away }), pod("b", 1, "1")]),
     ];
     expect(new Scheduler(averse).attempt(pod("x", 2, "1"))).toBe("n1: averse");
   });
 
-  it("does not help against an anti-affinity whose cause is on another node of the domain", () => {
+  it("does not resolve an anti-affinity conflict that a pod on another node of the domain causes", () => {
     const away = affinity({ requiredAnti: [term(LABEL_ZONE, selector({ app: "a" }))] });
     const other = pod("b", 1, "1", { labels: { app: "b" } });
-    const texts = [node("n1", "9", [pod("near", 1, "1")]), node("n2", "9", [pod("near2", 1, "1"), other])];
-    expect(new Scheduler(texts).attempt(pod("x", 2, "1", { affinity: away }))).toMatch(
+    const testNodes = [
+      node("n1", "9", [pod("near", 1, "1")]),
+      node("n2", "9", [pod("near2", 1, "1"), other]),
+    ];
+    expect(new Scheduler(testNodes).attempt(pod("x", 2, "1", { affinity: away }))).toMatch(
       /preemption: 0\/2 nodes are available: 2 node\(s\) didn't match pod anti-affinity rules\.$/,
     );
   });
 
-  it("counts pods nominated on the node", () => {
+  it("counts the pods that are nominated to the node", () => {
     const scheduler = new Scheduler([node("n1", "2", [pod("low", 1, "1"), pod("high", 9, "1")])]);
     scheduler.framework.nominate(scheduler.cluster.pod(pod("promised", 7, "1")), 0);
     expect(scheduler.attempt(pod("x", 5, "1"))).toMatch(/preemption: .* 1 Insufficient cpu\.$/);
@@ -225,7 +232,7 @@ describe("DefaultPreemption selects victims on a node", () => {
     );
   });
 
-  it("leaves the cluster and the cycle as they were", () => {
+  it("does not change the cluster or the cycle state", () => {
     const scheduler = new Scheduler([
       node("n1", "2", [pod("low", 1, "2")]),
       node("n2", "2", [pod("low", 1, "2")]),
@@ -240,9 +247,9 @@ describe("DefaultPreemption selects victims on a node", () => {
 
 describe("DefaultPreemption and disruption budgets", () => {
   const cluster = new SmallCluster([]);
-  const split = (texts: readonly PodText[], ...budgets: DisruptionBudget[]) => {
+  const split = (testNodes: readonly TestPod[], ...budgets: DisruptionBudget[]) => {
     const { violating, others } = new VictimBudgets().split(
-      texts.map((text) => cluster.pod(text)),
+      testNodes.map((testPod) => cluster.pod(testPod)),
       budgets,
     );
     return [violating, others].map((list) => list.map(({ name }) => name).join(" "));
@@ -290,21 +297,21 @@ describe("DefaultPreemption and disruption budgets", () => {
     expect(actual).toEqual(expected);
   });
 
-  it("lets violating pods back before more important ones that violate nothing", () => {
+  it("reprieves pods that would violate a budget before more important pods that would not", () => {
     const guarded = pod("guarded", 1, "1", { labels: { app: "b" } });
-    const texts = [node("n1", "2", [guarded, pod("free", 5, "1")])];
-    expect(new Scheduler(texts).attempt(pod("x", 9, "1")), "without a budget").toBe("n1: guarded");
-    expect(new Scheduler(texts, [budget("b", 0)]).attempt(pod("x", 9, "1"))).toBe("n1: free");
-    expect(new Scheduler(texts, [budget("b", 0)]).attempt(pod("x", 9, "2"))).toBe(
+    const testNodes = [node("n1", "2", [guarded, pod("free", 5, "1")])];
+    expect(new Scheduler(testNodes).attempt(pod("x", 9, "1")), "without a budget").toBe("n1: guarded");
+    expect(new Scheduler(testNodes, [budget("b", 0)]).attempt(pod("x", 9, "1"))).toBe("n1: free");
+    expect(new Scheduler(testNodes, [budget("b", 0)]).attempt(pod("x", 9, "2"))).toBe(
       "n1: free guarded violating 1",
     );
   });
 
-  it("goes on looking past the wanted number while every candidate violates a budget", () => {
-    const texts = ["n1", "n2", "n3", "n4", "n5"].map((name) =>
+  it("continues past the wanted number of candidates while all of them violate a budget", () => {
+    const testNodes = ["n1", "n2", "n3", "n4", "n5"].map((name) =>
       node(name, "1", [pod(`on-${name}`, 1, "1", { labels: { app: name === "n4" ? "free" : "a" } })]),
     );
-    const scheduler = new Scheduler(texts, [budget("a", 0)]);
+    const scheduler = new Scheduler(testNodes, [budget("a", 0)]);
     scheduler.probe = { limit: 2, offset: 0 };
     expect(scheduler.attempt(pod("x", 2, "1"))).toBe("n4: on-n4");
     expect(scheduler.probed?.candidates.map((candidate) => candidate.node)).toEqual([0, 1, 2, 3]);
@@ -321,7 +328,7 @@ describe("DefaultPreemption limits its search", () => {
     [5, 100, 1, [1, 2, 3, 4, 0]],
     // 10 % of 30 is more than 1.
     [30, 1, 28, [28, 29, 0]],
-  ])("of %i nodes, at least %i wanted, from %i on: %j", (count, limit, offset, expected) => {
+  ])("with %i nodes, a minimum of %i candidates and offset %i, finds the candidates %j", (count, limit, offset, expected) => {
     const scheduler = new Scheduler(many(count));
     scheduler.probe = { limit, offset };
     scheduler.attempt(pod("x", 2, "1"));
@@ -379,30 +386,30 @@ describe("DefaultPreemption picks one candidate", () => {
     expect(picked).toBe(expected);
   });
 
-  it("4: fewest victims, where the lowest priority of all makes sums equal", () => {
+  it("4: fewest victims, when the minimum priority makes the sums equal", () => {
     const lowest = -2_147_483_648;
     expect(pick(candidate(0, [4, 0], [lowest, 0]), candidate(0, [4, 0]))).toBe(1);
   });
 
-  it("picks none of none", () => {
+  it("returns undefined when there are no candidates", () => {
     expect(pickOne([], String)).toBeUndefined();
   });
 });
 
-describe("DefaultPreemption leaves some pods alone", () => {
+describe("DefaultPreemption checks whether a pod may preempt", () => {
   const full = [
     node("n1", "1", [pod("low", 1, "1", { terminatingByPreemption: true })]),
     node("n2", "1", [pod("b", 1, "1")]),
   ];
 
-  it("pods that must not preempt", () => {
-    const meek = pod("x", 9, "1", { preemptionPolicy: "Never" });
-    expect(new Scheduler(full).attempt(meek)).toBe(
+  it("does not preempt for a pod with preemptionPolicy Never", () => {
+    const nonPreempting = pod("x", 9, "1", { preemptionPolicy: "Never" });
+    expect(new Scheduler(full).attempt(nonPreempting)).toBe(
       "0/2 nodes are available: 2 Insufficient cpu. preemption: not eligible due to preemptionPolicy=Never.",
     );
   });
 
-  it("pods whose victims are still leaving their nominated node", () => {
+  it("does not preempt again while victims are still terminating on the nominated node", () => {
     const scheduler = new Scheduler(full);
     const waiting = scheduler.cluster.pod(pod("x", 9, "1"));
     scheduler.framework.nominate(waiting, 0);
@@ -412,7 +419,7 @@ describe("DefaultPreemption leaves some pods alone", () => {
     );
   });
 
-  it.each<[string, readonly NodeText[], number]>([
+  it.each<[string, readonly TestNode[], number]>([
     [
       "the leaving pod is not of lower priority",
       [
@@ -438,10 +445,10 @@ describe("DefaultPreemption leaves some pods alone", () => {
       0,
     ],
     ["the nominated node is no more", full, 7],
-  ])("but they may try again where %s", (_, texts, nominatedNode) => {
-    const scheduler = new Scheduler(texts);
+  ])("preempts again if %s", (_, testNodes, nominatedNode) => {
+    const scheduler = new Scheduler(testNodes);
     const retrying = scheduler.cluster.pod(pod("x", 9, "1"));
-    if (nominatedNode < texts.length) scheduler.framework.nominate(retrying, nominatedNode);
+    if (nominatedNode < testNodes.length) scheduler.framework.nominate(retrying, nominatedNode);
     else retrying.nominatedNode = nominatedNode;
     expect(scheduler.attempt(retrying)).toMatch(/^n[12]: (low|b)$/);
   });
@@ -454,27 +461,29 @@ describe("DefaultPreemption on random clusters", () => {
     startTimeUs: fc.constantFrom(0, 10, Number.POSITIVE_INFINITY),
     hostPort: fc.constantFrom(0, 0, 0, 80),
   });
-  // Without required affinity: there a victim's presence may be what lets the preemptor in.
-  const withoutOwnAffinity = pods({ spread: true, affinity: true, extra }).map((text) => ({
-    ...text,
-    ...(text.affinity && { affinity: { ...text.affinity, podAffinity: { required: [], preferred: [] } } }),
+  // These pods have no required affinity, because with it the preemptor may need a victim to stay.
+  const withoutOwnAffinity = pods({ spread: true, affinity: true, extra }).map((testPod) => ({
+    ...testPod,
+    ...(testPod.affinity && {
+      affinity: { ...testPod.affinity, podAffinity: { required: [], preferred: [] } },
+    }),
   }));
   const preemptor = fc
     .tuple(withoutOwnAffinity, fc.integer({ min: 1, max: 4 }))
-    .map(([text, priority]) => ({ ...text, priority, cpu: "2" }));
-  // At most one pod of a node has the port: used ports are a set, so that one of two sharing it would free it.
-  const onePort = (list: readonly PodText[]) =>
-    list.map((text, i) => (i === 0 ? text : { ...text, hostPort: 0 }));
+    .map(([testPod, priority]) => ({ ...testPod, priority, cpu: "2" }));
+  // At most one pod per node uses the port. Used ports are a set, so removing one of two pods would free it.
+  const onePort = (list: readonly TestPod[]) =>
+    list.map((testPod, i) => (i === 0 ? testPod : { ...testPod, hostPort: 0 }));
   const clusters = nodes(withoutOwnAffinity, 4).map((list) =>
-    list.map((text) => ({ ...text, cpu: "4", pods: onePort(text.pods ?? []) })),
+    list.map((testPod) => ({ ...testPod, cpu: "4", pods: onePort(testPod.pods ?? []) })),
   );
 
-  it("evicts only lower priorities, makes the pod fit, and could spare no victim; without candidates none exist", () => {
+  it("finds a minimal set of lower-priority victims that makes the pod fit, and fails only if there is none", () => {
     const seen = new Map<string, number>();
     fc.assert(
-      fc.property(clusters, preemptor, (texts, text) => {
-        const scheduler = new Scheduler(texts, [budget("a", 1)]);
-        const incoming = scheduler.cluster.pod(text);
+      fc.property(clusters, preemptor, (testNodes, testPod) => {
+        const scheduler = new Scheduler(testNodes, [budget("a", 1)]);
+        const incoming = scheduler.cluster.pod(testPod);
         const decision = scheduler.framework.schedule(incoming);
         if (decision.kind === "scheduled") return;
         const result = decision.preemption;
@@ -504,7 +513,10 @@ describe("DefaultPreemption on random clusters", () => {
   });
 });
 
-/** Would the node take the pod if these were really gone? Asked of a fresh cycle, not of a dry run. */
+/**
+ * Returns true if the node is feasible once these pods are really removed. It uses a fresh cycle, not a dry
+ * run.
+ */
 function fitsWithout(scheduler: Scheduler, incoming: PodInfo, id: number, gone: readonly PodInfo[]): boolean {
   const { cache } = scheduler.cluster;
   for (const other of gone) cache.removePod(other, id);

@@ -1,11 +1,14 @@
-/** Scores of sizes whose products pass 2^53 (nodes above about 90 TB): Go divides 64-bit integers exactly. */
+/**
+ * Scores for amounts whose products exceed 2^53 (nodes above about 90 TB). Go divides 64-bit integers
+ * exactly.
+ */
 import { describe, expect, it } from "vitest";
 import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.js";
 
 const ALLOCATABLE = 2 ** 53 - 1;
 
 describe("NodeResourcesFit's scores of very large amounts", () => {
-  it("truncate the exact quotient where doubles would round up to the next whole point", () => {
+  it("truncate the exact quotient where doubles would round up to the next integer", () => {
     let differing = 0;
     for (let point = 1; point < 100; point++) {
       const edge = (BigInt(ALLOCATABLE) * BigInt(point)) / 100n;

@@ -4,27 +4,27 @@ import type { Decision, PluginFactory, PodInfo } from "../../src/policies/framew
 import { definePolicy } from "../../src/policies/policy.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
-import { type NodeWords, Small } from "./small-framework.js";
+import { type NodeFixture, SmallFramework } from "./small-framework.js";
 
 function messageOf(decision: Decision): string {
   return decision.kind === "unschedulable" ? decision.message : `scheduled on ${decision.node}`;
 }
 
-/** `count` nodes n000, n001, … with one cpu each. */
-function manyNodes(count: number): Record<string, string | NodeWords> {
+/** Returns `count` nodes named n000, n001 and so on, with one CPU each. */
+function manyNodes(count: number): Record<string, string | NodeFixture> {
   return Object.fromEntries(Array.from({ length: count }, (_, i) => [`n${String(i).padStart(3, "0")}`, "1"]));
 }
 
-/** Scores nodes by a table; others 0. */
+/** Returns a policy that scores nodes from a table, and other nodes 0. */
 function scoring(scores: readonly number[]): PluginFactory {
   return definePolicy({ name: "Table", dependsOn: "facts", score: (_view, _pod, node) => scores[node] ?? 0 });
 }
 
-describe("a pod that fits nowhere", () => {
+describe("an unschedulable pod", () => {
   const NOT_HELPFUL = "no new claims to deallocate, preemption: 0/4 nodes are available:";
 
-  it("is told why, each reason with its count, sorted as text", () => {
-    const small = new Small({
+  it("gets a message that lists each reason with its count, sorted as text", () => {
+    const small = new SmallFramework({
       a: { allocatable: { cpu: "1", memory: "1Mi" } },
       b: { allocatable: { cpu: "1" } },
       c: { unschedulable: true },
@@ -51,15 +51,15 @@ describe("a pod that fits nowhere", () => {
     expect([...rejections.keys()]).toEqual([0, 1, 2, 3]);
   });
 
-  it("has no nodes to fit on", () => {
-    const small = new Small();
+  it("gets a special message if the cluster has no nodes", () => {
+    const small = new SmallFramework();
     const decision = small.framework().schedule(small.pod());
     expect(messageOf(decision)).toBe("no nodes available to schedule pods");
     expect(decision).toMatchObject({ preemption: undefined });
   });
 
-  it("names nodes that are not there", () => {
-    const small = new Small({ a: "1", b: "1", c: "1", d: "1" });
+  it("is rejected on the nodes that its node affinity does not name", () => {
+    const small = new SmallFramework({ a: "1", b: "1", c: "1", d: "1" });
     const byName = (...values: string[]) => ({
       affinity: {
         nodeAffinity: {
@@ -91,21 +91,22 @@ describe("a pod that fits nowhere", () => {
     });
   });
 
-  it("contradicts itself, and every node says so", () => {
-    const small = new Small({ a: "1", b: "1", c: "1", d: "1" });
+  it("is rejected in PreFilter if its node affinity contradicts itself", () => {
+    const small = new SmallFramework({ a: "1", b: "1", c: "1", d: "1" });
     const field = (name: string) => ({ key: "metadata.name", operator: "In" as const, values: [name] });
     const term = { matchExpressions: [], matchFields: [field("a"), field("b")] };
     const pod = small.pod({ affinity: { nodeAffinity: { required: [term], preferred: [] } } });
     const decision = small.framework().schedule(pod);
-    // DynamicResources misses its state where PreFilter ended before it.
+    // DynamicResources reports a missing state, because PreFilter ended before reaching it.
     expect(messageOf(decision)).toBe("0/4 nodes are available: pod affinity terms conflict. not found");
     expect(decision).toMatchObject({ evaluated: 0, plugins: new Set(["NodeAffinity"]) });
   });
 });
 
-describe("sampling", () => {
+describe("percentageOfNodesToScore", () => {
   it.each([
-    // Below 100 nodes all; adaptive: 50 - n/125 percent, at least 5 %, at least 100 nodes.
+    // All nodes if there are fewer than 100. The adaptive percentage is 50 - n/125, but at least 5 % and at
+    // least 100 nodes.
     [99, 0, 99],
     [100, 0, 100],
     [250, 0, 120],
@@ -115,16 +116,16 @@ describe("sampling", () => {
     [1000, 30, 300],
     [200, 30, 100],
     [5000, 100, 5000],
-  ])("of %i nodes at %i %% ends after %i feasible ones", (nodes, percentage, expected) => {
+  ])("with %i nodes at %i %%, stops after %i feasible nodes", (nodes, percentage, expected) => {
     expect(feasibleNodesToFind(nodes, percentage)).toBe(expected);
   });
 
-  it("walks on from where the last walk ended, rejected nodes between included", () => {
+  it("continues where the last scan ended, counting rejected nodes too", () => {
     const nodes = manyNodes(250);
     for (let i = 0; i < 250; i += 10) nodes[`n${String(i).padStart(3, "0")}`] = { unschedulable: true };
-    const small = new Small(nodes);
+    const small = new SmallFramework(nodes);
     const framework = small.framework();
-    const looked = () => {
+    const scanOnce = () => {
       const { startIndex, nodes: seen } = framework.diagnose(small.pod(), { sampled: true });
       expect(framework.schedule(small.pod())).toMatchObject({
         kind: "scheduled",
@@ -133,15 +134,16 @@ describe("sampling", () => {
       });
       return [startIndex, seen.length];
     };
-    // 120 feasible of 9 in 10: the walk ends before the 121st. From 0: nodes 0..133 hold 14 closed ones, 134 is the
-    // next feasible one. From 134: 134..249 holds 11 closed and 105 open ones, 15 more open are 1..16 without 10.
-    expect(looked()).toEqual([0, 134]);
-    expect(looked()).toEqual([134, 116 + 17]);
-    expect(looked()[0]).toBe((134 + 133) % 250);
+    // Nine nodes in ten are feasible, and a scan ends before the 121st feasible one. From 0, nodes 0..133
+    // include 14 cordoned ones, and 134 is the next feasible node. From 134, nodes 134..249 include 105
+    // feasible ones, and nodes 0..16 include 15 more.
+    expect(scanOnce()).toEqual([0, 134]);
+    expect(scanOnce()).toEqual([134, 116 + 17]);
+    expect(scanOnce()[0]).toBe((134 + 133) % 250);
   });
 
-  it("does not advance when the nominated node is taken", () => {
-    const small = new Small(manyNodes(250));
+  it("does not advance the start index when the nominated node is chosen", () => {
+    const small = new SmallFramework(manyNodes(250));
     const framework = small.framework();
     const pod = small.pod();
     framework.nominate(pod, 7);
@@ -149,8 +151,8 @@ describe("sampling", () => {
     expect(framework.diagnose(small.pod(), { sampled: true }).startIndex).toBe(0);
   });
 
-  it("stops at the first feasible node when nothing scores", () => {
-    const small = new Small(manyNodes(3));
+  it("stops at the first feasible node when no plugin scores", () => {
+    const small = new SmallFramework(manyNodes(3));
     const plugins = defaultProfile().plugins.map((entry) => ({ ...entry, scoreWeight: 0 }));
     const framework = small.framework({ profile: { plugins } });
     const nodes = [0, 1, 2, 3].map(() => framework.schedule(small.pod()));
@@ -161,8 +163,8 @@ describe("sampling", () => {
 });
 
 describe("the nominated node", () => {
-  it("is tried first; when it fails, the others are looked at and it counts once", () => {
-    const small = new Small({ a: "1", b: { unschedulable: true }, c: "1" });
+  it("is tried first, and counts only once if it fails and the other nodes are evaluated", () => {
+    const small = new SmallFramework({ a: "1", b: { unschedulable: true }, c: "1" });
     const framework = small.framework();
     const pod = small.pod({ cpu: "2" });
     framework.nominate(pod, 1);
@@ -175,8 +177,8 @@ describe("the nominated node", () => {
     expect(framework.schedule(gone)).toMatchObject({ kind: "scheduled", node: 2 });
   });
 
-  it("keeps its room for the nominated pod against lower and equal priorities, not against higher ones", () => {
-    const small = new Small({ a: "2", b: "2" });
+  it("reserves capacity against pods of lower or equal priority, but not of higher priority", () => {
+    const small = new SmallFramework({ a: "2", b: "2" });
     const framework = small.framework();
     small.on(1, { cpu: "2" });
     const nominated = small.pod({ cpu: "2", priority: 5 });
@@ -188,8 +190,8 @@ describe("the nominated node", () => {
     expect(nominated.nominatedNode).toBe(-1);
   });
 
-  it("knows which nominations a new one clears", () => {
-    const small = new Small({ a: "1" });
+  it("lists the lower-priority nominations that a new one clears", () => {
+    const small = new SmallFramework({ a: "1" });
     const pods = [3, 9, 5].map((priority) => small.pod({ priority }));
     for (const pod of pods) small.nominator.nominate(pod, 0);
     expect(small.nominator.lowerPriorityOn(0, 9)).toEqual([pods[0], pods[2]]);
@@ -198,18 +200,18 @@ describe("the nominated node", () => {
   });
 });
 
-describe("the choice among nodes", () => {
-  it("is the greatest weighted total", () => {
-    const small = new Small(manyNodes(4));
+describe("node selection", () => {
+  it("chooses the highest weighted total", () => {
+    const small = new SmallFramework(manyNodes(4));
     const own = [scoring([10, 70, 70, 20])];
     const framework = small.framework({ only: "Table", own, profile: { tieBreak: "first" } });
     expect(framework.schedule(small.pod())).toMatchObject({ node: 1, feasible: 4 });
   });
 
-  it("among equals is the first in node order, or the lowest name, or anyone with equal chances", () => {
+  it("breaks ties by node order, by lowest name or uniformly at random", () => {
     const nodes = { z: "1", c: "1", a: "1", b: "1" };
     const choose = (tieBreak: "first" | "name" | "random", count = 1) => {
-      const small = new Small(nodes);
+      const small = new SmallFramework(nodes);
       const framework = small.framework({
         only: "Table",
         own: [scoring([50, 50, 50, 0])],
@@ -222,18 +224,18 @@ describe("the choice among nodes", () => {
     };
     expect(choose("first")).toEqual([0]);
     expect(choose("name")).toEqual([2]);
-    const drawn = choose("random", 3000);
-    // 1000 expected of each, standard deviation 26.
+    const randomChoices = choose("random", 3000);
+    // The expected count is 1000 for each node, with a standard deviation of 26.
     for (const node of [0, 1, 2]) {
-      const count = drawn.filter((chosen) => chosen === node).length;
+      const count = randomChoices.filter((chosen) => chosen === node).length;
       expect(Math.abs(count - 1000)).toBeLessThan(4 * 26);
     }
-    expect(drawn).not.toContain(3);
-    expect(choose("random", 3000)).toEqual(drawn);
+    expect(randomChoices).not.toContain(3);
+    expect(choose("random", 3000)).toEqual(randomChoices);
   });
 
-  it("is not asked of a single feasible node", () => {
-    const small = new Small({ a: "1", b: { unschedulable: true } });
+  it("skips scoring when only one node is feasible", () => {
+    const small = new SmallFramework({ a: "1", b: { unschedulable: true } });
     const own = [scoring([1000])];
     const framework = small.framework({ only: "Table", own });
     expect(framework.schedule(small.pod())).toMatchObject({ node: 0, feasible: 1, evaluated: 2 });
@@ -244,8 +246,8 @@ describe("the choice among nodes", () => {
     [-1, "-1"],
     [0.5, "0.5"],
     [Number.NaN, "NaN"],
-  ])("stops a policy that scores %d", (score, shown) => {
-    const small = new Small({ a: "1", b: "1" });
+  ])("throws for a policy that scores %d", (score, shown) => {
+    const small = new SmallFramework({ a: "1", b: "1" });
     const framework = small.framework({ only: "Table", own: [scoring([0, score])] });
     expect(() => framework.schedule(small.pod())).toThrow(
       `policy Table gave node b the score ${shown} after normalisation; expected an integer 0..100`,
@@ -254,15 +256,16 @@ describe("the choice among nodes", () => {
 });
 
 describe("a diagnosis", () => {
-  it("lays an attempt open without disturbing the next", () => {
-    const small = new Small({ a: "4", b: { unschedulable: true }, c: "8" });
+  it("reports the details of an attempt without affecting the next one", () => {
+    const small = new SmallFramework({ a: "4", b: { unschedulable: true }, c: "8" });
     const framework = small.framework();
     const pod = small.pod({ containers: [{ requests: { cpu: "1", memory: "10Gi" } }] });
     const diagnosis = framework.diagnose(pod);
     expect(diagnosis).toEqual(framework.diagnose(pod));
     const [a, b, c] = diagnosis.nodes;
     expect(b).toMatchObject({ kind: "rejected", node: 1, rejection: { plugin: "NodeUnschedulable" } });
-    // a: cpu 75, memory 90, fit 82, balanced |0.25-0.1|/2: 92; taints 3*100. c: cpu 87, memory 90, fit 88; 98.
+    // Node a: cpu 75, memory 90, so fit 82; balance 92 from |0.25-0.1|/2; taints 3*100. Node c: cpu 87,
+    // memory 90, so fit 88; balance 98.
     expect(a).toMatchObject({ kind: "feasible", node: 0, total: 300 + 82 + 92 });
     expect(c).toMatchObject({
       kind: "feasible",
@@ -280,8 +283,8 @@ describe("a diagnosis", () => {
 });
 
 describe("a profile", () => {
-  it("gates and sorts the queue, and knows which events help whom", () => {
-    const small = new Small({ a: "1" });
+  it("gates and sorts the queue, and decides which events requeue a pod", () => {
+    const small = new SmallFramework({ a: "1" });
     const framework = small.framework();
     expect(framework.preEnqueue(small.pod({ gates: ["g"] }))?.plugin).toBe("SchedulingGates");
     expect(framework.preEnqueue(small.pod())).toBeUndefined();
@@ -295,21 +298,21 @@ describe("a profile", () => {
     expect(framework.mayRequeue(small.pod(), [], gone)).toBe(false);
   });
 
-  it("stops on a plugin that is on no shelf, and the shelf on two of a name", () => {
-    const small = new Small({ a: "1" });
+  it("throws for an unknown plugin, and the registry throws for a duplicate name", () => {
+    const small = new SmallFramework({ a: "1" });
     expect(() => small.framework({ only: "Nowhere" })).toThrow(/names Nowhere, which is on no shelf/);
     expect(() => registryWith([{ ...scoring([]), name: "BestFit" }])).toThrow(
       /BestFit is on the shelf already/,
     );
   });
 
-  it("filters with a policy of one's own, and its reason is told", () => {
+  it("filters with a user's policy and reports its reason", () => {
     const picky = definePolicy({
       name: "Picky",
       dependsOn: "facts",
       filter: (view, _pod, node) => (view.node(node).name === "a" ? undefined : "node(s) were not called a"),
     });
-    const small = new Small({ a: "1", b: "1", c: "1" });
+    const small = new SmallFramework({ a: "1", b: "1", c: "1" });
     const framework = small.framework({ only: "Picky", own: [picky] });
     expect(framework.schedule(small.pod())).toMatchObject({ node: 0 });
     expect(messageOf(framework.schedule(small.pod({ cpu: "2" })))).toMatch(

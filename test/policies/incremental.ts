@@ -1,21 +1,30 @@
-/** The rule that preemption's speed rests on: a state that followed pods in and out equals a fresh one. */
+/**
+ * Checks the invariant that makes preemption fast: a PreFilter state that was updated as pods were added and
+ * removed equals a fresh one.
+ */
 import fc from "fast-check";
 import { expect } from "vitest";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type { Plugin, PluginFactory, PodInfo } from "../../src/policies/framework/types.js";
 import { NAMESPACES, nodes } from "./random-clusters.js";
-import { filterAll, type NodeText, type PodText, SmallCluster } from "./small-cluster.js";
+import { filterAll, SmallCluster, type TestNode, type TestPod } from "./small-cluster.js";
 
-/** A pod joins some node (`text` given), or some pod there leaves it; numbers are taken modulo what there is. */
-type Change = { readonly node: number; readonly text?: PodText | undefined; readonly leaving: number };
+/**
+ * Adds the pod `text` to a node, or removes one of the node's pods if there is no `text`. Indexes wrap
+ * around.
+ */
+type Change = { readonly node: number; readonly text?: TestPod | undefined; readonly leaving: number };
 
-/** Checks random clusters, incoming pods and changes. Where PreFilter skips, there is no state to keep. */
+/**
+ * Checks random clusters, incoming pods and changes, and returns how many cases were compared. A case in
+ * which PreFilter skips has no state to compare.
+ */
 export function checkIncremental(
   factory: PluginFactory,
-  incoming: fc.Arbitrary<PodText>,
-  existing: fc.Arbitrary<PodText>,
+  incoming: fc.Arbitrary<TestPod>,
+  existing: fc.Arbitrary<TestPod>,
   numRuns: number,
-  clusterOf = (texts: readonly NodeText[]) => new SmallCluster(texts, NAMESPACES),
+  clusterOf = (testNodes: readonly TestNode[]) => new SmallCluster(testNodes, NAMESPACES),
 ): number {
   const changes: fc.Arbitrary<readonly Change[]> = fc.array(
     fc.record({
@@ -27,8 +36,8 @@ export function checkIncremental(
   );
   let compared = 0;
   fc.assert(
-    fc.property(nodes(existing), incoming, changes, (texts, pod, steps) => {
-      const cluster = clusterOf(texts);
+    fc.property(nodes(existing), incoming, changes, (testNodes, pod, steps) => {
+      const cluster = clusterOf(testNodes);
       const plugin = cluster.plugin(factory);
       if (followChanges(cluster, plugin, cluster.pod(pod), steps)) compared++;
     }),
@@ -61,7 +70,8 @@ function followChanges(
       plugin.removePod?.(state, overlay, pod, removed, node);
     }
     const again = plugin.preFilter?.(overlay, pod);
-    // Where the last objection is gone a fresh PreFilter skips: nothing is refused, and the state must say so.
+    // Once the last relevant pod is gone, a fresh PreFilter skips. The updated state must then reject
+    // nothing.
     if (again?.kind === "state") expect(state).toEqual(again.state);
     expect(filterAll(plugin, overlay, pod, state)).toEqual(filterAll(plugin, overlay, pod));
     state = plugin.cloneState(state);

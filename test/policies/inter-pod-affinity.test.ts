@@ -10,11 +10,11 @@ import { affinities, NAMESPACES, nodes, pods } from "./random-clusters.js";
 import {
   affinity,
   filterAll,
-  type NodeText,
-  type PodText,
   SmallCluster,
   scoreAll,
   selector,
+  type TestNode,
+  type TestPod,
   term,
 } from "./small-cluster.js";
 
@@ -23,28 +23,28 @@ const OWN_AFFINITY = "UaU node(s) didn't match pod affinity rules";
 const OWN_ANTI_AFFINITY = "U node(s) didn't match pod anti-affinity rules";
 const EXISTING = "U node(s) didn't satisfy existing pods anti-affinity rules";
 
-const A: PodText = { labels: { app: "a" } };
-const B: PodText = { labels: { app: "b" } };
+const A: TestPod = { labels: { app: "a" } };
+const B: TestPod = { labels: { app: "b" } };
 const toA = term(LABEL_ZONE, selector({ app: "a" }));
 const toB = term(LABEL_ZONE, selector({ app: "b" }));
 
-function node(name: string, zone: string | undefined, existing: readonly PodText[]): NodeText {
+function node(name: string, zone: string | undefined, existing: readonly TestPod[]): TestNode {
   const labels = { [LABEL_HOSTNAME]: name, ...(zone !== undefined && { [LABEL_ZONE]: zone }) };
   return { name, labels, pods: existing };
 }
 
-function filtered(texts: readonly NodeText[], pod: PodText): string[] {
-  const cluster = new SmallCluster(texts, NAMESPACES);
+function filtered(testNodes: readonly TestNode[], pod: TestPod): string[] {
+  const cluster = new SmallCluster(testNodes, NAMESPACES);
   return filterAll(cluster.plugin(interPodAffinity), cluster.cache, cluster.pod(pod));
 }
 
 function scored(
-  texts: readonly NodeText[],
-  pod: PodText,
+  testNodes: readonly TestNode[],
+  pod: TestPod,
   args?: InterPodAffinityArgs,
   feasible?: readonly number[],
 ) {
-  const cluster = new SmallCluster(texts, NAMESPACES);
+  const cluster = new SmallCluster(testNodes, NAMESPACES);
   const chosen = feasible === undefined ? cluster.nodes : Int32Array.from(feasible);
   return scoreAll(cluster.plugin(interPodAffinity, args), cluster.cache, cluster.pod(pod), chosen);
 }
@@ -52,50 +52,55 @@ function scored(
 const required = (...terms: PodAffinityTerm[]) => ({ affinity: affinity({ required: terms }) });
 const requiredAnti = (...terms: PodAffinityTerm[]) => ({ affinity: affinity({ requiredAnti: terms }) });
 
-describe("InterPodAffinity refuses nodes", () => {
-  // a: an A; b: a B; the last node is in no zone and has an A.
-  const texts = [node("n1", "a", [A]), node("n2", "a", []), node("n3", "b", [B]), node("n4", undefined, [A])];
+describe("InterPodAffinity filters nodes", () => {
+  // Zone a has a pod A and zone b has a pod B. The last node has no zone and has a pod A.
+  const testNodes = [
+    node("n1", "a", [A]),
+    node("n2", "a", []),
+    node("n3", "b", [B]),
+    node("n4", undefined, [A]),
+  ];
 
-  it.each<[string, readonly NodeText[], PodText, string[]]>([
+  it.each<[string, readonly TestNode[], TestPod, string[]]>([
     [
       "required affinity wants a matching pod in the node's domain, and the key",
-      texts,
+      testNodes,
       required(toA),
       [OK, OK, OWN_AFFINITY, OWN_AFFINITY],
     ],
     [
       "every term must hold, by a pod that matches all of them",
-      texts,
+      testNodes,
       required(toA, toB),
       [OWN_AFFINITY, OWN_AFFINITY, OWN_AFFINITY, OWN_AFFINITY],
     ],
     [
       "the first of a group that wants itself may go anywhere with the key",
-      texts.slice(2, 4),
+      testNodes.slice(2, 4),
       { ...A, ...required(toA) },
       [OK, OWN_AFFINITY],
     ],
     [
       "but not where a pod of the group already counts somewhere",
-      texts,
+      testNodes,
       { ...A, ...required(toA) },
       [OK, OK, OWN_AFFINITY, OWN_AFFINITY],
     ],
     [
       "nor where it would not match its own terms",
-      texts.slice(2, 3),
+      testNodes.slice(2, 3),
       { ...B, ...required(toA) },
       [OWN_AFFINITY],
     ],
     [
       "required anti-affinity refuses the domain of a matching pod, and lets nodes without the key pass",
-      texts,
+      testNodes,
       requiredAnti(toA),
       [OWN_ANTI_AFFINITY, OWN_ANTI_AFFINITY, OK, OK],
     ],
     [
       "any anti-affinity term is enough",
-      texts,
+      testNodes,
       requiredAnti(toA, toB),
       [OWN_ANTI_AFFINITY, OWN_ANTI_AFFINITY, OWN_ANTI_AFFINITY, OK],
     ],
@@ -105,10 +110,15 @@ describe("InterPodAffinity refuses nodes", () => {
       requiredAnti(toA),
       [OWN_ANTI_AFFINITY],
     ],
-    ["an absent selector matches no pod", texts, requiredAnti(term(LABEL_ZONE, undefined)), [OK, OK, OK, OK]],
+    [
+      "an absent selector matches no pod",
+      testNodes,
+      requiredAnti(term(LABEL_ZONE, undefined)),
+      [OK, OK, OK, OK],
+    ],
     [
       "an empty selector matches every pod",
-      texts,
+      testNodes,
       requiredAnti(term(LABEL_ZONE, selector({}))),
       [OWN_ANTI_AFFINITY, OWN_ANTI_AFFINITY, OWN_ANTI_AFFINITY, OK],
     ],
@@ -138,7 +148,7 @@ describe("InterPodAffinity refuses nodes", () => {
     ],
     [
       "preferred terms refuse nothing",
-      texts,
+      testNodes,
       { affinity: affinity({ preferredAnti: [{ weight: 100, podAffinityTerm: toA }] }) },
       [OK, OK, OK, OK],
     ],
@@ -146,7 +156,7 @@ describe("InterPodAffinity refuses nodes", () => {
     expect(filtered(cluster, pod)).toEqual(expected);
   });
 
-  it("two terms of one key are two counts in one domain, and both go with the pod", () => {
+  it("counts a pod twice for two terms with one key, and removes both counts with the pod", () => {
     const cluster = new SmallCluster([node("n1", "a", [A])]);
     const plugin = cluster.plugin(interPodAffinity);
     const pod = cluster.pod(requiredAnti(toA, toA));
@@ -179,14 +189,14 @@ describe("InterPodAffinity refuses nodes", () => {
       expect(filtered([node("n1", "a", [{ ...A, namespace }])], own), `${namespace}, own term`).toEqual([
         expected ? OWN_ANTI_AFFINITY : OK,
       ]);
-      // The same term on an existing pod in "default", met by a pod of that namespace.
+      // The same term on an existing pod in "default", with an incoming pod from that namespace.
       expect(filtered([node("n1", "a", [own])], { ...A, namespace }), `${namespace}, existing term`).toEqual([
         expected ? EXISTING : OK,
       ]);
     }
   });
 
-  it("reads a namespace selector that accepts no labels as one for all namespaces, as v1.34.1 does for incoming pods", () => {
+  it("treats a namespace selector that accepts empty labels as matching all namespaces, as v1.34.1 does for incoming pods", () => {
     const notBlue = {
       matchLabels: {},
       matchExpressions: [{ key: "team", operator: "NotIn" as const, values: ["blue"] }],
@@ -199,7 +209,7 @@ describe("InterPodAffinity refuses nodes", () => {
 });
 
 describe("InterPodAffinity scores nodes", () => {
-  const texts = [
+  const testNodes = [
     node("n1", "a", [A, A]),
     node("n2", "a", []),
     node("n3", "b", [A, B]),
@@ -207,26 +217,26 @@ describe("InterPodAffinity scores nodes", () => {
   ];
   const weighted = (weight: number, podAffinityTerm: PodAffinityTerm) => ({ weight, podAffinityTerm });
 
-  it("adds the weight of a preferred term for each matching pod of the domain", () => {
+  it("adds the weight of a preferred term for each matching pod in the domain", () => {
     // Zone a: 2*7 = 14; zone b: 7; no zone: 0. 100*(7-0)/14 = 50.
     const pod = { affinity: affinity({ preferred: [weighted(7, toA)] }) };
-    expect(scored(texts, pod)).toEqual({ raw: [14, 14, 7, 0], normalised: [100, 100, 50, 0] });
+    expect(scored(testNodes, pod)).toEqual({ raw: [14, 14, 7, 0], normalised: [100, 100, 50, 0] });
   });
 
-  it("takes the weight of preferred anti-affinity off, and normalises from the lowest", () => {
-    // a: -6; b: -3 - 5 = -8; none: 0. d = 8: 100*2/8 = 25, 0, 100.
+  it("subtracts the weight of preferred anti-affinity, and normalises from the lowest score", () => {
+    // Zone a: -6; zone b: -3 - 5 = -8; no zone: 0. The range is 8, which gives 100*2/8 = 25, 0 and 100.
     const pod = { affinity: affinity({ preferredAnti: [weighted(3, toA), weighted(5, toB)] }) };
-    expect(scored(texts, pod)).toEqual({ raw: [-6, -6, -8, 0], normalised: [25, 25, 0, 100] });
+    expect(scored(testNodes, pod)).toEqual({ raw: [-6, -6, -8, 0], normalised: [25, 25, 0, 100] });
   });
 
-  it("truncates in floating point: 29 of 100 is 28", () => {
+  it("truncates in floating point, so that 29 of 100 becomes 28", () => {
     // 100*(29/100) = 28.999999999999996.
     const terms = [weighted(100, toA), weighted(29, toB)];
     const three = [node("n1", "a", [A]), node("n2", "b", [B]), node("n3", "c", [])];
     expect(scored(three, { affinity: affinity({ preferred: terms }) })?.normalised).toEqual([100, 28, 0]);
   });
 
-  it("counts what existing pods prefer about the incoming one", () => {
+  it("counts the preferred terms of existing pods that match the incoming pod", () => {
     const fond = { ...B, affinity: affinity({ preferred: [weighted(10, toA)] }) };
     const averse = { ...B, affinity: affinity({ preferredAnti: [weighted(4, toA)] }) };
     const cluster = [node("n1", "a", [fond]), node("n2", "b", [averse]), node("n3", "c", [])];
@@ -246,7 +256,7 @@ describe("InterPodAffinity scores nodes", () => {
     expect(scored(cluster, A, args(0))).toBeUndefined();
   });
 
-  it("skips pods without preferred terms when told to ignore existing pods' preferences, hard weight and all", () => {
+  it("skips a pod without preferred terms, including the hard weight, when ignorePreferredTermsOfExistingPods is set", () => {
     const args = { hardPodAffinityWeight: 5, ignorePreferredTermsOfExistingPods: true };
     const cluster = [node("n1", "a", [{ ...A, ...required(toA) }]), node("n2", "b", [B])];
     expect(scored(cluster, A, args)).toBeUndefined();
@@ -254,9 +264,9 @@ describe("InterPodAffinity scores nodes", () => {
     expect(scored(cluster, own, args)?.raw, "with own terms everything counts").toEqual([5, 2]);
   });
 
-  it("gives 0 to all where all are equal", () => {
+  it("gives all nodes 0 when their raw scores are equal", () => {
     const pod = { affinity: affinity({ preferred: [weighted(7, toA)] }) };
-    expect(scored(texts, pod, undefined, [0, 1])).toEqual({ raw: [14, 14], normalised: [0, 0] });
+    expect(scored(testNodes, pod, undefined, [0, 1])).toEqual({ raw: [14, 14], normalised: [0, 0] });
   });
 });
 
@@ -266,13 +276,13 @@ describe("InterPodAffinity on random clusters", () => {
     .tuple(pods({}), fc.option(affinities, { nil: undefined, freq: 4 }))
     .map(([pod, terms]) => ({ ...pod, ...(terms && { affinity: terms }) }));
 
-  it("refuses exactly the nodes that a literal reading of the rules refuses", () => {
+  it("rejects exactly the nodes that the reference implementation rejects", () => {
     const seen = new Map<string, number>();
     fc.assert(
-      fc.property(nodes(existing, 3), incoming, (texts, pod) => {
-        const real = filtered(texts, pod);
+      fc.property(nodes(existing, 3), incoming, (testNodes, pod) => {
+        const real = filtered(testNodes, pod);
         for (const answer of real) seen.set(answer, (seen.get(answer) ?? 0) + 1);
-        expect(real).toEqual(literalFilter(texts, pod));
+        expect(real).toEqual(referenceFilter(testNodes, pod));
       }),
       { numRuns: 400, seed: 11 },
     );
@@ -281,44 +291,45 @@ describe("InterPodAffinity on random clusters", () => {
     }
   });
 
-  it("scores nodes as a literal reading of the rules does", () => {
+  it("scores nodes like the reference implementation", () => {
     const settings = fc.record({
       hardPodAffinityWeight: fc.constantFrom(0, 1, 40),
       ignorePreferredTermsOfExistingPods: fc.boolean(),
     });
     let compared = 0;
     fc.assert(
-      fc.property(nodes(existing), incoming, settings, (texts, pod, args) => {
-        const real = scored(texts, pod, args);
+      fc.property(nodes(existing), incoming, settings, (testNodes, pod, args) => {
+        const real = scored(testNodes, pod, args);
         if (real !== undefined) compared++;
-        expect(real?.normalised).toEqual(literalScore(texts, pod, args));
+        expect(real?.normalised).toEqual(referenceScore(testNodes, pod, args));
       }),
       { numRuns: 400, seed: 12 },
     );
     expect(compared).toBeGreaterThan(200);
   });
 
-  it("keeps its state as a fresh count would make it while pods come and go", () => {
+  it("keeps its state equal to a fresh one while pods are added and removed", () => {
     expect(checkIncremental(interPodAffinity, incoming, existing, 300)).toBeGreaterThan(150);
   });
 });
 
-// ---- The rules of kube-scheduler v1.34.1, read literally: slow, and on plain texts only.
+// ---- A slow reference implementation of the rules of kube-scheduler v1.34.1, which works on the test
+// descriptions.
 
 type Pair = `${string}=${string}`;
 
-function literalFilter(texts: readonly NodeText[], pod: PodText): string[] {
+function referenceFilter(testNodes: readonly TestNode[], pod: TestPod): string[] {
   const affinityTerms = pod.affinity?.podAffinity?.required ?? [];
   const antiAffinityTerms = pod.affinity?.podAntiAffinity?.required ?? [];
   const [a, b, c] = [new Map<Pair, number>(), new Map<Pair, number>(), new Map<Pair, number>()];
-  for (const { labels, existing } of placed(texts)) {
+  for (const { labels, existing } of placed(testNodes)) {
     if (matchesAll(affinityTerms, pod, existing)) for (const t of affinityTerms) count(a, labels, t);
     for (const t of antiAffinityTerms) if (selects(t, pod, existing, true)) count(b, labels, t);
     for (const t of existing.affinity?.podAntiAffinity?.required ?? []) {
       if (selects(t, existing, pod, false)) count(c, labels, t);
     }
   }
-  return texts.map(({ labels = {} }) => {
+  return testNodes.map(({ labels = {} }) => {
     const has = (counts: Map<Pair, number>, t: PodAffinityTerm) =>
       (counts.get(`${t.topologyKey}=${labels[t.topologyKey] ?? ""}`) ?? 0) > 0;
     const keys = affinityTerms.every((t) => labels[t.topologyKey] !== undefined);
@@ -331,9 +342,9 @@ function literalFilter(texts: readonly NodeText[], pod: PodText): string[] {
   });
 }
 
-function literalScore(
-  texts: readonly NodeText[],
-  pod: PodText,
+function referenceScore(
+  testNodes: readonly TestNode[],
+  pod: TestPod,
   args: InterPodAffinityArgs,
 ): number[] | undefined {
   const preferred = pod.affinity?.podAffinity?.preferred ?? [];
@@ -341,7 +352,7 @@ function literalScore(
   if (args.ignorePreferredTermsOfExistingPods && preferred.length + preferredAnti.length === 0)
     return undefined;
   const sums = new Map<Pair, number>();
-  for (const { labels, existing } of placed(texts)) {
+  for (const { labels, existing } of placed(testNodes)) {
     const theirs = existing.affinity;
     for (const { weight, podAffinityTerm: t } of preferred) {
       if (selects(t, pod, existing, true)) count(sums, labels, t, weight);
@@ -360,7 +371,7 @@ function literalScore(
     }
   }
   if (sums.size === 0) return undefined;
-  const raw = texts.map(({ labels = {} }) =>
+  const raw = testNodes.map(({ labels = {} }) =>
     Object.entries(labels).reduce((sum, [key, value]) => sum + (sums.get(`${key}=${value}`) ?? 0), 0),
   );
   const min = Math.min(...raw);
@@ -368,8 +379,10 @@ function literalScore(
   return raw.map((score) => (d === 0 ? 0 : Math.floor(100 * ((score - min) / d))));
 }
 
-function placed(texts: readonly NodeText[]): { readonly labels: Labels; readonly existing: PodText }[] {
-  return texts.flatMap(({ labels = {}, pods: list = [] }) => list.map((existing) => ({ labels, existing })));
+function placed(testNodes: readonly TestNode[]): { readonly labels: Labels; readonly existing: TestPod }[] {
+  return testNodes.flatMap(({ labels = {}, pods: list = [] }) =>
+    list.map((existing) => ({ labels, existing })),
+  );
 }
 
 function count(counts: Map<Pair, number>, labels: Labels, { topologyKey }: PodAffinityTerm, by = 1): void {
@@ -379,12 +392,15 @@ function count(counts: Map<Pair, number>, labels: Labels, { topologyKey }: PodAf
   counts.set(pair, (counts.get(pair) ?? 0) + by);
 }
 
-function matchesAll(terms: readonly PodAffinityTerm[], owner: PodText, other: PodText): boolean {
+function matchesAll(terms: readonly PodAffinityTerm[], owner: TestPod, other: TestPod): boolean {
   return terms.length > 0 && terms.every((t) => selects(t, owner, other, true));
 }
 
-/** `incoming`: the term is the incoming pod's, whose namespace selector is also tried on no labels. */
-function selects(t: PodAffinityTerm, owner: PodText, other: PodText, incoming: boolean): boolean {
+/**
+ * `incoming` is true for a term of the incoming pod, whose namespace selector is also tested against empty
+ * labels.
+ */
+function selects(t: PodAffinityTerm, owner: TestPod, other: TestPod, incoming: boolean): boolean {
   const namespace = other.namespace ?? "default";
   const ownOnly = t.namespaces.length === 0 && t.namespaceSelector === undefined;
   const listed = ownOnly ? [owner.namespace ?? "default"] : t.namespaces;

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CPU } from "../../src/policies/framework/types.js";
 import { loadPolicy } from "../../src/policies/load.js";
-import { Small } from "./small-framework.js";
+import { SmallFramework } from "./small-framework.js";
 
-/** Somewhere without any node_modules above it. */
+/** A folder without any node_modules above it. */
 let folder = "";
 
 beforeAll(() => {
@@ -39,17 +39,17 @@ export default definePolicy({
 `;
 
 describe("a user's policy file", () => {
-  it("in TypeScript is put on the shelf and schedules, wherever it lies", async () => {
+  it("in TypeScript can be loaded from any folder and used for scheduling", async () => {
     const policy = await loadPolicy(write("most-cpu.ts", TYPESCRIPT));
     expect(policy).toMatchObject({ name: "MostCpu", origin: "user" });
-    const small = new Small({ a: "2", b: "16", c: "4" });
+    const small = new SmallFramework({ a: "2", b: "16", c: "4" });
     const framework = small.framework({ only: policy.name, own: [policy] });
     const decision = framework.schedule(small.pod({ cpu: "1" }));
     expect(decision).toMatchObject({ kind: "scheduled", node: 1 });
     expect(small.cache.allocatable(1, CPU)).toBe(16_000);
   });
 
-  it("in JavaScript may export its only policy by name and import its neighbours", async () => {
+  it("in JavaScript may export its only policy by name and import other files", async () => {
     write("weight.js", "export const weight = 7;");
     const policy = await loadPolicy(
       write(
@@ -62,10 +62,10 @@ describe("a user's policy file", () => {
     expect(policy.name).toBe("Mine");
   });
 
-  it("finds what it forgot to import, unless it has a name of its own for it", async () => {
+  it("can use the authoring API without importing it, and its own declarations take precedence", async () => {
     const scoreOf = async (name: string, text: string) => {
       const policy = await loadPolicy(write(name, text));
-      const small = new Small({ a: "2", b: "16", c: "4" });
+      const small = new SmallFramework({ a: "2", b: "16", c: "4" });
       const decision = small
         .framework({ only: policy.name, own: [policy] })
         .schedule(small.pod({ cpu: "1" }));
@@ -75,13 +75,13 @@ describe("a user's policy file", () => {
       score: (view, _pod, node) => view.allocatable(node, CPU) });`;
     expect(await scoreOf("forgot.ts", `import { definePolicy } from "seatrial"; ${rule}`)).toBe(1);
     expect(await scoreOf("forgot-all.js", rule)).toBe(1);
-    // Memory, of which every node has the same: the first of equals is drawn or in order, but the name is the file's.
+    // The file's own `CPU` must shadow the one from the authoring API.
     const own = `import { definePolicy } from "seatrial"; const CPU = "mine";
       export default definePolicy({ name: "P", dependsOn: "facts", score: (_view, _pod, node) => CPU === "mine" && node === 2 ? 9 : 0 });`;
     expect(await scoreOf("own.ts", own)).toBe(2);
   });
 
-  it("is read anew each time", async () => {
+  it("is read again on each load", async () => {
     const text = (name: string) =>
       `import { definePolicy } from "seatrial";
        export default definePolicy({ name: "${name}", dependsOn: "node", score: () => 1 });`;
@@ -120,11 +120,11 @@ describe("a user's policy file", () => {
       /policy E: expected a filter, a score or a create function/,
     ],
     ["of another kind", "policy.yaml", "a: 1", /policy\.yaml: expected a file ending in \.ts/],
-  ])("%s is refused with a message that says what was expected", async (_, name, text, message) => {
+  ])("%s is rejected with a message that says what was expected", async (_, name, text, message) => {
     await expect(loadPolicy(write(name, text))).rejects.toThrow(message);
   });
 
-  it("that is not there, or is a folder, is refused", async () => {
+  it("that does not exist or is a folder is rejected", async () => {
     await expect(loadPolicy(join(folder, "nowhere.ts"))).rejects.toThrow(
       /nowhere\.ts: there is no such file/,
     );

@@ -1,4 +1,6 @@
-/** Table tests of the plugins that look at one pod and one node, with hand-computed expectations. */
+/**
+ * Table tests of the plugins that read one pod and one node, with expected values calculated from the rules.
+ */
 import { describe, expect, it } from "vitest";
 import type { NodeAffinity, NodeSelectorRequirement, Taint, Toleration } from "../../src/kube/api/objects.js";
 import type { NodeResourcesFitArgs, ScoringStrategy } from "../../src/policies/args.js";
@@ -15,51 +17,51 @@ import { comparePriority } from "../../src/policies/kubernetes/priority-sort.js"
 import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.js";
 import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
 import {
-  type ContainerWords,
-  type NodeWords,
-  type PodWords,
-  Small,
+  type ContainerFixture,
+  type NodeFixture,
+  type PodFixture,
+  SmallFramework,
   scoresOf,
   verdicts,
 } from "./small-framework.js";
 
 const OK = "ok";
 
-/** Each node's verdict on the pod. `running`: pods on the first node. */
+/** Returns each node's filter result for the pod. `running` are the pods on the first node. */
 function filtered(
   factory: PluginFactory,
-  nodes: Readonly<Record<string, string | NodeWords>>,
-  pod: PodWords,
-  running: readonly PodWords[] = [],
+  nodes: Readonly<Record<string, string | NodeFixture>>,
+  pod: PodFixture,
+  running: readonly PodFixture[] = [],
   args?: unknown,
 ): string[] {
-  const small = new Small(nodes);
+  const small = new SmallFramework(nodes);
   for (const words of running) small.on(0, words);
   return verdicts(small.plugin(factory, args), small.cache, small.pod(pod));
 }
 
 function scored(
   factory: PluginFactory,
-  nodes: Readonly<Record<string, string | NodeWords>>,
-  pod: PodWords,
-  running: readonly PodWords[] = [],
+  nodes: Readonly<Record<string, string | NodeFixture>>,
+  pod: PodFixture,
+  running: readonly PodFixture[] = [],
   args?: unknown,
 ) {
-  const small = new Small(nodes);
+  const small = new SmallFramework(nodes);
   for (const words of running) small.on(0, words);
   return scoresOf(small.plugin(factory, args), small.cache, small.pod(pod), small.cache.nodeOrder);
 }
 
-const container = (requests: ContainerWords["requests"] & object): PodWords => ({
+const container = (requests: ContainerFixture["requests"] & object): PodFixture => ({
   containers: [{ requests }],
 });
-const tolerates = (change: Partial<Toleration>): PodWords => ({
+const tolerates = (change: Partial<Toleration>): PodFixture => ({
   tolerations: [{ key: "", operator: "Exists", value: "", effect: "", ...change }],
 });
 
 describe("SchedulingGates and PrioritySort", () => {
   it("a gated pod does not enter the queue", () => {
-    const small = new Small();
+    const small = new SmallFramework();
     const plugin = small.plugin(schedulingGates);
     expect(plugin.preEnqueue?.(small.pod())).toBeUndefined();
     expect(plugin.preEnqueue?.(small.pod({ gates: ["a", "b"] }))?.reasons).toEqual([
@@ -67,8 +69,8 @@ describe("SchedulingGates and PrioritySort", () => {
     ]);
   });
 
-  it("higher priority goes first, then who has waited longer, then who came first", () => {
-    const small = new Small();
+  it("pods are ordered by priority, then by waiting time, then by arrival", () => {
+    const small = new SmallFramework();
     const queued = (name: string, priority: number, timestampUs: number, sequence: number) => ({
       pod: small.pod({ name, priority }),
       timestampUs,
@@ -83,7 +85,7 @@ describe("NodeUnschedulable and NodeName", () => {
   const cordoned = { n: { unschedulable: true }, m: {} };
   const CORDONED = "UaU node(s) were unschedulable";
 
-  it.each<[string, PodWords, string[]]>([
+  it.each<[string, PodFixture, string[]]>([
     ["refuses a cordoned node", {}, [CORDONED, OK]],
     ["unless the pod tolerates the taint", tolerates({ key: "node.kubernetes.io/unschedulable" }), [OK, OK]],
     ["for its effect", tolerates({ effect: "NoExecute" }), [CORDONED, OK]],
@@ -91,7 +93,7 @@ describe("NodeUnschedulable and NodeName", () => {
     expect(filtered(nodeUnschedulable, cordoned, pod)).toEqual(expected);
   });
 
-  it("a pod that names a node goes nowhere else", () => {
+  it("a pod that names a node is rejected on all others", () => {
     expect(filtered(nodeName, cordoned, { nodeName: "m" })).toEqual([
       "UaU node(s) didn't match the requested node name",
       OK,
@@ -124,10 +126,10 @@ describe("TaintToleration", () => {
     expect(filtered(taintToleration, nodes, tolerates({}))).toEqual([OK, OK, OK]);
   });
 
-  it("counts untolerated soft taints, reversed", () => {
-    // 2, 1 and 0 of them: 100 - 100*2/2, 100 - 100*1/2, 100.
+  it("prefers nodes with fewer untolerated PreferNoSchedule taints", () => {
+    // The nodes have 2, 1 and 0 such taints: 100 - 100*2/2, 100 - 100*1/2 and 100.
     expect(scored(taintToleration, nodes, {})).toEqual({ raw: [2, 1, 0], normalized: [0, 50, 100] });
-    // A toleration for NoSchedule does not help with soft taints.
+    // A toleration for NoSchedule does not cover PreferNoSchedule taints.
     expect(scored(taintToleration, nodes, tolerates({ effect: "NoSchedule" }))?.raw).toEqual([2, 1, 0]);
     expect(scored(taintToleration, nodes, tolerates({ key: "a" }))?.raw).toEqual([1, 0, 0]);
     expect(scored(taintToleration, { x: {}, y: {} }, {})).toEqual({ raw: [0, 0], normalized: [100, 100] });
@@ -140,7 +142,7 @@ describe("NodeAffinity", () => {
     n2: { labels: { disk: "hdd", gen: "9223372036854775808" } },
     n3: {},
   };
-  const REFUSED = "UaU node(s) didn't match Pod's node affinity/selector";
+  const REJECTED = "UaU node(s) didn't match Pod's node affinity/selector";
   const expression = (key: string, operator: NodeSelectorRequirement["operator"], ...values: string[]) => ({
     matchExpressions: [{ key, operator, values }],
     matchFields: [],
@@ -149,17 +151,17 @@ describe("NodeAffinity", () => {
     matchExpressions: [],
     matchFields: [{ key: "metadata.name", operator, values }],
   });
-  const required = (...terms: NonNullable<NodeAffinity["required"]>): PodWords => ({
+  const required = (...terms: NonNullable<NodeAffinity["required"]>): PodFixture => ({
     affinity: { nodeAffinity: { required: terms, preferred: [] } },
   });
 
-  it.each<[string, PodWords, boolean[]]>([
+  it.each<[string, PodFixture, boolean[]]>([
     ["nodeSelector", { nodeSelector: { disk: "ssd" } }, [true, false, false]],
     ["In", required(expression("disk", "In", "ssd", "nvme")), [true, false, false]],
     ["NotIn takes a missing label", required(expression("disk", "NotIn", "ssd")), [false, true, true]],
     ["DoesNotExist too", required(expression("disk", "DoesNotExist")), [false, false, true]],
     ["Exists", required(expression("disk", "Exists")), [true, true, false]],
-    // 2^63 is no 64-bit integer: neither greater nor less.
+    // 2^63 is not a 64-bit integer, so it is neither greater nor less.
     ["Gt reads 64-bit integers", required(expression("gen", "Gt", "6")), [true, false, false]],
     ["Lt does not take a missing label", required(expression("gen", "Lt", "8")), [true, false, false]],
     ["Gt with a bound that is no integer", required(expression("gen", "Gt", "x")), [false, false, false]],
@@ -181,35 +183,37 @@ describe("NodeAffinity", () => {
       [true, false, false],
     ],
   ])("%s", (_, pod, expected) => {
-    expect(filtered(nodeAffinity, nodes, pod)).toEqual(expected.map((fits) => (fits ? OK : REFUSED)));
+    expect(filtered(nodeAffinity, nodes, pod)).toEqual(expected.map((fits) => (fits ? OK : REJECTED)));
   });
 
-  it("terms that all name nodes limit the search, and contradicting ones end it", () => {
-    const small = new Small(nodes);
+  it("restricts the nodes if all terms name nodes, and rejects the pod if they contradict each other", () => {
+    const small = new SmallFramework(nodes);
     const plugin = small.plugin(nodeAffinity);
-    const ask = (pod: PodWords) => plugin.preFilter?.(small.cache, small.pod(pod));
+    const preFilter = (pod: PodFixture) => plugin.preFilter?.(small.cache, small.pod(pod));
     const both = { ...field("In", "n1"), matchExpressions: [] };
-    expect(ask(required(both, field("In", "gone")))).toMatchObject({ nodeNames: ["gone", "n1"] });
-    expect(ask(required(field("In", "n1"), expression("disk", "Exists")))).not.toHaveProperty("nodeNames");
+    expect(preFilter(required(both, field("In", "gone")))).toMatchObject({ nodeNames: ["gone", "n1"] });
+    expect(preFilter(required(field("In", "n1"), expression("disk", "Exists")))).not.toHaveProperty(
+      "nodeNames",
+    );
     const contradiction = {
       matchExpressions: [],
       matchFields: [...field("In", "n1").matchFields, ...field("In", "n2").matchFields],
     };
-    expect(ask(required(contradiction))).toMatchObject({
+    expect(preFilter(required(contradiction))).toMatchObject({
       kind: "reject",
       rejection: { reasons: ["pod affinity terms conflict"] },
     });
-    expect(ask({})).toEqual({ kind: "skip" });
+    expect(preFilter({})).toEqual({ kind: "skip" });
   });
 
-  it("adds up the weights of matching preferred terms, those of the configuration included", () => {
+  it("sums the weights of the matching preferred terms, including those of addedAffinity", () => {
     const preferred = [
       { weight: 30, preference: expression("disk", "Exists") },
       { weight: 10, preference: expression("disk", "In", "ssd") },
       { weight: 0, preference: expression("disk", "In", "ssd") },
       { weight: 50, preference: { matchExpressions: [], matchFields: [] } },
     ];
-    const pod: PodWords = { affinity: { nodeAffinity: { preferred } } };
+    const pod: PodFixture = { affinity: { nodeAffinity: { preferred } } };
     // 40, 30, 0: 100, 100*30/40 = 75, 0.
     expect(scored(nodeAffinity, nodes, pod)).toEqual({ raw: [40, 30, 0], normalized: [100, 75, 0] });
     const addedAffinity = { preferred: [{ weight: 5, preference: expression("disk", "DoesNotExist") }] };
@@ -217,25 +221,25 @@ describe("NodeAffinity", () => {
     expect(scored(nodeAffinity, nodes, {})).toBeUndefined();
   });
 
-  it("the configuration's required affinity comes first, with its own reason", () => {
+  it("checks the required addedAffinity first, with its own reason", () => {
     const args = { addedAffinity: { required: [expression("disk", "Exists")], preferred: [] } };
     const ADDED = "UaU node(s) didn't match scheduler-enforced node affinity";
     expect(filtered(nodeAffinity, nodes, {}, [], args)).toEqual([OK, OK, ADDED]);
     expect(filtered(nodeAffinity, nodes, { nodeSelector: { disk: "ssd" } }, [], args)).toEqual([
       OK,
-      REFUSED,
+      REJECTED,
       ADDED,
     ]);
   });
 });
 
 describe("NodePorts", () => {
-  const port = (hostPort: number, hostIP = "", protocol = "TCP"): PodWords => ({
+  const port = (hostPort: number, hostIP = "", protocol = "TCP"): PodFixture => ({
     containers: [{ hostPorts: [{ hostPort, hostIP, protocol }] }],
   });
   const TAKEN = "U node(s) didn't have free ports for the requested pod ports";
 
-  it.each<[string, PodWords, PodWords, string]>([
+  it.each<[string, PodFixture, PodFixture, string]>([
     ["the same port on all addresses", port(80), port(80), TAKEN],
     ["another port", port(80), port(81), OK],
     ["another protocol", port(80), port(80, "", "UDP"), OK],
@@ -247,8 +251,8 @@ describe("NodePorts", () => {
     expect(filtered(nodePorts, { n: {} }, pod, [running])).toEqual([expected]);
   });
 
-  it("used ports are a set: of two pods sharing one illegally, the first to leave frees it", () => {
-    const small = new Small({ n: {} });
+  it("treats used ports as a set, so removing one of two pods that illegally share a port frees it", () => {
+    const small = new SmallFramework({ n: {} });
     const first = small.on(0, port(80));
     small.on(0, port(80));
     small.cache.removePod(first, 0);
@@ -256,7 +260,7 @@ describe("NodePorts", () => {
   });
 });
 
-describe("NodeResourcesFit refuses nodes", () => {
+describe("NodeResourcesFit filters nodes", () => {
   const nodes = { n: { allocatable: { cpu: "2", memory: "1Gi", pods: "2", "x.io/gpu": "1" } } };
   const running = [container({ cpu: "1500m", memory: "512Mi" })];
   const gpus = (count: string) => container({ "x.io/gpu": count });
@@ -267,7 +271,7 @@ describe("NodeResourcesFit refuses nodes", () => {
     ...change,
   });
 
-  it.each<[string, PodWords, string]>([
+  it.each<[string, PodFixture, string]>([
     ["what fits exactly is taken", container({ cpu: "500m", memory: "512Mi" }), OK],
     ["one milli more is not", container({ cpu: "501m" }), "U Insufficient cpu"],
     [
@@ -292,7 +296,7 @@ describe("NodeResourcesFit refuses nodes", () => {
     expect(filtered(nodeResourcesFit, nodes, pod, running)).toEqual([expected]);
   });
 
-  it("a full node takes no pod, whatever it asks for", () => {
+  it("rejects a node at its pod limit, whatever the pod requests", () => {
     const full = [...running, {}];
     expect(filtered(nodeResourcesFit, nodes, {}, full)).toEqual(["U Too many pods"]);
     expect(filtered(nodeResourcesFit, nodes, container({ cpu: "1" }), full)).toEqual([
@@ -329,15 +333,16 @@ describe("NodeResourcesFit scores nodes", () => {
     { name: "memory", weight: 1 },
   ];
   const withGpu = [...resources, { name: "x.io/gpu", weight: 4 }];
-  const score = (words: PodWords, args?: unknown) =>
+  const score = (words: PodFixture, args?: unknown) =>
     scored(nodeResourcesFit, nodes, words, running, args)?.raw[0];
 
-  it("by what is left, with integer division at both stages", () => {
+  it("scores by free capacity with LeastAllocated, using integer division at both stages", () => {
     // cpu (4000-2500)*100/4000 = 37, memory (1000-500)*100/1000 = 50; (37+50)/2 = 43.
     expect(score(pod)).toBe(43);
     // (3*37 + 50)/4 = 40.
     expect(score(pod, strategy({ type: "LeastAllocated", resources }))).toBe(40);
-    // Not asked for, the gpu is left out of both sums; asked for: (8-3-1)*100/8 = 50, (3*37 + 50 + 4*50)/8 = 45.
+    // The GPU is left out unless it is requested. If it is: (8-3-1)*100/8 = 50, and (3*37 + 50 + 4*50)/8 =
+    // 45.
     expect(score(pod, strategy({ type: "LeastAllocated", resources: withGpu }))).toBe(40);
     const asking = container({ cpu: "1500m", memory: "400", "x.io/gpu": "1" });
     expect(score(asking, strategy({ type: "LeastAllocated", resources: withGpu }))).toBe(45);
@@ -348,14 +353,14 @@ describe("NodeResourcesFit scores nodes", () => {
     expect(score({})).toBe(36);
   });
 
-  it("by what is used", () => {
+  it("scores by used capacity with MostAllocated", () => {
     // cpu 2500*100/4000 = 62, memory 50; (3*62 + 50)/4 = 59.
     expect(score(pod, strategy({ type: "MostAllocated", resources }))).toBe(59);
     // cpu 1100*100/4000 = 27, memory capped at 100; (3*27 + 100)/4 = 45.25.
     expect(score({}, strategy({ type: "MostAllocated", resources }))).toBe(45);
   });
 
-  it("by a broken line of one's own", () => {
+  it("scores by a custom function with RequestedToCapacityRatio", () => {
     const shape = [
       { utilization: 0, score: 0 },
       { utilization: 70, score: 10 },
@@ -363,7 +368,7 @@ describe("NodeResourcesFit scores nodes", () => {
     ];
     // cpu u = 62: 100*62/70 = 88; memory u = 50: 71; (3*88 + 71)/4 = 83.75, rounded 84.
     expect(score(pod, strategy({ type: "RequestedToCapacityRatio", resources, shape }))).toBe(84);
-    // Scores of 0 are left out: cpu 88 alone.
+    // Scores of 0 are left out, so only the CPU score of 80 counts.
     const late = [
       { utilization: 50, score: 0 },
       { utilization: 62, score: 8 },
@@ -381,7 +386,7 @@ describe("NodeResourcesFit scores nodes", () => {
     [41, 69],
     [100, 0],
     [200, 0],
-  ])("the line at %i is %i", (utilization, expected) => {
+  ])("the shape function at %i is %i", (utilization, expected) => {
     const shape = [
       { utilization: 10, score: 2 },
       { utilization: 40, score: 7 },
@@ -390,8 +395,9 @@ describe("NodeResourcesFit scores nodes", () => {
     expect(shapeScore(shape, utilization)).toBe(expected);
   });
 
-  it("stays exact where bytes times 100 pass 2^53", () => {
-    // One byte of 2^53 - 1 in use: just below 100, which a product in doubles would round up to.
+  it("stays exact when the bytes times 100 exceed 2^53", () => {
+    // With one byte of 2^53 - 1 in use, the score is just below 100. A product in doubles would round up to
+    // 100.
     const allocatable = 2 ** 53 - 1;
     expect(leastAllocatedScore(1, allocatable)).toBe(99);
     expect(leastAllocatedScore(0, allocatable)).toBe(100);
@@ -401,24 +407,24 @@ describe("NodeResourcesFit scores nodes", () => {
 
 describe("NodeResourcesBalancedAllocation", () => {
   const nodes = { n: { allocatable: { cpu: "4", memory: "1000", "x.io/gpu": "4" } } };
-  const score = (pod: PodWords, args?: unknown) =>
+  const score = (pod: PodFixture, args?: unknown) =>
     scored(nodeResourcesBalancedAllocation, nodes, pod, [container({ cpu: "1" })], args)?.raw[0];
 
-  it("is 100 less the standard deviation of the used shares", () => {
+  it("scores 100 minus the standard deviation of the used fractions", () => {
     // cpu 0.5, memory 0.25: |0.5-0.25|/2 = 0.125, (1-0.125)*100 = 87.5.
     expect(score(container({ cpu: "1", memory: "250" }))).toBe(87);
     // cpu capped at 1, memory 1.
     expect(score(container({ cpu: "9", memory: "1000" }))).toBe(100);
-    // Shares 0.5, 0.25, 0.75: mean 0.5, variance (0 + 0.0625 + 0.0625)/3, deviation 0.2041.
+    // The fractions are 0.5, 0.25 and 0.75: mean 0.5, variance (0 + 0.0625 + 0.0625)/3, deviation 0.2041.
     const args = { resources: ["cpu", "memory", "x.io/gpu"].map((name) => ({ name, weight: 1 })) };
     expect(score(container({ cpu: "1", memory: "250", "x.io/gpu": "3" }), args)).toBe(79);
-    // A gpu that is not asked for does not count.
+    // A GPU that is not requested does not count.
     expect(score(container({ cpu: "1", memory: "250" }), args)).toBe(87);
   });
 
   it("uses plain requests, and skips a pod that requests none of the resources", () => {
     expect(score({})).toBeUndefined();
-    // cpu 1.25/4 = 0.3125, memory 0, not the 200 MiB of the other score.
+    // cpu 1.25/4 = 0.3125 and memory 0. The 200 MiB default of the fit score does not apply.
     expect(score(container({ cpu: "250m" }))).toBe(84);
   });
 });
@@ -433,7 +439,7 @@ describe("ImageLocality", () => {
     n4: {},
   };
 
-  it("adds up size times spread, between 23 MiB and 1000 MiB a container", () => {
+  it("sums each image's size times its spread, clamped between 23 MiB and 1000 MiB per container", () => {
     // app: 500 MiB (the first report) * 2/4 = 250; 100*(250-23)/(1000-23) = 23.2.
     const pod = { containers: [{ image: "app" }] };
     expect(scored(imageLocality, nodes, pod)?.raw).toEqual([23, 23, 0, 0]);
@@ -442,8 +448,8 @@ describe("ImageLocality", () => {
     expect(scored(imageLocality, nodes, more)?.raw).toEqual([23, 16, 0, 0]);
   });
 
-  it("forgets an image with its last node, and keeps the first size until then", () => {
-    const small = new Small(nodes);
+  it("keeps an image's first reported size until its last node is removed", () => {
+    const small = new SmallFramework(nodes);
     small.cache.removeNode(0);
     // 500 MiB stays the size; 1 of 3 nodes: 166.67 MiB, 100*(166.67-23)/977 = 14.7.
     const pod = small.pod({ containers: [{ image: "app" }] });

@@ -1,4 +1,4 @@
-/** What must hold of whole decisions on random clusters, whatever they are. */
+/** Properties that whole scheduling decisions must have on any random cluster. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -8,7 +8,7 @@ import { Nominator } from "../../src/policies/framework/nominator.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
-import { type NodeText, type PodText, SmallCluster, verdict } from "./small-cluster.js";
+import { SmallCluster, type TestNode, type TestPod, verdict } from "./small-cluster.js";
 
 const SEED = 20_250_611;
 const RUNS = 200;
@@ -20,7 +20,7 @@ const extra = fc.record({
 });
 const plain = podsWith({ extra });
 const spreading = podsWith({ spread: true, extra });
-/** Most without rules about others: with many rules hardly a node stays feasible. */
+/** Most pods have no inter-pod rules, because with many rules hardly any node stays feasible. */
 const pods = fc.oneof(
   { weight: 3, arbitrary: plain },
   { weight: 2, arbitrary: spreading },
@@ -37,16 +37,19 @@ function frameworkOf(cluster: SmallCluster): SchedulingFramework {
   });
 }
 
-describe("a node that joins", () => {
-  /** What may refuse a node that was feasible before: a new domain makes others too full, its pods may object. */
+describe("adding a node", () => {
+  /**
+   * The plugins that may reject a previously feasible node: a new domain can increase the skew, and the new
+   * node's pods may have anti-affinity.
+   */
   const ALLOWED: readonly string[] = ["PodTopologySpread", "InterPodAffinity"];
 
-  it("makes no other node infeasible, but through spread and affinity", () => {
+  it("makes no other node infeasible, except through topology spread and inter-pod affinity", () => {
     let feasibleBefore = 0;
-    let refusedAfter = 0;
+    let rejectedAfter = 0;
     fc.assert(
       fc.property(clusters, clusters, pods, (texts, more, text) => {
-        const joining = { ...(more[0] as NodeText), name: "joined" };
+        const joining = { ...(more[0] as TestNode), name: "joined" };
         const [before, after] = [texts, [...texts, joining]].map((list) => {
           const cluster = new SmallCluster(list, NAMESPACES);
           return new Map(
@@ -60,20 +63,20 @@ describe("a node that joins", () => {
           feasibleBefore++;
           const now = after.get(node);
           if (now?.kind === "feasible") continue;
-          refusedAfter++;
+          rejectedAfter++;
           expect(ALLOWED).toContain(now?.rejection.plugin);
         }
       }),
       { numRuns: RUNS, seed: SEED },
     );
     expect(feasibleBefore).toBeGreaterThan(100);
-    // The exceptions do happen: otherwise the generator would be too tame to test the rule.
-    expect(refusedAfter).toBeGreaterThan(0);
+    // The exceptions must occur, or the generator would be too weak to test the property.
+    expect(rejectedAfter).toBeGreaterThan(0);
   });
 });
 
-describe("other names", () => {
-  /** The same texts with every node and namespace renamed, wherever the name stands. */
+describe("renaming nodes and namespaces", () => {
+  /** Returns a copy of the value with every node and namespace name replaced, wherever it occurs. */
   function renamed<T>(value: T, names: ReadonlyMap<string, string>): T {
     return JSON.parse(JSON.stringify(value), (_key, inner: unknown) =>
       typeof inner === "string" ? (names.get(inner) ?? inner) : inner,
@@ -91,9 +94,9 @@ describe("other names", () => {
       return new Map(old.map((name, i) => [name, [...nodeNames, ...namespaces][i] as string]));
     });
 
-  it("change nothing but names: refusals, scores, choice and message stay node by node", () => {
+  it("changes no rejection, score, choice or message", () => {
     let scheduled = 0;
-    let refused = 0;
+    let unschedulable = 0;
     fc.assert(
       fc.property(clusters, pods, permutations, (texts, text, names) => {
         const namespaces = Object.fromEntries(
@@ -106,12 +109,12 @@ describe("other names", () => {
         const [asIs, otherwise] = worlds.map((world) => {
           const cluster = new SmallCluster(world.texts, world.namespaces);
           const framework = frameworkOf(cluster);
-          const pod = cluster.pod({ ...world.text, name: "incoming" } as PodText);
-          const seen = framework.diagnose(pod).nodes.map((node) => opinion(node));
+          const pod = cluster.pod({ ...world.text, name: "incoming" } as TestPod);
+          const seen = framework.diagnose(pod).nodes.map((node) => resultOf(node));
           const decision = framework.schedule(pod);
           if (decision.kind === "scheduled") scheduled++;
-          else refused++;
-          // Among nodes that preemption could use equally well the lowest name wins.
+          else unschedulable++;
+          // Preemption breaks ties by node name, so the nominated node is not compared.
           const nominated = decision.kind !== "scheduled" && decision.preemption?.kind === "nominated";
           const outcome =
             decision.kind === "scheduled" ? decision.node : nominated ? "nominated" : decision.message;
@@ -122,10 +125,10 @@ describe("other names", () => {
       { numRuns: RUNS, seed: SEED },
     );
     expect(scheduled).toBeGreaterThan(50);
-    expect(refused).toBeGreaterThan(50);
+    expect(unschedulable).toBeGreaterThan(50);
   });
 
-  function opinion(node: NodeDiagnosis): unknown {
+  function resultOf(node: NodeDiagnosis): unknown {
     if (node.kind === "rejected") return [node.node, node.rejection.plugin, verdict(node.rejection)];
     return [node.node, node.total, node.scores.map(({ plugin, normalized }) => [plugin, normalized])];
   }

@@ -1,18 +1,21 @@
-/** What each plugin of the default profile hopes for: isSchedulableAfter… of v1.34, one row a case. */
+/**
+ * The queueing hints of the default profile's plugins (the isSchedulableAfter functions of v1.34), with one
+ * row per case.
+ */
 import { describe, expect, it } from "vitest";
 import type { Taint } from "../../src/kube/api/objects.js";
 import { type CompiledNode, compileNode } from "../../src/policies/framework/node.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import type { ClusterEvent, PodInfo, QueueEvent } from "../../src/policies/framework/types.js";
-import { affinity, type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
-import { Small } from "./small-framework.js";
+import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "./small-cluster.js";
+import { SmallFramework } from "./small-framework.js";
 
-const small = new Small({ a: "1" });
+const small = new SmallFramework({ a: "1" });
 const framework = small.framework();
 const pods = new SmallCluster([]);
 const resources = new ResourceTable();
 
-interface NodeWords {
+interface EventNodeFixture {
   readonly cpu?: bigint;
   readonly pods?: bigint;
   readonly labels?: Readonly<Record<string, string>>;
@@ -20,8 +23,8 @@ interface NodeWords {
   readonly unschedulable?: boolean;
 }
 
-/** A node object; quantities in the API's nano units. */
-function node(words: NodeWords = {}): CompiledNode {
+/** Returns a compiled node. The API's quantities are in nano-units. */
+function node(words: EventNodeFixture = {}): CompiledNode {
   const { cpu = 8n, pods = 110n, labels = {}, taints = [], unschedulable = false } = words;
   const nano = 1_000_000_000n;
   return compileNode(
@@ -39,31 +42,31 @@ function node(words: NodeWords = {}): CompiledNode {
 }
 
 const taint = (key: string, effect: Taint["effect"] = "NoSchedule"): Taint => ({ key, value: "", effect });
-const added = (words: NodeWords = {}): QueueEvent => ({ kind: "NodeAdd", node: node(words) });
+const added = (words: EventNodeFixture = {}): QueueEvent => ({ kind: "NodeAdd", node: node(words) });
 const changed = (
   kind: "NodeAllocatableUpdate" | "NodeLabelUpdate" | "NodeTaintUpdate",
-  before: NodeWords,
-  now: NodeWords,
+  before: EventNodeFixture,
+  now: EventNodeFixture,
 ): QueueEvent => ({ kind, before: node(before), node: node(now) });
-const gone = (text: PodText = {}): QueueEvent => ({ kind: "AssignedPodDelete", pod: pods.pod(text) });
-const bound = (text: PodText = {}): QueueEvent => ({ kind: "AssignedPodAdd", pod: pods.pod(text) });
+const gone = (testPod: TestPod = {}): QueueEvent => ({ kind: "AssignedPodDelete", pod: pods.pod(testPod) });
+const bound = (testPod: TestPod = {}): QueueEvent => ({ kind: "AssignedPodAdd", pod: pods.pod(testPod) });
 const zone = (value: string) => ({ labels: { zone: value } });
-const tolerating: PodText = { tolerations: [{ key: "gpu", operator: "Exists", value: "", effect: "" }] };
-const spread: PodText = { labels: { app: "a" }, spread: [spreadOver("zone")] };
-const soft: PodText = { spread: [spreadOver("zone", { whenUnsatisfiable: "ScheduleAnyway" })] };
-const near: PodText = { affinity: affinity({ required: [term("zone", selector({ app: "a" }))] }) };
-const nearBoth: PodText = {
+const tolerating: TestPod = { tolerations: [{ key: "gpu", operator: "Exists", value: "", effect: "" }] };
+const spread: TestPod = { labels: { app: "a" }, spread: [spreadOver("zone")] };
+const soft: TestPod = { spread: [spreadOver("zone", { whenUnsatisfiable: "ScheduleAnyway" })] };
+const near: TestPod = { affinity: affinity({ required: [term("zone", selector({ app: "a" }))] }) };
+const nearBoth: TestPod = {
   affinity: affinity({
     required: [term("zone", selector({ app: "a" })), term("zone", selector({ tier: "db" }))],
   }),
 };
-const away: PodText = { affinity: affinity({ requiredAnti: [term("zone", selector({ app: "a" }))] }) };
-const claiming = (claimName: string): PodText => ({ volumes: [{ name: "v", claimName }] });
-const onDisk: PodText = {
+const away: TestPod = { affinity: affinity({ requiredAnti: [term("zone", selector({ app: "a" }))] }) };
+const claiming = (claimName: string): TestPod => ({ volumes: [{ name: "v", claimName }] });
+const onDisk: TestPod = {
   volumes: [{ name: "v", disk: { type: "gcePersistentDisk", pdName: "pd", readOnly: false } }],
 };
 
-type Row = readonly [string, PodText, string, QueueEvent, boolean];
+type Row = readonly [string, TestPod, string, QueueEvent, boolean];
 
 const ROWS: readonly Row[] = [
   ["NodeResourcesFit", { cpu: "9" }, "a node with room", added({ cpu: 9n }), true],
@@ -243,21 +246,21 @@ const ROWS: readonly Row[] = [
 ];
 
 describe("queueing hints of v1.34", () => {
-  it.each(ROWS)("%s, pod %j: %s", (plugin, text, _, event, hopes) => {
-    const pod: PodInfo = pods.pod(text);
-    expect(framework.mayRequeue(pod, [plugin], event)).toBe(hopes);
-    // What no object could make helpful is never asked.
-    if (hopes) expect(framework.listens([plugin], event.kind)).toBe(true);
+  it.each(ROWS)("%s, pod %j: %s", (plugin, testPod, _, event, isRequeued) => {
+    const pod: PodInfo = pods.pod(testPod);
+    expect(framework.mayRequeue(pod, [plugin], event)).toBe(isRequeued);
+    // If an event requeues the pod, the plugin must also be registered for that kind of event.
+    if (isRequeued) expect(framework.listens([plugin], event.kind)).toBe(true);
   });
 
-  it("one plugin's hope is enough", () => {
+  it("requeues a pod if the hint of any one plugin says so", () => {
     const pod = pods.pod({ cpu: "9" });
     const event = added({ cpu: 9n, taints: [taint("x")] });
     expect(framework.mayRequeue(pod, ["TaintToleration"], event)).toBe(false);
     expect(framework.mayRequeue(pod, ["TaintToleration", "NodeResourcesFit"], event)).toBe(true);
   });
 
-  it("nobody hopes for a pod that is merely being deleted", () => {
+  it("does not requeue pods for an update of an assigned pod", () => {
     const kind: ClusterEvent = "AssignedPodUpdate";
     const names = framework.profile.plugins
       .map(({ name }) => name)

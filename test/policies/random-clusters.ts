@@ -1,4 +1,7 @@
-/** Random small clusters and pods, in the words of small-cluster.ts: few names, so that rules meet often. */
+/**
+ * Generators of small random clusters and pods, in the format of small-cluster.ts. They use few names, so
+ * that the rules often apply.
+ */
 import fc from "fast-check";
 import type {
   Affinity,
@@ -9,11 +12,11 @@ import type {
   TopologySpreadConstraint,
 } from "../../src/kube/api/objects.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { affinity, type NodeText, type PodText } from "./small-cluster.js";
+import { affinity, type TestNode, type TestPod } from "./small-cluster.js";
 
 const RACK = "rack";
 
-/** Namespaces of random clusters and their labels; "bare" has none. */
+/** The namespaces of random clusters with their labels. */
 export const NAMESPACES: Readonly<Record<string, Labels>> = {
   default: { team: "red" },
   other: { team: "blue" },
@@ -50,7 +53,7 @@ export const spreadConstraints: fc.Arbitrary<TopologySpreadConstraint> = fc
     ...rest,
     ...(labelSelector && { labelSelector }),
     ...(minDomains && { minDomains }),
-    // The API allows matchLabelKeys only beside a selector.
+    // The API allows matchLabelKeys only together with a selector.
     matchLabelKeys: labelSelector === undefined ? [] : rest.matchLabelKeys,
   }));
 
@@ -72,7 +75,7 @@ const affinityTerms: fc.Arbitrary<PodAffinityTerm> = fc
 
 const weightedTerms = fc.record({ weight: fc.integer({ min: 1, max: 100 }), podAffinityTerm: affinityTerms });
 
-/** Any of the four kinds of terms, at most two each. */
+/** Up to two terms of each of the four kinds. */
 export const affinities: fc.Arbitrary<Affinity> = fc
   .record({
     required: fc.array(affinityTerms, { maxLength: 2 }),
@@ -90,12 +93,12 @@ const taints: fc.Arbitrary<readonly Taint[]> = fc.constantFrom<readonly Taint[]>
   [{ key: "old", value: "yes", effect: "NoExecute" }],
 );
 
-/** A pod that may carry any of the given things. */
+/** Generates pods that may use the given features. */
 export function pods(with_: {
   readonly spread?: boolean;
   readonly affinity?: boolean;
-  readonly extra?: fc.Arbitrary<Partial<PodText>>;
-}): fc.Arbitrary<PodText> {
+  readonly extra?: fc.Arbitrary<Partial<TestPod>>;
+}): fc.Arbitrary<TestPod> {
   return fc
     .record({
       namespace: fc.constantFrom("default", "default", "other", "bare"),
@@ -115,8 +118,8 @@ export function pods(with_: {
     }));
 }
 
-/** One to six nodes; zone and rack labels may be missing or empty. */
-export function nodes(podsOn: fc.Arbitrary<PodText>, maxPods = 5): fc.Arbitrary<readonly NodeText[]> {
+/** Generates one to six nodes. The zone and rack labels may be missing, and the zone may be empty. */
+export function nodes(podsOn: fc.Arbitrary<TestPod>, maxPods = 5): fc.Arbitrary<readonly TestNode[]> {
   const node = fc.record({
     zone: fc.constantFrom("a", "a", "b", "c", "", undefined),
     rack: fc.constantFrom("r1", "r2", undefined),

@@ -1,4 +1,4 @@
-/** Volume objects by chance, of every kind that a decision reads. */
+/** Generates random storage objects of every kind that scheduling reads. */
 
 import { RandomStreams } from "../../src/engine/random.js";
 import type {
@@ -15,26 +15,28 @@ import { claim, csiNode, GIB, meta, storageClass, volume, within } from "./small
 
 const DRIVER = "csi.example.com";
 
-/** Classes by what their volumes look at; the last three make their own. */
+/**
+ * Storage classes, named after the topology of their volumes. The last three provision volumes dynamically.
+ */
 const CLASSES = ["local", "zonal", "mixed", "anywhere", "restricted", "measured"] as const;
 
-/** A claim's class follows from its number, so that volumes can be kept for it before it is there. */
+/** A claim's class is derived from its number, so that volumes can be pre-bound to it before it exists. */
 function classOf(claimName: string): string {
   return CLASSES[Number(claimName.slice("claim-".length)) % CLASSES.length] as string;
 }
 
 export class RandomVolumes {
-  readonly #chance;
+  readonly #random;
   readonly #nodes: number;
 
-  /** Nodes are called n0, n1 and so on. */
+  /** The nodes are named n0, n1 and so on. */
   constructor(seed: number, nodes: number) {
-    this.#chance = new RandomStreams(`volumes/${seed}`).stream("objects");
+    this.#random = new RandomStreams(`volumes/${seed}`).stream("objects");
     this.#nodes = nodes;
   }
 
   below(bound: number): number {
-    return this.#chance.below(bound);
+    return this.#random.below(bound);
   }
 
   pick<T>(...of: readonly T[]): T {
@@ -47,12 +49,13 @@ export class RandomVolumes {
       [LABEL_ZONE]: this.pick("a", "b", "c"),
       rack: this.pick("r1", "r2"),
       power: this.pick("p1", "p2"),
-      // Nearly as fine as a host's name, but shared, and missing here and there.
+      // This label is nearly as selective as the hostname, but two nodes share each value and some nodes lack
+      // it.
       ...(this.below(8) > 0 && { shelf: `s${node >> 1}` }),
     };
   }
 
-  /** `limit`: the least that a node's driver has; undefined: none has any. */
+  /** `limit` is the lowest volume limit of any node's driver. If it is undefined, there are no limits. */
   objects(limit: number | undefined): VolumeObject[] {
     const nodes = Array.from({ length: this.#nodes }, (_, node) => `n${node}`);
     return [
@@ -63,7 +66,7 @@ export class RandomVolumes {
       { kind: "CSIDriver", metadata: meta("measured"), storageCapacity: true },
       ...nodes.flatMap((node): VolumeObject[] => [
         csiNode(node, limit === undefined ? limit : limit + this.below(2), [this.pick(LABEL_ZONE, "shelf")]),
-        ...(this.below(3) === 0 ? [this.room(node)] : []),
+        ...(this.below(3) === 0 ? [this.storageCapacity(node)] : []),
         ...(this.below(4) === 0 ? [this.#attachment(node)] : []),
         this.volume(),
         this.volume(),
@@ -71,21 +74,21 @@ export class RandomVolumes {
     ];
   }
 
-  /** Names come again: it may take the place of another. */
+  /** Returns a random volume. Names repeat, so it may replace an earlier one. */
   volume(): PersistentVolume {
     const name = this.#volumeName();
-    const keptFor = this.below(3) === 0 ? this.claimName() : undefined;
+    const reservedFor = this.below(3) === 0 ? this.claimName() : undefined;
     const storageClassName =
-      keptFor === undefined
+      reservedFor === undefined
         ? this.pick("local", "local", "zonal", "mixed")
-        : this.pick("local", classOf(keptFor));
+        : this.pick("local", classOf(reservedFor));
     const nodeAffinity = this.#affinity(storageClassName);
     return volume(name, {
       storageClassName,
       storage: GIB * this.pick(1n, 2n, 3n),
       csi: { driver: DRIVER, volumeHandle: name },
       ...(nodeAffinity !== undefined && { nodeAffinity }),
-      ...(keptFor !== undefined && { claimRef: { namespace: "default", name: keptFor, uid: "" } }),
+      ...(reservedFor !== undefined && { claimRef: { namespace: "default", name: reservedFor, uid: "" } }),
     });
   }
 
@@ -109,10 +112,10 @@ export class RandomVolumes {
     return `pv-${this.below(2 * this.#nodes)}`;
   }
 
-  /** How large a volume of the class "measured" the node can get. */
-  room(node: string): VolumeObject {
-    const place = { storageClassName: "measured", nodeTopology: selector({ [LABEL_HOSTNAME]: node }) };
-    return { kind: "CSIStorageCapacity", metadata: meta(node), volumeMax: GIB * this.pick(1n, 2n), ...place };
+  /** Returns the CSIStorageCapacity that says how large a volume of the class "measured" the node can get. */
+  storageCapacity(node: string): VolumeObject {
+    const scope = { storageClassName: "measured", nodeTopology: selector({ [LABEL_HOSTNAME]: node }) };
+    return { kind: "CSIStorageCapacity", metadata: meta(node), volumeMax: GIB * this.pick(1n, 2n), ...scope };
   }
 
   #attachment(nodeName: string): VolumeObject {

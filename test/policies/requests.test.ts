@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import { compileShape, normalizedImageName } from "../../src/policies/framework/shape.js";
 import { CPU, MEMORY } from "../../src/policies/framework/types.js";
-import { type PodWords, podSpec } from "./small-framework.js";
+import { type PodFixture, podSpec } from "./small-framework.js";
 
-function shapeOf(words: PodWords) {
+function shapeOf(words: PodFixture) {
   const resources = new ResourceTable();
   const shape = compileShape({ namespace: "default", labels: {}, spec: podSpec(words) }, resources, 0);
   const requests = Object.fromEntries(
@@ -17,8 +17,8 @@ const cpu = (text: string) => ({ requests: { cpu: text } });
 const sidecar = (text: string) => ({ requests: { cpu: text }, sidecar: true });
 const MIB = 1024 * 1024;
 
-describe("what a pod requests", () => {
-  it.each<[string, PodWords, number]>([
+describe("a pod's effective request", () => {
+  it.each<[string, PodFixture, number]>([
     ["the sum of its containers", { containers: [cpu("100m"), cpu("250m")] }, 350],
     [
       "or its greatest init step, where that is more",
@@ -34,7 +34,7 @@ describe("what a pod requests", () => {
     ],
     // The init container runs before the sidecar starts: 900 alone; sidecars and containers: 300.
     ["but not those after it", { containers: [cpu("100m")], init: [cpu("900m"), sidecar("200m")] }, 900],
-    // Second sidecar's step is the running sum 400 + 300 = 700, the same as its part of the total 700 + 100.
+    // The second sidecar's init step needs 400 + 300 = 700, which is below the total of 700 + 100.
     [
       "two sidecars run at once",
       { containers: [cpu("100m")], init: [sidecar("400m"), sidecar("300m")] },
@@ -52,7 +52,7 @@ describe("what a pod requests", () => {
     expect(shapeOf(words).requests.cpu).toBe(milli);
   });
 
-  it("lists amounts above 0 only: cpu, memory, ephemeral-storage, then scalars by name", () => {
+  it("lists only amounts above 0, in the order cpu, memory, ephemeral-storage, then scalars by name", () => {
     const requests = {
       "b.io/x": "2",
       "a.io/y": "1",
@@ -71,34 +71,34 @@ describe("what a pod requests", () => {
   });
 });
 
-describe("what a pod counts for in scores", () => {
-  it("a container without cpu counts 100m and without memory 200 MiB, an explicit 0 stays 0", () => {
+describe("a pod's request in scores", () => {
+  it("defaults to 100m CPU and 200 MiB memory per container, but keeps an explicit 0", () => {
     const { shape } = shapeOf({ containers: [{}, { requests: { cpu: "0", memory: "50Mi" } }] });
     expect([shape.nonZeroCpuMilli, shape.nonZeroMemoryBytes]).toEqual([100, 250 * MIB]);
     expect([shape.scoreCpuMilli, shape.scoreMemoryBytes]).toEqual([100, 250 * MIB]);
     expect([shape.requestOf(CPU), shape.requestOf(MEMORY)]).toEqual([0, 50 * MIB]);
   });
 
-  it("init containers get the defaults as well", () => {
+  it("applies the defaults to init containers too", () => {
     const { shape } = shapeOf({ containers: [cpu("20m")], init: [{}] });
     expect(shape.nonZeroCpuMilli).toBe(100);
   });
 
-  it("with pod-level cpu a bound pod counts that, an incoming one its containers", () => {
+  it("uses pod-level CPU for a bound pod, but the containers' CPU for an incoming pod", () => {
     const { shape } = shapeOf({ containers: [{}, {}], podLevel: { cpu: "1500m" }, overhead: { cpu: "10m" } });
     expect(shape.nonZeroCpuMilli).toBe(1510);
     expect(shape.scoreCpuMilli).toBe(210);
-    // Memory is named nowhere: the defaults stand in for both containers.
+    // No memory is requested anywhere, so the default applies to both containers.
     expect(shape.nonZeroMemoryBytes).toBe(400 * MIB);
   });
 
-  it("with pod-level memory, cpu named by one container is no longer defaulted for the other", () => {
+  it("does not default CPU when there is pod-level memory and one container requests CPU", () => {
     const { shape } = shapeOf({ containers: [cpu("1"), {}], podLevel: { memory: "1Gi" } });
     expect(shape.nonZeroCpuMilli).toBe(1000);
     expect(shape.scoreCpuMilli).toBe(1100);
   });
 
-  it("an incoming pod's other resources leave pod-level amounts out", () => {
+  it("ignores pod-level amounts for an incoming pod's other resources", () => {
     const { shape, resources } = shapeOf({
       containers: [{ requests: { "hugepages-2Mi": "4Mi" } }],
       podLevel: { "hugepages-2Mi": "8Mi" },
@@ -128,7 +128,7 @@ describe("ports and images", () => {
     ["app:1", "app:1"],
     ["registry:5000/app", "registry:5000/app:latest"],
     ["registry:5000/app:2", "registry:5000/app:2"],
-  ])("the image %s is called %s", (written, name) => {
+  ])("the image %s is normalised to %s", (written, name) => {
     expect(normalizedImageName(written)).toBe(name);
   });
 });

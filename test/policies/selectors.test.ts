@@ -23,7 +23,7 @@ describe("a label selector", () => {
     ["Exists", "missing", [], false],
     ["DoesNotExist", "missing", [], true],
     ["DoesNotExist", "app", [], false],
-    // What the API server would refuse matches nothing.
+    // A requirement that the API server would reject matches nothing.
     ["In", "app", [], false],
     ["NotIn", "missing", [], false],
     ["Exists", "app", ["web"], false],
@@ -33,7 +33,7 @@ describe("a label selector", () => {
     expect(matches(labels)).toBe(expected);
   });
 
-  it("lets nobody through without the labels that it says it needs", () => {
+  it("matches only label sets that contain the labels it reports as needed", () => {
     const key = fc.constantFrom("app", "tier");
     const value = fc.constantFrom("a", "b");
     const values = fc.array(value, { maxLength: 2 });
@@ -44,8 +44,8 @@ describe("a label selector", () => {
     });
     let needing = 0;
     fc.assert(
-      fc.property(selector, fc.dictionary(key, value), (asked, has) => {
-        const matches = compileLabelSelector(asked);
+      fc.property(selector, fc.dictionary(key, value), (labelSelector, has) => {
+        const matches = compileLabelSelector(labelSelector);
         const needed = neededLabels(matches);
         needing += needed.length;
         const texts = Object.entries(has).map(([name, text]) => labelText(name, text));
@@ -56,12 +56,12 @@ describe("a label selector", () => {
     expect(needing).toBeGreaterThan(100);
   });
 
-  it("matches everything when empty, nothing when absent", () => {
+  it("matches everything when empty, and nothing when absent", () => {
     expect(compileLabelSelector({ matchLabels: {}, matchExpressions: [] })({})).toBe(true);
     expect(compileLabelSelector(undefined)(labels)).toBe(false);
   });
 
-  it("needs all its labels and all its expressions", () => {
+  it("requires all its labels and all its expressions", () => {
     const matches = compileLabelSelector({
       matchLabels: { app: "web", tier: "front" },
       matchExpressions: [{ key: "canary", operator: "DoesNotExist", values: [] }],
@@ -69,7 +69,7 @@ describe("a label selector", () => {
     expect([labels, { app: "web" }, { ...labels, canary: "yes" }].map(matches)).toEqual([true, false, false]);
   });
 
-  it("does not take an object's own methods for labels", () => {
+  it("does not treat inherited object properties as labels", () => {
     expect(compileMatchLabels({ toString: "x" })({})).toBe(false);
     const exists = compileLabelSelector({
       matchLabels: {},

@@ -1,4 +1,4 @@
-/** Small clusters written down in a few words, for tests of plugins that look at more than one node. */
+/** Builds small clusters from short descriptions, for tests of plugins that read more than one node. */
 
 import { parseQuantity } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -27,8 +27,8 @@ import type {
   SchedulerView,
 } from "../../src/policies/framework/types.js";
 
-/** A pod in a few words; everything else is as the API server defaults it. */
-export interface PodText {
+/** A short description of a pod. All other fields get the API server's defaults. */
+export interface TestPod {
   readonly name?: string;
   readonly namespace?: string;
   readonly labels?: Labels;
@@ -48,23 +48,23 @@ export interface PodText {
   readonly volumes?: readonly Volume[];
 }
 
-/** A node in a few words, with the pods on it. */
-export interface NodeText {
+/** A short description of a node and the pods on it. */
+export interface TestNode {
   readonly name: string;
   readonly labels?: Labels;
   readonly taints?: readonly Taint[];
   readonly cpu?: string;
-  readonly pods?: readonly PodText[];
+  readonly pods?: readonly TestPod[];
 }
 
-/** A scheduler cache filled from such texts. Node ids are the nodes' indices. */
+/** A scheduler cache that is filled from such descriptions. A node's id is its index in the list. */
 export class SmallCluster {
   readonly resources = new ResourceTable();
   readonly cache = new SchedulerCache(this.resources);
-  readonly #nodes: readonly NodeText[];
+  readonly #nodes: readonly TestNode[];
   #pods = 0;
 
-  constructor(nodes: readonly NodeText[], namespaces: Readonly<Record<string, Labels>> = {}) {
+  constructor(nodes: readonly TestNode[], namespaces: Readonly<Record<string, Labels>> = {}) {
     this.#nodes = nodes;
     for (const [name, labels] of Object.entries(namespaces)) this.cache.setNamespaceLabels(name, labels);
     for (const [id, node] of nodes.entries()) {
@@ -76,8 +76,8 @@ export class SmallCluster {
     }
   }
 
-  /** A pod that is nowhere yet. */
-  pod(text: PodText): PodInfo {
+  /** Returns a pod that is not assigned to a node. */
+  pod(text: TestPod): PodInfo {
     const id = this.#pods++;
     const { namespace = "default", labels = {}, defaultSpreadSelector } = text;
     const spec = podSpec(text);
@@ -102,18 +102,22 @@ export class SmallCluster {
     return this.#nodes.findIndex((node) => node.name === name);
   }
 
-  /** All node ids, in the order of the texts. */
+  /** All node ids, in the order of the descriptions. */
   get nodes(): Int32Array {
     return Int32Array.from(this.#nodes.keys());
   }
 }
 
-/** Each node's refusal by a plugin: "ok", or the code's capitals and the reasons. */
+/**
+ * Returns a plugin's result for each node: "ok", or the code (U for Unschedulable, UaU for
+ * UnschedulableAndUnresolvable) and the reasons.
+ */
 export function filterAll(plugin: Plugin, view: SchedulerView, pod: PodInfo, state?: unknown): string[] {
-  const asked = state === undefined ? plugin.preFilter?.(view, pod) : ({ kind: "state", state } as const);
-  if (asked === undefined || asked.kind === "reject") throw new Error("the plugin does not refuse all nodes");
+  const result = state === undefined ? plugin.preFilter?.(view, pod) : ({ kind: "state", state } as const);
+  if (result === undefined || result.kind === "reject")
+    throw new Error("the plugin does not refuse all nodes");
   return Array.from({ length: view.nodeIdsEnd }, (_, node) =>
-    asked.kind === "skip" ? "ok" : verdict(plugin.filter?.(view, pod, node, asked.state)),
+    result.kind === "skip" ? "ok" : verdict(plugin.filter?.(view, pod, node, result.state)),
   );
 }
 
@@ -122,25 +126,25 @@ export function verdict(rejection: Rejection | undefined): string {
   return `${rejection.code === "Unschedulable" ? "U" : "UaU"} ${rejection.reasons.join(", ")}`;
 }
 
-/** Raw and normalised scores of the feasible nodes, or undefined where the plugin skips. */
+/** Returns the raw and normalised scores of the feasible nodes, or undefined if the plugin skips the pod. */
 export function scoreAll(
   plugin: Plugin,
   view: SchedulerView,
   pod: PodInfo,
   feasible: Int32Array,
 ): { readonly raw: number[]; readonly normalised: number[] } | undefined {
-  const asked = plugin.preScore?.(view, pod, feasible);
-  if (asked === undefined || asked.kind === "skip") return undefined;
+  const result = plugin.preScore?.(view, pod, feasible);
+  if (result === undefined || result.kind === "skip") return undefined;
   const scores = Float64Array.from(
     feasible,
-    (node) => plugin.score?.(view, pod, node, asked.state) ?? Number.NaN,
+    (node) => plugin.score?.(view, pod, node, result.state) ?? Number.NaN,
   );
   const raw = [...scores];
-  plugin.normalizeScore?.(view, pod, feasible, scores, asked.state);
+  plugin.normalizeScore?.(view, pod, feasible, scores, result.state);
   return { raw, normalised: [...scores] };
 }
 
-/** A label selector of exact labels. */
+/** Returns a selector that has only matchLabels. */
 export function selector(matchLabels: Labels): LabelSelector {
   return { matchLabels, matchExpressions: [] };
 }
@@ -172,7 +176,7 @@ export function term(
   return labelSelector === undefined ? base : { ...base, labelSelector };
 }
 
-/** A pod's terms by kind. */
+/** Builds a pod's affinity from its terms of each kind. */
 export function affinity(terms: {
   readonly required?: readonly PodAffinityTerm[];
   readonly requiredAnti?: readonly PodAffinityTerm[];
@@ -185,7 +189,7 @@ export function affinity(terms: {
   };
 }
 
-function podSpec(text: PodText): PodSpec {
+function podSpec(text: TestPod): PodSpec {
   const requests = { cpu: quantity(text.cpu ?? "0"), ...(text.memory && { memory: quantity(text.memory) }) };
   const port = { containerPort: 80, hostPort: text.hostPort ?? 0, hostIP: "", protocol: "TCP", name: "" };
   const container = { name: "main", image: "main:1", resources: { requests, limits: {} }, ports: [port] };

@@ -1,4 +1,4 @@
-/** A framework over a few nodes and pods, written down in a few words. */
+/** Builds a scheduling framework over a few nodes and pods from short fixtures. */
 
 import { parseQuantity } from "../../src/base/units/quantity.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -31,10 +31,10 @@ import type {
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
 
-/** Resource name → quantity as written. */
+/** Quantity strings by resource name. */
 export type Amounts = Readonly<Record<string, string>>;
 
-export interface NodeWords {
+export interface NodeFixture {
   readonly allocatable?: Amounts;
   readonly labels?: Labels;
   readonly taints?: readonly Taint[];
@@ -42,21 +42,21 @@ export interface NodeWords {
   readonly images?: readonly ContainerImage[];
 }
 
-export interface ContainerWords {
+export interface ContainerFixture {
   readonly requests?: Amounts;
   readonly sidecar?: boolean;
   readonly image?: string;
   readonly hostPorts?: readonly Partial<ContainerPort>[];
 }
 
-export interface PodWords {
+export interface PodFixture {
   readonly name?: string;
   readonly namespace?: string;
   readonly labels?: Labels;
-  /** One container with this cpu request; `containers` says more. */
+  /** Shorthand for one container with this CPU request. `containers` takes precedence. */
   readonly cpu?: string;
-  readonly containers?: readonly ContainerWords[];
-  readonly init?: readonly ContainerWords[];
+  readonly containers?: readonly ContainerFixture[];
+  readonly init?: readonly ContainerFixture[];
   readonly overhead?: Amounts;
   readonly podLevel?: Amounts;
   readonly priority?: number;
@@ -67,26 +67,26 @@ export interface PodWords {
   readonly gates?: readonly string[];
 }
 
-export interface FrameworkWords {
-  /** Only this policy scores. */
+export interface FrameworkFixture {
+  /** If set, only this policy scores. */
   readonly only?: string;
   readonly own?: readonly PluginFactory[];
   readonly seed?: string;
   readonly profile?: Partial<ProfileSpec>;
 }
 
-export class Small {
+export class SmallFramework {
   readonly resources = new ResourceTable();
   readonly cache = new SchedulerCache(this.resources);
   readonly nominator = new Nominator();
   #pods = 0;
 
-  /** Nodes by name, in order; a text is an amount of cpu. */
-  constructor(nodes: Readonly<Record<string, string | NodeWords>> = {}) {
+  /** Takes the nodes by name, in order. A string stands for a node with that much CPU. */
+  constructor(nodes: Readonly<Record<string, string | NodeFixture>> = {}) {
     for (const [name, words] of Object.entries(nodes)) this.node(name, words);
   }
 
-  node(name: string, words: string | NodeWords, id = this.cache.nodeIdsEnd): number {
+  node(name: string, words: string | NodeFixture, id = this.cache.nodeIdsEnd): number {
     const {
       allocatable = {},
       labels = {},
@@ -106,7 +106,7 @@ export class Small {
     return id;
   }
 
-  pod(words: PodWords = {}): PodInfo {
+  pod(words: PodFixture = {}): PodInfo {
     const id = this.#pods++;
     const { namespace = "default", labels = {} } = words;
     return {
@@ -120,8 +120,8 @@ export class Small {
     };
   }
 
-  /** A pod that runs on the node. */
-  on(node: number, words: PodWords = {}): PodInfo {
+  /** Creates a pod and adds it to the node. */
+  on(node: number, words: PodFixture = {}): PodInfo {
     const pod = this.pod(words);
     this.cache.addPod(pod, node);
     return pod;
@@ -132,7 +132,7 @@ export class Small {
     return factory.create(args, { streams: new RandomStreams("test"), resources, cache, now: () => 0 });
   }
 
-  framework(words: FrameworkWords = {}): SchedulingFramework {
+  framework(words: FrameworkFixture = {}): SchedulingFramework {
     const profile = words.only === undefined ? defaultProfile() : profileOf(words.only);
     return new SchedulingFramework({ ...profile, ...words.profile }, registryWith(words.own), {
       cache: this.cache,
@@ -143,7 +143,7 @@ export class Small {
   }
 }
 
-export function podSpec(words: PodWords): PodSpec {
+export function podSpec(words: PodFixture): PodSpec {
   const { cpu } = words;
   const containers = words.containers ?? [cpu === undefined ? {} : { requests: { cpu } }];
   return {
@@ -177,7 +177,7 @@ export function amounts(words: Amounts): ResourceList {
   );
 }
 
-function container(words: ContainerWords, index: number): Container {
+function container(words: ContainerFixture, index: number): Container {
   const port = { containerPort: 80, hostPort: 0, hostIP: "", protocol: "TCP", name: "" };
   return {
     name: `c${index}`,
@@ -188,7 +188,10 @@ function container(words: ContainerWords, index: number): Container {
   };
 }
 
-/** Each live node's refusal by one plugin, in node order: "ok", or the code's capitals and the reasons. */
+/**
+ * Returns a plugin's result for each live node, in node order: "ok", or the code (U for Unschedulable, UaU
+ * for UnschedulableAndUnresolvable) and the reasons.
+ */
 export function verdicts(plugin: Plugin, view: SchedulerView, pod: PodInfo): string[] {
   const before = plugin.preFilter?.(view, pod);
   if (before?.kind === "reject") return Array.from(view.nodeOrder, () => verdict(before.rejection));
@@ -198,7 +201,7 @@ export function verdicts(plugin: Plugin, view: SchedulerView, pod: PodInfo): str
   );
 }
 
-/** Raw and normalised scores of nodes by one plugin; undefined where it skips the pod. */
+/** Returns a plugin's raw and normalised scores for the nodes, or undefined if it skips the pod. */
 export function scoresOf(plugin: Plugin, view: SchedulerView, pod: PodInfo, nodes: Int32Array) {
   const before = plugin.preScore?.(view, pod, nodes);
   if (before?.kind === "skip") return undefined;

@@ -1,4 +1,4 @@
-/** Volume objects in a few words, for tests. */
+/** Builders of storage objects for tests. */
 import type {
   ClaimSpec,
   CSINode,
@@ -18,7 +18,7 @@ export function meta(name: string, rest: Partial<ObjectMeta> = {}): ObjectMeta {
 
 export const GIB = 1024n ** 3n * 1_000_000_000n;
 
-/** A claim of 1 GiB, ReadWriteOnce, in "default"; bound where it has a volume. */
+/** Returns a 1 GiB ReadWriteOnce claim in the namespace "default". It is bound if it names a volume. */
 export function claim(
   name: string,
   spec: Partial<ClaimSpec> = {},
@@ -39,7 +39,7 @@ export function claim(
   };
 }
 
-/** A volume of 1 GiB, ReadWriteOnce, available, of no class. */
+/** Returns an available 1 GiB ReadWriteOnce volume without a class. */
 export function volume(
   name: string,
   rest: Partial<Omit<PersistentVolume, "metadata">> & { readonly metadata?: Partial<ObjectMeta> } = {},
@@ -78,7 +78,7 @@ export function csiNode(node: string, volumesMax?: number, topologyKeys: readonl
   };
 }
 
-/** The required terms of a volume that is in one place. */
+/** Returns the node affinity of a volume that requires one of these label values. */
 export function within(key: string, ...values: string[]): readonly NodeSelectorTerm[] {
   return [{ matchExpressions: [{ key, operator: "In", values }], matchFields: [] }];
 }

@@ -1,4 +1,4 @@
-/** The volume plugins, rule by rule, as kube-scheduler v1.34.1 has them (docs/concepts/volumes.md); no recording covers them. */
+/** Tests the volume plugins rule by rule against the behaviour of kube-scheduler v1.34.1. */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { InTreeDisk, Labels, Volume, VolumeObject } from "../../src/kube/api/objects.js";
@@ -14,7 +14,7 @@ import { volumeRestrictions } from "../../src/policies/kubernetes/volume-restric
 import { volumeZone } from "../../src/policies/kubernetes/volume-zone.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
-import { type PodText, SmallCluster, verdict } from "./small-cluster.js";
+import { SmallCluster, type TestPod, verdict } from "./small-cluster.js";
 import { claim, csiNode, GIB, meta, storageClass, tableOf, volume, within } from "./small-volumes.js";
 
 const ZONE = "topology.kubernetes.io/zone";
@@ -24,14 +24,14 @@ const ZONE_BETA = "failure-domain.beta.kubernetes.io/zone";
 interface Case {
   readonly rule: string;
   readonly objects?: readonly VolumeObject[];
-  /** What the incoming pod mounts; claims by name. */
+  /** The incoming pod's volumes. A string is the name of a claim. */
   readonly mounts?: readonly (string | Volume)[];
-  readonly pod?: PodText;
-  /** Labels of the nodes; by default one node in zone "a". */
+  readonly pod?: TestPod;
+  /** The labels of each node. The default is one node in zone "a". */
   readonly nodes?: readonly Labels[];
-  /** Pods on the nodes. */
-  readonly existing?: readonly (readonly PodText[])[];
-  /** PreFilter's words, "skip", or each node's verdict. */
+  /** The pods on each node. */
+  readonly existing?: readonly (readonly TestPod[])[];
+  /** PreFilter's rejection, "skip", or each node's filter result. */
   readonly expected: string | readonly string[];
 }
 
@@ -39,27 +39,27 @@ function mount(what: string | Volume, index: number): Volume {
   return typeof what === "string" ? { name: `v${index}`, claimName: what } : what;
 }
 
-function mounting(...what: (string | Volume)[]): PodText {
+function mounting(...what: (string | Volume)[]): TestPod {
   return { volumes: what.map(mount) };
 }
 
-function ask(factory: PluginFactory, { objects = [], mounts = [], pod, nodes, existing }: Case): unknown {
-  const texts = (nodes ?? [{ [ZONE]: "a" }]).map((labels, i) => {
+function runCase(factory: PluginFactory, { objects = [], mounts = [], pod, nodes, existing }: Case): unknown {
+  const testNodes = (nodes ?? [{ [ZONE]: "a" }]).map((labels, i) => {
     return { name: `n${i}`, labels, pods: existing?.[i] ?? [] };
   });
-  const cluster = new SmallCluster(texts);
+  const cluster = new SmallCluster(testNodes);
   cluster.cache.setVolumes(tableOf(...objects));
   const plugin = cluster.plugin(factory);
   const incoming = cluster.pod({ name: "new", ...pod, volumes: mounts.map(mount) });
   const answer = plugin.preFilter?.(cluster.cache, incoming);
   if (answer === undefined || answer.kind === "skip") return "skip";
   if (answer.kind === "reject") return verdict(answer.rejection);
-  return texts.map((_, node) => verdict(plugin.filter?.(cluster.cache, incoming, node, answer.state)));
+  return testNodes.map((_, node) => verdict(plugin.filter?.(cluster.cache, incoming, node, answer.state)));
 }
 
 function table(factory: PluginFactory, cases: readonly Case[]): void {
   it.each(cases)("$rule", (row) => {
-    expect(ask(factory, row)).toEqual(row.expected);
+    expect(runCase(factory, row)).toEqual(row.expected);
   });
 }
 
@@ -206,7 +206,7 @@ describe("VolumeRestrictions", () => {
     },
   ]);
 
-  it("follows pods that leave and come: the claim is free once its user is gone", () => {
+  it("updates its state as pods are removed and added, so that a claim is free once its user is gone", () => {
     const cluster = new SmallCluster([{ name: "n0", pods: [mounting("single")] }]);
     cluster.cache.setVolumes(tableOf(single));
     const plugin = cluster.plugin(volumeRestrictions);
@@ -350,7 +350,7 @@ describe("VolumeBinding", () => {
   const template = { labels: {}, annotations: {}, spec: claim("x").spec };
   const waiting = claim("data", { storageClassName: "wait" });
   const waitingLocal = claim("data", { storageClassName: "local" });
-  const storageRoom = (zone: string, volumeMax: bigint) => ({
+  const storageCapacity = (zone: string, volumeMax: bigint) => ({
     kind: "CSIStorageCapacity" as const,
     metadata: meta(zone),
     storageClassName: "wait",
@@ -616,8 +616,8 @@ describe("VolumeBinding", () => {
         wait,
         claim("data", { storageClassName: "wait", storage: 2n * GIB }),
         { kind: "CSIDriver", metadata: meta("csi.example.com"), storageCapacity: true },
-        storageRoom("a", 2n * GIB),
-        storageRoom("b", GIB),
+        storageCapacity("a", 2n * GIB),
+        storageCapacity("b", GIB),
       ],
       mounts: ["data"],
       nodes: [...AB, { [ZONE]: "c" }],
@@ -625,7 +625,7 @@ describe("VolumeBinding", () => {
     },
     {
       rule: "takes a driver that does not tell its room to have it",
-      objects: [wait, waiting, storageRoom("a", 0n)],
+      objects: [wait, waiting, storageCapacity("a", 0n)],
       mounts: ["data"],
       nodes: AB,
       expected: ["ok", "ok"],
@@ -725,8 +725,8 @@ describe("VolumeZone", () => {
   ]);
 });
 
-describe("volumes around a decision", () => {
-  it("are listed by class for a user's policy, claimed or not, in the order in which they joined", () => {
+describe("volume binding before and after scheduling", () => {
+  it("lists the volumes of a class for a user's policy, claimed or not, in order of addition", () => {
     const claimRef = { namespace: "default", name: "data", uid: "" };
     const table = tableOf(
       volume("b", { storageClassName: "fast" }),
@@ -753,8 +753,8 @@ describe("volumes around a decision", () => {
       streams: new RandomStreams("volumes"),
       podDisruptionBudgets: () => [],
     });
-    const schedule = (text: PodText): string => {
-      const pod = cluster.pod(text);
+    const schedule = (testPod: TestPod): string => {
+      const pod = cluster.pod(testPod);
       const decision = framework.schedule(pod);
       if (decision.kind !== "scheduled") return decision.message;
       bindPodVolumes(volumes, pod, cluster.cache.node(decision.node));
@@ -764,7 +764,7 @@ describe("volumes around a decision", () => {
     return { cluster, volumes, schedule };
   }
 
-  it("where the first consumer went, there its volume pins every later one", () => {
+  it("provisions in the first consumer's zone, which then restricts all later consumers", () => {
     const { schedule, volumes } = scheduler(
       storageClass("wait"),
       claim("data", { storageClassName: "wait" }),
@@ -782,7 +782,7 @@ describe("volumes around a decision", () => {
     );
   });
 
-  it("a driver's own topology keys say how far a new volume can be reached", () => {
+  it("restricts a new volume by the topology keys that its driver registered", () => {
     const { schedule, volumes } = scheduler(
       storageClass("wait"),
       csiNode("b1", undefined, ["rack"]),
@@ -792,7 +792,7 @@ describe("volumes around a decision", () => {
     expect(volumes.volume("pvc-default-data")?.object.nodeAffinity).toEqual(within("rack", "r2"));
   });
 
-  it("a volume made by hand is bound to the claim that waited, and taken for the next one", () => {
+  it("binds a static volume to the waiting claim, so that the next claim cannot have it", () => {
     const local = storageClass("local", { provisioner: "kubernetes.io/no-provisioner" });
     const { schedule, volumes } = scheduler(
       local,
@@ -805,22 +805,22 @@ describe("volumes around a decision", () => {
     expect(schedule(mounting("two"))).toContain("3 node(s) didn't find available persistent volumes to bind");
   });
 
-  it("pods of a StatefulSet and pods with ephemeral volumes bring claims of their own names", () => {
+  it("creates claims named after the pod for StatefulSet pods and ephemeral volumes", () => {
     const { cluster, schedule, volumes } = scheduler(storageClass("wait", { isDefault: true }));
     const template = { labels: {}, annotations: {}, spec: claim("x").spec };
-    const text: PodText = {
+    const testPod: TestPod = {
       name: "db-0",
       volumes: [
         { name: "data", volumeClaimTemplate: template },
         { name: "tmp", ephemeral: template },
       ],
     };
-    expect(schedule(text)).toContain('persistentvolumeclaim "data-db-0" not found');
-    const spec = { ...spec0(), volumes: text.volumes ?? [] };
+    expect(schedule(testPod)).toContain('persistentvolumeclaim "data-db-0" not found');
+    const spec = { ...emptyPodSpec(), volumes: testPod.volumes ?? [] };
     ensureClaims(volumes, { namespace: "default", name: "db-0", uid: "" }, spec);
     bindImmediateClaims(volumes);
     expect(volumes.claim("default", "data-db-0")?.spec.storageClassName).toBe("wait");
-    expect(schedule(text)).toBe("a1");
+    expect(schedule(testPod)).toBe("a1");
     expect(volumes.claim("default", "db-0-tmp")?.phase).toBe("Bound");
     const before = volumes.version;
     ensureClaims(volumes, { namespace: "default", name: "db-0", uid: "" }, spec);
@@ -828,7 +828,7 @@ describe("volumes around a decision", () => {
     expect(cluster.cache.version).toBeGreaterThan(before);
   });
 
-  it("the volume controller binds what need not wait, and leaves a snapshot's claims as they were", () => {
+  it("binds the claims that need not wait, and leaves a snapshot's claims unchanged", () => {
     const now = storageClass("now", {
       volumeBindingMode: "Immediate",
       allowedTopologies: [[{ key: ZONE, values: ["b", "a"] }]],
@@ -864,7 +864,7 @@ describe("volumes around a decision", () => {
     expect(bound("old"), "a snapshot's claim has a phase: its cluster has spoken").toBeUndefined();
   });
 
-  it("a host that models no volumes is asked for none", () => {
+  it("skips the volume plugins when volumes are not modelled", () => {
     const cluster = new SmallCluster(ZONES);
     for (const factory of [volumeRestrictions, nodeVolumeLimits, volumeBinding, volumeZone]) {
       expect(cluster.plugin(factory).preFilter?.(cluster.cache, cluster.pod(mounting("data")))).toEqual({
@@ -874,7 +874,7 @@ describe("volumes around a decision", () => {
   });
 });
 
-function spec0() {
+function emptyPodSpec() {
   return {
     nodeSelector: {},
     tolerations: [],

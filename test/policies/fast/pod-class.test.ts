@@ -1,19 +1,19 @@
-/** What is counted of a class of pods, against a map. */
+/** Compares the counts of a pod class with a plain map. */
 import { expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { NodeBloomFilter } from "../../src/policies/fast/node-bloom-filter.js";
-import type { NodeCounts } from "../../src/policies/fast/node-counts.js";
-import { NodeGroups } from "../../src/policies/fast/node-groups.js";
-import { PodClass } from "../../src/policies/fast/pod-class.js";
-import { Slabs } from "../../src/policies/fast/slabs.js";
-import type { PodShape } from "../../src/policies/framework/types.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { NodeBloomFilter } from "../../../src/policies/fast/node-bloom-filter.js";
+import type { NodeCounts } from "../../../src/policies/fast/node-counts.js";
+import { NodeGroups } from "../../../src/policies/fast/node-groups.js";
+import { PodClass } from "../../../src/policies/fast/pod-class.js";
+import { Slabs } from "../../../src/policies/fast/slabs.js";
+import type { PodShape } from "../../../src/policies/framework/types.js";
 
 const NODES = 130_000;
 
 type Counted = readonly [node: number, pods: number];
 
-function byTurns(on: NodeCounts): Counted[] {
-  return Array.from({ length: on.turns }, (_, turn): Counted => [on.nodeAt(turn), on.countAt(turn)]).filter(
+function iterateCounts(on: NodeCounts): Counted[] {
+  return Array.from({ length: on.turns }, (_, step): Counted => [on.nodeAt(step), on.countAt(step)]).filter(
     ([node]) => node >= 0,
   );
 }
@@ -27,9 +27,9 @@ it.each([
   ["few nodes with many each", 40],
   ["several on most nodes", 500],
   ["one on most nodes", 5_000],
-])("counts two classes in the same slabs while they grow and die out: %s", (title, nodes) => {
-  const chance = new RandomStreams(title).stream("steps");
-  const all = Array.from({ length: nodes }, () => chance.below(NODES));
+])("counts two classes that share slabs while they grow and shrink to nothing: %s", (title, nodes) => {
+  const random = new RandomStreams(title).stream("steps");
+  const all = Array.from({ length: nodes }, () => random.below(NODES));
   const groups = new NodeGroups();
   groups.of = new Int32Array(NODES);
   const groupOf = (node: number) => groups.of[node] as number;
@@ -42,15 +42,15 @@ it.each([
   let shortLists = 0;
   for (let round = 0; round < 150; round++) {
     if (round % 13 === 0) {
-      const count = 1 + chance.below(30);
-      for (const node of all) groups.of[node] = chance.below(count);
+      const count = 1 + random.below(30);
+      for (const node of all) groups.of[node] = random.below(count);
       for (const { pods } of classes) pods.regroup();
     }
     for (const { pods, placed } of classes) {
       for (let step = 0; step < 100; step++) {
-        const leaves = placed.length > 0 && chance.below(4) < (round % 50 < 22 ? 1 : 3);
+        const leaves = placed.length > 0 && random.below(4) < (round % 50 < 22 ? 1 : 3);
         const node = (
-          leaves ? placed.splice(chance.below(placed.length), 1)[0] : all[chance.below(nodes)]
+          leaves ? placed.splice(random.below(placed.length), 1)[0] : all[random.below(nodes)]
         ) as number;
         if (!leaves) placed.push(node);
         pods.count(node, groupOf(node), leaves ? -1 : 1);
@@ -64,7 +64,7 @@ it.each([
       expect([on.size, on.most]).toEqual([expected.size, Math.max(0, ...expected.values())]);
       for (let group = 0; group <= 30; group++)
         expect(pods.inGroup(group)).toBe(placed.filter((node) => groupOf(node) === group).length);
-      expectAllInOrder(byTurns(on), expected);
+      expectAllInOrder(iterateCounts(on), expected);
       expect(on.turns).toBeLessThanOrEqual(17 * on.size);
       if (on.turns > on.size) shortLists++;
       if (round % 17 < 16) continue;
@@ -72,7 +72,7 @@ it.each([
         [...expected.keys()].filter((node) => expected.get(node) !== 1).sort(),
       );
       expectAllInOrder(
-        on.nodes.map((node, place) => [node, on.countAt(place)]),
+        on.nodes.map((node, index) => [node, on.countAt(index)]),
         expected,
       );
     }
@@ -80,13 +80,13 @@ it.each([
   expect(shortLists > 50).toBe(nodes > 40);
 });
 
-it.each([1, 20, 700])("lets few other nodes through a sieve, of %i groups", (groups) => {
-  const chance = new RandomStreams("sieve").stream("nodes");
-  const sieve = new NodeBloomFilter(new Slabs());
-  const added = new Set(Array.from({ length: 1_000 }, () => chance.below(NODES)));
-  sieve.clear(added.size, added.size / groups);
-  for (const node of added) sieve.add(node, node % groups);
-  const passing = [...Array(NODES).keys()].filter((node) => sieve.mayContain(node, node % groups));
+it.each([1, 20, 700])("has few false positives in a Bloom filter over %i groups", (groups) => {
+  const random = new RandomStreams("sieve").stream("nodes");
+  const bloomFilter = new NodeBloomFilter(new Slabs());
+  const added = new Set(Array.from({ length: 1_000 }, () => random.below(NODES)));
+  bloomFilter.clear(added.size, added.size / groups);
+  for (const node of added) bloomFilter.add(node, node % groups);
+  const passing = [...Array(NODES).keys()].filter((node) => bloomFilter.mayContain(node, node % groups));
   expect(passing.filter((node) => added.has(node))).toHaveLength(added.size);
   expect(passing.length - added.size).toBeLessThan(0.02 * NODES);
 });

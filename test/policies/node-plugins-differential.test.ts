@@ -1,7 +1,7 @@
 /**
- * The plugins that look at one node, each beside a slow and literal reading of its rule (kube-scheduler
- * v1.34.1) on random clusters. The twins know only the words that the clusters are written in, and compute in big
- * integers.
+ * Differential tests of the plugins that read only one node. Each is compared on random clusters with a slow,
+ * direct implementation of its rule in kube-scheduler v1.34.1. The reference implementations work on the
+ * fixtures and compute with big integers.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -26,10 +26,10 @@ import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.
 import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
 import {
   type Amounts,
-  type ContainerWords,
-  type NodeWords,
-  type PodWords,
-  Small,
+  type ContainerFixture,
+  type NodeFixture,
+  type PodFixture,
+  SmallFramework,
   scoresOf,
   verdicts,
 } from "./small-framework.js";
@@ -37,13 +37,13 @@ import {
 const SEED = 20_250_612;
 const RUNS = 200;
 
-/** A node and the pods on it, in words. */
+/** The nodes with their pods, and the incoming pod. */
 interface World {
-  readonly nodes: readonly { readonly words: NodeWords; readonly pods: readonly PodWords[] }[];
-  readonly pod: PodWords;
+  readonly nodes: readonly { readonly words: NodeFixture; readonly pods: readonly PodFixture[] }[];
+  readonly pod: PodFixture;
 }
 
-// ---- Random worlds: few names and amounts, so that rules meet often.
+// ---- Random clusters. They use few names and amounts, so that the rules often apply.
 
 const quantities = {
   cpu: fc.constantFrom("0", "1m", "100m", "0.1005", "1500m", "3"),
@@ -73,13 +73,13 @@ const ports = fc.array(
   { maxLength: 2 },
 );
 
-const containers: fc.Arbitrary<ContainerWords> = fc.record({
+const containers: fc.Arbitrary<ContainerFixture> = fc.record({
   requests,
   image: fc.constantFrom("big", "big:latest", "reg:5000/small", "other:1"),
   hostPorts: ports,
 });
 
-const inits: fc.Arbitrary<ContainerWords> = fc
+const inits: fc.Arbitrary<ContainerFixture> = fc
   .tuple(containers, fc.boolean())
   .map(([words, sidecar]) => ({ ...words, sidecar }));
 
@@ -95,7 +95,7 @@ const tolerations: fc.Arbitrary<Toleration> = fc
       "NoExecute" as const,
     ),
   })
-  // The API wants Exists without a key, and no value with Exists.
+  // The API requires Exists if there is no key, and no value with Exists.
   .map((given) => {
     const operator = given.key === "" ? ("Exists" as const) : given.operator;
     return { ...given, operator, value: operator === "Exists" ? "" : given.value };
@@ -145,7 +145,7 @@ const nodeAffinities: fc.Arbitrary<NodeAffinity> = fc
   })
   .map(({ required, preferred }) => ({ preferred, ...(required && { required }) }));
 
-const pods: fc.Arbitrary<PodWords> = fc
+const pods: fc.Arbitrary<PodFixture> = fc
   .record({
     containers: fc.array(containers, { minLength: 1, maxLength: 2 }),
     init: fc.array(inits, { maxLength: 2 }),
@@ -167,7 +167,7 @@ const pods: fc.Arbitrary<PodWords> = fc
     ...(name && { nodeName: name }),
   }));
 
-const nodeWords: fc.Arbitrary<NodeWords> = fc.record({
+const nodeFixtures: fc.Arbitrary<NodeFixture> = fc.record({
   allocatable: fc
     .record(
       {
@@ -188,7 +188,7 @@ const nodeWords: fc.Arbitrary<NodeWords> = fc.record({
     .map((record) => ({ ...record })),
   taints: fc.array(taints, { maxLength: 2 }),
   unschedulable: fc.constantFrom(false, false, true),
-  images: fc.constantFrom<NonNullable<NodeWords["images"]>>(
+  images: fc.constantFrom<NonNullable<NodeFixture["images"]>>(
     [],
     [{ names: ["big:latest"], sizeBytes: 700 * 1024 * 1024 }],
     [
@@ -200,14 +200,14 @@ const nodeWords: fc.Arbitrary<NodeWords> = fc.record({
 });
 
 const worlds: fc.Arbitrary<World> = fc.record({
-  nodes: fc.array(fc.record({ words: nodeWords, pods: fc.array(pods, { maxLength: 3 }) }), {
+  nodes: fc.array(fc.record({ words: nodeFixtures, pods: fc.array(pods, { maxLength: 3 }) }), {
     minLength: 1,
     maxLength: 4,
   }),
   pod: pods,
 });
 
-// ---- The twins.
+// ---- The reference implementations.
 
 const NANO = 1_000_000_000n;
 
@@ -217,7 +217,7 @@ function exact(text: string): bigint {
   return quantity;
 }
 
-/** cpu in milli, all else in whole units, rounded up. */
+/** Rounds up to millicores for CPU, and to whole units for everything else. */
 function rounded(name: string, amount: bigint): bigint {
   const unit = name === "cpu" ? NANO / 1000n : NANO;
   return (amount + unit - 1n) / unit;
@@ -226,12 +226,12 @@ function rounded(name: string, amount: bigint): bigint {
 const DEFAULTS: Amounts = { cpu: "100m", memory: "200Mi" };
 
 /**
- * The pod's request of a resource: the most that runs at any moment of its life. `assumed` stands in for containers
- * without a request; without `podLevel` what the pod itself asks for is not looked at.
+ * Returns the pod's request for a resource: the highest total at any moment while it runs. `assumed` applies
+ * to containers without a request. If `podLevel` is false, pod-level resources are ignored.
  */
-function request(pod: PodWords, name: string, assumed: Amounts = {}, podLevel = true): bigint {
+function request(pod: PodFixture, name: string, assumed: Amounts = {}, podLevel = true): bigint {
   const init = pod.init ?? [];
-  const moments: (readonly ContainerWords[])[] = init.map((container, i) => [
+  const moments: (readonly ContainerFixture[])[] = init.map((container, i) => [
     ...init.slice(0, i).filter(({ sidecar }) => sidecar === true),
     container,
   ]);
@@ -245,8 +245,11 @@ function request(pod: PodWords, name: string, assumed: Amounts = {}, podLevel = 
   return rounded(name, amount + exact(pod.overhead?.[name] ?? "0"));
 }
 
-/** What scoring counts of a bound pod: with pod-level requests only what is named nowhere is assumed. */
-function nonZeroRequest(pod: PodWords, name: string): bigint {
+/**
+ * Returns what scoring counts for a bound pod. With pod-level requests, a default applies only to a resource
+ * that the pod names nowhere.
+ */
+function nonZeroRequest(pod: PodFixture, name: string): bigint {
   if (pod.podLevel === undefined) return request(pod, name, DEFAULTS);
   const named =
     [...(pod.containers ?? []), ...(pod.init ?? [])].some(({ requests: own = {} }) => name in own) ||
@@ -255,11 +258,11 @@ function nonZeroRequest(pod: PodWords, name: string): bigint {
   return request(pod, name, named ? {} : DEFAULTS);
 }
 
-function allocatable(node: NodeWords, name: string): bigint {
+function allocatable(node: NodeFixture, name: string): bigint {
   return rounded(name, exact(node.allocatable?.[name] ?? "0"));
 }
 
-function sumOf(pods_: readonly PodWords[], of: (pod: PodWords) => bigint): bigint {
+function sumOf(pods_: readonly PodFixture[], of: (pod: PodFixture) => bigint): bigint {
   return pods_.reduce((sum, pod) => sum + of(pod), 0n);
 }
 
@@ -272,7 +275,7 @@ function tolerated(list: readonly Toleration[], taint: Taint): boolean {
   );
 }
 
-function requirementHolds({ key, operator, values }: NodeSelectorRequirement, node: NodeWords): boolean {
+function requirementHolds({ key, operator, values }: NodeSelectorRequirement, node: NodeFixture): boolean {
   const value = node.labels?.[key];
   const whole = (text: string | undefined) => (/^-?\d+$/.test(text ?? "") ? Number(text) : Number.NaN);
   if (operator === "Exists") return value !== undefined;
@@ -282,7 +285,7 @@ function requirementHolds({ key, operator, values }: NodeSelectorRequirement, no
   return operator === "Gt" ? whole(value) > whole(values[0]) : whole(value) < whole(values[0]);
 }
 
-function termHolds(term: NodeSelectorTerm, node: NodeWords, name: string): boolean {
+function termHolds(term: NodeSelectorTerm, node: NodeFixture, name: string): boolean {
   if (term.matchExpressions.length + term.matchFields.length === 0) return false;
   return (
     term.matchExpressions.every((expression) => requirementHolds(expression, node)) &&
@@ -290,7 +293,7 @@ function termHolds(term: NodeSelectorTerm, node: NodeWords, name: string): boole
   );
 }
 
-function hostPorts(pod: PodWords) {
+function hostPorts(pod: PodFixture) {
   const sidecars = (pod.init ?? []).filter(({ sidecar }) => sidecar === true);
   return [...sidecars, ...(pod.containers ?? [])].flatMap(({ hostPorts: given = [] }) =>
     given.filter(({ hostPort = 0 }) => hostPort > 0),
@@ -307,15 +310,15 @@ function portsClash(a: ReturnType<typeof hostPorts>[number], b: typeof a): boole
 }
 
 type NodeIn = World["nodes"][number];
-type Twin = (node: NodeIn, pod: PodWords, name: string) => string;
+type ReferenceFilter = (node: NodeIn, pod: PodFixture, name: string) => string;
 
-const FILTERS: readonly (readonly [factory: PluginFactory, twin: Twin])[] = [
+const FILTERS: readonly (readonly [factory: PluginFactory, twin: ReferenceFilter])[] = [
   [
     nodeUnschedulable,
     ({ words }, pod) => {
       const taint: Taint = { key: "node.kubernetes.io/unschedulable", value: "", effect: "NoSchedule" };
-      const refused = words.unschedulable === true && !tolerated(pod.tolerations ?? [], taint);
-      return refused ? "UaU node(s) were unschedulable" : "ok";
+      const isRejected = words.unschedulable === true && !tolerated(pod.tolerations ?? [], taint);
+      return isRejected ? "UaU node(s) were unschedulable" : "ok";
     },
   ],
   [
@@ -338,7 +341,8 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: Twin])[] = [
     nodeAffinity,
     ({ words }, pod, name) => {
       const required = pod.affinity?.nodeAffinity?.required;
-      // A pod whose every term names its node is narrowed down before, and refused there if none is left.
+      // If every term names a node, PreFilter has already restricted the nodes, or rejected the pod if none
+      // is left.
       const selected =
         Object.entries(pod.nodeSelector ?? {}).every(([key, value]) => words.labels?.[key] === value) &&
         (required === undefined || required.some((term) => termHolds(term, words, name)));
@@ -357,7 +361,7 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: Twin])[] = [
     nodeResourcesFit,
     (node, pod) => {
       const reasons: string[] = [];
-      let hopeless = false;
+      let isUnresolvable = false;
       if (BigInt(node.pods.length) + 1n > BigInt(node.words.allocatable?.pods ?? "0")) {
         reasons.push("Too many pods");
       }
@@ -366,17 +370,17 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: Twin])[] = [
         const all = allocatable(node.words, name);
         if (wanted === 0n || wanted <= all - sumOf(node.pods, (other) => request(other, name))) continue;
         reasons.push(`Insufficient ${name}`);
-        if (wanted > all) hopeless = true;
+        if (wanted > all) isUnresolvable = true;
       }
-      return reasons.length === 0 ? "ok" : `${hopeless ? "UaU" : "U"} ${reasons.join(", ")}`;
+      return reasons.length === 0 ? "ok" : `${isUnresolvable ? "UaU" : "U"} ${reasons.join(", ")}`;
     },
   ],
 ];
 
-/** Raw scores by node, or undefined where the plugin has nothing to say of the pod. */
-type ScoreTwin = (world: World) => readonly number[] | undefined;
+/** Returns the raw scores by node, or undefined if the plugin skips the pod. */
+type ReferenceScore = (world: World) => readonly number[] | undefined;
 
-const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: ScoreTwin])[] = [
+const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: ReferenceScore])[] = [
   [
     taintToleration,
     undefined,
@@ -413,7 +417,7 @@ const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: S
     (type): (typeof SCORES)[number] => [
       nodeResourcesFit,
       { ignoredResources: [], ignoredResourceGroups: [], scoringStrategy: strategy(type) },
-      fitTwin(type),
+      referenceFitScore(type),
     ],
   ),
   [
@@ -422,14 +426,14 @@ const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: S
     ({ nodes, pod }) => {
       if (request(pod, "cpu") === 0n && request(pod, "memory") === 0n) return undefined;
       return nodes.map((node) => {
-        const shares = ["cpu", "memory"].flatMap((name) => {
+        const fractions = ["cpu", "memory"].flatMap((name) => {
           const all = allocatable(node.words, name);
           if (all === 0n) return [];
           const wanted = sumOf([...node.pods, pod], (other) => request(other, name));
           return [Math.min(1, Number(wanted) / Number(all))];
         });
-        const [first = 0, second = first] = shares;
-        const deviation = shares.length < 2 ? 0 : Math.abs((first - second) / 2);
+        const [first = 0, second = first] = fractions;
+        const deviation = fractions.length < 2 ? 0 : Math.abs((first - second) / 2);
         return Math.trunc((1 - deviation) * 100);
       });
     },
@@ -473,7 +477,7 @@ function strategy(type: ScoringStrategy["type"]): ScoringStrategy {
   return { type, resources, shape };
 }
 
-function fitTwin(type: ScoringStrategy["type"]): ScoreTwin {
+function referenceFitScore(type: ScoringStrategy["type"]): ReferenceScore {
   const configured = strategy(type);
   return ({ nodes, pod }) =>
     nodes.map((node) => {
@@ -487,7 +491,7 @@ function fitTwin(type: ScoringStrategy["type"]): ScoreTwin {
         const wanted =
           own + sumOf(node.pods, (other) => (scalar ? request(other, name) : nonZeroRequest(other, name)));
         const score = resourceScore(configured, wanted, all);
-        // A ratio of 0 does not count at all.
+        // A resource that scores 0 is left out of the mean.
         if (type === "RequestedToCapacityRatio" && score === 0n) continue;
         sum += score * BigInt(weight);
         weights += BigInt(weight);
@@ -513,8 +517,8 @@ function resourceScore(configured: ScoringStrategy, wanted: bigint, all: bigint)
   return y0 + ((y1 - y0) * (u - x0)) / (x1 - x0);
 }
 
-function small(world: World): Small {
-  const cluster = new Small();
+function small(world: World): SmallFramework {
+  const cluster = new SmallFramework();
   for (const [i, { words, pods: on }] of world.nodes.entries()) {
     const id = cluster.node(`n${i}`, words);
     for (const pod of on) cluster.on(id, pod);
@@ -523,19 +527,19 @@ function small(world: World): Small {
 }
 
 describe.each(
-  FILTERS.map(([factory, twin]) => [factory.name, factory, twin] as const),
-)("%s", (name, factory, twin) => {
-  it("refuses the nodes that a literal reading of its rule refuses, in the same words", () => {
+  FILTERS.map(([factory, reference]) => [factory.name, factory, reference] as const),
+)("%s", (name, factory, reference) => {
+  it("rejects the same nodes as the reference implementation, with the same reasons", () => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(worlds, (world) => {
         const cluster = small(world);
         const pod = cluster.pod(world.pod);
         const plugin = cluster.plugin(factory);
-        const expected = world.nodes.map((node, i) => twin(node, world.pod, `n${i}`));
+        const expected = world.nodes.map((node, i) => reference(node, world.pod, `n${i}`));
         const answer = plugin.preFilter?.(cluster.cache, pod);
         if (answer?.kind === "reject") {
-          // Terms that name different nodes at once: no node passes the twin either.
+          // The terms name different nodes at once, so no node passes the reference implementation either.
           expect(new Set(expected)).toEqual(
             new Set(["UaU node(s) didn't match Pod's node affinity/selector"]),
           );
@@ -551,16 +555,18 @@ describe.each(
 });
 
 describe.each(
-  SCORES.map(([factory, args, twin], i) => [`${factory.name} (${i})`, factory, args, twin] as const),
-)("%s", (_name, factory, args, twin) => {
-  it("scores nodes as a literal reading of its rule does", () => {
+  SCORES.map(
+    ([factory, args, reference], i) => [`${factory.name} (${i})`, factory, args, reference] as const,
+  ),
+)("%s", (_name, factory, args, reference) => {
+  it("scores nodes like the reference implementation", () => {
     const seen = new Set<number>();
     fc.assert(
       fc.property(worlds, (world) => {
         const cluster = small(world);
         const nodes = Int32Array.from(world.nodes.keys());
         const scores = scoresOf(cluster.plugin(factory, args), cluster.cache, cluster.pod(world.pod), nodes);
-        const expected = twin(world);
+        const expected = reference(world);
         for (const score of expected ?? []) seen.add(score);
         expect(scores?.raw).toEqual(expected);
       }),
@@ -571,15 +577,15 @@ describe.each(
 });
 
 describe("SchedulingGates", () => {
-  it("keeps back a pod with any gate, all of them named in order", () => {
+  it("holds back a pod with any gate, and names all gates in order", () => {
     fc.assert(
       fc.property(pods, (words) => {
-        const cluster = new Small({ a: "1" });
-        const refusal = cluster.plugin(schedulingGates).preEnqueue?.(cluster.pod(words));
+        const cluster = new SmallFramework({ a: "1" });
+        const rejection = cluster.plugin(schedulingGates).preEnqueue?.(cluster.pod(words));
         const gates = words.gates ?? [];
         const expected =
           gates.length === 0 ? undefined : [`waiting for scheduling gates: [${gates.join(" ")}]`];
-        expect(refusal?.reasons).toEqual(expected);
+        expect(rejection?.reasons).toEqual(expected);
       }),
       { numRuns: 50, seed: SEED },
     );

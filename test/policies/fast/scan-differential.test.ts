@@ -1,21 +1,24 @@
-/** The grouped scan decides what the literal one decides, whatever has happened to the cluster before. */
+/**
+ * A differential test: the fast scan must make the same decisions as the reference scan, after any history of
+ * changes to the cluster.
+ */
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../src/base/units/quantity.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Labels, Taint, Volume } from "../../src/kube/api/objects.js";
-import { BestNodeSearch } from "../../src/policies/fast/best-node.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import type { Decision, PluginFactory, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
-import { definePolicy } from "../../src/policies/policy.js";
-import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { NAMESPACES, pods as podsWith } from "./random-clusters.js";
-import { type PodText, SmallCluster, selector } from "./small-cluster.js";
-import { claim, csiNode, storageClass, tableOf, volume, within } from "./small-volumes.js";
+import { fromWhole } from "../../../src/base/units/quantity.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { Labels, Taint, Volume } from "../../../src/kube/api/objects.js";
+import { BestNodeSearch } from "../../../src/policies/fast/best-node.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import type { Decision, PluginFactory, PodInfo, ProfileSpec } from "../../../src/policies/framework/types.js";
+import { definePolicy } from "../../../src/policies/policy.js";
+import { defaultProfile, profileOf } from "../../../src/policies/profiles.js";
+import { registryWith } from "../../../src/policies/registry.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { NAMESPACES, pods as podsWith } from "../random-clusters.js";
+import { SmallCluster, selector, type TestPod } from "../small-cluster.js";
+import { claim, csiNode, storageClass, tableOf, volume, within } from "../small-volumes.js";
 
 const TAINTS: readonly (readonly Taint[])[] = [
   [],
@@ -43,7 +46,7 @@ const VOLUMES = [
   csiNode("n0", 1),
 ];
 
-const extra: fc.Arbitrary<Partial<PodText>> = fc.record({
+const extra: fc.Arbitrary<Partial<TestPod>> = fc.record({
   cpu: fc.constantFrom("0", "1", "2", "3", "9", "20"),
   hostPort: fc.constantFrom(0, 0, 0, 0, 0, 80),
   priority: fc.constantFrom(0, 0, 0, 5, 9),
@@ -54,8 +57,8 @@ const extra: fc.Arbitrary<Partial<PodText>> = fc.record({
   ),
 });
 
-/** Pods as a run meets them: most are ordinary and have a service, some have rules. */
-const POD_TEXTS = fc
+/** A realistic mix of pods: most are plain and belong to a Service, and some have placement rules. */
+const PODS = fc
   .sample(
     fc.oneof(
       { weight: 3, arbitrary: podsWith({ extra }) },
@@ -64,25 +67,28 @@ const POD_TEXTS = fc
     ),
     { seed: 20_261_217, numRuns: 400 },
   )
-  .map((text, i) => ({
-    ...text,
-    volumes: text.namespace === "default" ? (text.volumes ?? []) : [],
+  .map((testPod, i) => ({
+    ...testPod,
+    volumes: testPod.namespace === "default" ? (testPod.volumes ?? []) : [],
     terminating: false,
-    ...(i % 3 > 0 && { defaultSpreadSelector: (labels: Labels) => labels.app === text.labels?.app }),
+    ...(i % 3 > 0 && { defaultSpreadSelector: (labels: Labels) => labels.app === testPod.labels?.app }),
   }));
 
-const sticky: PluginFactory = definePolicy({
+const userPolicy: PluginFactory = definePolicy({
   name: "LikesShortNames",
   dependsOn: "node",
   filter: (view, _pod, node) => (view.podCount(node) > 11 ? "Insufficient love" : undefined),
   score: (view, pod, node) => (view.node(node).name.length * 7 + pod.name.length + view.podCount(node)) % 100,
 });
 
-/** A cluster with two schedulers that see the same: one literal. Whatever they decide is compared, then done. */
-class TwinRun {
+/**
+ * A cluster with two schedulers on the same cache, one with the fast scan and one with the reference scan.
+ * Each decision is compared and then applied.
+ */
+class DifferentialRun {
   readonly #cluster = new SmallCluster([], NAMESPACES);
   readonly #nominator = new Nominator();
-  readonly #chance;
+  readonly #random;
   readonly #schedulers: readonly SchedulingFramework[];
   readonly #placed = new Map<PodInfo, number>();
   readonly #waiting: PodInfo[] = [];
@@ -92,12 +98,12 @@ class TwinRun {
 
   constructor(seed: number, nodes: number, profile: ProfileSpec) {
     this.#hasImages = nodes === 40;
-    this.#chance = new RandomStreams(`twin/${seed}`).stream("steps");
+    this.#random = new RandomStreams(`twin/${seed}`).stream("steps");
     this.#cluster.cache.setVolumes(tableOf(...VOLUMES));
     for (let node = 0; node < nodes; node++) this.#join(node);
     this.#schedulers = [false, true].map(
       (literalScan) =>
-        new SchedulingFramework(profile, registryWith([sticky]), {
+        new SchedulingFramework(profile, registryWith([userPolicy]), {
           cache: this.#cluster.cache,
           nominator: this.#nominator,
           streams: new RandomStreams(`twin/${seed}`),
@@ -118,18 +124,18 @@ class TwinRun {
 
   step(): void {
     const { cache } = this.#cluster;
-    const what = this.#chance.below(20);
+    const action = this.#random.below(20);
     const nodes = cache.nodeOrder;
-    const node = nodes[this.#chance.below(Math.max(1, nodes.length))];
-    const [placed] = [...this.#placed.keys()].slice(this.#chance.below(Math.max(1, this.#placed.size)));
-    if (what < 11) this.#attempt(this.#next());
-    else if (what < 13 && this.#waiting.length > 0) this.#attempt(this.#waiting.shift() as PodInfo);
-    else if (what < 16 && placed !== undefined) this.#remove(placed);
-    else if (what === 16 && placed !== undefined)
-      cache.terminatePod(placed, this.#placed.get(placed) ?? -1, this.#chance.below(2) === 0);
-    else if (what === 17 && node !== undefined) cache.updateNode(this.#node(node, cache.node(node).name));
-    else if (what === 18 && node !== undefined && this.#chance.below(3) === 0) cache.removeNode(node);
-    else if (what === 19 && this.#chance.below(2) === 0) this.#join(cache.nodeIdsEnd);
+    const node = nodes[this.#random.below(Math.max(1, nodes.length))];
+    const [placed] = [...this.#placed.keys()].slice(this.#random.below(Math.max(1, this.#placed.size)));
+    if (action < 11) this.#attempt(this.#next());
+    else if (action < 13 && this.#waiting.length > 0) this.#attempt(this.#waiting.shift() as PodInfo);
+    else if (action < 16 && placed !== undefined) this.#remove(placed);
+    else if (action === 16 && placed !== undefined)
+      cache.terminatePod(placed, this.#placed.get(placed) ?? -1, this.#random.below(2) === 0);
+    else if (action === 17 && node !== undefined) cache.updateNode(this.#node(node, cache.node(node).name));
+    else if (action === 18 && node !== undefined && this.#random.below(3) === 0) cache.removeNode(node);
+    else if (action === 19 && this.#random.below(2) === 0) this.#join(cache.nodeIdsEnd);
   }
 
   get counts(): Readonly<Record<"scheduled" | "unschedulable" | "nominated", number>> {
@@ -137,30 +143,30 @@ class TwinRun {
   }
 
   #next(): PodInfo {
-    return this.#cluster.pod(POD_TEXTS[this.#chance.below(POD_TEXTS.length)] as PodText);
+    return this.#cluster.pod(PODS[this.#random.below(PODS.length)] as TestPod);
   }
 
   #attempt(pod: PodInfo): void {
-    const [grouped, literal] = this.#schedulers.map((scheduler) => scheduler.schedule(pod)) as [
+    const [fast, reference] = this.#schedulers.map((scheduler) => scheduler.schedule(pod)) as [
       Decision,
       Decision,
     ];
-    expect(plain(grouped)).toEqual(plain(literal));
-    if (grouped.kind === "scheduled") {
+    expect(plain(fast)).toEqual(plain(reference));
+    if (fast.kind === "scheduled") {
       this.#counts.scheduled++;
       this.#nominator.denominate(pod);
-      this.#cluster.cache.addPod(pod, grouped.node);
-      this.#placed.set(pod, grouped.node);
+      this.#cluster.cache.addPod(pod, fast.node);
+      this.#placed.set(pod, fast.node);
       return;
     }
     this.#counts.unschedulable++;
-    if (grouped.preemption?.kind !== "nominated") {
+    if (fast.preemption?.kind !== "nominated") {
       this.#nominator.denominate(pod);
       return;
     }
     this.#counts.nominated++;
-    for (const victim of grouped.preemption.victims) this.#remove(victim);
-    this.#nominator.nominate(pod, grouped.preemption.node);
+    for (const victim of fast.preemption.victims) this.#remove(victim);
+    this.#nominator.nominate(pod, fast.preemption.node);
     this.#waiting.push(pod);
   }
 
@@ -174,24 +180,24 @@ class TwinRun {
   }
 
   #node(id: number, name: string) {
-    const pick = <T>(...of: readonly T[]): T => of[this.#chance.below(of.length)] as T;
+    const pick = <T>(...of: readonly T[]): T => of[this.#random.below(of.length)] as T;
     const zone = pick("a", "b", "c", undefined);
     const rack = pick("r1", "r2", undefined);
     const labels = {
-      ...(this.#chance.below(30) > 0 && { [LABEL_HOSTNAME]: name }),
+      ...(this.#random.below(30) > 0 && { [LABEL_HOSTNAME]: name }),
       ...(zone !== undefined && { [LABEL_ZONE]: zone }),
       ...(rack !== undefined && { rack }),
     };
     const allocatable = {
       cpu: fromWhole(pick(8, 16, 32)),
-      memory: fromWhole(this.#chance.below(200) === 0 ? 5 : pick(4, 8) * 2 ** 30),
+      memory: fromWhole(this.#random.below(200) === 0 ? 5 : pick(4, 8) * 2 ** 30),
       pods: fromWhole(pick(5, 12)),
     };
     const facts = {
       name,
       labels,
       taints: pick(...TAINTS),
-      unschedulable: this.#chance.below(9) === 0,
+      unschedulable: this.#random.below(9) === 0,
       allocatable,
     };
     const images = this.#hasImages && id % 3 === 0 ? [{ names: ["main:1"], sizeBytes: 4e8 }] : [];
@@ -199,7 +205,7 @@ class TwinRun {
   }
 }
 
-/** A decision with its map of rejections as a list, order included. */
+/** Returns a decision with its rejections as an ordered list, for comparison. */
 function plain(decision: Decision): unknown {
   if (decision.kind === "scheduled") return decision;
   const victims =
@@ -211,7 +217,7 @@ function plain(decision: Decision): unknown {
   };
 }
 
-/** Weights by which each of them matters. */
+/** Returns the research policies, with weights that let each of them affect the result. */
 function withResearch(): ProfileSpec["plugins"] {
   const names = ["BestFit", "WorstFit", "DotProduct", "FirstFit", "RoundRobin", "Random"];
   const scoring = names.map((name, i) => ({ name, scoreWeight: 3 + i, filter: true, postFilter: true }));
@@ -265,15 +271,15 @@ describe.each(PROFILES)("with %s", (_, profile) => {
     [6, 250],
     [40, 250],
     [150, 250],
-  ])("%i nodes see the same decisions from both scans, over %i steps", (nodes, steps) => {
+  ])("both scans make the same decisions on %i nodes over %i steps", (nodes, steps) => {
     const search = vi.spyOn(BestNodeSearch.prototype, "find");
-    const run = new TwinRun(nodes, nodes, profile);
+    const run = new DifferentialRun(nodes, nodes, profile);
     for (let step = 0; step < steps; step++) run.step();
     expect(run.counts.scheduled).toBeGreaterThan(steps / 10);
     if (nodes < 50) expect(run.counts.unschedulable).toBeGreaterThan(0);
     const found = search.mock.results.filter(({ value }) => value !== undefined).length;
     search.mockRestore();
-    // Only there all nodes are scored by rules that can be searched.
+    // Only these profiles score all nodes with rules that the best-node search supports.
     if (
       profile.percentageOfNodesToScore === 100 &&
       profile.plugins.length === defaultProfile().plugins.length &&

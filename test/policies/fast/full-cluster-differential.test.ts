@@ -1,85 +1,94 @@
 /**
- * Hundreds of nodes that few Deployments fill until pods find no room, and then leave again. What the search keeps from one pod to the
- * next (counts of room and of what lacks, barred nodes, trees) is used thousands of times here, and decides as the literal scan does.
+ * A differential test on hundreds of nodes, which a few Deployments fill until pods no longer fit, and then
+ * empty again. The state that the search keeps between pods (capacity counts, shortage counts, blocked nodes
+ * and usage trees) is reused thousands of times, and every decision must equal that of the reference scan.
  */
 import { describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../src/base/units/quantity.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Labels, Taint, TopologySpreadConstraint } from "../../src/kube/api/objects.js";
-import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../src/policies/args.js";
-import { BlockedNodes, MAX_SETS } from "../../src/policies/fast/blocked-nodes.js";
-import { FastScan } from "../../src/policies/fast/fast-scan.js";
-import { FeasibleNodeFinder } from "../../src/policies/fast/feasible-node-finder.js";
-import { LinearWindowFinder } from "../../src/policies/fast/linear-window-finder.js";
-import { NodeBloomFilter } from "../../src/policies/fast/node-bloom-filter.js";
-import { AvoidedHosts } from "../../src/policies/fast/plugins/affinity-avoided-hosts.js";
-import { SpreadExtremes } from "../../src/policies/fast/plugins/spread-extremes.js";
-import { CrowdedHosts } from "../../src/policies/fast/plugins/spread-hosts.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import type { Decision, PodInfo, ProfileSpec } from "../../src/policies/framework/types.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
+import { fromWhole } from "../../../src/base/units/quantity.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { Labels, Taint, TopologySpreadConstraint } from "../../../src/kube/api/objects.js";
+import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../../src/policies/args.js";
+import { BlockedNodes, MAX_SETS } from "../../../src/policies/fast/blocked-nodes.js";
+import { FastScan } from "../../../src/policies/fast/fast-scan.js";
+import { FeasibleNodeFinder } from "../../../src/policies/fast/feasible-node-finder.js";
+import { LinearWindowFinder } from "../../../src/policies/fast/linear-window-finder.js";
+import { NodeBloomFilter } from "../../../src/policies/fast/node-bloom-filter.js";
+import { AvoidedHosts } from "../../../src/policies/fast/plugins/affinity-avoided-hosts.js";
+import { SpreadExtremes } from "../../../src/policies/fast/plugins/spread-extremes.js";
+import { CrowdedHosts } from "../../../src/policies/fast/plugins/spread-hosts.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import type { Decision, PodInfo, ProfileSpec } from "../../../src/policies/framework/types.js";
+import { defaultProfile } from "../../../src/policies/profiles.js";
+import { registryWith } from "../../../src/policies/registry.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
 
 const NODES = 240;
 const STEPS = 2_000;
-/** `npm run nightly` asks for more. */
-const LIVES = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
+/** `npm run nightly` does more runs. */
+const RUNS = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
 
-const must = (key: string, app: string) => ({ required: [term(key, selector({ app }))], preferred: [] });
-const rather = (key: string, app: string) => ({
+const requiredTerm = (key: string, app: string) => ({
+  required: [term(key, selector({ app }))],
+  preferred: [],
+});
+const preferredTerm = (key: string, app: string) => ({
   required: [],
   preferred: [{ weight: 5, podAffinityTerm: term(key, selector({ app })) }],
 });
 const evenly = (key: string, app: string) => [spreadOver(key, { labelSelector: selector({ app }) })];
 
-const DEPLOYMENTS: readonly (readonly [string, PodText])[] = [
+const DEPLOYMENTS: readonly (readonly [string, TestPod])[] = [
   ["web", { cpu: "1", memory: "1Gi" }],
   ["web", { cpu: "1300m", memory: "3Gi", tolerations: [{ ...TAINT, operator: "Equal" }] }],
   ["idle", { cpu: "0" }],
   ["large", { cpu: "9", memory: "2Gi" }],
   ["cache", { cpu: "500m", memory: "17Gi" }],
-  ["lonely", { cpu: "2", memory: "4Gi", affinity: { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") } }],
+  [
+    "lonely",
+    { cpu: "2", memory: "4Gi", affinity: { podAntiAffinity: requiredTerm(LABEL_HOSTNAME, "lonely") } },
+  ],
   ["lonely", { cpu: "100m" }],
   [
     "shy",
     {
       cpu: "1",
       affinity: {
-        podAntiAffinity: must(LABEL_HOSTNAME, "web"),
-        podAffinity: rather(LABEL_HOSTNAME, "cache"),
+        podAntiAffinity: requiredTerm(LABEL_HOSTNAME, "web"),
+        podAffinity: preferredTerm(LABEL_HOSTNAME, "cache"),
       },
     },
   ],
-  ["friend", { cpu: "700m", affinity: { podAffinity: must(LABEL_HOSTNAME, "large") } }],
+  ["friend", { cpu: "700m", affinity: { podAffinity: requiredTerm(LABEL_HOSTNAME, "large") } }],
   ["zones", { cpu: "3", memory: "5Gi", spread: evenly(LABEL_ZONE, "zones") }],
   ["hosts", { cpu: "2", spread: evenly(LABEL_HOSTNAME, "hosts") }],
-  ["urgent", { cpu: "6", priority: 5, affinity: { podAffinity: rather(LABEL_ZONE, "web") } }],
-  // Comes late: its label has all nodes grouped anew.
+  ["urgent", { cpu: "6", priority: 5, affinity: { podAffinity: preferredTerm(LABEL_ZONE, "web") } }],
+  // This Deployment starts late, and its label makes all nodes regroup.
   ["fast", { cpu: "1", memory: "6Gi", nodeSelector: { disk: "ssd" } }],
 ];
 
 const hosts = (app: string, rest: Partial<TopologySpreadConstraint>) => [
   spreadOver(LABEL_HOSTNAME, { labelSelector: selector({ app }), ...rest }),
 ];
-const shunning = (app: string, ...keys: string[]) => ({
-  podAntiAffinity: { required: [], preferred: keys.flatMap((key) => rather(key, app).preferred) },
+const avoiding = (app: string, ...keys: string[]) => ({
+  podAntiAffinity: { required: [], preferred: keys.flatMap((key) => preferredTerm(key, app).preferred) },
 });
 
-/** So many that each is on few of the nodes, and several differ only in their labels. */
+/**
+ * There are enough Deployments that each runs on few of the nodes, and several differ only in their labels.
+ */
 const MANY_DEPLOYMENTS = Array.from({ length: 36 }, (_, nth): (typeof DEPLOYMENTS)[number] => {
   const app = `app-${nth}`;
-  const rules: readonly PodText[] = [
+  const rules: readonly TestPod[] = [
     {},
     { tolerations: [{ ...TAINT, operator: "Equal" }] },
     { nodeSelector: { disk: "ssd" } },
-    { affinity: shunning(app, LABEL_HOSTNAME) },
-    { affinity: shunning(app, LABEL_HOSTNAME, LABEL_ZONE) },
-    { affinity: shunning(`app-${nth - 3}`, LABEL_HOSTNAME), nodeSelector: { disk: "ssd" } },
+    { affinity: avoiding(app, LABEL_HOSTNAME) },
+    { affinity: avoiding(app, LABEL_HOSTNAME, LABEL_ZONE) },
+    { affinity: avoiding(`app-${nth - 3}`, LABEL_HOSTNAME), nodeSelector: { disk: "ssd" } },
     { spread: hosts(app, { nodeTaintsPolicy: "Honor" }) },
     { spread: hosts(app, { maxSkew: 2 }), nodeSelector: { disk: "ssd", [LABEL_ZONE]: "z1" } },
     { spread: hosts(app, {}), nodeSelector: { disk: "ssd", [LABEL_ZONE]: "z0" } },
@@ -90,20 +99,20 @@ const MANY_DEPLOYMENTS = Array.from({ length: 36 }, (_, nth): (typeof DEPLOYMENT
   ];
 });
 
-class Life {
+class DifferentialRun {
   readonly cluster = new SmallCluster([]);
   readonly schedulers: readonly [SchedulingFramework, SchedulingFramework];
-  readonly #chance;
+  readonly #random;
   readonly #templates: PodInfo[];
   readonly #placed: { readonly pod: PodInfo; readonly node: number }[] = [];
 
   constructor(seed: string, profile: ProfileSpec, rejectionsOnDemand = true, deployments = DEPLOYMENTS) {
     const { cache } = this.cluster;
-    this.#chance = new RandomStreams(seed).stream("steps");
+    this.#random = new RandomStreams(seed).stream("steps");
     for (let id = 0; id < NODES; id++) cache.addNode(this.#node(id));
-    this.#templates = deployments.map(([app, text]) =>
+    this.#templates = deployments.map(([app, testPod]) =>
       this.cluster.pod({
-        ...text,
+        ...testPod,
         labels: { app },
         defaultSpreadSelector: (labels: Labels) => labels.app === app,
       }),
@@ -126,58 +135,61 @@ class Life {
 
   step(id: number): void {
     const { cache } = this.cluster;
-    const chance = this.#chance;
-    const template = this.#templates[chance.below(this.#templates.length - +(id < STEPS / 2))] as PodInfo;
+    const random = this.#random;
+    const template = this.#templates[random.below(this.#templates.length - +(id < STEPS / 2))] as PodInfo;
     this.place({ ...template, id, name: `pod-${id}` });
-    for (let leaving = id < 0.8 * STEPS ? +(chance.below(5) === 0) : 2; leaving > 0; leaving--)
-      for (const { pod, node } of this.#placed.splice(chance.below(this.#placed.length + 1), 1))
+    for (let leaving = id < 0.8 * STEPS ? +(random.below(5) === 0) : 2; leaving > 0; leaving--)
+      for (const { pod, node } of this.#placed.splice(random.below(this.#placed.length + 1), 1))
         cache.removePod(pod, node);
-    const node = chance.below(cache.nodeIdsEnd + 1);
-    const some = this.#placed[chance.below(this.#placed.length + 1)];
-    const what = chance.below(100);
+    const node = random.below(cache.nodeIdsEnd + 1);
+    const some = this.#placed[random.below(this.#placed.length + 1)];
+    const action = random.below(100);
     if (cache.nodePosition(node) < 0) cache.addNode(this.#node(node));
-    else if (what < 3) cache.updateNode(this.#node(node));
-    else if (what === 3) cache.removeNode(node);
-    else if (what === 4 && some !== undefined) cache.terminatePod(some.pod, some.node, false);
+    else if (action < 3) cache.updateNode(this.#node(node));
+    else if (action === 3) cache.removeNode(node);
+    else if (action === 4 && some !== undefined) cache.terminatePod(some.pod, some.node, false);
   }
 
-  /** The cluster grows to so many nodes, each with pods of two Deployments that nobody has decided on. */
+  /**
+   * Grows the cluster to `nodes` nodes, and puts two pods of random Deployments on each without scheduling
+   * them.
+   */
   scatter(nodes: number): void {
     const { cache } = this.cluster;
     for (let id = cache.nodeIdsEnd; id < nodes; id++) cache.addNode(this.#node(id));
     for (let nth = 0; nth < 2 * nodes; nth++) {
-      const template = this.#templates[this.#chance.below(this.#templates.length)] as PodInfo;
+      const template = this.#templates[this.#random.below(this.#templates.length)] as PodInfo;
       const placed = { pod: { ...template, id: STEPS + nth }, node: nth % nodes };
       cache.addPod(placed.pod, placed.node);
       this.#placed.push(placed);
     }
   }
 
-  /** Both decide, and have to agree. */
+  /** Schedules the pod with both scans, which must agree. */
   place(pod: PodInfo): void {
-    const [grouped, literal] = this.schedulers;
-    const decision = grouped.schedule(pod);
-    expect(inWords(decision), pod.name).toBe(inWords(literal.schedule(pod)));
+    const [fast, reference] = this.schedulers;
+    const decision = fast.schedule(pod);
+    expect(serialize(decision), pod.name).toBe(serialize(reference.schedule(pod)));
     if (decision.kind !== "scheduled") return;
     this.cluster.cache.addPod(pod, decision.node);
     this.#placed.push({ pod, node: decision.node });
   }
 
   #node(id: number) {
-    const chance = this.#chance;
+    const random = this.#random;
     const name = `n${id}`;
     const labels = {
       [LABEL_HOSTNAME]: name,
-      [LABEL_ZONE]: `z${chance.below(3)}`,
-      disk: chance.below(4) === 0 ? "ssd" : "none",
+      [LABEL_ZONE]: `z${random.below(3)}`,
+      disk: random.below(4) === 0 ? "ssd" : "none",
     };
-    const isLarge = chance.below(3) === 0;
+    const isLarge = random.below(3) === 0;
     const allocatable = {
       cpu: fromWhole(isLarge ? 12 : 8),
       memory: fromWhole((isLarge ? 24 : 16) * 2 ** 30),
       pods: fromWhole(isLarge ? 4 : 6),
     };
-    const taints = chance.below(15) === 0 ? [TAINT] : [];
+    const taints = random.below(15) === 0 ? [TAINT] : [];
     return compileNode(
       { name, labels, taints, unschedulable: false, allocatable, images: [] },
       id,
@@ -186,7 +198,7 @@ class Life {
   }
 }
 
-function inWords(decision: Decision): string {
+function serialize(decision: Decision): string {
   if (decision.kind === "scheduled") return JSON.stringify(decision);
   const whole = { ...decision, plugins: [...decision.plugins].sort(), rejections: [...decision.rejections] };
   return JSON.stringify(whole, (key, value) => (key === "shape" ? undefined : value));
@@ -198,7 +210,7 @@ const PACKING = {
 };
 const isFit = ({ name }: { readonly name: string }) => +(name === "NodeResourcesFit");
 
-/** What a run has to have used: without that it would prove nothing about it. */
+/** The code paths that a run must have used. Otherwise it would prove nothing about them. */
 const PATHS = {
   refusals: () => vi.spyOn(FeasibleNodeFinder.prototype, "refusals"),
   barred: () => vi.spyOn(BlockedNodes.prototype, "of"),
@@ -249,12 +261,14 @@ const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[],
 
 for (const [title, profile, paths, deployments] of PROFILES)
   describe(`with ${title}`, () => {
-    it.each(Array.from({ length: LIVES }, (_, nth) => nth))("both scans decide alike in life %i", (nth) => {
+    it.each(
+      Array.from({ length: RUNS }, (_, nth) => nth),
+    )("both scans make the same decisions in run %i", (nth) => {
       const spies = paths.map((path) => PATHS[path]());
       try {
-        const life = new Life(`${title}/${nth}`, profile, true, deployments);
-        for (let id = 0; id < STEPS; id++) life.step(id);
-        // Few decisions hang on the highest raw score.
+        const run = new DifferentialRun(`${title}/${nth}`, profile, true, deployments);
+        for (let id = 0; id < STEPS; id++) run.step(id);
+        // Few decisions depend on the exact highest raw score.
         for (const [i, spy] of spies.entries())
           expect(spy.mock.calls.length).toBeGreaterThan(paths[i] === "rough" ? 10 : 50);
       } finally {
@@ -265,41 +279,41 @@ for (const [title, profile, paths, deployments] of PROFILES)
 
 it.each([
   100, 30,
-])("decides alike where classes are on so many nodes that they are sifted, %i per cent scored", (percentageOfNodesToScore) => {
+])("both scans agree when classes are on enough nodes to get Bloom filters, with %i per cent scored", (percentageOfNodesToScore) => {
   const deployments = Array.from({ length: 16 }, (_, nth): (typeof DEPLOYMENTS)[number] => [
     `app-${nth}`,
     {
       cpu: "500m",
       memory: "1Gi",
-      ...(nth % 4 === 1 && { affinity: shunning(`app-${nth - 1}`, LABEL_HOSTNAME) }),
+      ...(nth % 4 === 1 && { affinity: avoiding(`app-${nth - 1}`, LABEL_HOSTNAME) }),
       ...(nth === 15 && { nodeSelector: { disk: "ssd" } }),
     },
   ]);
-  const life = new Life("sieves", { ...ALL, percentageOfNodesToScore }, true, deployments);
-  life.scatter(1_400);
-  const sifted = vi.spyOn(NodeBloomFilter.prototype, "clear");
+  const run = new DifferentialRun("sieves", { ...ALL, percentageOfNodesToScore }, true, deployments);
+  run.scatter(1_400);
+  const rebuilds = vi.spyOn(NodeBloomFilter.prototype, "clear");
   try {
-    for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) life.step(id);
-    // Before the last Deployment has had all nodes grouped anew, and after.
-    expect(sifted.mock.calls.length).toBeGreaterThan(1.5 * deployments.length);
+    for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) run.step(id);
+    // The filters are built both before and after the last Deployment makes the nodes regroup.
+    expect(rebuilds.mock.calls.length).toBeGreaterThan(1.5 * deployments.length);
   } finally {
     vi.restoreAllMocks();
   }
 });
 
-it("counts barred nodes right where pods ask for more different amounts than counts are kept for", () => {
-  const life = new Life("many sets", ALL);
-  const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, "lonely") };
+it("counts blocked nodes correctly when pods have more distinct requests than sets are kept for", () => {
+  const run = new DifferentialRun("many sets", ALL);
+  const affinity = { podAntiAffinity: requiredTerm(LABEL_HOSTNAME, "lonely") };
   for (let i = 0; i < 700; i++) {
     const labels = { app: i < 60 || i % 10 === 0 ? "lonely" : "other" };
-    life.place(life.cluster.pod({ labels, cpu: `${1_000 + 5 * (i % 300)}m`, affinity }));
+    run.place(run.cluster.pod({ labels, cpu: `${1_000 + 5 * (i % 300)}m`, affinity }));
   }
 });
 
-it("counts them right where pods shun so many kinds that not all sets are kept", () => {
+it("counts blocked nodes correctly when pods avoid so many classes that not all sets are kept", () => {
   const kinds = 9;
-  const life = new Life("many sets", ALL);
-  const { cluster } = life;
+  const run = new DifferentialRun("many sets", ALL);
+  const { cluster } = run;
   for (let i = 0; i < 60 * kinds; i++)
     cluster.cache.addPod(
       cluster.pod({ labels: { app: `lonely-${Math.floor(i / 60)}` }, cpu: "1" }),
@@ -308,22 +322,22 @@ it("counts them right where pods shun so many kinds that not all sets are kept",
   const sets = MAX_SETS + 4;
   for (let i = 0; i < sets + 300; i++) {
     const app = `lonely-${i % kinds}`;
-    const affinity = { podAntiAffinity: must(LABEL_HOSTNAME, app) };
+    const affinity = { podAntiAffinity: requiredTerm(LABEL_HOSTNAME, app) };
     const pod = cluster.pod({
       labels: { app: i % 40 === 0 ? app : "other" },
       cpu: `${1_000 + (i % sets)}m`,
       affinity,
     });
-    if (i % 20 === 0 || i > sets) life.place(pod);
-    else life.schedulers[0].schedule(pod);
+    if (i % 20 === 0 || i > sets) run.place(pod);
+    else run.schedulers[0].schedule(pod);
   }
 });
 
-it("prefers a node that comes with the pod's image after such pods have been placed", () => {
-  const life = new Life("images", ALL);
-  const { cache, resources } = life.cluster;
-  const pod = life.cluster.pod({ cpu: "1" });
-  life.place(pod);
+it("prefers a new node that has the pod's image, after pods of that shape have been placed", () => {
+  const run = new DifferentialRun("images", ALL);
+  const { cache, resources } = run.cluster;
+  const pod = run.cluster.pod({ cpu: "1" });
+  run.place(pod);
   const allocatable = { cpu: fromWhole(8), memory: fromWhole(2 ** 34), pods: fromWhole(6) };
   const images = [{ names: pod.shape.images, sizeBytes: 200 * 2 ** 30 }];
   cache.addNode(
@@ -333,30 +347,30 @@ it("prefers a node that comes with the pod's image after such pods have been pla
       resources,
     ),
   );
-  for (const scheduler of life.schedulers)
+  for (const scheduler of run.schedulers)
     expect(scheduler.schedule({ ...pod, id: 1, name: "next" })).toMatchObject({ node: NODES });
 });
 
-describe("a pod that no node takes", () => {
-  const refused = (isOnDemand: boolean) => {
-    const { cluster, schedulers } = new Life("refused", ALL, isOnDemand);
-    const walk = vi.spyOn(FastScan.prototype, "walk");
+describe("an unschedulable pod", () => {
+  const scheduleOversizedPod = (isOnDemand: boolean) => {
+    const { cluster, schedulers } = new DifferentialRun("refused", ALL, isOnDemand);
+    const scanSpy = vi.spyOn(FastScan.prototype, "walk");
     const decision = schedulers[0].schedule(cluster.pod({ cpu: "13" }));
-    const walks = walk.mock.calls.length;
-    walk.mockRestore();
+    const walks = scanSpy.mock.calls.length;
+    scanSpy.mockRestore();
     cluster.cache.removeNode(0);
     if (decision.kind === "scheduled") throw new Error("no node is that large");
     return { decision, walks };
   };
 
-  it("is told why without a walk, and a late reader of single nodes gets no stale answer", () => {
-    const { decision, walks } = refused(true);
+  it("gets its message without a scan, and reading a rejection after a change throws", () => {
+    const { decision, walks } = scheduleOversizedPod(true);
     expect(walks).toBe(0);
     expect(decision.message).toMatch(/^0\/240 nodes are available: .*Insufficient cpu/);
     expect(() => decision.rejections.get(1)).toThrow("before anything changes");
   });
 
-  it("keeps each node's answer for hosts that have promised nothing", () => {
-    expect(refused(false).decision.rejections.size).toBe(NODES);
+  it("keeps each node's rejection when rejectionsOnDemand is off", () => {
+    expect(scheduleOversizedPod(false).decision.rejections.size).toBe(NODES);
   });
 });

@@ -1,19 +1,19 @@
-/** What the grouped scan has found out for one pod serves another only where it is true of that one, too. */
+/** The fast scan may reuse a result from one pod for another only if it also holds for that pod. */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Taint } from "../../src/kube/api/objects.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import type { PluginFactory } from "../../src/policies/framework/types.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { Taint } from "../../../src/kube/api/objects.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import type { PluginFactory } from "../../../src/policies/framework/types.js";
+import { defaultProfile } from "../../../src/policies/profiles.js";
+import { registryWith } from "../../../src/policies/registry.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
 
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
 const node = (name: string) => ({ name, labels: { [LABEL_HOSTNAME]: name, [LABEL_ZONE]: name } });
 
-/** A copy of a plugin of the shelf that lets the pods of kube-system through. */
+/** Returns a copy of a built-in plugin that accepts all pods of kube-system. */
 function lenient(name: string): PluginFactory {
   const base = registryWith().get(name) as PluginFactory;
   return {
@@ -30,14 +30,14 @@ function lenient(name: string): PluginFactory {
   };
 }
 
-it("the shelf holds a user's factory as it was given", () => {
+it("the registry stores a user's factory unchanged", () => {
   const own = lenient("TaintToleration");
   expect(registryWith([own]).get(own.name)).toBe(own);
 });
 
-describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) => {
-  /** Says where a pod would go. */
-  function scheduler(cluster: SmallCluster, replaced?: string): (pod: PodText) => string {
+describe.each([true, false])("consecutive pods (reference scan: %s)", (literalScan) => {
+  /** Returns a function that reports where a pod would be scheduled. */
+  function scheduler(cluster: SmallCluster, replaced?: string): (pod: TestPod) => string {
     const { cache } = cluster;
     const plugins = defaultProfile().plugins.map((entry) =>
       entry.name === replaced ? { ...entry, name: "Lenient" } : entry,
@@ -54,10 +54,10 @@ describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) =
         literalScan,
       },
     );
-    const pods = new Map<PodText, ReturnType<SmallCluster["pod"]>>();
-    return (text) => {
-      const pod = pods.get(text) ?? cluster.pod(text);
-      pods.set(text, pod);
+    const pods = new Map<TestPod, ReturnType<SmallCluster["pod"]>>();
+    return (testPod) => {
+      const pod = pods.get(testPod) ?? cluster.pod(testPod);
+      pods.set(testPod, pod);
       const decision = framework.schedule(pod);
       return decision.kind === "scheduled"
         ? `${cache.node(decision.node).name} of ${decision.feasible}`
@@ -68,12 +68,12 @@ describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) =
   it.each([
     ["TaintToleration", [TAINT], "1"],
     ["NodeResourcesFit", [], "9000"],
-  ])("a user's changed copy of %s is asked itself", (name, taints, cpu) => {
+  ])("a user's modified copy of %s has its own filter called", (name, taints, cpu) => {
     const where = scheduler(new SmallCluster([{ ...node("a"), taints }]), name);
     expect([where({ namespace: "kube-system", cpu }), where({ cpu })]).toEqual(["a of 1", "nowhere"]);
   });
 
-  it("spreading that honours taints counts the domains of each pod's own tolerations", () => {
+  it("spreading with nodeTaintsPolicy Honor uses each pod's own tolerations", () => {
     const labels = { app: "a" };
     const where = scheduler(
       new SmallCluster([
@@ -88,7 +88,7 @@ describe.each([true, false])("pod after pod (literal scan: %s)", (literalScan) =
     ]);
   });
 
-  it("a namespace's new label lets a term concern a pod that none did before", () => {
+  it("a new namespace label makes a term apply to a pod that it did not select before", () => {
     const required = [
       term(LABEL_HOSTNAME, selector({ app: "a" }), { namespaceSelector: selector({ team: "red" }) }),
     ];

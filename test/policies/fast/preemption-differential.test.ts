@@ -1,33 +1,36 @@
-/** A full cluster whose pods preempt each other, with victims that take their time to go: the search decides what the literal scan decides. */
+/**
+ * A differential test on a full cluster whose pods preempt each other, with victims that take time to
+ * terminate. The best-node search must make the same decisions as the reference scan.
+ */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../src/base/units/quantity.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Labels } from "../../src/kube/api/objects.js";
-import { compileMatchLabels } from "../../src/kube/api/selectors.js";
-import { FastScan } from "../../src/policies/fast/fast-scan.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
+import { fromWhole } from "../../../src/base/units/quantity.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import type { Labels } from "../../../src/kube/api/objects.js";
+import { compileMatchLabels } from "../../../src/kube/api/selectors.js";
+import { FastScan } from "../../../src/policies/fast/fast-scan.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
 import type {
   Decision,
   PluginFactory,
   PodInfo,
   PostFilterResult,
-} from "../../src/policies/framework/types.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { affinity, type PodText, SmallCluster, selector, spreadOver, term } from "./small-cluster.js";
+} from "../../../src/policies/framework/types.js";
+import { defaultProfile } from "../../../src/policies/profiles.js";
+import { registryWith } from "../../../src/policies/registry.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
 
 const STEPS = 400;
-/** `npm run nightly` asks for more. */
-const LIVES = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
+/** `npm run nightly` does more runs. */
+const RUNS = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
 
 const on = (key: string, app: string) => term(key, selector({ app }));
 const evenly = (key: string, app: string, maxSkew: number) =>
   spreadOver(key, { labelSelector: selector({ app }), maxSkew, nodeTaintsPolicy: "Honor" });
 
-const DEPLOYMENTS: readonly (readonly [string, PodText])[] = [
+const DEPLOYMENTS: readonly (readonly [string, TestPod])[] = [
   ["batch", { cpu: "3", memory: "2Gi" }],
   ["batch", { cpu: "2", memory: "7Gi" }],
   ["small", { cpu: "200m", memory: "100Mi", priority: 1 }],
@@ -62,13 +65,16 @@ const BUDGETS = ["batch", "web"].map((app, disruptionsAllowed) => ({
   disruptedPods: new Set<string>(),
 }));
 
-class Life {
-  /** Attempts: while others were nominated, by outcome; and of nominated pods that went elsewhere. */
+class DifferentialRun {
+  /**
+   * Counts of the attempts that ran while pods were nominated, by outcome, and of the nominated pods that
+   * went to another node.
+   */
   readonly seen = { scheduled: 0, unschedulable: 0, elsewhere: 0 };
   readonly #cluster = new SmallCluster([]);
   readonly #nominator = new Nominator();
   readonly #schedulers: readonly [SchedulingFramework, SchedulingFramework];
-  readonly #chance;
+  readonly #random;
   readonly #templates: readonly PodInfo[];
   readonly #placed = new Map<PodInfo, number>();
   readonly #victims: PodInfo[] = [];
@@ -77,10 +83,10 @@ class Life {
 
   constructor(seed: string, nodes: number, percentageOfNodesToScore: number) {
     const { cache } = this.#cluster;
-    this.#chance = new RandomStreams(seed).stream("steps");
-    this.#templates = DEPLOYMENTS.map(([app, text]) =>
+    this.#random = new RandomStreams(seed).stream("steps");
+    this.#templates = DEPLOYMENTS.map(([app, testPod]) =>
       this.#cluster.pod({
-        ...text,
+        ...testPod,
         labels: { app },
         defaultSpreadSelector: (labels: Labels) => labels.app === app,
       }),
@@ -102,35 +108,35 @@ class Life {
     this.#schedulers = [scheduler(false), scheduler(true)];
   }
 
-  /** `isFull`: what ends is replaced by weak pods, so that there are always victims. */
+  /** If `isFull` is set, removed pods are replaced by low-priority ones, so that there are always victims. */
   step(isFull: boolean): void {
     const { cache } = this.#cluster;
-    const chance = this.#chance;
-    const anyOf = (list: PodInfo[]): PodInfo | undefined => list.splice(chance.below(list.length + 12), 1)[0];
-    const again = chance.below(2) === 0 ? anyOf(this.#nominated) : undefined;
+    const random = this.#random;
+    const anyOf = (list: PodInfo[]): PodInfo | undefined => list.splice(random.below(list.length + 12), 1)[0];
+    const again = random.below(2) === 0 ? anyOf(this.#nominated) : undefined;
     if (again !== undefined) this.#attempt({ ...again, id: this.#pods++, nominatedNode: -1 });
     this.#attempt(again ?? this.#next());
-    // Like pods come in a row, often with nothing between them but a nomination's end.
-    if (chance.below(4) === 0) {
+    // Pods of one shape often come in a row, sometimes with only a cleared nomination between them.
+    if (random.below(4) === 0) {
       const pod = this.#next();
       this.#attempt(pod);
-      const ending = chance.below(3) === 0 ? anyOf(this.#nominated) : undefined;
+      const ending = random.below(3) === 0 ? anyOf(this.#nominated) : undefined;
       if (ending !== undefined) this.#nominator.denominate(ending);
       this.#attempt({ ...pod, id: this.#pods++, nominatedNode: -1 });
     }
-    if (chance.below(2) === 0) this.#remove(anyOf(this.#victims));
-    const node = chance.below(cache.nodeIdsEnd);
-    const what = chance.below(40);
+    if (random.below(2) === 0) this.#remove(anyOf(this.#victims));
+    const node = random.below(cache.nodeIdsEnd);
+    const action = random.below(40);
     if (cache.nodePosition(node) < 0) cache.addNode(this.#node(node));
-    else if (what < 2) cache.updateNode(this.#node(node));
-    else if (what === 2) cache.removeNode(node);
-    else if (isFull && what < 20) {
+    else if (action < 2) cache.updateNode(this.#node(node));
+    else if (action === 2) cache.removeNode(node);
+    else if (isFull && action < 20) {
       this.#vacate(node);
       this.#fill(node);
     }
   }
 
-  /** Then there is room for a sample, while nominations still stand. */
+  /** Empties the nodes without nominations, so that there are enough feasible nodes for a scan window. */
   vacateAll(): void {
     for (const node of this.#cluster.cache.nodeOrder)
       if (this.#nominator.podsOn(node) === undefined) this.#vacate(node);
@@ -146,10 +152,10 @@ class Life {
   }
 
   #attempt(pod: PodInfo): void {
-    const [grouped, literal] = this.#schedulers;
-    const decision = grouped.schedule(pod);
-    const asked = this.#chance.below(this.#cluster.cache.nodeIdsEnd);
-    expect(plain(decision, asked), pod.name).toEqual(plain(literal.schedule(pod), asked));
+    const [fast, reference] = this.#schedulers;
+    const decision = fast.schedule(pod);
+    const probedNode = this.#random.below(this.#cluster.cache.nodeIdsEnd);
+    expect(plain(decision, probedNode), pod.name).toEqual(plain(reference.schedule(pod), probedNode));
     if (!this.#nominator.isEmpty) this.seen[decision.kind]++;
     if (decision.kind === "scheduled") {
       if (pod.nominatedNode >= 0 && pod.nominatedNode !== decision.node) this.seen.elsewhere++;
@@ -168,11 +174,11 @@ class Life {
     if (pod.nominatedNode >= 0) this.#nominated.push(pod);
   }
 
-  /** Of one of the first so many Deployments. */
+  /** Returns a new pod from one of the first `among` Deployments. */
   #next(among = this.#templates.length): PodInfo {
     const id = this.#pods++;
-    const template = this.#templates[this.#chance.below(among)] as PodInfo;
-    return { ...template, id, name: `pod-${id}`, startTimeUs: this.#chance.below(5) };
+    const template = this.#templates[this.#random.below(among)] as PodInfo;
+    return { ...template, id, name: `pod-${id}`, startTimeUs: this.#random.below(5) };
   }
 
   #place(pod: PodInfo, node: number): void {
@@ -188,15 +194,15 @@ class Life {
   }
 
   #node(id: number) {
-    const chance = this.#chance;
+    const random = this.#random;
     const name = `n${id}`;
     const facts = {
       name,
-      labels: { [LABEL_HOSTNAME]: name, [LABEL_ZONE]: `z${chance.below(3)}` },
-      taints: chance.below(12) === 0 ? [{ key: "dedicated", value: "", effect: "NoSchedule" as const }] : [],
+      labels: { [LABEL_HOSTNAME]: name, [LABEL_ZONE]: `z${random.below(3)}` },
+      taints: random.below(12) === 0 ? [{ key: "dedicated", value: "", effect: "NoSchedule" as const }] : [],
       unschedulable: false,
       allocatable: {
-        cpu: fromWhole(chance.below(2) === 0 ? 8 : 16),
+        cpu: fromWhole(random.below(2) === 0 ? 8 : 16),
         memory: fromWhole(24 * 2 ** 30),
         pods: fromWhole(8),
       },
@@ -206,7 +212,7 @@ class Life {
   }
 }
 
-/** Of the rejections one node's: to list all would have them walked. */
+/** Returns a decision with only one node's rejection, because listing all of them would trigger a scan. */
 function plain(decision: Decision, node: number): unknown {
   if (decision.kind === "scheduled") return decision;
   const { preemption, rejections } = decision;
@@ -220,15 +226,17 @@ describe.each([
   [120, 100],
   [200, 5],
 ])("%i nodes, %i per cent scored", (nodes, percentage) => {
-  it.each(Array.from({ length: LIVES }, (_, life) => life))("life %i: both scans decide alike", (seed) => {
+  it.each(
+    Array.from({ length: RUNS }, (_, run) => run),
+  )("both scans make the same decisions in run %i", (seed) => {
     const searched = vi.spyOn(FastScan.prototype, "best");
-    const life = new Life(`preemption/${seed}`, nodes, percentage);
-    for (let step = 0; step < STEPS; step++) life.step(true);
-    life.vacateAll();
-    for (let step = 0; step < STEPS / 4; step++) life.step(false);
-    expect(life.seen.scheduled).toBeGreaterThan(STEPS / 10);
-    expect(life.seen.unschedulable).toBeGreaterThan(STEPS / 10);
-    if (percentage < 100) expect(life.seen.elsewhere).toBeGreaterThan(0);
+    const run = new DifferentialRun(`preemption/${seed}`, nodes, percentage);
+    for (let step = 0; step < STEPS; step++) run.step(true);
+    run.vacateAll();
+    for (let step = 0; step < STEPS / 4; step++) run.step(false);
+    expect(run.seen.scheduled).toBeGreaterThan(STEPS / 10);
+    expect(run.seen.unschedulable).toBeGreaterThan(STEPS / 10);
+    if (percentage < 100) expect(run.seen.elsewhere).toBeGreaterThan(0);
     expect(searched.mock.results.filter(({ value }) => value !== undefined).length).toBeGreaterThan(
       STEPS / 2,
     );
@@ -248,9 +256,9 @@ function schedulerOf({ cache }: SmallCluster, literalScan = false): SchedulingFr
 
 it.each([
   0, 99, 100, 199,
-])("counts nominated node %i, which refuses, once: within the sample or beyond it", (node) => {
+])("counts the infeasible nominated node %i once, whether it is inside or outside the scan window", (node) => {
   const nodes = Array.from({ length: 200 }, (_, id) => ({ name: `n${id}`, cpu: id === node ? "1" : "4" }));
-  const [searched, literal] = [false, true].map((literalScan) => {
+  const [searched, reference] = [false, true].map((literalScan) => {
     const cluster = new SmallCluster(nodes);
     const scheduler = schedulerOf(cluster, literalScan);
     const pod = cluster.pod({ cpu: "3" });
@@ -258,20 +266,20 @@ it.each([
     return [scheduler.schedule(pod), scheduler.schedule(cluster.pod({ cpu: "3" }))];
   });
   expect(searched?.[0]).toMatchObject({ feasible: 100, evaluated: 101 });
-  expect(searched).toEqual(literal);
+  expect(searched).toEqual(reference);
 });
 
-it("lets a nominated pod preempt where a like one, in whose way it stands, has just tried in vain", () => {
+it("lets a nominated pod preempt right after a pod of the same shape failed because of that nomination", () => {
   const cluster = new SmallCluster([{ name: "n", cpu: "4", pods: [{ name: "weak", cpu: "2" }] }]);
   const scheduler = schedulerOf(cluster);
   const nominated = cluster.pod({ cpu: "3", priority: 1 });
-  const like = { ...nominated, id: 9 };
+  const sameShape = { ...nominated, id: 9 };
   scheduler.nominate(nominated, 0);
-  expect(scheduler.schedule(like)).toMatchObject({ preemption: { kind: "unschedulable" } });
+  expect(scheduler.schedule(sameShape)).toMatchObject({ preemption: { kind: "unschedulable" } });
   expect(scheduler.schedule(nominated)).toMatchObject({ preemption: { victims: [{ name: "weak" }] } });
 });
 
-it("tries anew for a user's changed copy of DefaultPreemption, which may tell like pods apart", () => {
+it("does not cache dry runs for a user's modified copy of DefaultPreemption, which may distinguish pods of one shape", () => {
   const original = registryWith().get("DefaultPreemption") as PluginFactory;
   const sparing: PluginFactory = {
     ...original,

@@ -1,21 +1,24 @@
-/** Samples of a cluster in which most nodes are full or nearly so: their ends come from counts, and are the literal scan's. */
+/**
+ * Scan windows in a cluster where most nodes are full or nearly full. The indexed window finder must end them
+ * where the reference scan does.
+ */
 import { afterEach, expect, it, vi } from "vitest";
-import { fromWhole } from "../../src/base/units/quantity.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { IndexedWindowFinder } from "../../src/policies/fast/indexed-window-finder.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import type { PodInfo } from "../../src/policies/framework/types.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { type PodText, SmallCluster, selector, term } from "./small-cluster.js";
+import { fromWhole } from "../../../src/base/units/quantity.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { IndexedWindowFinder } from "../../../src/policies/fast/indexed-window-finder.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import type { PodInfo } from "../../../src/policies/framework/types.js";
+import { defaultProfile } from "../../../src/policies/profiles.js";
+import { registryWith } from "../../../src/policies/registry.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { SmallCluster, selector, type TestPod, term } from "../small-cluster.js";
 
 const NODES = 1_500;
 const LONELY = { app: "lonely" };
-const TEXTS: readonly PodText[] = [
-  // So small that its nodes stay among the equally good ones.
+const PODS: readonly TestPod[] = [
+  // This pod is so small that its nodes stay among the tied ones.
   {
     labels: LONELY,
     cpu: "1m",
@@ -30,8 +33,8 @@ const TEXTS: readonly PodText[] = [
 
 afterEach(() => vi.restoreAllMocks());
 
-it("decides as the literal scan does while pods and nodes change", () => {
-  const chance = new RandomStreams("samples").stream("steps");
+it("decides like the reference scan while pods and nodes change", () => {
+  const random = new RandomStreams("samples").stream("steps");
   const cluster = new SmallCluster([]);
   const { cache } = cluster;
   const nodeOf = (id: number, zone: number, pods: number) => {
@@ -46,8 +49,8 @@ it("decides as the literal scan does while pods and nodes change", () => {
     placed.push([pod, node]);
   };
   for (let id = 0; id < NODES; id++) {
-    cache.addNode(nodeOf(id, id % 2, 1 + chance.below(2)));
-    if (chance.below(2) === 0) place(cluster.pod({ cpu: "8" }), id);
+    cache.addNode(nodeOf(id, id % 2, 1 + random.below(2)));
+    if (random.below(2) === 0) place(cluster.pod({ cpu: "8" }), id);
   }
   const scheduler = (literalScan: boolean) =>
     new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore: 15 }, registryWith(), {
@@ -57,14 +60,14 @@ it("decides as the literal scan does while pods and nodes change", () => {
       streams: new RandomStreams("samples"),
       podDisruptionBudgets: () => [],
     });
-  const [grouped, literal] = [scheduler(false), scheduler(true)];
+  const [fast, reference] = [scheduler(false), scheduler(true)];
   const ends = vi.spyOn(IndexedWindowFinder.prototype, "endOf");
   for (let step = 0; step < 1_400; step++) {
-    const pod = cluster.pod(TEXTS[step < 100 ? 0 : chance.below(TEXTS.length)] ?? {});
-    const decision = grouped.schedule(pod);
-    expect(decision).toEqual(literal.schedule(pod));
+    const pod = cluster.pod(PODS[step < 100 ? 0 : random.below(PODS.length)] ?? {});
+    const decision = fast.schedule(pod);
+    expect(decision).toEqual(reference.schedule(pod));
     if (decision.kind === "scheduled") place(pod, decision.node);
-    for (const leaving of placed.splice(chance.below(placed.length), 1)) cache.removePod(...leaving);
+    for (const leaving of placed.splice(random.below(placed.length), 1)) cache.removePod(...leaving);
     if (step === 400) cache.removeNode(7);
     if (step === 700) for (let id = 10; id < 50; id++) cache.updateNode(nodeOf(id, id % 2, 2));
   }

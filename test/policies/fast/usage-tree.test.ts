@@ -1,16 +1,16 @@
-/** The structures of the search against a look at everything. */
+/** Compares the search structures with a brute-force scan of all nodes. */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { createScorer } from "../../src/policies/fast/default-weights-scorer.js";
-import { kthSmallest } from "../../src/policies/fast/kth-smallest.js";
-import { LinearSearch } from "../../src/policies/fast/linear-search.js";
-import { NodeRows } from "../../src/policies/fast/node-rows.js";
-import { type Capacity, ResourceQuery } from "../../src/policies/fast/resource-query.js";
-import { countFitting, searchTree, upperBoundOf } from "../../src/policies/fast/tree-search.js";
-import { UsageTree } from "../../src/policies/fast/usage-tree.js";
-import { Winners } from "../../src/policies/fast/winners.js";
-import type { PodShape } from "../../src/policies/framework/types.js";
-import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { createScorer } from "../../../src/policies/fast/default-weights-scorer.js";
+import { kthSmallest } from "../../../src/policies/fast/kth-smallest.js";
+import { LinearSearch } from "../../../src/policies/fast/linear-search.js";
+import { NodeRows } from "../../../src/policies/fast/node-rows.js";
+import { type Capacity, ResourceQuery } from "../../../src/policies/fast/resource-query.js";
+import { countFitting, searchTree, upperBoundOf } from "../../../src/policies/fast/tree-search.js";
+import { UsageTree } from "../../../src/policies/fast/usage-tree.js";
+import { Winners } from "../../../src/policies/fast/winners.js";
+import type { PodShape } from "../../../src/policies/framework/types.js";
+import { leastAllocatedScore, mostAllocatedScore } from "../../../src/policies/kubernetes/fit-scorers.js";
 
 const CPU_MAX = 64_000;
 const MEMORY_MAX = 256 * 2 ** 30;
@@ -19,10 +19,10 @@ const NODES = 700;
 
 const USUAL: Capacity = { cpuMax: CPU_MAX, memoryMax: MEMORY_MAX };
 
-/** Cpu and memory as requested, then as they count for the fit term. */
+/** The requested CPU and memory, followed by the non-zero amounts that the fit score uses. */
 type Used = readonly [number, number, number, number];
 
-/** Nodes in two trees by turns; those of the second are worth 7 more. */
+/** Distributes nodes alternately over two trees. The second tree has a base score of 7. */
 class TwoTrees {
   readonly trees: readonly UsageTree[];
   readonly #capacity: Capacity;
@@ -43,16 +43,16 @@ class TwoTrees {
     tree.add(node, 3 * node);
   }
 
-  /** Counts, bounds, the best nodes and their places are those of a look at each node. */
-  check(worth: ResourceQuery): void {
-    const judge = createScorer(worth, this.#rows);
-    const totals = this.#used.map((used, node) => 7 * (node % 2) + plainScore(worth, this.#capacity, used));
+  /** Checks the counts, the bounds, and the best nodes with their positions against a scan of all nodes. */
+  check(query: ResourceQuery): void {
+    const scorer = createScorer(query, this.#rows);
+    const totals = this.#used.map((used, node) => 7 * (node % 2) + plainScore(query, this.#capacity, used));
     const winners = new Winners();
     this.trees.forEach((tree, i) => {
       const fitting = totals.filter((total, node) => node % 2 === i && total >= 0);
-      expect(7 * i + upperBoundOf(tree, judge)).toBeGreaterThanOrEqual(Math.max(...fitting));
-      expect(countFitting(tree, judge, 100)).toBe(fitting.length);
-      searchTree(tree, judge, 7 * i, winners);
+      expect(7 * i + upperBoundOf(tree, scorer)).toBeGreaterThanOrEqual(Math.max(...fitting));
+      expect(countFitting(tree, scorer, 100)).toBe(fitting.length);
+      searchTree(tree, scorer, 7 * i, winners);
     });
     const best = Math.max(...totals);
     expect(winners.best).toBe(best);
@@ -63,28 +63,28 @@ class TwoTrees {
   }
 }
 
-/** As the two plugins have it; -Infinity where the pod does not fit. */
+/** Computes the score as the two plugins do. Returns -Infinity if the pod does not fit. */
 function plainScore(
-  worth: ResourceQuery,
+  query: ResourceQuery,
   { cpuMax, memoryMax }: Capacity,
   [cpu, memory, cpuNonZero, memoryNonZero]: Used,
 ): number {
-  const { fit, balance } = worth;
-  if (worth.cpuMilli > cpuMax - cpu || worth.memoryBytes > memoryMax - memory)
+  const { fit, balance } = query;
+  if (query.cpuMilli > cpuMax - cpu || query.memoryBytes > memoryMax - memory)
     return Number.NEGATIVE_INFINITY;
-  const share = fit.prefersFree ? leastAllocatedScore : mostAllocatedScore;
+  const scoreOf = fit.prefersFree ? leastAllocatedScore : mostAllocatedScore;
   const sum =
-    fit.cpuWeight * share(cpuNonZero + fit.cpuMilli, cpuMax) +
-    fit.memoryWeight * share(memoryNonZero + fit.memoryBytes, memoryMax);
-  const apart =
+    fit.cpuWeight * scoreOf(cpuNonZero + fit.cpuMilli, cpuMax) +
+    fit.memoryWeight * scoreOf(memoryNonZero + fit.memoryBytes, memoryMax);
+  const imbalance =
     Math.min(1, (cpu + balance.cpuMilli) / cpuMax) - Math.min(1, (memory + balance.memoryBytes) / memoryMax);
   return (
-    worth.fitWeight * Math.trunc(sum / (fit.cpuWeight + fit.memoryWeight)) +
-    worth.balanceWeight * Math.trunc((1 - Math.abs(apart / 2)) * 100)
+    query.fitWeight * Math.trunc(sum / (fit.cpuWeight + fit.memoryWeight)) +
+    query.balanceWeight * Math.trunc((1 - Math.abs(imbalance / 2)) * 100)
   );
 }
 
-describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefersFree) => {
+describe.each([true, false])("usage trees (LeastAllocated: %s)", (prefersFree) => {
   it.each([
     ["any amounts", USUAL, 64_000, 0],
     ["few amounts, so that many are alike", USUAL, 8, 0],
@@ -99,34 +99,34 @@ describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefe
       1,
     ],
     ["hardly anything to give", { cpuMax: 7, memoryMax: 5 }, 7, 0],
-  ])("find the best nodes and count those with room while they fill and empty: %s", (title, capacity, steps, beside) => {
-    const chance = new RandomStreams(title).stream("nodes");
-    const amount = (all: number, most: number): number =>
+  ])("find the best nodes and count the fitting ones while nodes fill and empty: %s", (title, capacity, steps, jitter) => {
+    const random = new RandomStreams(title).stream("nodes");
+    const amount = (all: number, limit: number): number =>
       Math.max(
         0,
-        Math.round((all * chance.below(Math.floor(most * steps) + 1)) / steps) +
-          chance.below(2 * beside + 1) -
-          beside,
+        Math.round((all * random.below(Math.floor(limit * steps) + 1)) / steps) +
+          random.below(2 * jitter + 1) -
+          jitter,
       );
-    const amounts = (most: number) =>
-      [amount(capacity.cpuMax, most), amount(capacity.memoryMax, most)] as const;
-    const sometimes = (most: number) => (chance.below(5) === 0 ? amounts(most) : ([0, 0] as const));
+    const amounts = (limit: number) =>
+      [amount(capacity.cpuMax, limit), amount(capacity.memoryMax, limit)] as const;
+    const sometimes = (limit: number) => (random.below(5) === 0 ? amounts(limit) : ([0, 0] as const));
     const trees = new TwoTrees(capacity);
     const put = (node: number): void => {
-      // A node that has shrunk may have more in use than it has to give.
-      const [cpu, memory] = amounts(chance.below(5) === 0 ? 1.5 : 1);
+      // A node that has shrunk may have more requested than is allocatable.
+      const [cpu, memory] = amounts(random.below(5) === 0 ? 1.5 : 1);
       const more = sometimes(0.3);
       trees.put(node, [cpu, memory, cpu + more[0], memory + more[1]]);
     };
     for (let node = 0; node < NODES; node++) put(node);
     for (let round = 0; round < 400; round++) {
-      for (let i = 0; i < 40; i++) put(chance.below(NODES));
+      for (let i = 0; i < 40; i++) put(random.below(NODES));
       const [cpuMilli = 0, memoryBytes = 0] = amounts(round % 10 === 0 ? 1.3 : 0.5).map((some) =>
-        chance.below(4) === 0 ? 0 : some,
+        random.below(4) === 0 ? 0 : some,
       );
-      // With pod-level requests the fit term counts other amounts than must fit.
+      // With pod-level requests, the fit score uses other amounts than the filter.
       const counted = round % 4 === 0 ? amounts(0.5) : ([cpuMilli, memoryBytes] as const);
-      const weight = () => 1 + chance.below([1, 5, 100][round % 3] as number);
+      const weight = () => 1 + random.below([1, 5, 100][round % 3] as number);
       const fit = {
         cpuWeight: weight(),
         memoryWeight: weight(),
@@ -140,52 +140,52 @@ describe.each([true, false])("trees of nodes (free ones are better: %s)", (prefe
           ...(round % 7 > 0 && { balance: { cpuMilli, memoryBytes }, balanceWeight: weight() }),
         }),
       );
-      if (prefersFree) trees.check(defaultWorthOf(...amounts(round % 10 === 0 ? 1.3 : 0.9)));
+      if (prefersFree) trees.check(defaultQueryOf(...amounts(round % 10 === 0 ? 1.3 : 0.9)));
     }
   });
 
-  it("find the best where they grow on one side alone, searched all the while", () => {
+  it("find the best nodes when they grow on only one side and are searched throughout", () => {
     const trees = new TwoTrees(USUAL);
-    const worth = worthOf(500, 2 ** 28, prefersFree);
+    const query = queryOf(500, 2 ** 28, prefersFree);
     for (let node = 0; node < 6_000; node++) {
       const step = prefersFree ? 6_000 - node : node;
       trees.put(node, [10 * step, 2 ** 25 * step, 10 * step, 2 ** 25 * step]);
-      if (node % 30 === 0) trees.check(worth);
+      if (node % 30 === 0) trees.check(query);
     }
   });
 });
 
-it("keeps trees coarse where nobody looks", () => {
-  const chance = new RandomStreams("coarse").stream("nodes");
+it("does not split the parts of a tree that no search visits", () => {
+  const random = new RandomStreams("coarse").stream("nodes");
   const trees = new TwoTrees(USUAL);
   for (let node = 0; node < 40_000; node++) {
-    const used = [chance.below(CPU_MAX), 2 ** 20 * chance.below(2 ** 18)] as const;
+    const used = [random.below(CPU_MAX), 2 ** 20 * random.below(2 ** 18)] as const;
     trees.put(node, [...used, ...used]);
   }
-  trees.check(worthOf(0, 0, true));
-  // Leaves of 32 nodes all over would be more than 1,200 branches of 64 bytes in each.
+  trees.check(queryOf(0, 0, true));
+  // Splitting everything into leaves of 32 nodes would need more than 1,200 branches of 64 bytes per tree.
   for (const { branches } of trees.trees) expect(branches.byteLength).toBeLessThan(120 * 64);
 });
 
-it("makes one leaf of a branch that nodes have left", () => {
+it("merges a branch into one leaf after most of its nodes have left", () => {
   const trees = new TwoTrees(USUAL);
-  const worth = worthOf(0, 0, true);
+  const query = queryOf(0, 0, true);
   const put = (node: number, step: number) => trees.put(node, [step, 2 ** 22 * step, step, 2 ** 22 * step]);
   const tree = trees.trees[0] as UsageTree;
   const depth = (at = 0): number => (tree.firstChild(at) < 0 ? 0 : 1 + depth(tree.firstChild(at)));
   for (let node = 0; node < 2_000; node++) put(node, node < 200 ? 100 * node : 60_000);
-  trees.check(worth);
+  trees.check(query);
   expect(depth()).toBeGreaterThan(2);
   for (let node = 0; node < 200; node++) if (node % 20 > 0) put(node, 60_000);
   expect(depth()).toBe(1);
-  trees.check(worth);
+  trees.check(query);
 });
 
-it("finds the best of a sample in which nodes have more in use than they have to give", () => {
-  const chance = new RandomStreams("sample").stream("nodes");
+it("finds the best of a list that includes overcommitted nodes", () => {
+  const random = new RandomStreams("sample").stream("nodes");
   const search = new LinearSearch();
-  const amounts = (most: number) =>
-    Float64Array.from({ length: 200 }, () => Math.round((most * chance.below(31)) / 20));
+  const amounts = (limit: number) =>
+    Float64Array.from({ length: 200 }, () => Math.round((limit * random.below(31)) / 20));
   const nodes = Int32Array.from({ length: 200 }, (_, node) => node);
   for (const prefersFree of [true, false]) {
     for (let round = 0; round < 60; round++) {
@@ -198,11 +198,11 @@ it("finds the best of a sample in which nodes have more in use than they have to
         podsMax: new Int32Array(200).fill(PODS_MAX),
         podCount: new Int32Array(200),
       };
-      const worth = worthOf(chance.below(2) * 4_000, chance.below(2) * 2 ** 34, prefersFree);
-      expect(search.find(worth, columns, nodes, new Float64Array(200))).toBe(true);
+      const query = queryOf(random.below(2) * 4_000, random.below(2) * 2 ** 34, prefersFree);
+      expect(search.find(query, columns, nodes, new Float64Array(200))).toBe(true);
       const scores = [...nodes].map((node) => {
         const [cpu, memory] = [requested[0][node] as number, requested[1][node] as number];
-        return plainScore(worth, USUAL, [cpu, memory, cpu, memory]);
+        return plainScore(query, USUAL, [cpu, memory, cpu, memory]);
       });
       const best = Math.max(...scores);
       expect([...search.winners.all()]).toEqual([...nodes].filter((node) => scores[node] === best));
@@ -214,13 +214,13 @@ function shapeOf(...requests: number[]): PodShape {
   return { requestOf: (resource: number) => requests[resource] ?? 0 } as PodShape;
 }
 
-function defaultWorthOf(cpuMilli: number, memoryBytes: number): ResourceQuery {
+function defaultQueryOf(cpuMilli: number, memoryBytes: number): ResourceQuery {
   const balance = { cpuMilli, memoryBytes };
   const fit = { cpuWeight: 1, memoryWeight: 1, prefersFree: true, ...balance };
   return new ResourceQuery(shapeOf(cpuMilli, memoryBytes), { fit, fitWeight: 1, balance, balanceWeight: 1 });
 }
 
-function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): ResourceQuery {
+function queryOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): ResourceQuery {
   const fit = { cpuWeight: 3, memoryWeight: 2, cpuMilli, memoryBytes, prefersFree };
   return new ResourceQuery(shapeOf(cpuMilli, memoryBytes), {
     fit,
@@ -230,8 +230,8 @@ function worthOf(cpuMilli: number, memoryBytes: number, prefersFree: boolean): R
   });
 }
 
-it("finds the k-th of few and of many numbers", () => {
-  const chance = new RandomStreams("kth").stream("numbers");
+it("finds the k-th smallest of few and of many numbers", () => {
+  const random = new RandomStreams("kth").stream("numbers");
   for (const [count, below] of [
     [1, 1],
     [5, 9],
@@ -241,11 +241,11 @@ it("finds the k-th of few and of many numbers", () => {
   ] as const) {
     const all = Array.from({ length: below }, (_, i) => i);
     for (let i = 0; i < count; i++) {
-      const other = i + chance.below(below - i);
+      const other = i + random.below(below - i);
       [all[i], all[other]] = [all[other] as number, all[i] as number];
     }
     const values = Int32Array.from(all.slice(0, count));
-    const k = chance.below(count);
+    const k = random.below(count);
     expect(kthSmallest(values.slice(), values.length, k, below)).toBe(values.toSorted()[k]);
   }
 });

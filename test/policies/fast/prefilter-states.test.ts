@@ -1,0 +1,46 @@
+/**
+ * PreFilter states that are built from the pod class counts must equal those built by iterating over all
+ * pods.
+ */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { interPodAffinity } from "../../../src/policies/kubernetes/inter-pod-affinity.js";
+import { podTopologySpread } from "../../../src/policies/kubernetes/pod-topology-spread.js";
+import { NAMESPACES, nodes, pods } from "../random-clusters.js";
+import { SmallCluster } from "../small-cluster.js";
+
+const RULES = { spread: true, affinity: true };
+
+describe.each([interPodAffinity, podTopologySpread])("$name", (factory) => {
+  it("builds the same state from class counts as from all pods, before and after nodes change", () => {
+    let states = 0;
+    const property = fc.property(
+      nodes(pods(RULES)),
+      fc.array(pods(RULES), { maxLength: 4 }),
+      (testNodes, incoming) => {
+        const cluster = new SmallCluster(testNodes, NAMESPACES);
+        const { cache, resources } = cluster;
+        const plugin = cluster.plugin(factory);
+        const incomingPods = incoming.map((testPod) => cluster.pod(testPod));
+        const compare = (): void => {
+          for (const pod of incomingPods) {
+            const expected = plugin.preFilter?.(cache, pod);
+            expect(plugin.grouped?.preFilter?.(ClusterGroups.of(cache), pod)).toEqual(expected);
+            if (expected?.kind === "state") states++;
+          }
+        };
+        compare();
+        for (const node of cache.nodeOrder.slice(0, 1)) cache.removeNode(node);
+        compare();
+        const labels = testNodes.at(-1)?.labels ?? {};
+        const facts = { name: "new", labels, taints: [], unschedulable: false, allocatable: {}, images: [] };
+        cache.addNode(compileNode(facts, 0, resources));
+        compare();
+      },
+    );
+    fc.assert(property, { seed: 20_261_225, numRuns: 150 });
+    expect(states).toBeGreaterThan(100);
+  });
+});

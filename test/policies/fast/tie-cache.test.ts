@@ -1,0 +1,108 @@
+/**
+ * A cluster of many identical nodes that fills and empties. The tie cache must be used, and must choose the
+ * same nodes as the reference scan.
+ */
+import { describe, expect, it, vi } from "vitest";
+import { fromWhole } from "../../../src/base/units/quantity.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { TieCache } from "../../../src/policies/fast/tie-cache.js";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
+import { compileNode } from "../../../src/policies/framework/node.js";
+import { Nominator } from "../../../src/policies/framework/nominator.js";
+import type { PodInfo } from "../../../src/policies/framework/types.js";
+import { defaultProfile } from "../../../src/policies/profiles.js";
+import { registryWith } from "../../../src/policies/registry.js";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { SmallCluster, selector } from "../small-cluster.js";
+
+const NODES = 400;
+
+/** Four Deployments in two sizes. The last one never puts two pods on one node. */
+const PODS = ["a", "b", "c", "d"].map((app, i) => ({
+  labels: { app },
+  cpu: ["1", "1", "2", "1"][i] as string,
+  defaultSpreadSelector: (labels: Readonly<Record<string, string>>) => labels.app === app,
+  ...(app === "d" && {
+    affinity: {
+      podAntiAffinity: {
+        required: [
+          {
+            topologyKey: LABEL_HOSTNAME,
+            labelSelector: selector({ app }),
+            namespaces: [],
+            matchLabelKeys: [],
+            mismatchLabelKeys: [],
+          },
+        ],
+        preferred: [],
+      },
+    },
+  }),
+}));
+
+describe.each([
+  [100, "random", "spread", 200],
+  [100, "name", "spread", 200],
+  [70, "random", "spread", 100],
+  [30, "random", "spread", 100],
+  [0, "name", "spread", 100],
+  // Without spreading, all zones have the same base score, so the listed nodes of one pool can tie with the
+  // tied set of another.
+  [100, "random", "not spread", 200],
+  [30, "random", "not spread", 100],
+  [70, "name", "not spread", 100],
+] as const)("scoring %i %% of hundreds of identical nodes, with ties broken by %s and pods %s", (percentage, tieBreak, how, minCacheHits) => {
+  it("chooses the same nodes as the reference scan while pods and nodes come and go", () => {
+    const random = new RandomStreams("equals").stream("steps");
+    const cluster = new SmallCluster([]);
+    const { cache } = cluster;
+    const join = (id: number): void => {
+      const labels = { [LABEL_HOSTNAME]: `n${id}`, [LABEL_ZONE]: ["x", "y", "z"][id % 3] as string };
+      const allocatable = { cpu: fromWhole(16), memory: fromWhole(2 ** 34), pods: fromWhole(12) };
+      const facts = { name: `n${id}`, labels, taints: [], unschedulable: false, allocatable, images: [] };
+      cache.addNode(compileNode(facts, id, cluster.resources));
+    };
+    for (let id = 0; id < NODES; id++) join(id);
+    const [fast, reference] = [false, true].map(
+      (literalScan) =>
+        new SchedulingFramework(
+          { ...defaultProfile(), percentageOfNodesToScore: percentage, tieBreak },
+          registryWith(),
+          {
+            cache,
+            nominator: new Nominator(),
+            streams: new RandomStreams("equals"),
+            podDisruptionBudgets: () => [],
+            literalScan,
+            searchFromNodes: 1,
+          },
+        ),
+    ) as [SchedulingFramework, SchedulingFramework];
+    const findSpy = vi.spyOn(TieCache.prototype, "find");
+    const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
+    for (let step = 0; step < 900; step++) {
+      // The last Deployment also comes first, so that its nodes are among the tied ones once the others have
+      // caught up.
+      const testPod = PODS[step < 700 ? (3 + (step >> 6)) % 4 : random.below(4)];
+      const pod = cluster.pod({
+        ...testPod,
+        ...(how !== "spread" && { defaultSpreadSelector: () => false }),
+      });
+      const decision = fast.schedule(pod);
+      expect(decision).toEqual(reference.schedule(pod));
+      if (decision.kind !== "scheduled") continue;
+      cache.addPod(pod, decision.node);
+      placed.push({ pod, node: decision.node });
+      const action = random.below(40);
+      const leaving = placed[random.below(placed.length)];
+      if (action < 12 && leaving !== undefined) {
+        placed.splice(placed.indexOf(leaving), 1);
+        cache.removePod(leaving.pod, leaving.node);
+      }
+      if (action === 39) join(cache.nodeIdsEnd);
+    }
+    const found = findSpy.mock.results.filter(({ value }) => value !== undefined).length;
+    findSpy.mockRestore();
+    expect(found).toBeGreaterThan(minCacheHits);
+  });
+});
