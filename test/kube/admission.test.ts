@@ -36,11 +36,11 @@ describe("Priority admission", () => {
     ["", CLASSES, 0, "PreemptLowerPriority"],
     ["", CLASSES + GLOBAL, 7, "PreemptLowerPriority"],
     ["priority: 7", CLASSES + GLOBAL, 7, "PreemptLowerPriority"],
-  ])("gives a pod with {%s} its priority", (fields, classes, priority, preemptionPolicy) => {
+  ])("resolves the priority of a pod with {%s}", (fields, classes, priority, preemptionPolicy) => {
     expect(podSpec(fields, classes)).toMatchObject({ priority, preemptionPolicy });
   });
 
-  it("keeps a priority without a class, which the API server would refuse, and says so", () => {
+  it("keeps a priority without a class, and warns that the API server would reject it", () => {
     const { objects, told } = admit(
       "kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], priority: 42}\n",
     );
@@ -50,7 +50,7 @@ describe("Priority admission", () => {
     ]);
   });
 
-  it("tells of a class that is not there, and of a priority that its class contradicts", () => {
+  it("reports a missing class, and a priority that contradicts its class", () => {
     const pod = (fields: string): string =>
       `${CLASSES}kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], ${fields}}\n`;
     expect(admit(pod("priorityClassName: hihg")).told).toEqual([
@@ -68,7 +68,7 @@ describe("Default tolerations", () => {
   const NOT_READY = "node.kubernetes.io/not-ready";
   const UNREACHABLE = "node.kubernetes.io/unreachable";
 
-  it("are 300 s for nodes not ready and unreachable, unless the pod has its own", () => {
+  it("are 300 s for not-ready and unreachable nodes, unless the pod has its own", () => {
     expect(keys(podSpec(""))).toEqual([`${NOT_READY}=300`, `${UNREACHABLE}=300`]);
     const own = `tolerations: [{key: ${UNREACHABLE}, operator: Exists, effect: NoExecute, tolerationSeconds: 10}]`;
     expect(keys(podSpec(own))).toEqual([`${UNREACHABLE}=10`, `${NOT_READY}=300`]);
@@ -77,13 +77,13 @@ describe("Default tolerations", () => {
       `${UNREACHABLE}=300`,
     ]);
     expect(keys(podSpec("tolerations: [{operator: Exists}]"))).toEqual(["=undefined"]);
-    // Tolerating another effect of the same taint is not enough.
+    // A toleration for another effect of the same taint does not count.
     expect(
       keys(podSpec(`tolerations: [{key: ${NOT_READY}, operator: Exists, effect: NoSchedule}]`)),
     ).toHaveLength(3);
   });
 
-  it("go into templates, but not into a DaemonSet's, and can be switched off", () => {
+  it("are added to templates except a DaemonSet's, and can be disabled", () => {
     const owner = (kind: string): string =>
       `kind: ${kind}\nmetadata: {name: a}\nspec:\n  selector: {matchLabels: {a: b}}\n  template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c}]}}\n`;
     const { objects } = admit(`${owner("Deployment")}---\n${owner("DaemonSet")}`);
@@ -103,7 +103,7 @@ describe("PodTolerationRestriction", () => {
     ["a Burstable pod", "{name: c, resources: {requests: {cpu: 1m}}}", "", 1],
     ["a BestEffort pod", "{name: c}", "", 0],
     ["one that has its own", "{name: c, resources: {requests: {cpu: 1m}}}", `{key: ${MEMORY_PRESSURE}}`, 1],
-  ])("lets %s tolerate a node short of memory or not", (_, container, own, count) => {
+  ])("decides whether %s tolerates memory pressure", (_, container, own, count) => {
     const text = `kind: Pod\nmetadata: {name: p}\nspec: {containers: [${container}], tolerations: [${own.replace("}", ", operator: Exists}")}]}\n`;
     const tolerations = (podTolerationRestriction: boolean): readonly unknown[] => {
       const options = { file: "f", podTolerationRestriction };
@@ -111,7 +111,7 @@ describe("PodTolerationRestriction", () => {
       return pod?.kind === "Pod" ? pod.spec.tolerations : [];
     };
     expect(tolerations(true)).toHaveLength(count);
-    // A fresh API server adds none.
+    // The plugin is off by default, so nothing is added.
     expect(tolerations(false)).toHaveLength(own === "" ? 0 : 1);
   });
 });

@@ -1,6 +1,7 @@
 /**
- * What a real API server says to manifests, and what Seatrial says to the same. The answers stand in api-server/. To have them
- * given anew, by a server that may be asked for anything (nothing is created, dryRun=All):
+ * Compares Seatrial's validation with responses recorded from a real API server, which are in api-server/. To
+ * record them again, use a disposable cluster. Most requests are dry runs, but the quota cases create
+ * temporary namespaces.
  *
  *   kubectl proxy --port 8001 &
  *   SEATRIAL_API_SERVER=http://127.0.0.1:8001 npx vitest run test/kube/api-server.test.ts
@@ -15,12 +16,15 @@ import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
 import { LimitRanges } from "../../src/kube/rules/limit-ranges.js";
 import { Quotas } from "../../src/kube/rules/quotas.js";
-import { ask, askForPods } from "./api-server/ask.js";
 import { type ApiCase, fileOf, readCases, withAnswers } from "./api-server/cases.js";
+import { createPods, submitDryRun } from "./api-server/client.js";
 
 const server = process.env.SEATRIAL_API_SERVER;
 
-/** What Seatrial takes all the same, and says so: what is meant is clear, or depends on the cluster. */
+/**
+ * Cases that the API server rejects but Seatrial accepts with a warning, because the intent is clear or the
+ * result depends on the cluster.
+ */
 const WARNED = new Set([
   "Deployment {apiVersion: apps/v1beta1}",
   "Deployment {apiVersion: extensions/v1beta1}",
@@ -40,23 +44,23 @@ const WARNED = new Set([
   "Pod {spec.runtimeClassName: none}",
 ]);
 
-/** What differs on purpose. */
-const OTHERWISE = new Set([
-  // Manifests in short form: apiVersion and image decide nothing.
+/** Cases in which Seatrial deliberately differs from the API server. */
+const DELIBERATE_DIFFERENCES = new Set([
+  // Abbreviated manifests are accepted, because apiVersion and image do not affect the simulation.
   "Deployment {apiVersion: null}",
   "Pod {spec.containers.0.image: null}",
   'Pod {spec.containers.0.image: ""}',
-  // Pods of a cluster have what its admission gave them, and are read from files, too.
+  // Pods exported from a cluster contain the fields that admission has set.
   "Pod {spec.overhead: {cpu: 1}}",
   "Pod {spec.preemptionPolicy: Never}",
-  // Taken, but no pod would ever be made of it.
+  // The API server accepts this, but the controller could never create a pod.
   "Deployment {spec.template.spec.priorityClassName: none}",
-  // Coming versions take it.
+  // Newer Kubernetes versions accept this.
   "Service {metadata.name: 1web}",
   "NetworkPolicy {spec.ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/16]}}]}]}",
 ]);
 
-function told({ manifest }: ApiCase): Problems {
+function problemsOf({ manifest }: ApiCase): Problems {
   const problems = new Problems();
   const objects = readManifests(readYaml(JSON.stringify(manifest), "f.json", problems), problems);
   admitObjects(objects, { ...DEFAULT_ADMISSION, file: "f.json" }, problems);
@@ -64,27 +68,27 @@ function told({ manifest }: ApiCase): Problems {
 }
 
 describe("A manifest that the API server", () => {
-  const cases = readCases("refusals.txt").filter(({ line }) => !OTHERWISE.has(line));
-  const isTaken = ({ answer }: ApiCase): boolean => answer[0] === "taken";
+  const cases = readCases("refusals.txt").filter(({ line }) => !DELIBERATE_DIFFERENCES.has(line));
+  const isAccepted = ({ answer }: ApiCase): boolean => answer[0] === "taken";
 
-  it("takes is taken", () => {
-    const taken = cases.filter(isTaken);
-    expect(taken.length).toBeGreaterThan(150);
-    const refused = taken.flatMap((one) =>
-      told(one)
+  it("accepts is accepted", () => {
+    const accepted = cases.filter(isAccepted);
+    expect(accepted.length).toBeGreaterThan(150);
+    const refused = accepted.flatMap((testCase) =>
+      problemsOf(testCase)
         .list()
         .filter(({ severity }) => severity === "error")
-        .map((problem) => `${one.line}: ${formatProblem(problem)}`),
+        .map((problem) => `${testCase.line}: ${formatProblem(problem)}`),
     );
     expect(refused).toEqual([]);
   });
 
-  it("refuses is refused, or at least not taken in silence", () => {
-    const refused = cases.filter((one) => !isTaken(one));
+  it("rejects is rejected, or at least causes a warning", () => {
+    const refused = cases.filter((testCase) => !isAccepted(testCase));
     expect(refused.length).toBeGreaterThan(400);
-    const silent = refused.filter((one) => {
-      const problems = told(one);
-      return WARNED.has(one.line) ? problems.count === 0 : !problems.hasErrors;
+    const silent = refused.filter((testCase) => {
+      const problems = problemsOf(testCase);
+      return WARNED.has(testCase.line) ? problems.count === 0 : !problems.hasErrors;
     });
     expect(silent.map(({ line }) => line)).toEqual([]);
   });
@@ -95,36 +99,38 @@ interface BoundedNamespace {
   readonly pods: ApiCase[];
 }
 
-/** The bounds and pods of namespaces.txt: bounds after pods are those of the next namespace. */
+/** Reads namespaces.txt. A LimitRange or ResourceQuota that follows a pod starts the next namespace. */
 function readNamespaces(): BoundedNamespace[] {
   const namespaces: BoundedNamespace[] = [];
-  for (const one of readCases("namespaces.txt")) {
-    const isPod = one.manifest.kind === "Pod";
+  for (const testCase of readCases("namespaces.txt")) {
+    const isPod = testCase.manifest.kind === "Pod";
     const last = namespaces.at(-1);
     const isNext = last === undefined || (!isPod && last.pods.length > 0);
-    const own = isNext ? { bounds: [], pods: [] } : last;
-    if (isNext) namespaces.push(own);
-    (isPod ? own.pods : own.bounds).push(one);
+    const current = isNext ? { bounds: [], pods: [] } : last;
+    if (isNext) namespaces.push(current);
+    (isPod ? current.pods : current.bounds).push(testCase);
   }
   return namespaces;
 }
 
-describe("A bounded namespace", () => {
-  it("gives pods the same requests and limits as the API server, or refuses them for the same reason", () => {
+describe("A namespace with LimitRanges and ResourceQuotas", () => {
+  it("gives pods the same requests and limits as the API server, or rejects them for the same reason", () => {
     const answers = readNamespaces().map(({ bounds, pods }) => {
       const problems = new Problems();
       const read = ({ manifest }: ApiCase) =>
         readManifests(readYaml(JSON.stringify(manifest), "f.json", problems), problems);
       const objects = bounds.flatMap(read);
       const [ranges, quotas] = [new LimitRanges(objects), new Quotas(objects)];
-      return pods.flatMap((one) => {
-        const [pod] = read(one);
-        if (pod?.kind !== "Pod") throw new Error(`${one.line} is no pod`);
+      return pods.flatMap((testCase) => {
+        const [pod] = read(testCase);
+        if (pod?.kind !== "Pod") throw new Error(`${testCase.line} is no pod`);
         const spec = ranges.admit(pod.spec, "default");
         const refused = ranges.refusals(spec, "default");
         const reason = refused.length === 0 ? quotas.create(spec, "default", 1).reason : refused.join(", ");
         const got = reason === undefined ? spec.containers.map(resourcesOf) : [`refused: ${reason}`];
-        return isSameAnswer(got, one.answer) ? [] : [{ line: one.line, got, real: one.answer }];
+        return isSameAnswer(got, testCase.answer)
+          ? []
+          : [{ line: testCase.line, got, real: testCase.answer }];
       });
     });
     expect(answers.length).toBeGreaterThan(20);
@@ -132,7 +138,7 @@ describe("A bounded namespace", () => {
   });
 });
 
-/** Of a refusal the server says first which pod it is about, and calls some of them invalid, in other words. */
+/** The server starts a rejection with the pod's name, and words its "is invalid" rejections differently. */
 function isSameAnswer(got: readonly string[], real: readonly string[]): boolean {
   const [first = ""] = real;
   const isRefused = got[0]?.startsWith("refused: ") === true;
@@ -149,20 +155,21 @@ function listOf(amounts: ResourceList): string {
   return list.length === 0 ? "none" : list.sort().join(" ");
 }
 
-// Who writes the answers down anew is no test, and not counted as one that was skipped.
+// Recording is not a test. It is defined only on request, so that it does not appear as skipped.
 if (server !== undefined)
   describe("A real API server", () => {
-    it("gives its answers anew", { timeout: 600_000 }, async () => {
+    it("records its responses to the manifests", { timeout: 600_000 }, async () => {
       const answers: (readonly string[])[] = [];
-      for (const { manifest } of readCases("refusals.txt")) answers.push(await ask(server ?? "", manifest));
+      for (const { manifest } of readCases("refusals.txt"))
+        answers.push(await submitDryRun(server ?? "", manifest));
       writeFileSync(fileOf("refusals.txt"), withAnswers("refusals.txt", answers));
     });
 
-    it("creates its pods anew in bounded namespaces", { timeout: 600_000 }, async () => {
+    it("records its responses to pods in namespaces with limits", { timeout: 600_000 }, async () => {
       const answers: (readonly string[])[] = [];
       for (const [nth, { bounds, pods }] of readNamespaces().entries()) {
         const manifests = (cases: readonly ApiCase[]) => cases.map(({ manifest }) => manifest);
-        const got = await askForPods(
+        const got = await createPods(
           server ?? "",
           `bounded-${Date.now()}-${nth}`,
           manifests(bounds),

@@ -3,7 +3,7 @@ import { parseCron } from "../../src/kube/read/cron.js";
 import { cronMinutes } from "../../src/kube/read/cron-times.js";
 
 const minuteOf = (text: string) => Date.parse(text) / 60_000;
-/** Due moments between two dates, as text. */
+/** Returns the scheduled times between two dates, as strings. */
 function due(schedule: string, from: string, to: string): string[] {
   const parsed = parseCron(schedule);
   if (parsed === undefined) throw new Error(`${schedule} is a schedule`);
@@ -12,7 +12,7 @@ function due(schedule: string, from: string, to: string): string[] {
   );
 }
 
-describe("a CronJob's schedule", () => {
+describe("a CronJob schedule", () => {
   it.each([
     [
       "*/15 * * * *",
@@ -27,7 +27,7 @@ describe("a CronJob's schedule", () => {
       ["2026-03-02T02:00", "2026-03-03T02:00", "2026-03-04T02:00"],
     ],
     ["30 5,17 29 2 *", "2027-01-01T00:00Z", "2029-01-01T00:00Z", ["2028-02-29T05:30", "2028-02-29T17:30"]],
-    // Restricted twice, either day will do.
+    // If both day fields are restricted, a day has to match only one of them.
     ["0 0 13 * FRI", "2026-03-10T00:00Z", "2026-03-21T00:00Z", ["2026-03-13T00:00", "2026-03-20T00:00"]],
     // A star with a step above 1 counts as a restriction in robfig/cron.
     [
@@ -43,7 +43,7 @@ describe("a CronJob's schedule", () => {
       "2027-02-15T00:00Z",
       ["2026-12-01T00:00", "2027-01-01T00:00", "2027-02-01T00:00"],
     ],
-    // From its creation on, whatever the clocks say.
+    // An interval counts from the creation of the CronJob.
     ["@every 90m", "2026-03-02T00:10Z", "2026-03-02T04:00Z", ["2026-03-02T01:40", "2026-03-02T03:10"]],
     ["1,,2 0 2 * *", "2026-03-02T00:00Z", "2026-03-03T00:00Z", ["2026-03-02T00:01", "2026-03-02T00:02"]],
     [
@@ -52,7 +52,7 @@ describe("a CronJob's schedule", () => {
       "2026-03-03T00:00Z",
       ["2026-03-02T01:05", "2026-03-02T01:25", "2026-03-02T01:45"],
     ],
-  ])("%s is due from %s to %s at %j", (schedule, from, to, expected) => {
+  ])("%s, evaluated from %s to %s, fires at %j", (schedule, from, to, expected) => {
     expect(due(schedule, from, to)).toEqual(expected);
   });
 
@@ -68,11 +68,11 @@ describe("a CronJob's schedule", () => {
     "@often",
     "@every now",
     ", * * * *",
-  ])("%s is none", (schedule) => {
+  ])("%s is invalid", (schedule) => {
     expect(parseCron(schedule)).toBeUndefined();
   });
 
-  it("finds each day's date as the calendar has it", () => {
+  it("follows the calendar over a century", () => {
     const daily = parseCron("0 0 1 * *");
     if (daily === undefined) throw new Error("it is a schedule");
     const months = cronMinutes(daily, minuteOf("1999-01-01T00:00Z"), minuteOf("2101-01-01T00:00Z"));

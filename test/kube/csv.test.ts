@@ -17,7 +17,7 @@ const ROWS = [
   ["b", 500, undefined],
 ];
 
-describe("A table reads the same", () => {
+describe("A CSV table gives the same rows", () => {
   it.each([
     ["as it is", "name,cpu,end\na,32000,7\nb,500,\n"],
     ["from a German spreadsheet", "\uFEFFname;cpu;end\r\na;32000;7,0\r\nb;500;\r\n"],
@@ -67,7 +67,7 @@ describe("Errors in a table with quotes", () => {
   });
 });
 
-describe("A cell that may mean two things, or none, is asked about", () => {
+describe("Invalid or ambiguous CSV input", () => {
   it.each([
     ["name;cpu\na;32.000\n", ", without separators: this may be 32 or 32000"],
     ["name;cpu\na;32,500\n", ", without separators: this may be 32500"],
@@ -78,20 +78,20 @@ describe("A cell that may mean two things, or none, is asked about", () => {
     ["name,cpu\na,1.23.456\n", ""],
     ["name,cpu\na,1e-05\n", ""],
     ["name,cpu\na,\n", ""],
-  ])("%j", (text, more) => {
+  ])("is reported for the number in %j", (text, more) => {
     const value = text.split("\n")[1]?.slice(2);
     expect(read(text).told).toEqual([
       `t.csv:2: cpu: expected a whole number of at least 0${more}, got "${value}"`,
     ]);
   });
 
-  it("and so is a row of totals", () => {
+  it("is reported for a totals row", () => {
     expect(read("name,cpu\na,1\nb,2\nTotal,3\n").told).toEqual([
       "t.csv:4: expected a row of the table, found its totals: remove them",
     ]);
   });
 
-  it("and so is a byte of an unknown code page", () => {
+  it("is reported for a byte that is not UTF-8", () => {
     expect(read("name,cpu\nK\uDCF6ln,1\n").told).toEqual([
       "t.csv:2: expected UTF-8, found the byte 0xF6 of another encoding: save the file as UTF-8",
     ]);

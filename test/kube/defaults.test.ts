@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseQuantity, type Quantity } from "../../src/base/units/quantity.js";
 import type { Pod } from "../../src/kube/api/objects.js";
 import { podDeletionCost, preStopSeconds } from "../../src/kube/api/pods.js";
-import { complaintsAbout, objectOf, objectsOf } from "./helpers.js";
+import { messagesFor, objectOf, objectsOf } from "./helpers.js";
 
 const TEMPLATE = "  template:\n    metadata: {labels: {app: a}}\n    spec: {containers: [{name: c}]}\n";
 const OWNER = `metadata: {name: a}\nspec:\n  selector: {matchLabels: {app: a}}\n${TEMPLATE}`;
@@ -15,8 +15,8 @@ function q(text: string): Quantity {
   return parseQuantity(text) ?? -1n;
 }
 
-describe("Defaults of a pod", () => {
-  it("are those of the API server where nothing is given", () => {
+describe("Reading a pod", () => {
+  it("applies the API server's defaults to missing fields", () => {
     expect(
       objectOf("Pod", "apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}]}"),
     ).toEqual({
@@ -48,7 +48,7 @@ describe("Defaults of a pod", () => {
     });
   });
 
-  it("are a name of its own where it has but the beginning of one", () => {
+  it("generates a unique name from generateName", () => {
     const jobs = ["a", "b"].map(
       (image) =>
         `kind: Pod\nmetadata: {generateName: p-}\nspec: {containers: [{name: c, image: ${image}}]}\n`,
@@ -59,7 +59,7 @@ describe("Defaults of a pod", () => {
     ]);
   });
 
-  it("take a missing request from the limit, of init containers too", () => {
+  it("defaults a missing request to the limit, also in init containers", () => {
     const { containers, initContainers } = pod(
       "  containers: [{name: c, resources: {limits: {cpu: 2, memory: 1Gi, example.com/x: 1}, requests: {cpu: 500m}}}]\n" +
         "  initContainers: [{name: i, restartPolicy: Always, resources: {limits: {cpu: 1}}}]\n",
@@ -75,13 +75,13 @@ describe("Defaults of a pod", () => {
     });
   });
 
-  it("let init containers on the host's network name another host port, as the API server does", () => {
+  it("lets an init container use a different hostPort with hostNetwork, as the API server does", () => {
     const init = "  initContainers: [{name: i, ports: [{containerPort: 80, hostPort: 81}]}]\n";
     const { initContainers } = pod(`  hostNetwork: true\n  containers: [{name: c}]\n${init}`).spec;
     expect(initContainers[0]?.ports[0]?.hostPort).toBe(81);
   });
 
-  it("make every port of a pod on the host's network a host port", () => {
+  it("makes every port a host port with hostNetwork", () => {
     const port = { containerPort: 80, hostIP: "", protocol: "TCP", name: "" };
     const spec = "  containers: [{name: c, ports: [{containerPort: 80}]}]\n";
     expect(pod(spec).spec.containers[0]?.ports).toEqual([{ ...port, hostPort: 0 }]);
@@ -91,26 +91,26 @@ describe("Defaults of a pod", () => {
   });
 
   it.each([
-    // Limits of the pod alone: its requests are the limits.
+    // With only pod-level limits, the requests default to the limits.
     ["{limits: {cpu: 2}}", "{}", { cpu: "2" }],
-    // Containers ask for something: their sum, only for cpu and memory.
+    // If containers have requests, their sum is used, but only for CPU and memory.
     [
       "{limits: {cpu: 2}}",
       "{requests: {cpu: 250m, memory: 1Gi, x.io/y: 1}, limits: {x.io/y: 1}}",
       { cpu: "250m", memory: "1Gi" },
     ],
-    // A limit of a container is its request first.
+    // A container's limit first becomes its request.
     ["{limits: {cpu: 2}}", "{limits: {cpu: 500m}}", { cpu: "500m" }],
-    // Without limits of the pod nothing is added.
+    // Without pod-level limits, nothing is added.
     ["{requests: {cpu: 1}}", "{requests: {cpu: 250m, memory: 1Gi}}", { cpu: "1" }],
     ["{requests: {cpu: 1}, limits: {cpu: 2, memory: 2Gi}}", "{}", { cpu: "1", memory: "2Gi" }],
-  ])("fill pod-level resources %s with containers %s", (resources, container, expected) => {
+  ])("defaults the pod-level resources %s from the container resources %s", (resources, container, expected) => {
     const spec = pod(`  resources: ${resources}\n  containers: [{name: c, resources: ${container}}]\n`).spec;
     const amounts = Object.fromEntries(Object.entries(expected).map(([name, text]) => [name, q(text)]));
     expect(spec.resources?.requests).toEqual(amounts);
   });
 
-  it("count an init container with the sidecars before it where that is more", () => {
+  it("counts an init container plus earlier sidecars if that exceeds the running pod's requests", () => {
     const spec = pod(
       "  resources: {limits: {cpu: 10}}\n" +
         "  containers: [{name: c, resources: {requests: {cpu: 1}}}]\n" +
@@ -118,11 +118,11 @@ describe("Defaults of a pod", () => {
         "  - {name: s, restartPolicy: Always, resources: {requests: {cpu: 2}}}\n" +
         "  - {name: i, resources: {requests: {cpu: 3}}}\n",
     ).spec;
-    // Sidecar 2 + init 3 while initialising, sidecar 2 + container 1 afterwards.
+    // The pod needs 2 + 3 cores during initialisation (sidecar and init container), and 2 + 1 afterwards.
     expect(spec.resources?.requests).toEqual({ cpu: q("5") });
   });
 
-  it("are filled in tolerations, spread constraints, affinity and probes", () => {
+  it("applies defaults in tolerations, spread constraints, affinity and probes", () => {
     const { spec } = pod(
       "  containers: [{name: c, readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 5, periodSeconds: 0}}]\n" +
         "  tolerations: [{key: a, value: b}, {operator: Exists}, {key: c, operator: Exists, effect: NoExecute, tolerationSeconds: 5}]\n" +
@@ -167,7 +167,7 @@ describe("Defaults of a pod", () => {
     });
   });
 
-  it("read every probe whole, and how long a preStop hook keeps the container serving", () => {
+  it("reads all probe fields and the duration of a preStop hook", () => {
     const lifecycle = (preStop: string) =>
       pod(`  containers: [{name: c, lifecycle: {preStop: ${preStop}}}]\n`).spec.containers[0]?.preStop;
     expect(lifecycle("{sleep: {seconds: 15}}")).toEqual({ type: "sleep", seconds: 15 });
@@ -191,16 +191,16 @@ describe("Defaults of a pod", () => {
   it.each([
     ["-10", -10],
     ["2147483647", 2_147_483_647],
-    // What Go's strconv would take, but GetDeletionCostFromPodAnnotations refuses, and what it cannot hold.
+    // GetDeletionCostFromPodAnnotations rejects a plus sign, a leading zero and values outside int32.
     ["+5", 0],
     ["05", 0],
     ["2147483648", 0],
     ["low", 0],
-  ])("take the deletion cost %j for %i", (written, cost) => {
+  ])("parses the deletion cost %j as %i", (written, cost) => {
     expect(podDeletionCost({ "controller.kubernetes.io/pod-deletion-cost": written })).toBe(cost);
   });
 
-  it("keep what a snapshot says of a bound pod", () => {
+  it("keeps the node and status of a bound pod from a snapshot", () => {
     const bound = objectOf(
       "Pod",
       "kind: Pod\nmetadata: {name: p, uid: u, deletionTimestamp: t}\nspec: {nodeName: n1, priority: 5, containers: [{name: c}]}\n" +
@@ -212,8 +212,8 @@ describe("Defaults of a pod", () => {
   });
 });
 
-describe("Defaults of workloads", () => {
-  it("are one replica, a quarter of surge and unavailability for a Deployment", () => {
+describe("Reading a workload", () => {
+  it("defaults a Deployment to one replica, 25% maxSurge and 25% maxUnavailable", () => {
     expect(objectOf("Deployment", `apiVersion: apps/v1\nkind: Deployment\n${OWNER}`)).toMatchObject({
       replicas: 1,
       minReadySeconds: 0,
@@ -233,7 +233,7 @@ describe("Defaults of workloads", () => {
     });
   });
 
-  it("are OrderedReady for a StatefulSet, one unavailable for a DaemonSet", () => {
+  it("defaults a StatefulSet to OrderedReady and a DaemonSet to maxUnavailable 1", () => {
     expect(objectOf("StatefulSet", `kind: StatefulSet\n${OWNER}  serviceName: s\n`)).toMatchObject({
       replicas: 1,
       serviceName: "s",
@@ -247,7 +247,7 @@ describe("Defaults of workloads", () => {
     expect(objectOf("ReplicaSet", `kind: ReplicaSet\n${OWNER}  replicas: 3\n`).replicas).toBe(3);
   });
 
-  it("are no pause, no partition, no surge of a DaemonSet, and claims that stay", () => {
+  it("applies defaults for paused, partition, a DaemonSet's maxSurge and claim retention", () => {
     const deployment = `kind: Deployment\n${OWNER}`;
     expect(objectOf("Deployment", deployment)).toMatchObject({ paused: false, progressDeadlineSeconds: 600 });
     expect(objectOf("Deployment", `${deployment}  paused: true\n`).paused).toBe(true);
@@ -261,7 +261,7 @@ describe("Defaults of workloads", () => {
       objectOf("StatefulSet", `${set}  updateStrategy: ${written}\n`).partition;
     expect(update("{rollingUpdate: {partition: 3}}")).toBe(3);
     expect(update("{type: RollingUpdate, rollingUpdate: {}}")).toBe(0);
-    // SetDefaults_StatefulSet leaves rollingUpdate out where only the type is given.
+    // SetDefaults_StatefulSet does not add rollingUpdate if only the type is set.
     expect(update("{type: RollingUpdate}")).toBeUndefined();
     const daemons = `kind: DaemonSet\n${OWNER}  updateStrategy: {rollingUpdate:`;
     expect(objectOf("DaemonSet", `${daemons} {maxSurge: 10%, maxUnavailable: 0}}\n`)).toMatchObject({
@@ -269,13 +269,13 @@ describe("Defaults of workloads", () => {
       maxUnavailable: { absolute: 0 },
     });
     expect(
-      complaintsAbout(`kind: DaemonSet\n${OWNER}  updateStrategy: {rollingUpdate: {maxSurge: 1}}\n`),
+      messagesFor(`kind: DaemonSet\n${OWNER}  updateStrategy: {rollingUpdate: {maxSurge: 1}}\n`),
     ).toEqual([
       "f.yaml:8:46: warning: spec.updateStrategy.rollingUpdate.maxSurge: expected maxUnavailable: 0 beside it, without which the API server refuses this; taken as 0, got 1",
     ]);
   });
 
-  it("take a ReplicationController's selector from its template", () => {
+  it("defaults a ReplicationController's selector to its template's labels", () => {
     const text = `kind: ReplicationController\nmetadata: {name: a}\nspec:\n${TEMPLATE}`;
     expect(objectOf("ReplicationController", text).selector).toEqual({
       matchLabels: { app: "a" },
@@ -291,14 +291,14 @@ describe("Defaults of workloads", () => {
       { parallelism: 2, completions: 4, backoffLimit: 0 },
     ],
     ["  podFailurePolicy: {rules: []}\n", { podReplacementPolicy: "Failed" }],
-  ])("of a Job with %j", (spec, expected) => {
+  ])("applies the defaults of a Job with %j", (spec, expected) => {
     const template = "  template: {spec: {restartPolicy: Never, containers: [{name: c}]}}\n";
     expect(objectOf("Job", `kind: Job\nmetadata: {name: j}\nspec:\n${template}${spec}`)).toMatchObject(
       expected,
     );
   });
 
-  it("let a Job run at once and once, and keep how a snapshot's has ended", () => {
+  it("defaults a Job to unsuspended and NonIndexed, and keeps its status from a snapshot", () => {
     const text =
       "kind: Job\nmetadata: {name: j}\nspec:\n  template: {spec: {restartPolicy: Never, containers: [{name: c}]}}\n";
     expect(objectOf("Job", text)).toMatchObject({
@@ -321,11 +321,11 @@ describe("Defaults of workloads", () => {
       ).status;
     expect(ended("Complete")).toEqual({ finished: "Complete", succeeded: 1, failed: 2 });
     expect(ended("Failed").finished).toBe("Failed");
-    // On its way to failure it still waits for its pods.
+    // A Job with FailureTarget is still waiting for its pods to terminate.
     expect("finished" in ended("FailureTarget")).toBe(false);
   });
 
-  it("leave a Job with parallelism alone without completions: a work queue", () => {
+  it("leaves completions unset in a work-queue Job that sets only parallelism", () => {
     const text =
       "kind: Job\nmetadata: {name: j}\nspec:\n  parallelism: 3\n  template: {spec: {restartPolicy: OnFailure, containers: [{name: c}]}}\n";
     const job = objectOf("Job", text);
@@ -334,8 +334,8 @@ describe("Defaults of workloads", () => {
   });
 });
 
-describe("Defaults of the other kinds", () => {
-  it("are TCP and ClusterIP for a Service, which selects nothing without a selector", () => {
+describe("Reading other kinds", () => {
+  it("defaults a Service to TCP and ClusterIP, and leaves a missing selector unset", () => {
     expect(
       objectOf(
         "Service",
@@ -351,7 +351,7 @@ describe("Defaults of the other kinds", () => {
     ).toBe(false);
   });
 
-  it("tell a headless Service, and one that lists pods which are not ready", () => {
+  it("recognises a headless Service and publishNotReadyAddresses", () => {
     const service = (spec: string) =>
       objectOf("Service", `kind: Service\nmetadata: {name: s}\nspec: ${spec}\n`);
     expect(service("{clusterIP: 10.0.0.1, ports: [{port: 80}]}")).toMatchObject({
@@ -364,7 +364,7 @@ describe("Defaults of the other kinds", () => {
     });
   });
 
-  it("let a Node be ready, with its capacity where allocatable is missing", () => {
+  it("defaults a Node to Ready, and its allocatable to its capacity", () => {
     const text =
       "kind: Node\nmetadata: {name: n1, labels: {a: b}}\nstatus: {capacity: {cpu: 4, memory: 8Gi, pods: 110}}\n";
     expect(objectOf("Node", text)).toMatchObject({
@@ -382,7 +382,7 @@ describe("Defaults of the other kinds", () => {
     });
   });
 
-  it("of PriorityClass, PodDisruptionBudget and Namespace", () => {
+  it("applies the defaults of PriorityClass, PodDisruptionBudget and Namespace", () => {
     const text =
       "kind: PriorityClass\nmetadata: {name: high}\nvalue: 1000\n---\nkind: Namespace\nmetadata: {name: shop}\n---\n" +
       "kind: PodDisruptionBudget\nmetadata: {name: b, namespace: shop}\nspec: {minAvailable: 50%, selector: {}}\nstatus: {disruptionsAllowed: 2, disruptedPods: {p: t}}\n";
@@ -400,7 +400,7 @@ describe("Defaults of the other kinds", () => {
     ]);
   });
 
-  it("reach into Lists, lists of a kind, and lists in lists", () => {
+  it("unpacks Lists, typed lists and nested lists", () => {
     const text =
       "apiVersion: v1\nkind: List\nitems:\n- kind: Namespace\n  metadata: {name: a}\n- kind: List\n  items:\n  - kind: Namespace\n    metadata: {name: b}\n" +
       "---\napiVersion: v1\nkind: NodeList\nitems:\n- metadata: {name: c}\n- metadata: {name: d}\n";

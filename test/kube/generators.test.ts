@@ -34,19 +34,22 @@ const streams = (root = "seed/0"): RandomStreams => new RandomStreams(root);
 describe("Poisson arrivals", () => {
   const list = generateArrivals(arrivals(), streams(), 2 * HOUR);
 
-  it("come at their rate, with gaps as scattered as exponential ones", () => {
-    // 2/s over 7200 s: 14400 expected, standard deviation 120; four of them.
+  it("have the configured rate and exponentially distributed gaps", () => {
+    // At 2/s for 7200 s, the mean is 14400 and the standard deviation is 120. The tolerance is four standard
+    // deviations.
     expect(Math.abs(list.length - 14_400)).toBeLessThan(480);
     const gaps = list.slice(1).map(({ atUs }, i) => atUs - (list[i]?.atUs ?? 0));
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length;
     const variance = gaps.reduce((sum, gap) => sum + (gap - mean) ** 2, 0) / gaps.length;
-    // The coefficient of variation of an exponential is 1; its standard error here is about 1/120.
+    // An exponential distribution has a coefficient of variation of 1. Its standard error here is about
+    // 1/120.
     expect(Math.abs(Math.sqrt(variance) / mean - 1)).toBeLessThan(0.04);
   });
 
-  it("choose classes by weight and draw durations", () => {
+  it("choose classes by weight and sample durations", () => {
     const small = list.filter(({ template: index }) => index === 0);
-    // A share of 3/4 of 14400: standard deviation 0.0036; four of them.
+    // A fraction of 3/4 of 14400 samples has a standard deviation of 0.0036. The tolerance is four standard
+    // deviations.
     expect(Math.abs(small.length / list.length - 0.75)).toBeLessThan(0.0145);
     const mean = small.reduce((sum, { durationUs = 0 }) => sum + durationUs, 0) / small.length;
     expect(Math.abs(mean / (60 * SECOND) - 1)).toBeLessThan(0.04);
@@ -58,13 +61,13 @@ describe("Poisson arrivals", () => {
     ).toBe(true);
   });
 
-  it("are the same for the same seed, others for another seed or name", () => {
+  it("are identical for the same seed, and differ for another seed or name", () => {
     expect(generateArrivals(arrivals(), streams(), 2 * HOUR)).toEqual(list);
     expect(generateArrivals(arrivals(), streams("seed/1"), 2 * HOUR)).not.toEqual(list);
     expect(generateArrivals(arrivals({ name: "other" }), streams(), 2 * HOUR)).not.toEqual(list);
   });
 
-  it("are not moved by draws of others, nor by a shorter horizon", () => {
+  it("are not affected by other random streams or by a shorter horizon", () => {
     const shared = streams();
     generateArrivals(arrivals({ name: "other" }), shared, HOUR);
     shared.counted("elsewhere").uniform(3);
@@ -85,7 +88,7 @@ describe("Poisson arrivals", () => {
 });
 
 describe("Other arrivals", () => {
-  it("come at fixed intervals from the start to before the end", () => {
+  it("occur at fixed intervals from the start until just before the end", () => {
     const process = { kind: "deterministic", intervalUs: 10 * SECOND } as const;
     const times = (change: Partial<ArrivalSpec>): number[] =>
       generateArrivals(arrivals({ process, startUs: 5 * SECOND, ...change }), streams(), 35 * SECOND).map(
@@ -96,7 +99,7 @@ describe("Other arrivals", () => {
     expect(times({ count: 1 })).toEqual([5]);
   });
 
-  it("follow a trace, each time keeping its class when a window cuts the first ones off", () => {
+  it("follow a trace, and keep their classes when a window drops the first ones", () => {
     const process = { kind: "times", atUs: [1, 2, 2, 9] } as const;
     const spec = arrivals({ process, order: "sequence" });
     const short = (list: ReturnType<typeof generateArrivals>): number[][] =>

@@ -5,7 +5,7 @@ import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 
-/** Files in memory, by path. */
+/** Returns a FileSource for in-memory files, keyed by path. */
 export function memorySource(files: Readonly<Record<string, string>>): FileSource {
   const paths = Object.keys(files);
   return {
@@ -24,7 +24,7 @@ export function memorySource(files: Readonly<Record<string, string>>): FileSourc
   };
 }
 
-/** The objects of a text without mistakes. */
+/** Reads the objects in a text, and expects no errors or warnings. */
 export function objectsOf(text: string): KubernetesObject[] {
   const problems = new Problems();
   const objects = readManifests(readYaml(text, "f.yaml", problems), problems);
@@ -32,7 +32,7 @@ export function objectsOf(text: string): KubernetesObject[] {
   return objects;
 }
 
-/** The only object of a text, of that kind. */
+/** Reads the first object in a text, which must have this kind. */
 export function objectOf<Kind extends KubernetesObject["kind"]>(
   kind: Kind,
   text: string,
@@ -42,8 +42,8 @@ export function objectOf<Kind extends KubernetesObject["kind"]>(
   return object as Extract<KubernetesObject, { kind: Kind }>;
 }
 
-/** What a user is told about a text. */
-export function complaintsAbout(text: string): string[] {
+/** Returns the errors and warnings that a user would see for a text. */
+export function messagesFor(text: string): string[] {
   const problems = new Problems();
   readManifests(readYaml(text, "f.yaml", problems), problems);
   return problems.list().map(formatProblem);

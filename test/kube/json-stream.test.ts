@@ -4,15 +4,15 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { type FileSource, fileSource } from "../../src/kube/read/files.js";
-import { JsonCutter } from "../../src/kube/read/json-cutter.js";
 import { readDocuments } from "../../src/kube/read/json-documents.js";
+import { JsonScanner } from "../../src/kube/read/json-scanner.js";
 import { readJsonStream } from "../../src/kube/read/json-stream.js";
 import { loadManifests, readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readSnapshot, readSnapshotFiles } from "../../src/kube/read/snapshot.js";
 import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
 
-/** All that JSON can hold, and what is dear to a reader by brackets: brackets, quotes and escapes in strings. */
+/** Arbitrary strings, including the brackets, quotes and escapes that could confuse a scanner. */
 const text = fc.oneof(
   fc.string({ unit: "binary" }),
   fc.string({ unit: fc.constantFrom('"', "\\", "{", "}", "[", "]", ",", ":", "\n", "é", "€", "😀", "a") }),
@@ -29,7 +29,7 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-/** As JSON with spaces wherever they may be, and characters escaped or not, as `choose` says. */
+/** Serialises data as JSON, using `choose` to pick whitespace and to decide which strings are escaped. */
 function render(data: unknown, choose: (count: number) => number): string {
   const space = (): string => ["", "", "", " ", "\n", "\r\n\t"][choose(6)] ?? "";
   const string = (content: string): string => {
@@ -51,8 +51,8 @@ function render(data: unknown, choose: (count: number) => number): string {
   return space() + write(data) + space();
 }
 
-function* cutAnywhere(bytes: Uint8Array, choose: (count: number) => number): Generator<Uint8Array> {
-  // One buffer for all pieces, as reading from a file has it.
+function* randomChunks(bytes: Uint8Array, choose: (count: number) => number): Generator<Uint8Array> {
+  // Reuse one buffer for all chunks, as reading from a file does.
   const buffer = new Uint8Array(bytes.length + 1);
   for (let at = 0; at < bytes.length; ) {
     const length = Math.min(bytes.length - at, choose(10) === 0 ? 1_000 : 1 + choose(5));
@@ -63,7 +63,7 @@ function* cutAnywhere(bytes: Uint8Array, choose: (count: number) => number): Gen
   }
 }
 
-/** Numbers as a seed gives them; a small generator of its own, since a chooser is called too often for arbitraries. */
+/** Returns a seeded random number generator. It is called too often to use fast-check's arbitraries. */
 function chooser(seed: number): (count: number) => number {
   let state = seed >>> 0;
   return (count) => {
@@ -72,7 +72,7 @@ function chooser(seed: number): (count: number) => number {
   };
 }
 
-/** Reads in pieces of one byte up, lists of more than a few bytes by their items. */
+/** Reads JSON in chunks as small as one byte, and splits any list of more than a few bytes into its items. */
 function stream(
   written: string,
   { seed = 1, wholeLengthMax = 40, reread = false } = {},
@@ -82,7 +82,7 @@ function stream(
   const again = (offset: number, length: number): string =>
     new TextDecoder().decode(bytes.subarray(offset, offset + length));
   const documents = [
-    ...readJsonStream(cutAnywhere(bytes, chooser(seed)), "f.json", problems, {
+    ...readJsonStream(randomChunks(bytes, chooser(seed)), "f.json", problems, {
       wholeLengthMax,
       ...(reread ? { reread: again } : {}),
     }),
@@ -90,16 +90,16 @@ function stream(
   return { documents, told: problems.list().map(formatProblem), problems };
 }
 
-describe("JSON in pieces", () => {
-  it("is cut into the values that JSON.parse reads, with any spaces, escapes and cuts", () => {
+describe("Chunked JSON", () => {
+  it("is split into the values that JSON.parse reads, for any whitespace, escapes and chunk boundaries", () => {
     fc.assert(
       fc.property(fc.array(value, { maxLength: 4 }), fc.integer(), (values, seed) => {
         const choose = chooser(seed);
         const written = values.map((each) => `${render(each, choose)}\n`).join("");
-        const cutter = new JsonCutter(cutAnywhere(new TextEncoder().encode(written), choose));
+        const scanner = new JsonScanner(randomChunks(new TextEncoder().encode(written), choose));
         const read: unknown[] = [];
-        while (cutter.peek() !== -1) {
-          const { kind, text, line, column } = cutter.value();
+        while (scanner.peek() !== -1) {
+          const { kind, text, line, column } = scanner.value();
           expect(kind).toBe("whole");
           expect(
             written
@@ -114,7 +114,7 @@ describe("JSON in pieces", () => {
     );
   });
 
-  it("gives the items of a long list and what else is in it, at whatever length lists are taken apart", () => {
+  it("yields the items and other fields of a long list, for any length threshold", () => {
     fc.assert(
       fc.property(
         fc.array(value, { maxLength: 6 }),
@@ -134,14 +134,14 @@ describe("JSON in pieces", () => {
           if (!apart) expect(frame).toEqual(expected);
           else {
             expect(frame).toEqual({ ...expected, items: [] });
-            expect(put(documents.slice(0, -1))).toEqual(expected.items);
+            expect(reassemble(documents.slice(0, -1))).toEqual(expected.items);
           }
         },
       ),
     );
   });
 
-  it("loses no character at the border of two pieces", () => {
+  it("loses no character at a chunk boundary", () => {
     const written = JSON.stringify({ kind: "List", items: [{ kind: "é€😀".repeat(9) }, { kind: "ü" }] });
     for (let seed = 0; seed < 50; seed++) {
       const { documents } = stream(`\uFEFF${written}`, { seed });
@@ -153,7 +153,7 @@ describe("JSON in pieces", () => {
     }
   });
 
-  it("may hold documents one after the other, each on a line, and with --- between", () => {
+  it("may contain documents that are concatenated, on separate lines or separated by ---", () => {
     const objects = [{ kind: "a" }, { kind: "List", items: [{ kind: "b" }, { kind: "c".repeat(50) }] }];
     const lines = objects.map((each) => JSON.stringify(each));
     for (const between of ["", "\n", "\n---\n", "\r\n\r\n"]) {
@@ -169,8 +169,8 @@ describe("JSON in pieces", () => {
   });
 });
 
-/** Items by their paths, nested lists put together again. */
-function put(documents: readonly YamlDocument[]): unknown[] {
+/** Reassembles items by their paths, including nested lists. */
+function reassemble(documents: readonly YamlDocument[]): unknown[] {
   const root: { items: unknown[] } = { items: [] };
   for (const { data, itemOf } of documents) {
     let at = root as unknown as Record<string, unknown>;
@@ -193,7 +193,7 @@ const NODE = (name: string, cpu: string): object => ({
   status: { allocatable: { cpu, memory: "1Gi", pods: "110" } },
 });
 
-describe("Mistakes in streamed JSON", () => {
+describe("Errors in streamed JSON", () => {
   const lists = JSON.stringify(
     {
       apiVersion: "v1",
@@ -223,7 +223,7 @@ describe("Mistakes in streamed JSON", () => {
   const lineOf = (needle: string, after = ""): number =>
     lists.slice(0, lists.indexOf(needle, lists.indexOf(after))).split("\n").length;
 
-  it("are told with file, line, column and path, as if the file had been read whole", () => {
+  it("have the same file, line, column and path as when the file is read at once", () => {
     const whole = new Problems();
     const from: FileSource = { readFile: () => lists, list: () => undefined };
     readManifests(readDocuments("f.json", from, whole), whole);
@@ -234,7 +234,7 @@ describe("Mistakes in streamed JSON", () => {
     );
   });
 
-  it("name the object's first line where its text is gone and cannot be read again", () => {
+  it("point to the object's first line if its text cannot be read again", () => {
     const duplicate = told(lists, false).find((each) => each.includes("once")) ?? "";
     expect(duplicate).toContain(`says something else at f.json:${lineOf("{", '"kind": "List",')}`);
     expect(duplicate).toMatch(
@@ -242,7 +242,7 @@ describe("Mistakes in streamed JSON", () => {
     );
   });
 
-  it("in the columns of a file of one line count characters, not bytes", () => {
+  it("count columns in characters, not bytes, in a single-line file", () => {
     const [, two = ""] = told(lists, true, 0);
     const line = JSON.stringify(JSON.parse(lists));
     const columns = told(lists, true, 0).map((each) => Number(each.split(":")[2]));
@@ -250,7 +250,7 @@ describe("Mistakes in streamed JSON", () => {
     expect(columns).toContain(line.indexOf('"two"') + 1);
   });
 
-  it("say what was expected where", () => {
+  it("say what was expected at which position", () => {
     const items = (middle: string): string =>
       `{"kind": "List",\n "items": [\n  {"kind": "a", "text": "${"long ".repeat(10)}"},\n${middle}`;
     const cases: readonly [written: string, told: string][] = [
@@ -288,17 +288,17 @@ describe("Mistakes in streamed JSON", () => {
     }
   });
 
-  it("do not hide what stands after them where brackets close, and never end in an exception", () => {
+  it("do not hide later items if the brackets balance, and never throw", () => {
     const { told, documents } = stream(
       `{"kind":"List","items":[{"kind": x},{"kind":"b","text":"${"long ".repeat(9)}"},{"kind": y}]}`,
     );
     expect(told).toHaveLength(2);
     expect(documents.map(({ data }) => (data as { kind: string }).kind)).toEqual(["b", "List"]);
     fc.assert(
-      fc.property(fc.nat(), fc.constantFrom("", ...'{}[],:"\\x1\n'), fc.integer(), (at, planted, seed) => {
+      fc.property(fc.nat(), fc.constantFrom("", ...'{}[],:"\\x1\n'), fc.integer(), (at, inserted, seed) => {
         const cut = at % lists.length;
-        const written = lists.slice(0, cut) + planted + (planted === "" ? "" : lists.slice(cut + 1));
-        // A letter of "List" that is hit leaves JSON, of a kind that has no items.
+        const written = lists.slice(0, cut) + inserted + (inserted === "" ? "" : lists.slice(cut + 1));
+        // Corrupting a letter of "List" leaves valid JSON whose kind is not a list.
         const told = stream(written, { seed }).told.filter((line) => !line.includes("expected a kind"));
         expect(told.length > 0, written).toBe(!isJson(written) && written.trim() !== "");
       }),
@@ -315,10 +315,10 @@ function isJson(written: string): boolean {
   }
 }
 
-describe("Kinds of lists", () => {
+describe("The kind of a list", () => {
   const pod = (name: string): object => ({ metadata: { name }, spec: { containers: [{ name: "c" }] } });
 
-  it("are what items without a kind are, whether they come before the items or after", () => {
+  it("applies to items without a kind, whether it comes before or after them", () => {
     const lists = [
       { kind: "PodList", apiVersion: "v1", metadata: {}, items: [pod("a"), pod("b")] },
       { apiVersion: "v1", items: [pod("a"), pod("b")], kind: "PodList" },
@@ -332,7 +332,7 @@ describe("Kinds of lists", () => {
     }
   });
 
-  it("that are no lists are told, for their items were read", () => {
+  it("is reported if it does not end in List and the items were already read", () => {
     const items = [NODE("a", "1")];
     const after = stream(JSON.stringify({ items, kind: "Basket" }));
     expect(after.told).toEqual([
@@ -343,13 +343,13 @@ describe("Kinds of lists", () => {
   });
 });
 
-describe("Files of any size", () => {
+describe("JSON files", () => {
   const folder = mkdtempSync(join(tmpdir(), "json-stream-"));
   afterAll(() => rmSync(folder, { recursive: true }));
   const list = { apiVersion: "v1", kind: "List", items: [NODE("a", "1"), NODE("b", "1.5"), NODE("c", "?")] };
   const pretty = JSON.stringify(list, null, 4);
 
-  it("read the same as a stream and at once", () => {
+  it("give the same result when streamed and when read at once", () => {
     writeFileSync(join(folder, "list.json"), pretty);
     const from = fileSource(folder);
     const read = (streamedLengthMin: number): [unknown, string[]] => {
@@ -365,7 +365,7 @@ describe("Files of any size", () => {
     );
   });
 
-  it("may hold one object a line", () => {
+  it("may contain one object per line", () => {
     writeFileSync(join(folder, "lines.json"), list.items.map((each) => `${JSON.stringify(each)}\n`).join(""));
     const problems = new Problems();
     const objects = loadManifests(["lines.json"], fileSource(folder), problems);
@@ -373,7 +373,7 @@ describe("Files of any size", () => {
     expect(problems.list().map(formatProblem)).toEqual([expect.stringMatching(/^lines\.json:3:\d+: status/)]);
   });
 
-  it("that are not there, or fail midway, are told", () => {
+  it("are reported if they are missing or reading fails part-way", () => {
     const problems = new Problems();
     expect([...readDocuments("nothing.json", fileSource(folder), problems)]).toEqual([]);
     function* failing(): Generator<Uint8Array> {

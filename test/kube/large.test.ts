@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { JsonPlaces, jsonMistakeOffset } from "../../src/kube/read/json-places.js";
+import { JsonLocator, jsonErrorOffset } from "../../src/kube/read/json-locator.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 
-/** Over a million characters: what is read item by item, and JSON without a search for repeated keys. */
+/** This many items exceed a million characters, above which a YAML list is read item by item. */
 const COUNT = 9_000;
 
 function item(n: number, change: (text: string) => string = (text) => text): string {
@@ -21,7 +21,7 @@ function list(changes: Readonly<Record<number, (text: string) => string>> = {}):
 const LINES_OF_ITEM = 9;
 
 describe("A large list", () => {
-  it("reads the same whether its items are plain or not, and finds places in it", () => {
+  it("gives the same data and correct positions whichever parser reads its items", () => {
     const plain = list();
     const odd = list({
       7: (text) => text.replace("labels:\n      app: web", "labels: {app: web}"),
@@ -36,12 +36,12 @@ describe("A large list", () => {
     expect(second?.data).toEqual(first?.data);
     const last = ["items", COUNT - 1, "spec", "nodeName"];
     expect(first?.positionOf(last)).toEqual({ line: 2 + (COUNT - 1) * LINES_OF_ITEM + 7, column: 15 });
-    // Two lines for the head, one less in item 7, one more before item 9.
+    // The header adds two lines, item 7 is one line shorter, and the comment before item 9 adds one.
     expect(second?.positionOf(last)).toEqual({ line: 4 + (COUNT - 1) * LINES_OF_ITEM + 7, column: 15 });
     expect(first?.positionOf(["items", 3])).toEqual({ line: 3 + 3 * LINES_OF_ITEM, column: 3 });
   });
 
-  it("tells of mistakes in its items by their lines", () => {
+  it("reports errors in its items with their line numbers", () => {
     const problems = new Problems();
     const text = list({
       100: (text) => text.replace("priority: 0", "priority: 0: 1"),
@@ -52,7 +52,7 @@ describe("A large list", () => {
     expect(told[0]).toContain(`f:${2 + 100 * LINES_OF_ITEM + 8}:15: expected well-formed YAML`);
   });
 
-  it("may refer from one item to another", () => {
+  it("may contain an alias that refers to another item", () => {
     const problems = new Problems();
     const text = list({
       1: (text) => text.replace("app: web", "app: &app web"),
@@ -73,7 +73,7 @@ describe("Large JSON", () => {
   }));
   const text = JSON.stringify({ kind: "List", items }, null, 2);
 
-  it("is read, with places", () => {
+  it("is read with correct positions", () => {
     const [document] = readYaml(text, "f.json", new Problems());
     expect(document?.data).toEqual({ kind: "List", items });
     const lines = text.split("\n");
@@ -83,7 +83,7 @@ describe("Large JSON", () => {
     expect(lines[(at?.line ?? 0) - 1]?.slice((at?.column ?? 0) - 1)).toBe('"at": {');
   });
 
-  it("is told to be malformed where it is", () => {
+  it("is reported as malformed at the position of the error", () => {
     const problems = new Problems();
     const lines = text.split("\n");
     const broken = text.replace('"pod \\"15000\\"",', '"pod \\"15000\\""');
@@ -95,14 +95,14 @@ describe("Large JSON", () => {
   });
 });
 
-describe("Places in JSON", () => {
-  it("are where the value at a path stands, in any JSON", () => {
+describe("Offsets in JSON", () => {
+  it("point to the value at a path, for any JSON", () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), fc.constantFrom(undefined, 2), (value, indent) => {
         const text = JSON.stringify({ value }, null, indent);
-        const places = new JsonPlaces(text);
+        const locator = new JsonLocator(text);
         for (const [path, found] of pathsOf(value, ["value"])) {
-          const offset = places.offsetOf(path);
+          const offset = locator.offsetOf(path);
           const written = JSON.stringify(found);
           const isCollection = typeof found === "object" && found !== null;
           const key = path.at(-1);
@@ -119,20 +119,20 @@ describe("Places in JSON", () => {
     );
   });
 
-  it("of mistakes agree with JSON.parse on where well-formed text ends", () => {
+  it("of syntax errors are consistent with JSON.parse", () => {
     fc.assert(
       fc.property(
         fc.jsonValue(),
         fc.nat(),
         fc.constantFrom("", ",", "}", "]", '"', "x", ":"),
-        (value, at, planted) => {
+        (value, at, inserted) => {
           const whole = JSON.stringify({ value });
           const cut = at % (whole.length + 1);
           const text =
-            planted === "" ? whole.slice(0, cut) : whole.slice(0, cut) + planted + whole.slice(cut);
-          const offset = jsonMistakeOffset(text);
+            inserted === "" ? whole.slice(0, cut) : whole.slice(0, cut) + inserted + whole.slice(cut);
+          const offset = jsonErrorOffset(text);
           if (isJson(text)) expect(offset, text).toBe(text.length);
-          if (!isJson(text) && planted === "x" && !insideString(whole, cut))
+          if (!isJson(text) && inserted === "x" && !insideString(whole, cut))
             expect(offset, text).toBeLessThanOrEqual(cut);
         },
       ),

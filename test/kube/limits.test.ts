@@ -1,4 +1,3 @@
-/** LimitRanges and ResourceQuotas as the API server holds pods to them. */
 import { describe, expect, it } from "vitest";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -33,7 +32,7 @@ function requestsOf(objects: readonly KubernetesObject[]) {
 const CPU = 1_000_000_000n;
 
 describe("a LimitRange", () => {
-  it("gives requests and limits to containers that name none", () => {
+  it("sets default requests and limits for containers that have none", () => {
     const item = { type: "Container", defaultRequest: { cpu: "100m" }, default: { cpu: "500m" } };
     const { objects } = admitted([range(item), podJson("a"), podJson("b", { cpu: "1" })]);
     expect(requestsOf(objects)).toEqual([
@@ -42,12 +41,12 @@ describe("a LimitRange", () => {
     ]);
   });
 
-  it("takes the maximum as default limit and request where nothing else is said", () => {
+  it("uses the maximum as the default limit and request if no default is set", () => {
     const { objects } = admitted([range({ type: "Container", max: { cpu: "2" } }), podJson("a")]);
     expect(requestsOf(objects)).toEqual([{ requests: { cpu: 2n * CPU }, limits: { cpu: 2n * CPU } }]);
   });
 
-  it("refuses pods outside of its bounds, in other namespaces none", () => {
+  it("rejects pods outside its bounds, but only in its own namespace", () => {
     const item = { type: "Container", max: { cpu: "500m" } };
     const big = podJson("big", { cpu: "1" });
     const { said } = admitted([range(item), big, podJson("other", { cpu: "1", namespace: "else" })]);
@@ -72,7 +71,7 @@ describe("a ResourceQuota", () => {
     },
   };
 
-  it("leaves a workload as many pods as it allows, and says so", () => {
+  it("limits the pods of a workload and warns about it", () => {
     const { objects, said } = admitted([quota({ "requests.cpu": "2", pods: "9" }), web]);
     expect(objects.find(({ kind }) => kind === "Deployment")).toMatchObject({ replicas: 6 });
     expect(said).toEqual([
@@ -80,7 +79,7 @@ describe("a ResourceQuota", () => {
     ]);
   });
 
-  it("demands that pods say what it bounds", () => {
+  it("requires pods to specify the resources that it limits", () => {
     const { said } = admitted([quota({ memory: "1Gi" }), web]);
     expect(said[0]).toContain("0 of 10 pods are created: failed quota: team: must specify memory");
   });

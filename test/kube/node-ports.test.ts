@@ -1,4 +1,3 @@
-/** Node ports of Services as the API server gives them out: 2,768 of them. */
 import { describe, expect, it } from "vitest";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -14,7 +13,7 @@ function problemsOf(services: readonly string[]): string[] {
 }
 
 describe("node ports", () => {
-  it("are 2,768 for the whole cluster, and the Service after that is refused", () => {
+  it("are limited to 2,768 per cluster, and the next one is rejected", () => {
     const ports = (count: number) =>
       `{ type: NodePort, ports: [${Array.from({ length: count }, (_, port) => `{ name: p${port}, port: ${port + 1} }`).join(", ")}] }`;
     expect(problemsOf([ports(2000), ports(768)])).toEqual([]);
@@ -25,9 +24,9 @@ describe("node ports", () => {
     ]);
   });
 
-  it("are refused outside of the range and where another Service has them", () => {
-    const asking = (port: number) => `{ type: NodePort, ports: [{ port: 80, nodePort: ${port} }] }`;
-    expect(problemsOf([asking(30_080), asking(30_080), asking(8080)])).toEqual([
+  it("are rejected if they are out of range or allocated to another Service", () => {
+    const serviceWith = (port: number) => `{ type: NodePort, ports: [{ port: 80, nodePort: ${port} }] }`;
+    expect(problemsOf([serviceWith(30_080), serviceWith(30_080), serviceWith(8080)])).toEqual([
       expect.stringContaining("expected a node port of its own: default/s0 has it already, got 30080"),
       expect.stringContaining("expected a port from 30000 to 32767, got 8080"),
     ]);

@@ -29,8 +29,8 @@ function pods(text: string) {
   return { pods: readOpenbPods(text, "pods.csv", problems), told: problems.list().map(formatProblem) };
 }
 
-describe("openb's tables", () => {
-  it("become nodes with their GPUs in thousandths and a label for the model", () => {
+describe("The openb tables", () => {
+  it("give nodes with GPUs in thousandths and a label for the model", () => {
     const read = nodes(`${NODE_HEADER}\na,32000,262144,0,\nb,96000,393216,8,G2\n`);
     expect(read.told).toEqual([]);
     const [a, b] = openbNodeObjects(read.nodes);
@@ -44,7 +44,7 @@ describe("openb's tables", () => {
     expect(b?.metadata.labels[GPU_MODEL_LABEL]).toBe("G2");
   });
 
-  it("become pods that ask for shares of GPUs, on certain models where the trace says so", () => {
+  it("give pods that request fractions of GPUs, restricted to the models that the trace lists", () => {
     const { pods: read, told } = pods(
       `${POD_HEADER}\np,4000,0,1,460,V100M16|V100M32|V100M16,LS,Running,5,105,15\nq,2000,1024,2,1000,,BE,Pending,7,9,\nr,1000,1,0,0,T4,BE,Failed,8,9,8\n`,
     );
@@ -68,7 +68,7 @@ describe("openb's tables", () => {
     expect(r && "affinity" in r).toBe(false);
   });
 
-  it("arrive at a fixed spacing for ever, or at their own times for as long as they ran", () => {
+  it("give arrivals at a fixed interval that run forever, or at the recorded times with the recorded durations", () => {
     const { pods: read } = pods(
       `${POD_HEADER}\np,1,0,0,0,,LS,Running,50,150,60\nq,1,0,0,0,,BE,Pending,7,9,\n`,
     );
@@ -91,7 +91,7 @@ describe("openb's tables", () => {
     ]);
   });
 
-  it("tell of mistakes with file and line", () => {
+  it("report errors with file and line", () => {
     expect(
       nodes(`${NODE_HEADER}\na,32000,1,0,\nb,x,1,0,\nc,1,1\nd,1,1,"2,T4\n\ne,1,1,2,\n,1,1,0,\n`).told,
     ).toEqual([
@@ -115,7 +115,7 @@ describe("openb's tables", () => {
     );
   });
 
-  it("may lack the columns that only some lists have", () => {
+  it("may omit the optional columns", () => {
     const { pods: read, told } = pods(
       "name,cpu_milli,memory_mib,num_gpu,gpu_milli,creation_time,deletion_time\r\np,1,2,1,1500,3,4\r\n",
     );
@@ -135,23 +135,28 @@ describe("openb's tables", () => {
   });
 });
 
-describe("The sample in openb's format", () => {
+describe("The generated sample in the openb format", () => {
   const sample = generateOpenbSample(
     { nodes: 40, pods: 400, spanSeconds: 3600 },
     new RandomStreams("sample"),
   );
 
-  it("reads without mistakes and has the trace's mixture, roughly", () => {
+  it("has no errors and roughly the same mix of pods as the trace", () => {
     const read = nodes(sample.nodeList);
     const { pods: list, told } = pods(sample.podList);
     expect([...read.told, ...told]).toEqual([]);
     expect(read.nodes).toHaveLength(40);
     expect(list).toHaveLength(400);
-    const share = (of: (pod: (typeof list)[number]) => boolean): number => list.filter(of).length / 400;
-    // Of the trace's pods 13 % ask for no GPU, 38 % for a part of one, 48 % for one; four standard deviations each.
-    expect(Math.abs(share(({ gpus }) => gpus === 0) - 0.13)).toBeLessThan(0.07);
-    expect(Math.abs(share(({ gpuMilli, gpus }) => gpus === 1 && gpuMilli < 1000) - 0.38)).toBeLessThan(0.1);
-    expect(Math.abs(share(({ gpuMilli, gpus }) => gpus === 1 && gpuMilli === 1000) - 0.48)).toBeLessThan(0.1);
+    const fraction = (of: (pod: (typeof list)[number]) => boolean): number => list.filter(of).length / 400;
+    // In the trace, 13% of pods request no GPU, 38% part of one and 48% exactly one. Each tolerance is four
+    // standard deviations.
+    expect(Math.abs(fraction(({ gpus }) => gpus === 0) - 0.13)).toBeLessThan(0.07);
+    expect(Math.abs(fraction(({ gpuMilli, gpus }) => gpus === 1 && gpuMilli < 1000) - 0.38)).toBeLessThan(
+      0.1,
+    );
+    expect(Math.abs(fraction(({ gpuMilli, gpus }) => gpus === 1 && gpuMilli === 1000) - 0.48)).toBeLessThan(
+      0.1,
+    );
     expect(
       list.every(
         ({ creationSeconds, deletionSeconds }) => creationSeconds < 3600 && deletionSeconds > creationSeconds,
@@ -159,7 +164,7 @@ describe("The sample in openb's format", () => {
     ).toBe(true);
   });
 
-  it("is the same for the same seed and another for another", () => {
+  it("is identical for the same seed and differs for another seed", () => {
     const size = { nodes: 40, pods: 400, spanSeconds: 3600 };
     expect(generateOpenbSample(size, new RandomStreams("sample"))).toEqual(sample);
     expect(generateOpenbSample(size, new RandomStreams("other")).podList).not.toBe(sample.podList);
@@ -173,7 +178,7 @@ if (absent) console.warn("skipped: the openb trace is not at ../shared/traces/op
 describe.skipIf(absent)("The real openb trace", () => {
   const text = (name: string): string => readFileSync(new URL(name, TRACES), "utf8");
 
-  it("has the nodes that are published", () => {
+  it("has the published nodes", () => {
     const all = nodes(text("openb_node_list_all_node.csv"));
     expect(all.told).toEqual([]);
     expect(all.nodes).toHaveLength(1523);
@@ -187,7 +192,7 @@ describe.skipIf(absent)("The real openb trace", () => {
     expect(total(({ memoryMib }) => memoryMib)).toBe(503_828_480);
   });
 
-  it("has the pods that are published", () => {
+  it("has the published pods", () => {
     const { pods: list, told } = pods(text("openb_pod_list_default.csv"));
     expect(told).toEqual([]);
     expect(list).toHaveLength(8152);
@@ -200,7 +205,7 @@ describe.skipIf(absent)("The real openb trace", () => {
     expect(list.every(({ models }) => models.length === 0)).toBe(true);
   });
 
-  it("needs about 66 GPUs at its peak when its own lifetimes are honoured", () => {
+  it("needs about 66 GPUs at its peak with the recorded lifetimes", () => {
     const { pods: list } = pods(text("openb_pod_list_default.csv"));
     const spec = openbArrivals("openb", list, { kind: "lifetimes" });
     const changes = generateArrivals(spec, new RandomStreams("s"), Number.MAX_SAFE_INTEGER)
@@ -223,13 +228,13 @@ describe.skipIf(absent)("The real openb trace", () => {
     expect(peak).toBeLessThan(72);
   });
 
-  it("has pods that only certain models suit in the gpuspec list", () => {
+  it("has pods that are restricted to certain GPU models in the gpuspec list", () => {
     const { pods: list, told } = pods(text("openb_pod_list_gpuspec33.csv"));
     expect(told).toEqual([]);
-    // A third of the GPU pods.
-    const share =
+    // The list restricts a third of the GPU pods.
+    const fraction =
       list.filter(({ models }) => models.length > 0).length / list.filter(({ gpus }) => gpus > 0).length;
-    expect(share).toBeGreaterThan(0.32);
-    expect(share).toBeLessThan(0.35);
+    expect(fraction).toBeGreaterThan(0.32);
+    expect(fraction).toBeLessThan(0.35);
   });
 });

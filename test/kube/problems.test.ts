@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { closestOf, editDistance, formatProblem, Problems, showValue } from "../../src/kube/read/problems.js";
 
 describe("Problems", () => {
-  it("are shown as one line with place, path, expectation, value and suggestion", () => {
+  it("are formatted as one line with position, path, expectation, value and suggestion", () => {
     const message = "expected DoNotSchedule or ScheduleAnyway";
     const whole = {
       file: "shop.yaml",
@@ -44,7 +44,7 @@ describe("Problems", () => {
     ]);
   });
 
-  it("suggest the nearest word, and none where none is near", () => {
+  it("suggest the closest word, and nothing if no word is close", () => {
     expect(closestOf("Deploymnet", ["Pod", "Deployment", "DaemonSet"])).toBe("Deployment");
     expect(closestOf("noschedule", ["NoSchedule", "NoExecute"])).toBe("NoSchedule");
     expect(closestOf("Ingress", ["Pod", "Node", "Service"])).toBeUndefined();
@@ -54,7 +54,7 @@ describe("Problems", () => {
     expect(editDistance("", "abc")).toBe(3);
   });
 
-  it("show long and large values cut", () => {
+  it("truncate long values and summarise collections", () => {
     expect(showValue([1, 2, 3])).toBe("a list of 3");
     expect(showValue([])).toBe("an empty list");
     expect(showValue({ a: 1, b: 2, c: 3, d: 4 })).toBe("a mapping with a, b, c, …");

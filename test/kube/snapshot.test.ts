@@ -4,7 +4,7 @@ import { readSnapshot, renderSnapshot, type Snapshot, topologyOf } from "../../s
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { objectsOf } from "./helpers.js";
 
-/** As `kubectl get nodes,pods,deployments,replicasets,configmaps,namespaces -A -o yaml` prints it, shortened. */
+/** Shortened output of `kubectl get nodes,pods,deployments,replicasets,configmaps,namespaces -A -o yaml`. */
 const SNAPSHOT = `apiVersion: v1
 items:
 - apiVersion: v1
@@ -176,7 +176,7 @@ function read(text: string): { snapshot: Snapshot; told: string[] } {
 describe("A snapshot", () => {
   const { snapshot, told } = read(SNAPSHOT);
 
-  it("gives its objects and bound pods, and names what is left out once a kind", () => {
+  it("gives its objects and bound pods, and lists each ignored kind once", () => {
     expect(snapshot.objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual([
       "Node n1",
       "Node n2",
@@ -194,12 +194,12 @@ describe("A snapshot", () => {
     expect(told).toEqual(["cluster.yaml: warning: left out, deciding nothing here: 2 ConfigMap, 1 Secret"]);
   });
 
-  it("is the same from JSON", () => {
+  it("gives the same result from JSON", () => {
     const [document] = readYaml(SNAPSHOT, "f", new Problems());
     expect(read(JSON.stringify(document?.data, null, 4)).snapshot).toEqual(snapshot);
   });
 
-  it("knows regions and zones from the nodes' labels", () => {
+  it("takes regions and zones from the node labels", () => {
     expect(topologyOf(snapshot.objects)).toEqual({
       regions: [
         { name: "metro", zones: ["production"] },
@@ -209,7 +209,7 @@ describe("A snapshot", () => {
     });
   });
 
-  it("becomes manifests that controllers can start from: no owned pods, no server's fields", () => {
+  it("is rendered as manifests without owned pods or server-side fields", () => {
     const files = renderSnapshot(snapshot);
     expect(files.map(({ path }) => path)).toEqual(["nodes.yaml", "deployments.yaml", "pods.yaml"]);
     const text = files.map((file) => file.text).join("---\n");
@@ -228,7 +228,7 @@ describe("A snapshot", () => {
     expect(again[3]).toMatchObject({ spec: { nodeName: "n1" }, status: { phase: "Running" } });
   });
 
-  it("keeps owned pods where they are on request", () => {
+  it("keeps owned pods on their nodes if requested", () => {
     const text = renderSnapshot(snapshot, { owned: true })
       .map((file) => file.text)
       .join("---\n");
@@ -247,7 +247,7 @@ describe("A snapshot", () => {
     });
   });
 
-  it("keeps how far a Job is, so that a finished one does not begin again", () => {
+  it("keeps a Job's status, so that a finished Job does not run again", () => {
     const text =
       "apiVersion: batch/v1\nkind: Job\nmetadata: {name: backup}\n" +
       "spec: {template: {spec: {restartPolicy: Never, containers: [{name: c}]}}}\n" +
@@ -257,7 +257,7 @@ describe("A snapshot", () => {
     expect(again).toMatchObject({ kind: "Job", status: { finished: "Complete", succeeded: 1, failed: 0 } });
   });
 
-  it("writes the apiVersion that the items of a typed list leave to it", () => {
+  it("writes the apiVersion for items of a typed list", () => {
     const text = JSON.stringify({
       apiVersion: "apps/v1",
       kind: "DeploymentList",
@@ -275,7 +275,7 @@ describe("A snapshot", () => {
     expect(file?.text).toMatch(/^apiVersion: apps\/v1\nkind: Deployment\n/);
   });
 
-  it("is told from a file that holds none", () => {
+  it("is rejected if the file contains no objects", () => {
     expect(read("").told).toEqual([
       "cluster.yaml: expected the output of kubectl get -o yaml or -o json, found no object",
     ]);

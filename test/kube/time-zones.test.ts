@@ -1,10 +1,9 @@
-/** Schedules by the clocks of a time zone: what summer time does to them, held to the dates of the tz database. */
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { parseCron } from "../../src/kube/read/cron.js";
 import { cronMinutes } from "../../src/kube/read/cron-times.js";
 import { findTimeZone, timeZoneNames, toLocalTime } from "../../src/kube/read/time-zones.js";
-import { complaintsAbout } from "./helpers.js";
+import { messagesFor } from "./helpers.js";
 
 const minuteOf = (text: string): number => Date.parse(text) / 60_000;
 
@@ -19,7 +18,7 @@ function runs(schedule: string, zone: string, from: string, to: string): string[
 }
 
 describe("a schedule in a time zone", () => {
-  it("keeps to the clocks on the wall through the year", () => {
+  it("follows local time throughout the year", () => {
     const found = runs("0 2 1 1,7 *", "Europe/Berlin", "2026-01-01T00:00Z", "2026-12-31T00:00Z");
     expect(found).toEqual(["2026-01-01T01:00", "2026-07-01T00:00"]);
     expect(runs("0 9 5 1 *", "Etc/GMT+5", "2026-01-05T00:00Z", "2026-01-06T00:00Z")).toEqual([
@@ -27,7 +26,7 @@ describe("a schedule in a time zone", () => {
     ]);
   });
 
-  it("skips what the clocks skip in spring, and comes twice where they show a time twice", () => {
+  it("does not fire in the hour skipped in spring, and fires twice in the hour repeated in autumn", () => {
     const spring = ["2026-03-07T12:00Z", "2026-03-09T12:00Z"] as const;
     expect(runs("30 2 * * *", "America/New_York", ...spring)).toEqual(["2026-03-09T06:30"]);
     const autumn = ["2026-11-01T00:00Z", "2026-11-02T00:00Z"] as const;
@@ -106,7 +105,7 @@ describe("a schedule in a time zone", () => {
     ).toEqual([]);
   });
 
-  it("is refused where the zone is not known, by name and place", () => {
+  it("is rejected with the name and position of an unknown zone", () => {
     expect(
       ["UTC", "Etc/GMT-14", "Asia/Seoul", "US/Eastern", "Asia/Calcutta", "Factory"].every(isKnownZone),
     ).toBe(true);
@@ -121,13 +120,13 @@ spec:
   timeZone: Mars/Olympus
   jobTemplate: { spec: { template: { spec: { restartPolicy: Never, containers: [{ name: c }] } } } }
 `;
-    const [told = ""] = complaintsAbout(text);
+    const [told = ""] = messagesFor(text);
     expect(told).toMatch(
       /^f\.yaml:6:13: spec\.timeZone: expected an IANA time zone name such as "Europe\/Berlin", got "Mars\/Olympus"$/,
     );
-    expect(complaintsAbout(text.replace("Mars/Olympus", "Australia/Sidney")).join()).toContain(
+    expect(messagesFor(text.replace("Mars/Olympus", "Australia/Sidney")).join()).toContain(
       'such as "Australia/Sydney"',
     );
-    expect(complaintsAbout(text.replace("Mars/Olympus", "Australia/Sydney"))).toEqual([]);
+    expect(messagesFor(text.replace("Mars/Olympus", "Australia/Sydney"))).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Published traces, by rows in their own schemas: what becomes a task, and which rows are named as bad. */
+/** Tests the trace importers with rows in each trace's own schema. */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -19,7 +19,7 @@ function read(name: string, rows: string, types?: string): Read {
   const problems = new RowProblems();
   const machine = { cpuMilli: 10_000, memoryMib: 1_000 };
   const context = { machine, rows: problems, emit: (task: TraceTask) => tasks.push(task) };
-  const play = (text: string, file: string, table: ReturnType<TraceFormat["read"]>): void => {
+  const feed = (text: string, file: string, table: ReturnType<TraceFormat["read"]>): void => {
     const feeder = new LineFeeder(file, problems, table.line);
     feeder.write(new TextEncoder().encode(text.trim()));
     feeder.end();
@@ -27,8 +27,8 @@ function read(name: string, rows: string, types?: string): Read {
   };
   const [first, table] =
     types === undefined ? [undefined, format.read(context)] : (format.types?.read(context) ?? []);
-  if (first !== undefined) play(types ?? "", "types", first);
-  if (table !== undefined) play(rows, "rows", table);
+  if (first !== undefined) feed(types ?? "", "types", first);
+  if (table !== undefined) feed(rows, "rows", table);
   return { tasks, bad: problems.kept.map(formatProblem) };
 }
 
@@ -42,12 +42,13 @@ const task = (more: Partial<TraceTask>): TraceTask => ({
   ...more,
 });
 
-describe("Google's cell of 2011", () => {
-  // time, missing info, job, task, machine, event, user, class, priority, CPU, memory, disk, different machines
+describe("The Google 2011 importer", () => {
+  // The columns are time, missing info, job, task, machine, event, user, class, priority, CPU, memory, disk
+  // and different machines.
   const event = (seconds: number, job: number, type: number, request = "0.1,0.2"): string =>
     `${(600 + seconds) * 1e6},,${job},0,,${type},u,1,2,${request},0.0001,0`;
 
-  it("makes a task of its events, an evicted one with all the time that it ran", () => {
+  it("builds tasks from events, and adds up the running time of an evicted task", () => {
     const rows = [
       event(1, 7, 0),
       event(2, 7, 1),
@@ -59,7 +60,7 @@ describe("Google's cell of 2011", () => {
       event(26, 8, 5), // killed before it ran
       event(30, 9, 0, ","),
       event(31, 9, 1, ","),
-      event(32, 6, 4), // its beginning is not in the trace
+      event(32, 6, 4), // its start is not in the trace
     ];
     expect(read("google-2011", rows.join("\n"))).toEqual({
       tasks: [
@@ -70,7 +71,7 @@ describe("Google's cell of 2011", () => {
     });
   });
 
-  it("names bad rows by file, line, column and value", () => {
+  it("reports invalid rows with file, line, column and value", () => {
     const rows = [event(1, 7, 0), event(2, 7, 9), "1,2,3", event(3, 7, 0).replace("0.2", "much")];
     expect(read("google-2011", rows.join("\n")).bad).toEqual([
       'rows:2: event type: expected an event from 0 to 8, got "9"',
@@ -80,20 +81,20 @@ describe("Google's cell of 2011", () => {
   });
 });
 
-describe("Google's cells of 2019", () => {
-  const wanted = [task({ atSeconds: 0, seconds: 60, cpuMilli: 500, memoryMib: 250, priority: 103 })];
+describe("The Google 2019 importer", () => {
+  const expected = [task({ atSeconds: 0, seconds: 60, cpuMilli: 500, memoryMib: 250, priority: 103 })];
 
-  it("are read as a table with a header", () => {
+  it("reads CSV with a header", () => {
     const rows = `time,type,collection_id,collection_type,priority,instance_index,resource_request.cpus,resource_request.memory
 0,0,5,0,103,3,0.05,0.25
 0,1,5,0,103,3,0.05,0.25
 600000000,3,5,0,103,3,0.05,0.25
 610000000,3,6,1,103,0,0.5,0.5
 660000000,6,5,0,103,3,0.05,0.25`;
-    expect(read("google-2019", rows)).toEqual({ tasks: wanted, bad: [] });
+    expect(read("google-2019", rows)).toEqual({ tasks: expected, bad: [] });
   });
 
-  it("are read as an object a line", () => {
+  it("reads JSON Lines", () => {
     const row = (time: number, type: number): string =>
       JSON.stringify({
         time: String(time),
@@ -103,12 +104,12 @@ describe("Google's cells of 2019", () => {
         priority: "103",
         resource_request: { cpus: 0.05, memory: 0.25 },
       });
-    expect(read("google-2019", [row(0, 0), row(6e8, 3), row(6.6e8, 6)].join("\n")).tasks).toEqual(wanted);
+    expect(read("google-2019", [row(0, 0), row(6e8, 3), row(6.6e8, 6)].join("\n")).tasks).toEqual(expected);
   });
 });
 
-describe("Alibaba's batch tasks of 2018", () => {
-  it("have cores by the hundred, memory by the hundredth, and as many pods as instances", () => {
+describe("The Alibaba 2018 importer", () => {
+  it("reads CPU in hundredths of a core and memory in percent, and creates one pod per instance", () => {
     const rows = `M1,3,j_1,1,Terminated,100,160,50.0,0.5
 task_x,1,j_2,1,Running,200,0,100.0,0.4`;
     expect(read("alibaba-2018", rows)).toEqual({
@@ -139,12 +140,12 @@ describe("quotes in a trace", () => {
   });
 });
 
-describe("Azure's machines for packing", () => {
+describe("The Azure packing importer", () => {
   const types = `id,vmTypeId,machineId,core,memory,hdd,ssd,nic
 0,7,1,0.5,0.25,,0.1,0.1
 1,7,2,0.4,0.2,,0.1,0.1`;
 
-  it("take shares of a machine by their type, from day to day", () => {
+  it("sizes pods by their VM type and reads times in days", () => {
     const rows = `vmId,tenantId,vmTypeId,priority,starttime,endtime
 0,1,7,0,-3.5,0.5
 1,1,7,1,1,
@@ -159,8 +160,8 @@ describe("Azure's machines for packing", () => {
   });
 });
 
-describe("the Standard Workload Format", () => {
-  it("makes pods of a job's processors, no larger than a machine", () => {
+describe("The Standard Workload Format importer", () => {
+  it("splits a job into pods that are no larger than a machine", () => {
     const rows = `; MaxNodes: 128
   1  0  5  60  4 -1 2048  4  100 -1 1 1 1 -1 1 -1 -1 -1
   2 10  5  30 25 -1   -1 -1  100 -1 1 1 1 -1 1 -1 -1 -1
@@ -175,13 +176,13 @@ describe("the Standard Workload Format", () => {
   });
 });
 
-describe("the table of tasks", () => {
+describe("tasks.csv", () => {
   const tasks = Array.from({ length: 40 }, (_, index) =>
     task({ atSeconds: 40 - index, seconds: index, cpuMilli: 100 + index }),
   );
   const table = new TextEncoder().encode(TASKS_HEADER + tasks.map(taskLine).join(""));
 
-  it("comes back as it was written, in order of arrival, whatever the pieces", () => {
+  it("is read back as written, sorted by arrival time, whatever the chunk boundaries", () => {
     const problems = new Problems();
     const pieces = Array.from({ length: Math.ceil(table.length / 7) }, (_, index) =>
       table.subarray(7 * index, 7 * index + 7),
@@ -190,23 +191,23 @@ describe("the table of tasks", () => {
     expect(problems.list()).toEqual([]);
   });
 
-  it("plays the recorded moments with its own tasks, with all in another order, or with drawn ones", () => {
-    const played = (order: "recorded" | "shuffled" | "resampled", replication: number) => {
+  it("is replayed at the recorded times with recorded, shuffled or resampled tasks", () => {
+    const replayed = (order: "recorded" | "shuffled" | "resampled", replication: number) => {
       const spec = taskArrivals("t", readTasks([table], "t", new Problems()), order);
       const arrivals = generateArrivals(spec, new RandomStreams(`r/${replication}`), 1e9);
       expect(arrivals.map(({ atUs }) => atUs / 1e6)).toEqual(tasks.map((_, index) => index + 1));
       return arrivals.map(({ template }) => template);
     };
-    const own = tasks.map((_, index) => index);
-    expect(played("recorded", 1)).toEqual(own);
-    expect(played("shuffled", 1)).not.toEqual(own);
-    expect(played("shuffled", 1)).not.toEqual(played("shuffled", 2));
-    expect([...played("shuffled", 1)].sort((a, b) => a - b)).toEqual(own);
-    expect(new Set(played("resampled", 1)).size).toBeLessThan(40);
-    expect(played("resampled", 1)).not.toEqual(played("resampled", 2));
+    const recordedOrder = tasks.map((_, index) => index);
+    expect(replayed("recorded", 1)).toEqual(recordedOrder);
+    expect(replayed("shuffled", 1)).not.toEqual(recordedOrder);
+    expect(replayed("shuffled", 1)).not.toEqual(replayed("shuffled", 2));
+    expect([...replayed("shuffled", 1)].sort((a, b) => a - b)).toEqual(recordedOrder);
+    expect(new Set(replayed("resampled", 1)).size).toBeLessThan(40);
+    expect(replayed("resampled", 1)).not.toEqual(replayed("resampled", 2));
   });
 
-  it("cuts lines of any system, and the last one without an end", () => {
+  it("is split at LF and CRLF, and may lack a final line ending", () => {
     const lines: string[] = [];
     const rows = new RowProblems();
     const feeder = new LineFeeder("f", rows, (line) => {

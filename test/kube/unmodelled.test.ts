@@ -4,7 +4,7 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.js";
 import { writeYaml } from "../../src/kube/read/yaml.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { complaintsAbout, memorySource, objectsOf } from "./helpers.js";
+import { memorySource, messagesFor, objectsOf } from "./helpers.js";
 
 const POD = "{metadata: {labels: {app: a}}, spec: {containers: [{name: c}]}}";
 const OWNER = `metadata: {name: a}\nspec: {selector: {matchLabels: {app: a}}, template: ${POD}`;
@@ -18,7 +18,7 @@ function load(files: Readonly<Record<string, string>>, path = ""): { names: stri
   };
 }
 
-describe("A slip in what an object is, which kubectl refuses, is an error", () => {
+describe("A wrong kind or apiVersion", () => {
   it.each([
     [
       "apiVersion: v1\nkind: Deployment",
@@ -37,22 +37,22 @@ describe("A slip in what an object is, which kubectl refuses, is an error", () =
       "kind: Statefulset",
       '1:7: kind: expected a kind that Kubernetes has, got "Statefulset"; did you mean "StatefulSet"?',
     ],
-  ])("%j", (head, told) => {
-    expect(complaintsAbout(`${head}\n${OWNER}}\n`)).toEqual([`f.yaml:${told}`]);
+  ])("is an error in %j", (head, told) => {
+    expect(messagesFor(`${head}\n${OWNER}}\n`)).toEqual([`f.yaml:${told}`]);
   });
 
-  it("but not a kind of an operator's, nor the home that a kind had before", () => {
-    expect(complaintsAbout("apiVersion: example.com/v1\nkind: Deploymnt\nmetadata: {name: a}\n")).toEqual([
+  it("is only a warning for a custom resource or a kind's former API group", () => {
+    expect(messagesFor("apiVersion: example.com/v1\nkind: Deploymnt\nmetadata: {name: a}\n")).toEqual([
       "f.yaml: warning: left out, deciding nothing here: 1 Deploymnt",
     ]);
-    expect(complaintsAbout(`apiVersion: extensions/v1beta1\nkind: Deployment\n${OWNER}}\n`)).toEqual([
+    expect(messagesFor(`apiVersion: extensions/v1beta1\nkind: Deployment\n${OWNER}}\n`)).toEqual([
       'f.yaml:1:13: warning: apiVersion: expected apps/v1: Kubernetes has no Deployment in this version any more; read as if it were, got "extensions/v1beta1"',
     ]);
   });
 });
 
-describe("What is not simulated", () => {
-  it("is counted in one line where it decides nothing, and said by itself where it does", () => {
+describe("Unsupported input", () => {
+  it("is counted in one warning if it has no effect, and gets its own warning otherwise", () => {
     const object = (apiVersion: string, kind: string, name: string, more = ""): string =>
       `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}}\n${more}---\n`;
     const text = [
@@ -63,17 +63,17 @@ describe("What is not simulated", () => {
       object("kafka.strimzi.io/v1beta2", "Kafka", "a", "spec: {kafka: {replicas: 3}}\n"),
       object("cert-manager.io/v1", "Certificate", "a", "spec: {secretName: a}\n"),
     ].join("");
-    expect(complaintsAbout(text)).toEqual([
+    expect(messagesFor(text)).toEqual([
       "f.yaml: warning: left out, deciding nothing here: 2 ConfigMap, 1 Certificate",
       "f.yaml:6:7: warning: kind: CronJob is not simulated: a cluster would run its Jobs by the clock; here their pods never come, unless its annotation seatrial.dev/duration says how long they work (2 times, here first)",
       "f.yaml:18:7: warning: kind: Kafka is not simulated: an operator would make pods of it; here they are missing",
     ]);
   });
 
-  it("may be a field: named once, with what happens instead", () => {
+  it("is reported once for a field, with what happens instead", () => {
     const job = (name: string): string =>
       `apiVersion: batch/v1\nkind: Job\nmetadata: {name: ${name}}\nspec: {completionMode: Indexed, completions: 2, successPolicy: {rules: [{succeededCount: 1}]}, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}\n---\n`;
-    expect(complaintsAbout(job("a") + job("b"))).toEqual([
+    expect(messagesFor(job("a") + job("b"))).toEqual([
       expect.stringContaining(
         "warning: spec.successPolicy: successPolicy is not simulated: the Job ends when all completions are there (2 times, here first)",
       ),
@@ -85,13 +85,13 @@ describe("A field that is not simulated", () => {
   it.each([
     ["StatefulSet", "ordinals: {start: 5}", "ordinals.start is not simulated: pods are numbered from 0"],
     ["StatefulSet", "ordinals: {start: 0}", undefined],
-  ])("is named in a %s with %s only where it matters", (kind, field, told) => {
+  ])("is reported in a %s with %s only if it changes the result", (kind, field, told) => {
     const text = `apiVersion: apps/v1\nkind: ${kind}\n${OWNER}, ${field}}\n`;
-    expect(complaintsAbout(text)).toEqual(told === undefined ? [] : [expect.stringContaining(told)]);
+    expect(messagesFor(text)).toEqual(told === undefined ? [] : [expect.stringContaining(told)]);
   });
 });
 
-describe("An autoscaler's target", () => {
+describe("The target of an autoscaler", () => {
   const replicas = (written: string, range: string): unknown => {
     const text =
       `apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: a}\n` +
@@ -103,7 +103,7 @@ describe("An autoscaler's target", () => {
     const target = objects.find((object) => object.kind === "Deployment");
     return target?.replicas;
   };
-  it("has its minimum of replicas, at most its maximum, and none where it has none", () => {
+  it("is clamped between minReplicas and maxReplicas, unless it has 0 replicas", () => {
     expect(replicas("", "minReplicas: 3, maxReplicas: 9")).toBe(3);
     expect(replicas(", replicas: 5", "minReplicas: 3, maxReplicas: 9")).toBe(5);
     expect(replicas(", replicas: 12", "maxReplicas: 9")).toBe(9);
@@ -111,11 +111,11 @@ describe("An autoscaler's target", () => {
   });
 });
 
-describe("Manifests of a folder", () => {
+describe("The manifests in a folder", () => {
   const namespace = (labels: string): string =>
     `kind: Namespace\nmetadata: {name: shop, labels: {${labels}}}\n`;
 
-  it("may bring the same object more than once; of a Namespace the last counts, as with kubectl apply", () => {
+  it("may repeat an object, and the last copy of a Namespace wins as with kubectl apply", () => {
     const pod = "kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c, image: i}]}\n";
     const files = {
       "a.yaml": `${namespace("a: b")}---\n${pod}`,
@@ -127,7 +127,7 @@ describe("Manifests of a folder", () => {
     expect(shop?.metadata.labels).toEqual({ a: "c" });
   });
 
-  it("say where they are still to be made, and by which command", () => {
+  it("are reported with the command to render them if they are a chart or a kustomization", () => {
     const files = {
       "web/Chart.yaml": "name: web\n",
       "web/templates/web.yaml": "kind: {{ .Values.kind }}\n",
@@ -155,7 +155,7 @@ describe("Manifests of a folder", () => {
   });
 });
 
-describe("Storage that the objects ask for and do not bring", () => {
+describe("Storage that objects need but the manifests lack", () => {
   const CLAIMS = `apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: db, namespace: shop}
@@ -168,7 +168,7 @@ spec:
   - {metadata: {name: none}, spec: {accessModes: [ReadWriteOnce], storageClassName: "", resources: {requests: {storage: 1Gi}}}}
 `;
 
-  it("is named once each, and nothing is missing any more with what is assumed", () => {
+  it("is reported once per missing object, and the assumed objects supply all of it", () => {
     const objects = objectsOf(CLAIMS);
     expect(missingStorage(objects).map(describeMissing)).toEqual([
       "StatefulSet shop/db claims storage without naming a class, and there is no default StorageClass: its pods wait for ever",

@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../src/base/units/quantity.js";
 import { Problems } from "../../src/kube/read/problems.js";
 import { readSnapshot, renderSnapshot } from "../../src/kube/read/snapshot.js";
-import { complaintsAbout, objectOf } from "./helpers.js";
+import { messagesFor, objectOf } from "./helpers.js";
 
 const GI = parseQuantity("1Gi") ?? -1n;
 const META = { namespace: "", uid: "", labels: {}, annotations: {}, ownerReferences: [] };
 const CLAIM = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}";
 
-describe("volume objects", () => {
-  it("a claim as kubectl shows it, bound", () => {
+describe("Reading volume objects", () => {
+  it("reads a bound claim as kubectl prints it", () => {
     const text = `
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -37,7 +37,7 @@ status: {phase: Bound, accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}}`;
     });
   });
 
-  it("a claim as its author writes it has no phase and may name no class; the annotation of old names it first", () => {
+  it("reads a claim without a phase or class, and prefers the legacy class annotation", () => {
     const claim = (rest: string) =>
       objectOf("PersistentVolumeClaim", `kind: PersistentVolumeClaim\nmetadata: {name: data${rest}`);
     const plain = claim(`}\nspec: {${CLAIM}}`);
@@ -50,7 +50,7 @@ status: {phase: Bound, accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}}`;
     expect(claim(`}\nspec: {${CLAIM}, storageClassName: ""}`).spec.storageClassName).toBe("");
   });
 
-  it("a volume whose plugin a CSI driver took over", () => {
+  it("translates an in-tree volume to its CSI driver", () => {
     const csiOf = (source: string) =>
       objectOf(
         "PersistentVolume",
@@ -67,7 +67,7 @@ status: {phase: Bound, accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}}`;
     expect(csiOf("hostPath: {path: /data}")).toBeUndefined();
   });
 
-  it("a volume in one zone, of a CSI driver", () => {
+  it("reads a zonal CSI volume", () => {
     const text = `
 apiVersion: v1
 kind: PersistentVolume
@@ -99,7 +99,7 @@ status: {phase: Bound}`;
     });
   });
 
-  it("classes, what drivers say of nodes, and attachments", () => {
+  it("reads StorageClasses, CSI objects and VolumeAttachments", () => {
     expect(
       objectOf(
         "StorageClass",
@@ -145,7 +145,7 @@ allowedTopologies: [{matchLabelExpressions: [{key: zone, values: [a, b]}]}]`,
     ).toMatchObject({ attacher: "d", nodeName: "n1", persistentVolumeName: "pv" });
   });
 
-  it("volumes of a pod: claims, ephemeral ones and disks; of others only the name", () => {
+  it("reads a pod's claims, ephemeral volumes and disks, and keeps little of other volumes", () => {
     const pod = objectOf(
       "Pod",
       `kind: Pod
@@ -180,7 +180,7 @@ spec:
     ]);
   });
 
-  it("a StatefulSet's claim templates are volumes of its pods, in place of those of the same name", () => {
+  it("adds a StatefulSet's claim templates to its pods, replacing volumes of the same name", () => {
     const { template } = objectOf(
       "StatefulSet",
       `kind: StatefulSet
@@ -233,11 +233,11 @@ spec:
       "kind: CSINode\nmetadata: {name: n1}\nspec: {drivers: [{name: d, allocatable: {count: -1}}]}",
       "expected a whole number of at least 0, got -1",
     ],
-  ])("mistakes are named: %s", (text, complaint) => {
-    expect(complaintsAbout(text).join("\n")).toContain(complaint);
+  ])("reports the error in %s", (text, message) => {
+    expect(messagesFor(text).join("\n")).toContain(message);
   });
 
-  it("an imported snapshot keeps what its cluster said of claims and volumes", () => {
+  it("keeps the phase of claims and volumes in an imported snapshot", () => {
     const text = `
 kind: List
 items:

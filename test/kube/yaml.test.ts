@@ -19,13 +19,13 @@ function data(text: string): unknown {
   return documents[0]?.data;
 }
 
-function mistakes(text: string): string[] {
+function errorsIn(text: string): string[] {
   const problems = new Problems();
   readYaml(text, "f.yaml", problems);
   return problems.list().map(formatProblem);
 }
 
-/** The rules of go-yaml v2's resolve.go, by hand. */
+/** Expected values, derived from the rules in resolve.go of go-yaml v2. */
 const WORDS: readonly (readonly [written: string, value: unknown])[] = [
   ...["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"].map(
     (word) => [word, true] as const,
@@ -67,10 +67,10 @@ const WORDS: readonly (readonly [written: string, value: unknown])[] = [
   ["+", "+"],
   [".e3", ".e3"],
   ["1.2.3", "1.2.3"],
-  // Sexagesimal numbers of YAML 1.1 are text to go-yaml.
+  // go-yaml reads the sexagesimal numbers of YAML 1.1 as strings.
   ["12:30", "12:30"],
   ["190:20:30", "190:20:30"],
-  // Dates stay text.
+  // Dates stay strings.
   ["2001-01-01", "2001-01-01"],
   ["2001-12-14t21:59:43.10-05:00", "2001-12-14t21:59:43.10-05:00"],
   ["9007199254740993", 9_007_199_254_740_993n],
@@ -81,13 +81,13 @@ const WORDS: readonly (readonly [written: string, value: unknown])[] = [
   ["0.1", 0.1],
 ];
 
-describe("YAML as kubectl reads it", () => {
-  it.each(WORDS)("takes the unquoted %s for %s, in either reader", (written, value) => {
+describe("The YAML reader", () => {
+  it.each(WORDS)("resolves the unquoted %s to %s in both parsers", (written, value) => {
     expect(data(`a: ${written}\n`)).toEqual({ a: value });
     expect(data(`a: ${written}\nb: {}\nc: &anchor 1\n`)).toEqual({ a: value, b: {}, c: 1 });
   });
 
-  it("takes quoted words for text", () => {
+  it("reads quoted scalars as strings", () => {
     expect(data(`a: "yes"\nb: 'on'\nc: "0777"\nd: "~"\ne: ""\n`)).toEqual({
       a: "yes",
       b: "on",
@@ -97,7 +97,7 @@ describe("YAML as kubectl reads it", () => {
     });
   });
 
-  it("turns keys into text", () => {
+  it("converts keys to strings", () => {
     expect(data("y: 1\n2: 2\n1.10: 3\n0x10: 4\n1e6: 5\n")).toEqual({
       true: 1,
       "2": 2,
@@ -105,8 +105,8 @@ describe("YAML as kubectl reads it", () => {
       "16": 4,
       "1000000": 5,
     });
-    expect(mistakes("~: 1\n")).toEqual(["f.yaml:1:1: expected a string as key, got null"]);
-    expect(mistakes("a:\n  ? [b]\n  : 1\n")).toEqual([
+    expect(errorsIn("~: 1\n")).toEqual(["f.yaml:1:1: expected a string as key, got null"]);
+    expect(errorsIn("a:\n  ? [b]\n  : 1\n")).toEqual([
       "f.yaml:2:5: a: expected a string as key, got a list of 1",
     ]);
   });
@@ -119,54 +119,54 @@ describe("YAML as kubectl reads it", () => {
       d: "5",
       e: true,
     });
-    expect(mistakes("a: !!int x\n")).toEqual([
+    expect(errorsIn("a: !!int x\n")).toEqual([
       'f.yaml:1:10: a: expected a value that fits its tag !!int, got "x"',
     ]);
   });
 
-  it("merges in the order written, the first of several mappings winning", () => {
+  it("applies merges in the order written, and lets the first of several mappings win", () => {
     const text =
       "base: &b {k: 1, z: 2}\nother: &o {k: 5, w: 6}\nm:\n  z: 0\n  <<: *b\n  k: 9\np:\n  <<: [*b, *o]\n";
     expect(data(text)).toMatchObject({ m: { z: 2, k: 9 }, p: { k: 1, z: 2, w: 6 } });
     expect(data('"<<": 1\n')).toEqual({ "<<": 1 });
-    expect(mistakes("a:\n  <<: 5\n")[0]).toContain(
+    expect(errorsIn("a:\n  <<: 5\n")[0]).toContain(
       "f.yaml:2:7: a: expected a mapping, or a list of mappings",
     );
   });
 
   it("expands aliases", () => {
     expect(data("a: &x [1, 2]\nb: *x\n")).toEqual({ a: [1, 2], b: [1, 2] });
-    expect(mistakes("a: *nope\n")).toEqual([
+    expect(errorsIn("a: *nope\n")).toEqual([
       "f.yaml:1:4: a: expected an anchor &nope before the alias *nope",
     ]);
-    expect(mistakes("a: &x {b: *x}\n")).toEqual([
+    expect(errorsIn("a: &x {b: *x}\n")).toEqual([
       "f.yaml:1:11: a.b: expected an anchor that does not contain its own alias *x",
     ]);
   });
 
-  it("stops at a bomb of aliases", () => {
+  it("rejects an alias bomb", () => {
     const levels = Array.from(
       { length: 9 },
       (_, n) => `l${n + 1}: &l${n + 1} [${Array(9).fill(`*l${n}`).join(", ")}]`,
     );
-    expect(mistakes(`l0: &l0 [x, x]\n${levels.join("\n")}\n`)).toEqual([
+    expect(errorsIn(`l0: &l0 [x, x]\n${levels.join("\n")}\n`)).toEqual([
       "f.yaml:1:1: expected fewer aliases: the document is mostly their expansion",
     ]);
   });
 
-  it("refuses a key given twice, and names its second place", () => {
-    expect(mistakes("a:\n  b: 1\n  c: 2\n  b: 3\n")).toEqual([
+  it("rejects a duplicate key and reports its second occurrence", () => {
+    expect(errorsIn("a:\n  b: 1\n  c: 2\n  b: 3\n")).toEqual([
       'f.yaml:4:3: a.b: expected each key once, "b" is here again',
     ]);
-    expect(mistakes("y: 1\ntrue: 2\n")).toEqual([
+    expect(errorsIn("y: 1\ntrue: 2\n")).toEqual([
       'f.yaml:2:1: true: expected each key once, "true" is here again',
     ]);
-    expect(mistakes('{"a": 1, "a": 2}')).toEqual([
+    expect(errorsIn('{"a": 1, "a": 2}')).toEqual([
       'f.yaml:1:10: a: expected each key once, "a" is here again',
     ]);
   });
 
-  it("splits documents, leaves empty ones out and counts lines through them", () => {
+  it("splits documents, skips empty ones and keeps line numbers", () => {
     const documents = read("# one\na: 1\n--- # two\n---\nb: 2\n...\n---\nc: |\n  ---\n  x\n--- {d: 4}\n");
     expect(documents.map(({ data }) => data)).toEqual([{ a: 1 }, { b: 2 }, { c: "---\nx\n" }, { d: 4 }]);
     expect(documents.map(({ data, positionOf }) => positionOf(Object.keys(data as object)).line)).toEqual([
@@ -176,7 +176,7 @@ describe("YAML as kubectl reads it", () => {
     expect(read("---\n---\n# only a comment\n")).toEqual([]);
   });
 
-  it("keeps on after a malformed document", () => {
+  it("continues after a malformed document", () => {
     const problems = new Problems();
     const documents = readYaml("a: [1\n---\nb: 2\n---\nc: 'x\n", "f.yaml", problems);
     expect(documents.map(({ data }) => data)).toEqual([{ b: 2 }]);
@@ -192,11 +192,11 @@ describe("YAML as kubectl reads it", () => {
     ["a: \x01\n", 'f.yaml:1:4: expected text, found the control character "\\u0001"'],
     ["a: .inf\n", 'f.yaml:1:4: a: expected a finite number, got ".inf"'],
     ["a: `x`\n", "f.yaml:1:4: expected well-formed YAML: plain value cannot start with reserved character `"],
-  ])("says what is wrong with %j", (text, message) => {
-    expect(mistakes(text)[0]).toBe(message);
+  ])("reports the error in %j", (text, message) => {
+    expect(errorsIn(text)[0]).toBe(message);
   });
 
-  it("accepts JSON, a byte order mark, Windows line ends", () => {
+  it("accepts JSON, a byte-order mark and Windows line endings", () => {
     expect(data('{\n\t"a": [1, true, null, "x\\u00e9"],\n\t"b": {"y": 1e3}\n}\n')).toEqual({
       a: [1, true, null, "xé"],
       b: { y: 1000 },
@@ -204,27 +204,27 @@ describe("YAML as kubectl reads it", () => {
     expect(data("\uFEFFa: 1\r\nb:\r\n  - yes\r\n")).toEqual({ a: 1, b: [true] });
   });
 
-  it("finds scalars, keys of collections, list items and the nearest parent of what is missing", () => {
+  it("locates scalars, keys of collections, list items and the nearest parent of a missing path", () => {
     const text = 'a: 1\nb:\n  c:\n    - x\n    - d: "y"\n  e: {f: 2}\nbase: &k {z: 1}\nm:\n  <<: *k\n';
     const [document] = read(text);
-    const place = (...path: (string | number)[]): string => {
+    const position = (...path: (string | number)[]): string => {
       const { line, column } = document?.positionOf(path) ?? { line: 0, column: 0 };
       return `${line}:${column}`;
     };
-    expect(place("a")).toBe("1:4");
-    expect(place("b")).toBe("2:1");
-    expect(place("b", "c", 0)).toBe("4:7");
-    expect(place("b", "c", 1)).toBe("5:7");
-    expect(place("b", "c", 1, "d")).toBe("5:10");
-    expect(place("b", "e", "f")).toBe("6:10");
-    expect(place("b", "c", 1, "missing")).toBe("5:7");
-    expect(place("b", "missing", "deeper")).toBe("2:1");
-    expect(place("m", "z")).toBe("7:14");
-    expect(place()).toBe("1:1");
+    expect(position("a")).toBe("1:4");
+    expect(position("b")).toBe("2:1");
+    expect(position("b", "c", 0)).toBe("4:7");
+    expect(position("b", "c", 1)).toBe("5:7");
+    expect(position("b", "c", 1, "d")).toBe("5:10");
+    expect(position("b", "e", "f")).toBe("6:10");
+    expect(position("b", "c", 1, "missing")).toBe("5:7");
+    expect(position("b", "missing", "deeper")).toBe("2:1");
+    expect(position("m", "z")).toBe("7:14");
+    expect(position()).toBe("1:1");
   });
 });
 
-describe("The quick reader", () => {
+describe("The fast parser", () => {
   const word = fc.constantFrom(
     ...'a b key name yes n ~ 1 0777 1.5 1_0 -x -- - ? : # a:b a: a#b a #c \'q\' \'it\'\'s\' "d" "a\\nb" "\\x41" \'open "open {} [] [a] {a: 1} | |- |+ > & * *a &a !t % @ , x,y [ ] { } << = . .. ... --- 1e3 .5 2001-01-01 f:b k:{"a":1} __proto__ toString'.split(
       " ",
@@ -250,25 +250,25 @@ describe("The quick reader", () => {
     );
   const text = fc.array(line, { minLength: 1, maxLength: 5 }).map((lines) => `${lines.join("\n")}\n`);
 
-  it("reads nothing that the complete reader would read otherwise", () => {
+  it("never returns a different result than the full parser", () => {
     let plain = 0;
     fc.assert(
       fc.property(text, (source) => {
-        const quick = readPlainYaml(source);
-        if (quick === undefined) return;
+        const fast = readPlainYaml(source);
+        if (fast === undefined) return;
         plain += 1;
-        // A directive sends the text to the complete reader.
+        // A directive forces the use of the full parser.
         const problems = new Problems();
-        const [complete] = readYaml(`%YAML 1.2\n---\n${source}`, "f.yaml", problems);
+        const [full] = readYaml(`%YAML 1.2\n---\n${source}`, "f.yaml", problems);
         expect(problems.list().map(formatProblem), source).toEqual([]);
-        expect(complete?.data ?? null, source).toEqual(quick.data);
+        expect(full?.data ?? null, source).toEqual(fast.data);
       }),
       { numRuns: 4_000 },
     );
     expect(plain).toBeGreaterThan(100);
   });
 
-  it("reads the style of kubectl, blocks and all, without help", () => {
+  it("handles kubectl's style, including block scalars, without falling back", () => {
     const source = [
       "apiVersion: v1",
       "items:",
@@ -355,20 +355,20 @@ describe("Written YAML", () => {
   });
 });
 
-describe("Text that people bring", () => {
+describe("Pasted or hand-edited YAML", () => {
   const read = (text: string): [unknown, string[]] => {
     const problems = new Problems();
     const documents = readYaml(text, "f.yaml", problems);
     return [documents.map(({ data }) => data), problems.list().map(formatProblem)];
   };
 
-  it("reads the same with an old Mac's line ends and out of a Markdown page", () => {
+  it("is read with classic Mac line endings or inside a Markdown code fence", () => {
     for (const text of ["a: 1\rb:\r- c\r", "```yaml\na: 1\nb:\n- c\n```\n"]) {
       expect(read(text)).toEqual([[{ a: 1, b: ["c"] }], []]);
     }
   });
 
-  it("names what cannot be seen or is no YAML yet, in place of what the parser stumbles over", () => {
+  it("is reported with the real cause if it has tabs, no-break spaces or templates", () => {
     expect(read("a:\n  b:\n\tc: 1\n")[1]).toEqual([
       "f.yaml:3:1: expected well-formed YAML: tabs are not allowed as indentation",
     ]);
@@ -380,7 +380,7 @@ describe("Text that people bring", () => {
     ]);
   });
 
-  it("points at a byte of another code page where it is data, not where it is a comment", () => {
+  it("is rejected for invalid UTF-8 in data, but not in a comment", () => {
     expect(read("# K\uDCF6ln\na: [b, K\uDCF6ln]\n")[1]).toEqual([
       'f.yaml:2:8: a[1]: expected UTF-8, found the byte 0xF6 of another encoding: save the file as UTF-8, got "K\uFFFDln"',
     ]);

@@ -1,6 +1,6 @@
 import { posix, win32 } from "node:path";
 import { describe, expect, it } from "vitest";
-import { namesOf } from "../../src/kube/read/files.js";
+import { candidatePaths } from "../../src/kube/read/files.js";
 import { mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 
@@ -26,13 +26,15 @@ describe("Paths of a scenario", () => {
 
 describe("A path of the user's", () => {
   it("is opened on Windows as it is", () => {
-    expect(namesOf(".", "C:\\Users\\me\\cluster.yaml", win32)).toEqual(["C:\\Users\\me\\cluster.yaml"]);
-    expect(namesOf("base", "a\\b.yaml", win32)).toEqual(["base\\a\\b.yaml"]);
+    expect(candidatePaths(".", "C:\\Users\\me\\cluster.yaml", win32)).toEqual([
+      "C:\\Users\\me\\cluster.yaml",
+    ]);
+    expect(candidatePaths("base", "a\\b.yaml", win32)).toEqual(["base\\a\\b.yaml"]);
   });
 
   it("is elsewhere looked for with slashes too, after a file of that very name", () => {
-    expect(namesOf("base", "a\\b.yaml", posix)).toEqual(["base/a\\b.yaml", "base/a/b.yaml"]);
-    expect(namesOf("base", "/a/b.yaml", posix)).toEqual(["/a/b.yaml"]);
+    expect(candidatePaths("base", "a\\b.yaml", posix)).toEqual(["base/a\\b.yaml", "base/a/b.yaml"]);
+    expect(candidatePaths("base", "/a/b.yaml", posix)).toEqual(["/a/b.yaml"]);
   });
 });
 

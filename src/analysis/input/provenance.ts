@@ -5,7 +5,7 @@ import { dirname, isAbsolute, relative } from "node:path";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { PolicyModel, StudyModel } from "../../cluster/model.js";
-import { chunksOf, type FileSource, namesOf } from "../../kube/read/files.js";
+import { candidatePaths, chunksOf, type FileSource } from "../../kube/read/files.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import type { StudyInputs } from "../results/csv.js";
@@ -143,7 +143,7 @@ function pathFrom(folder: string, path: string): string {
 function hashOf(path: string, from: FileSource): string | null {
   const text = path === "-" ? from.readFile(path) : undefined;
   if (text !== undefined) return createHash("sha256").update(text).digest("hex");
-  const name = namesOf(".", path).find(
+  const name = candidatePaths(".", path).find(
     (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,
   );
   if (name === undefined) return null;

@@ -46,7 +46,7 @@ export function readObjects(
   const claims = new Unmodelled(unmodelled);
   const files = expandPaths(paths, from, problems);
   const objects = readManifests(documentsOf(files, from, problems), problems, {
-    standsStill: true,
+    schedulingOnly: true,
     isSnapshot,
     onUnknown: (object, kind) => {
       if (!claims.sawKind(object, kind)) leftOut.set(kind, (leftOut.get(kind) ?? 0) + 1);

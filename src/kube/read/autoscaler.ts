@@ -1,13 +1,14 @@
-/** What a HorizontalPodAutoscaler does to its target whatever the load: it keeps its replicas within its range. */
+/** A HorizontalPodAutoscaler keeps its target's replicas within its range, whatever the load. */
 import type { HorizontalPodAutoscalerSpec } from "../api/autoscaling.js";
 import type { KubernetesObject } from "../api/objects.js";
 import { isScalable } from "../rules/workload-kinds.js";
 
 /**
- * The target with as many replicas as its autoscaler leaves it within seconds (reconcileAutoscaler in
- * pkg/controller/podautoscaler/horizontal.go). A target of 0 replicas is not scaled.
+ * Returns the target with its replicas clamped to the autoscaler's range, which a real autoscaler does within
+ * seconds (reconcileAutoscaler in pkg/controller/podautoscaler/horizontal.go). A target with 0 replicas is
+ * not scaled.
  */
-export function heldInRange(
+export function clampReplicas(
   target: KubernetesObject,
   { minReplicas, maxReplicas }: Pick<HorizontalPodAutoscalerSpec, "minReplicas" | "maxReplicas">,
 ): KubernetesObject {

@@ -2,7 +2,7 @@
 
 import { MINUTE, parseDuration, SECOND } from "../../base/units/time.js";
 
-/** What a schedule looks like, for messages. */
+/** Describes a valid schedule in error messages. */
 export const CRON_EXPECTED =
   'a schedule such as "*/15 * * * *" or "0 2 * * MON", or a word such as "@hourly"';
 
@@ -12,16 +12,19 @@ export interface CronSchedule {
   readonly days: ReadonlySet<number>;
   readonly months: ReadonlySet<number>;
   readonly weekdays: ReadonlySet<number>;
-  /** Both days of the month and of the week are restricted: either is enough. */
+  /**
+   * True if both the day of the month and the day of the week are restricted. A day then has to match only
+   * one of them.
+   */
   readonly eitherDay: boolean;
 }
 
-/** `@every 90m`: counted from the CronJob's creation, whatever the clocks say. */
+/** A schedule such as `@every 90m`. It counts from the creation of the CronJob and ignores time zones. */
 export interface CronInterval {
   readonly everyMinutes: number;
 }
 
-const WORDS: Readonly<Record<string, string>> = {
+const MACROS: Readonly<Record<string, string>> = {
   "@yearly": "0 0 1 1 *",
   "@annually": "0 0 1 1 *",
   "@monthly": "0 0 1 * *",
@@ -33,7 +36,10 @@ const WORDS: Readonly<Record<string, string>> = {
 const MONTHS = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
 const WEEKDAYS = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
-/** robfig/cron's ConstantDelaySchedule: whole seconds, at least one. */
+/**
+ * Like robfig/cron's ConstantDelaySchedule, the interval is rounded down to whole seconds and is at least one
+ * second.
+ */
 function parseInterval(text: string): CronInterval | undefined {
   const delayUs = parseDuration(text);
   if (delayUs === undefined || text.includes("d")) return undefined;
@@ -42,10 +48,10 @@ function parseInterval(text: string): CronInterval | undefined {
 
 const EVERY = "@every ";
 
-/** undefined where the text is no schedule. */
+/** Returns undefined if the text is not a valid schedule. */
 export function parseCron(text: string): CronSchedule | CronInterval | undefined {
   if (text.startsWith(EVERY)) return parseInterval(text.slice(EVERY.length));
-  const fields = (WORDS[text.trim()] ?? text).trim().split(/\s+/);
+  const fields = (MACROS[text.trim()] ?? text).trim().split(/\s+/);
   const [minute = "", hour = "", day = "", month = "", weekday = ""] = fields;
   if (fields.length !== 5) return undefined;
   const minutes = parseField(minute, 0, 59);
@@ -64,7 +70,7 @@ function isWildcard(field: string): boolean {
   return field.split(",").some((part) => /^[*?](?:\/0*1)?$/.test(part));
 }
 
-/** `a`, `a-b`, `*`, each with an optional `/step`, and lists of them. */
+/** Parses a comma-separated list of `a`, `a-b` and `*`, each with an optional `/step`. */
 function parseField(
   text: string,
   min: number,
@@ -78,20 +84,25 @@ function parseField(
     if (named >= 0) return named + firstName;
     return /^[0-9]+$/.test(word) ? Number(word) : Number.NaN;
   };
-  // Go's FieldsFunc knows no empty parts.
-  for (const part of text.split(",").filter((one) => one !== "")) {
+  // robfig/cron splits with Go's FieldsFunc, which drops empty parts.
+  for (const part of text.split(",").filter((item) => item !== "")) {
     const [range = "", step, ...rest] = part.split("/");
     const [from = "", to, ...more] = range.split("-");
     const all = range === "*" || range === "?";
     const first = all ? min : numberOf(from);
-    // `5/15` runs to the end of the field, `5` is only itself.
+    // `5/15` runs from 5 to the field's maximum, while `5` is a single value.
     const last =
       all || (to === undefined && step !== undefined) ? max : to === undefined ? first : numberOf(to);
-    const by = step === undefined ? 1 : /^[0-9]+$/.test(step) ? Number(step) : 0;
-    if (rest.length > 0 || more.length > 0 || !(by > 0) || !(first >= min && first <= last && last <= max)) {
+    const stepSize = step === undefined ? 1 : /^[0-9]+$/.test(step) ? Number(step) : 0;
+    if (
+      rest.length > 0 ||
+      more.length > 0 ||
+      !(stepSize > 0) ||
+      !(first >= min && first <= last && last <= max)
+    ) {
       return undefined;
     }
-    for (let value = first; value <= last; value += by) values.add(value);
+    for (let value = first; value <= last; value += stepSize) values.add(value);
   }
   return values.size === 0 ? undefined : values;
 }

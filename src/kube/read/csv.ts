@@ -1,6 +1,7 @@
 /**
- * Tables as text, as people, spreadsheets and data frames save them: any of the usual separators, quotes, a title above the
- * header, emptied rows, numbers in the notation of the country. Mistakes are collected by line.
+ * Reads small CSV tables as people, spreadsheets and data frames save them. It accepts the common separators,
+ * quoted cells, a title above the header, blank rows and locale-specific number formats. Errors are collected
+ * with their line numbers.
  */
 import { assert } from "../../base/assert.js";
 import { strayByte, strayByteMessage, withoutFence } from "../../base/units/text.js";
@@ -8,10 +9,10 @@ import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { closestOf, type Problems } from "./problems.js";
 import { lineAndColumn } from "./yaml-parts.js";
 
-/** One row; a cell that is wrong is recorded, turns `ok` false and reads as 0 or "". */
+/** One row of a table. Reading an invalid cell reports an error, sets `ok` to false and returns 0 or "". */
 export class CsvRow {
   ok = true;
-  readonly #wrong = new Set<string>();
+  readonly #invalidColumns = new Set<string>();
   readonly #cells: readonly string[];
   readonly #table: Header;
   readonly #file: string;
@@ -26,11 +27,11 @@ export class CsvRow {
     this.#problems = problems;
   }
 
-  /** Of a cell the first mistake counts: the others follow from it. */
+  /** Reports only the first error for each cell, because later ones follow from it. */
   problem(column: string, message: string): void {
     this.ok = false;
-    if (this.#wrong.has(column)) return;
-    this.#wrong.add(column);
+    if (this.#invalidColumns.has(column)) return;
+    this.#invalidColumns.add(column);
     const value = this.optionalText(column);
     this.#problems.add({
       file: this.#file,
@@ -42,9 +43,9 @@ export class CsvRow {
     });
   }
 
-  /** "" where the column or the cell is empty or missing. */
+  /** Returns "" if the column is missing or the cell is empty. */
   optionalText(column: string): string {
-    return this.#cells[this.#table.columns.get(normalName(column)) ?? -1] ?? "";
+    return this.#cells[this.#table.columns.get(normaliseName(column)) ?? -1] ?? "";
   }
 
   text(column: string): string {
@@ -53,9 +54,9 @@ export class CsvRow {
     return text;
   }
 
-  /** A whole number of at least 0. */
+  /** Reads a non-negative integer. */
   count(column: string): number {
-    const count = countOf(this.optionalText(column), this.#table.separator);
+    const count = parseCount(this.optionalText(column), this.#table.separator);
     if (typeof count === "number") return count;
     this.problem(column, `expected a whole number of at least 0${count}`);
     return 0;
@@ -66,18 +67,18 @@ export class CsvRow {
   }
 }
 
-/** What data frames and databases write for a cell without a value. */
+/** Placeholders that data frames and databases write for a missing value. */
 const MISSING = /^(?:|-|na|n\/a|#n\/a|nan|null|none|\\n)$/i;
 
 interface Header {
   readonly separator: string;
-  /** Column, by its {@link normalName} → its place in a row. */
+  /** Maps each normalised column name to its index. */
   readonly columns: ReadonlyMap<string, number>;
-  /** Cells of a row, without those behind the last name. */
+  /** The number of columns, ignoring trailing columns that have no name. */
   readonly width: number;
 }
 
-/** The rows below the header, which must name `required` in any order. */
+/** Returns the rows below the header. The header must contain the `required` columns, in any order. */
 export function readCsv(
   text: string,
   file: string,
@@ -122,15 +123,18 @@ export function readCsv(
   return rows;
 }
 
-/** How spreadsheets and people name the row of sums below a table. */
+/** Common labels of a spreadsheet's totals row. */
 const TOTALS = /^(?:grand )?total\b|^(?:sum|summe|gesamt|totaal|totale?)$/i;
 
-/** The first of these with which a line names all columns is the table's. */
+/** The table's separator is the first of these that splits some line into all the required columns. */
 const SEPARATORS = [",", ";", "\t", "|"] as const;
-/** Titles, sources and dates that people put above a header take fewer. */
+/** The number of records to search for the header, which may come after a title, a source or a date. */
 const HEADER_LINE_MAX = 20;
 
-/** The header may stand below a title; where no line has all columns, the one that has most of them. */
+/**
+ * Finds the header, which may be below a title. If no line has all required columns, returns the line that
+ * has the most.
+ */
 function findHeader(lines: readonly string[], required: readonly string[]): HeaderMatch {
   let best: HeaderMatch | undefined;
   for (const separator of SEPARATORS) {
@@ -138,7 +142,7 @@ function findHeader(lines: readonly string[], required: readonly string[]): Head
     for (const record of recordsOf(lines, separator)) {
       const width = record.cells.findLastIndex((cell) => cell !== "") + 1;
       const header = { separator, columns: columnsOf(record.cells), width };
-      const missing = required.filter((name) => !header.columns.has(normalName(name)));
+      const missing = required.filter((name) => !header.columns.has(normaliseName(name)));
       if (best === undefined || missing.length < best.missing.length) best = { header, record, missing };
       if (missing.length === 0) return best;
       if (++count === HEADER_LINE_MAX) break;
@@ -155,31 +159,31 @@ interface HeaderMatch {
   readonly missing: readonly string[];
 }
 
-/** Of two columns with one name the first counts. */
+/** If two columns have the same name, the first one is used. */
 function columnsOf(cells: readonly string[]): Map<string, number> {
   const columns = new Map<string, number>();
   for (const [index, cell] of cells.entries()) {
-    const name = normalName(cell);
+    const name = normaliseName(cell);
     if (name !== "" && !columns.has(name)) columns.set(name, index);
   }
   return columns;
 }
 
-/** `Deletion Time` is deletion_time. */
-function normalName(name: string): string {
+/** Normalises a column name, so that `Deletion Time` matches `deletion_time`. */
+function normaliseName(name: string): string {
   return name.toLowerCase().replaceAll(/[\s-]+/g, "_");
 }
 
 interface CsvRecord {
-  /** Without spaces around them. */
+  /** The cells with surrounding whitespace removed. */
   readonly cells: readonly string[];
-  /** From 1; of its first line where a cell has several. */
+  /** The 1-based number of the record's first line. */
   readonly line: number;
   /** If true, `cells` is empty. */
   readonly hasUnclosedQuote: boolean;
 }
 
-/** A quote that is still open after so many lines was not meant to be. */
+/** A quote that is still open after this many lines is treated as an error. */
 const CELL_LINES_MAX = 50;
 
 /** Yields the records of the text. A record spans several lines if a quoted cell contains line breaks. */
@@ -202,19 +206,21 @@ const COUNT_MAX_DIGITS = 15;
 const GROUPED_BY_SPACE = /^[0-9]{1,3}(?:([ \u00A0\u202F'’_])[0-9]{3})(?:\1[0-9]{3})*(?=$|[.,])/;
 
 /**
- * The whole number that a cell means, or what else is to be said of it. Zeros behind a decimal point are nothing (a data
- * frame writes 7 as 7.0 where the column has empty cells). A table with commas between its cells is from where the point is
- * decimal; 32.000 may be both all the same, and is asked about.
+ * Parses a non-negative integer. On failure it returns a suffix for the error message, which may be empty.
+ *
+ * Zeros after a decimal point are ignored, because data frames write 7 as 7.0 in a column with empty cells.
+ * In a comma-separated table, a comma inside a number groups thousands. A value such as 32.000 is ambiguous
+ * in any table and is rejected.
  */
-function countOf(text: string, separator: string): number | string {
+function parseCount(text: string, separator: string): number | string {
   let plain = text.replace(GROUPED_BY_SPACE, (found) => found.replaceAll(/[^0-9]/g, ""));
   const marks = plain.match(/[.,]/g) ?? [];
   const last = marks.at(-1);
   const [first] = marks;
   if (last !== undefined) {
     const isGrouped = /^[0-9]{1,3}(?:[.,][0-9]{3})+$/.test(plain) && first === last;
-    const isClear = separator === "," && last === ",";
-    if (isGrouped && marks.length === 1 && !isClear && Number(plain.replace(last, "")) !== 0) {
+    const isUnambiguous = separator === "," && last === ",";
+    if (isGrouped && marks.length === 1 && !isUnambiguous && Number(plain.replace(last, "")) !== 0) {
       const [whole = "", rest = ""] = plain.split(last);
       const either = Number(rest) === 0 ? `${whole} or ` : "";
       return `, without separators: this may be ${either}${whole}${rest}`;
@@ -229,7 +235,8 @@ function countOf(text: string, separator: string): number | string {
   const scientific = /^([0-9])(?:[.,]([0-9]+))?e\+?([0-9]{1,2})$/i.exec(text);
   if (scientific === null) return "";
   const [, leading = "", decimals = "", exponent = "0"] = scientific;
-  // With fewer digits than the number has, a spreadsheet may have rounded it (1.2E+11); R writes 100000 as 1e+05.
+  // A spreadsheet may have rounded a number that is written with too few digits (1.2E+11). A lower-case e is
+  // accepted, because R writes 100000 as 1e+05.
   const isWhole = decimals.length >= Number(exponent) || text.includes("e");
   const value = Number(`${leading}.${decimals || "0"}e${exponent}`);
   if (isWhole && Number.isSafeInteger(value)) return value;

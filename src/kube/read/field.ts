@@ -1,12 +1,13 @@
 /**
- * Checked access to plain data: a cursor that knows its path, records what is wrong there and goes on with a harmless
- * value. It never throws, so that one pass over a file finds all of its author's mistakes.
+ * Type-checked access to parsed YAML or JSON. A Field knows its path in the document. When a value is
+ * invalid, the Field reports a problem and returns a harmless default. It never throws, so one pass over a
+ * file finds all of its errors.
  */
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../../base/units/quantity.js";
-import { closestOf, OnlyWarnings, Problems, type Severity, withoutRepeats } from "./problems.js";
+import { closestOf, OnlyWarnings, Problems, type Severity, withoutDuplicates } from "./problems.js";
 import type { YamlDocument } from "./yaml-document.js";
 
-/** Where the data comes from and where its mistakes go. */
+/** The document that is being read, and the collector for its problems. */
 export interface FieldSource {
   readonly document: Pick<YamlDocument, "file" | "positionOf">;
   readonly problems: Problems;
@@ -17,7 +18,7 @@ export interface IntegerBounds {
   readonly max?: number;
 }
 
-/** A place in a document. Absent (missing or null, which mean the same in Kubernetes) unless `present`. */
+/** A location in a document and its value. As in Kubernetes, a null value is the same as a missing one. */
 export class Field {
   readonly value: unknown;
   readonly #source: FieldSource;
@@ -35,16 +36,19 @@ export class Field {
     return new Field(document.data, { document, problems }, undefined, "");
   }
 
-  /** Reads this place by several readers that may stumble over the same: what they find is told without repeats. */
-  tellOnce<Value>(read: (field: Field) => Value): Value {
+  /**
+   * Runs `read` and reports its problems without duplicates. Use it when several readers may find the same
+   * error.
+   */
+  withoutDuplicateProblems<Value>(read: (field: Field) => Value): Value {
     const found = new Problems();
     const source = { document: this.#source.document, problems: found };
     const value = read(new Field(this.value, source, this.#parent, this.#step));
-    for (const problem of withoutRepeats(found.list())) this.#source.problems.add(problem);
+    for (const problem of withoutDuplicates(found.list())) this.#source.problems.add(problem);
     return value;
   }
 
-  /** The same place, where what is wrong is worth no more than a warning. */
+  /** Returns the same field, but with every problem reported as a warning. */
   onlyWarning(): Field {
     const { document, problems } = this.#source;
     const source = { document, problems: new OnlyWarnings(problems) };
@@ -55,7 +59,7 @@ export class Field {
     return this.value !== undefined && this.value !== null;
   }
 
-  /** The member `key`; absent also where this field is absent. A mapping is expected here. */
+  /** Returns the member `key`. The result is absent if this field is absent or is not a mapping. */
   at(key: string): Field {
     const members = this.value;
     if (
@@ -69,17 +73,17 @@ export class Field {
     return new Field(undefined, this.#source, this, key);
   }
 
-  /** `at` through several members. */
+  /** Follows several keys, like repeated calls of `at`. */
   in(...keys: readonly string[]): Field {
     let field: Field = this;
     for (const key of keys) field = field.at(key);
     return field;
   }
 
-  /** Records a problem here. `value` is shown unless told otherwise. */
+  /** Reports a problem at this field. The message includes the value unless `hideValue` is set. */
   problem(
     message: string,
-    more: { suggestion?: string | undefined; severity?: Severity; hideValue?: boolean } = {},
+    options: { suggestion?: string | undefined; severity?: Severity; hideValue?: boolean } = {},
   ): void {
     const path = this.path();
     const { document, problems } = this.#source;
@@ -89,10 +93,10 @@ export class Field {
       line,
       column,
       path: formatPath(path),
-      ...(more.hideValue === true || this.value === undefined ? {} : { value: this.value }),
+      ...(options.hideValue === true || this.value === undefined ? {} : { value: this.value }),
       message,
-      ...(more.suggestion === undefined ? {} : { suggestion: more.suggestion }),
-      severity: more.severity ?? "error",
+      ...(options.suggestion === undefined ? {} : { suggestion: options.suggestion }),
+      severity: options.severity ?? "error",
     });
   }
 
@@ -102,7 +106,7 @@ export class Field {
     return steps.reverse();
   }
 
-  /** Line in the file, for messages about this place elsewhere. */
+  /** Returns the field's line number, for messages that refer to it from elsewhere. */
   line(): number {
     return this.#source.document.positionOf(this.path()).line;
   }
@@ -111,9 +115,7 @@ export class Field {
     return this.#source.document.file;
   }
 
-  // ── text ──
-
-  /** Required text. */
+  /** Reads a required string. */
   string(): string {
     if (!this.present) return this.#missing("a string", "");
     return this.stringOr("");
@@ -130,20 +132,18 @@ export class Field {
     return this.optionalString() ?? fallback;
   }
 
-  /** One of a few words; `fallback` where absent, required without one. */
+  /** Reads one of the allowed strings. The field is required unless there is a `fallback`. */
   oneOf<Word extends string>(words: readonly Word[], fallback?: Word): Word {
     const first = fallback ?? (words[0] as Word);
-    if (!this.present) return fallback ?? this.#missing(listed(words), first);
+    if (!this.present) return fallback ?? this.#missing(joinWithOr(words), first);
     const found = words.find((word) => word === this.value);
     if (found !== undefined) return found;
     const suggestion = typeof this.value === "string" ? closestOf(this.value, words) : undefined;
-    this.problem(`expected ${listed(words)}`, { suggestion });
+    this.problem(`expected ${joinWithOr(words)}`, { suggestion });
     return first;
   }
 
-  // ── numbers ──
-
-  /** Required whole number. */
+  /** Reads a required integer. */
   integer(bounds: IntegerBounds = {}): number {
     if (!this.present) return this.#missing(integerExpected(bounds), bounds.min ?? 0);
     return this.integerOr(bounds.min ?? 0, bounds);
@@ -169,12 +169,15 @@ export class Field {
     return fallback;
   }
 
-  /** A Kubernetes quantity of at least 0, as text or as a number; null is 0. Undefined where it is none. */
+  /**
+   * Reads a non-negative Kubernetes quantity from a string or a number. Null is 0. Returns undefined if the
+   * value is invalid.
+   */
   quantity(): Quantity | undefined {
     const { value } = this;
     if (value === null) return 0n;
     const text = typeof value === "number" || typeof value === "bigint" ? String(value) : value;
-    // Quantity.UnmarshalJSON cuts spaces off.
+    // Quantity.UnmarshalJSON trims whitespace.
     const quantity = typeof text === "string" ? parseQuantity(text.trim()) : undefined;
     if (quantity === undefined) {
       this.problem(`expected ${QUANTITY_EXPECTED}`, { suggestion: quantitySuggestion(text) });
@@ -187,9 +190,7 @@ export class Field {
     return quantity;
   }
 
-  // ── collections ──
-
-  /** The items; none where absent. */
+  /** Returns the items of a list, or none if the field is absent. */
   list(): Field[] {
     if (!this.present) return [];
     if (!Array.isArray(this.value)) {
@@ -199,7 +200,7 @@ export class Field {
     return this.value.map((item: unknown, index) => new Field(item, this.#source, this, index));
   }
 
-  /** Items that are texts; others are recorded and left out. */
+  /** Reads a list of strings. Other items are reported and skipped. */
   strings(): string[] {
     const texts: string[] = [];
     for (const item of this.list()) {
@@ -209,7 +210,7 @@ export class Field {
     return texts;
   }
 
-  /** The members in the order written; none where absent. */
+  /** Returns the entries of a mapping, or none if the field is absent. */
   entries(): [key: string, member: Field][] {
     if (!this.checkMapping()) return [];
     return Object.entries(this.value as object).map(([key, value]) => [
@@ -218,14 +219,17 @@ export class Field {
     ]);
   }
 
-  /** Texts by key: labels, annotations, a nodeSelector. A null member is an empty text, as in Go. */
+  /**
+   * Reads a map of strings, such as labels, annotations or a nodeSelector. As in Go, a null value is an empty
+   * string.
+   */
   stringMap(): Record<string, string> {
     const map: Record<string, string> = {};
     for (const [key, member] of this.entries()) map[key] = member.stringOr("");
     return map;
   }
 
-  /** True for a mapping; records a problem where something else is. False where absent. */
+  /** Returns true if the value is a mapping. Any other value is reported, but an absent field is not. */
   checkMapping(): boolean {
     if (!this.present) return false;
     if (typeof this.value === "object" && !Array.isArray(this.value)) return true;
@@ -233,7 +237,7 @@ export class Field {
     return false;
   }
 
-  /** `checkMapping` for a mapping that must be there. */
+  /** Like `checkMapping`, but also reports an absent field. */
   requireMapping(what: string): boolean {
     if (!this.present) return this.#missing(what, false);
     return this.checkMapping();
@@ -245,7 +249,7 @@ export class Field {
   }
 }
 
-/** `spec.containers[0].labels["app.kubernetes.io/name"]`. */
+/** Formats a path such as `spec.containers[0].labels["app.kubernetes.io/name"]`. */
 export function formatPath(path: readonly (string | number)[]): string {
   let text = "";
   for (const step of path) {
@@ -256,7 +260,7 @@ export function formatPath(path: readonly (string | number)[]): string {
   return text;
 }
 
-function listed(words: readonly string[]): string {
+function joinWithOr(words: readonly string[]): string {
   return words.length === 1
     ? String(words[0])
     : `${words.slice(0, -1).join(", ")} or ${words[words.length - 1]}`;
@@ -268,23 +272,26 @@ function integerExpected({ min, max }: IntegerBounds): string {
   return max === undefined ? "a whole number" : `a whole number of at most ${max}`;
 }
 
-/** The usual surprise: words that YAML 1.1 takes for booleans, and versions that it takes for numbers. */
+/**
+ * Returns a hint for a common surprise: YAML 1.1 reads some unquoted words as booleans, and unquoted versions
+ * as numbers.
+ */
 export function unquotedHint(value: unknown): string {
   if (typeof value === "boolean") return " (in quotes; YAML takes y, yes, on, n, no and off for booleans)";
   return typeof value === "number" || typeof value === "bigint" ? " (a number must stand in quotes)" : "";
 }
 
-/** What people write for quantities: a unit too many, a space, the wrong case. */
+/** Suggests a correction for a quantity that has a non-Kubernetes unit, a space or the wrong case. */
 function quantitySuggestion(text: unknown): string | undefined {
   if (typeof text !== "string") return undefined;
   const found = /^([0-9.]+) *([A-Za-z]+)$/.exec(text.trim());
   if (found === null) return undefined;
   const [, digits = "", unit = ""] = found;
-  const suffix = UNIT_HABITS.get(unit.toLowerCase());
+  const suffix = UNIT_CORRECTIONS.get(unit.toLowerCase());
   return suffix === undefined ? undefined : `${digits}${suffix}`;
 }
 
-const UNIT_HABITS: ReadonlyMap<string, string> = new Map([
+const UNIT_CORRECTIONS: ReadonlyMap<string, string> = new Map([
   ["b", ""],
   ["kb", "k"],
   ["mb", "M"],

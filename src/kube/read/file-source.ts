@@ -1,21 +1,23 @@
 /** Access to input files, whether they are on a disk or in memory. */
 
-/** Reads files by path, "/"-separated. Nothing throws: what is not there is undefined. */
+/**
+ * Reads files by their "/"-separated path. A missing file or folder gives undefined instead of an exception.
+ */
 export interface FileSource {
-  /** The text, whatever encoding it was saved in. */
+  /** Returns the decoded text of the file. The encoding is detected. */
   readFile(path: string): string | undefined;
-  /** Names in a folder, folders ending in "/"; undefined where there is no such folder. */
+  /** Returns the names in a folder, or undefined if it does not exist. The names of subfolders end in "/". */
   list(folder: string): readonly string[] | undefined;
   /**
-   * A file's text as UTF-8 in pieces, all of it or a stretch, for files of any size; undefined for what is not there, and for
-   * a stretch of a file in another encoding. Nothing is opened before the first piece is asked for; a piece is good until
-   * the next one. Throws where reading fails midway.
+   * Reads a file of any size, or a byte range of it, as chunks of UTF-8. Returns undefined if the file is
+   * missing, or if a range is requested from a file in another encoding. Reading starts when the first chunk
+   * is requested, and each chunk is valid only until the next one. The iterator throws if reading fails
+   * part-way.
    */
-  readChunks?(path: string, stretch?: Stretch): Iterable<Uint8Array> | undefined;
+  readChunks?(path: string, range?: ByteRange): Iterable<Uint8Array> | undefined;
 }
 
-/** In bytes. */
-export interface Stretch {
+export interface ByteRange {
   readonly offset: number;
   readonly length: number;
 }

@@ -1,4 +1,4 @@
-/** Where files come from: an interface, so that readers stay pure, and its node:fs implementation; globs. */
+/** The file system as a FileSource, and the expansion of folders and globs to files. */
 import {
   accessSync,
   closeSync,
@@ -11,17 +11,22 @@ import {
 } from "node:fs";
 import nodePath from "node:path";
 import { asUtf8, decodeText, encodingOf } from "../../base/units/text.js";
-import type { FileSource, Stretch } from "./file-source.js";
+import type { ByteRange, FileSource } from "./file-source.js";
 import { loadPicomatch } from "./lazy-dependencies.js";
 import type { Problems } from "./problems.js";
-import { howToRender, isKustomization, type ManifestSource, sourceIn } from "./sources.js";
+import {
+  detectManifestSource,
+  howToRender,
+  isKustomization,
+  type ManifestSource,
+} from "./unrendered-sources.js";
 
-export type { FileSource, Stretch } from "./file-source.js";
+export type { ByteRange, FileSource } from "./file-source.js";
 
-/** The file system; relative paths are taken from `base`. */
+/** Returns a FileSource for the file system. Relative paths are resolved against `base`. */
 export function fileSource(base = "."): FileSource {
   const open = <Value>(path: string, read: (name: string) => Value): Value | undefined => {
-    for (const name of namesOf(base, path)) {
+    for (const name of candidatePaths(base, path)) {
       const value = attempt(() => read(name));
       if (value !== undefined) return value;
     }
@@ -38,21 +43,21 @@ export function fileSource(base = "."): FileSource {
           return isFolder ? `${entry.name}/` : entry.name;
         }),
       ),
-    readChunks: (path, stretch) =>
+    readChunks: (path, range) =>
       open(path, (name) => {
-        if (!isReadable(name, stretch !== undefined)) return undefined;
-        if (stretch === undefined) return asUtf8(chunksOf(name));
+        if (!isReadable(name, range !== undefined)) return undefined;
+        if (range === undefined) return asUtf8(chunksOf(name));
         const [start = new Uint8Array(0)] = chunksOf(name, { length: 4 });
-        return encodingOf(start) === "utf-8" ? chunksOf(name, stretch) : undefined;
+        return encodingOf(start) === "utf-8" ? chunksOf(name, range) : undefined;
       }),
   };
 }
 
 /**
- * What the file system may know a path as. With backslashes it was written on Windows (C:\Users\me\cluster.yaml, or
- * manifests\web in a scenario that moved): on other systems the same with slashes is tried after the path itself.
+ * Returns the file system paths to try for `path`. A path with backslashes may have been written on Windows,
+ * such as manifests\web in a scenario. On other systems it is tried as written first, and then with slashes.
  */
-export function namesOf(
+export function candidatePaths(
   base: string,
   path: string,
   { isAbsolute, join, sep }: Pick<typeof nodePath, "isAbsolute" | "join" | "sep"> = nodePath,
@@ -67,10 +72,10 @@ function withSlashes(path: string): string {
 
 const CHUNK_LENGTH = 1 << 20;
 
-/** The pieces of a file by its name or descriptor, as they come; one that is told by its descriptor stays open. */
+/** Reads a file in chunks, given its name or descriptor. A descriptor is left open. */
 export function* chunksOf(
   file: string | number,
-  { offset, length }: Partial<Stretch> = {},
+  { offset, length }: Partial<ByteRange> = {},
 ): Generator<Uint8Array, void, undefined> {
   const opened = typeof file === "number" ? file : openSync(file, "r");
   try {
@@ -89,12 +94,12 @@ export function* chunksOf(
   }
 }
 
-/** A pipe can be read too, but once and from its start. */
-function isReadable(name: string, isAgain: boolean): boolean {
+/** A pipe is readable too, unless the caller needs to read from an offset. */
+function isReadable(name: string, needsSeek: boolean): boolean {
   const readable = attempt(() => {
     accessSync(name, constants.R_OK);
     const stat = statSync(name);
-    return isAgain ? stat.isFile() : !stat.isDirectory();
+    return needsSeek ? stat.isFile() : !stat.isDirectory();
   });
   return readable === true;
 }
@@ -110,23 +115,25 @@ function attempt<Value>(read: () => Value): Value | undefined {
 const MANIFEST_NAME = /\.(yaml|yml|json)$/;
 
 /**
- * The manifest files that `paths` name: files as they are, folders recursively (*.yaml, *.yml, *.json; hidden ones left
- * out), globs (`*` and `?` within a name, `**` for any folders). Each path's files in bytewise order, a file named twice
- * once. Paths that name nothing are problems.
+ * Expands paths to manifest files. A folder is searched recursively for *.yaml, *.yml and *.json, skipping
+ * hidden entries. In a glob, `*` and `?` match within a name and `**` matches any number of folders. The
+ * files of each path are sorted bytewise, and duplicates are dropped. A path that matches nothing is an
+ * error.
  */
 export function expandPaths(paths: readonly string[], from: FileSource, problems: Problems): string[] {
   const files = new Set<string>();
   const skipped = new Set<string>();
-  const tell: OnSource = (folder, { message, severity }) => {
+  const reportSource: OnSource = (folder, { message, severity }) => {
     if (!skipped.has(folder)) problems.add({ file: folder || ".", path: "", message, severity });
     skipped.add(folder);
   };
   for (const written of paths) {
-    // A file may have a backslash in its name; a pattern or a folder's path has it from Windows.
+    // A file name may contain a backslash. In a glob or a folder path, a backslash is a Windows separator.
     const path = isGlob(written) || from.list(written) !== undefined ? withSlashes(written) : written;
     const before = skipped.size;
-    const found = isGlob(path) ? glob(path, from) : fileOrFolder(path, from, tell);
-    if (found.length === 0 && skipped.size === before) problems.addFileError(path, nothingFound(path, from));
+    const found = isGlob(path) ? glob(path, from) : fileOrFolder(path, from, reportSource);
+    if (found.length === 0 && skipped.size === before)
+      problems.addFileError(path, noMatchMessage(path, from));
     for (const file of found) files.add(file);
   }
   return [...files];
@@ -136,7 +143,7 @@ function isGlob(path: string): boolean {
   return /[*?]/.test(path);
 }
 
-function nothingFound(path: string, from: FileSource): string {
+function noMatchMessage(path: string, from: FileSource): string {
   if (isGlob(path)) return "expected a pattern that matches a file, but nothing matches";
   const names = from.list(path);
   if (names?.some(isKustomization) === true) {
@@ -154,19 +161,20 @@ function fileOrFolder(path: string, from: FileSource, onSource: OnSource): strin
   if (from.list(folder) !== undefined) {
     return filesBelow(folder, from, onSource).filter((file) => MANIFEST_NAME.test(file));
   }
-  const isThere = from.readChunks === undefined ? from.readFile(path) : from.readChunks(path);
-  return isThere === undefined ? [] : [path];
+  const content = from.readChunks === undefined ? from.readFile(path) : from.readChunks(path);
+  return content === undefined ? [] : [path];
 }
 
 /**
- * All files below a folder, sorted bytewise by whole path; "" and "." are the base itself. With `onSource` without those
- * that manifests are yet to be made from.
+ * Returns all files below a folder, sorted bytewise by path. "" and "." mean the base folder. If `onSource`
+ * is given, it is called for Helm charts and kustomizations, and their files are skipped unless they are
+ * plain manifests.
  */
 function filesBelow(folder: string, from: FileSource, onSource?: OnSource): string[] {
   const files: string[] = [];
   const prefix = folder === "" ? "" : folder.endsWith("/") ? folder : `${folder}/`;
   const names = from.list(folder) ?? [];
-  const source = onSource === undefined ? undefined : sourceIn(folder, names, from);
+  const source = onSource === undefined ? undefined : detectManifestSource(folder, names, from);
   if (source !== undefined) onSource?.(folder, source);
   for (const name of names) {
     if (name.startsWith(".")) continue;
@@ -185,8 +193,8 @@ function glob(pattern: string, from: FileSource): string[] {
   const root = steps.slice(0, firstWild).join("/");
   const base = root === "" && pattern.startsWith("/") ? "/" : root;
   // Only `*`, `?` and `**` are wildcards. Brackets, braces and the like are ordinary characters in file names.
-  const literal = steps.slice(firstWild).map((step) => (step === "**" ? step : escapeGlobStep(step)));
-  const matches = loadPicomatch()(literal.join("/"), {
+  const escaped = steps.slice(firstWild).map((step) => (step === "**" ? step : escapeGlobStep(step)));
+  const matches = loadPicomatch()(escaped.join("/"), {
     strictSlashes: true,
     fastpaths: false,
     windows: false,
@@ -199,7 +207,7 @@ function escapeGlobStep(step: string): string {
   return step.replaceAll(/\*+/g, "*").replaceAll(/[!"$()+@[\]^{|}]/g, "\\$&");
 }
 
-/** By bytes of UTF-8, which for all but surrogate pairs is the order of `<`. */
+/** Comparing with `<` gives the byte order of UTF-8, except for surrogate pairs. */
 function bytewise(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

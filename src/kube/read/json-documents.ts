@@ -1,18 +1,20 @@
-/** The documents of a file: JSON of any size as a stream, YAML and small JSON as one text. */
+/**
+ * Reads the documents of a file. Large JSON is streamed, while YAML and small JSON are read as one string.
+ */
 import { decodePieces } from "../../base/units/text.js";
 import type { FileSource } from "./files.js";
-import { TEXT_LENGTH_MAX } from "./json-cutter.js";
+import { TEXT_LENGTH_MAX } from "./json-scanner.js";
 import { readJsonStream } from "./json-stream.js";
 import { Problems } from "./problems.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readYaml } from "./yaml-reader.js";
 
-/** Smaller files are read as one, which also finds keys written twice. */
+/** A smaller file is parsed as one string. */
 const STREAMED_LENGTH_MIN = 20_000_000;
 
 /**
- * The documents of a file; `itemOf` tells those that are the items of a long list. What cannot be read, or not to its end,
- * is a problem.
+ * Yields the documents of a file. The items of a long JSON list are yielded one by one, with `itemOf` set. A
+ * file that cannot be read completely is reported as an error.
  */
 export function* readDocuments(
   file: string,
@@ -31,31 +33,33 @@ export function* readDocuments(
     problems.addFileError(file, "expected a file that can be read");
     return;
   }
-  const pieces = whatCanBeRead(chunks, file, problems);
+  const pieces = reportingReadErrors(chunks, file, problems);
   const head: Uint8Array[] = [];
   let length = 0;
-  let isWhole = false;
-  const gather = (lengthMax: number): void => {
-    while (!isWhole && length < lengthMax) {
+  let isComplete = false;
+  const bufferUpTo = (lengthMax: number): void => {
+    while (!isComplete && length < lengthMax) {
       const { done, value } = pieces.next();
-      isWhole = done === true;
-      if (isWhole || value === undefined) return;
+      isComplete = done === true;
+      if (isComplete || value === undefined) return;
       head.push(value.slice());
       length += value.length;
     }
   };
-  gather(streamedLengthMin);
-  if (!isWhole && startsAsJson(head)) {
+  bufferUpTo(streamedLengthMin);
+  if (!isComplete && startsAsJson(head)) {
     yield* readJsonStream(headAndRest(head, pieces), file, problems, {
       reread: (offset, length) => {
-        const again = from.readChunks?.(file, { offset, length });
-        return again === undefined ? undefined : decodePieces([...again].map((piece) => piece.slice()));
+        const rangeChunks = from.readChunks?.(file, { offset, length });
+        return rangeChunks === undefined
+          ? undefined
+          : decodePieces([...rangeChunks].map((piece) => piece.slice()));
       },
     });
     return;
   }
-  gather(TEXT_LENGTH_MAX);
-  if (!isWhole) {
+  bufferUpTo(TEXT_LENGTH_MAX);
+  if (!isComplete) {
     pieces.return();
     problems.addFileError(file, "expected YAML of less than 512 MB (JSON may be of any size)");
     return;
@@ -63,15 +67,15 @@ export function* readDocuments(
   yield* readText(decodePieces(head), file, problems);
 }
 
-/** YAML or JSON; also JSON objects one after the other with nothing between them, which is no YAML. */
+/** Parses YAML or JSON. It also accepts concatenated JSON objects, which are not valid YAML. */
 function readText(text: string, file: string, problems: Problems): Iterable<YamlDocument> {
   if (/^\s*\{/.test(text.slice(0, 1000)) && /\}\s*\{/.test(text)) {
-    const mistakes = new Problems();
+    const jsonProblems = new Problems();
     const bytes = new TextEncoder().encode(text);
     const reread = (offset: number, length: number): string | undefined =>
       decodePieces([bytes.subarray(offset, offset + length)]);
-    const documents = [...readJsonStream([bytes], file, mistakes, { reread })];
-    if (mistakes.count === 0) return documents;
+    const documents = [...readJsonStream([bytes], file, jsonProblems, { reread })];
+    if (jsonProblems.count === 0) return documents;
   }
   const before = problems.count;
   const documents = readYaml(text, file, problems);
@@ -81,7 +85,7 @@ function readText(text: string, file: string, problems: Problems): Iterable<Yaml
   return documents;
 }
 
-function* whatCanBeRead(
+function* reportingReadErrors(
   chunks: Iterable<Uint8Array>,
   file: string,
   problems: Problems,
@@ -93,7 +97,7 @@ function* whatCanBeRead(
   }
 }
 
-/** Lets go of the head's pieces as they are taken. */
+/** Yields the chunks of `head` and then the rest, releasing each chunk of `head` once it has been yielded. */
 function* headAndRest(
   head: Uint8Array[],
   rest: Generator<Uint8Array, void, undefined>,

@@ -1,42 +1,47 @@
 /**
- * JSON of any size, object by object: the items of `kubectl get -o json`, of Lists in Lists, and documents one after the
- * other (one a line, or just so). In memory is the object at hand, besides what its taker keeps.
+ * Reads JSON of any size, one object at a time. A snapshot of a large cluster does not fit into a string, so
+ * long lists are split into their items. This handles the output of `kubectl get -o json`, nested Lists, and
+ * concatenated documents such as JSON Lines. The reader keeps only the current object in memory.
  */
 
 import { formatPath } from "./field.js";
+import { findJsonError, JsonLocator } from "./json-locator.js";
 import {
   CLOSE_LIST,
   CLOSE_OBJECT,
   COLON,
   COMMA,
   END,
-  type JsonCut,
-  JsonCutter,
-  type JsonPlace,
+  type JsonPosition,
+  JsonScanner,
   OPEN_LIST,
   OPEN_OBJECT,
   QUOTE,
-} from "./json-cutter.js";
-import { JsonPlaces, jsonMistake } from "./json-places.js";
+  type ScannedValue,
+} from "./json-scanner.js";
 import type { Problems } from "./problems.js";
-import type { ListOfItem, YamlDocument, YamlPath } from "./yaml-document.js";
+import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.js";
 import { lineAndColumn, type Position } from "./yaml-parts.js";
 
 export interface JsonStreamOptions {
-  /** Objects of up to so many bytes are read as they are, longer ones by their items. */
+  /** An object of up to this many bytes is parsed at once. A longer list is read item by item. */
   readonly wholeLengthMax?: number;
-  /** The text of a stretch of the file again, for the places of late messages; without it they name the object's start. */
+  /**
+   * Reads a byte range of the file again, to locate errors that are reported after the object's text was
+   * discarded. Without it, such errors point to the start of the object.
+   */
   readonly reread?: (offset: number, length: number) => string | undefined;
 }
 
-/** Larger than what etcd takes (1.5 MiB a request), so that what is longer is a list. */
+/** This exceeds etcd's request limit of 1.5 MiB, so any longer object should be a list. */
 const WHOLE_LENGTH_MAX = 1 << 22;
-/** More are hardly read by anybody. */
-const MISTAKES_MAX = 20;
+/** Reading stops after this many syntax errors. */
+const ERRORS_MAX = 20;
 
 /**
- * The documents of a file, and in place of a long list its items as documents that know their list (`itemOf`), then the
- * list itself without them. Mistakes are recorded; after one that leaves open where the next object starts nothing follows.
+ * Yields the documents of a file. For a long list it yields each item as a document with `itemOf` set, and
+ * then the list itself with no items. Syntax errors are reported. Reading stops after an error that leaves
+ * the start of the next object unknown.
  */
 export function readJsonStream(
   chunks: Iterable<Uint8Array>,
@@ -44,13 +49,13 @@ export function readJsonStream(
   problems: Problems,
   options: JsonStreamOptions = {},
 ): Iterable<YamlDocument> {
-  return new JsonStream(new JsonCutter(chunks), file, problems, options).documents();
+  return new JsonStream(new JsonScanner(chunks), file, problems, options).documents();
 }
 
-/** Ends the reading of a file, once the reason is recorded. */
+/** Thrown to stop reading a file after the reason has been reported. */
 const STOP = new Error("no way to go on");
 
-/** A list whose items are being read; what its members say may come after them. */
+/** A list whose items are being read. Its `kind` and `apiVersion` may come after the items. */
 interface OpenList {
   readonly path: YamlPath;
   kind: string | undefined;
@@ -58,17 +63,17 @@ interface OpenList {
 }
 
 class JsonStream {
-  readonly #cutter: JsonCutter;
+  readonly #scanner: JsonScanner;
   readonly #file: string;
   readonly #problems: Problems;
   readonly #wholeLengthMax: number;
   readonly #reread: JsonStreamOptions["reread"];
-  #mistakes = 0;
-  /** The object read last, whose text is still here. */
-  #last: { readonly offset: number; readonly text: string; places: JsonPlaces | undefined } | undefined;
+  #errorCount = 0;
+  /** The most recently read object, whose text is still in memory. */
+  #last: { readonly offset: number; readonly text: string; locator: JsonLocator | undefined } | undefined;
 
-  constructor(cutter: JsonCutter, file: string, problems: Problems, options: JsonStreamOptions) {
-    this.#cutter = cutter;
+  constructor(scanner: JsonScanner, file: string, problems: Problems, options: JsonStreamOptions) {
+    this.#scanner = scanner;
     this.#file = file;
     this.#problems = problems;
     this.#wholeLengthMax = options.wholeLengthMax ?? WHOLE_LENGTH_MAX;
@@ -77,53 +82,56 @@ class JsonStream {
 
   *documents(): Generator<YamlDocument, void, undefined> {
     try {
-      while (this.#cutter.peek() !== END) {
-        const cut = this.#cutter.value(this.#wholeLengthMax);
-        if (cut.kind === "longer") yield* this.#long([], undefined);
-        // What kubectl and people put between documents.
-        else if (cut.text !== "---") yield* this.#document(cut, [], undefined);
+      while (this.#scanner.peek() !== END) {
+        const scanned = this.#scanner.value(this.#wholeLengthMax);
+        if (scanned.kind === "longer") yield* this.#readLargeValue([], undefined);
+        // Skip a `---` separator between documents.
+        else if (scanned.text !== "---") yield* this.#document(scanned, [], undefined);
       }
     } catch (error) {
       if (error !== STOP) throw error;
     } finally {
-      this.#cutter.close();
+      this.#scanner.close();
     }
   }
 
   *#document(
-    cut: JsonCut,
+    scanned: ScannedValue,
     path: YamlPath,
     list: OpenList | undefined,
   ): Generator<YamlDocument, void, undefined> {
-    const read = this.#parse(cut, path);
+    const read = this.#parse(scanned, path);
     if (read === undefined || (read.data === null && list === undefined)) return;
-    this.#last = { offset: cut.offset, text: cut.text, places: undefined };
-    yield this.#documentOf(read.data, cut, list === undefined ? undefined : itemOf(path, list));
+    this.#last = { offset: scanned.offset, text: scanned.text, locator: undefined };
+    yield this.#documentOf(read.data, scanned, list === undefined ? undefined : itemOf(path, list));
   }
 
-  /** An object of more than `wholeLengthMax`: a list by its items, anything else as one. */
-  *#long(path: YamlPath, around: OpenList | undefined): Generator<YamlDocument, void, undefined> {
-    const cutter = this.#cutter;
-    if (cutter.peek() !== OPEN_OBJECT) {
-      yield* this.#document(cutter.value(), path, around);
+  /**
+   * Reads a value longer than `wholeLengthMax`. A list is yielded item by item, and anything else as one
+   * document.
+   */
+  *#readLargeValue(path: YamlPath, parent: OpenList | undefined): Generator<YamlDocument, void, undefined> {
+    const scanner = this.#scanner;
+    if (scanner.peek() !== OPEN_OBJECT) {
+      yield* this.#document(scanner.value(), path, parent);
       return;
     }
-    const start = cutter.place;
-    cutter.take();
+    const start = scanner.position;
+    scanner.take();
     const members = new Map<string, unknown>();
     const list: OpenList = { path, kind: undefined, apiVersion: undefined };
     const held: YamlDocument[] = [];
     let itemCount: number | undefined;
-    let kindPlace: JsonPlace = start;
+    let kindPosition: JsonPosition = start;
     for (let isFirst = true; ; isFirst = false) {
-      const next = cutter.peek();
+      const next = scanner.peek();
       if (next === CLOSE_OBJECT && isFirst) break;
       if (next !== QUOTE) this.#stop(path, isFirst ? 'a key in quotes or "}"' : "a key in quotes");
       const key = this.#key(path);
-      if (cutter.peek() !== COLON) this.#stop(path, '":"');
-      cutter.take();
-      const first = cutter.peek();
-      if (key === "kind") kindPlace = cutter.place;
+      if (scanner.peek() !== COLON) this.#stop(path, '":"');
+      scanner.take();
+      const first = scanner.peek();
+      if (key === "kind") kindPosition = scanner.position;
       const { kind } = list;
       if (key === "items" && first === OPEN_LIST && (kind === undefined || kind.endsWith("List"))) {
         itemCount = (itemCount ?? 0) + (yield* this.#items(list, held));
@@ -133,101 +141,113 @@ class JsonStream {
         if (key === "kind" && typeof value === "string") list.kind = value;
         if (key === "apiVersion") list.apiVersion = value;
       }
-      if (cutter.peek() === CLOSE_OBJECT) break;
-      if (cutter.peek() !== COMMA) this.#stop(path, '"," or "}"');
-      cutter.take();
-      cutter.peek();
+      if (scanner.peek() === CLOSE_OBJECT) break;
+      if (scanner.peek() !== COMMA) this.#stop(path, '"," or "}"');
+      scanner.take();
+      scanner.peek();
     }
-    cutter.take();
+    scanner.take();
     if (itemCount === undefined) {
-      const length = cutter.place.offset - start.offset;
+      const length = scanner.position.offset - start.offset;
       this.#last = undefined;
       const found = { ...start, length };
-      yield this.#documentOf(Object.fromEntries(members), found, around && itemOf(path, around));
+      yield this.#documentOf(Object.fromEntries(members), found, parent && itemOf(path, parent));
       return;
     }
     for (const document of held) yield { ...document, itemOf: itemOf(document.itemOf?.path ?? path, list) };
     if (list.kind !== undefined && !list.kind.endsWith("List") && itemCount > 0) {
       const message = "expected a kind that ends in List for a large object with items";
-      this.#add(kindPlace, [...path, "kind"], message, list.kind);
+      this.#report(kindPosition, [...path, "kind"], message, list.kind);
     }
     members.set("items", []);
     yield this.#documentOf(
       Object.fromEntries(members),
       { ...start, length: 0 },
-      around && itemOf(path, around),
+      parent && itemOf(path, parent),
     );
   }
 
-  /** Returns how many there are. Those that only their list's kind explains are held back until it is known. */
+  /**
+   * Yields the items of a list and returns their number. An item without a `kind` is put into `held` if the
+   * list's kind is not known yet.
+   */
   *#items(list: OpenList, held: YamlDocument[]): Generator<YamlDocument, number, undefined> {
-    const cutter = this.#cutter;
-    cutter.take();
-    if (cutter.peek() === CLOSE_LIST) {
-      cutter.take();
+    const scanner = this.#scanner;
+    scanner.take();
+    if (scanner.peek() === CLOSE_LIST) {
+      scanner.take();
       return 0;
     }
     for (let index = 0; ; index++) {
       const path = [...list.path, "items", index];
-      const next = cutter.peek();
+      const next = scanner.peek();
       if (next === END || next === CLOSE_LIST || next === CLOSE_OBJECT || next === COMMA || next === COLON) {
         this.#stop(path, "a value");
       }
-      const cut = cutter.value(this.#wholeLengthMax);
-      const documents = cut.kind === "longer" ? this.#long(path, list) : this.#document(cut, path, list);
+      const scanned = scanner.value(this.#wholeLengthMax);
+      const documents =
+        scanned.kind === "longer" ? this.#readLargeValue(path, list) : this.#document(scanned, path, list);
       for (const document of documents) {
         const isItem = document.itemOf?.path.length === path.length;
-        if (isItem && list.kind === undefined && !saysItsKind(document.data)) held.push(document);
+        if (isItem && list.kind === undefined && !hasKind(document.data)) held.push(document);
         else yield document;
       }
-      const after = cutter.peek();
+      const after = scanner.peek();
       if (after !== COMMA && after !== CLOSE_LIST) this.#stop([...list.path, "items"], '"," or "]"');
-      cutter.take();
+      scanner.take();
       if (after === CLOSE_LIST) return index + 1;
     }
   }
 
   #key(path: YamlPath): string {
-    const read = this.#parse(this.#cutter.value(), path);
+    const read = this.#parse(this.#scanner.value(), path);
     if (typeof read?.data !== "string") throw STOP;
     return read.data;
   }
 
   #member(path: YamlPath): unknown {
-    const read = this.#parse(this.#cutter.value(), path);
-    // Where one bracket is missing in it, all that follows would be told to be wrong.
+    const read = this.#parse(this.#scanner.value(), path);
+    // If the value lacks a bracket, continuing would report everything after it as an error.
     if (read === undefined) throw STOP;
     return read.data;
   }
 
-  /** Undefined, with the mistake recorded, where it is none that leaves its end in doubt. */
-  #parse(cut: JsonCut, path: YamlPath): { readonly data: unknown } | undefined {
-    if (cut.kind === "huge") {
-      this.#add(cut, path, "expected an object of less than 512 MB");
+  /**
+   * Reports a syntax error and returns undefined if the value is malformed. Throws STOP if the end of the
+   * value is also uncertain.
+   */
+  #parse(scanned: ScannedValue, path: YamlPath): { readonly data: unknown } | undefined {
+    if (scanned.kind === "huge") {
+      this.#report(scanned, path, "expected an object of less than 512 MB");
       throw STOP;
     }
-    if (cut.kind === "whole") {
+    if (scanned.kind === "whole") {
       try {
-        return { data: JSON.parse(cut.text) as unknown };
+        return { data: JSON.parse(scanned.text) as unknown };
       } catch {
-        // Where and what is told below.
+        // The error is located and reported below.
       }
     }
-    const { offset, expected } = jsonMistake(cut.text);
-    const ends = cut.kind === "ended" ? ", but the file ends" : "";
-    this.#add(positionIn(cut, cut.text, offset), path, `expected well-formed JSON: ${expected}${ends}`);
-    if (cut.kind !== "whole" || !closesAsOpened(cut.text) || this.#mistakes >= MISTAKES_MAX) throw STOP;
+    const { offset, expected } = findJsonError(scanned.text);
+    const ends = scanned.kind === "ended" ? ", but the file ends" : "";
+    this.#report(
+      positionIn(scanned, scanned.text, offset),
+      path,
+      `expected well-formed JSON: ${expected}${ends}`,
+    );
+    if (scanned.kind !== "whole" || !hasMatchingEnds(scanned.text) || this.#errorCount >= ERRORS_MAX)
+      throw STOP;
     return undefined;
   }
 
   #stop(path: YamlPath, expected: string): never {
-    const ends = this.#cutter.peek() === END ? ", but the file ends" : "";
-    this.#add(this.#cutter.place, path, `expected well-formed JSON: ${expected}${ends}`);
+    const ends = this.#scanner.peek() === END ? ", but the file ends" : "";
+    this.#report(this.#scanner.position, path, `expected well-formed JSON: ${expected}${ends}`);
     throw STOP;
   }
 
-  #add({ line, column }: Position, path: YamlPath, message: string, value?: unknown): void {
-    this.#mistakes += 1;
+  #report({ line, column }: Position, path: YamlPath, message: string, value?: unknown): void {
+    this.#errorCount += 1;
     this.#problems.add({
       file: this.#file,
       line,
@@ -241,37 +261,40 @@ class JsonStream {
 
   #documentOf(
     data: unknown,
-    { offset, line, column, length }: JsonPlace & { readonly length: number },
-    itemOf: ListOfItem | undefined,
+    { offset, line, column, length }: JsonPosition & { readonly length: number },
+    itemOf: ListItemContext | undefined,
   ): YamlDocument {
     const start = { offset, line, column };
     const positionOf = (path: YamlPath): Position => this.#positionOf(path, start, length);
     return { file: this.#file, data, positionOf, ...(itemOf === undefined ? {} : { itemOf }) };
   }
 
-  #positionOf(path: YamlPath, start: JsonPlace, length: number): Position {
+  #positionOf(path: YamlPath, start: JsonPosition, length: number): Position {
     if (this.#last?.offset !== start.offset) {
       const text = length === 0 ? undefined : this.#reread?.(start.offset, length);
       if (text === undefined) return { line: start.line, column: start.column };
-      return positionIn(start, text, new JsonPlaces(text).offsetOf(path));
+      return positionIn(start, text, new JsonLocator(text).offsetOf(path));
     }
-    this.#last.places ??= new JsonPlaces(this.#last.text);
-    return positionIn(start, this.#last.text, this.#last.places.offsetOf(path));
+    this.#last.locator ??= new JsonLocator(this.#last.text);
+    return positionIn(start, this.#last.text, this.#last.locator.offsetOf(path));
   }
 }
 
-function itemOf(path: YamlPath, { kind, apiVersion }: OpenList): ListOfItem {
+function itemOf(path: YamlPath, { kind, apiVersion }: OpenList): ListItemContext {
   return { path, kind, apiVersion };
 }
 
-/** Else a bracket is missing, and the cut may have taken one of what is around. */
-function closesAsOpened(text: string): boolean {
+/**
+ * If the last bracket does not match the first, one is missing and the scanner may have consumed a bracket of
+ * the enclosing collection.
+ */
+function hasMatchingEnds(text: string): boolean {
   const close = text.at(-1);
   return text.startsWith("{") ? close === "}" : text.startsWith("[") ? close === "]" : text !== "";
 }
 
-/** An item without its own kind is what its list's kind says, which may come after the items. */
-function saysItsKind(data: unknown): boolean {
+/** An item without a `kind` takes it from its list, whose `kind` may come after the items. */
+function hasKind(data: unknown): boolean {
   return typeof data === "object" && data !== null && "kind" in data && data.kind !== null;
 }
 

@@ -1,8 +1,11 @@
-/** Kubernetes manifests: from documents to objects with the API's defaults, all mistakes collected. */
+/**
+ * Converts the documents of Kubernetes manifests to objects with the API server's defaults, and collects all
+ * errors.
+ */
 import type { KubernetesObject, WorkloadObject } from "../api/objects.js";
 import { WORKLOAD_KINDS } from "../rules/workload-kinds.js";
 import { checkObject } from "./api-rules/check.js";
-import { heldInRange } from "./autoscaler.js";
+import { clampReplicas } from "./autoscaler.js";
 import { Field, formatPath } from "./field.js";
 import { expandPaths, type FileSource } from "./files.js";
 import { readDocuments } from "./json-documents.js";
@@ -14,7 +17,7 @@ import {
   readPriorityClass,
   readService,
 } from "./kinds/cluster.js";
-import { readCronJob, saysHowLong } from "./kinds/cron-job.js";
+import { hasDurationAnnotation, readCronJob } from "./kinds/cron-job.js";
 import { readLimitRange, readResourceQuota } from "./kinds/limits.js";
 import { readNetworkPolicy } from "./kinds/network-policy.js";
 import { readPod } from "./kinds/pod.js";
@@ -33,9 +36,9 @@ import {
 import { readWebhookConfiguration } from "./kinds/webhooks.js";
 import { checkNodePorts } from "./node-ports.js";
 import { type Problem, Problems } from "./problems.js";
-import { groupOf, LeftOut, refuseSlip } from "./unmodelled.js";
+import { groupOf, IgnoredObjects, reportKindTypo } from "./unmodelled.js";
 import { noteUnmodelledFields } from "./unmodelled-fields.js";
-import type { ListOfItem, YamlDocument, YamlPath } from "./yaml-document.js";
+import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.js";
 
 type Reader = (object: Field, options: ReadOptions) => KubernetesObject;
 
@@ -88,93 +91,111 @@ const KINDS = {
   ...OTHER_KINDS,
 } as Readonly<Record<KubernetesObject["kind"], KindReader>>;
 
-/** Groups that have been another kind's home and are still met in old files. */
+/** Former API groups of supported kinds, which still appear in old files. */
 const OLD_GROUPS: ReadonlySet<string> = new Set(["extensions"]);
 
 export interface ReadOptions {
-  /** What becomes of objects that decide nothing. Told of each; by default they are counted in one warning. */
+  /**
+   * Called for each object that has no effect on the simulation. By default, such objects are counted in one
+   * warning.
+   */
   readonly onUnknown?: (object: Field, kind: string) => void;
-  /** Told of each object that is kept, with the place it was read from. */
+  /** Called for each object that is kept, with the field that it was read from. */
   readonly onObject?: (object: KubernetesObject, field: Field) => void;
-  /** The objects are placed, not run: what matters in time alone needs no warning. */
-  readonly standsStill?: boolean;
-  /** The objects are said to be in a cluster already: what its API server would refuse is a warning. */
+  /**
+   * True if the objects are only scheduled and not simulated over time. This suppresses warnings about
+   * features that are not simulated.
+   */
+  readonly schedulingOnly?: boolean;
+  /**
+   * True if the objects come from a running cluster. Violations of the API server's validation rules are then
+   * only warnings.
+   */
   readonly isSnapshot?: boolean;
-  /** The files are for a cluster as they stand: what they leave out that is not needed here is a warning. */
+  /**
+   * True if the files are meant to be applied to a real cluster. Omitted fields that only a real cluster
+   * needs then cause warnings.
+   */
   readonly toApply?: boolean;
-  /** The API server has the feature gate HPAScaleToZero. */
+  /** True if the API server has the HPAScaleToZero feature gate enabled. */
   readonly scaleToZero?: boolean;
 }
 
-/** The objects of some files, folders (recursively) and globs, in bytewise order of each. */
+/**
+ * Reads the objects in files, folders (recursively) and globs. The files of each path are read in bytewise
+ * order.
+ */
 export function loadManifests(
   paths: readonly string[],
   from: FileSource,
   problems: Problems,
   options: ReadOptions = {},
 ): KubernetesObject[] {
-  const reading = new ManifestReading(problems, options);
-  for (const file of expandPaths(paths, from, problems)) reading.add(readDocuments(file, from, problems));
-  return reading.finish();
+  const reader = new ManifestReader(problems, options);
+  for (const file of expandPaths(paths, from, problems)) reader.add(readDocuments(file, from, problems));
+  return reader.finish();
 }
 
-/** The objects of documents already read. Objects given twice are an error. */
+/** Reads the objects in parsed documents. Conflicting definitions of one object are an error. */
 export function readManifests(
   documents: Iterable<YamlDocument>,
   problems: Problems,
   options: ReadOptions = {},
 ): KubernetesObject[] {
-  const reading = new ManifestReading(problems, options);
-  reading.add(documents);
-  return reading.finish();
+  const reader = new ManifestReader(problems, options);
+  reader.add(documents);
+  return reader.finish();
 }
 
-/** An object with the place that it was read from. */
+/** An object and the field that it was read from. */
 interface ReadObject {
   object: KubernetesObject;
   readonly field: Field;
 }
 
-class ManifestReading {
+class ManifestReader {
   readonly #problems: Problems;
   readonly #options: ReadOptions;
-  /** By `kind/namespace/name`, in the order of their first mention. */
+  /** Keyed by `kind/namespace/name`, in order of first appearance. */
   readonly #seen = new Map<string, ReadObject>();
   readonly #nameless: ReadObject[] = [];
-  readonly #leftOut: LeftOut;
+  readonly #ignored: IgnoredObjects;
 
   constructor(problems: Problems, options: ReadOptions = {}) {
     this.#problems = problems;
     this.#options = options;
-    this.#leftOut = new LeftOut(options.standsStill === true);
+    this.#ignored = new IgnoredObjects(options.schedulingOnly === true);
   }
 
   add(documents: Iterable<YamlDocument>): void {
     for (const document of documents) {
       if (document.itemOf === undefined) this.#object(Field.root(document, this.#problems));
-      else this.#itemByItself(document, document.itemOf);
+      else this.#streamedItem(document, document.itemOf);
     }
   }
 
-  /** The objects, once all files are read: some say something of others. */
+  /**
+   * Applies the rules that involve several objects, and returns all objects. Call it after all files have
+   * been read.
+   */
   finish(): KubernetesObject[] {
     const all = [...this.#seen.values(), ...this.#nameless];
     for (const { object } of all) {
       if (object.kind !== "HorizontalPodAutoscaler") continue;
       const { kind, name } = object.spec.scaleTargetRef;
       const target = this.#seen.get(keyOf(kind, object.metadata.namespace, name));
-      if (target !== undefined) target.object = heldInRange(target.object, object.spec);
+      if (target !== undefined) target.object = clampReplicas(target.object, object.spec);
     }
     checkNodePorts(
       all.flatMap(({ object, field }) => (object.kind === "Service" ? [{ service: object, field }] : [])),
     );
     for (const { object, field } of all) this.#options.onObject?.(object, field);
-    this.#leftOut.report(this.#problems);
+    this.#ignored.report(this.#problems);
     return all.map(({ object }) => object);
   }
 
-  #itemByItself(document: YamlDocument, { path, kind = "", apiVersion }: ListOfItem): void {
-    const item = Field.root(document, new ProblemsWithin(path, this.#problems));
+  #streamedItem(document: YamlDocument, { path, kind = "", apiVersion }: ListItemContext): void {
+    const item = Field.root(document, new PrefixedProblems(path, this.#problems));
     const list = { ...document, data: { apiVersion }, positionOf: () => document.positionOf([]) };
     this.#item(item, kind, () => Field.root(list, this.#problems).at("apiVersion"));
   }
@@ -187,7 +208,7 @@ class ManifestReading {
       if (kindField.value === "") kindField.problem("expected the kind of the object");
       return;
     }
-    // Any List of the API has items; its own kind says nothing that the items do not.
+    // A `List`, or a typed list such as `PodList`, is replaced by its items.
     if (kind === "List" || (kind.endsWith("List") && Array.isArray(object.at("items").value))) {
       for (const item of object.at("items").list()) {
         this.#item(item, kind, () => object.at("apiVersion"));
@@ -195,18 +216,20 @@ class ManifestReading {
       return;
     }
     if (isModelled(kind, object.at("apiVersion"))) this.#read(object, kind);
-    else this.#leaveOut(object, kind);
+    else this.#ignore(object, kind);
   }
 
-  /** Runs of a CronJob that would never end are worse than none. */
+  /**
+   * A CronJob without a duration annotation is validated but ignored, because its Jobs would never finish.
+   */
   #read(object: Field, kind: KubernetesObject["kind"]): void {
     const { isSnapshot = false, toApply = false } = this.#options;
     const rules = { isSnapshot, toApply };
-    if (kind === "CronJob" && !saysHowLong(object)) {
-      object.tellOnce((field) => checkObject(field, kind, rules));
-      this.#leaveOut(object, kind);
+    if (kind === "CronJob" && !hasDurationAnnotation(object)) {
+      object.withoutDuplicateProblems((field) => checkObject(field, kind, rules));
+      this.#ignore(object, kind);
     } else {
-      const read = object.tellOnce((field) => {
+      const read = object.withoutDuplicateProblems((field) => {
         const found = KINDS[kind].read(field, this.#options);
         checkObject(field, kind, rules);
         return found;
@@ -215,14 +238,14 @@ class ManifestReading {
     }
   }
 
-  #leaveOut(object: Field, kind: string): void {
-    if (refuseSlip(object, kind)) return;
-    if (this.#leftOut.changesResults(object, kind)) return;
+  #ignore(object: Field, kind: string): void {
+    if (reportKindTypo(object, kind)) return;
+    if (this.#ignored.changesResults(object, kind)) return;
     else if (this.#options.onUnknown !== undefined) this.#options.onUnknown(object, kind);
-    else this.#leftOut.count(object, kind);
+    else this.#ignored.count(object, kind);
   }
 
-  /** Items of a PodList may leave out what its name says: their kind. */
+  /** The items of a typed list such as `PodList` may omit their kind. */
   #item(item: Field, listKind: string, apiVersion: () => Field): void {
     const kind = listKind.slice(0, -"List".length);
     if (kind !== "" && !item.at("kind").present && isModelled(kind, apiVersion())) {
@@ -230,7 +253,10 @@ class ManifestReading {
     } else this.#object(item);
   }
 
-  /** The same object in two files is one, as it is to kubectl apply; of a Namespace the last one counts. */
+  /**
+   * Identical copies of an object count as one, as with kubectl apply. For a Namespace, the last definition
+   * wins.
+   */
   #keep(object: KubernetesObject, field: Field): void {
     const { name, namespace } = object.metadata;
     const read = { object, field };
@@ -242,9 +268,9 @@ class ManifestReading {
     const first = this.#seen.get(key);
     if (first === undefined) {
       this.#seen.set(key, read);
-      noteUnmodelledFields(object.kind, field, this.#leftOut);
+      noteUnmodelledFields(object.kind, field, this.#ignored);
     } else if (object.kind === "Namespace") first.object = object;
-    else if (!isSame(first.object, object)) {
+    else if (!isDeepEqual(first.object, object)) {
       const place = `${first.field.file}:${first.field.in("metadata", "name").line()}`;
       const message = `expected each object once, ${describe(object.kind, namespace, name)} says something else at ${place}`;
       field.in("metadata", "name").problem(message, { hideValue: true });
@@ -256,18 +282,20 @@ function keyOf(kind: string, namespace: string, name: string): string {
   return `${kind}/${namespace}/${name}`;
 }
 
-/** Plain data that says the same, whatever the order of its members. */
-function isSame(a: unknown, b: unknown): boolean {
+/** Compares plain data deeply, ignoring the order of keys. */
+function isDeepEqual(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
   const keys = Object.keys(a);
   return (
     keys.length === Object.keys(b).length &&
-    keys.every((key) => Object.hasOwn(b, key) && isSame(a[key as keyof typeof a], b[key as keyof typeof b]))
+    keys.every(
+      (key) => Object.hasOwn(b, key) && isDeepEqual(a[key as keyof typeof a], b[key as keyof typeof b]),
+    )
   );
 }
 
-/** Problems of an item, told with its place in the whole document. */
-class ProblemsWithin extends Problems {
+/** Forwards the problems of a list item, with the item's path as a prefix. */
+class PrefixedProblems extends Problems {
   readonly #path: YamlPath;
   readonly #all: Problems;
 
@@ -278,9 +306,9 @@ class ProblemsWithin extends Problems {
   }
 
   override add(problem: Problem): void {
-    const within = formatPath(this.#path);
-    const between = problem.path === "" || problem.path.startsWith("[") ? "" : ".";
-    this.#all.add({ ...problem, path: `${within}${between}${problem.path}` });
+    const prefix = formatPath(this.#path);
+    const separator = problem.path === "" || problem.path.startsWith("[") ? "" : ".";
+    this.#all.add({ ...problem, path: `${prefix}${separator}${problem.path}` });
   }
 }
 

@@ -1,19 +1,25 @@
-/** Ports that Services have on every node, given out as the API server does (pkg/registry/core/service/portallocator). */
+/**
+ * Checks the node ports of Services as the API server's allocator does
+ * (pkg/registry/core/service/portallocator).
+ */
 import type { Service } from "../api/objects.js";
 import type { Field } from "./field.js";
 
-/** --service-node-port-range: 2,768 ports. */
+/** The default --service-node-port-range, which has 2,768 ports. */
 export const NODE_PORTS = { first: 30_000, last: 32_767 } as const;
 
 export const NODE_PORT_COUNT = NODE_PORTS.last - NODE_PORTS.first + 1;
 
-/** Says of each Service what the API server would: a port that is not in the range, is taken, or is one too many. */
+/**
+ * Reports node ports that are out of range or already allocated, and the first port for which the range is
+ * exhausted.
+ */
 export function checkNodePorts(
   services: readonly { readonly service: Service; readonly field: Field }[],
 ): void {
   const owners = new Map<string, string>();
   const numbers = new Set<number>();
-  const chosen: Field[] = [];
+  const autoAllocated: Field[] = [];
   for (const { service, field } of services) {
     if (service.type !== "NodePort" && service.type !== "LoadBalancer") continue;
     const { namespace, name, uid } = service.metadata;
@@ -22,11 +28,11 @@ export function checkNodePorts(
       const at = ports[index];
       if (at === undefined) continue;
       if (nodePort === undefined) {
-        chosen.push(at);
+        autoAllocated.push(at);
         continue;
       }
       const owner = owners.get(`${protocol}/${nodePort}`);
-      // What a cluster has taken was in its range, whatever that is.
+      // A Service exported from a cluster was within that cluster's range, which may differ from the default.
       if (uid === "" && (nodePort < NODE_PORTS.first || nodePort > NODE_PORTS.last)) {
         at.at("nodePort").problem(`expected a port from ${NODE_PORTS.first} to ${NODE_PORTS.last}`);
       } else if (owner !== undefined) {
@@ -36,8 +42,8 @@ export function checkNodePorts(
       numbers.add(nodePort);
     }
   }
-  // The others get what is left, one after the other.
-  const first = chosen[Math.max(0, NODE_PORT_COUNT - numbers.size)];
+  // Ports without an explicit nodePort are allocated in order from the remaining ones.
+  const first = autoAllocated[Math.max(0, NODE_PORT_COUNT - numbers.size)];
   first?.problem(
     `expected at most ${NODE_PORT_COUNT} node ports in the cluster: ${NODE_PORTS.first} to ${NODE_PORTS.last} are all taken`,
     { hideValue: true },

@@ -1,29 +1,30 @@
 /**
- * The author's mistakes: collected, ordered and shown together, never thrown. (Ours are assertions, see assert.ts.)
+ * Errors and warnings about the user's input. They are collected, sorted and shown together instead of being
+ * thrown. Bugs in Seatrial itself are assertions (see base/assert.ts).
  */
 
 export type Severity = "error" | "warning";
 
-/** One mistake in a file of the user's. */
+/** An error or a warning about an input file. */
 export interface Problem {
-  /** As the user named it. */
+  /** The path as the user wrote it. */
   readonly file: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line?: number;
-  /** From 1. */
+  /** 1-based. */
   readonly column?: number;
-  /** Where in the document, e.g. `spec.replicas`; "" for the whole. */
+  /** The path of the field in the document, such as `spec.replicas`, or "" for the whole document. */
   readonly path: string;
-  /** What stands there, shown after the message as "got …"; left out when nothing does. */
+  /** The offending value, shown after the message as "got …". It is omitted if there is no value. */
   readonly value?: unknown;
-  /** A whole clause saying what was expected, e.g. "expected a whole number of at least 0". */
+  /** A clause that says what was expected, such as "expected a whole number of at least 0". */
   readonly message: string;
   /** Shown as `did you mean "…"?`. */
   readonly suggestion?: string;
   readonly severity: Severity;
 }
 
-/** Collects problems from all readers of one command. */
+/** Collects the problems from all readers of one command. */
 export class Problems {
   readonly #all: Problem[] = [];
   #errors = 0;
@@ -33,7 +34,7 @@ export class Problems {
     if (problem.severity === "error") this.#errors += 1;
   }
 
-  /** Records an error without a place inside the file, e.g. one that cannot be read. */
+  /** Adds an error about a file as a whole, such as a file that cannot be read. */
   addFileError(file: string, message: string): void {
     this.add({ file, path: "", message, severity: "error" });
   }
@@ -50,7 +51,7 @@ export class Problems {
     return this.#all.length;
   }
 
-  /** All problems by file, then line, column and the order in which they were found. */
+  /** Returns all problems, sorted by file, line, column and then the order in which they were found. */
   list(): readonly Problem[] {
     return this.#all
       .map((problem, order) => ({ problem, order }))
@@ -59,7 +60,7 @@ export class Problems {
   }
 }
 
-/** Passes all on as warnings. */
+/** Forwards every problem to another collector as a warning. */
 export class OnlyWarnings extends Problems {
   readonly #to: Problems;
 
@@ -73,30 +74,30 @@ export class OnlyWarnings extends Problems {
   }
 }
 
-/** Of a field that its type has not. */
+/** The message for a field that the API type does not have. */
 export const UNKNOWN_FIELD = "unknown field";
 const MISSING = "but it is missing";
 
 /**
- * The problems that several readers of one object have found: of each place the first error, and no field as missing
- * whose name was written wrongly, since that is told already.
+ * Removes redundant problems that several readers found in one object. Nothing is kept after the first error
+ * at a path. A field is not reported as missing if a misspelling of it is already reported.
  */
-export function withoutRepeats(problems: readonly Problem[]): Problem[] {
-  const meant = new Set(
+export function withoutDuplicates(problems: readonly Problem[]): Problem[] {
+  const misspelledPaths = new Set(
     problems.flatMap(({ message, path, suggestion }) =>
-      message === UNKNOWN_FIELD && suggestion !== undefined ? [besideIt(path, suggestion)] : [],
+      message === UNKNOWN_FIELD && suggestion !== undefined ? [siblingPath(path, suggestion)] : [],
     ),
   );
-  const told = new Set<string>();
+  const pathsWithError = new Set<string>();
   return problems.filter(({ path, message, severity }) => {
-    if (told.has(path) || (meant.has(path) && message.endsWith(MISSING))) return false;
-    if (severity === "error") told.add(path);
+    if (pathsWithError.has(path) || (misspelledPaths.has(path) && message.endsWith(MISSING))) return false;
+    if (severity === "error") pathsWithError.add(path);
     return true;
   });
 }
 
-/** The path of another member of the same mapping. */
-function besideIt(path: string, name: string): string {
+/** Returns the path of another key in the same mapping. */
+function siblingPath(path: string, name: string): string {
   return `${path.slice(0, path.lastIndexOf(".") + 1)}${name}`;
 }
 
@@ -105,21 +106,27 @@ function compareProblems(a: Problem, b: Problem): number {
   return (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0);
 }
 
-/** One line for people: `shop.yaml:12:13: spec.replicas: expected a whole number of at least 0, got -1`. */
+/**
+ * Formats a problem as one line, such as `shop.yaml:12:13: spec.replicas: expected a whole number of at least
+ * 0, got -1`.
+ */
 export function formatProblem(problem: Problem): string {
   const { file, line, column, path, message, suggestion, severity } = problem;
-  let place = file;
-  if (line !== undefined) place += `:${line}`;
-  if (line !== undefined && column !== undefined) place += `:${column}`;
+  let location = file;
+  if (line !== undefined) location += `:${line}`;
+  if (line !== undefined && column !== undefined) location += `:${column}`;
   const got = problem.value === undefined ? "" : `, got ${showValue(problem.value)}`;
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   const kind = severity === "warning" ? "warning: " : "";
-  return `${place}: ${kind}${path === "" ? "" : `${path}: `}${message}${got}${hint}`;
+  return `${location}: ${kind}${path === "" ? "" : `${path}: `}${message}${got}${hint}`;
 }
 
 const SHOWN_LENGTH_MAX = 60;
 
-/** A value as a message shows it: JSON, cut when long; collections by their size. */
+/**
+ * Formats a value for a message. A scalar is shown as JSON and truncated if it is long, and a collection is
+ * summarised.
+ */
 export function showValue(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? "an empty list" : `a list of ${value.length}`;
   if (typeof value === "bigint") return String(value);
@@ -134,9 +141,9 @@ export function showValue(value: unknown): string {
 }
 
 /**
- * The candidate that `word` was probably meant to be, or undefined when none is near: fewest edits (insert, delete,
- * replace, swap of neighbours; case counts for nothing), at most a third of the word's length; ties go to the
- * first candidate.
+ * Returns the candidate with the smallest edit distance to `word`, ignoring case. Returns undefined if that
+ * distance exceeds a third of the word's length, although one edit is always allowed. Ties go to the first
+ * candidate.
  */
 export function closestOf(word: string, candidates: Iterable<string>): string | undefined {
   const wanted = word.toLowerCase();
@@ -152,7 +159,9 @@ export function closestOf(word: string, candidates: Iterable<string>): string | 
   return best;
 }
 
-/** Optimal string alignment distance (Levenshtein with swaps of neighbours). */
+/**
+ * The optimal string alignment distance, which is the Levenshtein distance plus swaps of adjacent characters.
+ */
 export function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

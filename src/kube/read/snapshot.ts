@@ -1,6 +1,7 @@
 /**
- * A running cluster as `kubectl get nodes,pods,deployments,… -A -o yaml` (or json) shows it: its objects with their bound
- * pods, where its nodes stand, and the same as manifests for a scenario's folder.
+ * Reads a snapshot of a running cluster, as printed by `kubectl get nodes,pods,deployments,… -A -o yaml` (or
+ * json). It also derives the cluster's regions and zones, and renders the snapshot as manifests for a
+ * scenario.
  */
 
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
@@ -16,26 +17,28 @@ import { writeYaml } from "./yaml.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readYaml } from "./yaml-reader.js";
 
-/** Labels of before Kubernetes 1.17, still met on old clusters. */
+/** The topology labels from before Kubernetes 1.17, which old clusters still have. */
 const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";
 const OLD_REGION = "failure-domain.beta.kubernetes.io/region";
-/** Where nodes without labels are taken to stand. */
+/** The zone and region that are assumed for nodes without topology labels. */
 export const UNLABELLED_ZONE = "zone-1";
 export const UNLABELLED_REGION = "region-1";
 
 export interface Snapshot {
   /** In file order. */
   readonly objects: readonly KubernetesObject[];
-  /** The same objects as they stood in the file. */
+  /** The unprocessed data of each object, in the same order. */
   readonly raw: readonly Readonly<Record<string, unknown>>[];
 }
 
-/** Reads a snapshot. */
 export function readSnapshot(text: string, file: string, problems: Problems): Snapshot {
   return snapshotOf(readYaml(text, file, problems), file, problems);
 }
 
-/** The same of files, folders and patterns together, JSON of any size: a dump by kind is one cluster. */
+/**
+ * Reads one snapshot from files, folders and globs, such as a dump with one file per kind. JSON may have any
+ * size.
+ */
 export function readSnapshotFiles(paths: readonly string[], from: FileSource, problems: Problems): Snapshot {
   const files = expandPaths(paths, from, problems);
   const documents = function* (): Generator<YamlDocument, void, undefined> {
@@ -55,14 +58,14 @@ function snapshotOf(documents: Iterable<YamlDocument>, file: string, problems: P
   return { objects, raw };
 }
 
-/** Regions and their zones, from the nodes' labels, in order of first appearance. */
+/** The regions and zones in the nodes' labels, in order of first appearance. */
 export interface SnapshotTopology {
   readonly regions: readonly { readonly name: string; readonly zones: readonly string[] }[];
-  /** Nodes without a zone label; they are placed in a zone of their own. */
+  /** The nodes without a zone label. They are placed in `UNLABELLED_ZONE`. */
   readonly unlabelled: readonly string[];
 }
 
-/** The zone and region of a node: its labels, old or new, else the places for nodes without. */
+/** Returns a node's zone and region from its current or legacy labels, or the defaults if it has none. */
 export function placeOf(node: Node): { readonly region: string; readonly zone: string } {
   const { labels } = node.metadata;
   return {
@@ -88,21 +91,22 @@ export function topologyOf(objects: readonly KubernetesObject[]): SnapshotTopolo
 
 export interface RenderOptions {
   /**
-   * Also pods and ReplicaSets that a controller of the snapshot owns. Without (the default) the simulated controllers
-   * make them anew; with them a scenario starts from the very placement of the snapshot.
+   * If true, pods and ReplicaSets that are owned by a controller in the snapshot are kept, so that the
+   * scenario starts from the snapshot's exact placement. By default they are dropped, and the simulated
+   * controllers recreate them.
    */
   readonly owned?: boolean;
 }
 
 export interface RenderedFile {
-  /** Within the scenario's folder. */
+  /** The path relative to the scenario's folder. */
   readonly path: string;
   readonly text: string;
 }
 
 /**
- * The snapshot as manifests, one file a kind: without status (but for what a node can hold), server-side fields and
- * pods that have ended; nodes with zone and region labels.
+ * Renders the snapshot as manifests, with one file per kind. It drops terminated pods, server-side fields and
+ * any status that the simulation does not need. Every node gets zone and region labels.
  */
 export function renderSnapshot(snapshot: Snapshot, options: RenderOptions = {}): RenderedFile[] {
   const owners = new Set(snapshot.objects.map((object) => ownerKey(object.kind, object.metadata)));
@@ -165,7 +169,7 @@ function isKept(
 
 type Plain = Record<string, unknown>;
 
-/** What the API server wrote besides the author. */
+/** Metadata fields that the API server sets. */
 const SERVER_METADATA = [
   "managedFields",
   "resourceVersion",
@@ -196,7 +200,7 @@ function cleaned(object: KubernetesObject, raw: Readonly<Record<string, unknown>
   const { apiVersion, kind, ...body } = rest;
   const kept = keptStatus(object, asPlain(status));
   return {
-    // An item of a typed list says neither (DeploymentList).
+    // The items of a typed list, such as DeploymentList, have no apiVersion or kind.
     apiVersion: apiVersion ?? workloadKindOf(object.kind)?.apiVersion ?? apiVersionOf(object.kind),
     kind: kind ?? object.kind,
     metadata: meta,
@@ -207,7 +211,7 @@ function cleaned(object: KubernetesObject, raw: Readonly<Record<string, unknown>
 
 function keptStatus(object: KubernetesObject, status: Plain): Plain | undefined {
   if (object.kind === "Node") return nodeStatus(object, status);
-  // A claim without a phase would be one that no controller has seen yet.
+  // Keep the phase. Without it, a claim would look as if no controller had processed it yet.
   if (object.kind === "PersistentVolumeClaim" || object.kind === "PersistentVolume") {
     return status.phase === undefined ? undefined : { phase: status.phase };
   }
@@ -219,7 +223,7 @@ function keptStatus(object: KubernetesObject, status: Plain): Plain | undefined 
   return { phase: object.status.phase, ...ready, ...(startTime === undefined ? {} : { startTime }) };
 }
 
-/** How far a job is: a finished one must not begin again. */
+/** Keeps a Job's progress, so that a finished Job does not run again. */
 function jobStatus({ status: { finished, succeeded, failed } }: ManagedBy<"Job">): Plain | undefined {
   const kept: Plain = {
     ...(succeeded === 0 ? {} : { succeeded }),
@@ -229,7 +233,7 @@ function jobStatus({ status: { finished, succeeded, failed } }: ManagedBy<"Job">
   return Object.keys(kept).length === 0 ? undefined : kept;
 }
 
-/** What a node can hold, the images it has, and whether it was ready. */
+/** Keeps a node's allocatable resources, images and readiness. */
 function nodeStatus(node: Node, status: Plain): Plain {
   const kept: Plain = {};
   for (const key of ["allocatable", "images"]) if (status[key] !== undefined) kept[key] = status[key];

@@ -1,10 +1,13 @@
-/** Storage that a cluster has and a team's manifests seldom bring: classes for the claims among the objects, and claims. */
+/**
+ * Finds the StorageClasses and PersistentVolumeClaims that the manifests need but do not include, and
+ * generates substitutes. A real cluster has them, but a team's manifests rarely do.
+ */
 import type { ClaimSpec, KubernetesObject } from "../api/objects.js";
 import { podSpecOf } from "../rules/workload-kinds.js";
 
-/** Who claims, and what of the cluster's storage is not among the objects. */
+/** A storage object that is needed but missing from the manifests. */
 export interface MissingStorage {
-  /** `kind namespace/name` of the first that claims. */
+  /** The first object that needs it, as `kind namespace/name`. */
   readonly by: string;
   readonly missing:
     | { readonly kind: "defaultClass" }
@@ -12,7 +15,7 @@ export interface MissingStorage {
     | { readonly kind: "claim"; readonly namespace: string; readonly name: string };
 }
 
-/** Each missing thing once, in the order of the objects that ask for it. */
+/** Returns each missing object once, in the order in which the objects are first needed. */
 export function missingStorage(objects: readonly KubernetesObject[]): MissingStorage[] {
   const classes = new Set<string>();
   const claims = new Set<string>();
@@ -21,14 +24,14 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
     if (object.kind === "StorageClass") {
       classes.add(object.metadata.name);
       hasDefault ||= object.isDefault;
-      // A volume of that class can be bound without the class itself.
+      // A PersistentVolume of that class can be bound even if the StorageClass does not exist.
     } else if (object.kind === "PersistentVolume") classes.add(object.storageClassName);
     else if (object.kind === "PersistentVolumeClaim") {
       claims.add(`${object.metadata.namespace}/${object.metadata.name}`);
     }
   }
   const found = new Map<string, MissingStorage>();
-  const ask = (by: string, { storageClassName, volumeName }: ClaimSpec): void => {
+  const checkClaim = (by: string, { storageClassName, volumeName }: ClaimSpec): void => {
     if (volumeName !== undefined || storageClassName === "") return;
     if (storageClassName === undefined) {
       if (!hasDefault) add("default", { by, missing: { kind: "defaultClass" } });
@@ -36,17 +39,17 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
       add(`class/${storageClassName}`, { by, missing: { kind: "class", name: storageClassName } });
     }
   };
-  const add = (key: string, one: MissingStorage): void => {
-    if (!found.has(key)) found.set(key, one);
+  const add = (key: string, entry: MissingStorage): void => {
+    if (!found.has(key)) found.set(key, entry);
   };
   for (const object of objects) {
     const { namespace, name } = object.metadata;
     const by = `${object.kind} ${namespace}/${name}`;
-    if (object.kind === "PersistentVolumeClaim" && object.phase !== "Bound") ask(by, object.spec);
+    if (object.kind === "PersistentVolumeClaim" && object.phase !== "Bound") checkClaim(by, object.spec);
     const spec = podSpecOf(object);
     for (const { claimName, ephemeral, volumeClaimTemplate } of spec?.volumes ?? []) {
       const template = ephemeral ?? volumeClaimTemplate;
-      if (template !== undefined) ask(by, template.spec);
+      if (template !== undefined) checkClaim(by, template.spec);
       if (claimName === undefined || claims.has(`${namespace}/${claimName}`)) continue;
       add(`claim/${namespace}/${claimName}`, { by, missing: { kind: "claim", namespace, name: claimName } });
     }
@@ -54,14 +57,17 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
   return [...found.values()];
 }
 
-/** Name of the class that is made where claims name none. */
+/** The name of the default StorageClass that is generated for claims without a class. */
 const DEFAULT_CLASS = "standard";
 
-/** What is missing as manifests: classes that make a volume wherever a pod goes, and claims that any node may mount. */
+/**
+ * Generates manifests for the missing storage: StorageClasses that provision a volume wherever the pod is
+ * scheduled, and ReadWriteMany claims.
+ */
 export function assumedStorage(objects: readonly KubernetesObject[]): Readonly<Record<string, unknown>>[] {
-  const missing = missingStorage(objects).map((one) => one.missing);
-  const claims = missing.flatMap((one) => (one.kind === "claim" ? [one] : []));
-  const classes = new Set(missing.flatMap((one) => (one.kind === "class" ? [one.name] : [])));
+  const missing = missingStorage(objects).map((entry) => entry.missing);
+  const claims = missing.flatMap((entry) => (entry.kind === "claim" ? [entry] : []));
+  const classes = new Set(missing.flatMap((entry) => (entry.kind === "class" ? [entry.name] : [])));
   const hasDefault = objects.some((object) => object.kind === "StorageClass" && object.isDefault);
   const makesDefault = !hasDefault && missing.some(({ kind }) => kind !== "class");
   if (makesDefault) classes.add(DEFAULT_CLASS);
@@ -83,7 +89,7 @@ export function assumedStorage(objects: readonly KubernetesObject[]): Readonly<R
   ];
 }
 
-/** For whom it matters and what comes of it, as one clause. */
+/** Describes the missing storage and its consequence, for a message. */
 export function describeMissing({ by, missing }: MissingStorage): string {
   const what =
     missing.kind === "defaultClass"

@@ -1,59 +1,70 @@
-/** Fields of modelled kinds that would change a result and do not: named once each, with what happens instead. */
+/**
+ * Warns about fields of supported kinds that matter in a real cluster but are not simulated. Each warning
+ * appears once and says what happens instead.
+ */
 import type { KubernetesObject } from "../api/objects.js";
 import type { Field } from "./field.js";
-import type { LeftOut } from "./unmodelled.js";
+import type { IgnoredObjects } from "./unmodelled.js";
 
 interface UnmodelledField {
   readonly path: readonly string[];
-  /** Other values are what Seatrial does anyway. */
+  /** Returns false for a value that matches what the simulation does anyway. */
   readonly matters: (value: unknown) => boolean;
-  /** Behind the field's name. */
+  /** Describes what happens instead. It follows the field's name in the warning. */
   readonly effect: string;
 }
 
-const isFilled = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
-const isGiven = (value: unknown): boolean => value !== undefined && value !== null && value !== "";
+const isNonEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
+const isSet = (value: unknown): boolean => value !== undefined && value !== null && value !== "";
 
-/** Below a pod's spec. */
-const OF_PODS: readonly UnmodelledField[] = [
-  { path: ["readinessGates"], matters: isFilled, effect: "pods are ready without them" },
-  { path: ["activeDeadlineSeconds"], matters: isGiven, effect: "pods may run longer" },
-  { path: ["resourceClaims"], matters: isFilled, effect: "pods are placed as if they claimed no device" },
+/** Paths are relative to the pod spec. */
+const POD_FIELDS: readonly UnmodelledField[] = [
+  { path: ["readinessGates"], matters: isNonEmptyList, effect: "pods are ready without them" },
+  { path: ["activeDeadlineSeconds"], matters: isSet, effect: "pods may run longer" },
+  {
+    path: ["resourceClaims"],
+    matters: isNonEmptyList,
+    effect: "pods are placed as if they claimed no device",
+  },
 ];
 
-const OF_KINDS: Readonly<Partial<Record<KubernetesObject["kind"], readonly UnmodelledField[]>>> = {
+const FIELDS_BY_KIND: Readonly<Partial<Record<KubernetesObject["kind"], readonly UnmodelledField[]>>> = {
   StatefulSet: [
     {
       path: ["ordinals", "start"],
-      matters: (start) => isGiven(start) && start !== 0,
+      matters: (start) => isSet(start) && start !== 0,
       effect: "pods are numbered from 0",
     },
   ],
   Job: [
     {
       path: ["managedBy"],
-      matters: (who) => isGiven(who) && who !== "kubernetes.io/job-controller",
+      matters: (manager) => isSet(manager) && manager !== "kubernetes.io/job-controller",
       effect: "the Job controller runs the Job, too",
     },
     {
       path: ["podFailurePolicy", "rules"],
-      matters: (rules) => Array.isArray(rules) && rules.some((rule) => isGiven(rule?.onExitCodes)),
+      matters: (rules) => Array.isArray(rules) && rules.some((rule) => isSet(rule?.onExitCodes)),
       effect: "exit codes are not told apart, and pods that fail by themselves count against backoffLimit",
     },
-    { path: ["successPolicy"], matters: isGiven, effect: "the Job ends when all completions are there" },
-    { path: ["backoffLimitPerIndex"], matters: isGiven, effect: "an index is tried again until it succeeds" },
+    { path: ["successPolicy"], matters: isSet, effect: "the Job ends when all completions are there" },
+    { path: ["backoffLimitPerIndex"], matters: isSet, effect: "an index is tried again until it succeeds" },
   ],
 };
 
-/** `field` is the object. */
-export function noteUnmodelledFields(kind: KubernetesObject["kind"], field: Field, leftOut: LeftOut): void {
-  if (leftOut.standsStill) return;
+/** `field` is the root of the object. */
+export function noteUnmodelledFields(
+  kind: KubernetesObject["kind"],
+  field: Field,
+  ignored: IgnoredObjects,
+): void {
+  if (ignored.schedulingOnly) return;
   const spec = field.at("spec");
   const pod = kind === "Pod" ? spec : spec.in("template", "spec");
-  for (const [place, fields] of [[spec, OF_KINDS[kind] ?? []] as const, [pod, OF_PODS] as const]) {
+  for (const [parent, fields] of [[spec, FIELDS_BY_KIND[kind] ?? []] as const, [pod, POD_FIELDS] as const]) {
     for (const { path, matters, effect } of fields) {
-      const found = place.in(...path);
-      if (matters(found.value)) leftOut.note(found, `${path.join(".")} is not simulated: ${effect}`);
+      const found = parent.in(...path);
+      if (matters(found.value)) ignored.note(found, `${path.join(".")} is not simulated: ${effect}`);
     }
   }
 }

@@ -1,6 +1,7 @@
 /**
- * What of a cluster's files Seatrial does not simulate: slips of the pen that kubectl refuses, kinds that would change a
- * result (a warning each, saying what), and all the rest, counted in one line.
+ * Handles objects that Seatrial does not simulate. A misspelled kind or a wrong apiVersion is an error, as it
+ * is for kubectl. A kind that would change the results gets its own warning. All other objects are counted in
+ * a single warning.
  */
 import type { Field } from "./field.js";
 import { closestOf, type Problems } from "./problems.js";
@@ -10,7 +11,9 @@ interface ApiGroup {
   readonly kinds: readonly string[];
 }
 
-/** Kubernetes' own kinds by API group, with the version in use (kubectl api-resources, 1.36). */
+/**
+ * The built-in kinds by API group, with each group's current version (from `kubectl api-resources` in 1.36).
+ */
 const BUILT_IN: ReadonlyMap<string, ApiGroup> = new Map(
   [
     "/v1 Binding ComponentStatus ConfigMap Endpoints Event LimitRange List Namespace Node PersistentVolume",
@@ -34,10 +37,10 @@ const BUILT_IN: ReadonlyMap<string, ApiGroup> = new Map(
 );
 const BUILT_IN_KINDS = [...BUILT_IN.values()].flatMap(({ kinds }) => kinds);
 
-/** Homes of several kinds before Kubernetes 1.16, still met in old files. */
+/** The API group of several kinds before Kubernetes 1.16. It still appears in old files. */
 const OLD_GROUP = "extensions";
 
-/** The apiVersion in which a modelled kind is written today. */
+/** Returns the current apiVersion of a built-in kind. */
 export function apiVersionOf(kind: string): string {
   for (const [group, { version, kinds }] of BUILT_IN) {
     if (kinds.includes(kind)) return group === "" ? version : `${group}/${version}`;
@@ -45,7 +48,7 @@ export function apiVersionOf(kind: string): string {
   return "v1";
 }
 
-/** The API group of an apiVersion; "" for the core's and where none is written. */
+/** Returns the API group of an apiVersion. It is "" for the core group and for a missing apiVersion. */
 export function groupOf(apiVersion: unknown): string {
   return typeof apiVersion === "string" && apiVersion.includes("/")
     ? apiVersion.slice(0, apiVersion.indexOf("/"))
@@ -53,33 +56,37 @@ export function groupOf(apiVersion: unknown): string {
 }
 
 /**
- * Records `kind: deployment` or a Deployment in `v1`: kubectl knows no such kind, and what the author meant would be missing
- * from the cluster. Kinds of others (their groups are domains) may be called as they like. False where it is no slip.
+ * Reports a typo such as `kind: deployment`, or a Deployment with `apiVersion: v1`, and returns true if it
+ * found one. kubectl rejects such an object, so ignoring it would hide a missing workload. Custom resources
+ * may have any kind.
  */
-export function refuseSlip(object: Field, kind: string): boolean {
+export function reportKindTypo(object: Field, kind: string): boolean {
   const version = object.at("apiVersion");
   const group = groupOf(version.value);
-  const home = BUILT_IN.get(group);
-  if (isOfOthers(group) || home?.kinds.includes(kind) === true || group === OLD_GROUP) return false;
+  const builtInGroup = BUILT_IN.get(group);
+  if (isCustomGroup(group) || builtInGroup?.kinds.includes(kind) === true || group === OLD_GROUP)
+    return false;
   if (BUILT_IN_KINDS.includes(kind)) {
     if (!version.present) return false;
     version.problem(`expected ${apiVersionOf(kind)}, in which ${kind} is`);
     return true;
   }
-  const meant = closestOf(kind.normalize("NFKC"), [...(home?.kinds ?? []), ...BUILT_IN_KINDS]);
-  if (meant === undefined) return false;
-  object.at("kind").problem("expected a kind that Kubernetes has", { suggestion: meant });
+  const suggestion = closestOf(kind.normalize("NFKC"), [...(builtInGroup?.kinds ?? []), ...BUILT_IN_KINDS]);
+  if (suggestion === undefined) return false;
+  object.at("kind").problem("expected a kind that Kubernetes has", { suggestion: suggestion });
   return true;
 }
 
-/** A group that is a domain may have kinds that are not listed above: custom resources, and rare ones of Kubernetes. */
-function isOfOthers(group: string): boolean {
+/** An unlisted group with a domain name holds custom resources or rarely used built-in kinds. */
+function isCustomGroup(group: string): boolean {
   return group.includes(".") && !BUILT_IN.has(group);
 }
 
 const INSTALLS = "what it installs is missing here until its manifests are given too";
 
-/** Kinds that would change what is simulated, by group, and how. */
+/**
+ * Kinds that would change the results, by API group, with a description of what the simulation does instead.
+ */
 const EFFECTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   batch: {
     CronJob:
@@ -99,13 +106,13 @@ function effectOf(object: Field, kind: string): string | undefined {
   const group = groupOf(object.at("apiVersion").value);
   const known = EFFECTS[group]?.[kind];
   if (known !== undefined) return known;
-  return isOfOthers(group) && !group.endsWith(".k8s.io") && saysPods(object.at("spec").value, 4)
+  return isCustomGroup(group) && !group.endsWith(".k8s.io") && hasPodKeys(object.at("spec").value, 4)
     ? "an operator would make pods of it; here they are missing"
     : undefined;
 }
 
-/** Custom resources whose operators run something say how many, or with which containers. */
-const POD_WORDS: ReadonlySet<string> = new Set([
+/** A custom resource with one of these keys probably makes its operator create pods. */
+const POD_KEYS: ReadonlySet<string> = new Set([
   "replicas",
   "instances",
   "containers",
@@ -113,39 +120,42 @@ const POD_WORDS: ReadonlySet<string> = new Set([
   "nodeSets",
 ]);
 
-function saysPods(value: unknown, depth: number): boolean {
+function hasPodKeys(value: unknown, depth: number): boolean {
   if (typeof value !== "object" || value === null || depth === 0) return false;
-  return Object.entries(value).some(([key, member]) => POD_WORDS.has(key) || saysPods(member, depth - 1));
+  return Object.entries(value).some(([key, member]) => POD_KEYS.has(key) || hasPodKeys(member, depth - 1));
 }
 
-/** Collects what is left out, to say each thing once, where it was first met. */
-export class LeftOut {
-  /** Nothing happens in time: see `ReadOptions`. */
-  readonly standsStill: boolean;
+/**
+ * Collects the objects and fields that are not simulated, so that each warning appears once, at its first
+ * occurrence.
+ */
+export class IgnoredObjects {
+  /** True if the objects are only scheduled and no time passes. See `ReadOptions`. */
+  readonly schedulingOnly: boolean;
   readonly #effects = new Map<string, { readonly first: Field; readonly message: string; count: number }>();
   readonly #others = new Map<string, number>();
   readonly #files = new Set<string>();
 
-  constructor(standsStill = false) {
-    this.standsStill = standsStill;
+  constructor(schedulingOnly = false) {
+    this.schedulingOnly = schedulingOnly;
   }
 
-  /** True where leaving it out changes a result, which will be said. */
+  /** Returns true, and records a warning, if ignoring the object changes the results. */
   changesResults(object: Field, kind: string): boolean {
-    const effect = this.standsStill ? undefined : effectOf(object, kind);
+    const effect = this.schedulingOnly ? undefined : effectOf(object, kind);
     if (effect === undefined) return false;
     this.note(object.at("kind"), `${kind} is not simulated: ${effect}`);
     return true;
   }
 
-  /** A warning at the place where `message` is first given; of the others it says how many. */
+  /** Records a warning. It is reported at its first occurrence, with the number of occurrences. */
   note(field: Field, message: string): void {
     const seen = this.#effects.get(message);
     if (seen === undefined) this.#effects.set(message, { first: field, message, count: 1 });
     else seen.count += 1;
   }
 
-  /** An object that decides nothing. */
+  /** Counts an object that has no effect on the simulation. */
   count(object: Field, kind: string): void {
     this.#others.set(kind, (this.#others.get(kind) ?? 0) + 1);
     this.#files.add(object.file);
@@ -153,18 +163,18 @@ export class LeftOut {
 
   report(problems: Problems): void {
     for (const { first, message, count } of this.#effects.values()) {
-      const often = count === 1 ? "" : ` (${count} times, here first)`;
-      first.problem(`${message}${often}`, { severity: "warning", hideValue: true });
+      const occurrences = count === 1 ? "" : ` (${count} times, here first)`;
+      first.problem(`${message}${occurrences}`, { severity: "warning", hideValue: true });
     }
     if (this.#others.size === 0) return;
     const counts = [...this.#others].map(([kind, count]) => `${count} ${kind}`).join(", ");
     const message = `left out, deciding nothing here: ${counts}`;
-    problems.add({ file: placeOf([...this.#files]), path: "", message, severity: "warning" });
+    problems.add({ file: commonPath([...this.#files]), path: "", message, severity: "warning" });
   }
 }
 
-/** The file, or the folder that all of them are in. */
-function placeOf(files: readonly string[]): string {
+/** Returns the only file, or the deepest folder that contains all the files. */
+function commonPath(files: readonly string[]): string {
   const [first = ""] = files;
   if (files.length === 1) return first;
   let folder = first.slice(0, first.lastIndexOf("/") + 1);

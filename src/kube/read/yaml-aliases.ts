@@ -1,4 +1,7 @@
-/** How much of a document may be the expansion of its aliases: go-yaml's bounds (decode.go; the answer to CVE-2019-11253). */
+/**
+ * Limits how much of a document may come from expanding aliases. The limits are those of go-yaml (decode.go,
+ * added for CVE-2019-11253).
+ */
 
 const ALIAS_NODES_FREE = 100;
 const NODES_FREE = 1_000;
@@ -9,7 +12,10 @@ export class AliasBudget {
   #nodes = 0;
   #aliasNodes = 0;
 
-  /** Counts one more node, written there or expanded from an alias; false: the document is mostly expansion. */
+  /**
+   * Counts one node, which is either written in the document or expanded from an alias. Returns false if the
+   * limit is exceeded.
+   */
   allows(isExpanded: boolean): boolean {
     this.#nodes += 1;
     if (isExpanded) this.#aliasNodes += 1;

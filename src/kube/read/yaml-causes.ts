@@ -1,17 +1,23 @@
-/** What is behind a parser's complaint, where the parser cannot know it: templates, tabs, no-break spaces. */
+/**
+ * Finds common causes of YAML syntax errors that the parser's message does not reveal: unrendered templates,
+ * tabs and no-break spaces.
+ */
 import { lineAndColumn } from "./yaml-parts.js";
 
 interface Cause {
   readonly offset: number;
   readonly message: string;
-  /** As written. */
+  /** The offending text. */
   readonly value: string;
 }
 
-/** What people do not see, or do not know to be no YAML, and how near to the parser's complaint it stands, in lines. */
+/**
+ * Each cause has a pattern, a message, and the maximum distance in lines between a match and the parser's
+ * error.
+ */
 const CAUSES: readonly (readonly [what: RegExp, message: string, near: number])[] = [
   [
-    // An action of Go's templates or of Jinja.
+    // A Go template or Jinja expression.
     /\{\{-? *[\w.$/"(][^\n{}]*\}\}|\{%-? *[a-z][^\n{}]*%\}/g,
     "expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and give the result",
     Number.POSITIVE_INFINITY,
@@ -24,11 +30,13 @@ const CAUSES: readonly (readonly [what: RegExp, message: string, near: number])[
   ],
 ];
 
-/** What the complaint of a parser about this line (from 1) comes from, where it is one of these. */
-export function causeOf(text: string, complaintLine: number): Cause | undefined {
-  for (const [what, message, near] of CAUSES) {
-    for (const { index, 0: value } of text.matchAll(what)) {
-      if (Math.abs(lineAndColumn(text, index).line - complaintLine) <= near)
+/**
+ * Returns the likely cause of a syntax error at this 1-based line, or undefined if no known cause applies.
+ */
+export function causeOf(text: string, errorLine: number): Cause | undefined {
+  for (const [pattern, message, distanceMax] of CAUSES) {
+    for (const { index, 0: value } of text.matchAll(pattern)) {
+      if (Math.abs(lineAndColumn(text, index).line - errorLine) <= distanceMax)
         return { offset: index, message, value };
     }
   }

@@ -1,7 +1,10 @@
-/** What the readers of YAML and JSON hand on: a document as plain data that knows where in its file each path stands. */
+/**
+ * The result of reading YAML or JSON: a document's plain data, and a way to find the position of each path in
+ * the file.
+ */
 import type { Position } from "./yaml-parts.js";
 
-/** Keys and numbers of items (from 0), from the document's top. */
+/** The keys and 0-based list indices that lead from the document's root to a value. */
 export type YamlPath = readonly (string | number)[];
 
 /** One document of a file. */
@@ -10,19 +13,20 @@ export interface YamlDocument {
   /** Plain data: objects, arrays, strings, numbers (integers beyond 2^53 as bigint), booleans, null. */
   readonly data: unknown;
   /**
-   * Where the value at `path` stands: a scalar itself, the key of a mapping or list; for a path that is not there, its
-   * nearest parent that is. Reads the text again, so it is for messages only.
+   * Returns the position of the scalar at `path`, or of the key if the value is a mapping or list. For a
+   * missing path it returns the position of the nearest existing parent. It parses the text again, so use it
+   * only for messages.
    */
   positionOf(path: YamlPath): Position;
-  /** For an item of a list that is too long to be read as one document. */
-  readonly itemOf?: ListOfItem;
+  /** Set if this document is an item of a list that is too long to be read at once. */
+  readonly itemOf?: ListItemContext;
 }
 
-/** What an item read by itself owes to its list. */
-export interface ListOfItem {
-  /** Of the item in the document, e.g. `items`, 1234. */
+/** The context that a separately read item takes from its list. */
+export interface ListItemContext {
+  /** The item's path in the whole document, such as `["items", 1234]`. */
   readonly path: YamlPath;
-  /** Of the list. */
+  /** The kind of the list, such as `PodList`. */
   readonly kind: string | undefined;
   readonly apiVersion: unknown;
 }

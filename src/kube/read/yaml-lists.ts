@@ -1,52 +1,55 @@
 /**
- * Large `kubectl get -o yaml` lists, item by item: only the odd ones cost a syntax tree, one at a time, and one mistake
- * does not cost a tree of the whole file.
+ * Reads a large `kubectl get -o yaml` list item by item. Only items that the fast parser rejects need a
+ * syntax tree, so one unusual item or error does not require a tree of the whole file.
  */
-import { readCompleteYaml, type SyntaxMistake, YamlPlaces } from "./yaml.js";
+import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.js";
 import type { YamlPath } from "./yaml-document.js";
-import { cutItems, type Part, type Position, positionInFile } from "./yaml-parts.js";
+import { type Part, type Position, positionInFile, splitItems } from "./yaml-parts.js";
 import { readPlainYaml } from "./yaml-plain.js";
 
-/** More are hardly read by anybody, and each costs a message. */
-const LIST_MISTAKES_MAX = 20;
+/** Reading stops after this many syntax errors. */
+const LIST_ERRORS_MAX = 20;
 
 /**
- * The list with its frame, and the mistakes of its items; one that refers to another by an alias is a mistake here.
- * Undefined where there is no such list.
+ * Returns the whole list and the syntax errors in its items, or undefined if the text is not such a list. An
+ * alias that refers to another item counts as an error here.
  */
 export function readLargeList(
   part: Part,
-): { readonly data: unknown; readonly mistakes: readonly SyntaxMistake[] } | undefined {
-  const cut = cutItems(part);
-  if (cut === undefined) return undefined;
-  const frame = readCompleteYaml(cut.frame);
+): { readonly data: unknown; readonly mistakes: readonly YamlSyntaxError[] } | undefined {
+  const split = splitItems(part);
+  if (split === undefined) return undefined;
+  const frame = readFullYaml(split.frame);
   if (frame.mistakes.length > 0 || typeof frame.data !== "object" || frame.data === null) return undefined;
   const items: unknown[] = [];
-  const mistakes: SyntaxMistake[] = [];
-  let offset = cut.offset;
-  for (const [index, item] of cut.items.entries()) {
+  const mistakes: YamlSyntaxError[] = [];
+  let offset = split.offset;
+  for (const [index, item] of split.items.entries()) {
     const plain = readPlainYaml(item.text);
-    const read = plain === undefined ? readCompleteYaml(item.text) : { data: plain.data, mistakes: [] };
+    const read = plain === undefined ? readFullYaml(item.text) : { data: plain.data, mistakes: [] };
     if (Array.isArray(read.data)) items.push(...(read.data as unknown[]));
-    for (const mistake of read.mistakes) {
-      const path = mistake.path.replace(/^(\[0\])?/, `items[${index}]`);
-      mistakes.push({ ...mistake, path, offset: offset + mistake.offset });
+    for (const error of read.mistakes) {
+      const path = error.path.replace(/^(\[0\])?/, `items[${index}]`);
+      mistakes.push({ ...error, path, offset: offset + error.offset });
     }
-    if (mistakes.length >= LIST_MISTAKES_MAX) break;
+    if (mistakes.length >= LIST_ERRORS_MAX) break;
     offset += item.text.length;
   }
   return { data: { ...frame.data, items }, mistakes };
 }
 
-/** Where the paths of such a list stand in its file. Undefined where there is no such list. */
-export function placesInItems(part: Part): ((path: YamlPath) => Position) | undefined {
-  const cut = cutItems(part);
-  if (cut === undefined) return undefined;
-  let open: { readonly item: Part; readonly places: YamlPlaces } | undefined;
+/**
+ * Returns a function that finds the position of a path in a large list, or undefined if the text is not such
+ * a list.
+ */
+export function listPositionFinder(part: Part): ((path: YamlPath) => Position) | undefined {
+  const split = splitItems(part);
+  if (split === undefined) return undefined;
+  let open: { readonly item: Part; readonly locator: YamlLocator } | undefined;
   return ([first, index, ...rest]) => {
-    const item = first === "items" && typeof index === "number" ? cut.items[index] : undefined;
+    const item = first === "items" && typeof index === "number" ? split.items[index] : undefined;
     if (item === undefined) return { line: part.firstLine + 1, column: 1 };
-    if (open?.item !== item) open = { item, places: new YamlPlaces(item.text) };
-    return positionInFile(item, open.places.offsetOf([0, ...rest]));
+    if (open?.item !== item) open = { item, locator: new YamlLocator(item.text) };
+    return positionInFile(item, open.locator.offsetOf([0, ...rest]));
   };
 }

@@ -1,12 +1,15 @@
-/** Cutting a YAML text into documents, and large lists into items, by its lines alone; lines and columns. */
+/**
+ * Splits YAML into documents, and large lists into items, by looking only at line starts. It also converts
+ * offsets to lines and columns.
+ */
 
-/** From 1, as editors count. */
+/** A 1-based position, as editors show it. */
 export interface Position {
   readonly line: number;
   readonly column: number;
 }
 
-/** A stretch of a file: its text and the number (from 0) of its first line there. */
+/** A section of a file. `firstLine` is the 0-based number of its first line in the file. */
 export interface Part {
   readonly text: string;
   readonly firstLine: number;
@@ -14,7 +17,10 @@ export interface Part {
 
 const MARKER = /^(?:---|\.\.\.)(?=[ \t\r\n]|$)|^%/gm;
 
-/** Cuts at `---` and `...` lines. A file with `%` directives stays whole, for the complete reader. */
+/**
+ * Splits the text at `---` and `...` lines. A file with `%` directives is not split, and is left to the full
+ * parser.
+ */
 export function splitDocuments(text: string): Part[] {
   const parts: Part[] = [];
   let start = 0;
@@ -27,7 +33,8 @@ export function splitDocuments(text: string): Part[] {
     line += countLines(text, counted, found.index);
     counted = found.index;
     if (found.index > start) parts.push({ text: text.slice(start, found.index), firstLine });
-    // What follows "---" on its line belongs to the document; the marker itself is blanked to keep its columns.
+    // If content follows the marker on its line, the whole line stays in the document, so that columns remain
+    // correct.
     start = found.index;
     firstLine = line;
     const rest = text.indexOf("\n", found.index);
@@ -47,8 +54,11 @@ function countLines(text: string, from: number, to: number): number {
   return lines;
 }
 
-/** Cuts a document at the `- ` lines below a top-level `items:`; the frame is what is left, with an empty list. */
-export function cutItems(
+/**
+ * Splits a document at the `- ` lines below a top-level `items:`. `frame` is the rest of the document, with
+ * an empty `items` list.
+ */
+export function splitItems(
   part: Part,
 ): { readonly frame: string; readonly offset: number; readonly items: readonly Part[] } | undefined {
   const { text } = part;
@@ -75,13 +85,13 @@ export function cutItems(
   return { frame: `${text.slice(0, head.index)}items: []\n${text.slice(start)}`, offset, items };
 }
 
-/** From 1, counting columns in UTF-16 units. */
+/** Returns the 1-based position of an offset. Columns count UTF-16 code units. */
 export function lineAndColumn(text: string, offset: number): Position {
   const lineStart = offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
   return { line: countLines(text, 0, lineStart) + 1, column: offset - lineStart + 1 };
 }
 
-/** Where an offset of the part's text is in the file. */
+/** Converts an offset in the part's text to a position in the file. */
 export function positionInFile(part: Part, offset: number): Position {
   const { line, column } = lineAndColumn(part.text, offset);
   return { line: line + part.firstLine, column };

@@ -1,19 +1,22 @@
 /**
- * The quick reader: the plain block style in which kubectl writes and people mostly write. It knows only what it is
- * sure of; at anything else (flow collections, anchors, tags, folded text, text over several lines, a repeated key,
- * a mistake) it gives up and the complete reader in yaml.ts takes the text. Why: a snapshot of a large estate has
- * millions of lines, for which a syntax tree with comments and positions costs thirty times the time and the memory.
+ * A fast parser for the plain block style that kubectl writes and most people use. A snapshot of a large
+ * cluster has millions of lines, and a full syntax tree with comments and positions costs thirty times the
+ * time and memory.
  *
- * *Invariant:* whatever it returns, the complete reader would return too (a property test holds this).
+ * The parser gives up on anything that it does not support: flow collections, anchors, tags, folded or
+ * multi-line scalars, duplicate keys and syntax errors. The full parser in yaml.ts then reads the text.
+ *
+ * Invariant: whenever this parser returns a value, the full parser returns the same value. A property test
+ * checks this.
  */
 import { keyText, resolvePlain } from "./yaml-scalars.js";
 
-/** Wraps the value, as null is one. */
+/** Wraps the parsed value, which may be null. */
 export interface PlainResult {
   readonly data: unknown;
 }
 
-/** Reads one document without markers. Undefined: not plain, ask the complete reader. */
+/** Parses one document without `---` markers. Returns undefined if the text needs the full parser. */
 export function readPlainYaml(text: string): PlainResult | undefined {
   try {
     return { data: new PlainReader(text).document() };
@@ -33,7 +36,7 @@ const DASH = 45;
 const COLON = 58;
 const NEWLINE = 10;
 
-/** Starts that mean something else than text in YAML, or that are left to the complete reader. */
+/** First characters that have a special meaning in YAML, or that are left to the full parser. */
 const INDICATORS: ReadonlySet<string> = new Set("!&*%@`?,|>[]{}#\"':<=~");
 const DOUBLE_QUOTED = /"(?:[^"\\]|\\["\\/bfnrt]|\\u[0-9A-Fa-f]{4})*"/y;
 const SINGLE_QUOTED = /'(?:[^']|'')*'/y;
@@ -44,9 +47,11 @@ class PlainReader {
   readonly #text: string;
   readonly #hasTabs: boolean;
   readonly #keys = new Map<string, string>();
-  /** Offset of the line after the current one. */
+  /** The offset of the line after the current one. */
   #next = 0;
-  /** The current line with content: columns before it, its first character, one past its last. */
+  /**
+   * The current non-empty line: its indentation, and the start and end (exclusive) offsets of its content.
+   */
   #indent = 0;
   #start = 0;
   #end = 0;
@@ -65,7 +70,7 @@ class PlainReader {
     return data;
   }
 
-  /** Moves to the next line with content; indent -1 at the end of the text. */
+  /** Moves to the next line that has content. At the end of the text, the indentation becomes -1. */
   #advance(): void {
     const text = this.#text;
     while (this.#next < text.length) {
@@ -135,14 +140,20 @@ class PlainReader {
     return object;
   }
 
-  /** The value of a key that has nothing after its colon. A list may stand at the key's own column. */
+  /**
+   * Parses the value of a key that has nothing after its colon. A list may have the same indentation as its
+   * key.
+   */
   #below(indent: number): unknown {
     this.#advance();
     if (this.#indent > indent) return this.#node();
     return this.#indent === indent && this.#isItem(this.#start) ? this.#sequence(indent) : null;
   }
 
-  /** Offset of the colon that ends a key starting at `at`, or -1 where the line is no `key: value`. */
+  /**
+   * Returns the offset of the colon after a key that starts at `at`, or -1 if the line is not a `key: value`
+   * pair.
+   */
   #colonOf(at: number): number {
     const text = this.#text;
     const first = text.charCodeAt(at);
@@ -171,7 +182,7 @@ class PlainReader {
     return key;
   }
 
-  /** The value that starts at `at` on the current line, below a parent at column `indent`. */
+  /** Parses the value that starts at `at` on the current line. `indent` is the indentation of its parent. */
   #inline(at: number, indent: number): unknown {
     const first = this.#text.charCodeAt(at);
     let value: unknown;
@@ -187,7 +198,7 @@ class PlainReader {
     return value;
   }
 
-  /** The rest of the line without its comment. */
+  /** Returns the rest of the line without a trailing comment. */
   #word(at: number): string {
     const word = this.#text.slice(at, this.#end);
     const comment = word.indexOf(" #");
@@ -195,19 +206,19 @@ class PlainReader {
   }
 
   #quoted(at: number, quote: number): string {
-    const shape = quote === DOUBLE_QUOTE ? DOUBLE_QUOTED : SINGLE_QUOTED;
+    const pattern = quote === DOUBLE_QUOTE ? DOUBLE_QUOTED : SINGLE_QUOTED;
     const line = this.#text.slice(at, this.#end);
-    shape.lastIndex = 0;
-    const found = shape.exec(line);
+    pattern.lastIndex = 0;
+    const found = pattern.exec(line);
     if (found === null) throw NOT_PLAIN;
-    AFTER_VALUE.lastIndex = shape.lastIndex;
+    AFTER_VALUE.lastIndex = pattern.lastIndex;
     if (!AFTER_VALUE.test(line)) throw NOT_PLAIN;
     const written = found[0];
     if (quote === SINGLE_QUOTE) return written.slice(1, -1).replaceAll("''", "'");
     return written.includes("\\") ? String(JSON.parse(written)) : written.slice(1, -1);
   }
 
-  /** A literal block (`|`), its lines without their common indent. */
+  /** Parses a literal block scalar (`|`) and removes the common indentation from its lines. */
   #block(indent: number, chomping: string): string {
     const text = this.#text;
     const lines: string[] = [];
@@ -264,7 +275,7 @@ function readKey(written: string): string {
   return ownKey(key);
 }
 
-/** Keys that a plain object inherits are left to the complete reader. */
+/** Keys that every object inherits, such as `toString`, are left to the full parser. */
 function ownKey(key: string): string {
   if (key in {}) throw NOT_PLAIN;
   return key;

@@ -1,8 +1,10 @@
 /**
- * What a scalar means to kubectl, an unquoted word above all: the resolution rules of go-yaml v2 (sigs.k8s.io/yaml/goyaml.v2/resolve.go),
- * a YAML 1.1 reader with its own deviations: `y`, `yes`, `on` are booleans; `0777` and `0o777` are octal, `0b11`
- * binary, `0x1f` hexadecimal; `1_000` is 1000; sexagesimal numbers (`12:30`) are text; a leading-zero number that is
- * not octal (`089`) is a decimal float; dates are numbers to nobody and stay text.
+ * Resolves unquoted scalars as kubectl does, by the rules of go-yaml v2
+ * (sigs.k8s.io/yaml/goyaml.v2/resolve.go). These follow YAML 1.1 with some deviations:
+ * - `y`, `yes` and `on` are booleans.
+ * - `0777` and `0o777` are octal, `0b11` is binary, `0x1f` is hexadecimal, and `1_000` is 1000.
+ * - A number with a leading zero that is not valid octal (`089`) is a decimal float.
+ * - Sexagesimal numbers (`12:30`) and dates are strings.
  */
 
 export type YamlScalar = string | number | bigint | boolean | null;
@@ -29,7 +31,10 @@ const DATE_START = /^[0-9]{4}-/;
 const INT64_MIN = -(2n ** 63n);
 const UINT64_MAX = 2n ** 64n - 1n;
 
-/** The value of an unquoted, untagged scalar. Integers beyond 2^53 come as bigint, so that nothing is lost. */
+/**
+ * Returns the value of an unquoted, untagged scalar. An integer beyond 2^53 is returned as a bigint to keep
+ * its precision.
+ */
 export function resolvePlain(text: string): YamlScalar {
   const first = text.charCodeAt(0);
   const number = (first >= 48 && first <= 57) || first === 43 || first === 45;
@@ -44,7 +49,7 @@ export function resolvePlain(text: string): YamlScalar {
   return resolveNumber(text);
 }
 
-/** Plain decimal digits without a leading zero: nearly all numbers in manifests. */
+/** Returns true for decimal digits without a leading zero, which covers nearly all numbers in manifests. */
 function isDecimal(text: string, first: number): boolean {
   if (first === 48) return text.length === 1;
   if (first < 48) return false;
@@ -70,18 +75,18 @@ function resolveNumber(text: string): YamlScalar {
   return FLOAT.test(plain) ? finiteOr(plain, text) : text;
 }
 
-/** Too large for a double is text to go-yaml, not infinity. */
+/** go-yaml reads a number that overflows a double as a string, not as infinity. */
 function finiteOr(plain: string, text: string): number | string {
   const value = Number(plain);
   return Number.isFinite(value) ? value : text;
 }
 
-/** Of the tags that go-yaml resolves: what stands behind `!!`. */
+/** Maps each tag that go-yaml resolves to its short name, which follows `!!`. */
 export const SHORT_TAGS: ReadonlyMap<string, string> = new Map(
   ["str", "bool", "int", "float", "null", "timestamp"].map((name) => [`tag:yaml.org,2002:${name}`, name]),
 );
 
-/** Whether a value is of the kind that its short tag asks for. */
+/** Returns true if the value has the type that the short tag requires. */
 export function fitsTag(tag: string, value: YamlScalar): boolean {
   switch (tag) {
     case "bool":
@@ -97,14 +102,16 @@ export function fitsTag(tag: string, value: YamlScalar): boolean {
   }
 }
 
-/** The key that JSON gets for a YAML mapping key (sigs.k8s.io/yaml turns keys into text). Undefined for null. */
+/**
+ * Converts a mapping key to a string, as sigs.k8s.io/yaml does for JSON. Returns undefined for a null key.
+ */
 export function keyText(key: YamlScalar): string | undefined {
   if (key === null) return undefined;
   if (typeof key === "number" && !Number.isInteger(key)) return floatKey(key);
   return String(key);
 }
 
-/** Go's shortest %g of a 32-bit float, which is what keys such as `1.10` become. */
+/** Formats a float key such as `1.10` like Go's shortest %g of a 32-bit float. */
 function floatKey(value: number): string {
   if (Number.isNaN(value)) return ".nan";
   if (!Number.isFinite(value)) return value > 0 ? ".inf" : "-.inf";

@@ -1,10 +1,11 @@
 /**
- * The door to the yaml package, and with it all that is done on the package's tree: reading any YAML as kubectl does
- * (sigs.k8s.io/yaml over go-yaml v2), finding where a path stands, writing, and changing a text that people wrote.
+ * The only module that uses the yaml package. It parses any YAML as kubectl does (sigs.k8s.io/yaml on top of
+ * go-yaml v2), finds the position of a path, writes YAML, and edits hand-written YAML.
  *
- * What kubectl's reading means: unquoted words by YAML 1.1 (see yaml-scalars.ts), keys turned into text, `<<` merges
- * in the order written (a later key wins, also over an earlier one of the mapping itself), aliases expanded within
- * go-yaml's limits, timestamps left as text. One difference, on purpose: a key written twice is an error.
+ * As in kubectl, unquoted scalars follow YAML 1.1 (see yaml-scalars.ts), keys become strings, aliases are
+ * expanded within go-yaml's limits, and timestamps stay strings. `<<` merges are applied in the order
+ * written, so they override earlier keys of the same mapping. One difference is deliberate: a duplicate key
+ * is an error.
  */
 import {
   Document,
@@ -24,15 +25,18 @@ import { AliasBudget } from "./yaml-aliases.js";
 import type { YamlPath } from "./yaml-document.js";
 import { fitsTag, keyText, resolvePlain, SHORT_TAGS, type YamlScalar } from "./yaml-scalars.js";
 
-/** A mistake found by the complete reader, at an offset of its text. */
-export interface SyntaxMistake {
+/** An error that the full parser found at an offset in its text. */
+export interface YamlSyntaxError {
   readonly offset: number;
   readonly path: string;
   readonly value?: unknown;
   readonly message: string;
 }
 
-/** Every scalar as text with its style, nothing resolved: what words mean is go-yaml's, not the library's. */
+/**
+ * The failsafe schema leaves every scalar as a string, so that go-yaml's rules can be applied instead of the
+ * package's.
+ */
 const PARSE_OPTIONS = {
   schema: "failsafe",
   uniqueKeys: false,
@@ -42,18 +46,21 @@ const PARSE_OPTIONS = {
   logLevel: "silent",
 } as const;
 
-/** Reads one document with all of YAML's syntax. Data is meaningless where there are mistakes. */
-export function readCompleteYaml(text: string): {
+/**
+ * The full parser, which supports all YAML syntax. It parses one document. `data` is meaningless if there are
+ * errors.
+ */
+export function readFullYaml(text: string): {
   readonly data: unknown;
-  readonly mistakes: readonly SyntaxMistake[];
+  readonly mistakes: readonly YamlSyntaxError[];
 } {
   let document: Document.Parsed;
   try {
     document = parseDocument(text, PARSE_OPTIONS);
-    // The library reports some overflows of the stack as mistakes of the text.
+    // The package reports some stack overflows as syntax errors.
     if (document.errors.some(({ message }) => /call stack/i.test(message))) throw new RangeError("nested");
     const mistakes = document.errors.map(
-      ({ pos, message }): SyntaxMistake => ({
+      ({ pos, message }): YamlSyntaxError => ({
         offset: pos[0],
         path: "",
         message: `expected well-formed YAML: ${lowerFirst(message)}`,
@@ -73,12 +80,12 @@ function lowerFirst(message: string): string {
   return message.charAt(0).toLowerCase() + message.slice(1);
 }
 
-/** Stops the conversion of a document whose aliases expand without end. */
-const BOMB = new Error("alias bomb");
+/** Thrown to stop converting a document whose aliases expand excessively. */
+const ALIAS_BOMB = new Error("alias bomb");
 
-/** From the library's tree to plain data, by go-yaml's rules. */
+/** Converts the package's syntax tree to plain data by go-yaml's rules. */
 class Converter {
-  readonly mistakes: SyntaxMistake[] = [];
+  readonly mistakes: YamlSyntaxError[] = [];
   readonly #anchors = new Map<string, Node>();
   readonly #open = new Set<Node>();
   readonly #budget = new AliasBudget();
@@ -88,14 +95,14 @@ class Converter {
     try {
       return this.#value(root, path);
     } catch (error) {
-      if (error !== BOMB) throw error;
-      this.#mistake(root, path, "expected fewer aliases: the document is mostly their expansion");
+      if (error !== ALIAS_BOMB) throw error;
+      this.#reportError(root, path, "expected fewer aliases: the document is mostly their expansion");
       return null;
     }
   }
 
   #value(node: Node | null | undefined, path: string): unknown {
-    if (!this.#budget.allows(this.#aliasDepth > 0)) throw BOMB;
+    if (!this.#budget.allows(this.#aliasDepth > 0)) throw ALIAS_BOMB;
     if (node === null || node === undefined) return null;
     if (isAlias(node)) return this.#alias(node.source, node, path);
     if ("anchor" in node && typeof node.anchor === "string") this.#anchors.set(node.anchor, node);
@@ -111,9 +118,9 @@ class Converter {
   #alias(name: string, node: Node, path: string): unknown {
     const target = this.#anchors.get(name);
     if (target === undefined)
-      return this.#mistake(node, path, `expected an anchor &${name} before the alias *${name}`);
+      return this.#reportError(node, path, `expected an anchor &${name} before the alias *${name}`);
     if (this.#open.has(target))
-      return this.#mistake(node, path, `expected an anchor that does not contain its own alias *${name}`);
+      return this.#reportError(node, path, `expected an anchor that does not contain its own alias *${name}`);
     this.#aliasDepth += 1;
     const data = this.#value(target, path);
     this.#aliasDepth -= 1;
@@ -133,7 +140,7 @@ class Converter {
       if (key === undefined) continue;
       const inner = path === "" ? key : `${path}.${key}`;
       if (written.has(key))
-        this.#mistake(keyNode ?? node, inner, `expected each key once, "${key}" is here again`);
+        this.#reportError(keyNode ?? node, inner, `expected each key once, "${key}" is here again`);
       written.add(key);
       setOwn(object, key, this.#value(asNode(pair.value), inner));
     }
@@ -144,18 +151,21 @@ class Converter {
     const value = this.#value(node, path);
     const scalar = typeof value === "object" && value !== null ? undefined : (value as YamlScalar);
     const key = scalar === undefined ? undefined : keyText(scalar);
-    if (key === undefined) this.#mistake(node ?? parent, path, "expected a string as key", value);
+    if (key === undefined) this.#reportError(node ?? parent, path, "expected a string as key", value);
     return key;
   }
 
-  /** As go-yaml v2: the merged keys are set here and now; of several mappings the first wins. */
+  /**
+   * As in go-yaml v2, merged keys are set at the position of the `<<`. In a list of mappings, the first one
+   * wins.
+   */
   #merge(object: Record<string, unknown>, node: Node | undefined, path: string): void {
     const value = this.#value(node, path);
     const sources = (Array.isArray(value) ? value : [value]) as readonly unknown[];
     for (const source of [...sources].reverse()) {
       if (typeof source !== "object" || source === null || Array.isArray(source)) {
         if (node !== undefined)
-          this.#mistake(node, path, "expected a mapping, or a list of mappings, to merge by <<", source);
+          this.#reportError(node, path, "expected a mapping, or a list of mappings, to merge by <<", source);
         return;
       }
       for (const [key, merged] of Object.entries(source)) setOwn(object, key, merged);
@@ -169,14 +179,14 @@ class Converter {
     if (tag === "str" || (tag === undefined && node.type !== "PLAIN")) return text;
     const value = tag === "timestamp" ? text : resolvePlain(text);
     if (typeof value === "number" && !Number.isFinite(value)) {
-      this.#mistake(node, path, "expected a finite number", text);
+      this.#reportError(node, path, "expected a finite number", text);
     } else if (tag !== undefined && !fitsTag(tag, value)) {
-      this.#mistake(node, path, `expected a value that fits its tag !!${tag}`, text);
+      this.#reportError(node, path, `expected a value that fits its tag !!${tag}`, text);
     }
     return value;
   }
 
-  #mistake(node: Node, path: string, message: string, value?: unknown): null {
+  #reportError(node: Node, path: string, message: string, value?: unknown): null {
     this.mistakes.push({
       offset: node.range?.[0] ?? 0,
       path,
@@ -187,14 +197,14 @@ class Converter {
   }
 }
 
-/** `__proto__` is a key like any other. */
+/** Sets an own property, even if the key is `__proto__`. */
 function setOwn(object: Record<string, unknown>, key: string, value: unknown): void {
   if (key === "__proto__")
     Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
   else object[key] = value;
 }
 
-/** The library's collections are typed as holding anything; parsed ones hold nodes. */
+/** The package types the items of a collection as unknown. In a parsed document they are nodes. */
 function asNode(item: unknown): Node | undefined {
   return isScalar(item) || isAlias(item) || isMap(item) || isSeq(item) ? item : undefined;
 }
@@ -208,15 +218,15 @@ function isMergeKey(key: Node | undefined): boolean {
   );
 }
 
-/** What a mapping or list has at one step of a path. */
+/** The entry of a mapping or list that one step of a path selects. */
 interface Entry {
-  /** Offset of the key, or of the item. */
+  /** The offset of the key or the list item. */
   readonly at: number;
   readonly value: Node | undefined;
 }
 
-/** Offsets of paths in one document. */
-export class YamlPlaces {
+/** Finds the offsets of paths in one document. */
+export class YamlLocator {
   readonly #document: Document.Parsed;
 
   constructor(text: string) {
@@ -271,12 +281,12 @@ function itemAt(items: readonly unknown[], step: string | number): Entry | undef
   return value === undefined ? undefined : { at: value.range?.[0] ?? 0, value };
 }
 
-/** Plain data as a YAML document that reads back as the same data here and with kubectl. */
+/** Writes plain data as a YAML document that both Seatrial and kubectl read back unchanged. */
 export function writeYaml(data: unknown): string {
   const document = new Document(data, { version: "1.2", aliasDuplicateObjects: false });
   visit(document, {
     Scalar: (_, node) => {
-      // Texts that unquoted would be something else, by go-yaml's rules and not only by the library's.
+      // Quote strings that go-yaml would resolve to another type, even if the yaml package would not.
       if (typeof node.value === "string" && resolvePlain(node.value) !== node.value)
         node.type = "QUOTE_DOUBLE";
       if (node.value === "<<") node.type = "QUOTE_DOUBLE";
@@ -285,21 +295,24 @@ export function writeYaml(data: unknown): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** One value put into a document, or added to the list at `path`; what is missing on the way there is made. */
+/** An edit that sets the value at `path` or appends to the list at `path`. Missing parents are created. */
 export type YamlChange =
   | { readonly path: YamlPath; readonly value: unknown }
   | { readonly path: YamlPath; readonly append: unknown }
-  /** Items of the list at `path` that go; they are given as plain data, their scalars as texts. */
+  /**
+   * Removes the items of the list at `path` for which `without` returns true. It receives plain data in which
+   * every scalar is a string.
+   */
   | { readonly path: YamlPath; readonly without: (item: unknown) => boolean };
 
-/** The text of one document with the changes in it: comments, anchors and the way in which values are written stay. */
+/** Applies edits to one document, and preserves its comments, anchors and scalar styles. */
 export function changedYaml(text: string, changes: readonly YamlChange[]): string {
-  // Without a schema every scalar is a text, and is written again as it was.
+  // With the failsafe schema every scalar is a string, and is written back unchanged.
   const parsed = (from: string) => parseDocument(from, { schema: "failsafe", keepSourceTokens: false });
   const document = parsed(text);
   for (const change of changes) {
     if ("without" in change) {
-      ownPart(document, change.path, false);
+      makeEditable(document, change.path, false);
       const list = document.getIn(change.path, true);
       if (isSeq(list)) list.items = list.items.filter((item) => !change.without(plainOf(item, document)));
       continue;
@@ -307,7 +320,7 @@ export function changedYaml(text: string, changes: readonly YamlChange[]): strin
     const isAdded = "append" in change;
     const node = parsed(writeYaml(isAdded ? change.append : change.value)).contents;
     change.path.forEach((_, depth) => {
-      ownPart(document, change.path.slice(0, depth + 1), depth + 1 < change.path.length);
+      makeEditable(document, change.path.slice(0, depth + 1), depth + 1 < change.path.length);
     });
     const list = document.getIn(change.path, true);
     if (isAdded && isSeq(list)) list.items.push(node);
@@ -320,14 +333,17 @@ function plainOf(item: unknown, document: Document.Parsed): unknown {
   return isAlias(item) || isMap(item) || isScalar(item) ? item.toJS(document) : undefined;
 }
 
-/** What is written elsewhere and only named here becomes a part of its own, which can be changed; so does nothing (null) on the way. */
-function ownPart(document: Document.Parsed, path: YamlPath, isOnTheWay: boolean): void {
+/**
+ * Replaces an alias at `path` with a copy of its target, so that an edit does not affect other uses. If
+ * `isParent` is true, it also replaces a scalar such as null with an empty mapping.
+ */
+function makeEditable(document: Document.Parsed, path: YamlPath, isParent: boolean): void {
   const part = document.getIn(path, true);
   if (isAlias(part)) {
-    const named = part.resolve(document);
-    if (!isMap(named) && !isSeq(named)) return;
-    const own = named.clone();
-    delete own.anchor;
-    document.setIn(path, own);
-  } else if (isOnTheWay && isScalar(part)) document.setIn(path, document.createNode({}));
+    const target = part.resolve(document);
+    if (!isMap(target) && !isSeq(target)) return;
+    const copy = target.clone();
+    delete copy.anchor;
+    document.setIn(path, copy);
+  } else if (isParent && isScalar(part)) document.setIn(path, document.createNode({}));
 }

@@ -1,7 +1,10 @@
-/** Traces with a row for each task: Alibaba's of 2018, Azure's for packing, and the Standard Workload Format. */
+/**
+ * Importers for traces that have one row per task: Alibaba 2018, Azure packing and the Standard Workload
+ * Format.
+ */
 import type { TableReader, TraceContext, TraceFormat } from "./format.js";
 
-/** cluster-trace-v2018, batch_task.csv: nine columns without a header (schema.md of the trace). */
+/** batch_task.csv of cluster-trace-v2018 has nine columns and no header (see the trace's schema.md). */
 export const alibaba2018: TraceFormat = {
   name: "alibaba-2018",
   description: "Alibaba's batch tasks of 2018 (cluster-trace-v2018)",
@@ -13,12 +16,12 @@ export const alibaba2018: TraceFormat = {
       const pods = rows.number(cells[1], "instance_num", 0);
       const start = rows.number(cells[5], "start_time", 0);
       const end = rows.number(cells[6], "end_time", 0, 0);
-      // 100 is a core; memory is a percentage of a machine's.
+      // A plan_cpu of 100 is one core. plan_mem is a percentage of a machine's memory.
       const cpu = rows.number(cells[7], "plan_cpu", 0, 0);
       const memory = rows.number(cells[8], "plan_mem", 0, 0);
       if (pods === undefined || start === undefined || end === undefined) return;
       if (cpu === undefined || memory === undefined || pods === 0) return;
-      // A task that had not ended has an end of 0, or one before its start.
+      // An unfinished task has an end time of 0, or one before its start time.
       emit({
         atSeconds: start,
         seconds: end > start ? end - start : cells[4] === "Terminated" ? 0 : undefined,
@@ -32,17 +35,18 @@ export const alibaba2018: TraceFormat = {
   }),
 };
 
-const SECONDS_A_DAY = 86_400;
+const SECONDS_PER_DAY = 86_400;
 
-/** A machine's share that a type of virtual machine takes. */
+/** The fractions of a machine that a VM type uses. */
 interface VmType {
   readonly core: number;
   readonly memory: number;
 }
 
 /**
- * AzureTracesForPacking2020: its tables vmType and vm as CSV with headers. A type has a row for each generation of machines
- * that can have it; the first counts. Times are days; a machine that still ran has no end.
+ * AzureTracesForPacking2020, with its tables vmType and vm exported as CSV with headers. A VM type has one
+ * row per hardware generation that supports it, and the first row is used. Times are in days. A VM that
+ * outlived the trace has no end time.
  */
 export const azurePacking: TraceFormat = {
   name: "azure-packing",
@@ -57,7 +61,7 @@ export const azurePacking: TraceFormat = {
       const reader = withHeader(["vmTypeId", "core", "memory"], context, (value) => {
         const core = rows.number(value("core"), "core", 0);
         const memory = rows.number(value("memory"), "memory", 0);
-        const id = wholeText(value("vmTypeId"));
+        const id = integerText(value("vmTypeId"));
         if (core !== undefined && memory !== undefined && !types.has(id)) types.set(id, { core, memory });
       });
       return [reader, azureTasks(context, types)];
@@ -68,7 +72,7 @@ export const azurePacking: TraceFormat = {
 function azureTasks(context: TraceContext, types: ReadonlyMap<string, VmType>): TableReader {
   const { machine, emit, rows } = context;
   return withHeader(["vmTypeId", "starttime", "endtime"], context, (value) => {
-    const id = wholeText(value("vmTypeId"));
+    const id = integerText(value("vmTypeId"));
     const type = types.get(id);
     if (type === undefined) return rows.bad("vmTypeId", "expected a type of the table vmType", id);
     const start = rows.number(value("starttime"), "starttime", Number.NEGATIVE_INFINITY);
@@ -78,51 +82,52 @@ function azureTasks(context: TraceContext, types: ReadonlyMap<string, VmType>): 
     const from = Math.max(0, start);
     if (end < from) return;
     emit({
-      atSeconds: from * SECONDS_A_DAY,
-      seconds: Number.isFinite(end) ? (end - from) * SECONDS_A_DAY : undefined,
+      atSeconds: from * SECONDS_PER_DAY,
+      seconds: Number.isFinite(end) ? (end - from) * SECONDS_PER_DAY : undefined,
       pods: 1,
       cpuMilli: Math.round(type.core * machine.cpuMilli),
       memoryMib: Math.round(type.memory * machine.memoryMib),
-      // 0 is high and 1 is low there; larger is more important here.
+      // In the trace, 0 is high priority and 1 is low. In Kubernetes, a larger value is more important.
       priority: 1 - Math.min(1, priority),
     });
   });
 }
 
-/** Data frames write whole numbers of a column with gaps as 7.0. */
-function wholeText(text: string | undefined): string {
+/** Removes the ".0" that data frames append to integers in a column with missing values. */
+function integerText(text: string | undefined): string {
   return (text ?? "").replace(/\.0+$/, "");
 }
 
-/** A table whose first line names its columns, in any order and case. */
+/** Reads a table whose first line names its columns, in any order and any case. */
 function withHeader(
   required: readonly string[],
   { rows }: TraceContext,
-  take: (value: (column: string) => string | undefined) => void,
+  onRow: (value: (column: string) => string | undefined) => void,
 ): TableReader {
-  let places: ReadonlyMap<string, number> | undefined;
+  let columnIndices: ReadonlyMap<string, number> | undefined;
   return {
     line: (text, cellsOf) => {
       const cells = cellsOf(text);
-      if (places === undefined) {
+      if (columnIndices === undefined) {
         const found = new Map(cells.map((name, index) => [name.trim().toLowerCase(), index]));
-        places = found;
+        columnIndices = found;
         const missing = required.filter((name) => !found.has(name.toLowerCase()));
         if (missing.length > 0) rows.bad("", `expected a header with ${missing.join(", ")}`);
         return;
       }
-      const known = places;
-      take((column) => cells[known.get(column.toLowerCase()) ?? -1]);
+      const known = columnIndices;
+      onRow((column) => cells[known.get(column.toLowerCase()) ?? -1]);
     },
     end: () => {},
   };
 }
 
-const KIB_A_MIB = 1024;
+const KIB_PER_MIB = 1024;
 
 /**
- * Standard Workload Format 2.2 (Feitelson's Parallel Workloads Archive): 18 columns, comments begin with a semicolon, −1 is
- * unknown. A job of more processors than a machine has becomes several pods.
+ * The Standard Workload Format 2.2 of Feitelson's Parallel Workloads Archive. It has 18 columns, comments
+ * start with a semicolon, and -1 means unknown. A job that needs more processors than one machine has becomes
+ * several pods.
  */
 export const swf: TraceFormat = {
   name: "swf",
@@ -135,24 +140,25 @@ export const swf: TraceFormat = {
       const cells = row.split(/\s+/);
       if (cells.length < 11) return rows.bad("", `expected 18 columns, got ${cells.length}`);
       const at = rows.number(cells[1], "submit time", 0);
-      const ran = rows.number(cells[3], "run time", -1);
+      const runSeconds = rows.number(cells[3], "run time", -1);
       const allocated = rows.number(cells[4], "allocated processors", -1);
       const requested = rows.number(cells[7], "requested processors", -1, -1);
       const usedKib = rows.number(cells[6], "used memory", -1);
       const requestedKib = rows.number(cells[9], "requested memory", -1, -1);
-      if (at === undefined || ran === undefined || allocated === undefined || requested === undefined) return;
+      if (at === undefined || runSeconds === undefined || allocated === undefined || requested === undefined)
+        return;
       if (usedKib === undefined || requestedKib === undefined) return;
       const processors = requested > 0 ? requested : allocated;
-      // Cancelled before it ran.
-      if (ran < 0 || processors <= 0) return;
-      const each = Math.min(processors, Math.max(1, Math.floor(machine.cpuMilli / 1000)));
+      // The job was cancelled before it ran.
+      if (runSeconds < 0 || processors <= 0) return;
+      const processorsPerPod = Math.min(processors, Math.max(1, Math.floor(machine.cpuMilli / 1000)));
       const kib = Math.max(0, requestedKib > 0 ? requestedKib : usedKib);
       emit({
         atSeconds: at,
-        seconds: ran,
-        pods: Math.ceil(processors / each),
-        cpuMilli: each * 1000,
-        memoryMib: Math.round((kib * each) / KIB_A_MIB),
+        seconds: runSeconds,
+        pods: Math.ceil(processors / processorsPerPod),
+        cpuMilli: processorsPerPod * 1000,
+        memoryMib: Math.round((kib * processorsPerPod) / KIB_PER_MIB),
         priority: 0,
       });
     },

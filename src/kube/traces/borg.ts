@@ -1,8 +1,10 @@
-/** Tasks from the events of Google's Borg cells: an event for each step of a task's life, in order of time. */
+/**
+ * Importers for Google's Borg traces, which have one event for each state change of a task, in time order.
+ */
 import type { TraceContext, TraceFormat, TraceTask } from "./format.js";
 
-/** Both traces begin 600 s after their time 0, which stands for "before the trace". */
-const STARTS_US = 600e6;
+/** Both traces start at 600 s. A timestamp of 0 means "before the trace". */
+const TRACE_START_US = 600e6;
 
 type Step = "submit" | "schedule" | "evict" | "end" | "other";
 
@@ -10,7 +12,7 @@ interface TaskEvent {
   readonly task: string;
   readonly atUs: number;
   readonly step: Step;
-  /** Shares of the largest machine. */
+  /** CPU and memory are fractions of the largest machine. */
   readonly cpu: number;
   readonly memory: number;
   readonly priority: number;
@@ -21,12 +23,15 @@ interface OpenTask {
   readonly cpu: number;
   readonly memory: number;
   readonly priority: number;
-  /** undefined: waits. */
+  /** Undefined while the task is pending. */
   startedUs: number | undefined;
   ranUs: number;
 }
 
-/** Memory grows with the tasks that are there at one time. An evicted task counts once, with all the time that it ran. */
+/**
+ * Turns events into tasks. Memory use grows with the number of tasks that exist at the same time. An evicted
+ * task is emitted once, with its total running time.
+ */
 class BorgTasks {
   readonly #open = new Map<string, OpenTask>();
   readonly #context: TraceContext;
@@ -35,11 +40,11 @@ class BorgTasks {
     this.#context = context;
   }
 
-  take({ task, atUs, step, cpu, memory, priority }: TaskEvent): void {
+  handle({ task, atUs, step, cpu, memory, priority }: TaskEvent): void {
     if (step === "other") return;
     let open = this.#open.get(task);
     if (open === undefined) {
-      // Its beginning is not in the trace: it cannot be said how long it ran.
+      // The task's start is not in the trace, so its running time is unknown.
       if (step === "end" || step === "evict") return;
       open = { submittedUs: atUs, cpu, memory, priority, startedUs: undefined, ranUs: 0 };
       this.#open.set(task, open);
@@ -50,7 +55,7 @@ class BorgTasks {
     open.startedUs = undefined;
     if (step === "evict") return;
     this.#open.delete(task);
-    // Given up before it ever ran.
+    // Skip a task that ended before it ever ran.
     if (open.ranUs > 0) this.#context.emit(this.#taskOf(open, open.ranUs));
   }
 
@@ -62,7 +67,7 @@ class BorgTasks {
   #taskOf({ submittedUs, cpu, memory, priority }: OpenTask, ranUs: number | undefined): TraceTask {
     const { machine } = this.#context;
     return {
-      atSeconds: Math.max(0, submittedUs - STARTS_US) / 1e6,
+      atSeconds: Math.max(0, submittedUs - TRACE_START_US) / 1e6,
       seconds: ranUs === undefined ? undefined : ranUs / 1e6,
       pods: 1,
       cpuMilli: Math.round(cpu * machine.cpuMilli),
@@ -72,7 +77,9 @@ class BorgTasks {
   }
 }
 
-/** SUBMIT, SCHEDULE, EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING, UPDATE_RUNNING. */
+/**
+ * Indexed by event type: SUBMIT, SCHEDULE, EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING, UPDATE_RUNNING.
+ */
 const STEPS_2011: readonly Step[] = [
   "submit",
   "schedule",
@@ -85,7 +92,10 @@ const STEPS_2011: readonly Step[] = [
   "other",
 ];
 
-/** clusterdata-2011-2, task_events: 13 columns without a header (format and schema document of the trace, version 2.1). */
+/**
+ * task_events of clusterdata-2011-2 has 13 columns and no header (see version 2.1 of the trace's format and
+ * schema document).
+ */
 export const google2011: TraceFormat = {
   name: "google-2011",
   description: "Google's Borg cell of 2011 (clusterdata-2011-2)",
@@ -97,22 +107,25 @@ export const google2011: TraceFormat = {
       line: (text, cellsOf) => {
         const cells = cellsOf(text);
         if (cells.length !== 13) return rows.bad("", `expected 13 columns, got ${cells.length}`);
-        const [time, , job, index, , type, , , rank, cpuShare, memoryShare] = cells;
+        const [time, , job, index, , type, , , priorityText, cpuFraction, memoryFraction] = cells;
         const atUs = rows.number(time, "time", 0);
         const step = stepOf(type, STEPS_2011, "event type", context);
-        const priority = rows.number(rank, "priority", 0, 0);
-        const cpu = rows.number(cpuShare, "CPU request", 0, 0);
-        const memory = rows.number(memoryShare, "memory request", 0, 0);
+        const priority = rows.number(priorityText, "priority", 0, 0);
+        const cpu = rows.number(cpuFraction, "CPU request", 0, 0);
+        const memory = rows.number(memoryFraction, "memory request", 0, 0);
         if (atUs === undefined || step === undefined) return;
         if (priority === undefined || cpu === undefined || memory === undefined) return;
-        tasks.take({ task: `${job}/${index}`, atUs, step, cpu, memory, priority });
+        tasks.handle({ task: `${job}/${index}`, atUs, step, cpu, memory, priority });
       },
       end: () => tasks.end(),
     };
   },
 };
 
-/** SUBMIT, QUEUE, ENABLE, SCHEDULE, EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING, UPDATE_RUNNING. */
+/**
+ * Indexed by event type: SUBMIT, QUEUE, ENABLE, SCHEDULE, EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING,
+ * UPDATE_RUNNING.
+ */
 const STEPS_2019: readonly Step[] = [
   ...([
     "submit",
@@ -132,8 +145,9 @@ const STEPS_2019: readonly Step[] = [
 type Values = (column: string) => string | undefined;
 
 /**
- * clusterdata-2019, instance_events as BigQuery exports it: CSV with a header, or an object a line. Rows in order of time
- * (ORDER BY time). Instances of alloc sets hold room for others and are left out.
+ * instance_events of clusterdata-2019, exported from BigQuery as CSV with a header or as JSON Lines. The rows
+ * must be in time order (ORDER BY time). Instances of alloc sets only reserve resources for other tasks, and
+ * are skipped.
  */
 export const google2019: TraceFormat = {
   name: "google-2019",
@@ -143,7 +157,7 @@ export const google2019: TraceFormat = {
     const tasks = new BorgTasks(context);
     const { rows } = context;
     let header: ReadonlyMap<string, number> | undefined;
-    const take = (value: Values): void => {
+    const handle = (value: Values): void => {
       const atUs = rows.number(value("time"), "time", 0);
       const step = stepOf(value("type"), STEPS_2019, "type", context);
       const priority = rows.number(value("priority"), "priority", 0, 0);
@@ -152,25 +166,25 @@ export const google2019: TraceFormat = {
       if (atUs === undefined || step === undefined || value("collection_type") === "1") return;
       if (priority === undefined || cpu === undefined || memory === undefined) return;
       const task = `${value("collection_id")}/${value("instance_index")}`;
-      tasks.take({ task, atUs, step, cpu, memory, priority });
+      tasks.handle({ task, atUs, step, cpu, memory, priority });
     };
     return {
       line: (text, cellsOf) => {
         if (text.startsWith("{")) {
-          const object = objectIn(text);
+          const object = parseJsonObject(text);
           if (object === undefined) return rows.bad("", "expected a JSON object");
-          return take((column) => textAt(object, column));
+          return handle((column) => textAt(object, column));
         }
         const cells = cellsOf(text);
         if (cells.includes("collection_id")) {
-          // A header, of each file that has one. BigQuery may flatten names with an underscore.
+          // Each file may have its own header. BigQuery may flatten nested names with an underscore.
           const names = cells.map((name) => name.replace("resource_request_", "resource_request."));
           header = new Map(names.map((name, index) => [name, index]));
           return;
         }
         if (header === undefined) return rows.bad("", "expected a header with the columns' names");
-        const places = header;
-        take((column) => cells[places.get(column) ?? -1]);
+        const columnIndices = header;
+        handle((column) => cells[columnIndices.get(column) ?? -1]);
       },
       end: () => tasks.end(),
     };
@@ -188,7 +202,7 @@ function stepOf(
   return step;
 }
 
-function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
+function parseJsonObject(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
     return JSON.parse(text) as Readonly<Record<string, unknown>>;
   } catch {
@@ -196,7 +210,10 @@ function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
   }
 }
 
-/** BigQuery writes whole numbers as texts and records as objects. */
+/**
+ * Returns the value at a dotted path as a string. BigQuery exports integers as strings and records as nested
+ * objects.
+ */
 function textAt(object: Readonly<Record<string, unknown>>, column: string): string | undefined {
   let value: unknown = object;
   for (const step of column.split(".")) {

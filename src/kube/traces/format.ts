@@ -1,11 +1,11 @@
-/** What the importers of published traces have in common: tasks out, rows in, and the mistakes of rows. */
+/** The types and error handling that the importers of published traces share. */
 import type { Problem } from "../read/problems.js";
 
-/** Pods that arrived together, all alike. */
+/** A group of identical pods that arrive together. */
 export interface TraceTask {
-  /** From the trace's start; what was there before arrives at 0. */
+  /** The arrival time relative to the start of the trace. Tasks that already existed arrive at 0. */
   readonly atSeconds: number;
-  /** How long each ran; undefined: beyond the trace's end. */
+  /** How long each pod ran. Undefined if it was still running at the end of the trace. */
   readonly seconds: number | undefined;
   readonly pods: number;
   readonly cpuMilli: number;
@@ -13,20 +13,20 @@ export interface TraceTask {
   readonly priority: number;
 }
 
-/** The size of a machine that a trace gives shares of. */
+/** The machine size to which a trace's normalised requests refer. */
 export interface Machine {
   readonly cpuMilli: number;
   readonly memoryMib: number;
 }
 
 export interface TraceContext {
-  /** What a share of 1 is, where the trace has nothing but shares. */
+  /** The resources that correspond to a request of 1 in a trace with normalised requests. */
   readonly machine: Machine;
   readonly emit: (task: TraceTask) => void;
   readonly rows: RowProblems;
 }
 
-/** Takes a table line by line, in the order of its files. */
+/** Consumes a table line by line. The table may span several files. */
 export interface TableReader {
   /** `cellsOf` splits the line as CSV. Readers of other line formats do not call it. */
   line(text: string, cellsOf: (line: string) => readonly string[]): void;
@@ -34,24 +34,27 @@ export interface TableReader {
 }
 
 export interface TraceFormat {
-  /** On the command line: `seatrial import NAME`. */
+  /** The name in `seatrial import NAME`. */
   readonly name: string;
   readonly description: string;
-  /** What the tasks' table is called where it is published. */
+  /** The published name of the task table. */
   readonly tasks: string;
   readonly read: (context: TraceContext) => TableReader;
-  /** A second table that has to be read first. */
+  /** A table of VM types that must be read before the task table. */
   readonly types?: {
     readonly table: string;
-    /** Returns the reader of the table, and the tasks' reader that knows it then. */
+    /** Returns a reader for the type table, and a reader for the task table that uses those types. */
     readonly read: (context: TraceContext) => readonly [types: TableReader, tasks: TableReader];
   };
 }
 
-/** More are counted, not kept. */
+/** Further problems are only counted. */
 const KEPT_MAX = 20;
 
-/** Bad rows by file and line; the reader of a table calls `bad` and goes on with the next row. */
+/**
+ * Collects invalid rows with their file and line. A table reader calls `reject` and continues with the next
+ * row.
+ */
 export class RowProblems {
   #file = "";
   #line = 0;
@@ -71,7 +74,7 @@ export class RowProblems {
     return this.#count;
   }
 
-  /** The first of them. */
+  /** The first `KEPT_MAX` problems. */
   get kept(): readonly Problem[] {
     return this.#kept;
   }
@@ -90,16 +93,19 @@ export class RowProblems {
     });
   }
 
-  /** A number of at least `least`; undefined with the row named as bad. An empty cell is `fallback`, if there is one. */
-  number(text: string | undefined, column: string, least: number, fallback?: number): number | undefined {
+  /**
+   * Parses a number of at least `min`, or reports the row and returns undefined. An empty cell gives
+   * `fallback` if there is one.
+   */
+  number(text: string | undefined, column: string, min: number, fallback?: number): number | undefined {
     if (text === undefined || text === "") {
       if (fallback !== undefined) return fallback;
       this.bad(column, "expected a number, but the cell is missing");
       return undefined;
     }
     const value = Number(text);
-    if (Number.isFinite(value) && value >= least) return value;
-    this.bad(column, `expected a number of at least ${least}`, text);
+    if (Number.isFinite(value) && value >= min) return value;
+    this.bad(column, `expected a number of at least ${min}`, text);
     return undefined;
   }
 }

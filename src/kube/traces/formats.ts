@@ -1,4 +1,4 @@
-/** The shelf of published traces that `seatrial import` reads. */
+/** The published trace formats that `seatrial import` supports. */
 import { alibaba2018, azurePacking, swf } from "./batch.js";
 import { google2011, google2019 } from "./borg.js";
 import type { TraceFormat } from "./format.js";

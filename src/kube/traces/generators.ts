@@ -1,6 +1,6 @@
 /**
- * What arrives while the run goes on: plain data in, a list of arrivals out. Each draw is addressed by the name of the
- * arrivals and the ordinal of the arrival, so neither other arrivals nor the policy can shift it.
+ * Generates the pods that arrive during a run. Each random number is keyed by the name of the arrival spec
+ * and the ordinal of the arrival, so neither other arrivals nor the policy can change it.
  */
 
 import { assert, unreachable } from "../../base/assert.js";
@@ -10,11 +10,11 @@ import type { RandomStreams } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import type { PodTemplate } from "../api/objects.js";
 
-/** When things arrive. */
+/** Determines the arrival times. */
 export type ArrivalProcess =
   | { readonly kind: "poisson"; readonly ratePerSecond: number }
   | { readonly kind: "deterministic"; readonly intervalUs: Micros }
-  /** A trace, ascending. */
+  /** Explicit times from a trace, in ascending order. */
   | { readonly kind: "times"; readonly atUs: readonly Micros[] };
 
 /** One kind of pod that arrives. */
@@ -23,33 +23,37 @@ export interface ArrivalClassSpec {
   readonly weight: number;
   readonly namespace: string;
   readonly template: PodTemplate;
-  /** How long its containers run, in µs; undefined: for ever. */
+  /** How long the pod's containers run. If undefined, they run forever. */
   readonly durationUs?: Variate;
 }
 
 export type ArrivalOrder = "weighted" | "sequence" | "resampled" | ShuffledArrivals;
 
-/** A trace in another order in each replication. */
+/** Replays a trace in a different random order in each replication. */
 export interface ShuffledArrivals {
   readonly kind: "shuffled";
   /**
-   * Until this much has been asked for, in the units of `amounts` (one a class): classes are drawn again, with
-   * replacement, where each once is not enough, and drawn ones left out where it is too much. Absent: each once.
+   * Adjusts the number of arrivals so that their `amounts` (one per class) add up to at most `total`. If the
+   * classes add up to less, more are sampled with replacement. If they add up to more, random ones are
+   * dropped. Without `fill`, each class arrives once.
    */
   readonly fill?: { readonly amounts: readonly number[]; readonly total: number };
 }
 
 export interface ArrivalSpec {
-  /** Unique in a scenario: it addresses the draws. */
+  /** Must be unique in a scenario, because it names the random streams. */
   readonly name: string;
   readonly process: ArrivalProcess;
   readonly startUs: Micros;
-  /** Nothing arrives at or after it. */
+  /** The end of the arrival window (exclusive). */
   readonly endUs: Micros;
   readonly count?: number;
   /**
-   * `weighted`: a draw each; `sequence`: in the order given, from the start again after the last; `shuffled`: each once,
-   * in a drawn order; `resampled`: a draw each, all equally likely, quick with any number of classes.
+   * How the class of each arrival is chosen:
+   * - `weighted`: at random, by weight.
+   * - `sequence`: in the given order, wrapping around after the last class.
+   * - `shuffled`: each class once, in random order.
+   * - `resampled`: uniformly at random, which is fast for any number of classes.
    */
   readonly order: ArrivalOrder;
   readonly classes: readonly ArrivalClassSpec[];
@@ -57,15 +61,21 @@ export interface ArrivalSpec {
 
 export interface Arrival {
   readonly atUs: Micros;
-  /** Index into the spec's classes. */
+  /** The index into the spec's classes. */
   readonly template: number;
-  /** undefined: runs for ever. */
+  /** Undefined if the pod runs forever. */
   readonly durationUs: Micros | undefined;
-  /** Counts the arrivals of one spec from 0; of a trace, its times, so that a window does not shift the draws. */
+  /**
+   * The 0-based number of the arrival within its spec. For a trace it is the index into the trace's times, so
+   * that a time window does not shift the random numbers.
+   */
   readonly ordinal: number;
 }
 
-/** The arrivals before min(end, horizon), in order of time. A function of the spec, the streams' root and the horizon. */
+/**
+ * Returns the arrivals before both `endUs` and the horizon, in time order. The result depends only on the
+ * spec, the root seed and the horizon.
+ */
 export function generateArrivals(
   spec: ArrivalSpec,
   streams: Pick<RandomStreams, "counted">,
@@ -73,8 +83,8 @@ export function generateArrivals(
 ): Arrival[] {
   assert(spec.classes.length > 0, `arrivals ${spec.name} have at least one class`);
   const order = typeof spec.order === "object" ? shuffledOrder(spec, spec.order, streams) : undefined;
-  const classDraws = streams.counted(`arrival-class/${spec.name}`);
-  const durationDraws = streams.counted(`arrival-duration/${spec.name}`);
+  const classStream = streams.counted(`arrival-class/${spec.name}`);
+  const durationStream = streams.counted(`arrival-duration/${spec.name}`);
   const sums = runningSums(spec.classes);
   const arrivals: Arrival[] = [];
   for (const { atUs, ordinal } of arrivalTimes(spec, streams, Math.min(spec.endUs, horizonUs))) {
@@ -84,29 +94,29 @@ export function generateArrivals(
       (spec.order === "sequence"
         ? ordinal % spec.classes.length
         : spec.order === "resampled"
-          ? Math.floor(classDraws.uniform(ordinal) * spec.classes.length)
-          : chooseClass(sums, classDraws.uniform(ordinal)));
+          ? Math.floor(classStream.uniform(ordinal) * spec.classes.length)
+          : chooseClass(sums, classStream.uniform(ordinal)));
     const variate = spec.classes[template]?.durationUs;
-    const drawn = variate === undefined ? undefined : quantile(variate, durationDraws.uniform(ordinal));
-    const durationUs = drawn === undefined ? undefined : Math.max(0, Math.round(drawn));
+    const sample = variate === undefined ? undefined : quantile(variate, durationStream.uniform(ordinal));
+    const durationUs = sample === undefined ? undefined : Math.max(0, Math.round(sample));
     arrivals.push({ atUs, template, durationUs, ordinal });
   }
   return arrivals;
 }
 
 /**
- * The classes in order of arrival. As the published GPU packing experiment makes its arrivals (Weng et al., USENIX
- * ATC'23): the trace shuffled, then pods drawn from it until the next one would go beyond the total.
+ * Returns the class indices in arrival order. This follows the GPU packing experiment of Weng et al. (USENIX
+ * ATC '23): shuffle the trace, then sample more pods from it until the next one would exceed the total.
  */
 function shuffledOrder(
   { name, classes }: ArrivalSpec,
   { fill }: ShuffledArrivals,
   streams: Pick<RandomStreams, "counted">,
 ): number[] {
-  const draws = streams.counted(`arrival-order/${name}`);
+  const stream = streams.counted(`arrival-order/${name}`);
   const order = classes.map((_, index) => index);
   for (let last = order.length - 1; last > 0; last--) {
-    const other = Math.floor(draws.uniform(last) * (last + 1));
+    const other = Math.floor(stream.uniform(last) * (last + 1));
     const moved = order[last] as number;
     order[last] = order[other] as number;
     order[other] = moved;
@@ -118,7 +128,7 @@ function shuffledOrder(
   while (sum > total) sum -= amountOf(order.pop() as number);
   if (order.length < classes.length || sum === 0) return order;
   for (let nth = 0; ; nth++) {
-    const index = Math.floor(draws.uniform(nth, 1) * classes.length);
+    const index = Math.floor(stream.uniform(nth, 1) * classes.length);
     if (sum + amountOf(index) > total) return order;
     sum += amountOf(index);
     order.push(index);
@@ -137,7 +147,7 @@ function* arrivalTimes(
       assert(process.ratePerSecond > 0, `arrivals ${spec.name} have a positive rate`);
       const gaps = streams.counted(`arrival-gap/${spec.name}`);
       const meanGapUs = 1e6 / process.ratePerSecond;
-      // The sum stays unrounded, so that rounding does not bias the rate.
+      // The running sum is not rounded, so that rounding does not bias the rate.
       let at = startUs;
       for (let ordinal = 0; ordinal < countMax; ordinal++) {
         at += -meanGapUs * Math.log1p(-gaps.uniform(ordinal));
@@ -156,11 +166,11 @@ function* arrivalTimes(
       return;
     }
     case "times": {
-      let left = countMax;
+      let remaining = countMax;
       for (const [ordinal, atUs] of process.atUs.entries()) {
-        if (left <= 0) return;
+        if (remaining <= 0) return;
         if (atUs < startUs || atUs >= endUs) continue;
-        left -= 1;
+        remaining -= 1;
         yield { atUs, ordinal };
       }
       return;
@@ -178,7 +188,7 @@ function runningSums(classes: readonly ArrivalClassSpec[]): number[] {
   });
 }
 
-/** The first class whose running sum of weights is above u times the whole. */
+/** Returns the first class whose cumulative weight exceeds `u` times the total weight. */
 function chooseClass(sums: readonly number[], u: number): number {
   const target = u * (sums[sums.length - 1] ?? 0);
   const found = sums.findIndex((sum) => sum > target);

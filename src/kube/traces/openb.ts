@@ -1,7 +1,8 @@
 /**
- * The openb trace (a GPU cluster's nodes and pods of 2023, as used by the FGD experiments, USENIX ATC'23) as nodes and
- * arrivals. GPUs become one extended resource in thousandths of a GPU: a node with 8 of them has 8000. What is lost:
- * a request does not have to fit on single cards.
+ * Converts the openb trace to nodes and arrivals. It lists the nodes and pods of a GPU cluster in 2023, and
+ * was used in the FGD experiments (USENIX ATC '23). GPUs become one extended resource in thousandths of a
+ * GPU, so a node with 8 GPUs has 8000. That resource alone does not require a request to fit on individual
+ * cards.
  */
 
 import { fromMilli, fromWhole } from "../../base/units/quantity.js";
@@ -14,7 +15,7 @@ import type { Problems } from "../read/problems.js";
 import type { ArrivalSpec } from "./generators.js";
 
 export const OPENB_NAMESPACE = "default";
-/** A node of the experiment takes so many pods. */
+/** The pod capacity of a node in the FGD experiments. */
 export const OPENB_PODS_PER_NODE = 1_001;
 
 export interface OpenbNode {
@@ -22,7 +23,7 @@ export interface OpenbNode {
   readonly cpuMilli: number;
   readonly memoryMib: number;
   readonly gpus: number;
-  /** "" without GPUs. */
+  /** The GPU model, or "" for a node without GPUs. */
   readonly model: string;
 }
 
@@ -31,19 +32,19 @@ export interface OpenbPod {
   readonly cpuMilli: number;
   readonly memoryMib: number;
   readonly gpus: number;
-  /** Share of each GPU, 0..1000. */
+  /** The requested thousandths of each GPU, from 0 to 1000. */
   readonly gpuMilli: number;
-  /** Allowed models as written, repeats included; empty: any. */
+  /** The allowed GPU models as written in the trace, including duplicates. An empty list allows any model. */
   readonly models: readonly string[];
   readonly creationSeconds: number;
   readonly deletionSeconds: number;
-  /** undefined: was never scheduled in production. */
+  /** Undefined if the pod was never scheduled in production. */
   readonly scheduledSeconds?: number;
 }
 
 const OPENB_NODE_COLUMNS = ["sn", "cpu_milli", "memory_mib", "gpu", "model"] as const;
 
-/** The node list (`openb_node_list_*.csv`). Rows with mistakes are recorded and left out. */
+/** Reads a node list (`openb_node_list_*.csv`). Invalid rows are reported and skipped. */
 export function readOpenbNodes(text: string, file: string, problems: Problems): OpenbNode[] {
   return rowsOf(text, file, OPENB_NODE_COLUMNS, "node", problems).flatMap((row) => {
     const node: OpenbNode = {
@@ -68,7 +69,10 @@ const OPENB_POD_COLUMNS = [
   "deletion_time",
 ] as const;
 
-/** The pod list (`openb_pod_list_*.csv`); `gpu_spec` and `scheduled_time` may be missing. Other columns are not used. */
+/**
+ * Reads a pod list (`openb_pod_list_*.csv`). The columns `gpu_spec` and `scheduled_time` are optional, and
+ * unknown columns are ignored.
+ */
 export function readOpenbPods(text: string, file: string, problems: Problems): OpenbPod[] {
   return rowsOf(text, file, OPENB_POD_COLUMNS, "pod", problems).flatMap((row) => {
     const scheduled = row.optionalCount("scheduled_time");
@@ -115,7 +119,7 @@ function checkPod(pod: OpenbPod, row: CsvRow): void {
   if (pod.gpus === 0 && pod.gpuMilli > 0) row.problem("gpu_milli", "expected 0 where num_gpu is 0");
 }
 
-/** Nodes as the cluster knows them. */
+/** Converts the trace's nodes to Node objects. */
 export function openbNodeObjects(nodes: readonly OpenbNode[]): Node[] {
   return nodes.map((node) => ({
     kind: "Node",
@@ -144,24 +148,28 @@ export function openbNodeObjects(nodes: readonly OpenbNode[]): Node[] {
 }
 
 /**
- * How the trace's pods arrive: `arrivalsOnly` in file order at a fixed spacing and for ever, as in the published
- * experiment; `lifetimes` at their own times, each running for as long as it did (from its start, or its creation where
- * it never started, to its deletion).
+ * How the trace's pods arrive. With `arrivalsOnly` they arrive in file order at a fixed interval and run
+ * forever, as in the published experiment. With `lifetimes` they arrive at their recorded times and run from
+ * their scheduling (or creation, if they were never scheduled) to their deletion.
  */
 export type OpenbArrivals =
   | { readonly kind: "arrivalsOnly"; readonly spacingUs: Micros }
-  /** In another order in each replication, until so much GPU (thousandths) has been asked for; absent: each pod once. */
+  /**
+   * The order is different in each replication. Pods arrive until their GPU requests reach `gpuMilliTotal`.
+   * Without a total, each pod arrives once.
+   */
   | { readonly kind: "shuffled"; readonly spacingUs: Micros; readonly gpuMilliTotal?: number }
   | { readonly kind: "lifetimes" };
 
-/** The pods as one arrival sequence, a class each. */
-export function openbArrivals(name: string, pods: readonly OpenbPod[], how: OpenbArrivals): ArrivalSpec {
-  if (how.kind === "shuffled") return shuffledArrivals(name, pods, how);
-  const ordered = how.kind === "lifetimes" ? [...pods].sort(byCreation) : pods;
+/** Converts the pods to one arrival spec, with one class per pod. */
+export function openbArrivals(name: string, pods: readonly OpenbPod[], mode: OpenbArrivals): ArrivalSpec {
+  if (mode.kind === "shuffled") return shuffledArrivals(name, pods, mode);
+  const ordered = mode.kind === "lifetimes" ? [...pods].sort(byCreation) : pods;
   const atUs = ordered.map((pod, index) =>
-    how.kind === "lifetimes" ? pod.creationSeconds * SECOND : index * how.spacingUs,
+    mode.kind === "lifetimes" ? pod.creationSeconds * SECOND : index * mode.spacingUs,
   );
-  // Thousands of pods are of a few hundred kinds: whoever makes something of a template makes it once.
+  // Thousands of pods have only a few hundred distinct templates. Sharing them lets later steps process each
+  // template once.
   const templates = new Map<string, PodTemplate>();
   const templateOf = (pod: OpenbPod): PodTemplate => {
     const key = JSON.stringify([pod.cpuMilli, pod.memoryMib, pod.gpus, pod.gpuMilli, pod.models]);
@@ -180,7 +188,7 @@ export function openbArrivals(name: string, pods: readonly OpenbPod[], how: Open
       weight: 1,
       namespace: OPENB_NAMESPACE,
       template: templateOf(pod),
-      ...(how.kind === "lifetimes"
+      ...(mode.kind === "lifetimes"
         ? { durationUs: { kind: "constant", value: runSeconds(pod) * SECOND } }
         : {}),
     })),
@@ -199,7 +207,7 @@ function shuffledArrivals(
   return { ...once, process, endUs: Number.POSITIVE_INFINITY, order: { kind: "shuffled", ...fill } };
 }
 
-/** How many pods are expected to arrive, given how much GPU they ask for in all. */
+/** Returns the expected number of arrivals that it takes to request `gpuMilliTotal`. */
 export function expectedArrivals(pods: readonly OpenbPod[], gpuMilliTotal: number | undefined): number {
   const once = pods.reduce((sum, { gpus, gpuMilli }) => sum + gpus * gpuMilli, 0);
   return gpuMilliTotal === undefined || once === 0 ? pods.length : (pods.length * gpuMilliTotal) / once;
@@ -213,7 +221,7 @@ function runSeconds(pod: OpenbPod): number {
   return Math.max(0, pod.deletionSeconds - (pod.scheduledSeconds ?? pod.creationSeconds));
 }
 
-/** The pod's template: requests equal limits; a memory of 0 stays an explicit 0. */
+/** Returns the pod's template, with requests equal to limits. A memory request of 0 stays an explicit 0. */
 export function openbTemplate(pod: OpenbPod): PodTemplate {
   const amounts: ResourceList = {
     cpu: fromMilli(pod.cpuMilli),
@@ -240,7 +248,7 @@ function mebibytes(count: number): bigint {
   return fromWhole(count) << 20n;
 }
 
-/** What counts of a pod when GPUs are packed. */
+/** Returns the properties of a pod that matter for GPU packing. */
 export function openbKindOf({ cpuMilli, gpus, gpuMilli, models }: OpenbPod) {
   return { cpuMilli, gpus, gpuMilli, models, count: 1 };
 }

@@ -1,4 +1,4 @@
-/** The table of tasks that imported traces become: written while the trace is read, and played by a scenario. */
+/** The tasks.csv format. `seatrial import` writes it while it reads a trace, and a scenario replays it. */
 
 import { fromMilli, fromWhole } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
@@ -13,17 +13,17 @@ const COLUMNS = ["at_seconds", "seconds", "pods", "cpu_milli", "memory_mib", "pr
 
 export const TASKS_HEADER = `${COLUMNS.join(",")}\n`;
 
-/** Exact to the millisecond. */
+/** Formats a task as a CSV line, with times rounded to milliseconds. */
 export function taskLine({ atSeconds, seconds, pods, cpuMilli, memoryMib, priority }: TraceTask): string {
-  const span = seconds === undefined ? "" : rounded(seconds);
-  return `${rounded(atSeconds)},${span},${pods},${cpuMilli},${memoryMib},${priority}\n`;
+  const duration = seconds === undefined ? "" : rounded(seconds);
+  return `${rounded(atSeconds)},${duration},${pods},${cpuMilli},${memoryMib},${priority}\n`;
 }
 
 function rounded(seconds: number): number {
   return Math.round(seconds * 1000) / 1000;
 }
 
-/** The tasks in order of arrival, those at one moment as the table has them. Mistakes go to `problems`. */
+/** Returns the tasks sorted by arrival time, with ties in file order. Errors are added to `problems`. */
 export function readTasks(chunks: Iterable<Uint8Array>, file: string, problems: Problems): TraceTask[] {
   const tasks: TraceTask[] = [];
   const rows = new RowProblems();
@@ -51,20 +51,23 @@ export function readTasks(chunks: Iterable<Uint8Array>, file: string, problems: 
 }
 
 function taskOf(cells: readonly string[], rows: RowProblems): TraceTask | undefined {
-  const [at, span, count, cpu, memory, rank] = cells;
+  const [at, duration, count, cpu, memory, priorityText] = cells;
   const atSeconds = rows.number(at, "at_seconds", 0);
-  const seconds = rows.number(span, "seconds", 0, Number.POSITIVE_INFINITY);
+  const seconds = rows.number(duration, "seconds", 0, Number.POSITIVE_INFINITY);
   const pods = rows.number(count, "pods", 1);
   const cpuMilli = rows.number(cpu, "cpu_milli", 0);
   const memoryMib = rows.number(memory, "memory_mib", 0);
-  const priority = rows.number(rank, "priority", Number.NEGATIVE_INFINITY, 0);
+  const priority = rows.number(priorityText, "priority", Number.NEGATIVE_INFINITY, 0);
   if (atSeconds === undefined || seconds === undefined || pods === undefined) return undefined;
   if (cpuMilli === undefined || memoryMib === undefined || priority === undefined) return undefined;
-  const ends = Number.isFinite(seconds) ? seconds : undefined;
-  return { atSeconds, seconds: ends, pods, cpuMilli, memoryMib, priority };
+  const runSeconds = Number.isFinite(seconds) ? seconds : undefined;
+  return { atSeconds, seconds: runSeconds, pods, cpuMilli, memoryMib, priority };
 }
 
-/** The tasks' pods as one arrival sequence, a class each; pods that are alike share their template. */
+/**
+ * Converts the tasks to one arrival spec, with one class per task. Tasks with equal requests and priority
+ * share a pod template.
+ */
 export function taskArrivals(
   name: string,
   tasks: readonly TraceTask[],
@@ -77,17 +80,17 @@ export function taskArrivals(
     const key = `${task.cpuMilli}/${task.memoryMib}/${task.priority}`;
     const template = templates.get(key) ?? templateOf(task);
     templates.set(key, template);
-    const span = task.seconds === undefined ? undefined : Math.round(task.seconds * SECOND);
-    const one: ArrivalClassSpec = {
+    const duration = task.seconds === undefined ? undefined : Math.round(task.seconds * SECOND);
+    const taskClass: ArrivalClassSpec = {
       name: `task-${index}`,
       weight: 1,
       namespace: "default",
       template,
-      ...(span === undefined ? {} : { durationUs: { kind: "constant", value: span } }),
+      ...(duration === undefined ? {} : { durationUs: { kind: "constant", value: duration } }),
     };
     for (let pod = 0; pod < task.pods; pod++) {
       atUs.push(Math.round(task.atSeconds * SECOND));
-      classes.push(one);
+      classes.push(taskClass);
     }
   }
   const orders = { recorded: "sequence", shuffled: { kind: "shuffled" }, resampled: "resampled" } as const;

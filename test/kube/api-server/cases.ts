@@ -1,20 +1,23 @@
-/** The cases of this folder: a manifest of bases.yaml, changed at some paths, and what a real API server said to it. */
+/**
+ * Reads the test cases in this folder. Each is a manifest from bases.yaml with some changes, and a real API
+ * server's response to it.
+ */
 import { readFileSync } from "node:fs";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { readYaml } from "../../../src/kube/read/yaml-reader.js";
 
-/** A file of this folder. */
+/** Returns the URL of a file in this folder. */
 export const fileOf = (name: string): URL => new URL(name, import.meta.url);
 
 export interface ApiCase {
-  /** As it stands in the file: `Deployment {spec.replicas: "3"}`. */
+  /** The case as written in the file, such as `Deployment {spec.replicas: "3"}`. */
   readonly line: string;
   readonly manifest: Manifest;
-  /** The server's answer, line by line. */
+  /** The lines of the server's response. */
   readonly answer: readonly string[];
 }
 
-/** The cases of a file. Headings, comments and empty lines are the file's own. */
+/** Reads the cases in a file, skipping comments and empty lines. */
 export function readCases(file: string): ApiCase[] {
   const cases: { line: string; answer: string[] }[] = [];
   for (const line of readFileSync(fileOf(file), "utf8").split("\n")) {
@@ -24,7 +27,7 @@ export function readCases(file: string): ApiCase[] {
   return cases.map(({ line, answer }) => ({ line, answer, manifest: manifestOf(line) }));
 }
 
-/** The file again with these answers, in the order of its cases. */
+/** Returns the file's text with its responses replaced by `answers`, which are in the order of the cases. */
 export function withAnswers(file: string, answers: readonly (readonly string[])[]): string {
   let nth = 0;
   const lines = readFileSync(fileOf(file), "utf8").split("\n");
@@ -45,7 +48,10 @@ export interface Manifest {
 
 const bases = readData(readFileSync(fileOf("bases.yaml"), "utf8"));
 
-/** `Deployment {spec.replicas: 3}`: the manifest of that kind in bases.yaml with these changes. */
+/**
+ * Builds the manifest for a line such as `Deployment {spec.replicas: 3}`, by applying the changes to that
+ * kind's manifest in bases.yaml.
+ */
 export function manifestOf(line: string): Manifest {
   const kind = line.slice(0, line.indexOf(" "));
   const base = bases.find((one) => (one as { kind: string }).kind === kind);
@@ -63,7 +69,7 @@ function readData(text: string): unknown[] {
   return documents.map(({ data }) => data);
 }
 
-/** Sets the value at the path; null takes a field away. */
+/** Sets the value at the path. Null deletes the field. */
 function change(object: Record<string, unknown>, [step = "", ...rest]: readonly string[], value: unknown) {
   if (rest.length > 0) {
     object[step] ??= {};

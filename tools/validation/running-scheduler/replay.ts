@@ -128,7 +128,7 @@ function objectsOf(items: readonly Json[]): readonly KubernetesObject[] {
   const problems = new Problems();
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
-  const objects = readManifests([document], problems, { standsStill: true, onUnknown: () => {} });
+  const objects = readManifests([document], problems, { schedulingOnly: true, onUnknown: () => {} });
   if (problems.errorCount > 0) {
     throw new UnreadableRecording(problems.list().slice(0, 10).map(formatProblem).join("\n"));
   }

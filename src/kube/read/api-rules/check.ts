@@ -1,16 +1,17 @@
 /**
- * What the API server refuses before anything runs: fields that a type has not (kubectl validates strictly), values of
- * another type, and what the validation of Kubernetes' own kinds forbids. Readers look at what is simulated; this looks at the rest,
- * since a manifest that is refused for a probe has no pods either.
+ * Validates a manifest as the API server does: unknown fields (kubectl validates strictly), values of the
+ * wrong type, and the validation rules of the built-in kinds. The readers in ../kinds check only the fields
+ * that are simulated. This module checks the others too, because a manifest that is rejected for an invalid
+ * probe creates no pods either.
  */
 import type { Field } from "../field.js";
 import { closestOf, UNKNOWN_FIELD } from "../problems.js";
 import { apiVersionOf } from "../unmodelled.js";
 import { FIELDS } from "./fields.js";
-import { expectGiven } from "./rule.js";
+import { expectPresent } from "./rule.js";
 import { RULES } from "./rules.js";
 
-/** By type: each field with what it holds, as fields.ts writes it. */
+/** Maps each API type to its fields and their types, parsed from fields.ts. */
 const TYPES: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map(
   FIELDS.trim()
     .replaceAll("\n  ", " ")
@@ -30,60 +31,76 @@ const TYPES: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map(
 );
 
 /**
- * Records what the API server refuses in an object of one of Kubernetes' own kinds; others are not looked at. Snapshots
- * made by hand leave out what placement does not need: there a broken rule is a warning.
+ * Reports what the API server would reject in an object of a built-in kind. Other kinds are not checked. In a
+ * snapshot, a violated rule is only a warning, because hand-written snapshots omit fields that scheduling
+ * does not need.
  */
-export function checkObject(object: Field, kind: string, how: Pick<Whole, "isSnapshot" | "toApply">): void {
+export function checkObject(
+  object: Field,
+  kind: string,
+  options: Pick<CheckContext, "isSnapshot" | "toApply">,
+): void {
   const version = object.at("apiVersion");
   const isOlderAutoscaler = version.value === "autoscaling/v1";
   const type = isOlderAutoscaler ? `V1${kind}` : kind;
-  // What an API server has stored is well-formed, and may be of a version with more fields.
+  // An object with a UID has passed an API server's validation, and may come from a version with more fields.
   if (!TYPES.has(type) || object.in("metadata", "uid").present) return;
   const served = apiVersionOf(kind);
   if (version.present && version.value !== served && !isOlderAutoscaler) {
     const message = `expected ${served}: Kubernetes has no ${kind} in this version any more; read as if it were`;
     version.problem(message, { severity: "warning" });
   }
-  if (how.toApply) expectGiven(version.onlyWarning(), `${served}, which kubectl needs`);
-  check(object, type, { object, type, ...how });
+  if (options.toApply) expectPresent(version.onlyWarning(), `${served}, which kubectl needs`);
+  check(object, type, { object, type, ...options });
 }
 
-interface Whole {
+interface CheckContext {
   readonly object: Field;
   readonly type: string;
   readonly isSnapshot: boolean;
-  /** The file is for a cluster as it stands. */
+  /** True if the file is meant to be applied to a real cluster unchanged. */
   readonly toApply: boolean;
 }
 
-/** `type` is a type's name, `[type]`, `{type}`, words with "|" between them, or one of VALUES. */
-function check(field: Field, type: string, whole: Whole): void {
+/**
+ * `type` is the name of an API type, a list `[type]`, a map `{type}`, an enum `A|B`, or a scalar type of
+ * `checkValue`. The type `open` accepts anything.
+ */
+function check(field: Field, type: string, context: CheckContext): void {
   if (!field.present || type === "open") return;
   if (type.startsWith("[")) {
-    for (const item of field.list()) check(item, type.slice(1, -1), whole);
+    for (const item of field.list()) check(item, type.slice(1, -1), context);
   } else if (type.startsWith("{")) {
-    for (const [, member] of field.entries()) check(member, type.slice(1, -1), whole);
+    for (const [, member] of field.entries()) check(member, type.slice(1, -1), context);
   } else if (type.includes("|")) {
-    // An empty word is one that is not given.
+    // An empty string means that the field is not set.
     if (field.value !== "") field.oneOf(type.split("|"), "");
   } else {
     const fields = TYPES.get(type);
     if (fields === undefined) checkValue(field, type);
-    else if (field.checkMapping()) checkFields(field, type, fields, whole);
+    else if (field.checkMapping()) checkFields(field, type, fields, context);
   }
 }
 
-function checkFields(field: Field, type: string, fields: ReadonlyMap<string, string>, whole: Whole): void {
+function checkFields(
+  field: Field,
+  type: string,
+  fields: ReadonlyMap<string, string>,
+  context: CheckContext,
+): void {
   for (const [key, member] of field.entries()) {
     const inner = fields.get(key);
-    if (inner !== undefined) check(member, inner, whole);
-    else member.problem(UNKNOWN_FIELD, { suggestion: meantBy(key, type, whole), hideValue: true });
+    if (inner !== undefined) check(member, inner, context);
+    else member.problem(UNKNOWN_FIELD, { suggestion: suggestField(key, type, context), hideValue: true });
   }
-  if (whole.toApply && type === "Container") {
-    expectGiven(field.at("image").onlyWarning(), "an image, without which the API server takes no container");
+  if (context.toApply && type === "Container") {
+    expectPresent(
+      field.at("image").onlyWarning(),
+      "an image, without which the API server takes no container",
+    );
   }
-  const judged = whole.isSnapshot ? field.onlyWarning() : field;
-  for (const rule of RULES.get(type) ?? []) rule(judged, whole.object);
+  const target = context.isSnapshot ? field.onlyWarning() : field;
+  for (const rule of RULES.get(type) ?? []) rule(target, context.object);
 }
 
 const INT32 = { min: -(2 ** 31), max: 2 ** 31 - 1 } as const;
@@ -97,25 +114,31 @@ function checkValue(field: Field, type: string): void {
   else if (typeof field.value !== "string") field.optionalInteger(INT32);
 }
 
-/** The way to the field of that name below, where this one stands too far up; one of nearly that name; the way from the top. */
-function meantBy(key: string, type: string, { type: top }: Whole): string | undefined {
-  return wayTo(key, type) ?? closestOf(key, TYPES.get(type)?.keys() ?? []) ?? wayTo(key, top);
+/**
+ * Suggests what an unknown field was meant to be. It tries a field of that name further down, then a field
+ * with a similar name, then a field of that name anywhere below the object's root.
+ */
+function suggestField(key: string, type: string, { type: rootType }: CheckContext): string | undefined {
+  return pathTo(key, type) ?? closestOf(key, TYPES.get(type)?.keys() ?? []) ?? pathTo(key, rootType);
 }
 
-/** How far down people misplace a field: from a Deployment's spec to its pods' containers. */
+/**
+ * How many levels to search for a misplaced field. Four levels reach from a Deployment's spec to its
+ * containers.
+ */
 const DEPTH_MAX = 4;
 
-/** The shortest way from a type to a field of that name below it, e.g. `template.spec.nodeSelector`. */
-function wayTo(key: string, from: string): string | undefined {
-  let ways: (readonly [way: string, type: string])[] = [["", from]];
+/** Returns the shortest path from a type to a field with this name, such as `template.spec.nodeSelector`. */
+function pathTo(key: string, from: string): string | undefined {
+  let paths: (readonly [way: string, type: string])[] = [["", from]];
   for (let depth = 0; depth < DEPTH_MAX; depth++) {
-    const found = ways.find(([, type]) => TYPES.get(type)?.has(key));
+    const found = paths.find(([, type]) => TYPES.get(type)?.has(key));
     if (found !== undefined) return `${found[0]}${key}`;
-    ways = ways.flatMap(([way, type]) =>
+    paths = paths.flatMap(([path, type]) =>
       [...(TYPES.get(type) ?? [])].flatMap(([name, inner]) => {
         const isList = inner.startsWith("[");
         const next = isList ? inner.slice(1, -1) : inner;
-        return TYPES.has(next) ? [[`${way}${name}${isList ? "[]" : ""}.`, next] as const] : [];
+        return TYPES.has(next) ? [[`${path}${name}${isList ? "[]" : ""}.`, next] as const] : [];
       }),
     );
   }

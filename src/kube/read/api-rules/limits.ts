@@ -1,17 +1,23 @@
-/** LimitRanges and ResourceQuotas (pkg/apis/core/validation, ValidateLimitRange and ValidateResourceQuotaSpec). */
+/**
+ * Validation of LimitRanges and ResourceQuotas (ValidateLimitRange and ValidateResourceQuotaSpec in
+ * pkg/apis/core/validation).
+ */
 import { fromWhole } from "../../../base/units/quantity.js";
 import type { Field } from "../field.js";
 import { closestOf } from "../problems.js";
 import { QUALIFIED_NAME } from "./names.js";
 import { amountOf, isResource, isWholeAmount } from "./resources.js";
-import { expectOnce, givenIn, itemsOf, type Rules, textOf } from "./rule.js";
+import { expectUnique, itemsOf, presentKeys, type Rules, textOf } from "./rule.js";
 
 const LIMIT_TYPES = ["Container", "Pod", "PersistentVolumeClaim"];
 const AMOUNTS = ["min", "defaultRequest", "default", "max"] as const;
 type Amount = (typeof AMOUNTS)[number];
 
-/** What a quota can bound in its own words; all else has a domain, or counts objects. */
-const QUOTAS = [
+/**
+ * The standard quota resource names. Any other name must contain a slash, as in `count/jobs.batch` or
+ * `requests.nvidia.com/gpu`.
+ */
+const STANDARD_QUOTA_RESOURCES = [
   ..."cpu memory storage ephemeral-storage pods services replicationcontrollers resourcequotas secrets configmaps".split(
     " ",
   ),
@@ -19,24 +25,29 @@ const QUOTAS = [
   ..."cpu memory storage ephemeral-storage".split(" ").map((name) => `requests.${name}`),
   ..."cpu memory ephemeral-storage".split(" ").map((name) => `limits.${name}`),
 ];
-/** What is counted and not measured. */
-const COUNTED =
+/** Quota resources that count objects, and therefore need a whole number. */
+const OBJECT_COUNT_RESOURCE =
   /^(pods|services.*|replicationcontrollers|resourcequotas|secrets|configmaps|persistentvolumeclaims|count\/.*)$/;
-const OPPOSITES = [
+const CONFLICTING_SCOPES = [
   ["BestEffort", "NotBestEffort"],
   ["Terminating", "NotTerminating"],
 ] as const;
-const SCOPES = [...OPPOSITES.flat(), "PriorityClass", "CrossNamespacePodAffinity", "VolumeAttributesClass"];
+const SCOPES = [
+  ...CONFLICTING_SCOPES.flat(),
+  "PriorityClass",
+  "CrossNamespacePodAffinity",
+  "VolumeAttributesClass",
+];
 
 export const LIMIT_RULES: Rules = {
   LimitRangeSpec: (spec) =>
-    expectOnce(
+    expectUnique(
       itemsOf(spec.at("limits")).map((item) => item.at("type")),
       "type",
     ),
   LimitRangeItem: checkItem,
   ResourceQuotaSpec: (spec) => {
-    for (const [name, field] of spec.at("hard").entries()) checkBound(name, field);
+    for (const [name, field] of spec.at("hard").entries()) checkHardLimit(name, field);
     checkScopes(spec);
   },
 };
@@ -66,7 +77,8 @@ function checkItem(item: Field): void {
         });
     }
   }
-  for (const name of new Set(AMOUNTS.flatMap((amount) => givenIn(item.at(amount))))) checkOrder(item, name);
+  for (const name of new Set(AMOUNTS.flatMap((amount) => presentKeys(item.at(amount)))))
+    checkOrder(item, name);
   for (const [, ratio] of item.at("maxLimitRequestRatio").entries()) {
     if ((amountOf(ratio) ?? ONE) < ONE) ratio.problem("expected a ratio of at least 1");
   }
@@ -74,7 +86,9 @@ function checkItem(item: Field): void {
 
 const ONE = fromWhole(1);
 
-/** min ≤ defaultRequest ≤ default ≤ max, with the defaults that a container gets where one is not given. */
+/**
+ * Checks min ≤ defaultRequest ≤ default ≤ max, after applying the API server's defaults for missing values.
+ */
 function checkOrder(item: Field, name: string): void {
   const given = (amount: Amount): bigint | undefined => amountOf(item.at(amount).at(name));
   const limit = given("default") ?? given("max");
@@ -97,21 +111,22 @@ function checkOrder(item: Field, name: string): void {
   }
 }
 
-function checkBound(name: string, field: Field): void {
-  if (!QUOTAS.includes(name) && !(name.includes("/") && QUALIFIED_NAME.fits(name))) {
+function checkHardLimit(name: string, field: Field): void {
+  if (!STANDARD_QUOTA_RESOURCES.includes(name) && !(name.includes("/") && QUALIFIED_NAME.fits(name))) {
     const message = `expected something that a quota can bound, such as pods or requests.cpu, got "${name}"`;
-    field.problem(message, { suggestion: closestOf(name, QUOTAS), hideValue: true });
-  } else if (COUNTED.test(name) && !isWholeAmount(field)) field.problem("expected a whole number");
+    field.problem(message, { suggestion: closestOf(name, STANDARD_QUOTA_RESOURCES), hideValue: true });
+  } else if (OBJECT_COUNT_RESOURCE.test(name) && !isWholeAmount(field))
+    field.problem("expected a whole number");
 }
 
 function checkScopes(spec: Field): void {
   const scopes = spec.at("scopes");
   const given = itemsOf(scopes).map((scope) => scope.oneOf(SCOPES));
-  for (const [one, other] of OPPOSITES) {
+  for (const [one, other] of CONFLICTING_SCOPES) {
     if (given.includes(one) && given.includes(other))
       scopes.problem(`expected either ${one} or ${other}`, { hideValue: true });
   }
-  const measured = givenIn(spec.at("hard")).find((name) => name !== "pods");
-  if (given.includes("BestEffort") && measured !== undefined)
-    spec.at("hard").at(measured).problem("expected pods alone in a quota for BestEffort pods");
+  const otherResource = presentKeys(spec.at("hard")).find((name) => name !== "pods");
+  if (given.includes("BestEffort") && otherResource !== undefined)
+    spec.at("hard").at(otherResource).problem("expected pods alone in a quota for BestEffort pods");
 }

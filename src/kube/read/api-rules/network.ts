@@ -1,70 +1,78 @@
-/** Services, Ingresses, NetworkPolicies (pkg/apis/{core,networking}/validation). */
+/** Validation of Services, Ingresses and NetworkPolicies (pkg/apis/{core,networking}/validation). */
 import type { Field } from "../field.js";
 import {
   ADDRESS,
   DNS_LABEL,
   DNS_SUBDOMAIN,
-  expectForm,
-  type Form,
+  expectFormat,
   LABEL_VALUE,
-  PORT_NAME_FORM,
+  PORT_NAME_FORMAT,
+  type StringFormat,
 } from "./names.js";
-import { expectGiven, expectOnce, expectOneOf, givenIn, itemsOf, type Rules, textOf } from "./rule.js";
+import {
+  expectOneOf,
+  expectPresent,
+  expectUnique,
+  itemsOf,
+  presentKeys,
+  type Rules,
+  textOf,
+} from "./rule.js";
 
-const CIDR: Form = {
+const CIDR: StringFormat = {
   fits: (text) => /^[^/]+\/[0-9]{1,3}$/.test(text) && ADDRESS.fits(text.slice(0, text.indexOf("/"))),
   expected: "a range of addresses such as 10.0.0.0/8",
 };
-const HOST: Form = {
+const HOST: StringFormat = {
   fits: (text) => !ADDRESS.fits(text) && DNS_SUBDOMAIN.fits(text.replace(/^\*\./, "")),
   expected: "a host's name such as shop.example.com or *.example.com",
 };
-const PATH: Form = {
+const PATH: StringFormat = {
   fits: (text) => text.startsWith("/") && !/\/\/|\/\.\.?(\/|$)|%2[fF]/.test(text),
   expected: "an absolute path without // or ..",
 };
 
 export const NETWORK_RULES: Rules = {
-  Service: (object) => expectForm(object.in("metadata", "name"), DNS_LABEL),
+  Service: (object) => expectFormat(object.in("metadata", "name"), DNS_LABEL),
   ServiceSpec: checkService,
   ServicePort: (port) => {
-    expectForm(port.at("name"), DNS_LABEL);
-    expectForm(port.at("targetPort"), PORT_NAME_FORM);
+    expectFormat(port.at("name"), DNS_LABEL);
+    expectFormat(port.at("targetPort"), PORT_NAME_FORMAT);
   },
   IngressSpec: (spec) => {
-    expectForm(spec.at("ingressClassName"), DNS_SUBDOMAIN);
+    expectFormat(spec.at("ingressClassName"), DNS_SUBDOMAIN);
     if (!spec.at("defaultBackend").present && itemsOf(spec.at("rules")).length === 0)
       spec.problem("expected rules or a defaultBackend", { hideValue: true });
   },
-  IngressRule: (rule) => expectForm(rule.at("host"), HOST),
+  IngressRule: (rule) => expectFormat(rule.at("host"), HOST),
   HTTPIngressRuleValue: (http) => {
-    expectGiven(http.at("paths"), "at least one path");
+    expectPresent(http.at("paths"), "at least one path");
   },
   HTTPIngressPath: (path) => {
     const type = path.at("pathType");
-    expectGiven(type, "Exact, Prefix or ImplementationSpecific");
+    expectPresent(type, "Exact, Prefix or ImplementationSpecific");
     if (type.value === "ImplementationSpecific") {
       if (textOf(path.at("path")) !== "" && !textOf(path.at("path")).startsWith("/"))
-        expectForm(path.at("path"), PATH);
+        expectFormat(path.at("path"), PATH);
     } else {
-      expectGiven(path.at("path"), "a path");
-      expectForm(path.at("path"), PATH);
+      expectPresent(path.at("path"), "a path");
+      expectFormat(path.at("path"), PATH);
     }
-    if (!path.at("backend").present) expectGiven(path.at("backend"), "a backend");
+    if (!path.at("backend").present) expectPresent(path.at("backend"), "a backend");
   },
   IngressBackend: (backend) => expectOneOf(backend, ["service", "resource"], "a backend"),
   IngressServiceBackend: (service) => {
-    expectGiven(service.at("name"), "the name of a Service");
-    expectForm(service.at("name"), DNS_LABEL);
+    expectPresent(service.at("name"), "the name of a Service");
+    expectFormat(service.at("name"), DNS_LABEL);
     expectOneOf(service.at("port"), ["name", "number"], "the port of the Service");
   },
   IPBlock: (block) => {
-    expectGiven(block.at("cidr"), CIDR.expected);
-    expectForm(block.at("cidr"), CIDR);
-    for (const range of itemsOf(block.at("except"))) expectForm(range, CIDR);
+    expectPresent(block.at("cidr"), CIDR.expected);
+    expectFormat(block.at("cidr"), CIDR);
+    for (const range of itemsOf(block.at("except"))) expectFormat(range, CIDR);
   },
   NetworkPolicyPort: (port) => {
-    expectForm(port.at("port"), PORT_NAME_FORM);
+    expectFormat(port.at("port"), PORT_NAME_FORMAT);
     const end = port.at("endPort");
     const { value: first } = port.at("port");
     if (typeof end.value !== "number") return;
@@ -73,36 +81,41 @@ export const NETWORK_RULES: Rules = {
   },
 };
 
-const OF_BALANCERS = ["allocateLoadBalancerNodePorts", "loadBalancerClass", "loadBalancerSourceRanges"];
-const EXTERNAL = ["NodePort", "LoadBalancer"];
+const LOAD_BALANCER_FIELDS = [
+  "allocateLoadBalancerNodePorts",
+  "loadBalancerClass",
+  "loadBalancerSourceRanges",
+];
+const EXTERNAL_SERVICE_TYPES = ["NodePort", "LoadBalancer"];
 
 function checkService(spec: Field): void {
   const type = textOf(spec.at("type")) || "ClusterIP";
   const ports = itemsOf(spec.at("ports"));
   const address = spec.at("clusterIP");
-  const isExternal = EXTERNAL.includes(type);
-  for (const [, value] of spec.at("selector").entries()) expectForm(value, LABEL_VALUE);
-  for (const range of itemsOf(spec.at("externalIPs"))) expectForm(range, ADDRESS);
-  for (const name of type === "LoadBalancer" ? [] : OF_BALANCERS) {
+  const isExternal = EXTERNAL_SERVICE_TYPES.includes(type);
+  for (const [, value] of spec.at("selector").entries()) expectFormat(value, LABEL_VALUE);
+  for (const range of itemsOf(spec.at("externalIPs"))) expectFormat(range, ADDRESS);
+  for (const name of type === "LoadBalancer" ? [] : LOAD_BALANCER_FIELDS) {
     const isEmpty = itemsOf(spec.at(name)).length === 0 && Array.isArray(spec.at(name).value);
     if (spec.at(name).present && !isEmpty)
       spec.at(name).problem("expected none without the type LoadBalancer");
   }
-  if (type === "ExternalName") expectGiven(spec.at("externalName"), "the name outside");
-  else if (ports.length === 0 && address.value !== "None") expectGiven(spec.at("ports"), "at least one port");
+  if (type === "ExternalName") expectPresent(spec.at("externalName"), "the name outside");
+  else if (ports.length === 0 && address.value !== "None")
+    expectPresent(spec.at("ports"), "at least one port");
   if (ports.length > 1)
-    for (const port of ports) expectGiven(port.at("name"), "a name, since there are several ports");
-  expectOnce(
+    for (const port of ports) expectPresent(port.at("name"), "a name, since there are several ports");
+  expectUnique(
     ports.map((port) => port.at("name")),
     "port name",
   );
-  expectOnce(
+  expectUnique(
     ports,
     "port and protocol",
     (port) => `${port.at("port").value}/${textOf(port.at("protocol")) || "TCP"}`,
   );
   for (const port of ports) {
-    if (type === "ClusterIP" && givenIn(port).includes("nodePort") && port.at("nodePort").value !== 0)
+    if (type === "ClusterIP" && presentKeys(port).includes("nodePort") && port.at("nodePort").value !== 0)
       port.at("nodePort").problem("expected none without the type NodePort or LoadBalancer");
   }
   if (address.value === "None" && isExternal) address.problem(`expected an address with the type ${type}`);

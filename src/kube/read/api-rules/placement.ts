@@ -1,9 +1,12 @@
-/** Metadata, selectors, and what says where a pod may stand (pkg/apis/core/validation, apimachinery's metav1/validation). */
+/**
+ * Validation of metadata, selectors and scheduling constraints (pkg/apis/core/validation and apimachinery's
+ * metav1/validation).
+ */
 import type { Field } from "../field.js";
-import { DNS_LABEL, expectForm, expectKeys, LABEL_VALUE, QUALIFIED_NAME } from "./names.js";
-import { expectOnce, itemsOf, type Rules, textOf } from "./rule.js";
+import { DNS_LABEL, expectFormat, expectKeys, LABEL_VALUE, QUALIFIED_NAME } from "./names.js";
+import { expectUnique, itemsOf, type Rules, textOf } from "./rule.js";
 
-const IN_NO_NAMESPACE: ReadonlySet<string> = new Set([
+const CLUSTER_SCOPED_KINDS: ReadonlySet<string> = new Set([
   "CSINode",
   "MutatingWebhookConfiguration",
   "Namespace",
@@ -17,12 +20,12 @@ const IN_NO_NAMESPACE: ReadonlySet<string> = new Set([
 ]);
 
 export const PLACEMENT_RULES: Rules = {
-  Namespace: (object) => expectForm(object.in("metadata", "name"), DNS_LABEL),
+  Namespace: (object) => expectFormat(object.in("metadata", "name"), DNS_LABEL),
   ObjectMeta: (metadata, object) => {
-    // A template's is its owner's, whatever it says, and objects of the whole cluster have none.
-    const isOwn = object.at("metadata").value === metadata.value;
-    if (isOwn && !IN_NO_NAMESPACE.has(textOf(object.at("kind"))))
-      expectForm(metadata.at("namespace"), DNS_LABEL);
+    // The namespace is ignored in a pod template, which uses its owner's, and in a cluster-scoped object.
+    const isTopLevel = object.at("metadata").value === metadata.value;
+    if (isTopLevel && !CLUSTER_SCOPED_KINDS.has(textOf(object.at("kind"))))
+      expectFormat(metadata.at("namespace"), DNS_LABEL);
     checkLabels(metadata.at("labels"));
     expectKeys(metadata.at("annotations"), {
       ...QUALIFIED_NAME,
@@ -31,8 +34,8 @@ export const PLACEMENT_RULES: Rules = {
   },
   LabelSelector: (selector) => checkLabels(selector.at("matchLabels")),
   LabelSelectorRequirement: (requirement) => {
-    expectForm(requirement.at("key"), QUALIFIED_NAME);
-    for (const value of itemsOf(requirement.at("values"))) expectForm(value, LABEL_VALUE);
+    expectFormat(requirement.at("key"), QUALIFIED_NAME);
+    for (const value of itemsOf(requirement.at("values"))) expectFormat(value, LABEL_VALUE);
   },
   NodeSelector: (selector) => {
     const terms = selector.at("nodeSelectorTerms");
@@ -41,8 +44,8 @@ export const PLACEMENT_RULES: Rules = {
   },
   NodeSelectorTerm: checkNodeSelectorTerm,
   PodAffinityTerm: (term) => {
-    expectForm(term.at("topologyKey"), QUALIFIED_NAME);
-    for (const namespace of itemsOf(term.at("namespaces"))) expectForm(namespace, DNS_LABEL);
+    expectFormat(term.at("topologyKey"), QUALIFIED_NAME);
+    for (const namespace of itemsOf(term.at("namespaces"))) expectFormat(namespace, DNS_LABEL);
     checkLabelKeys(term);
     const mismatched = itemsOf(term.at("mismatchLabelKeys")).map(textOf);
     for (const key of itemsOf(term.at("matchLabelKeys"))) {
@@ -52,22 +55,22 @@ export const PLACEMENT_RULES: Rules = {
   },
   TopologySpreadConstraint: checkLabelKeys,
   Toleration: (toleration) => {
-    expectForm(toleration.at("key"), QUALIFIED_NAME);
-    expectForm(toleration.at("value"), LABEL_VALUE);
+    expectFormat(toleration.at("key"), QUALIFIED_NAME);
+    expectFormat(toleration.at("value"), LABEL_VALUE);
   },
   Taint: (taint) => {
-    expectForm(taint.at("key"), QUALIFIED_NAME);
-    expectForm(taint.at("value"), LABEL_VALUE);
+    expectFormat(taint.at("key"), QUALIFIED_NAME);
+    expectFormat(taint.at("value"), LABEL_VALUE);
   },
   NodeSpec: (spec) =>
-    expectOnce(itemsOf(spec.at("taints")), "pair of key and effect", (taint) =>
+    expectUnique(itemsOf(spec.at("taints")), "pair of key and effect", (taint) =>
       pairOf(taint, "key", "effect"),
     ),
   PodSpec: (spec) =>
-    expectOnce(
+    expectUnique(
       itemsOf(spec.at("topologySpreadConstraints")),
       "pair of topologyKey and whenUnsatisfiable",
-      (one) => pairOf(one, "topologyKey", "whenUnsatisfiable"),
+      (constraint) => pairOf(constraint, "topologyKey", "whenUnsatisfiable"),
     ),
 };
 
@@ -77,15 +80,15 @@ function pairOf(field: Field, first: string, second: string): string {
 
 function checkLabels(labels: Field): void {
   expectKeys(labels, QUALIFIED_NAME);
-  for (const [, value] of labels.entries()) expectForm(value, LABEL_VALUE);
+  for (const [, value] of labels.entries()) expectFormat(value, LABEL_VALUE);
 }
 
-/** Fields are those of the node itself: its name alone can be asked for. */
+/** `matchFields` supports only `metadata.name`, with a single value. */
 function checkNodeSelectorTerm(term: Field): void {
   for (const requirement of itemsOf(term.at("matchExpressions"))) {
-    expectForm(requirement.at("key"), QUALIFIED_NAME);
+    expectFormat(requirement.at("key"), QUALIFIED_NAME);
     if (["Gt", "Lt"].includes(textOf(requirement.at("operator")))) continue;
-    for (const value of itemsOf(requirement.at("values"))) expectForm(value, LABEL_VALUE);
+    for (const value of itemsOf(requirement.at("values"))) expectFormat(value, LABEL_VALUE);
   }
   for (const requirement of itemsOf(term.at("matchFields"))) {
     const key = requirement.at("key");

@@ -1,23 +1,26 @@
-/** Pods, their containers and volumes (pkg/apis/core/validation, ValidatePodSpec and what it calls). */
+/**
+ * Validation of pods, containers and volumes (ValidatePodSpec in pkg/apis/core/validation, and the functions
+ * that it calls).
+ */
 import type { Field } from "../field.js";
 import {
   ADDRESS,
   DNS_LABEL,
   DNS_SUBDOMAIN,
-  expectForm,
+  expectFormat,
   expectKeys,
   LABEL_VALUE,
-  PORT_NAME_FORM,
+  PORT_NAME_FORMAT,
   QUALIFIED_NAME,
 } from "./names.js";
 import {
   expectAtLeast,
-  expectGiven,
-  expectOnce,
   expectOneOf,
-  givenIn,
+  expectPresent,
+  expectUnique,
   itemsOf,
   numberOf,
+  presentKeys,
   type Rules,
   textOf,
 } from "./rule.js";
@@ -40,15 +43,15 @@ const HOST_PATH_TYPES = [
 export const POD_RULES: Rules = {
   PodSpec: checkPodSpec,
   Container: checkContainer,
-  ContainerPort: (port) => expectForm(port.at("name"), PORT_NAME_FORM),
-  EnvVar: (variable) => expectGiven(variable.at("name"), "the name of the variable"),
+  ContainerPort: (port) => expectFormat(port.at("name"), PORT_NAME_FORMAT),
+  EnvVar: (variable) => expectPresent(variable.at("name"), "the name of the variable"),
   VolumeMount: (mount) => {
-    expectGiven(mount.at("name"), "the name of a volume");
-    expectGiven(mount.at("mountPath"), "a path in the container");
+    expectPresent(mount.at("name"), "the name of a volume");
+    expectPresent(mount.at("mountPath"), "a path in the container");
   },
   Probe: (probe) => expectOneOf(probe, ["exec", "httpGet", "tcpSocket", "grpc"], "a handler"),
   LifecycleHandler: (handler) => expectOneOf(handler, ["exec", "httpGet", "tcpSocket", "sleep"], "a handler"),
-  ExecAction: (exec) => expectGiven(exec.at("command"), "a command"),
+  ExecAction: (exec) => expectPresent(exec.at("command"), "a command"),
   HTTPGetAction: (get) => checkPort(get.at("port")),
   TCPSocketAction: (socket) => checkPort(socket.at("port")),
   SecurityContext: (context) => {
@@ -59,8 +62,8 @@ export const POD_RULES: Rules = {
   },
   PodSecurityContext: checkIds,
   HostAlias: (alias) => {
-    expectGiven(alias.at("ip"), "an address");
-    expectForm(alias.at("ip"), ADDRESS);
+    expectPresent(alias.at("ip"), "an address");
+    expectFormat(alias.at("ip"), ADDRESS);
   },
   EnvFromSource: (source) => expectOneOf(source, ["configMapRef", "secretRef"], "where the variables are"),
   SeccompProfile: checkProfile,
@@ -68,7 +71,7 @@ export const POD_RULES: Rules = {
   PodOS: (os) => os.at("name").oneOf(["linux", "windows"], "linux"),
   Volume: checkVolume,
   HostPathVolumeSource: (source) => {
-    expectGiven(source.at("path"), "a path on the node");
+    expectPresent(source.at("path"), "a path on the node");
     if (textOf(source.at("type")) !== "") source.at("type").oneOf(HOST_PATH_TYPES);
   },
   ConfigMapVolumeSource: checkMode,
@@ -77,20 +80,20 @@ export const POD_RULES: Rules = {
 };
 
 function checkProfile(profile: Field): void {
-  expectGiven(profile.at("type"), "RuntimeDefault, Unconfined or Localhost");
+  expectPresent(profile.at("type"), "RuntimeDefault, Unconfined or Localhost");
   if (profile.at("type").value === "Localhost")
-    expectGiven(profile.at("localhostProfile"), "the profile on the node");
+    expectPresent(profile.at("localhostProfile"), "the profile on the node");
 }
 
 function checkPodSpec(spec: Field, object: Field): void {
   if (itemsOf(spec.at("ephemeralContainers")).length > 0)
     spec.at("ephemeralContainers").problem("expected none: they come to pods that run", { hideValue: true });
   if (spec.at("dnsPolicy").value === "None")
-    expectGiven(spec.at("dnsConfig"), "a dnsConfig with dnsPolicy: None");
+    expectPresent(spec.at("dnsConfig"), "a dnsConfig with dnsPolicy: None");
   const containers = itemsOf(spec.at("containers"));
   const initContainers = itemsOf(spec.at("initContainers"));
   const all = [...containers, ...initContainers];
-  expectOnce(
+  expectUnique(
     all.map((container) => container.at("name")),
     "container name",
   );
@@ -99,33 +102,37 @@ function checkPodSpec(spec: Field, object: Field): void {
   checkVolumes(spec, all, object);
   checkSleeps(spec, all);
   expectKeys(spec.at("nodeSelector"), QUALIFIED_NAME);
-  for (const [, value] of spec.at("nodeSelector").entries()) expectForm(value, LABEL_VALUE);
+  for (const [, value] of spec.at("nodeSelector").entries()) expectFormat(value, LABEL_VALUE);
   for (const name of ["nodeName", "serviceAccountName", "serviceAccount"])
-    expectForm(spec.at(name), DNS_SUBDOMAIN);
-  for (const name of ["hostname", "subdomain"]) expectForm(spec.at(name), DNS_LABEL);
+    expectFormat(spec.at(name), DNS_SUBDOMAIN);
+  for (const name of ["hostname", "subdomain"]) expectFormat(spec.at(name), DNS_LABEL);
   const gates = itemsOf(spec.at("schedulingGates"));
-  expectOnce(
+  expectUnique(
     gates.map((gate) => gate.at("name")),
     "scheduling gate",
   );
   for (const gate of gates) {
-    expectGiven(gate.at("name"), "a name");
-    expectForm(gate.at("name"), QUALIFIED_NAME);
+    expectPresent(gate.at("name"), "a name");
+    expectFormat(gate.at("name"), QUALIFIED_NAME);
   }
   if (gates.length > 0 && textOf(spec.at("nodeName")) !== "")
     spec.at("nodeName").problem("expected no nodeName where schedulingGates are given");
   checkDeadline(spec.at("activeDeadlineSeconds"), textOf(object.at("kind")));
 }
 
-const MAY_END = ["Pod", "Job", "CronJob"];
+const KINDS_WITH_DEADLINE = ["Pod", "Job", "CronJob"];
 
 function checkDeadline(field: Field, kind: string): void {
   if (!field.present) return;
-  if (!MAY_END.includes(kind)) field.problem(`expected none in a ${kind}, whose pods run for ever`);
+  if (!KINDS_WITH_DEADLINE.includes(kind))
+    field.problem(`expected none in a ${kind}, whose pods run for ever`);
   else expectAtLeast(field, 1);
 }
 
-/** Without restartPolicy Always it ends before the pod runs: there is nothing to probe. */
+/**
+ * An init container that is not a sidecar exits before the pod starts, so it cannot have probes or lifecycle
+ * hooks.
+ */
 function checkInitContainer(container: Field): void {
   if (container.at("restartPolicy").value === "Always") return;
   for (const name of [...PROBES, "lifecycle"]) {
@@ -137,11 +144,11 @@ function checkInitContainer(container: Field): void {
 }
 
 function checkContainer(container: Field): void {
-  expectGiven(container.at("name"), "a name");
-  expectForm(container.at("name"), DNS_LABEL);
+  expectPresent(container.at("name"), "a name");
+  expectFormat(container.at("name"), DNS_LABEL);
   if (/^\s|\s$/.test(textOf(container.at("image"))))
     container.at("image").problem("expected an image without spaces around it");
-  expectOnce(
+  expectUnique(
     itemsOf(container.at("ports")).map((port) => port.at("name")),
     "port name",
   );
@@ -153,7 +160,7 @@ function checkContainer(container: Field): void {
   if (grace.present) grace.problem("expected none in a readinessProbe, which ends no container");
 }
 
-/** Of containers in one pod: two cannot have the same port of the node. */
+/** The containers of a pod cannot use the same host port twice. */
 function checkHostPorts(containers: readonly Field[]): void {
   const ports = containers.flatMap((container) => itemsOf(container.at("ports")));
   const given = ports.filter((port) => numberOf(port.at("hostPort")) > 0);
@@ -163,13 +170,13 @@ function checkHostPorts(containers: readonly Field[]): void {
       return [port.at("hostPort"), `${protocol}/${textOf(port.at("hostIP"))}/${port.at("hostPort").value}`];
     }),
   );
-  expectOnce([...keys.keys()], "port of the node", (field) => keys.get(field) ?? "");
+  expectUnique([...keys.keys()], "port of the node", (field) => keys.get(field) ?? "");
 }
 
 function checkPort(port: Field): void {
-  if (typeof port.value === "string") expectForm(port, PORT_NAME_FORM);
+  if (typeof port.value === "string") expectFormat(port, PORT_NAME_FORMAT);
   else if (port.present) port.optionalInteger(PORT);
-  else expectGiven(port, "a port or its name");
+  else expectPresent(port, "a port or its name");
 }
 
 function checkIds(context: Field): void {
@@ -183,16 +190,16 @@ function checkMode(source: Field): void {
 }
 
 function checkVolume(volume: Field): void {
-  expectGiven(volume.at("name"), "a name");
-  expectForm(volume.at("name"), DNS_LABEL);
-  const kinds = givenIn(volume).filter((key) => key !== "name");
+  expectPresent(volume.at("name"), "a name");
+  expectFormat(volume.at("name"), DNS_LABEL);
+  const kinds = presentKeys(volume).filter((key) => key !== "name");
   expectOneOf(volume, kinds, "a volume", false);
 }
 
-/** Claim templates of a StatefulSet are volumes of its pods, too. */
+/** The volumeClaimTemplates of a StatefulSet also count as volumes of its pods. */
 function checkVolumes(spec: Field, containers: readonly Field[], object: Field): void {
   const volumes = itemsOf(spec.at("volumes")).map((volume) => volume.at("name"));
-  expectOnce(volumes, "volume name");
+  expectUnique(volumes, "volume name");
   const claimed = itemsOf(object.in("spec", "volumeClaimTemplates")).map((claim) =>
     claim.in("metadata", "name"),
   );
@@ -204,7 +211,7 @@ function checkVolumes(spec: Field, containers: readonly Field[], object: Field):
       if (textOf(name) !== "" && !known.has(textOf(name)))
         name.problem("expected the name of one of the pod's volumes");
     }
-    expectOnce(
+    expectUnique(
       mounts.map((mount) => mount.at("mountPath")),
       "path in the container",
     );

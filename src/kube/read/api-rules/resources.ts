@@ -1,14 +1,17 @@
-/** Resource names and amounts (pkg/apis/core/validation, ValidateContainerResourceName and its callers), claims, volumes. */
+/**
+ * Validation of resource names and quantities (ValidateContainerResourceName in pkg/apis/core/validation, and
+ * its callers), PersistentVolumeClaims, PersistentVolumes and StorageClasses.
+ */
 import { fromWhole, parseQuantity, type Quantity } from "../../../base/units/quantity.js";
 import type { Field } from "../field.js";
 import { closestOf } from "../problems.js";
-import { DNS_SUBDOMAIN, expectForm, QUALIFIED_NAME } from "./names.js";
-import { expectGiven, expectOneOf, givenIn, itemsOf, type Rules, textOf } from "./rule.js";
+import { DNS_SUBDOMAIN, expectFormat, QUALIFIED_NAME } from "./names.js";
+import { expectOneOf, expectPresent, itemsOf, presentKeys, type Rules, textOf } from "./rule.js";
 
 const ONE = fromWhole(1);
-const OF_CONTAINERS = ["cpu", "memory", "ephemeral-storage"];
-const OF_PODS = ["cpu", "memory"];
-/** What people call them. */
+const CONTAINER_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
+const POD_LEVEL_RESOURCES = ["cpu", "memory"];
+/** Common informal resource names, with the name to suggest for each. */
 const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
   ["mem", "memory"],
   ["ram", "memory"],
@@ -16,8 +19,8 @@ const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
   ["disk", "ephemeral-storage"],
 ]);
 const HUGE_PAGES = "hugepages-";
-/** Fields of a PersistentVolumeSpec that are not its storage. */
-const NOT_STORAGE: ReadonlySet<string> = new Set([
+/** The fields of a PersistentVolumeSpec that are not a volume source. */
+const NON_SOURCE_FIELDS: ReadonlySet<string> = new Set([
   "accessModes",
   "capacity",
   "claimRef",
@@ -40,13 +43,13 @@ export const RESOURCE_RULES: Rules = {
     if (amount === undefined) {
       if (!storage.present) storage.problem("expected an amount of storage, but it is missing");
     } else if (amount === 0n) storage.problem("expected more than 0");
-    expectForm(spec.at("storageClassName"), DNS_SUBDOMAIN);
+    expectFormat(spec.at("storageClassName"), DNS_SUBDOMAIN);
     checkAccessModes(spec.at("accessModes"));
   },
   PersistentVolumeSpec: (spec) => {
     if (!spec.in("capacity", "storage").present)
       spec.in("capacity", "storage").problem("expected an amount of storage, but it is missing");
-    const kinds = givenIn(spec).filter((key) => !NOT_STORAGE.has(key));
+    const kinds = presentKeys(spec).filter((key) => !NON_SOURCE_FIELDS.has(key));
     if (kinds.length === 0)
       spec.problem("expected where the storage is, e.g. csi or nfs", { hideValue: true });
     else expectOneOf(spec, kinds, "storage");
@@ -54,16 +57,16 @@ export const RESOURCE_RULES: Rules = {
       spec.at("nodeAffinity").problem("expected the nodes that have the local volume, but it is missing");
     spec.at("persistentVolumeReclaimPolicy").oneOf(["Retain", "Delete", "Recycle"], "Retain");
     checkAccessModes(spec.at("accessModes"));
-    expectForm(spec.at("storageClassName"), DNS_SUBDOMAIN);
+    expectFormat(spec.at("storageClassName"), DNS_SUBDOMAIN);
   },
   StorageClass: (storageClass) => {
-    expectGiven(storageClass.at("provisioner"), "a provisioner");
-    expectForm(storageClass.at("provisioner"), QUALIFIED_NAME);
+    expectPresent(storageClass.at("provisioner"), "a provisioner");
+    expectFormat(storageClass.at("provisioner"), QUALIFIED_NAME);
     storageClass.at("reclaimPolicy").oneOf(["Delete", "Retain"], "Delete");
   },
 };
 
-/** undefined where there is none, or nothing that can be read. */
+/** Returns undefined if the field is missing or is not a valid quantity. */
 export function amountOf(field: Field): Quantity | undefined {
   return field.present ? parseQuantity(String(field.value).trim()) : undefined;
 }
@@ -77,13 +80,13 @@ function checkAccessModes(modes: Field): void {
     modes.problem("expected ReadWriteOncePod alone", { hideValue: true });
 }
 
-/** What a node gives out whole (GPUs, huge pages) cannot be overcommitted: the request is the limit. */
+/** Extended resources and huge pages cannot be overcommitted, so their request must equal their limit. */
 function checkContainerResources(resources: Field): void {
   const [requests, limits] = [resources.at("requests"), resources.at("limits")];
   for (const list of [requests, limits]) for (const [name, field] of list.entries()) checkAmount(name, field);
-  const names = new Set([...givenIn(requests), ...givenIn(limits)]);
+  const names = new Set([...presentKeys(requests), ...presentKeys(limits)]);
   for (const name of names) {
-    if (!isWhole(name) || !requests.at(name).present) continue;
+    if (!forbidsOvercommit(name) || !requests.at(name).present) continue;
     if (!limits.at(name).present)
       limits.at(name).problem(`expected the request of ${name} as limit, too: it cannot be overcommitted`);
     else if (amountOf(requests.at(name)) !== amountOf(limits.at(name)))
@@ -94,18 +97,18 @@ function checkContainerResources(resources: Field): void {
     resources.problem("expected cpu or memory beside huge pages", { hideValue: true });
 }
 
-function isWhole(name: string): boolean {
-  return !OF_CONTAINERS.includes(name) && isResource(name);
+function forbidsOvercommit(name: string): boolean {
+  return !CONTAINER_RESOURCES.includes(name) && isResource(name);
 }
 
-/** cpu, memory, …, or anything with a domain. */
+/** Returns true for a standard container resource, huge pages, or a name with a domain prefix. */
 export function isResource(name: string): boolean {
-  return OF_CONTAINERS.includes(name) || name.startsWith(HUGE_PAGES) || name.includes("/");
+  return CONTAINER_RESOURCES.includes(name) || name.startsWith(HUGE_PAGES) || name.includes("/");
 }
 
 function checkAmount(name: string, field: Field): void {
   if (!isResource(name) || !QUALIFIED_NAME.fits(name)) {
-    const suggestion = SHORT_NAMES.get(name.toLowerCase()) ?? closestOf(name, OF_CONTAINERS);
+    const suggestion = SHORT_NAMES.get(name.toLowerCase()) ?? closestOf(name, CONTAINER_RESOURCES);
     const message = `expected cpu, memory, ephemeral-storage, hugepages-… or a name with a domain such as nvidia.com/gpu, got "${name}"`;
     field.problem(message, { suggestion, hideValue: true });
   } else if (name.includes("/") && !isWholeAmount(field)) {
@@ -113,30 +116,33 @@ function checkAmount(name: string, field: Field): void {
   }
 }
 
-/** ValidatePodResourceRequirements: the pod as a whole asks for no less than its containers, and limits each of them. */
+/**
+ * Pod-level requests must cover the sum of the container requests, and no container limit may exceed the
+ * pod-level limit (ValidatePodResourceRequirements).
+ */
 function checkPodResources(spec: Field): void {
   const resources = spec.at("resources");
   for (const list of [resources.at("requests"), resources.at("limits")]) {
     for (const [name, field] of list.entries()) {
-      if (!OF_PODS.includes(name) && !name.startsWith(HUGE_PAGES))
+      if (!POD_LEVEL_RESOURCES.includes(name) && !name.startsWith(HUGE_PAGES))
         field.problem(`expected cpu, memory or hugepages-… for a whole pod, got "${name}"`, {
           hideValue: true,
         });
     }
   }
   const containers = itemsOf(spec.at("containers")).map((container) => container.at("resources"));
-  for (const name of OF_PODS) {
+  for (const name of POD_LEVEL_RESOURCES) {
     const limit = amountOf(resources.in("limits", name));
     const request = resources.in("requests", name);
-    let asked = 0n;
+    let requested = 0n;
     for (const container of containers) {
-      const own = container.in("limits", name);
-      if (limit !== undefined && (amountOf(own) ?? 0n) > limit)
-        own.problem("expected at most the pod's own limit");
-      asked += amountOf(container.in("requests", name)) ?? amountOf(own) ?? 0n;
+      const containerLimit = container.in("limits", name);
+      if (limit !== undefined && (amountOf(containerLimit) ?? 0n) > limit)
+        containerLimit.problem("expected at most the pod's own limit");
+      requested += amountOf(container.in("requests", name)) ?? amountOf(containerLimit) ?? 0n;
     }
     const allowed = amountOf(request) ?? limit;
-    if (allowed !== undefined && asked > allowed) {
+    if (allowed !== undefined && requested > allowed) {
       const field = request.present ? request : resources.in("limits", name);
       field.problem("expected at least what its containers request together");
     }

@@ -1,43 +1,45 @@
-/** What the rules of a room have in common. */
+/** The type of a validation rule, and helpers that the rules share. */
 import type { Field } from "../field.js";
 
-/** Records what is wrong with a field of one type; `object` is the whole that it is part of. */
+/**
+ * Reports the errors in a field of one API type. `object` is the top-level object that contains the field.
+ */
 export type Rule = (field: Field, object: Field) => void;
 
-/** By the name that the type has in fields.ts. */
+/** Rules keyed by the type's name in fields.ts. */
 export type Rules = Readonly<Record<string, Rule>>;
 
-/** What the rules look at where a value has the right type; others have been told already. */
+/** Returns "" if the value is not a string. The type check has already reported that error. */
 export const textOf = (field: Field): string => (typeof field.value === "string" ? field.value : "");
 
-/** `fallback` where there is no number. */
+/** Returns `fallback` if the value is not a number. */
 export const numberOf = (field: Field, fallback = 0): number =>
   typeof field.value === "number" ? field.value : fallback;
 
-/** The items of a list, none where it is something else. */
+/** Returns no items if the value is not a list. */
 export const itemsOf = (field: Field): Field[] => (Array.isArray(field.value) ? field.list() : []);
 
-/** The names of the members that are there. */
-export function givenIn(field: Field): string[] {
+/** Returns the keys of a mapping whose values are not null. */
+export function presentKeys(field: Field): string[] {
   const { value } = field;
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [];
   return Object.keys(value).filter((key) => field.at(key).present);
 }
 
-/** Records a field that is not there or empty. */
-export function expectGiven(field: Field, what: string): void {
+/** Reports a field that is missing or empty. */
+export function expectPresent(field: Field, what: string): void {
   const isEmpty = field.value === "" || (Array.isArray(field.value) && field.value.length === 0);
   if (field.present && !isEmpty) return;
   field.problem(`expected ${what}${field.present ? "" : ", but it is missing"}`, { hideValue: true });
 }
 
-export function expectAtLeast(field: Field, least: number): void {
-  if (numberOf(field, least) < least) field.problem(`expected a whole number of at least ${least}`);
+export function expectAtLeast(field: Field, min: number): void {
+  if (numberOf(field, min) < min) field.problem(`expected a whole number of at least ${min}`);
 }
 
-/** Records members of a union beyond the one that is allowed, and none where one is needed. */
+/** Reports a union that sets more than one of its members, or none although one is needed. */
 export function expectOneOf(field: Field, kinds: readonly string[], what: string, needed = true): void {
-  const given = givenIn(field).filter((key) => kinds.includes(key));
+  const given = presentKeys(field).filter((key) => kinds.includes(key));
   if (given.length > 1) {
     field
       .at(given[1] ?? "")
@@ -47,8 +49,8 @@ export function expectOneOf(field: Field, kinds: readonly string[], what: string
   }
 }
 
-/** Records the second of two fields whose texts are the same; empty ones do not count. */
-export function expectOnce(
+/** Reports each field whose text repeats that of an earlier field. Empty strings are ignored. */
+export function expectUnique(
   fields: readonly Field[],
   what: string,
   textAt: (field: Field) => string = textOf,
@@ -62,8 +64,8 @@ export function expectOnce(
   }
 }
 
-/** A percentage above 100 where it is a part of something. */
-export function expectShare(field: Field): void {
+/** Reports a percentage above 100%. */
+export function expectAtMost100Percent(field: Field): void {
   const percent = /^([0-9]{1,9})%$/.exec(textOf(field));
   if (Number(percent?.[1] ?? 0) > 100) field.problem("expected at most 100%");
 }

@@ -1,4 +1,7 @@
-/** All rules of the room, by type; where several rooms look at one type, each does. */
+/**
+ * Collects the validation rules of this folder by API type. If several files have a rule for one type, all of
+ * them run.
+ */
 import { LIMIT_RULES } from "./limits.js";
 import { NETWORK_RULES } from "./network.js";
 import { PLACEMENT_RULES } from "./placement.js";
@@ -9,7 +12,7 @@ import { WORKLOAD_RULES } from "./workloads.js";
 
 const ALL = [PLACEMENT_RULES, POD_RULES, RESOURCE_RULES, LIMIT_RULES, WORKLOAD_RULES, NETWORK_RULES];
 
-/** What the API server demands of a type beyond the types of its fields. */
+/** The rules that the API server applies to each type, in addition to checking the types of its fields. */
 export const RULES: ReadonlyMap<string, readonly Rule[]> = new Map(
   ALL.flatMap((rules) => Object.keys(rules)).map((type) => [type, ALL.flatMap((rules) => rules[type] ?? [])]),
 );

@@ -1,14 +1,17 @@
-/** Workload controllers, budgets, autoscalers (pkg/apis/{apps,batch,policy,autoscaling,scheduling}/validation). */
+/**
+ * Validation of workloads, PodDisruptionBudgets, autoscalers and PriorityClasses
+ * (pkg/apis/{apps,batch,policy,autoscaling,scheduling}/validation).
+ */
 import type { Field } from "../field.js";
-import { DNS_LABEL, expectForm, type Form } from "./names.js";
+import { DNS_LABEL, expectFormat, type StringFormat } from "./names.js";
 import {
   expectAtLeast,
-  expectGiven,
+  expectAtMost100Percent,
   expectOneOf,
-  expectShare,
-  givenIn,
+  expectPresent,
   itemsOf,
   numberOf,
+  presentKeys,
   type Rule,
   type Rules,
   textOf,
@@ -16,8 +19,11 @@ import {
 
 const PROGRESS_DEADLINE_SECONDS = 600;
 const INDEXED_PARALLELISM_MAX = 100_000;
-/** 63 of a Job's name, without the "-" and the ten digits of the minute. */
-const CRON_JOB_NAME: Form = {
+/**
+ * A Job name has at most 63 characters, and the controller appends a dash and up to ten digits to the
+ * CronJob's name.
+ */
+const CRON_JOB_NAME: StringFormat = {
   fits: (name) => name.length <= 52,
   expected: "a name of at most 52 letters, since its Jobs get 11 more",
 };
@@ -38,13 +44,13 @@ export const WORKLOAD_RULES: Rules = {
     if (!spec.at("selector").present && !labels.present)
       spec.at("selector").problem("expected a selector, or labels of the template, but it is missing");
   },
-  RollingUpdateDeployment: (rolling) => expectShare(rolling.at("maxUnavailable")),
-  StatefulSet: (object) => expectForm(object.in("metadata", "name"), DNS_LABEL),
+  RollingUpdateDeployment: (rolling) => expectAtMost100Percent(rolling.at("maxUnavailable")),
+  StatefulSet: (object) => expectFormat(object.in("metadata", "name"), DNS_LABEL),
   StatefulSetSpec: (spec) => {
-    expectForm(spec.at("serviceName"), DNS_LABEL);
+    expectFormat(spec.at("serviceName"), DNS_LABEL);
     expectAtLeast(spec.in("ordinals", "start"), 0);
     for (const claim of itemsOf(spec.at("volumeClaimTemplates")))
-      expectForm(claim.in("metadata", "name"), DNS_LABEL);
+      expectFormat(claim.in("metadata", "name"), DNS_LABEL);
     const { rollingUpdate, type } = {
       rollingUpdate: spec.in("updateStrategy", "rollingUpdate"),
       type: spec.in("updateStrategy", "type"),
@@ -55,13 +61,13 @@ export const WORKLOAD_RULES: Rules = {
   DaemonSetSpec: checkHistory,
   RollingUpdateDaemonSet: (rolling) => {
     const unavailable = rolling.at("maxUnavailable");
-    expectShare(rolling.at("maxSurge"));
-    expectShare(unavailable);
-    if (isNone(unavailable) && (!rolling.at("maxSurge").present || isNone(rolling.at("maxSurge"))))
+    expectAtMost100Percent(rolling.at("maxSurge"));
+    expectAtMost100Percent(unavailable);
+    if (isZero(unavailable) && (!rolling.at("maxSurge").present || isZero(rolling.at("maxSurge"))))
       unavailable.problem("expected more than 0 where maxSurge is 0");
   },
-  RuntimeClass: (object) => expectForm(object.at("handler"), DNS_LABEL),
-  CronJob: (object) => expectForm(object.in("metadata", "name"), CRON_JOB_NAME),
+  RuntimeClass: (object) => expectFormat(object.at("handler"), DNS_LABEL),
+  CronJob: (object) => expectFormat(object.in("metadata", "name"), CRON_JOB_NAME),
   CronJobSpec: (spec) => {
     for (const name of ["successfulJobsHistoryLimit", "failedJobsHistoryLimit"])
       expectAtLeast(spec.at(name), 0);
@@ -81,7 +87,7 @@ export const WORKLOAD_RULES: Rules = {
       name.problem("expected a name without system-, which is kept for Kubernetes' own");
   },
   PodDisruptionBudgetSpec: (spec) => {
-    for (const name of ["minAvailable", "maxUnavailable"]) expectShare(spec.at(name));
+    for (const name of ["minAvailable", "maxUnavailable"]) expectAtMost100Percent(spec.at(name));
     spec.at("unhealthyPodEvictionPolicy").oneOf(["IfHealthyBudget", "AlwaysAllow"], "IfHealthyBudget");
   },
   HorizontalPodAutoscalerSpec: (spec) => checkTarget(spec.at("scaleTargetRef")),
@@ -100,15 +106,18 @@ export const WORKLOAD_RULES: Rules = {
 
 const SYSTEM_CLASSES = ["system-node-critical", "system-cluster-critical"];
 
-function isNone({ value }: Field): boolean {
+function isZero({ value }: Field): boolean {
   return value === 0 || value === "0%";
 }
 
-/** The core group, whose kinds have no group in apiVersion, has one that can be scaled. */
+/**
+ * The target's apiVersion needs an API group, except for ReplicationController, the only scalable kind in the
+ * core group.
+ */
 function checkTarget(target: Field): void {
   const version = target.at("apiVersion");
   const kind = textOf(target.at("kind"));
-  for (const name of ["kind", "name"]) expectGiven(target.at(name), `the ${name} of what is scaled`);
+  for (const name of ["kind", "name"]) expectPresent(target.at(name), `the ${name} of what is scaled`);
   if (kind === "" || kind === "ReplicationController" || textOf(version).includes("/")) return;
   const message = `expected the apiVersion of the ${kind}, such as apps/v1, without which the API server refuses this`;
   version.problem(message, { severity: "warning" });
@@ -117,14 +126,14 @@ function checkTarget(target: Field): void {
 function checkJob(spec: Field): void {
   const isIndexed = spec.at("completionMode").value === "Indexed";
   const selector = spec.at("selector");
-  // A Job taken from a cluster has the one that was made for it.
-  const isMade = selector.in("matchLabels", "batch.kubernetes.io/controller-uid").present;
+  // A Job exported from a cluster has the selector that the API server generated.
+  const isGenerated = selector.in("matchLabels", "batch.kubernetes.io/controller-uid").present;
   const isEmpty = [selector.at("matchLabels"), selector.at("matchExpressions")].every(
-    (one) => givenIn(one).length === 0 && itemsOf(one).length === 0,
+    (part) => presentKeys(part).length === 0 && itemsOf(part).length === 0,
   );
   const isManual = spec.at("manualSelector").value === true;
-  if (isManual) expectGiven(selector, "a selector with manualSelector: true");
-  if (!isEmpty && !isMade && !isManual)
+  if (isManual) expectPresent(selector, "a selector with manualSelector: true");
+  if (!isEmpty && !isGenerated && !isManual)
     selector.problem("expected none: the API server makes it, but for manualSelector: true", {
       hideValue: true,
     });

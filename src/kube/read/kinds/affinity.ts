@@ -1,4 +1,4 @@
-/** Where a pod may stand: affinity, tolerations, topology spread; with the API's defaults. */
+/** Reads affinity, tolerations, taints and topology spread constraints, with the API server's defaults. */
 import type {
   Affinity,
   NodeAffinity,
@@ -43,14 +43,14 @@ function readNodeAffinity(field: Field): NodeAffinity {
   };
 }
 
-/** The terms of a node selector: a pod's required node affinity, a volume's. */
+/** Reads the terms of a node selector, as used in the required node affinity of a pod or a volume. */
 export function readNodeSelectorTerms(required: Field): NodeSelectorTerm[] {
   const terms = required.at("nodeSelectorTerms");
   if (!terms.present) terms.problem("expected a list of terms, but it is missing");
   return terms.list().map(readTerm);
 }
 
-/** Nothing in it, and none at all, selects no node. */
+/** An empty or missing term matches no node. */
 function readTerm(term: Field): NodeSelectorTerm {
   return {
     matchExpressions: term.at("matchExpressions").list().map(readNodeRequirement),
@@ -105,7 +105,7 @@ function readTopologyKey(parent: Field): string {
   return key;
 }
 
-/** Operator Equal where none is given; Exists takes no value, no key needs Exists. */
+/** The operator defaults to Equal. Exists must not have a value, and an empty key requires Exists. */
 export function readToleration(field: Field): Toleration {
   const operator = field.at("operator").oneOf(["Exists", "Equal"], "Equal");
   const key = field.at("key").stringOr("");
@@ -134,7 +134,10 @@ export function readTaint(field: Field): Taint {
   };
 }
 
-/** nodeAffinityPolicy Honor, nodeTaintsPolicy Ignore; matchLabelKeys are merged where pods are compiled. */
+/**
+ * nodeAffinityPolicy defaults to Honor and nodeTaintsPolicy to Ignore. matchLabelKeys are merged into the
+ * selector later, when pods are compiled.
+ */
 export function readSpreadConstraint(field: Field): TopologySpreadConstraint {
   const labelSelector = readLabelSelector(field.at("labelSelector"));
   const minDomains = field.at("minDomains").optionalInteger({ min: 1 });

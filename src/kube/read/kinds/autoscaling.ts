@@ -1,6 +1,6 @@
 /**
- * HorizontalPodAutoscaler, autoscaling/v2 and v1: defaults of pkg/apis/autoscaling/v2/defaults.go, limits of
- * pkg/apis/autoscaling/validation.
+ * Reads a HorizontalPodAutoscaler of autoscaling/v2 or v1. The defaults come from
+ * pkg/apis/autoscaling/v2/defaults.go, and the limits from pkg/apis/autoscaling/validation.
  */
 
 import { milliValue } from "../../../base/units/quantity.js";
@@ -20,9 +20,9 @@ import type {
 import type { Field } from "../field.js";
 import { readLabelSelector, readMetadata } from "./metadata.js";
 
-/** Without any metric, and without a target in autoscaling/v1. */
+/** The CPU utilisation target that applies if the spec has no metric and no autoscaling/v1 target. */
 const DEFAULT_CPU_PERCENT = 80;
-/** What the API server takes for a window and for a policy's period, seconds. */
+/** The ranges that the API server accepts for a stabilisation window and a policy period, in seconds. */
 const WINDOW = { min: 0, max: 3600 } as const;
 const PERIOD = { min: 1, max: 1800 } as const;
 
@@ -39,7 +39,7 @@ export function readHorizontalPodAutoscaler(
   const field = object.at("spec");
   field.requireMapping("a spec with scaleTargetRef and maxReplicas");
   const spec = readHorizontalPodAutoscalerSpec(field, { scaleToZero });
-  // validateMetrics: with no pods left there is nothing else to see by that some are needed.
+  // With zero pods, only an Object or External metric can trigger a scale-up (validateMetrics).
   if (spec.minReplicas === 0 && !spec.metrics.some(({ type }) => type === "Object" || type === "External")) {
     field
       .at("metrics")
@@ -48,7 +48,10 @@ export function readHorizontalPodAutoscaler(
   return { kind: "HorizontalPodAutoscaler", metadata: readMetadata(object, "namespaced"), spec };
 }
 
-/** `scaleToZero`: the feature gate HPAScaleToZero, off by default, without which minReplicas is at least 1. */
+/**
+ * `scaleToZero` is the HPAScaleToZero feature gate, which is off by default. Without it, minReplicas must be
+ * at least 1.
+ */
 export function readHorizontalPodAutoscalerSpec(
   spec: Field,
   { scaleToZero }: { readonly scaleToZero: boolean },
@@ -68,7 +71,10 @@ export function readHorizontalPodAutoscalerSpec(
   };
 }
 
-/** In the words of validateHorizontalPodAutoscalerSpec. A warning, so that a snapshot of a cluster with the gate can be read. */
+/**
+ * The message follows validateHorizontalPodAutoscalerSpec. It is only a warning, so that a snapshot of a
+ * cluster with the feature gate can be read.
+ */
 function readMinReplicas(field: Field, scaleToZero: boolean): number {
   const minReplicas = field.integerOr(1, { min: 0 });
   if (minReplicas > 0 || scaleToZero) return minReplicas;
@@ -105,7 +111,7 @@ const SOURCES = {
   External: "external",
 } as const;
 
-/** Undefined where the metric has a mistake, which is recorded. */
+/** Returns undefined, after reporting the error, if the metric is invalid. */
 function readMetric(metric: Field): MetricSpec | undefined {
   const type = metric.at("type").oneOf(Object.keys(SOURCES) as (keyof typeof SOURCES)[]);
   const source = metric.at(SOURCES[type]);
@@ -114,26 +120,33 @@ function readMetric(metric: Field): MetricSpec | undefined {
   if (!target.requireMapping("the target of the metric")) return undefined;
   switch (type) {
     case "Resource": {
-      const wanted = readTarget(target, ["Utilization", "AverageValue"]);
-      return wanted && { type, resource: source.at("name").string(), target: wanted };
+      const metricTarget = readTarget(target, ["Utilization", "AverageValue"]);
+      return metricTarget && { type, resource: source.at("name").string(), target: metricTarget };
     }
     case "ContainerResource": {
-      const wanted = readTarget(target, ["Utilization", "AverageValue"]);
+      const metricTarget = readTarget(target, ["Utilization", "AverageValue"]);
       const container = source.at("container").string();
-      return wanted && { type, resource: source.at("name").string(), container, target: wanted };
+      return metricTarget && { type, resource: source.at("name").string(), container, target: metricTarget };
     }
     case "Pods": {
-      const wanted = readTarget(target, ["AverageValue"]);
-      return wanted && { type, metric: readIdentifier(source.at("metric")), target: wanted };
+      const metricTarget = readTarget(target, ["AverageValue"]);
+      return metricTarget && { type, metric: readIdentifier(source.at("metric")), target: metricTarget };
     }
     case "Object": {
-      const wanted = readTarget(target, ["Value", "AverageValue"]);
+      const metricTarget = readTarget(target, ["Value", "AverageValue"]);
       const describedObject = readReference(source.at("describedObject"));
-      return wanted && { type, describedObject, metric: readIdentifier(source.at("metric")), target: wanted };
+      return (
+        metricTarget && {
+          type,
+          describedObject,
+          metric: readIdentifier(source.at("metric")),
+          target: metricTarget,
+        }
+      );
     }
     case "External": {
-      const wanted = readTarget(target, ["Value", "AverageValue"]);
-      return wanted && { type, metric: readIdentifier(source.at("metric")), target: wanted };
+      const metricTarget = readTarget(target, ["Value", "AverageValue"]);
+      return metricTarget && { type, metric: readIdentifier(source.at("metric")), target: metricTarget };
     }
   }
 }
@@ -170,7 +183,10 @@ function readTargetValue(target: Field, type: Target["type"]): Target | undefine
   return { type, milli: milliValue(quantity) };
 }
 
-/** An empty one is completed, an absent one is not: the controller treats them differently. */
+/**
+ * An empty `behavior` gets defaults but an absent one stays undefined, because the controller treats the two
+ * differently.
+ */
 function readBehavior(behavior: Field): ScalingBehavior | undefined {
   if (!behavior.checkMapping()) return undefined;
   return {

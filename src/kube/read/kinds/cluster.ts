@@ -1,4 +1,4 @@
-/** Nodes, namespaces, services, priority classes and disruption budgets. */
+/** Reads Nodes, Namespaces, Services, PriorityClasses and PodDisruptionBudgets. */
 import type {
   ContainerImage,
   Namespace,
@@ -14,7 +14,7 @@ import { readTaint } from "./affinity.js";
 import { readIntOrPercent, readLabelSelector, readMetadata, readResourceList } from "./metadata.js";
 import { conditionOf } from "./pod.js";
 
-/** Allocatable is the capacity where only that is given. */
+/** `allocatable` defaults to `capacity`. */
 export function readNode(object: Field): Node {
   const status = object.at("status");
   const capacity = readResourceList(status.at("capacity"));
@@ -51,7 +51,7 @@ export function readService(object: Field): Service {
   return {
     kind: "Service",
     metadata: readMetadata(object, "namespaced"),
-    // An empty selector is no selector: endpoints are managed by hand.
+    // An empty selector is the same as none: the Service's endpoints are managed manually.
     ...(Object.keys(selector).length === 0 ? {} : { selector }),
     type: spec.at("type").oneOf(SERVICE_TYPES, "ClusterIP"),
     headless: spec.at("clusterIP").stringOr("") === "None",
@@ -92,7 +92,7 @@ function readServicePort(field: Field): ServicePort {
   };
 }
 
-/** The value that user-defined classes may not exceed (scheduling.HighestUserDefinablePriority). */
+/** The maximum value of a user-defined PriorityClass (scheduling.HighestUserDefinablePriority). */
 export const HIGHEST_USER_DEFINABLE_PRIORITY = 1_000_000_000;
 const INT32_MIN = -(2 ** 31);
 

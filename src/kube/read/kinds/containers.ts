@@ -1,4 +1,4 @@
-/** Containers: requests from limits, ports, probes, what runs before they end. */
+/** Reads containers with their resources, ports, probes and preStop hooks. */
 import type {
   Container,
   ContainerPort,
@@ -39,7 +39,7 @@ function readContainer(field: Field, hostNetwork: boolean): Container {
       .at("ports")
       .list()
       .map((port) => readPort(port, hostNetwork)),
-    // Since 1.34 other values are allowed behind a feature gate; only Always makes a sidecar.
+    // Kubernetes 1.34 allows other values behind a feature gate, but only Always makes a sidecar.
     ...(restart.stringOr("") === "Always" ? { restartPolicy: "Always" as const } : {}),
     ...(readinessProbe === undefined ? {} : { readinessProbe }),
     ...(livenessProbe === undefined ? {} : { livenessProbe }),
@@ -48,7 +48,7 @@ function readContainer(field: Field, hostNetwork: boolean): Container {
   };
 }
 
-/** A missing request is the limit. */
+/** A missing request defaults to the limit. */
 function readResources(field: Field): ResourceRequirements {
   const limits = readResourceList(field.at("limits"));
   const requests = readResourceList(field.at("requests"));
@@ -61,7 +61,7 @@ function readResources(field: Field): ResourceRequirements {
   return { requests: withDefaults(requests, limits), limits };
 }
 
-/** Protocol TCP; with the host's network every port is a host port. */
+/** The protocol defaults to TCP. With hostNetwork, hostPort defaults to containerPort. */
 function readPort(field: Field, hostNetwork: boolean): ContainerPort {
   const containerPort = field.at("containerPort").integer(PORT);
   const hostPort = field.at("hostPort");
@@ -75,32 +75,38 @@ function readPort(field: Field, hostNetwork: boolean): ContainerPort {
   };
 }
 
-/** With the host's network a container's host ports are its own. Of init containers the API server does not ask it. */
+/**
+ * With hostNetwork, hostPort must equal containerPort. The API server does not check this for init
+ * containers.
+ */
 export function checkHostPorts(containers: Field): void {
   for (const port of containers.list().flatMap((container) => container.at("ports").list())) {
     const hostPort = port.at("hostPort");
-    const own = port.at("containerPort").value;
-    if (hostPort.present && hostPort.value !== 0 && hostPort.value !== own)
-      hostPort.problem(`expected the container's port ${own}, as with hostNetwork`);
+    const containerPort = port.at("containerPort").value;
+    if (hostPort.present && hostPort.value !== 0 && hostPort.value !== containerPort)
+      hostPort.problem(`expected the container's port ${containerPort}, as with hostNetwork`);
   }
 }
 
-/** Every 10 s, ready at the first success, unready at the third failure, an answer within 1 s. */
+/**
+ * By default a probe runs every 10 s with a 1 s timeout, passes after one success and fails after three
+ * failures.
+ */
 function readProbe(field: Field): Probe | undefined {
   if (!field.checkMapping()) return undefined;
   const grace = field.at("terminationGracePeriodSeconds").optionalInteger({ min: 1 });
   return {
     initialDelaySeconds: field.at("initialDelaySeconds").integerOr(0, { min: 0 }),
-    periodSeconds: positive(field.at("periodSeconds"), 10),
-    timeoutSeconds: positive(field.at("timeoutSeconds"), 1),
-    successThreshold: positive(field.at("successThreshold"), 1),
-    failureThreshold: positive(field.at("failureThreshold"), 3),
+    periodSeconds: positiveOr(field.at("periodSeconds"), 10),
+    timeoutSeconds: positiveOr(field.at("timeoutSeconds"), 1),
+    successThreshold: positiveOr(field.at("successThreshold"), 1),
+    failureThreshold: positiveOr(field.at("failureThreshold"), 3),
     ...(grace === undefined ? {} : { terminationGracePeriodSeconds: grace }),
   };
 }
 
-/** Zero means "not given" to the API server. */
-function positive(field: Field, fallback: number): number {
+/** The API server treats zero as unset. */
+function positiveOr(field: Field, fallback: number): number {
   return field.integerOr(fallback, { min: 0 }) || fallback;
 }
 

@@ -1,4 +1,4 @@
-/** CronJob: defaults of pkg/apis/batch/v1/defaults.go. */
+/** Reads a CronJob, with the defaults of pkg/apis/batch/v1/defaults.go. */
 
 import { parseDuration } from "../../../base/units/time.js";
 import type { CronJob } from "../../api/objects.js";
@@ -9,7 +9,7 @@ import { findTimeZone, timeZoneNames } from "../time-zones.js";
 import { readMetadata } from "./metadata.js";
 import { readJobSpec } from "./workloads.js";
 
-/** As on Jobs and pods: how long the containers work. */
+/** The annotation that sets how long the containers run, as on Jobs and pods. */
 const DURATION = "seatrial.dev/duration";
 
 function annotationsOf(object: Field): readonly Field[] {
@@ -17,8 +17,8 @@ function annotationsOf(object: Field): readonly Field[] {
   return [object, job, job.in("spec", "template")].map((owner) => owner.in("metadata", "annotations"));
 }
 
-/** Whether the object, the Job or the pod that it describes has the annotation. */
-export function saysHowLong(object: Field): boolean {
+/** Returns true if the CronJob, its Job template or its pod template has the duration annotation. */
+export function hasDurationAnnotation(object: Field): boolean {
   return annotationsOf(object).some((annotations) => annotations.at(DURATION).present);
 }
 
@@ -40,11 +40,11 @@ export function readCronJob(object: Field): CronJob {
       field.problem('expected a duration such as "4m"');
   }
   const metadata = readMetadata(object, "namespaced");
-  const ofJob = spec.in("jobTemplate", "metadata", "annotations").stringMap();
+  const jobAnnotations = spec.in("jobTemplate", "metadata", "annotations").stringMap();
   const deadline = spec.at("startingDeadlineSeconds").optionalInteger({ min: 0 });
   return {
     kind: "CronJob",
-    metadata: { ...metadata, annotations: { ...metadata.annotations, ...ofJob } },
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...jobAnnotations } },
     schedule: written,
     timeZone,
     concurrencyPolicy: spec.at("concurrencyPolicy").oneOf(["Allow", "Forbid", "Replace"], "Allow"),

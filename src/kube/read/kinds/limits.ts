@@ -1,4 +1,4 @@
-/** What a namespace may ask for: LimitRanges and ResourceQuotas, with the API server's defaults. */
+/** Reads LimitRanges and ResourceQuotas, with the API server's defaults. */
 import type {
   LimitRange,
   LimitRangeItem,
@@ -19,15 +19,17 @@ export function readLimitRange(object: Field): LimitRange {
   };
 }
 
-/** Default limits are the maximum where none is given, default requests the default limits, else the minimum
- * (SetDefaults_LimitRangeItem). */
+/**
+ * `default` falls back to `max`. `defaultRequest` falls back to `default`, and then to `min`
+ * (SetDefaults_LimitRangeItem).
+ */
 function readItem(item: Field): LimitRangeItem {
   const type = item.at("type").string();
   const amounts = (name: string): ResourceList => readResourceList(item.at(name));
   const [max, min] = [amounts("max"), amounts("min")];
-  const ofContainer = type === "Container";
-  const limits = ofContainer ? withDefaults(amounts("default"), max) : {};
-  const requests = ofContainer ? withDefaults(amounts("defaultRequest"), withDefaults(limits, min)) : {};
+  const isContainerType = type === "Container";
+  const limits = isContainerType ? withDefaults(amounts("default"), max) : {};
+  const requests = isContainerType ? withDefaults(amounts("defaultRequest"), withDefaults(limits, min)) : {};
   return {
     type,
     max,

@@ -1,4 +1,4 @@
-/** What all kinds share: metadata, selectors, resource lists, numbers that may be percentages. */
+/** Readers that all kinds share: metadata, label selectors, resource lists, and integers or percentages. */
 
 import type { Quantity } from "../../../base/units/quantity.js";
 import type {
@@ -35,7 +35,8 @@ export function readMetadata(object: Field, scope: Scope): ObjectMeta {
 function readName(metadata: Field): string {
   const field = metadata.at("name");
   const generateName = metadata.at("generateName").stringOr("");
-  // The API server adds five letters by chance; here they say where the object stands.
+  // The API server appends five random characters. To be deterministic, this suffix encodes the object's line
+  // number.
   if (!field.present && generateName !== "")
     return `${generateName}${metadata.line().toString(36).padStart(5, "0")}`;
   const name = field.string();
@@ -62,7 +63,7 @@ function readOwnerReference(reference: Field): OwnerReference {
 
 export const SELECTOR_OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist"] as const;
 
-/** metav1.LabelSelector; undefined where absent. */
+/** Reads a metav1.LabelSelector. Returns undefined if the field is absent. */
 export function readLabelSelector(selector: Field): LabelSelector | undefined {
   if (!selector.checkMapping()) return undefined;
   return {
@@ -78,7 +79,7 @@ function readRequirement(requirement: Field): LabelSelectorRequirement {
   return { key: requirement.at("key").string(), operator, values };
 }
 
-/** In and NotIn need values, Exists and DoesNotExist take none. */
+/** In and NotIn require values, while Exists and DoesNotExist forbid them. */
 export function checkValues(requirement: Field, operator: string, values: readonly string[]): void {
   const field = requirement.at("values");
   const needed = operator === "In" || operator === "NotIn";
@@ -95,7 +96,10 @@ function hasItems(field: Field): boolean {
 
 const NANO_PER_MILLI = 1_000_000n;
 
-/** Resource name → amount in whole thousandths, rounded up (SetDefaults_ResourceList); what is no quantity is recorded and left out. */
+/**
+ * Reads a resource list and rounds each quantity up to a whole thousandth (SetDefaults_ResourceList). Invalid
+ * quantities are reported and skipped.
+ */
 export function readResourceList(list: Field): Record<string, Quantity> {
   const amounts: Record<string, Quantity> = {};
   for (const [name, field] of list.entries()) {
@@ -106,12 +110,12 @@ export function readResourceList(list: Field): Record<string, Quantity> {
   return amounts;
 }
 
-/** The amounts of `first`, and those of `second` where `first` has none. */
+/** Returns `first`, with its missing resources filled in from `second`. */
 export function withDefaults(first: ResourceList, second: ResourceList): ResourceList {
   return { ...second, ...first };
 }
 
-/** A whole number of at least 0 or a percentage such as "25%". */
+/** Reads a non-negative integer or a percentage such as "25%". */
 export function readIntOrPercent(field: Field): IntOrPercent | undefined {
   const { value } = field;
   if (!field.present) return undefined;

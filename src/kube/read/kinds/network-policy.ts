@@ -1,4 +1,4 @@
-/** networking.k8s.io/v1 NetworkPolicy. */
+/** Reads a networking.k8s.io/v1 NetworkPolicy. */
 import type {
   NetworkPolicy,
   NetworkPolicyPeer,
@@ -18,7 +18,7 @@ export function readNetworkPolicy(object: Field): NetworkPolicy {
   const egress = readRules(spec.at("egress"), "to");
   const written = spec.at("policyTypes").list();
   const types = written.map((type) => type.oneOf(["Ingress", "Egress"], "Ingress"));
-  // Left out, the types follow from the rules; Ingress is always one of them.
+  // By default, policyTypes contains Ingress, and also Egress if there are egress rules.
   const coversIngress = written.length === 0 || types.includes("Ingress");
   const coversEgress = written.length === 0 ? egress.length > 0 : types.includes("Egress");
   return {

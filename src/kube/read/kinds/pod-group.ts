@@ -1,4 +1,4 @@
-/** Pods that are to run together: scheduling.x-k8s.io/v1alpha1, of scheduler-plugins. */
+/** Reads a PodGroup for gang scheduling (scheduling.x-k8s.io/v1alpha1, from scheduler-plugins). */
 import type { PodGroup } from "../../api/objects.js";
 import type { Field } from "../field.js";
 import { readMetadata } from "./metadata.js";

@@ -1,10 +1,11 @@
 /**
- * The Pod Security level that a pod meets (Pod Security Standards; policies of k8s.io/pod-security-admission). Sysctls,
- * SELinux, AppArmor and procMount are not looked at. Mistakes in the fields are told by those who read them.
+ * Determines the strictest level of the Pod Security Standards that a pod meets, following
+ * k8s.io/pod-security-admission. Sysctls, SELinux, AppArmor and procMount are not checked. Invalid fields are
+ * reported by other readers.
  */
 import type { PodSecurity } from "../../api/objects.js";
 
-/** What containers may add at the level baseline (check_capabilities_baseline.go). */
+/** The capabilities that a container may add at the baseline level (check_capabilities_baseline.go). */
 const BASELINE_CAPABILITIES: readonly unknown[] = [
   "AUDIT_WRITE",
   "CHOWN",
@@ -20,7 +21,7 @@ const BASELINE_CAPABILITIES: readonly unknown[] = [
   "SETUID",
   "SYS_CHROOT",
 ];
-/** Kinds of volume at the level restricted (check_restrictedVolumes.go). */
+/** The volume types that the restricted level allows (check_restrictedVolumes.go). */
 const RESTRICTED_VOLUMES: readonly string[] = [
   "configMap",
   "csi",
@@ -31,19 +32,19 @@ const RESTRICTED_VOLUMES: readonly string[] = [
   "projected",
   "secret",
 ];
-const CONFINED: readonly unknown[] = ["RuntimeDefault", "Localhost"];
+const CONFINED_PROFILES: readonly unknown[] = ["RuntimeDefault", "Localhost"];
 
-/** Undefined: baseline, as of a pod that says nothing of its own security. */
+/** Returns undefined for a pod that meets the baseline level and has no securityContext at all. */
 export function podSecurityOf(spec: unknown): PodSecurity | undefined {
   const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
-  const privileged = breaksBaseline(spec, containers);
+  const privileged = baselineViolation(spec, containers);
   if (privileged !== undefined) return { level: "privileged", because: privileged };
-  if ([spec, ...containers].every((one) => at(one, "securityContext") === undefined)) return undefined;
-  const baseline = breaksRestricted(spec, containers);
+  if ([spec, ...containers].every((item) => at(item, "securityContext") === undefined)) return undefined;
+  const baseline = restrictedViolation(spec, containers);
   return baseline === undefined ? { level: "restricted" } : { level: "baseline", because: baseline };
 }
 
-function breaksBaseline(spec: unknown, containers: readonly unknown[]): string | undefined {
+function baselineViolation(spec: unknown, containers: readonly unknown[]): string | undefined {
   for (const name of ["hostNetwork", "hostPID", "hostIPC"]) if (at(spec, name) === true) return name;
   if (listAt(spec, "volumes").some((volume) => at(volume, "hostPath") !== undefined))
     return "a hostPath volume";
@@ -51,40 +52,41 @@ function breaksBaseline(spec: unknown, containers: readonly unknown[]): string |
     const context = at(container, "securityContext");
     if (at(context, "privileged") === true) return "a privileged container";
     const added = listAt(at(context, "capabilities"), "add");
-    const beyond = added.find((one) => !BASELINE_CAPABILITIES.includes(one));
-    if (beyond !== undefined) return `the capability ${String(beyond)}`;
+    const forbidden = added.find((item) => !BASELINE_CAPABILITIES.includes(item));
+    if (forbidden !== undefined) return `the capability ${String(forbidden)}`;
     if (listAt(container, "ports").some((port) => Number(at(port, "hostPort") ?? 0) > 0)) return "a hostPort";
   }
-  const unconfined = [spec, ...containers].some((one) => profileOf(one) === "Unconfined");
+  const unconfined = [spec, ...containers].some((item) => profileOf(item) === "Unconfined");
   return unconfined ? "seccompProfile Unconfined" : undefined;
 }
 
-function breaksRestricted(spec: unknown, containers: readonly unknown[]): string | undefined {
+function restrictedViolation(spec: unknown, containers: readonly unknown[]): string | undefined {
   const kinds = listAt(spec, "volumes").flatMap((volume) => Object.keys(Object(volume)));
   const other = kinds.find((kind) => kind !== "name" && !RESTRICTED_VOLUMES.includes(kind));
   if (other !== undefined) return `a volume of kind ${other}`;
   for (const container of containers) {
     const context = at(container, "securityContext");
-    const either = (name: string): unknown => at(context, name) ?? at(at(spec, "securityContext"), name);
+    const effectiveSetting = (name: string): unknown =>
+      at(context, name) ?? at(at(spec, "securityContext"), name);
     if (at(context, "allowPrivilegeEscalation") !== false) return "allowPrivilegeEscalation is not false";
     const capabilities = at(context, "capabilities");
     if (!listAt(capabilities, "drop").includes("ALL")) return "capabilities.drop has not ALL";
-    const added = listAt(capabilities, "add").find((one) => one !== "NET_BIND_SERVICE");
+    const added = listAt(capabilities, "add").find((item) => item !== "NET_BIND_SERVICE");
     if (added !== undefined) return `the capability ${String(added)}`;
-    if (either("runAsNonRoot") !== true) return "runAsNonRoot is not true";
-    if (either("runAsUser") === 0) return "runAsUser is 0";
-    if (!CONFINED.includes(profileOf(container) ?? profileOf(spec))) {
+    if (effectiveSetting("runAsNonRoot") !== true) return "runAsNonRoot is not true";
+    if (effectiveSetting("runAsUser") === 0) return "runAsUser is 0";
+    if (!CONFINED_PROFILES.includes(profileOf(container) ?? profileOf(spec))) {
       return "seccompProfile is neither RuntimeDefault nor Localhost";
     }
   }
   return undefined;
 }
 
-function profileOf(one: unknown): unknown {
-  return at(at(at(one, "securityContext"), "seccompProfile"), "type");
+function profileOf(item: unknown): unknown {
+  return at(at(at(item, "securityContext"), "seccompProfile"), "type");
 }
 
-/** The member of a mapping; undefined where there is none, null included. */
+/** Returns the member of a mapping, or undefined if it is missing or null. */
 function at(value: unknown, key: string): unknown {
   if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
   return (value as Readonly<Record<string, unknown>>)[key] ?? undefined;

@@ -1,4 +1,7 @@
-/** Pods and pod templates, with the API server's defaults (k8s.io/kubernetes/pkg/apis/core/v1/defaults.go). */
+/**
+ * Reads pods and pod templates, with the API server's defaults
+ * (k8s.io/kubernetes/pkg/apis/core/v1/defaults.go).
+ */
 import type {
   Pod,
   PodPhase,
@@ -44,7 +47,10 @@ export function readPod(object: Field): Pod {
   };
 }
 
-/** What the kubelet holds for containers, where a resize has said so (status.containerStatuses). */
+/**
+ * Reads the resources that the kubelet has allocated to each container (status.containerStatuses). They can
+ * differ from the spec during an in-place resize.
+ */
 function readResize(status: Field): Pick<Pod["status"], "held" | "resizeInfeasible"> {
   const held: Record<string, ResourceList> = {};
   const containers = [...status.at("initContainerStatuses").list(), ...status.at("containerStatuses").list()];
@@ -68,7 +74,7 @@ function readResize(status: Field): Pick<Pod["status"], "held" | "resizeInfeasib
   };
 }
 
-/** The condition of that type in `status.conditions`. */
+/** Finds the condition of this type in `status.conditions`. */
 export function conditionOf(status: Field, type: string): Field | undefined {
   return status
     .at("conditions")
@@ -76,7 +82,7 @@ export function conditionOf(status: Field, type: string): Field | undefined {
     .find((condition) => condition.at("type").value === type);
 }
 
-/** A template, with the restart policy that its owner takes where none is given. */
+/** Reads a pod template. Its restartPolicy defaults to Always. */
 export function readPodTemplate(template: Field): PodTemplate {
   template.requireMapping("a pod template");
   const metadata = template.at("metadata");
@@ -138,7 +144,7 @@ function readPodSpec(spec: Field, restartPolicy: PodSpec["restartPolicy"]): PodS
   };
 }
 
-/** A negative one is a second (podStrategy.CheckGracefulDelete). */
+/** A negative grace period becomes one second (podStrategy.CheckGracefulDelete). */
 function readGracePeriod(field: Field): number {
   const seconds = field.integerOr(TERMINATION_GRACE_PERIOD_SECONDS);
   return seconds < 0 ? 1 : seconds;

@@ -1,12 +1,12 @@
-/** Defaults of pod-level resources (spec.resources). */
+/** Applies the defaults of pod-level resources (spec.resources). */
 
 import type { Quantity } from "../../../base/units/quantity.js";
 import type { Container, ResourceList, ResourceRequirements } from "../../api/objects.js";
 import { withDefaults } from "./metadata.js";
 
 /**
- * Pod-level requests that are missing, where the pod has limits of its own: what the containers together request, else
- * the pod's limit (KEP-2837; defaultPodRequests in pkg/apis/core/v1/defaults.go).
+ * If the pod has pod-level limits, a missing pod-level request defaults to the containers' aggregate request,
+ * or otherwise to the pod-level limit (KEP-2837, defaultPodRequests in pkg/apis/core/v1/defaults.go).
  */
 export function podLevelResources(
   resources: ResourceRequirements,
@@ -29,8 +29,9 @@ export function podLevelResources(
 }
 
 /**
- * What all containers request at once: regular ones and sidecars together, or an init container with the sidecars
- * started before it where that is more (component-helpers resource.AggregateContainerRequests).
+ * Returns the peak of the containers' requests. That is the sum of the regular containers and sidecars, or an
+ * init container plus the sidecars started before it if that is larger (resource.AggregateContainerRequests
+ * in component-helpers).
  */
 function aggregateRequests(
   containers: readonly Container[],

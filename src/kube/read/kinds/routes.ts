@@ -1,4 +1,7 @@
-/** networking.k8s.io/v1 Ingress and gateway.networking.k8s.io/v1 HTTPRoute: which requests their rules send to which Services. */
+/**
+ * Reads the rules of an Ingress (networking.k8s.io/v1) or HTTPRoute (gateway.networking.k8s.io/v1), which
+ * route requests to Services.
+ */
 import type { RouteBackend, RouteObject, RouteRule, RouteValue } from "../../api/objects.js";
 import { patternOf } from "../../api/patterns.js";
 import type { Field } from "../field.js";
@@ -6,7 +9,10 @@ import { readMetadata } from "./metadata.js";
 
 const INGRESS_MATCH = { Exact: "exact", Prefix: "prefix", ImplementationSpecific: "text" } as const;
 
-/** With one of them ingress-nginx reads the paths as regular expressions (enforceRegexModifier in its template.go). */
+/**
+ * With either annotation, ingress-nginx treats paths as regular expressions (enforceRegexModifier in its
+ * template.go).
+ */
 const REGEX = "nginx.ingress.kubernetes.io/use-regex";
 const REWRITE = "nginx.ingress.kubernetes.io/rewrite-target";
 
@@ -50,16 +56,17 @@ export function readIngress(object: Field): RouteObject {
         };
       }),
   );
-  // ingress-nginx gives the default backend what no path of its hosts takes; without hosts all that nobody else takes.
+  // ingress-nginx uses the default backend for requests to the Ingress's hosts that match no path. If the
+  // Ingress has no hosts, it uses it for all otherwise unmatched requests.
   const fallback = backendOf(spec.at("defaultBackend"));
   const fallbackHosts = hosts.length === 0 ? [""] : hosts.map((rule) => rule.at("host").stringOr(""));
-  const others = fallback.length === 0 ? [] : [...new Set(fallbackHosts)];
+  const defaultHosts = fallback.length === 0 ? [] : [...new Set(fallbackHosts)];
   return {
     kind: "Ingress",
     metadata,
     rules: [
       ...rules,
-      ...others.map((host): RouteRule => ({ host, match: "prefix", path: "/", backends: fallback })),
+      ...defaultHosts.map((host): RouteRule => ({ host, match: "prefix", path: "/", backends: fallback })),
     ],
   };
 }
@@ -91,28 +98,28 @@ const backendsOf =
     return [{ service, port, weight: backend.at("weight").integerOr(1, { min: 0, max: 1_000_000 }) }];
   };
 
-/** All of it has to fit a request. */
+/** A request must satisfy every condition of the match. */
 function matchOf(match: Field): Omit<RouteRule, "host" | "backends"> {
   const type = match.in("path", "type").oneOf(["Exact", "PathPrefix", "RegularExpression"], "PathPrefix");
   const path = match.in("path", "value").stringOr("/");
   if (type === "RegularExpression") checkPattern(match.in("path", "value"), path);
   const method = match.at("method").optionalString();
-  const headers = match.at("headers").list().map(askedValue);
-  const query = match.at("queryParams").list().map(askedValue);
+  const headers = match.at("headers").list().map(readValueMatch);
+  const query = match.at("queryParams").list().map(readValueMatch);
   return {
     match: HTTP_MATCH[type],
     path,
     ...(method === undefined ? {} : { method }),
     ...(headers.length === 0
       ? {}
-      : { headers: headers.map((one) => ({ ...one, name: one.name.toLowerCase() })) }),
+      : { headers: headers.map((header) => ({ ...header, name: header.name.toLowerCase() })) }),
     ...(query.length === 0 ? {} : { query }),
   };
 }
 
 const HTTP_MATCH = { Exact: "exact", PathPrefix: "prefix", RegularExpression: "pattern" } as const;
 
-function askedValue(field: Field): RouteValue {
+function readValueMatch(field: Field): RouteValue {
   const isPattern = field.at("type").oneOf(["Exact", "RegularExpression"], "Exact") === "RegularExpression";
   const value = field.at("value").string();
   if (isPattern) checkPattern(field.at("value"), value);

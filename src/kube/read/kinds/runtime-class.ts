@@ -1,4 +1,4 @@
-/** Runtime classes: node.k8s.io/v1. */
+/** Reads a node.k8s.io/v1 RuntimeClass. */
 import type { RuntimeClass } from "../../api/objects.js";
 import type { Field } from "../field.js";
 import { readToleration } from "./affinity.js";

@@ -1,4 +1,7 @@
-/** Volumes: claims, persistent volumes, storage classes, and what CSI drivers say of nodes; with the API's defaults. */
+/**
+ * Reads PersistentVolumeClaims, PersistentVolumes, StorageClasses, CSI objects and pod volumes, with the API
+ * server's defaults.
+ */
 import { driverOf, handleOf, MIGRATED_SOURCES } from "../../api/migrated-volumes.js";
 import type {
   AccessMode,
@@ -27,7 +30,10 @@ const ACCESS_MODES = [
 ] as const satisfies readonly AccessMode[];
 const VOLUME_MODES = ["Filesystem", "Block"] as const;
 
-/** The class in an annotation of old wins over the field (storagehelpers.GetPersistentVolumeClaimClass). */
+/**
+ * This legacy annotation takes precedence over storageClassName
+ * (storagehelpers.GetPersistentVolumeClaimClass).
+ */
 const CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
 const DEFAULT_CLASS_ANNOTATIONS = [
   "storageclass.kubernetes.io/is-default-class",
@@ -107,14 +113,14 @@ export function readPersistentVolume(object: Field): PersistentVolume {
       : {}),
     ...(required.checkMapping() ? { nodeAffinity: readNodeSelectorTerms(required) } : {}),
     ...(csi === undefined ? {} : { csi }),
-    // The volume controller makes a new volume available at once.
+    // The volume controller marks a new volume as Available immediately.
     phase: object
       .in("status", "phase")
       .oneOf(["Available", "Bound", "Released", "Failed", "Pending"], "Available"),
   };
 }
 
-/** Also of volumes whose plugin a driver took over. */
+/** Reads the CSI source, or translates an in-tree volume source that has migrated to CSI. */
 function readCsiSource(spec: Field): PersistentVolume["csi"] {
   const csi = spec.at("csi");
   if (csi.checkMapping()) {
@@ -205,7 +211,7 @@ export function readVolumeAttachment(object: Field): VolumeAttachment {
   };
 }
 
-/** A volume of a pod. Of sources that the scheduler does not look at only the name is kept. */
+/** Reads a volume of a pod. It keeps only the name and the parts that affect scheduling or draining. */
 export function readVolume(volume: Field): Volume {
   const claim = volume.at("persistentVolumeClaim");
   const ephemeral = volume.at("ephemeral");
@@ -221,7 +227,10 @@ export function readVolume(volume: Field): Volume {
   };
 }
 
-/** `emptyDir: {}` is on the node's disk; so is a volume of which nothing is said, which is one. */
+/**
+ * Returns true for a hostPath volume or a disk-backed emptyDir. A volume without a source defaults to
+ * emptyDir.
+ */
 function isLocal(volume: Field): boolean {
   if (Object.keys(Object(volume.value)).every((key) => key === "name")) return true;
   const emptyDir = volume.at("emptyDir");
@@ -231,7 +240,7 @@ function isLocal(volume: Field): boolean {
   );
 }
 
-/** RBD's pool is "rbd" where none is given (SetDefaults_RBDVolumeSource). */
+/** An RBD pool defaults to "rbd" (SetDefaults_RBDVolumeSource). */
 function readDisk(volume: Field): InTreeDisk | undefined {
   const gce = volume.at("gcePersistentDisk");
   if (gce.checkMapping()) {

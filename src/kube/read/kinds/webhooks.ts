@@ -1,9 +1,9 @@
-/** Webhooks that the API server asks before it makes an object: admissionregistration.k8s.io/v1. */
+/** Reads admission webhook configurations (admissionregistration.k8s.io/v1). */
 import type { Webhook, WebhookConfiguration } from "../../api/objects.js";
 import type { Field } from "../field.js";
 import { readLabelSelector, readMetadata } from "./metadata.js";
 
-/** admissionregistration.k8s.io/v1, timeoutSeconds. */
+/** The default of `timeoutSeconds`. */
 const TIMEOUT_SECONDS = 10;
 
 export function readWebhookConfiguration(kind: WebhookConfiguration["kind"]) {
@@ -23,8 +23,8 @@ function readWebhook(webhook: Field): Webhook {
     ...(service.checkMapping()
       ? { service: { namespace: service.at("namespace").string(), name: service.at("name").string() } }
       : {}),
-    // Each has to be read, so that no mistake goes unnoticed.
-    asksForNewPods: webhook.at("rules").list().map(isAboutNewPods).includes(true),
+    // Read every rule instead of stopping at the first match, so that all errors are reported.
+    asksForNewPods: webhook.at("rules").list().map(matchesPodCreation).includes(true),
     failurePolicy: webhook.at("failurePolicy").oneOf(["Fail", "Ignore"], "Fail"),
     timeoutSeconds: webhook.at("timeoutSeconds").integerOr(TIMEOUT_SECONDS, { min: 1, max: 30 }),
     ...(namespaceSelector === undefined ? {} : { namespaceSelector }),
@@ -32,7 +32,7 @@ function readWebhook(webhook: Field): Webhook {
   };
 }
 
-function isAboutNewPods(rule: Field): boolean {
+function matchesPodCreation(rule: Field): boolean {
   const has = (field: string, ...wanted: string[]): boolean =>
     rule
       .at(field)

@@ -1,4 +1,4 @@
-/** The kinds that own pods: their defaults are those of pkg/apis/{apps,batch,core}/v1/defaults.go. */
+/** Reads the kinds that own pods, with the defaults of pkg/apis/{apps,batch,core}/v1/defaults.go. */
 import type {
   DaemonSet,
   Deployment,
@@ -61,7 +61,7 @@ export function readReplicaSet(object: Field): ReplicaSet {
   };
 }
 
-/** The old kind has a plain mapping as selector, which may be missing: then it is the template's labels. */
+/** The selector of a ReplicationController is a plain map, and defaults to the template's labels. */
 export function readReplicationController(object: Field): ReplicationController {
   const spec = object.at("spec");
   spec.requireMapping("a spec");
@@ -70,8 +70,8 @@ export function readReplicationController(object: Field): ReplicationController 
   const written = selector.stringMap();
   const matchLabels = Object.keys(written).length > 0 ? written : template.labels;
   const read: LabelSelector = { matchLabels, matchExpressions: [] };
-  if (Object.keys(matchLabels).length > 0) checkSelects(selector, read, spec, template);
-  checkRestarts(spec, template);
+  if (Object.keys(matchLabels).length > 0) checkSelectorMatchesTemplate(selector, read, spec, template);
+  checkRestartPolicy(spec, template);
   return {
     kind: "ReplicationController",
     metadata: readMetadata(object, "namespaced"),
@@ -102,7 +102,10 @@ export function readStatefulSet(object: Field): StatefulSet {
 
 const RETENTION = ["Retain", "Delete"] as const;
 
-/** SetDefaults_StatefulSet: the partition is 0 where no type is given, or `rollingUpdate` is; else there is none. */
+/**
+ * `partition` defaults to 0 if `type` is unset or `rollingUpdate` is set. Otherwise it stays unset
+ * (SetDefaults_StatefulSet).
+ */
 function readStatefulSetUpdate(
   strategy: Field,
 ): Pick<StatefulSet, "updateStrategy" | "partition" | "maxUnavailable"> {
@@ -117,7 +120,9 @@ function readStatefulSetUpdate(
   };
 }
 
-/** The controller puts a volume for each claim template into its pods, in place of one of the same name. */
+/**
+ * The controller adds a volume to its pods for each claim template, replacing any volume of the same name.
+ */
 function withClaimTemplates(template: PodTemplate, templates: Field): PodTemplate {
   const added = templates.list().map((field) => ({
     name: field.in("metadata", "name").string(),
@@ -132,7 +137,7 @@ function withClaimTemplates(template: PodTemplate, templates: Field): PodTemplat
 export function readDaemonSet(object: Field): DaemonSet {
   const spec = object.at("spec");
   const update = spec.at("updateStrategy");
-  const { selector, template, minReadySeconds } = readOwned(spec);
+  const { selector, template, minReadySeconds } = readControllerSpec(spec);
   return {
     kind: "DaemonSet",
     metadata: readMetadata(object, "namespaced"),
@@ -144,7 +149,10 @@ export function readDaemonSet(object: Field): DaemonSet {
   };
 }
 
-/** One of the two must be 0 (ValidateRollingUpdateDaemonSet); who gives a surge alone has forgotten the other. */
+/**
+ * One of maxSurge and maxUnavailable must be 0 (ValidateRollingUpdateDaemonSet). If neither is, the author
+ * probably forgot to set maxUnavailable to 0.
+ */
 function readDaemonSetUpdate(rolling: Field): Pick<DaemonSet, "maxUnavailable" | "maxSurge"> {
   const maxSurge = readIntOrPercent(rolling.at("maxSurge")) ?? { absolute: 0 };
   const maxUnavailable = readIntOrPercent(rolling.at("maxUnavailable")) ?? { absolute: 1 };
@@ -158,7 +166,7 @@ function readDaemonSetUpdate(rolling: Field): Pick<DaemonSet, "maxUnavailable" |
 }
 
 const BACKOFF_LIMIT = 6;
-/** math.MaxInt32: the limits of the indexes count instead. */
+/** The default with backoffLimitPerIndex is math.MaxInt32, so that only the per-index limit applies. */
 const NO_BACKOFF_LIMIT = 2 ** 31 - 1;
 
 export function readJob(object: Field): Job {
@@ -170,11 +178,12 @@ export function readJob(object: Field): Job {
   };
 }
 
-/** spec of a Job, or of a CronJob's jobTemplate. */
+/** Reads the spec of a Job or of a CronJob's jobTemplate. */
 export function readJobSpec(spec: Field): Omit<Job, "kind" | "metadata" | "status"> {
   spec.requireMapping("a spec");
   const parallelism = spec.at("parallelism");
-  // Neither given: one pod. Only parallelism given: a work queue, done when one has succeeded.
+  // If neither field is set, the Job runs one pod. With only parallelism it is a work queue, which completes
+  // once a pod has succeeded.
   const completions = spec.at("completions").optionalInteger(COUNT) ?? (parallelism.present ? undefined : 1);
   const template = readTemplate(spec);
   const completionMode = spec.at("completionMode").oneOf(["NonIndexed", "Indexed"], "NonIndexed");
@@ -193,7 +202,7 @@ export function readJobSpec(spec: Field): Omit<Job, "kind" | "metadata" | "statu
     backoffLimit: spec
       .at("backoffLimit")
       .integerOr(spec.at("backoffLimitPerIndex").present ? NO_BACKOFF_LIMIT : BACKOFF_LIMIT, COUNT),
-    // Failed is the default only with a podFailurePolicy.
+    // The default is Failed only if there is a podFailurePolicy.
     podReplacementPolicy: spec
       .at("podReplacementPolicy")
       .oneOf(
@@ -209,10 +218,13 @@ export function readJobSpec(spec: Field): Omit<Job, "kind" | "metadata" | "statu
   };
 }
 
-/** The first rule about pods with the condition DisruptionTarget; exit codes are not simulated. */
+/**
+ * Finds the action of the first rule that matches the DisruptionTarget condition. Exit codes are not
+ * simulated.
+ */
 function readOnDisruption(rules: Field): Pick<Job, "onDisruption"> {
-  const rule = rules.list().find((one) =>
-    one
+  const rule = rules.list().find((candidate) =>
+    candidate
       .at("onPodConditions")
       .list()
       .some(
@@ -238,7 +250,7 @@ function readJobStatus(status: Field): Job["status"] {
   };
 }
 
-/** As the API writes them: "0-3,7". */
+/** Parses a list of indexes in the API's format, such as "0-3,7". */
 function indexesOf(field: Field): number[] {
   const text = field.string();
   if (text === "") return [];
@@ -251,24 +263,24 @@ function indexesOf(field: Field): number[] {
   });
 }
 
-interface Owned {
+interface ControllerSpec {
   readonly selector: LabelSelector;
   readonly template: PodTemplate;
   readonly minReadySeconds: number;
 }
 
-function readReplicated(spec: Field): Owned & { readonly replicas: number } {
-  return { ...readOwned(spec), replicas: spec.at("replicas").integerOr(1, COUNT) };
+function readReplicated(spec: Field): ControllerSpec & { readonly replicas: number } {
+  return { ...readControllerSpec(spec), replicas: spec.at("replicas").integerOr(1, COUNT) };
 }
 
-function readOwned(spec: Field): Owned {
+function readControllerSpec(spec: Field): ControllerSpec {
   const has = spec.requireMapping("a spec");
   const selectorField = spec.at("selector");
   if (has) selectorField.requireMapping("a selector");
   const selector = readLabelSelector(selectorField) ?? { matchLabels: {}, matchExpressions: [] };
   const template = has ? readTemplate(spec) : EMPTY_TEMPLATE;
-  checkSelects(selectorField, selector, spec, template);
-  checkRestarts(spec, template);
+  checkSelectorMatchesTemplate(selectorField, selector, spec, template);
+  checkRestartPolicy(spec, template);
   return { selector, template, minReadySeconds: spec.at("minReadySeconds").integerOr(0, COUNT) };
 }
 
@@ -283,29 +295,43 @@ function missingTemplate(spec: Field): PodTemplate {
   return EMPTY_TEMPLATE;
 }
 
-/** Stands in for a template that is missing, so that reading can go on. */
+/** A placeholder for a missing template, so that reading can continue. */
 const EMPTY_TEMPLATE: PodTemplate = { labels: {}, annotations: {}, spec: emptyPodSpec() };
 
-/** Pods that are to run for ever (ValidatePodTemplateSpecForReplicaSet and its brothers). */
-function checkRestarts(spec: Field, { spec: pod }: PodTemplate): void {
+/**
+ * The pods of a long-running workload must have restartPolicy Always (ValidatePodTemplateSpecForReplicaSet
+ * and its equivalents).
+ */
+function checkRestartPolicy(spec: Field, { spec: pod }: PodTemplate): void {
   if (pod.restartPolicy === "Always") return;
   spec.in("template", "spec", "restartPolicy").problem("expected Always, as only pods of Jobs may end");
 }
 
-/** An owner that does not select its own template would make pods without end; an empty selector takes any pod. */
-function checkSelects(field: Field, selector: LabelSelector, spec: Field, template: PodTemplate): void {
+/**
+ * A controller whose selector does not match its own template would create pods forever. An empty selector
+ * would match every pod.
+ */
+function checkSelectorMatchesTemplate(
+  field: Field,
+  selector: LabelSelector,
+  spec: Field,
+  template: PodTemplate,
+): void {
   if (!field.present || !spec.at("template").present) return;
   if (Object.keys(selector.matchLabels).length === 0 && selector.matchExpressions.length === 0) {
     if (isEmptyMapping(field.value))
       field.problem("expected a selector that is not empty", { hideValue: true });
   } else if (!compileLabelSelector(selector)(template.labels)) {
     const labels = Object.entries(template.labels).map(([key, value]) => `${key}=${value}`);
-    const have = labels.length === 0 ? "which has no labels" : `whose labels are ${labels.join(", ")}`;
-    field.problem(`expected a selector that matches its own template, ${have}`, { hideValue: true });
+    const labelsText = labels.length === 0 ? "which has no labels" : `whose labels are ${labels.join(", ")}`;
+    field.problem(`expected a selector that matches its own template, ${labelsText}`, { hideValue: true });
   }
 }
 
-/** Nothing in it, and nothing in what is in it: as opposed to members that were all wrong and are reported already. */
+/**
+ * Returns true if the value contains only empty collections. A selector that is empty because all its entries
+ * were invalid has already been reported.
+ */
 function isEmptyMapping(value: unknown): boolean {
   return typeof value === "object" && value !== null && Object.values(value).every(isEmptyMapping);
 }

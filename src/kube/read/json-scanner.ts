@@ -1,24 +1,28 @@
 /**
- * Cuts values out of JSON that arrives in pieces, by brackets and quotes alone: no tree, and no more of the file in memory
- * than the value at hand. Works on bytes: in UTF-8 no byte of a longer character looks like one of JSON's own.
+ * Splits chunked JSON into values by tracking only brackets and quotes. It builds no tree and keeps only the
+ * current value in memory. It can work on bytes, because no byte of a multi-byte UTF-8 character equals one
+ * of JSON's punctuation characters.
  */
-import { jsonMistake } from "./json-places.js";
+import { findJsonError } from "./json-locator.js";
 
-/** Where something starts. */
-export interface JsonPlace {
-  /** In bytes, from the start of the file. */
+/** The position at which a value starts. */
+export interface JsonPosition {
+  /** In bytes from the start of the file. */
   readonly offset: number;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** From 1, in UTF-16 units. */
+  /** 1-based, in UTF-16 code units. */
   readonly column: number;
 }
 
-export interface JsonCut extends JsonPlace {
+export interface ScannedValue extends JsonPosition {
   /**
-   * `whole`: one value, its brackets closed, not looked at further. `longer`: it has more bytes than asked for and is still
-   * to be taken. `ended`: the file ends inside it. `broken`: it cannot become well-formed. `huge`: more than fits a string.
-   * `text` is what there is of it.
+   * The outcome of scanning a value:
+   * - `whole`: the value's brackets are balanced. Its syntax is not checked any further.
+   * - `longer`: the value exceeds the requested length and was not consumed.
+   * - `ended`: the file ends inside the value.
+   * - `broken`: the value has a syntax error that no further input can fix.
+   * - `huge`: the value does not fit into a string.
    */
   readonly kind: "whole" | "longer" | "ended" | "broken" | "huge";
   readonly text: string;
@@ -39,29 +43,35 @@ const SPACE = 32;
 const BACKSLASH = 92;
 
 const BUFFER_LENGTH = 1 << 16;
-/** Unclosed brackets would make a value of all the rest: longer ones are checked as they come, at each doubling. */
+/**
+ * An unclosed bracket would turn the rest of the file into one value. A value longer than this is therefore
+ * checked for syntax errors each time its length doubles.
+ */
 const CHECKED_LENGTH = 1 << 23;
-/** What V8 can hold in one string (2^29 - 24 units, which are at least as many bytes). */
+/**
+ * The maximum length of a string in V8 (2^29 - 24 code units). A text never has more code units than UTF-8
+ * bytes.
+ */
 export const TEXT_LENGTH_MAX = 536_870_888;
 
-export class JsonCutter {
+export class JsonScanner {
   readonly #chunks: Iterator<Uint8Array>;
   readonly #decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   #bytes = new Uint8Array(BUFFER_LENGTH);
   #at = 0;
   #end = 0;
-  /** Offset in the file of the first byte of the buffer. */
+  /** The file offset of the buffer's first byte. */
   #base = 0;
   #line = 1;
-  /** Offset in the file of the line's first byte. */
+  /** The file offset of the current line's first byte. */
   #lineStart = 0;
-  /** By how much the line so far has more bytes than UTF-16 units. */
-  #surplus = 0;
+  /** The number of bytes minus the number of UTF-16 code units in the current line so far. */
+  #extraBytes = 0;
 
   constructor(chunks: Iterable<Uint8Array>) {
     this.#chunks = chunks[Symbol.iterator]();
     while (this.#end < 3 && this.#fill()) {
-      // Enough to see a byte order mark.
+      // Read enough bytes to detect a byte-order mark.
     }
     const [a, b, c] = this.#bytes;
     if (this.#end >= 3 && a === 0xef && b === 0xbb && c === 0xbf) {
@@ -70,12 +80,12 @@ export class JsonCutter {
     }
   }
 
-  get place(): JsonPlace {
+  get position(): JsonPosition {
     const offset = this.#base + this.#at;
-    return { offset, line: this.#line, column: offset - this.#lineStart - this.#surplus + 1 };
+    return { offset, line: this.#line, column: offset - this.#lineStart - this.#extraBytes + 1 };
   }
 
-  /** The next byte that is no space, not taken; END after the last. */
+  /** Skips whitespace and returns the next byte without consuming it, or END at the end of the file. */
   peek(): number {
     for (;;) {
       while (this.#at < this.#end) {
@@ -83,7 +93,7 @@ export class JsonCutter {
         if (byte === NEWLINE) {
           this.#line += 1;
           this.#lineStart = this.#base + this.#at + 1;
-          this.#surplus = 0;
+          this.#extraBytes = 0;
         } else if (byte !== SPACE && byte !== 9 && byte !== 13) return byte;
         this.#at += 1;
       }
@@ -91,25 +101,28 @@ export class JsonCutter {
     }
   }
 
-  /** Lets go of the file, also before its end. */
+  /** Releases the file, even if it has not been read to the end. */
   close(): void {
     this.#chunks.return?.();
   }
 
-  /** Takes the byte that `peek` has shown. */
+  /** Consumes the byte that `peek` returned. */
   take(): void {
     this.#at += 1;
   }
 
-  /** Takes the value that starts at the byte that `peek` has shown, unless it is longer than `lengthMax` bytes. */
-  value(lengthMax = Number.POSITIVE_INFINITY): JsonCut {
-    const start = this.place;
-    const before = { line: this.#line, lineStart: this.#lineStart, surplus: this.#surplus };
+  /**
+   * Consumes the value that starts at the byte that `peek` returned, unless it is longer than `lengthMax`
+   * bytes.
+   */
+  value(lengthMax = Number.POSITIVE_INFINITY): ScannedValue {
+    const start = this.position;
+    const before = { line: this.#line, lineStart: this.#lineStart, surplus: this.#extraBytes };
     const { kind, length } = this.#measure(lengthMax);
     if (kind === "longer") {
       this.#line = before.line;
       this.#lineStart = before.lineStart;
-      this.#surplus = before.surplus;
+      this.#extraBytes = before.surplus;
       return { ...start, kind, text: "", length };
     }
     const text = this.#decoder.decode(this.#bytes.subarray(this.#at, this.#at + length));
@@ -117,7 +130,7 @@ export class JsonCutter {
     return { ...start, kind, text, length };
   }
 
-  #measure(lengthMax: number): { readonly kind: JsonCut["kind"]; readonly length: number } {
+  #measure(lengthMax: number): { readonly kind: ScannedValue["kind"]; readonly length: number } {
     let depth = 0;
     let inString = false;
     let length = 0;
@@ -136,7 +149,7 @@ export class JsonCutter {
               length = at - this.#at;
               return { kind: length > lengthMax ? "longer" : "broken", length };
             }
-            if (byte >= 0x80) this.#surplus += byte < 0xc0 ? 1 : byte >= 0xf0 ? -1 : 0;
+            if (byte >= 0x80) this.#extraBytes += byte < 0xc0 ? 1 : byte >= 0xf0 ? -1 : 0;
             at += byte === BACKSLASH ? 2 : 1;
           }
           if (at >= end) break;
@@ -152,7 +165,7 @@ export class JsonCutter {
           depth -= 1;
           if (depth <= 0) {
             closed = true;
-            // One that closes what is around this value ends it and is no part of it.
+            // This bracket closes the enclosing collection, so it ends the value without being part of it.
             if (depth < 0) break;
           }
         } else if (depth === 0 && (byte <= SPACE || byte === COMMA || byte === COLON)) {
@@ -161,8 +174,8 @@ export class JsonCutter {
         } else if (byte === NEWLINE) {
           this.#line += 1;
           this.#lineStart = this.#base + at + 1;
-          this.#surplus = 0;
-        } else if (byte >= 0x80) this.#surplus += byte < 0xc0 ? 1 : byte >= 0xf0 ? -1 : 0;
+          this.#extraBytes = 0;
+        } else if (byte >= 0x80) this.#extraBytes += byte < 0xc0 ? 1 : byte >= 0xf0 ? -1 : 0;
         at += 1;
       }
       length = at - this.#at;
@@ -174,22 +187,22 @@ export class JsonCutter {
         checked *= 2;
       }
       if (!this.#fill()) {
-        // A number or word at the end of the file needs nothing to close it.
+        // A number or keyword at the end of the file is complete without a delimiter.
         const isScalar = depth === 0 && !inString;
         return { kind: isScalar ? "whole" : "ended", length: Math.min(length, this.#end - this.#at) };
       }
     }
   }
 
-  /** Is there a mistake that no continuation can mend? */
+  /** Returns true if the text so far has a syntax error that no further input can fix. */
   #isBroken(length: number): boolean {
     const text = this.#decoder.decode(this.#bytes.subarray(this.#at, this.#at + length));
-    const { offset } = jsonMistake(text);
-    // A string or word that the end of the piece cuts looks like a mistake too.
+    const { offset } = findJsonError(text);
+    // A string or keyword that is cut off at the end of the chunk only looks like an error.
     return offset < text.length - 16 && text.charAt(offset) !== '"';
   }
 
-  /** Appends the next piece to what is not taken yet. */
+  /** Appends the next chunk to the unconsumed bytes. Returns false at the end of the file. */
   #fill(): boolean {
     const { done, value } = this.#chunks.next();
     if (done === true) return false;

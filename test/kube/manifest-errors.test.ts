@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { loadManifests, readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { complaintsAbout, memorySource } from "./helpers.js";
+import { memorySource, messagesFor } from "./helpers.js";
 
-/** A manifest as people write it, to plant mistakes in; the line of each part is in its comment. */
+/** A typical valid manifest, into which the tests insert errors. */
 const DEPLOYMENT = `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -39,8 +39,8 @@ spec:
           whenUnsatisfiable: DoNotSchedule
 `;
 
-/** What is replaced by what, and what the user is told. */
-const MISTAKES: readonly (readonly [what: string, from: string, to: string, told: readonly string[]])[] = [
+/** Each case has a description, the text to replace, its replacement and the expected messages. */
+const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, told: readonly string[]])[] = [
   [
     "a negative number of replicas",
     "replicas: 3",
@@ -220,20 +220,20 @@ const MISTAKES: readonly (readonly [what: string, from: string, to: string, told
   ],
 ];
 
-describe("A manifest's mistakes", () => {
-  it.each(MISTAKES)("are told with line, path, value and expectation: %s", (_, from, to, told) => {
-    expect(complaintsAbout(DEPLOYMENT)).toEqual([]);
+describe("Errors in a manifest", () => {
+  it.each(ERROR_CASES)("are reported with line, path, value and expectation: %s", (_, from, to, told) => {
+    expect(messagesFor(DEPLOYMENT)).toEqual([]);
     expect(DEPLOYMENT).toContain(from);
-    const complaints = complaintsAbout(DEPLOYMENT.replace(from, to));
-    expect(complaints.length).toBeGreaterThanOrEqual(told.length);
+    const reported = messagesFor(DEPLOYMENT.replace(from, to));
+    expect(reported.length).toBeGreaterThanOrEqual(told.length);
     for (const [index, line] of told.entries()) {
-      if (line.endsWith(":")) expect(complaints[index]).toContain(line);
-      else expect(complaints[index]).toBe(line);
+      if (line.endsWith(":")) expect(reported[index]).toContain(line);
+      else expect(reported[index]).toBe(line);
     }
-    if (!told.some((line) => line.endsWith(":"))) expect(complaints).toHaveLength(told.length);
+    if (!told.some((line) => line.endsWith(":"))) expect(reported).toHaveLength(told.length);
   });
 
-  it("are warnings in a snapshot, whose objects a cluster has, unless a field is not known", () => {
+  it("are warnings in a snapshot, except for unknown fields", () => {
     const problems = new Problems();
     const text = DEPLOYMENT.replace("cpu: 500m", "gpu: 1").replace("replicas: 3", "replica: 3");
     readManifests(readYaml(text, "f.yaml", problems), problems, { isSnapshot: true });
@@ -243,10 +243,10 @@ describe("A manifest's mistakes", () => {
     ]);
   });
 
-  it("are what is left out here and needed by a cluster, where the file is for one", () => {
+  it("include warnings about fields that only a real cluster needs, if the file is meant to be applied", () => {
     const problems = new Problems();
     const text = "kind: Pod\nmetadata: { name: a }\nspec: { containers: [{ name: a }] }\n";
-    expect(complaintsAbout(text)).toEqual([]);
+    expect(messagesFor(text)).toEqual([]);
     loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems, { toApply: true });
     expect(problems.list().map(formatProblem)).toEqual([
       "f.yaml:1:1: warning: apiVersion: expected v1, which kubectl needs, but it is missing",
@@ -254,11 +254,11 @@ describe("A manifest's mistakes", () => {
     ]);
   });
 
-  it("are all told at once, in the order of the file", () => {
+  it("are all reported at once, in file order", () => {
     const text = DEPLOYMENT.replace("replicas: 3", "replicas: -1")
       .replace("500m", "half")
       .replace("maxSkew: 1", "maxSkew: x");
-    expect(complaintsAbout(text).map((line) => line.split(":")[1])).toEqual(["7", "23", "30"]);
+    expect(messagesFor(text).map((line) => line.split(":")[1])).toEqual(["7", "23", "30"]);
   });
 
   it.each([
@@ -337,12 +337,12 @@ describe("A manifest's mistakes", () => {
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c, namespace: shop}\n---\napiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {name: s}\n",
       ["f.yaml: warning: left out, deciding nothing here: 1 ConfigMap, 1 Service"],
     ],
-  ])("of %j are told", (text, told) => {
-    expect(complaintsAbout(text)).toEqual(told);
+  ])("are reported for %j", (text, told) => {
+    expect(messagesFor(text)).toEqual(told);
   });
 });
 
-describe("Files of manifests", () => {
+describe("Manifest files", () => {
   const namespace = (name: string): string => `kind: Namespace\nmetadata: {name: ${name}}\n`;
   const files = {
     "m/b.yaml": namespace("b"),
@@ -375,7 +375,7 @@ describe("Files of manifests", () => {
     expect(load("*/sub/*").names).toEqual(["c"]);
   });
 
-  it("are missed aloud", () => {
+  it("are reported if they are missing", () => {
     expect(load("nowhere.yaml", "m/*.yam", "empty", "bad.yaml").told).toEqual([
       expect.stringContaining("bad.yaml:"),
       "empty: expected a folder with *.yaml, *.yml or *.json files",

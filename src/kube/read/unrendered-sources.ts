@@ -1,30 +1,39 @@
-/** Folders that manifests are made from, and are not yet: Helm charts and kustomizations. How to make them is told. */
+/**
+ * Detects Helm charts and kustomizations, which must be rendered before they can be read, and explains how to
+ * render them.
+ */
 import type { FileSource } from "./file-source.js";
 import { Problems, type Severity } from "./problems.js";
 import { readYaml } from "./yaml-reader.js";
 
 export interface ManifestSource {
   readonly message: string;
-  /** Of an error the folder's files are no manifests; else they are read, and what would become of them is not. */
+  /**
+   * With an error, the folder's files are not plain manifests and are skipped. With a warning, they are read
+   * without the kustomization's changes.
+   */
   readonly severity: Severity;
 }
 
 const KUSTOMIZATION = /^(?:kustomization\.ya?ml|Kustomization)$/;
 
-/** It says what becomes of the manifests beside it, and is none. */
+/** A kustomization file describes changes to the manifests next to it, and is not a manifest itself. */
 export function isKustomization(name: string): boolean {
   return KUSTOMIZATION.test(name);
 }
 
-/** What the folder with these names is, where it is more than manifests. */
-export function sourceIn(
+/**
+ * Returns a message if the folder, whose entries are `names`, is a Helm chart or a kustomization that changes
+ * its manifests.
+ */
+export function detectManifestSource(
   folder: string,
   names: readonly string[],
   from: FileSource,
 ): ManifestSource | undefined {
   const path = folder === "" ? "." : folder;
   if (names.includes("Chart.yaml")) {
-    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${word(path)} > NAME.yaml) and give the result`;
+    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${shellQuote(path)} > NAME.yaml) and give the result`;
     return { message, severity: "error" };
   }
   const name = names.find(isKustomization);
@@ -33,18 +42,20 @@ export function sourceIn(
   if (changes.length === 0) return undefined;
   const render = howToRender(path);
   const what = `a kustomization with ${changes.join(", ")}`;
-  return changes.some((key) => WITH_FILES.has(key))
+  return changes.some((key) => KEYS_WITH_PARTIAL_FILES.has(key))
     ? { message: `expected manifests, found ${what}: ${render}`, severity: "error" }
     : { message: `${what}, which are not applied here: ${render}`, severity: "warning" };
 }
 
-/** The command that makes manifests of a kustomization. */
+/** Returns the advice on how to render a kustomization. */
 export function howToRender(folder: string): string {
-  return `render it (kubectl kustomize ${word(folder)} > all.yaml) and give the result`;
+  return `render it (kubectl kustomize ${shellQuote(folder)} > all.yaml) and give the result`;
 }
 
-/** Keys under which files beside the manifests are parts of objects, or make them. */
-const WITH_FILES: ReadonlySet<string> = new Set([
+/**
+ * With any of these keys, the folder contains partial objects or generator inputs in addition to manifests.
+ */
+const KEYS_WITH_PARTIAL_FILES: ReadonlySet<string> = new Set([
   "patchesStrategicMerge",
   "patch files",
   "components",
@@ -52,8 +63,8 @@ const WITH_FILES: ReadonlySet<string> = new Set([
   "generators",
   "transformers",
 ]);
-/** Keys that change what is simulated; images and ConfigMaps do not. */
-const CHANGING = [
+/** Kustomization keys that affect the simulation. Image overrides and generated ConfigMaps do not. */
+const RELEVANT_KEYS = [
   "patches",
   "patchesJson6902",
   "replicas",
@@ -72,14 +83,16 @@ const CHANGING = [
 function changesOf(text: string, name: string): string[] {
   const data = readYaml(text, name, new Problems())[0]?.data;
   if (typeof data !== "object" || data === null) return [];
-  const said = data as Readonly<Record<string, unknown>>;
-  const changes = CHANGING.filter((key) => said[key] !== undefined && said[key] !== null);
-  const patches: readonly unknown[] = Array.isArray(said.patches) ? said.patches : [];
+  const kustomization = data as Readonly<Record<string, unknown>>;
+  const changes = RELEVANT_KEYS.filter(
+    (key) => kustomization[key] !== undefined && kustomization[key] !== null,
+  );
+  const patches: readonly unknown[] = Array.isArray(kustomization.patches) ? kustomization.patches : [];
   const hasFiles = patches.some((patch) => typeof patch === "object" && patch !== null && "path" in patch);
   return changes.map((key) => (key === "patches" && hasFiles ? "patch files" : key));
 }
 
-/** As a POSIX shell reads it. */
-function word(text: string): string {
+/** Quotes the text for a POSIX shell if necessary. */
+function shellQuote(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,4 +1,4 @@
-/** Asks an API server what it makes of a manifest, behind `kubectl proxy`. Nothing is created. */
+/** Sends manifests to a real API server behind `kubectl proxy`, to record its responses. */
 
 import type { Manifest } from "./cases.js";
 
@@ -9,9 +9,9 @@ const PLURALS: Readonly<Record<string, string>> = {
   RuntimeClass: "runtimeclasses",
   StorageClass: "storageclasses",
 };
-/** Others each time. */
+/** UIDs differ between runs, so they are removed from the responses. */
 const UID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
-const IN_NO_NAMESPACE = [
+const CLUSTER_SCOPED_KINDS = [
   "PersistentVolume",
   "StorageClass",
   "PriorityClass",
@@ -25,11 +25,16 @@ interface Status {
   readonly details?: { readonly causes?: readonly { readonly field: string; readonly message: string }[] };
 }
 
-/** "taken", or each reason for which it is refused; examples and expressions in them are cut off. */
-export async function ask(server: string, manifest: Manifest): Promise<string[]> {
+/**
+ * Submits a manifest as a dry run. Returns "taken", or each reason for the rejection without its examples and
+ * regular expressions.
+ */
+export async function submitDryRun(server: string, manifest: Manifest): Promise<string[]> {
   const { apiVersion = "", kind = "", metadata } = manifest;
   const group = apiVersion.includes("/") ? "apis" : "api";
-  const namespace = IN_NO_NAMESPACE.includes(kind) ? "" : `/namespaces/${metadata?.namespace ?? "default"}`;
+  const namespace = CLUSTER_SCOPED_KINDS.includes(kind)
+    ? ""
+    : `/namespaces/${metadata?.namespace ?? "default"}`;
   const plural = PLURALS[kind] ?? `${kind.toLowerCase()}s`;
   const url = `${server}/${group}/${apiVersion}${namespace}/${plural}?dryRun=All&fieldValidation=Strict`;
   const headers = { "content-type": "application/json" };
@@ -59,29 +64,29 @@ interface Container {
 type Amounts = Readonly<Record<string, string>>;
 
 /**
- * Creates the pods, one after the other, in a new namespace with these bounds, which is removed again: what their containers
- * have got, or why they were refused.
+ * Creates the pods one at a time in a temporary namespace that has these LimitRanges and ResourceQuotas.
+ * Returns the resources of each pod's containers, or the reason why the pod was rejected.
  */
-export async function askForPods(
+export async function createPods(
   server: string,
   namespace: string,
   bounds: readonly Manifest[],
   pods: readonly Manifest[],
 ): Promise<string[][]> {
-  const home = `${server}/api/v1/namespaces`;
+  const namespacesUrl = `${server}/api/v1/namespaces`;
   const send = async (url: string, method: string, body?: object): Promise<Response> =>
     fetch(url, {
       method,
       headers: { "content-type": "application/json" },
       ...(body && { body: JSON.stringify(body) }),
     });
-  await send(home, "POST", { metadata: { name: namespace } });
+  await send(namespacesUrl, "POST", { metadata: { name: namespace } });
   for (const { kind = "", ...bound } of bounds) {
-    const url = `${home}/${namespace}/${kind.toLowerCase()}s`;
+    const url = `${namespacesUrl}/${namespace}/${kind.toLowerCase()}s`;
     const { metadata } = (await (await send(url, "POST", { ...bound, kind })).json()) as {
       metadata: { name: string };
     };
-    // Its controller has to have seen it: until then every pod is refused.
+    // Wait for the quota controller, because every pod is rejected until the quota has a status.
     for (let wait = 0; kind === "ResourceQuota" && wait < 100; wait++) {
       const { status } = (await (await send(`${url}/${metadata.name}`, "GET")).json()) as {
         status?: { used?: object };
@@ -93,7 +98,7 @@ export async function askForPods(
   const answers: string[][] = [];
   for (const [nth, pod] of pods.entries()) {
     const named = { ...pod, metadata: { name: `web-${nth}` } };
-    const answer = await send(`${home}/${namespace}/pods`, "POST", named);
+    const answer = await send(`${namespacesUrl}/${namespace}/pods`, "POST", named);
     const body = (await answer.json()) as Status & {
       readonly spec: { readonly containers: readonly Container[] };
     };
@@ -103,11 +108,11 @@ export async function askForPods(
         : [`refused: ${body.message.replaceAll(/\s+/g, " ")}`],
     );
   }
-  await send(`${home}/${namespace}`, "DELETE");
+  await send(`${namespacesUrl}/${namespace}`, "DELETE");
   return answers;
 }
 
-/** `web: requests cpu=100m, limits cpu=500m`. */
+/** Formats a container as `web: requests cpu=100m, limits cpu=500m`. */
 function resourcesOf({ name, resources }: Container): string {
   return `${name}: requests ${listOf(resources?.requests)}, limits ${listOf(resources?.limits)}`;
 }

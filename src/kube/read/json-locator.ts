@@ -1,7 +1,13 @@
-/** Offsets of paths in well-formed JSON, by skipping what is not on the path: no tree, however large the text. */
+/**
+ * Finds the offset of a path in well-formed JSON by skipping everything that is not on the path, without
+ * building a tree.
+ */
 
-/** Lists at least this long keep the offsets of their items: mistakes in a snapshot come in numbers. */
-const REMEMBERED_LENGTH_MIN = 64;
+/**
+ * Item offsets are cached for lists of at least this length, because a snapshot often has many errors in one
+ * list.
+ */
+const CACHED_LENGTH_MIN = 64;
 
 const QUOTE = 34;
 const COMMA = 44;
@@ -11,17 +17,20 @@ const CLOSE_LIST = 93;
 const OPEN_OBJECT = 123;
 const CLOSE_OBJECT = 125;
 
-export class JsonPlaces {
+export class JsonLocator {
   readonly #text: string;
-  /** Offset of a list → offsets of its items. */
+  /** Maps the offset of a list to the offsets of its items. */
   readonly #lists = new Map<number, readonly number[]>();
 
-  /** `text` is known to be well-formed. */
+  /** `text` must be well-formed JSON. */
   constructor(text: string) {
     this.#text = text;
   }
 
-  /** A scalar's own offset, the key's for a collection in an object; the nearest parent's for what is not there. */
+  /**
+   * Returns the offset of the value at `path`, or of its key if the value is a collection inside an object.
+   * For a missing path it returns the offset of the nearest existing parent.
+   */
   offsetOf(path: readonly (string | number)[]): number {
     let value = this.#skipSpace(0);
     let shown = value;
@@ -44,7 +53,7 @@ export class JsonPlaces {
     let offsets = this.#lists.get(list);
     if (offsets === undefined) {
       offsets = this.#itemsOf(list);
-      if (offsets.length >= REMEMBERED_LENGTH_MIN) this.#lists.set(list, offsets);
+      if (offsets.length >= CACHED_LENGTH_MIN) this.#lists.set(list, offsets);
     }
     const value = offsets[index];
     return value === undefined ? undefined : { value, shown: value };
@@ -61,7 +70,7 @@ export class JsonPlaces {
     return offsets;
   }
 
-  /** The last member of that name, which is the one that JSON.parse keeps. */
+  /** Finds the last member with this name, which is the one that JSON.parse keeps. */
   #member(object: number, name: string): { value: number; shown: number } | undefined {
     if (this.#text.charCodeAt(object) !== OPEN_OBJECT) return undefined;
     let found: { value: number; shown: number } | undefined;
@@ -76,7 +85,7 @@ export class JsonPlaces {
     return found;
   }
 
-  /** One past the value that starts at `at`. */
+  /** Returns the offset just after the value that starts at `at`. */
   #skipValue(at: number): number {
     const text = this.#text;
     let depth = 0;
@@ -116,9 +125,12 @@ const STRING = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4}))*"/y;
 const SCALAR = /-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?|true|false|null/y;
 const SPACE = /[ \t\r\n]*/y;
 
-/** Offset of the first mistake in a text that is not well-formed JSON; its end where something is missing there. */
-export function jsonMistakeOffset(text: string): number {
-  return jsonMistake(text).offset;
+/**
+ * Returns the offset of the first syntax error in malformed JSON, or the length of the text if it is
+ * truncated.
+ */
+export function jsonErrorOffset(text: string): number {
+  return findJsonError(text).offset;
 }
 
 const WHOLE_STRING = "a string on one line with its closing quote and JSON's escapes";
@@ -129,15 +141,15 @@ const EXPECTED = {
   keyOrEnd: 'a key in quotes or "}"',
 } as const;
 
-/** The first mistake in a text that is not well-formed JSON: where it is, and what should stand there. */
-export function jsonMistake(text: string): { readonly offset: number; readonly expected: string } {
-  /** Closing characters of the open collections. */
+/** Finds the first syntax error in malformed JSON, and describes what was expected there. */
+export function findJsonError(text: string): { readonly offset: number; readonly expected: string } {
+  /** The closing brackets of the collections that are currently open. */
   const open: string[] = [];
   let at = 0;
-  const take = (shape: RegExp): boolean => {
-    shape.lastIndex = at;
-    if (!shape.test(text)) return false;
-    at = shape.lastIndex;
+  const take = (pattern: RegExp): boolean => {
+    pattern.lastIndex = at;
+    if (!pattern.test(text)) return false;
+    at = pattern.lastIndex;
     return true;
   };
   let expected: "value" | "valueOrEnd" | "key" | "keyOrEnd" | "commaOrEnd" = "value";
