@@ -91,6 +91,13 @@ describe("a drain", () => {
     expect(result.held.size).toBe(0);
   });
 
+  it("counts the pods of a lost zone as unhealthy", () => {
+    const nodes = [nodeJson("d-1", { zone: "a" }), nodeJson("d-2", { zone: "b" })];
+    const items = [...nodes, web("web-0", "d-1"), web("web-1", "d-2"), budget(1, 1)];
+    expect([...played(items, { drain: ["d-1"] }).held.keys()]).toEqual([]);
+    expect([...played(items, { withoutZones: ["b"], drain: ["d-1"] }).held.keys()]).toEqual(["default/web-0"]);
+  });
+
   it("stops where a replacement finds no room", () => {
     const small = nodeJson("d-2", { pods: "1" });
     const items = [nodeJson("d-1"), small, ...["0", "1", "2"].map((n) => web(`web-${n}`, "d-1")), budget(2)];

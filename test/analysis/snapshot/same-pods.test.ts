@@ -1,0 +1,82 @@
+/** A property test: given the same random cluster, the snapshot what-if and the simulation end with the same pods. */
+import { expect, it } from "vitest";
+import { scheduleAfterChanges } from "../../../src/analysis/snapshot/schedule-after-changes.js";
+import { type Doings, whatIf } from "../../../src/analysis/snapshot/what-if.js";
+import { present } from "../../../src/base/assert.js";
+import { MINUTE } from "../../../src/base/units/time.js";
+import { objectsAt } from "../../../src/cluster/store/objects-at.js";
+import type { KubernetesObject, Pod } from "../../../src/kube/api/objects.js";
+import { Problems } from "../../../src/kube/read/problems.js";
+import { studyOf } from "../../cluster/scenarios.js";
+import { randomCluster } from "./random-cluster.js";
+import { clusterOf, objectsOf } from "./support.js";
+
+const SEEDS = 40;
+
+/** Labels whose values come from a hash of the template, which each side computes in its own way. */
+const HASH_LABELS = ["pod-template-hash", "controller-revision-hash"];
+
+it("the what-if and the simulation create the same pods, and a drain moves the same pods", () => {
+  const seen = new Set<string>();
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const { nodePools, policies, workloads, drainedPool } = randomCluster(seed);
+    const drained = `dc-p${drainedPool}-0`;
+    const spec = {
+      replications: 1,
+      warmUp: "1m",
+      horizon: "12m",
+      topology: { sites: [{ name: "lab", centres: [{ name: "dc", nodePools }] }] },
+      workload: { manifests: ["objects.yaml"] },
+      actors: [{ name: "operator", at: "3m", do: [{ drain: { node: drained } }] }],
+    };
+    const study = studyOf(
+      JSON.stringify({ apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "random" }, spec }),
+      { "objects.yaml": JSON.stringify({ apiVersion: "v1", kind: "List", items: [...policies, ...workloads] }) },
+    );
+    const policy = present(study.policies[0], "a scenario has a policy");
+    const beforeDrain = objectsAt(study.model, policy, 0, 2.9 * MINUTE);
+    const afterDrain = objectsAt(study.model, policy, 0, 12 * MINUTE);
+
+    const emptyCluster = [...beforeDrain.filter(({ kind }) => kind === "Node"), ...objectsOf(policies)];
+    const applied = podsAfter(emptyCluster, { add: objectsOf(workloads) });
+    expect(summary(applied), `seed ${seed}, after applying`).toEqual(summary(podsIn(beforeDrain)));
+
+    // Both sides drain the simulation's placement, because they break ties between nodes differently.
+    const moved = summary(podsAfter(beforeDrain, { drain: [drained] }), drained);
+    expect(moved, `seed ${seed}, after draining ${drained}`).toEqual(summary(podsIn(afterDrain), drained));
+    for (const line of moved) seen.add(line.split(" ")[1] ?? "");
+  }
+  expect([...seen].sort()).toEqual(["on-drained-node", "pending", "placed"]);
+});
+
+function podsAfter(objects: readonly KubernetesObject[], changes: Doings): Pod[] {
+  const aftermath = whatIf(objects, changes, new Problems());
+  const cluster = clusterOf(aftermath.objects);
+  scheduleAfterChanges(cluster, aftermath);
+  return Array.from(cluster.pods, ({ object, node }) =>
+    node === undefined ? object : { ...object, spec: { ...object.spec, nodeName: node } },
+  );
+}
+
+function podsIn(objects: readonly KubernetesObject[]): Pod[] {
+  return objects.filter((object) => object.kind === "Pod");
+}
+
+/**
+ * Describes each pod in one line, without its generated name and the scheduler's choice of node. A drain may evict any
+ * of a StatefulSet's pods first, so labels are compared only when there is no drain.
+ */
+function summary(pods: readonly Pod[], drained?: string): string[] {
+  return pods
+    .map(({ metadata, spec: { nodeName, ...spec } }) => {
+      const place = nodeName === undefined ? "pending" : nodeName === drained ? "on-drained-node" : "placed";
+      const labels = Object.entries(metadata.labels).filter(([key]) => !HASH_LABELS.includes(key));
+      const { containers, overhead, tolerations, affinity } = spec;
+      const details = JSON.stringify(
+        [drained === undefined ? labels : [], containers[0]?.resources, overhead, tolerations, affinity],
+        (_, value: unknown) => (typeof value === "bigint" ? String(value) : value),
+      );
+      return `${metadata.namespace}/${metadata.labels.app} ${place} ${details}`;
+    })
+    .sort();
+}
