@@ -6,6 +6,7 @@ import { isTerminal } from "../../kube/api/pods.js";
 import { isActive } from "../controllers/pods.js";
 import type { Model, RolloutModel } from "../model.js";
 import type { PodRecord } from "../store/records.js";
+import { findRecord } from "../store/scale-targets.js";
 import type { ClusterStore } from "../store/store.js";
 import { latestRevision } from "../store/workloads.js";
 import { nodesOfPods } from "./waiting-owners.js";
@@ -33,7 +34,7 @@ function rolloutRow(
     StatefulSet: store.statefulSets,
     DaemonSet: store.daemonSets,
   }[kind];
-  const record = records.find((one) => one.namespace === namespace && one.name === name);
+  const record = findRecord<(typeof records)[number]>(records, kind, { namespace, name });
   if (record === undefined) return [];
   const later = laterVersions(model, rollout, index);
   const latest = "replicaSets" in record ? latestRevision(store, record) : record.revision;

@@ -23,13 +23,28 @@ export function findScaleTarget(
     StatefulSet: store.statefulSets,
     ReplicaSet: store.replicaSets,
   };
-  const subject = subjectOf({ kind, metadata });
-  // Several kinds can share a table. A Deployment's ReplicaSet carries the Deployment's subject, not its own.
-  const found = tables[controller].find(
-    (record) =>
-      record.namespace === metadata.namespace &&
-      record.name === metadata.name &&
-      (record.workload === subject || ("deployment" in record && record.deployment >= 0)),
-  );
+  const found = findRecord<NamedRecord>(tables[controller], kind, metadata);
   return found && { kind: controller, id: found.id, workload: found.workload };
+}
+
+interface NamedRecord {
+  readonly id: number;
+  readonly namespace: string;
+  readonly name: string;
+  readonly workload: string;
+  readonly deployment?: number;
+}
+
+/** Finds a workload in its controller's table, where workloads of different kinds may have the same name. */
+export function findRecord<Found extends NamedRecord>(
+  records: readonly Found[],
+  kind: string,
+  metadata: { readonly namespace: string; readonly name: string },
+): Found | undefined {
+  const subject = subjectOf({ kind, metadata });
+  // A Deployment's ReplicaSet carries the Deployment's subject, not its own.
+  return records.find(
+    ({ namespace, name, workload, deployment = -1 }) =>
+      namespace === metadata.namespace && name === metadata.name && (workload === subject || deployment >= 0),
+  );
 }

@@ -4,6 +4,7 @@ import { SECOND } from "../../base/units/time.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { RolloutModel } from "../model.js";
+import { findRecord } from "../store/scale-targets.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiWrite } from "../store/writes.js";
 
@@ -55,7 +56,7 @@ export class Rollouts {
 }
 
 function operationOf(store: ClusterStore, { kind, namespace, name, change }: RolloutModel): ApiWrite {
-  const record = recordsOf(store, kind).find((one) => one.namespace === namespace && one.name === name);
+  const record = findRecord(recordsOf(store, kind), kind, { namespace, name });
   assert(record !== undefined, `a roll-out names ${kind} ${namespace}/${name}, which exists`);
   return change.kind === "scale"
     ? { type: "scale", kind, id: record.id, replicas: change.replicas }
@@ -69,6 +70,7 @@ function recordsOf(
   readonly id: number;
   readonly namespace: string;
   readonly name: string;
+  readonly workload: string;
   readonly revision: number;
 }[] {
   switch (kind) {

@@ -52,7 +52,10 @@ export function randomCluster(seed: number): RandomCluster {
 
 function randomAdmission(random: RandomStream): Json[] {
   const metadata = { name: "bounds", namespace: "limited" };
-  const hard = pick(random, [{ pods: 2 + random.below(8) }, { "requests.cpu": `${2 + random.below(12)}00m` }]);
+  const hard = pick(random, [
+    { pods: 2 + random.below(8) },
+    { "requests.cpu": `${2 + random.below(12)}00m` },
+  ]);
   return [
     { apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard } },
     {
@@ -76,18 +79,28 @@ function randomWorkload(random: RandomStream, kind: string, app: string, namespa
   const metadata = { name: app, namespace };
   const hasSelector = random.below(3) === 0;
   const podSpec = {
-    containers: [{ name: "main", image: "app:1", resources: pick(random, [{}, { requests: { cpu: "150m" } }]) }],
+    containers: [
+      { name: "main", image: "app:1", resources: pick(random, [{}, { requests: { cpu: "150m" } }]) },
+    ],
     nodeSelector: hasSelector ? { disk: pick(random, [...DISKS, "tape"]) } : {},
     tolerations: pick(random, [
       [],
       [{ key: "dedicated", operator: "Exists" }],
-      [{ key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute", tolerationSeconds: 9 }],
+      [
+        {
+          key: "node.kubernetes.io/not-ready",
+          operator: "Exists",
+          effect: "NoExecute",
+          tolerationSeconds: 9,
+        },
+      ],
     ]),
     hostNetwork: random.below(4) === 0,
     ...pick(random, [{}, {}, { runtimeClassName: "sandbox" }]),
   };
   const entry = Object.entries(WORKLOAD_KINDS).find(([name]) => name === kind)?.[1];
-  if (entry === undefined) return { apiVersion: "v1", kind, metadata: { ...metadata, labels }, spec: podSpec };
+  if (entry === undefined)
+    return { apiVersion: "v1", kind, metadata: { ...metadata, labels }, spec: podSpec };
   const head = { apiVersion: entry.apiVersion, kind, metadata };
   const template = { metadata: { labels }, spec: podSpec };
   const selector = kind === "ReplicationController" ? labels : { matchLabels: labels };
@@ -119,6 +132,9 @@ function randomJob(random: RandomStream, template: Json): Json {
   };
 }
 
-function pick<const Choices extends readonly unknown[]>(random: RandomStream, choices: Choices): Choices[number] {
+function pick<const Choices extends readonly unknown[]>(
+  random: RandomStream,
+  choices: Choices,
+): Choices[number] {
   return choices[random.below(choices.length)];
 }

@@ -30,8 +30,19 @@ it("the what-if and the simulation create the same pods, and a drain moves the s
       actors: [{ name: "operator", at: "3m", do: [{ drain: { node: drained } }] }],
     };
     const study = studyOf(
-      JSON.stringify({ apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "random" }, spec }),
-      { "objects.yaml": JSON.stringify({ apiVersion: "v1", kind: "List", items: [...policies, ...workloads] }) },
+      JSON.stringify({
+        apiVersion: "seatrial.dev/v1alpha1",
+        kind: "Scenario",
+        metadata: { name: "random" },
+        spec,
+      }),
+      {
+        "objects.yaml": JSON.stringify({
+          apiVersion: "v1",
+          kind: "List",
+          items: [...policies, ...workloads],
+        }),
+      },
     );
     const policy = present(study.policies[0], "a scenario has a policy");
     const beforeDrain = objectsAt(study.model, policy, 0, 2.9 * MINUTE);

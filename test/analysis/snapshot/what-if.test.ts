@@ -95,7 +95,9 @@ describe("a drain", () => {
     const nodes = [nodeJson("d-1", { zone: "a" }), nodeJson("d-2", { zone: "b" })];
     const items = [...nodes, web("web-0", "d-1"), web("web-1", "d-2"), budget(1, 1)];
     expect([...played(items, { drain: ["d-1"] }).held.keys()]).toEqual([]);
-    expect([...played(items, { withoutZones: ["b"], drain: ["d-1"] }).held.keys()]).toEqual(["default/web-0"]);
+    expect([...played(items, { withoutZones: ["b"], drain: ["d-1"] }).held.keys()]).toEqual([
+      "default/web-0",
+    ]);
   });
 
   it("stops where a replacement finds no room", () => {

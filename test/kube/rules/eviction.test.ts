@@ -13,7 +13,11 @@ describe("the status of a disruption budget", () => {
     [{ maxUnavailable: { absolute: 1 } }, undefined, 0, 0],
     [{}, 7, 0, 0],
   ])("%j with 5 healthy pods and a scale of %s wants %i and allows %i", (spec, scale, desiredHealthy, disruptionsAllowed) => {
-    expect(budgetStatus(spec, 5, () => scale)).toEqual({ currentHealthy: 5, desiredHealthy, disruptionsAllowed });
+    expect(budgetStatus(spec, 5, () => scale)).toEqual({
+      currentHealthy: 5,
+      desiredHealthy,
+      disruptionsAllowed,
+    });
   });
 });
 
@@ -35,7 +39,9 @@ describe("the eviction API", () => {
     expect(evictionVerdict(running, [met])).toBe("budgetExhausted");
     expect(evictionVerdict(unready, [met])).toBe("allowed");
     expect(evictionVerdict(unready, [missed])).toBe("budgetExhausted");
-    expect(evictionVerdict(unready, [{ ...missed, unhealthyPodEvictionPolicy: "AlwaysAllow" }])).toBe("allowed");
+    expect(evictionVerdict(unready, [{ ...missed, unhealthyPodEvictionPolicy: "AlwaysAllow" }])).toBe(
+      "allowed",
+    );
   });
 });
 
