@@ -1,8 +1,8 @@
 /** A task for the pool: a cell as ever, which also says who ran it from when to when, in ms of that thread's clock. */
 import { threadId } from "node:worker_threads";
-import { runCell as run } from "../dist/workers/run-cell.js";
+import { runJob as run } from "../dist/workers/task.js";
 
-export async function runCell(study, cell) {
+export async function runJob(study, cell) {
   const beganMs = performance.now();
   const replication = await run(study, cell);
   return { ...replication, span: { threadId, beganMs, endedMs: performance.now() } };

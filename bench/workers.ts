@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
-import { planCells } from "../src/analysis/runner/plan.js";
-import { runCells } from "../src/analysis/runner/pool.js";
+import { runScenario } from "../src/analysis/runner/experiment.js";
+import { planRuns } from "../src/analysis/runner/runs.js";
 import { meanInterval } from "../src/analysis/statistics/statistics.js";
 import { packageFile } from "../src/base/package-files.js";
 import type { StudyModel } from "../src/cluster/model.js";
@@ -135,7 +135,7 @@ async function wallUs(
 
 async function betweenCells(study: StudyModel): Promise<void> {
   const task = packageFile("bench/timed-cell.mjs").href;
-  const outcomes = await runCells(study, planCells(study.policies.length, REPLICATIONS), {
+  const outcomes = await runScenario(study, planRuns(study.policies.length, REPLICATIONS), {
     workers: 2,
     task,
   });

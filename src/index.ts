@@ -9,6 +9,17 @@ export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-p
 export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capacity.js";
 export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
+export { type ClusterJobOptions, clusterJob } from "./analysis/experiments/cluster-job.js";
+export type { EtcdExperimentOptions, EtcdExperimentResult } from "./analysis/experiments/etcd.js";
+export { runEtcdExperiment } from "./analysis/experiments/etcd.js";
+export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
+export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
+export { mergeShards } from "./analysis/experiments/merge.js";
+export {
+  type ExperimentDetails,
+  type OpenExperimentOptions,
+  openExperiment,
+} from "./analysis/experiments/open.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
 export { importOpenb, type OpenbImportOptions } from "./analysis/import/openb.js";
 export { importSnapshot, type SnapshotImportOptions } from "./analysis/import/snapshot.js";
@@ -27,23 +38,26 @@ export {
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
 export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
-export type { EtcdExperimentOptions, EtcdExperimentResult } from "./analysis/runner/etcd-experiment.js";
-export { runEtcdExperiment } from "./analysis/runner/etcd-experiment.js";
 export type {
   ExperimentOptions,
   ExperimentResult,
-  FailedCell,
-  NamedCell,
+  FailedScenarioRun,
+  FailedScenarioRun as FailedCell,
+  NamedRun,
+  NamedRun as NamedCell,
   Progress,
+  ScenarioOutcome,
+  ScenarioOutcome as CellOutcome,
   StudyHeader,
 } from "./analysis/runner/experiment.js";
 export { runExperiment } from "./analysis/runner/experiment.js";
 export type { Verdict } from "./analysis/runner/objectives.js";
 export { evaluateObjectives } from "./analysis/runner/objectives.js";
-export type { Cell } from "./analysis/runner/plan.js";
-export type { CellOutcome } from "./analysis/runner/pool.js";
+export type { RunProgress } from "./analysis/runner/runner.js";
+export type { RunIndex, RunIndex as Cell, Shard } from "./analysis/runner/runs.js";
 export type { Divergence } from "./analysis/search/divergence.js";
 export { firstDivergence } from "./analysis/search/divergence.js";
+export { searchWorstCase, type WorstCase, type WorstCaseOptions } from "./analysis/search/worst.js";
 export type { BindingConstraint } from "./analysis/snapshot/binding.js";
 export { bindingConstraints } from "./analysis/snapshot/binding-from-messages.js";
 export type { Change } from "./analysis/snapshot/changes.js";

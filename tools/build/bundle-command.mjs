@@ -2,15 +2,10 @@
  * Bundles the command, the library and the modules that worker threads load. Reading hundreds of separate modules
  * would cost each command and each worker a third of a second. Dependencies stay outside the bundles.
  */
-import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const RUNNER = "src/analysis/runner";
-const workerModules = readdirSync(`${root}${RUNNER}`).filter((name) =>
-  /^(worker|run-.*cell)\.ts$/.test(name),
-);
 
 await build({
   absWorkingDir: root,
@@ -18,10 +13,8 @@ await build({
   entryPoints: [
     { in: "src/index.ts", out: "index" },
     { in: "src/app/cli/main.ts", out: "cli/main" },
-    ...workerModules.map((name) => ({
-      in: `${RUNNER}/${name}`,
-      out: `workers/${name.replace(/\.ts$/, "")}`,
-    })),
+    { in: "src/analysis/runner/worker.ts", out: "workers/worker" },
+    { in: "src/analysis/runner/task.ts", out: "workers/task" },
   ],
   outdir: "dist",
   chunkNames: "chunks/[name]-[hash]",

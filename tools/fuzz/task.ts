@@ -83,6 +83,6 @@ export function addResults(a: SwarmResult, b: SwarmResult): SwarmResult {
 }
 
 /** The pool's name for it. */
-export function runCell(options: SwarmOptions, batch: SwarmBatch): Promise<SwarmResult> {
+export function runJob(options: SwarmOptions, batch: SwarmBatch): Promise<SwarmResult> {
   return Promise.resolve(playBatch(options, batch));
 }

@@ -7,10 +7,10 @@ import {
   type ExperimentResult,
   resultOf,
   runExperiment,
+  runScenario,
 } from "../runner/experiment.js";
 import { evaluateObjectives, type Verdict } from "../runner/objectives.js";
-import { planCells } from "../runner/plan.js";
-import { runCells } from "../runner/pool.js";
+import { planRuns } from "../runner/runs.js";
 import { type Undecided, undecidedOf } from "./certainty.js";
 import type { PlanExecution } from "./plan-options.js";
 
@@ -52,7 +52,7 @@ async function extended(
   { onProgress, repeatCommand, ...pool }: ExperimentOptions,
 ): Promise<ExperimentResult> {
   let finished = result.outcomes.length;
-  const added = await runCells(study, planCells(1, study.replications).slice(finished), {
+  const added = await runScenario(study, planRuns(1, study.replications).slice(finished), {
     ...pool,
     onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: study.replications, outcome }),
   });

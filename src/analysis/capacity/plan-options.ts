@@ -3,7 +3,7 @@
 import type { StudyModel } from "../../cluster/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { ScenarioOptions } from "../input/options.js";
-import type { ExperimentOptions, FailedCell } from "../runner/experiment.js";
+import type { ExperimentOptions, FailedScenarioRun } from "../runner/experiment.js";
 import type { Evaluation } from "./bisection.js";
 import type { Survival } from "./survivals.js";
 
@@ -42,7 +42,7 @@ export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "work
   readonly onEvaluated?: (evaluation: Evaluation) => void;
   /** Called before each batch of simulations; it may return a callback for that batch's progress. */
   readonly onSimulating?: (label: string) => ExperimentOptions["onProgress"];
-  readonly onFailedRuns?: (failed: readonly FailedCell[]) => void;
+  readonly onFailedRuns?: (failed: readonly FailedScenarioRun[]) => void;
   /** Called for each result file that could not be written. */
   readonly onWriteError?: (line: string) => void;
 }

@@ -157,13 +157,35 @@ function checkTimes({ model }: StudyModel, problems: Problems): void {
   problems.addFileError("--horizon", message);
 }
 
-/** The command that repeats one cell, as exactly as the options can say it. */
-export function repeatCommand(
+/** What {@link repeatCommand} needs, as plain data. */
+export interface RepeatOptions extends Pick<OpenedScenario, "file" | "policies" | "variantOf"> {
+  readonly options: {
+    readonly [Key in "horizon" | "warmUp" | "traces" | "check"]?: ScenarioOptions[Key] | undefined;
+  };
+  readonly nodes?: readonly NodePoolCount[];
+}
+
+export function repeatOptions(
   { file, policies, options, variantOf }: OpenedScenario,
-  cell: { readonly policy: string; readonly replication: number; readonly seed: string },
   nodes: readonly NodePoolCount[] = [],
+): RepeatOptions {
+  const { horizon, warmUp, traces, check } = options;
+  return {
+    file,
+    policies,
+    options: { horizon, warmUp, traces, check },
+    nodes,
+    ...(variantOf && { variantOf }),
+  };
+}
+
+/** Returns the command that repeats one run. */
+export function repeatCommand(
+  { file, policies, options, variantOf, nodes: givenNodes = [] }: RepeatOptions,
+  run: { readonly policy: string; readonly replication: number; readonly seed: string },
+  nodes: readonly NodePoolCount[] = givenNodes,
 ): string {
-  const argument = policies.find(({ name }) => name === cell.policy)?.argument ?? cell.policy;
+  const argument = policies.find(({ name }) => name === run.policy)?.argument ?? run.policy;
   const { horizon, warmUp, traces, check } = options;
   const words = [
     "npx",
@@ -173,9 +195,9 @@ export function repeatCommand(
     "--policy",
     argument,
     "--seed",
-    cell.seed,
+    run.seed,
     "--replication",
-    String(cell.replication),
+    String(run.replication),
     ...(variantOf === undefined ? [] : ["--variant", String(variantOf.variant)]),
     ...(horizon === undefined ? [] : ["--horizon", formatDuration(horizon)]),
     ...(warmUp === undefined ? [] : ["--warm-up", formatDuration(warmUp)]),

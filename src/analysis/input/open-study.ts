@@ -10,7 +10,7 @@ import { questionOf } from "../../scenario/question.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
 import { atStudy, parseStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
-import type { NarrowEnough, StudyPlan } from "../runner/study-plan.js";
+import type { StoppingRule, StudyPlan } from "../experiments/study-plan.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";
 import { recorded, userFiles } from "./files.js";
 import { compileOpened, type OpenedScenario } from "./open-scenario.js";
@@ -200,13 +200,13 @@ function planOf(
     primary: nameOf(primary),
     also: also.map(nameOf),
     replications: options.replications ?? most ?? fallback,
-    ...(until === undefined ? {} : { until: narrowEnough(until.halfWidth) }),
+    ...(until === undefined ? {} : { until: parseStoppingRule(until.halfWidth) }),
     ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
   };
 }
 
 /** `5%` of the mean, `2s`, or a number in the metric's unit. */
-export function narrowEnough(written: string | number): NarrowEnough {
+function parseStoppingRule(written: string | number): StoppingRule {
   if (typeof written === "number") return { halfWidth: written, unit: "metric" };
   if (written.endsWith("%")) return { halfWidth: Number(written.slice(0, -1)) / 100, unit: "mean" };
   return { halfWidth: (parseDuration(written) ?? 0) / SECOND, unit: "metric" };

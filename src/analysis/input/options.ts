@@ -26,4 +26,6 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly events?: number;
   /** Runs only this variant of a study. */
   readonly variant?: number;
+  /** When layouts are compared, evaluates each scenario's objectives under each of its failures. */
+  readonly objectives?: boolean;
 }

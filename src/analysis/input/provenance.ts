@@ -20,7 +20,7 @@ export type AskedFor = Pick<ExperimentInputOptions, "replication" | "events" | "
 export function studyInputs(opened: OpenedScenario, study: StudyModel, asked: AskedFor): StudyInputs {
   const { parsed, read, from, hashes } = opened;
   const near = (path: string): string => pathFrom(dirname(opened.variantOf?.file ?? parsed.file), path);
-  const code = study.policies.flatMap(({ file }) => (file === undefined ? [] : [file]));
+  const code = policyFiles(study);
   const overrides = overridesOf(opened, asked, near);
   return {
     command: commandOf(opened, overrides, near),
@@ -58,13 +58,18 @@ export function variantInputs(
   const near = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
   const words = ["npx", "seatrial", "run", near(file), ...optionWords(overrides)];
-  const code = model.policies.flatMap(({ file: own }) => (own === undefined ? [] : [own]));
+  const code = policyFiles(model);
   return {
     command: words.map(quoted).join(" "),
     files: hashedFiles([...read, ...code], near, (path) => hashOf(path, from)),
     overrides,
     policies: model.policies.map((policy) => definitionOf(policy, near)),
   };
+}
+
+/** The paths of the user's policy files. */
+export function policyFiles({ policies }: StudyModel): string[] {
+  return policies.flatMap(({ file }) => (file === undefined ? [] : [file]));
 }
 
 function hashedFiles(

@@ -5,8 +5,7 @@ import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
 import type { RunFigures } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
-import type { ExperimentResult, ResultFigures } from "../runner/experiment.js";
-import type { CellOutcome } from "../runner/pool.js";
+import type { ExperimentResult, ResultFigures, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { ISOLATION_FILES, tablesOf, type WritableRun } from "./scenario-tables.js";
@@ -60,7 +59,7 @@ export class UnwrittenFilesError extends Error {
 /** A file besides the tables, in pieces of text. */
 export interface ExtraFile {
   readonly file: string;
-  readonly chunks: Iterable<string>;
+  readonly chunks: Iterable<string | Uint8Array>;
 }
 
 /**
@@ -120,7 +119,7 @@ export function writeTables(
 }
 
 /** The disk is full, the file is another user's or open elsewhere: what the system refuses, not a bug of ours. */
-function isSystemError(error: unknown): error is Error {
+export function isSystemError(error: unknown): error is Error {
   return error instanceof Error && "code" in error && typeof error.code === "string" && "syscall" in error;
 }
 
@@ -143,11 +142,6 @@ export function* rowChunks({ file, header, rows }: Table): Iterable<string> {
     batch = [];
   }
   if (batch.length > 0) yield batch.join("");
-}
-
-/** Rows as CSV; `table` is named where a figure is none. */
-export function csvRows(rows: readonly (readonly TableCell[])[], table: string): string {
-  return rows.map((row) => rowText(row, () => table)).join("");
 }
 
 /** Anything that may have to be quoted, and more. */
@@ -194,14 +188,14 @@ function manifestOf(
   };
 }
 
-function cellEntry(policies: readonly string[], outcome: CellOutcome<RunFigures>): object {
+function cellEntry(policies: readonly string[], outcome: ScenarioOutcome<RunFigures>): object {
   const { policyIndex, replication } = outcome.cell;
   const head = { policy: policies[policyIndex], replication, status: outcome.status };
   if (outcome.status !== "done") return head;
   return { ...head, digest: outcome.replication.digest, steps: outcome.replication.steps };
 }
 
-function writeWhole(path: string, chunks: Iterable<string>): void {
+function writeWhole(path: string, chunks: Iterable<string | Uint8Array>): void {
   const partial = `${path}.partial`;
   try {
     const file = openSync(partial, "w");

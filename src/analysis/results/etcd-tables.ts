@@ -1,7 +1,8 @@
 /** A study of etcd as files: manifest.json and CSV tables; docs/reference/output-files.md explains every column. */
 import { present } from "../../base/assert.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { EtcdExperimentResult, EtcdJob } from "../runner/etcd-experiment.js";
+import type { EtcdExperimentResult, EtcdJob } from "../experiments/etcd.js";
+import type { VariantVerdict } from "../experiments/kind.js";
 import {
   comparisonCells,
   comparisonColumns,
@@ -14,6 +15,7 @@ import {
   type TableCell,
 } from "./columns.js";
 import { type StudyInputs, writeTables } from "./csv.js";
+import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
 /** Writes all files of a result into `directory` and returns their names, the manifest first. Equal results give equal bytes. */
 export function writeEtcdResult(
@@ -21,11 +23,14 @@ export function writeEtcdResult(
   result: EtcdExperimentResult,
   version: string,
   inputs?: Omit<StudyInputs, "policies">,
+  verdicts: readonly VariantVerdict[] = [],
 ): string[] {
-  return writeTables(directory, etcdTablesOf(result), (files) => ({
+  const manifest = (files: readonly string[]): object => ({
     ...manifestOf(result, version, files),
     ...(inputs === undefined ? {} : { inputs }),
-  }));
+  });
+  const tables = [...etcdTablesOf(result), ...objectiveTables(verdicts)];
+  return writeTables(directory, tables, manifest, [], [OBJECTIVES_FILE]);
 }
 
 /** Every CSV file of a result. */

@@ -3,7 +3,7 @@
  * but one stand still. Pods and events are kept as text alone, in less memory than their objects take; the short tables are kept both ways.
  */
 import type { Replication } from "../../base/metrics/replication.js";
-import type { Cell } from "../runner/plan.js";
+import type { RunIndex } from "../runner/runs.js";
 import { rowChunks } from "./csv.js";
 import { type RenderedRun, runTablesOf } from "./scenario-tables.js";
 
@@ -11,7 +11,7 @@ import { type RenderedRun, runTablesOf } from "./scenario-tables.js";
  * For the cells of one study, in any order. Pods stay objects, too, where the report may draw them: in the first policy's first run,
  * of those that have ended. Throws where a figure is none.
  */
-export function runRenderer(): (run: Replication, cell: Cell) => RenderedRun {
+export function runRenderer(): (run: Replication, cell: RunIndex) => RenderedRun {
   let first = Number.POSITIVE_INFINITY;
   return (run, { policyIndex, replication }) => {
     const { pods, events: _, ...figures } = run;

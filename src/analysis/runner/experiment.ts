@@ -1,109 +1,148 @@
-/** A study from its plan to its summary. */
-
+/** Runs one scenario under its policies and summarises the results in memory. */
 import type { Replication, RunFigures } from "../../base/metrics/replication.js";
 import type { StudyModel } from "../../cluster/model.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
-import { type Cell, planCells } from "./plan.js";
-import { type CellOutcome, type PoolOptions, runCells } from "./pool.js";
+import { type RunnerOptions, type RunPlan, runPlan } from "./runner.js";
+import { planRuns, type RunIndex, type RunOutcome } from "./runs.js";
 
-/** How far a study is; told after every cell. */
+/** The outcome of one run of a scenario. A run is skipped if the experiment was stopped before the run ended. */
+export type ScenarioOutcome<Run = Replication> =
+  | { readonly status: "done"; readonly cell: RunIndex; readonly replication: Run }
+  | { readonly status: "failed"; readonly cell: RunIndex; readonly error: string }
+  | { readonly status: "skipped"; readonly cell: RunIndex };
+
+/** Reported after every run. */
 export interface Progress {
-  /** Cells done or failed. */
+  /** Runs that have completed or failed. */
   readonly finished: number;
   readonly total: number;
-  readonly outcome: CellOutcome;
+  readonly outcome: ScenarioOutcome;
 }
 
-export interface ExperimentOptions extends Omit<PoolOptions, "onOutcome"> {
+export interface ExperimentOptions extends RunnerOptions {
   readonly onProgress?: (progress: Progress) => void;
-  /** The command that repeats one cell, for the report of one that failed. */
-  readonly repeatCommand?: (cell: NamedCell) => string;
+  /** Returns the command that repeats a failed run. */
+  readonly repeatCommand?: (run: NamedRun) => string;
 }
 
-/** A cell by the names that a person knows it by. */
-export interface NamedCell {
+export interface NamedRun {
   readonly policy: string;
   readonly replication: number;
   readonly seed: string;
 }
 
-/** A cell that ended in an error: a bug in Seatrial, or in a policy brought along. */
-export interface FailedCell extends NamedCell {
+/** A run that ended in an error, which is a bug in Seatrial or in the user's policy file. */
+export interface FailedScenarioRun extends NamedRun {
   readonly error: string;
-  /** How to see it again. */
+  /** How to repeat the run. */
   readonly repeat: string;
-  /** The user's own policy file, where the error was thrown in it. */
+  /** The user's policy file, if the error was thrown in it. */
   readonly policyFile?: string;
 }
 
-/** What a study is about, for the head of its results. */
 export interface StudyHeader {
   readonly name: string;
   readonly seed: string;
-  /** In the study's order; the first is what the others are compared to. */
+  /** The first policy is the baseline. */
   readonly policies: readonly string[];
-  /** Planned, for each policy. */
+  /** The planned number for each policy. */
   readonly replications: number;
   readonly warmUpUs: number;
   readonly horizonUs: number;
 }
 
-/** `Run`: what was kept of each run. */
+/** `Run` is what was kept of each run. */
 export interface ExperimentResult<Run = Replication> {
   readonly study: StudyHeader;
-  /** Every cell, in plan order. */
-  readonly outcomes: readonly CellOutcome<Run>[];
-  /** What was finished, in plan order. */
+  /** Every run, in table order. */
+  readonly outcomes: readonly ScenarioOutcome<Run>[];
+  /** The runs that completed, in table order. */
   readonly replications: readonly Run[];
-  readonly failed: readonly FailedCell[];
-  /** Whether every cell was finished. */
+  readonly failed: readonly FailedScenarioRun[];
+  /** Whether every run completed. */
   readonly complete: boolean;
   readonly summary: readonly SummaryRow[];
   readonly comparison: readonly ComparisonRow[];
 }
 
-/** All that sentences and pictures are made from. */
+/** The part of a result that reports need. */
 export type ResultFigures = ExperimentResult<RunFigures>;
 
-/** Runs every policy on every replication. Cells that fail are reported in the result; they don't reject. */
+/** Runs every replication of every policy. Failed runs are listed in the result and do not reject the promise. */
 export async function runExperiment(
-  study: StudyModel,
+  scenario: StudyModel,
   options: ExperimentOptions,
 ): Promise<ExperimentResult> {
-  const cells = planCells(study.policies.length, study.replications);
-  const { onProgress, repeatCommand, ...pool } = options;
+  const { onProgress, repeatCommand, ...runner } = options;
+  const runs = planRuns(scenario.policies.length, scenario.replications);
   let finished = 0;
-  const outcomes = await runCells(study, cells, {
-    ...pool,
-    onOutcome: (outcome) => {
-      finished++;
-      onProgress?.({ finished, total: cells.length, outcome });
-    },
+  const outcomes = await runScenario(scenario, runs, {
+    ...runner,
+    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: runs.length, outcome }),
   });
-  return resultOf(study, outcomes, repeatCommand);
+  return resultOf(scenario, outcomes, repeatCommand);
 }
 
-/** The result of outcomes in plan order. */
+/** Runs the given runs of a scenario and returns their outcomes in the same order. */
+export async function runScenario(
+  scenario: StudyModel,
+  runs: readonly RunIndex[],
+  { onOutcome, ...runner }: RunnerOptions & { readonly onOutcome?: (outcome: ScenarioOutcome) => void },
+): Promise<ScenarioOutcome[]> {
+  const plan = scenarioPlan(scenario, runs, (run) => run);
+  const outcomes = await runPlan(plan, {
+    ...runner,
+    onProgress: (_, run) => onOutcome?.(scenarioOutcome(run)),
+  });
+  return outcomes.map(scenarioOutcome);
+}
+
+/** A scenario is an experiment with one variant. */
+export function scenarioPlan<Run>(
+  scenario: StudyModel,
+  runs: readonly RunIndex[],
+  keep: (run: Replication, index: RunIndex) => Run,
+): RunPlan<"cluster", Run> {
+  return {
+    variantCount: 1,
+    simulation: () => ({ kind: "cluster", ...scenario }),
+    runs: () => runs,
+    keep,
+    endsWorkers: scenario.policies.some(({ file }) => file !== undefined),
+  };
+}
+
+export function scenarioOutcome<Run>(run: RunOutcome<Run>): ScenarioOutcome<Run> {
+  const cell = { policyIndex: run.policyIndex, replication: run.replication };
+  switch (run.status) {
+    case "done":
+      return { status: "done", cell, replication: run.read() };
+    case "failed":
+      return { status: "failed", cell, error: run.error };
+    case "skipped":
+      return { status: "skipped", cell };
+  }
+}
+
+/** Summarises outcomes that are in table order. */
 export function resultOf<Run extends RunFigures>(
-  study: StudyModel,
-  outcomes: readonly CellOutcome<Run>[],
-  repeatCommand: (cell: NamedCell) => string = describeCell,
+  scenario: StudyModel,
+  outcomes: readonly ScenarioOutcome<Run>[],
+  repeatCommand: (run: NamedRun) => string = describeRun,
 ): ExperimentResult<Run> {
-  const policies = study.policies.map((policy) => policy.name);
+  const policies = scenario.policies.map((policy) => policy.name);
   const replications = outcomes.flatMap((outcome) =>
     outcome.status === "done" ? [outcome.replication] : [],
   );
-  const failed = outcomes.flatMap((outcome): FailedCell[] => {
-    if (outcome.status !== "failed") return [];
-    const named = nameCell(study, outcome.cell);
-    const file = study.policies[outcome.cell.policyIndex]?.file;
-    const own = file !== undefined && isThrownIn(file, outcome.error) ? { policyFile: file } : {};
-    return [{ ...named, error: outcome.error, repeat: repeatCommand(named), ...own }];
-  });
+  const failed = outcomes.flatMap((outcome) =>
+    outcome.status === "failed"
+      ? [failedScenarioRun(scenario, outcome.cell, outcome.error, repeatCommand)]
+      : [],
+  );
   const { rows, comparison } = summarise(policies, replications);
-  const { name, seed, warmUpUs, horizonUs } = study.model;
+  const { name, seed, warmUpUs, horizonUs } = scenario.model;
   return {
-    study: { name, seed, policies, replications: study.replications, warmUpUs, horizonUs },
+    study: { name, seed, policies, replications: scenario.replications, warmUpUs, horizonUs },
     outcomes,
     replications,
     failed,
@@ -113,18 +152,24 @@ export function resultOf<Run extends RunFigures>(
   };
 }
 
-/** Whether the first place that the error's stack names is in the file. */
+export function failedScenarioRun(
+  { policies, model }: StudyModel,
+  { policyIndex, replication }: RunIndex,
+  error: string,
+  repeatCommand: (run: NamedRun) => string,
+): FailedScenarioRun {
+  const { name = `policy ${policyIndex}`, file } = policies[policyIndex] ?? {};
+  const named = { policy: name, replication, seed: model.seed };
+  const isUsersError = file !== undefined && isThrownIn(file, error);
+  return { ...named, error, repeat: repeatCommand(named), ...(isUsersError && { policyFile: file }) };
+}
+
+/** Whether the top frame of the stack is in the file. */
 function isThrownIn(file: string, stack: string): boolean {
-  const place = stack.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
-  return place.includes(file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1));
+  const frame = stack.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
+  return frame.includes(file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1));
 }
 
-/** The cell's names. */
-export function nameCell(study: StudyModel, cell: Cell): NamedCell {
-  const policy = study.policies[cell.policyIndex]?.name ?? `policy ${cell.policyIndex}`;
-  return { policy, replication: cell.replication, seed: study.model.seed };
-}
-
-function describeCell({ policy, replication, seed }: NamedCell): string {
+function describeRun({ policy, replication, seed }: NamedRun): string {
   return `policy "${policy}", replication ${replication}, seed "${seed}"`;
 }

@@ -1,117 +1,55 @@
-/**
- * Runs the cells of a study over worker threads. The outcome does not depend on their number, nor on who finishes
- * first; a worker that dies takes its cell with it and nothing else.
- */
-
+/** Runs jobs on worker threads. If a worker dies, only its current job fails, and a new worker takes its place. */
 import { Worker } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
-import type { Replication } from "../../base/metrics/replication.js";
 import { builtFile } from "../../base/package-files.js";
-import type { StudyModel } from "../../cluster/model.js";
 import { endIdle, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
 import { type JobKinds, JobQueue } from "./job-queue.js";
-import { type Cell, runOrder } from "./plan.js";
 import {
-  type CellAnswer,
-  type CellOrder,
   errorText,
+  type JobReply,
+  type JobRequest,
+  jobFunction,
+  type SharedData,
   type TaskModule,
-  type WorkerStart,
 } from "./worker-messages.js";
 
-/** What became of a cell. `skipped`: the study was stopped before it was finished. */
-export type CellOutcome<Run = Replication> =
-  | { readonly status: "done"; readonly cell: Cell; readonly replication: Run }
-  | { readonly status: "failed"; readonly cell: Cell; readonly error: string }
-  | { readonly status: "skipped"; readonly cell: Cell };
-
-export interface PoolOptions<Run = Replication> {
-  /** Worker threads; 0 runs the cells in this thread, one after the other. */
+export interface PoolOptions {
+  /** The number of worker threads. With 0, the jobs run one after another in this thread. */
   readonly workers: number;
-  /** Once aborted, no further cell is begun, and those under way in workers are given up. */
+  /** After an abort no job starts, and the jobs that workers are running are abandoned. */
   readonly signal?: AbortSignal;
-  /** Called as each cell ends, in whatever order they do. */
-  readonly onOutcome?: (outcome: CellOutcome<Run>) => void;
-  /** Module that exports `runCell` (a file: URL); the simulation by default. */
-  readonly task?: string;
-  /** Heap of each worker in MiB; Node's default if absent. */
+  /** The heap limit of each worker. The default is that of Node.js. */
   readonly workerHeapMiB?: number;
 }
 
-/** What became of a job of {@link runJobs}. */
 export type JobOutcome<Result> =
   | { readonly status: "done"; readonly result: Result }
   | { readonly status: "failed"; readonly error: string }
   | { readonly status: "skipped" };
 
-/** Runs every cell; the outcomes stand in the order of `cells`. Never rejects because of a cell. */
-export function runCells(
-  study: StudyModel,
-  cells: readonly Cell[],
-  options: PoolOptions,
-): Promise<CellOutcome[]> {
-  return runCellsInto((run) => run, study, cells, options);
-}
-
-/** {@link runCells}, with what `keep` makes of each run as soon as that ends. Where it throws, the cell has failed. */
-export async function runCellsInto<Run>(
-  keep: (run: Replication, cell: Cell) => Run,
-  study: StudyModel,
-  cells: readonly Cell[],
-  options: PoolOptions<Run>,
-): Promise<CellOutcome<Run>[]> {
-  const outcomes = cells.map((cell): CellOutcome<Run> => ({ status: "skipped", cell }));
-  const kept = (run: Replication, cell: Cell): CellOutcome<Run> => {
-    try {
-      return { status: "done", cell, replication: keep(run, cell) };
-    } catch (error) {
-      return { status: "failed", cell, error: errorText(error) };
-    }
-  };
-  const jobs: JobSet<StudyModel, Cell, Replication> = {
-    common: study,
-    jobs: cells,
-    order: runOrder(cells),
-    kinds: { count: study.policies.length, of: (index) => (cells[index] as Cell).policyIndex },
-    endsWorkers: study.policies.some(({ file }) => file !== undefined),
-    ...(options.task === undefined
-      ? { task: RUN_CELL_FILE, load: () => import("./run-cell.js") }
-      : { task: options.task }),
-    onOutcome: (index, outcome) => {
-      const cell = cells[index] as Cell;
-      const told = outcome.status === "done" ? kept(outcome.result, cell) : { ...outcome, cell };
-      outcomes[index] = told;
-      options.onOutcome?.(told);
-    },
-  };
-  await runJobs(jobs, options);
-  return outcomes;
-}
-
-/** Jobs for the pool: plain data, as is `common`, which a job is given besides its own. */
+/** Jobs and their shared data must be plain data. A function in their place is called when the job starts. */
 export interface JobSet<Common, Job, Result> {
-  /** A function says it for each job as that is handed out; a worker is sent a copy only where it is another object than its last. */
+  /** A worker receives a copy only if this is a different object from the one it received last. */
   readonly common: Common | ((index: number) => Common);
-  /** A function makes each job when it is handed out, so that large ones need not all be there at once. */
   readonly jobs: readonly Job[] | ((index: number) => Job);
-  /** Indices of the jobs in the order in which they are handed out. */
+  /** The indices of the jobs in the order in which they start. */
   readonly order: readonly number[];
-  /** Where given, a worker keeps to few kinds, and for that may go a little ahead of the order. */
+  /** If given, each worker stays with a few kinds of job, and may run slightly ahead of `order` to do so. */
   readonly kinds?: JobKinds;
-  /** A module that exports `runCell(common, job)`: a file: URL. */
-  readonly task: string;
-  /** They go on to no other jobs: what a user's file imports may remember these. */
-  readonly endsWorkers?: boolean;
-  /** Loads it in this thread; by default by the URL. */
+  /** The file: URL of a {@link TaskModule}. The default is task.ts, the simulation. */
+  readonly task?: string;
+  /** Loads the task when there are no workers. The default imports `task`. */
   readonly load?: () => Promise<TaskModule<Common, Job, Result>>;
-  /** Called as each job ends, in whatever order they do; not for those that were skipped. */
+  /** Terminates the workers afterwards, even within `keepingWorkers`. */
+  readonly endsWorkers?: boolean;
+  /** Called as each job ends. It is not called for skipped jobs. */
   readonly onOutcome: (index: number, outcome: JobOutcome<Result>) => void;
 }
 
-/** Runs every job. Never rejects because of a job. */
+/** Runs every job. A failed job is reported to `onOutcome`. If a function of `set` throws, all jobs stop and this rejects. */
 export async function runJobs<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  options: Pick<PoolOptions, "workers" | "signal" | "workerHeapMiB">,
+  options: PoolOptions,
 ): Promise<void> {
   assert(
     Number.isInteger(options.workers) && options.workers >= 0,
@@ -121,19 +59,19 @@ export async function runJobs<Common, Job, Result>(
   else await runInWorkers(set, options);
 }
 
-/** Says how many cells there will be at least; it may be said again when more is known. */
-export type ExpectCells = (cells: number) => void;
+/** Announces a lower bound for the number of runs. It can be called again when more is known. */
+export type ExpectRuns = (runs: number) => void;
 
-/** Lets workers load the simulation while `work` still prepares the study that it gives to the pool. Those that got no cell end with it. */
+/** Lets workers load the simulator while `work` is still reading its input. Workers that get no job end with `work`. */
 export async function withEarlyWorkers<Result>(
-  { workers, workerHeapMiB }: Pick<PoolOptions, "workers" | "workerHeapMiB">,
-  work: (expect: ExpectCells) => Promise<Result>,
+  { workers, workerHeapMiB }: PoolOptions,
+  work: (expectRuns: ExpectRuns) => Promise<Result>,
 ): Promise<Result> {
   const early: Worker[] = [];
   try {
-    return await work((cells) => {
-      while (early.length < Math.min(workers, cells)) {
-        const worker = newWorker(workerFile(RUN_CELL_FILE).href, workerHeapMiB);
+    return await work((runs) => {
+      while (early.length < Math.min(workers, runs)) {
+        const worker = newWorker(workerHeapMiB, simulationTask());
         leaveIdle(worker, workerHeapMiB);
         early.push(worker);
       }
@@ -143,71 +81,86 @@ export async function withEarlyWorkers<Result>(
   }
 }
 
-const RUN_CELL_FILE = "run-cell.js";
-
-function orderOf<Common, Job, Result>({ jobs }: JobSet<Common, Job, Result>, index: number): CellOrder<Job> {
-  return { index, cell: typeof jobs === "function" ? jobs(index) : (jobs[index] as Job) };
+function jobOf<Common, Job, Result>({ jobs }: JobSet<Common, Job, Result>, index: number): Job {
+  return typeof jobs === "function" ? jobs(index) : (jobs[index] as Job);
 }
 
 function commonOf<Common, Job, Result>({ common }: JobSet<Common, Job, Result>, index: number): Common {
   return typeof common === "function" ? (common as (index: number) => Common)(index) : common;
 }
 
-type WorkerOptions = Pick<PoolOptions, "workers" | "signal" | "workerHeapMiB">;
-
 async function runInline<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  options: WorkerOptions,
+  { signal }: PoolOptions,
 ): Promise<void> {
-  const { runCell } = await (set.load?.() ?? (import(set.task) as Promise<TaskModule<Common, Job, Result>>));
-  for (const next of set.order) {
-    // A turn of the event loop between cells, so that a signal can come through.
+  const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : import(set.task));
+  const runJob = jobFunction<Common, Job, Result>(await task);
+  for (const index of set.order) {
+    // Yields to the event loop between jobs, so that a signal can be handled.
     await new Promise((resolve) => setImmediate(resolve));
-    if (options.signal?.aborted) return;
-    const common = commonOf(set, next);
-    const { index, cell } = orderOf(set, next);
+    if (signal?.aborted) return;
+    const [common, job] = [commonOf(set, index), jobOf(set, index)];
+    let outcome: JobOutcome<Result>;
     try {
-      set.onOutcome(index, { status: "done", result: await runCell(common, cell) });
+      outcome = { status: "done", result: await runJob(common, job) };
     } catch (error) {
-      set.onOutcome(index, { status: "failed", error: errorText(error) });
+      outcome = { status: "failed", error: errorText(error) };
     }
+    set.onOutcome(index, outcome);
   }
+}
+
+/** What a worker needs from the pool. A lane is a sequence of workers: when one dies, the next one continues. */
+interface Lane {
+  takeJob(): number | undefined;
+  /** The functions that terminate each running worker. */
+  readonly stops: Set<() => void>;
+  /** Runs `action`. If it throws, every lane stops. */
+  guard(action: () => void): void;
 }
 
 async function runInWorkers<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  options: WorkerOptions,
+  { workers, signal, workerHeapMiB }: PoolOptions,
 ): Promise<void> {
-  const lanes = Math.min(options.workers, set.order.length);
-  const queue = new JobQueue(set.order, lanes, set.kinds);
+  const laneCount = Math.min(workers, set.order.length);
+  const queue = new JobQueue(set.order, laneCount, set.kinds);
   const stops = new Set<() => void>();
+  const errors: unknown[] = [];
   const stopAll = (): void => {
     for (const stop of stops) stop();
   };
-  options.signal?.addEventListener("abort", stopAll, { once: true });
-  // A lane is one worker at a time: when it dies, the lane goes on with a new one.
-  const runLane = async (lane: number): Promise<void> => {
-    const take = (): number | undefined => queue.take(lane);
-    while (!queue.isEmpty && !options.signal?.aborted) await runWorker(set, take, options, stops);
+  const guard = (action: () => void): void => {
+    try {
+      action();
+    } catch (error) {
+      errors.push(error);
+      stopAll();
+    }
   };
-  await Promise.all(Array.from({ length: lanes }, (_, lane) => runLane(lane)));
-  options.signal?.removeEventListener("abort", stopAll);
+  const runLane = async (index: number): Promise<void> => {
+    const lane: Lane = { takeJob: () => queue.take(index), stops, guard };
+    while (!queue.isEmpty && !signal?.aborted && errors.length === 0)
+      await runWorker(set, lane, workerHeapMiB);
+  };
+  signal?.addEventListener("abort", stopAll, { once: true });
+  await Promise.all(Array.from({ length: laneCount }, (_, index) => runLane(index)));
+  signal?.removeEventListener("abort", stopAll);
+  if (errors.length > 0) throw errors[0];
 }
 
-/** Feeds one worker until there is no job to `take`, the jobs are stopped (by `stops`), or the worker has died. */
+/** Gives jobs to one worker until none is left, the jobs are stopped, or the worker dies. */
 function runWorker<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  take: () => number | undefined,
-  options: WorkerOptions,
-  stops: Set<() => void>,
+  { takeJob, stops, guard }: Lane,
+  heapMiB: number | undefined,
 ): Promise<void> {
   return new Promise((resolve) => {
-    const heap = options.workerHeapMiB;
-    const task = set.task === RUN_CELL_FILE ? workerFile(RUN_CELL_FILE).href : set.task;
-    const worker = takeWorker(heap) ?? newWorker(task, heap);
-    let sent: WorkerStart<Common> | undefined;
+    const task = set.task ?? simulationTask();
+    const worker = takeWorker(heapMiB) ?? newWorker(heapMiB);
+    let sent: SharedData<Common> | undefined;
     let current: number | undefined;
-    let death: string | undefined;
+    let causeOfDeath: string | undefined;
     const stop = (): void => {
       current = undefined;
       void worker.terminate();
@@ -216,65 +169,64 @@ function runWorker<Common, Job, Result>(
       stops.delete(stop);
       resolve();
     };
-    const next = (): void => {
-      const index = take();
+    const startNextJob = (): void => {
+      const index = takeJob();
       if (index === undefined) {
-        if (set.endsWorkers !== true && keepWorker(worker, heap)) end();
+        if (set.endsWorkers !== true && keepWorker(worker, heapMiB)) end();
         else stop();
         return;
       }
-      const study = commonOf(set, index);
-      if (sent === undefined || sent.study !== study) {
-        sent = { study, task };
+      const common = commonOf(set, index);
+      if (sent === undefined || sent.common !== common) {
+        sent = { common, task };
         worker.postMessage(sent);
       }
-      const order = orderOf(set, index);
-      current = order.index;
-      worker.postMessage(order);
+      const request: JobRequest<Job> = { index, job: jobOf(set, index) };
+      current = index;
+      worker.postMessage(request);
     };
+    const report = (index: number, outcome: JobOutcome<Result>): void =>
+      guard(() => set.onOutcome(index, outcome));
     stops.add(stop);
-    worker.on("message", (answer: CellAnswer<Result>) => {
-      // An answer that comes after the study was stopped is dropped: its cell counts as given up.
+    worker.on("message", (reply: JobReply<Result>) => {
+      // A reply that arrives after the jobs were stopped is dropped, and its job counts as skipped.
       if (current === undefined) return;
-      if ("error" in answer) {
-        // What an exception has left behind is unknown: the lane goes on with a fresh worker.
-        set.onOutcome(answer.index, { status: "failed", error: answer.error });
+      if ("error" in reply) {
+        report(reply.index, { status: "failed", error: reply.error });
+        // An exception may have left the worker in any state, so the lane continues with a new one.
         stop();
       } else {
-        // First, so that the worker does not wait while its result is written or shown.
-        next();
-        set.onOutcome(answer.index, { status: "done", result: answer.replication });
+        // The next job goes out first, so that the worker does not wait while its result is stored.
+        guard(startNextJob);
+        report(reply.index, { status: "done", result: reply.result });
       }
     });
     worker.on("error", (error) => {
-      death = errorText(error);
+      causeOfDeath = errorText(error);
     });
     worker.on("messageerror", (error) => {
-      death = errorText(error);
+      causeOfDeath = errorText(error);
       void worker.terminate();
     });
     worker.on("exit", (code) => {
-      if (current !== undefined) {
-        const error = death ?? `the worker thread exited with code ${code}`;
-        set.onOutcome(current, { status: "failed", error });
-      }
+      const error = causeOfDeath ?? `the worker thread exited with code ${code}`;
+      if (current !== undefined) report(current, { status: "failed", error });
       end();
     });
-    next();
+    guard(startNextJob);
   });
 }
 
-/** It loads the task at once; what the jobs have in common comes with the first of them. */
-function newWorker(task: string, heapMiB: number | undefined): Worker {
-  return new Worker(workerFile("worker.js"), {
-    workerData: task,
-    // The parent's loaders and inspectors are not the worker's business.
+function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker {
+  return new Worker(builtFile("workers/worker.js"), {
+    workerData: taskToPreload,
+    // The worker must not inherit the parent's loaders and inspector.
     execArgv: [],
     ...(heapMiB === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: heapMiB } }),
   });
 }
 
-/** The bundle of a module in this folder. Worker threads load JavaScript only, so tests use the bundles too. */
-export function workerFile(name: string): URL {
-  return builtFile(`workers/${name}`);
+/** Worker threads load JavaScript only, so they use the bundle even when the tests run from source. */
+function simulationTask(): string {
+  return builtFile("workers/task.js").href;
 }

@@ -1,40 +1,43 @@
-/** What the pool and its workers say to each other, and what a task module offers. Plain data only. */
+/** The messages between the pool and its workers, and the interface of the module that a worker runs. */
 import { inspect } from "node:util";
-import type { Replication } from "../../base/metrics/replication.js";
-import type { StudyModel } from "../../cluster/model.js";
-import type { Cell } from "./plan.js";
+import { present } from "../../base/assert.js";
 
-/** Sent to a worker before its first job, and again where its jobs begin to have something else in common. */
-export interface WorkerStart<Study = StudyModel> {
-  readonly study: Study;
-  /** Where the task module is (a file: URL). */
+/** Sent before a worker's first job, and again whenever the jobs' shared data changes. */
+export interface SharedData<Common> {
+  readonly common: Common;
+  /** The file: URL of the task module. */
   readonly task: string;
 }
 
-/** Pool to worker: run this cell. Worker to pool: its result, or the error that ended it. */
-export interface CellOrder<Job = Cell> {
+export interface JobRequest<Job> {
   readonly index: number;
-  readonly cell: Job;
+  readonly job: Job;
 }
 
-export type CellAnswer<Result = Replication> =
-  | { readonly index: number; readonly replication: Result }
+export type JobReply<Result> =
+  | { readonly index: number; readonly result: Result }
   | { readonly index: number; readonly error: string };
 
-/** Runs one cell. The same cell of the same study gives the same result wherever and whenever it runs. */
-export type RunCell<Study = StudyModel, Job = Cell, Result = Replication> = (
-  study: Study,
-  cell: Job,
-) => Promise<Result>;
+/** Runs one job. The same arguments give the same result in any thread. */
+export type RunJob<Common, Job, Result> = (common: Common, job: Job) => Promise<Result>;
 
-/** A module that a worker can load. */
-export interface TaskModule<Study = StudyModel, Job = Cell, Result = Replication> {
-  readonly runCell: RunCell<Study, Job, Result>;
+export interface TaskModule<Common, Job, Result> {
+  readonly runJob?: RunJob<Common, Job, Result>;
+  /** The name of `runJob` in version 0.1. */
+  readonly runCell?: RunJob<Common, Job, Result>;
+  /** Loads what the jobs will probably need. */
+  readonly preload?: () => Promise<unknown>;
 }
 
-/** An error as text: with its stack, which is what a bug report needs. */
+export function jobFunction<Common, Job, Result>(
+  task: TaskModule<Common, Job, Result>,
+): RunJob<Common, Job, Result> {
+  return present(task.runJob ?? task.runCell, "a task module exports runJob");
+}
+
+/** Formats an error with its stack, which a bug report needs. */
 export function errorText(error: unknown): string {
   if (error instanceof Error) return error.stack ?? `${error.name}: ${error.message}`;
-  // Anything can be thrown, and errors of another thread may have lost their class on the way.
+  // Any value can be thrown, and an error from another thread may have lost its class.
   return typeof error === "string" ? error : inspect(error);
 }

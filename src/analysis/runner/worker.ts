@@ -1,32 +1,38 @@
-/** A worker thread of the pool: takes cells one after the other until it is ended. */
+/** A worker thread of the pool. It runs one job after another until it is terminated. */
 import { parentPort, workerData } from "node:worker_threads";
 import { present } from "../../base/assert.js";
 import {
-  type CellAnswer,
-  type CellOrder,
   errorText,
+  type JobReply,
+  type JobRequest,
+  jobFunction,
+  type SharedData,
   type TaskModule,
-  type WorkerStart,
 } from "./worker-messages.js";
 
 const pool = present(parentPort, "worker.js runs in a worker thread only");
-// What the jobs are is between who gave them and the task: the worker only carries them.
-let start: WorkerStart<unknown> = { study: undefined, task: workerData as string };
-// Now, since a worker may be started ahead of its cells. A task that cannot be loaded fails each of them, below.
-import(start.task).catch(() => undefined);
+const loadTask = (url: string): Promise<TaskModule<unknown, unknown, unknown>> => import(url);
+let shared: SharedData<unknown> | undefined;
 
-pool.on("message", async (message: CellOrder<unknown> | WorkerStart<unknown>) => {
+// A worker that starts ahead of its jobs is given a task to preload. If that fails, each job reports the error below.
+if (typeof workerData === "string") {
+  loadTask(workerData)
+    .then((task) => task.preload?.())
+    .catch(() => undefined);
+}
+
+pool.on("message", async (message: JobRequest<unknown> | SharedData<unknown>) => {
   if ("task" in message) {
-    start = message;
+    shared = message;
     return;
   }
-  const { index, cell } = message;
-  const post = (answer: CellAnswer<unknown>): void => pool.postMessage(answer);
+  const { index, job } = message;
+  const reply = (answer: JobReply<unknown>): void => pool.postMessage(answer);
   try {
-    const { runCell } = (await import(start.task)) as TaskModule<unknown, unknown, unknown>;
-    post({ index, replication: await runCell(start.study, cell) });
+    const { task, common } = present(shared, "the shared data arrives before the first job");
+    reply({ index, result: await jobFunction(await loadTask(task))(common, job) });
   } catch (error) {
-    // The task's own error, or a result that cannot be sent to another thread.
-    post({ index, error: errorText(error) });
+    // Either the task threw, or its result cannot be sent to another thread.
+    reply({ index, error: errorText(error) });
   }
 });

@@ -3,8 +3,8 @@
  * first policy, and the first variant under the same policy.
  */
 import type { MetricValue } from "../../base/metrics/replication.js";
-import type { MetricName, StudyPlan } from "../runner/study-plan.js";
-import { placesOf } from "../runner/study-plan.js";
+import type { MetricName, StudyPlan } from "../experiments/study-plan.js";
+import { valueIndicesOf } from "../experiments/study-plan.js";
 import { differenceProbability } from "./sign-flips.js";
 import { CONFIDENCE, holmCorrected } from "./statistics.js";
 import {
@@ -161,7 +161,7 @@ function tornadoOf(
   primary: readonly VariantComparison[],
   all: readonly VariantComparison[],
 ): TornadoRow[] {
-  const places = placesOf(plan);
+  const places = valueIndicesOf(plan);
   const rows = [...primary, ...plan.also.flatMap((name) => all.filter((row) => isOf(name, row)))].flatMap(
     (comparison): TornadoRow[] => {
       const { variant, baselineVariant, policy } = comparison;

@@ -1,8 +1,7 @@
-/** `seatrial compare`: several policies on the same arrivals and the same failures. */
+/** `seatrial compare`: several policies on the same arrivals and failures, or several layouts under each failure. */
 import type { Command } from "commander";
 import { withEarlyWorkers } from "../../analysis/runner/pool.js";
-import type { CompareOptions } from "./compare-files.js";
-import { addRunOptions, collect, poolOf, wholeNumber } from "./options.js";
+import { addRunOptions, collect, poolOf, type RunOptions, wholeNumber } from "./options.js";
 import type { Run } from "./program.js";
 import type { Terminal } from "./terminal.js";
 
@@ -13,43 +12,59 @@ Examples:
   seatrial compare scenario.yaml --policy default --policy ./mine.ts --policy ./scheduler.yaml
   seatrial compare scenario.yaml --policy default --policy BestFit --first-difference
   seatrial compare scenario.yaml --replications 30 --out results/thirty
+  seatrial compare scenario.yaml --replications 500 --resume      continue after it was stopped or killed
   seatrial compare layouts                                        every shipped layout under each of its failures
-  seatrial compare one-zone.yaml three-zones.yaml                 the same for files of yours`;
+  seatrial compare one-zone.yaml three-zones.yaml                 the same for your own files`;
+
+interface Options extends RunOptions {
+  /** The replication in which to look for the first difference. */
+  readonly firstDifference?: number;
+}
 
 export function addCompareCommand(program: Command, run: Run): void {
   const command = program
     .command("compare")
-    .summary("simulate a scenario under several policies, side by side")
+    .summary("compare policies on one scenario, or compare layouts")
     .description(
-      "Simulates a scenario under all its policies (or those named) on the same arrivals and failures, prints them side by side with paired differences to the first, writes CSV files.",
+      "Simulates a scenario under all its policies (or those named) with the same arrivals and failures. Prints them side by side with paired differences from the first, and writes CSV files.",
     )
     .argument(
       "<file...>",
-      "scenario file, a folder with one, or the name of a shipped one; several, or a folder of them: layouts side by side",
+      "a scenario: a file, a folder with scenario.yaml, or a shipped name; several, or a folder of them, are compared as layouts",
     )
     .option(
       "--policy <policy>",
-      "a policy of the scenario or the shelf, a .ts or .js file, or a .yaml configuration; can be repeated, the first is the baseline",
+      "a policy of the scenario, a built-in policy, a .ts or .js file, or a .yaml scheduler configuration; repeatable, the first is the baseline",
       collect,
     );
   addRunOptions(command)
+    .option(
+      "--objectives",
+      "with layouts: evaluate each scenario's objectives under each failure, and exit with 1 if one is missed",
+    )
     .addOption(
       wholeNumber(
         "--first-difference [n]",
-        "only the first pod that two policies place differently in one replication, and why",
+        "only show the first pod that two policies place differently in replication n, and why",
         0,
       ).preset("0"),
     )
     .addHelpText("after", EXAMPLES)
-    .action((written: string[], options: CompareOptions) =>
-      run((terminal) => compare(written, options, terminal)),
-    );
+    .action((files: string[], options: Options) => run((terminal) => compare(files, options, terminal)));
 }
 
-/** What reads the files is loaded only now, while the first worker loads the simulation. */
-function compare(written: string[], options: CompareOptions, terminal: Terminal): Promise<number> {
-  return withEarlyWorkers(poolOf(options), async (expect) => {
-    if (options.firstDifference === undefined) expect(1);
-    return (await import("./compare-files.js")).compareFiles(written, options, terminal, expect);
+/** The modules that read the files are imported late, while the first worker is loading the simulator. */
+async function compare(files: string[], options: Options, terminal: Terminal): Promise<number> {
+  if (options.firstDifference !== undefined) {
+    const { showDivergence } = await import("./first-difference.js");
+    return showDivergence(files, options, options.firstDifference, terminal);
+  }
+  return withEarlyWorkers(poolOf(options), async (expectRuns) => {
+    expectRuns(1);
+    const [{ openComparison }, { runAndShow }] = await Promise.all([
+      import("../../analysis/experiments/open.js"),
+      import("./experiment.js"),
+    ]);
+    return runAndShow(await openComparison(files, { ...options, expectRuns }), options, terminal);
   });
 }

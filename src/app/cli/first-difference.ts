@@ -1,25 +1,29 @@
 /** `seatrial compare --first-difference`: the first pod that two policies place differently, and why. */
 
 import { BadInput } from "../../analysis/input/bad-input.js";
+import { userFiles } from "../../analysis/input/files.js";
 import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
+import { layoutFiles } from "../../analysis/input/shipped.js";
 import { firstDivergence } from "../../analysis/search/divergence.js";
 import { divergenceLines } from "../../report/terminal/divergence.js";
 import { EXIT } from "./exit.js";
 import type { RunOptions } from "./options.js";
 import type { Terminal } from "./terminal.js";
 
-/** Looks in one replication of the first two policies, and returns the exit code. */
+/** Compares the first two policies in one replication and returns the exit code. */
 export async function showDivergence(
-  file: string,
+  names: readonly string[],
   options: RunOptions,
   replication: number,
   terminal: Terminal,
 ): Promise<number> {
+  const [file = "", second] = layoutFiles(names, userFiles());
+  if (second !== undefined) throw new BadInput(["--first-difference: expected one scenario, got several"]);
   const { study } = await compileStudy(await openScenario(file, options, "all"), options.nodes);
-  const names = study.policies.map(({ name }) => name).slice(0, 2);
-  if (names.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
+  const policies = study.policies.map(({ name }) => name).slice(0, 2);
+  if (policies.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
   const found = await firstDivergence(study, replication);
   if (options.json === true) terminal.out(JSON.stringify(found ?? null, undefined, 2));
-  else terminal.out(divergenceLines(found, names).join("\n"));
+  else terminal.out(divergenceLines(found, policies).join("\n"));
   return EXIT.fine;
 }

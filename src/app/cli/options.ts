@@ -1,40 +1,36 @@
 /** Options that several commands share, read strictly. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import type { ExperimentInputOptions, ScenarioOptions } from "../../analysis/input/options.js";
 import type { PoolOptions } from "../../analysis/runner/pool.js";
+import { parseShard, type Shard } from "../../analysis/runner/runs.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../../base/units/time.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 
-/** What `run`, `compare` and `plan` understand. */
-export interface StudyOptions {
-  readonly policy?: readonly string[];
-  readonly seed?: string;
-  readonly replications?: number;
-  readonly horizon?: Micros;
-  readonly warmUp?: Micros;
-  readonly traces?: string;
+export interface WorkerOptions {
   readonly workers: number;
   readonly heap?: number;
-  readonly check?: boolean;
-  readonly referenceScan?: boolean;
+}
+
+export interface OutputOptions {
   readonly out?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
+  /** Prints every table instead of the summary alone. */
+  readonly details?: boolean;
 }
 
-/** What `run` and `compare` understand besides. */
-export interface RunOptions extends StudyOptions {
-  /** In the order given, each pool once. */
-  readonly nodes?: readonly NodePoolCount[];
-  /** Only this replication. */
-  readonly replication?: number;
-  /** The replication whose timeline is written. */
-  readonly events?: number;
-  /** Everything that can be printed, not the answer alone. */
-  readonly details?: boolean;
-  /** Of a study: this one alone, as a scenario. */
-  readonly variant?: number;
+/** The options of every command that simulates a scenario. */
+export interface StudyOptions extends ScenarioOptions, WorkerOptions, OutputOptions {}
+
+/** The options of every command that runs an experiment. */
+export interface ExecutionOptions extends WorkerOptions, OutputOptions {
+  readonly resume?: boolean;
+  readonly shard?: Shard;
 }
+
+/** The options of `run` and `compare`. */
+export interface RunOptions extends ExperimentInputOptions, ExecutionOptions {}
 
 /** Adds the options of every command that simulates. */
 export function addStudyOptions(command: Command): Command {
@@ -63,18 +59,22 @@ export function addWorkerOptions(command: Command): Command {
     .addOption(wholeNumber("--heap <MiB>", "memory of each worker thread", 16));
 }
 
-/** `--workers` and `--heap` in the pool's words. */
-export function poolOf({
-  workers,
-  heap,
-}: Pick<StudyOptions, "workers" | "heap">): Pick<PoolOptions, "workers" | "workerHeapMiB"> {
+/** Converts `--workers` and `--heap` to the options of the pool. */
+export function poolOf({ workers, heap }: WorkerOptions): PoolOptions {
   return { workers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
 }
 
-/** Adds what belongs to `run` and `compare`. */
+/** Adds the options of every command that runs an experiment. */
+export function addExecutionOptions(command: Command): Command {
+  return command
+    .option("--out <dir>", "folder for the results (default: results/NAME)")
+    .option("--resume", "keep the runs that finished before the same command was stopped or killed")
+    .option("--shard <i/n>", "run only the i-th of n shards; seatrial merge combines them", shard);
+}
+
+/** Adds the options of `run` and `compare`. */
 export function addRunOptions(command: Command): Command {
-  return addStudyOptions(command)
-    .option("--out <dir>", "folder of the results (default: results/NAME)")
+  return addExecutionOptions(addStudyOptions(command))
     .option(
       "--details",
       "print all figures by policy, their differences, the stages and the course of the run",
@@ -103,6 +103,13 @@ export function positiveDuration(text: string): Micros {
   const span = duration(text);
   if (span === 0) throw new InvalidArgumentError("Expected a duration above 0.");
   return span;
+}
+
+function shard(text: string): Shard {
+  const parsed = parseShard(text);
+  if (parsed === undefined)
+    throw new InvalidArgumentError("Expected a shard and the number of shards, such as 2/8.");
+  return parsed;
 }
 
 function duration(text: string): Micros {

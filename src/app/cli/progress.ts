@@ -1,25 +1,24 @@
-/** How far a study is, on a terminal. */
-import type { Progress } from "../../analysis/runner/experiment.js";
+/** The progress line on a terminal. */
 import { formatDuration, MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Terminal } from "./terminal.js";
 
-/** Shows runs done, time gone and time left; `head` says what is under way. */
+/** Returns a function that shows the finished runs, the elapsed time and the remaining time after `label`. */
 export function progressLine(
   terminal: Terminal,
-  head: string,
-): (progress: Pick<Progress, "finished" | "total">) => void {
+  label: string,
+): (progress: { readonly finished: number; readonly total: number; readonly resumed?: number }) => void {
   const startedMs = Date.now();
-  terminal.status(`${head}: simulating …`);
-  return ({ finished, total }) => {
+  terminal.status(`${label}: simulating …`);
+  return ({ finished, total, resumed = 0 }) => {
     if (finished === total) return terminal.status("");
-    const goneMs = Date.now() - startedMs;
-    const leftMs = (goneMs / finished) * (total - finished);
+    const elapsedMs = Date.now() - startedMs;
+    const remainingMs = (elapsedMs / (finished - resumed)) * (total - finished);
     terminal.status(
-      `${head}: ${finished} of ${total} runs, ${span(goneMs)} gone, about ${span(leftMs)} left`,
+      `${label}: ${finished} of ${total} runs, ${formatMs(elapsedMs)} elapsed, about ${formatMs(remainingMs)} left`,
     );
   };
 }
 
-function span(ms: number): string {
+function formatMs(ms: number): string {
   return formatDuration(Math.round((ms * MILLISECOND) / SECOND) * SECOND);
 }

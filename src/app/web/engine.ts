@@ -1,14 +1,14 @@
 /** The simulator as a Web Worker: reads files, runs scenarios, and lends the same script to the workers of its pool. */
 
 import { BadInput } from "../../analysis/input/bad-input.js";
-import { runCell } from "../../analysis/runner/run-cell.js";
+import type { Simulation } from "../../analysis/runner/task.js";
 import { errorText } from "../../analysis/runner/worker-messages.js";
-import type { StudyModel } from "../../cluster/model.js";
+import { present } from "../../base/assert.js";
 import { believeNode, explainMoment } from "./looks.js";
 import type { EngineReply, EngineRequest } from "./messages.js";
 import { openFiles } from "./open.js";
 import { runFolder } from "./run.js";
-import { type PoolMessage, setWorkerScript } from "./shims/pool.js";
+import { outcomeOf, type PoolMessage, setWorkerScript } from "./shims/pool.js";
 
 /** The first message of the page: this script, for more workers. */
 export interface ScriptMessage {
@@ -24,30 +24,23 @@ interface WorkerScope {
 
 const scope = self as unknown as WorkerScope;
 const reply = (message: EngineReply): void => scope.postMessage(message);
-let study: StudyModel | undefined;
+let simulation: Simulation | undefined;
 
 scope.onmessage = async ({ data }) => {
   switch (data.kind) {
     case "script":
       return setWorkerScript(data.script);
-    case "study":
-      study = data.study;
+    case "simulation":
+      simulation = data.simulation;
       return;
-    case "cell":
-      return scope.postMessage(await answerCell(data.index, data.cell));
+    case "job":
+      return scope.postMessage(
+        await outcomeOf(present(simulation, "a simulation precedes its jobs"), data.run),
+      );
     default:
       return reply(await answer(data));
   }
 };
-
-async function answerCell(index: number, cell: Parameters<typeof runCell>[1]) {
-  try {
-    if (study === undefined) throw new Error("a cell came before its study");
-    return { index, replication: await runCell(study, cell) };
-  } catch (error) {
-    return { index, error: errorText(error) };
-  }
-}
 
 /** More workers than this do not help a study of some replications. */
 const WORKERS_MAX = 8;

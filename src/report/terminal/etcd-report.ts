@@ -1,5 +1,5 @@
 /** What `etcd` prints about a study: the question, then its cells side by side, and outage against false elections. */
-import type { EtcdExperimentResult } from "../../analysis/runner/etcd-experiment.js";
+import type { EtcdExperimentResult } from "../../analysis/experiments/etcd.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import { counted, type TextTable, tableBlocks, tableLines } from "../../base/text-table.js";
 import { formatDuration, HOUR, SECOND } from "../../base/units/time.js";

@@ -1,8 +1,8 @@
 /** What `run` prints about a study: the declared metric by variant and policy, and what moves it most. */
 
-import type { StudyResults } from "../../analysis/results/study-tables.js";
-import type { StudyPlan } from "../../analysis/runner/study-plan.js";
-import { labelsOf } from "../../analysis/runner/study-plan.js";
+import type { StudyDetails } from "../../analysis/experiments/study.js";
+import type { StudyPlan } from "../../analysis/experiments/study-plan.js";
+import { labelsOf } from "../../analysis/experiments/study-plan.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import { counted, tableBlocks } from "../../base/text-table.js";
 import { listText } from "../words.js";
@@ -11,8 +11,13 @@ import { differenceText, figureText, NONE, SIGNIFICANT, shortest } from "./figur
 /** More rows are for the files. */
 const ROWS_MAX = 40;
 
-export function studyLines(plan: StudyPlan, results: StudyResults, folder: string, width: number): string[] {
-  const { summary, files } = results;
+export function studyLines(
+  results: StudyDetails,
+  folder: string,
+  files: readonly string[],
+  width: number,
+): string[] {
+  const { head: plan, summary } = results;
   const tornado = plan.axes.length === 0 ? [] : tornadoLines(plan, results, width);
   const sections = [
     [...headLines(plan, results), ...extremesLines(plan, results)],
@@ -26,18 +31,18 @@ export function studyLines(plan: StudyPlan, results: StudyResults, folder: strin
     .flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
 }
 
-function headLines(plan: StudyPlan, { cells }: StudyResults): string[] {
-  const variants = new Set(cells.map(({ variant }) => variant)).size;
+function headLines(plan: StudyPlan, { runs }: StudyDetails): string[] {
+  const variants = new Set(runs.map(({ variant }) => variant)).size;
   const counts = [
     counted(variants, "variant"),
     counted(plan.policies.length, "policy", "policies"),
-    counted(cells.length, "run"),
+    counted(runs.length, "run"),
   ];
   return [...(plan.question === "" ? [] : [plan.question]), `${plan.name}: ${counts.join(", ")}`];
 }
 
 /** Where the declared metric is lowest and where highest; those that look alike are named together. */
-function extremesLines(plan: StudyPlan, { summary }: StudyResults): string[] {
+function extremesLines(plan: StudyPlan, { summary }: StudyDetails): string[] {
   const rows = summary.rows.filter((row) => isOf(plan.primary, row));
   const labels = labelsOf(plan);
   const nameOf = ({ variant, policy }: VariantRow): string =>
@@ -65,7 +70,7 @@ function someOf(names: readonly string[]): string {
   return `${names.slice(0, NAMED_MAX).join(", ")} and ${names.length - NAMED_MAX} more`;
 }
 
-function primaryLines(plan: StudyPlan, { summary }: StudyResults, width: number): string[] {
+function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number): string[] {
   const labels = labelsOf(plan);
   const { primary, also } = plan;
   const own = summary.rows.filter((row) => isOf(primary, row));
@@ -124,7 +129,7 @@ function correctedText({ difference, significantCorrected, unit }: VariantCompar
   return differenceText({ ...difference, significant: significantCorrected }, unit).trimEnd();
 }
 
-function tornadoLines(plan: StudyPlan, { summary }: StudyResults, width: number): string[] {
+function tornadoLines(plan: StudyPlan, { summary }: StudyDetails, width: number): string[] {
   const metrics = [plan.primary, ...plan.also];
   const labels = labelsOf(plan);
   const rows = plan.policies.flatMap((policy) => {

@@ -9,6 +9,7 @@ import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
+import type { Objective } from "../objectives.js";
 import { collect, Once } from "../once.js";
 import { withSettings, writtenAt } from "../settings.js";
 import { addProblem, checkShape, type Place } from "../shape.js";
@@ -28,6 +29,7 @@ export interface EtcdStudyOverrides {
 export interface LoadedEtcdStudy {
   /** Undefined where a problem is an error. */
   readonly study?: EtcdStudyModel;
+  readonly objectives?: readonly Objective[];
   /** Errors and warnings. */
   readonly problems: Problems;
 }

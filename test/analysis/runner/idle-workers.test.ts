@@ -1,8 +1,9 @@
 import type { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { runScenario } from "../../../src/analysis/runner/experiment.js";
 import { keepingWorkers } from "../../../src/analysis/runner/idle-workers.js";
-import { planCells } from "../../../src/analysis/runner/plan.js";
-import { type PoolOptions, runCells, runJobs, withEarlyWorkers } from "../../../src/analysis/runner/pool.js";
+import { type PoolOptions, runJobs, withEarlyWorkers } from "../../../src/analysis/runner/pool.js";
+import { planRuns } from "../../../src/analysis/runner/runs.js";
 import { studyOf, TASK } from "./study.js";
 
 interface Answer {
@@ -44,7 +45,8 @@ describe("workers before and between sets of jobs", () => {
   });
 
   it("start once, and are given each set's own study and task", async () => {
-    const cells = (workers: number) => runCells(studyOf(["a"], 3), planCells(1, 3), { workers, task: TASK });
+    const cells = (workers: number) =>
+      runScenario(studyOf(["a"], 3), planRuns(1, 3), { workers, task: TASK });
     await keepingWorkers(async () => {
       for (let round = 0; round < 12; round++) {
         const answers = await run(`${round}`, ["a", "b"]);
@@ -60,7 +62,7 @@ describe("workers before and between sets of jobs", () => {
     keepingWorkers(async () => {
       const study = studyOf(["a"], 1);
       const policies = study.policies.map((policy) => ({ ...policy, file: "own.ts" }));
-      await runCells({ ...study, policies }, planCells(1, 1), { workers: 1, task: TASK });
+      await runScenario({ ...study, policies }, planRuns(1, 1), { workers: 1, task: TASK });
       expect([started.length, living()]).toEqual([1, 0]);
     }));
 

@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { JobQueue } from "../../../src/analysis/runner/job-queue.js";
-import { type Cell, planCells, runOrder } from "../../../src/analysis/runner/plan.js";
+import { planRuns, type RunIndex, startOrder } from "../../../src/analysis/runner/runs.js";
 
-interface Handed extends Cell {
+interface Handed extends RunIndex {
   readonly lane: number;
 }
 
@@ -13,11 +13,11 @@ function play(
   policies: number,
   replications: number,
   lanes: number,
-  lasts: (cell: Cell) => number,
+  lasts: (cell: RunIndex) => number,
 ): Handed[] {
-  const cells = planCells(policies, replications);
-  const kinds = { count: policies, of: (index: number) => (cells[index] as Cell).policyIndex };
-  const queue = new JobQueue(runOrder(cells), lanes, kinds);
+  const cells = planRuns(policies, replications);
+  const kinds = { count: policies, of: (index: number) => (cells[index] as RunIndex).policyIndex };
+  const queue = new JobQueue(startOrder(cells.map((run) => ({ variant: 0, ...run }))), lanes, kinds);
   const freeAt = new Array<number>(lanes).fill(0);
   const handed: Handed[] = [];
   for (;;) {
@@ -25,7 +25,7 @@ function play(
     const lane = freeAt.indexOf(now);
     const index = queue.take(lane);
     if (index === undefined) break;
-    const cell = cells[index] as Cell;
+    const cell = cells[index] as RunIndex;
     handed.push({ lane, ...cell });
     freeAt[lane] = now + lasts(cell);
   }
@@ -67,8 +67,8 @@ describe("the queue of jobs", () => {
     const upTo = (max: number) => fc.integer({ min: 1, max });
     const lengths = fc.array(upTo(50), { minLength: 1, maxLength: 30 });
     const property = fc.property(upTo(7), upTo(20), upTo(9), lengths, (policies, reps, lanes, lasting) => {
-      const placeOf = ({ policyIndex, replication }: Cell) => replication * policies + policyIndex;
-      const waiting = new Set(planCells(policies, reps).map(placeOf));
+      const placeOf = ({ policyIndex, replication }: RunIndex) => replication * policies + policyIndex;
+      const waiting = new Set(planRuns(policies, reps).map(placeOf));
       for (const cell of play(policies, reps, lanes, (one) => lasting[placeOf(one) % lasting.length] ?? 1)) {
         expect(placeOf(cell) - Math.min(...waiting)).toBeLessThan(2 * Math.max(policies, lanes));
         expect(waiting.delete(placeOf(cell))).toBe(true);

@@ -1,39 +1,50 @@
 import { describe, expect, it } from "vitest";
-import { type Cell, planCells, runOrder } from "../../../src/analysis/runner/plan.js";
-import { type CellOutcome, runCells, runCellsInto, runJobs } from "../../../src/analysis/runner/pool.js";
+import {
+  runScenario,
+  type ScenarioOutcome,
+  scenarioOutcome,
+  scenarioPlan,
+} from "../../../src/analysis/runner/experiment.js";
+import { runJobs } from "../../../src/analysis/runner/pool.js";
+import { runPlan } from "../../../src/analysis/runner/runner.js";
+import { planRuns, type RunIndex, startOrder } from "../../../src/analysis/runner/runs.js";
 import { studyOf, TASK } from "./study.js";
 
 const task = TASK;
 
-const run = (policies: readonly string[], replications: number, workers: number): Promise<CellOutcome[]> =>
-  runCells(studyOf(policies, replications), planCells(policies.length, replications), { workers, task });
+const run = (
+  policies: readonly string[],
+  replications: number,
+  workers: number,
+): Promise<ScenarioOutcome[]> =>
+  runScenario(studyOf(policies, replications), planRuns(policies.length, replications), { workers, task });
 
-const statuses = (outcomes: readonly CellOutcome[]): string =>
+const statuses = (outcomes: readonly ScenarioOutcome[]): string =>
   outcomes.map(({ status, cell }) => `${cell.policyIndex}/${cell.replication} ${status}`).join(", ");
 
-const errorOf = (outcome: CellOutcome | undefined): string =>
+const errorOf = (outcome: ScenarioOutcome | undefined): string =>
   outcome?.status === "failed" ? outcome.error : "none";
 
 describe("the plan", () => {
   it("lists cells by policy, then replication, and hands them out by replication, then policy", () => {
-    const cells = planCells(2, 3);
-    const name = (cell: Cell | undefined): string => `${cell?.policyIndex}/${cell?.replication}`;
+    const cells = planRuns(2, 3);
+    const name = (cell: RunIndex | undefined): string => `${cell?.policyIndex}/${cell?.replication}`;
     expect(cells.map(name).join(" ")).toBe("0/0 0/1 0/2 1/0 1/1 1/2");
     expect(
-      runOrder(cells)
+      startOrder(cells.map((run) => ({ variant: 0, ...run })))
         .map((index) => name(cells[index]))
         .join(" "),
     ).toBe("0/0 1/0 0/1 1/1 0/2 1/2");
-    expect(() => planCells(0, 1)).toThrow("policy");
-    expect(() => planCells(1, 0)).toThrow("replication");
+    expect(() => planRuns(0, 1)).toThrow("policy");
+    expect(() => planRuns(1, 0)).toThrow("replication");
   });
 });
 
 describe("the pool", () => {
   it("delivers in plan order, whoever finishes first", async () => {
     const finished: string[] = [];
-    const cells = planCells(2, 3);
-    const outcomes = await runCells(studyOf(["late-a", "late-b"], 3), cells, {
+    const cells = planRuns(2, 3);
+    const outcomes = await runScenario(studyOf(["late-a", "late-b"], 3), cells, {
       workers: 6,
       task,
       onOutcome: ({ cell }) => finished.push(`${cell.policyIndex}/${cell.replication}`),
@@ -47,11 +58,12 @@ describe("the pool", () => {
   it.each([
     0, 2,
   ])("keeps what is made of a run; where that fails, one cell does (%i workers)", async (workers) => {
-    const keep = ({ policy }: { policy: string }, { replication }: Cell): string => {
+    const keep = ({ policy }: { policy: string }, { replication }: RunIndex): string => {
       if (replication === 1) throw new Error("no figure");
       return `${policy} ${replication}`;
     };
-    const outcomes = await runCellsInto(keep, studyOf(["ok"], 3), planCells(1, 3), { workers, task });
+    const plan = scenarioPlan(studyOf(["ok"], 3), planRuns(1, 3), keep);
+    const outcomes = (await runPlan(plan, { workers, task })).map(scenarioOutcome);
     expect(outcomes).toMatchObject([
       { status: "done", replication: "ok 0" },
       { status: "failed", error: expect.stringContaining("no figure") },
@@ -61,7 +73,7 @@ describe("the pool", () => {
 
   it("hands a worker its next cell before it deals with the last one's result", async () => {
     const steps: string[] = [];
-    const jobs = (replication: number): Cell => {
+    const jobs = (replication: number): RunIndex => {
       steps.push(`out ${replication}`);
       return { policyIndex: 0, replication };
     };
@@ -116,14 +128,14 @@ describe("the pool", () => {
 
   it("survives a worker that runs out of memory", async () => {
     const study = studyOf(["hungry"], 3);
-    const outcomes = await runCells(study, planCells(1, 3), { workers: 1, task, workerHeapMiB: 32 });
+    const outcomes = await runScenario(study, planRuns(1, 3), { workers: 1, task, workerHeapMiB: 32 });
     expect(statuses(outcomes)).toBe("0/0 done, 0/1 failed, 0/2 done");
     expect(errorOf(outcomes[1])).toMatch(/memory/i);
   });
 
   it("ends when no worker can even load its task, every cell failed for that reason", async () => {
     const study = studyOf(["a"], 2);
-    const outcomes = await runCells(study, planCells(1, 2), {
+    const outcomes = await runScenario(study, planRuns(1, 2), {
       workers: 2,
       task: new URL("missing.mjs", task).href,
     });
@@ -135,7 +147,7 @@ describe("the pool", () => {
     1, 2,
   ])("stops when told, keeps what is finished and gives up what is not (%i workers)", async (workers) => {
     const stop = new AbortController();
-    const outcomes = await runCells(studyOf(["ok", "endless"], 2), planCells(2, 2), {
+    const outcomes = await runScenario(studyOf(["ok", "endless"], 2), planRuns(2, 2), {
       workers,
       task,
       signal: stop.signal,
@@ -149,7 +161,7 @@ describe("the pool", () => {
 
   it("stops inline after the cell under way", async () => {
     const stop = new AbortController();
-    const outcomes = await runCells(studyOf(["slow"], 4), planCells(1, 4), {
+    const outcomes = await runScenario(studyOf(["slow"], 4), planRuns(1, 4), {
       workers: 0,
       task,
       signal: stop.signal,
@@ -163,7 +175,7 @@ describe("the pool", () => {
   it("begins nothing when stopped beforehand", async () => {
     for (const workers of [0, 2]) {
       const signal = AbortSignal.abort();
-      const outcomes = await runCells(studyOf(["ok"], 2), planCells(1, 2), { workers, task, signal });
+      const outcomes = await runScenario(studyOf(["ok"], 2), planRuns(1, 2), { workers, task, signal });
       expect(statuses(outcomes)).toBe("0/0 skipped, 0/1 skipped");
     }
   });

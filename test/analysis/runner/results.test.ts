@@ -8,10 +8,10 @@ import { derived } from "../../../src/analysis/results/columns.js";
 import { csvChunks, writeResult } from "../../../src/analysis/results/csv.js";
 import { runRenderer } from "../../../src/analysis/results/rendered-runs.js";
 import type { WritableRun } from "../../../src/analysis/results/scenario-tables.js";
+import type { ScenarioOutcome } from "../../../src/analysis/runner/experiment.js";
 import { type ExperimentResult, resultOf, runExperiment } from "../../../src/analysis/runner/experiment.js";
 import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
-import { type Cell, planCells } from "../../../src/analysis/runner/plan.js";
-import type { CellOutcome } from "../../../src/analysis/runner/pool.js";
+import { planRuns, type RunIndex } from "../../../src/analysis/runner/runs.js";
 import { constantWarnings, summarise } from "../../../src/analysis/statistics/summary.js";
 import {
   type FailureRow,
@@ -123,8 +123,8 @@ function runs(): Replication[] {
 }
 
 function resultWith(replications: readonly Replication[]): ExperimentResult {
-  const cells = planCells(2, 2);
-  const outcomes = cells.map((cell, index): CellOutcome => {
+  const cells = planRuns(2, 2);
+  const outcomes = cells.map((cell, index): ScenarioOutcome => {
     const replication = replications[index];
     return replication === undefined ? { status: "skipped", cell } : { status: "done", cell, replication };
   });
@@ -411,13 +411,13 @@ default,0,0.000042,bind,shop/web-1,web-7
       { ...first, isolation, pods: Array.from({ length: 600 }, () => first.pods).flat() },
       ...others,
     ];
-    const cells = planCells(2, 2);
+    const cells = planRuns(2, 2);
     fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3], { minLength: 1 }), fc.boolean(), (ended, events) => {
-        const filesOf = <Run extends WritableRun>(keep: (run: Replication, cell: Cell) => Run) => {
-          const outcomes = cells.map((cell): CellOutcome<Run> => ({ status: "skipped", cell }));
+        const filesOf = <Run extends WritableRun>(keep: (run: Replication, cell: RunIndex) => Run) => {
+          const outcomes = cells.map((cell): ScenarioOutcome<Run> => ({ status: "skipped", cell }));
           for (const index of ended) {
-            const cell = cells[index] as Cell;
+            const cell = cells[index] as RunIndex;
             outcomes[index] = { status: "done", cell, replication: keep(all[index] as Replication, cell) };
           }
           return write(resultOf(studyOf(["default", "spread"], 2), outcomes), events);

@@ -219,7 +219,7 @@ profiles:
     const { code, stderr } = await ended;
     expect(code).toBe(130);
     expect(stderr).toMatch(/^Stopped after \d+ of 3000 runs; what was finished is in stopped\.$/m);
-    expect(workshop.list("stopped")).toEqual(TABLES);
+    expect(workshop.list("stopped")).toEqual([...TABLES, "unfinished"].sort());
     const manifest = JSON.parse(workshop.read("stopped/manifest.json"));
     const done = manifest.cells.filter((cell: { status: string }) => cell.status === "done").length;
     expect(manifest.complete).toBe(false);

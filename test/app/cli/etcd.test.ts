@@ -143,7 +143,7 @@ describe("seatrial etcd", () => {
 });
 
 describe("the other commands", () => {
-  it.each(["run", "compare", "plan"])("%s says which command runs a study of etcd", async (command) => {
+  it.each(["compare", "plan"])("%s says which command runs a study of etcd", async (command) => {
     const { code, stderr } = await workshop.inProcess(command, "study.yaml");
     expect(code).toBe(2);
     expect(stderr).toContain('study.yaml: kind: expected Scenario, got "EtcdStudy"; seatrial etcd runs it');

@@ -65,7 +65,7 @@ describe("a study", () => {
     );
   });
 
-  it("goes on after a kill at any byte of its files", async () => {
+  it("resumes the CSV journal of version 0.1, truncated at any byte", async () => {
     const { kept } = await keepUnfinished();
     const sizes = ["cells.csv", "replications.csv"].map((name) => statSync(join(kept, name)).size);
     for (let kill = 0; kill < 5; kill++) {
@@ -91,7 +91,7 @@ describe("a study", () => {
       "--out",
       join(workshop.folder, "shot"),
     ]);
-    const cells = join(workshop.folder, "shot/unfinished/cells.csv");
+    const cells = join(workshop.folder, "shot/unfinished/runs.bin");
     const ended = new Promise((resolve) => child.once("exit", resolve));
     const watch = setInterval(() => {
       if (sizeOf(cells) > 400) child.kill("SIGKILL");
@@ -120,7 +120,7 @@ describe("a study", () => {
       const { code, stderr } = await workshop.inProcess("merge", "parts", "--out", "merged");
       expect({ code, stderr }).toEqual({
         code: 2,
-        stderr: "part 3 of 3: expected its results, but they are missing\n",
+        stderr: "shard 3 of 3: expected its results, but they are missing\n",
       });
     }
     expect(await workshop.inProcess("merge", "parts", "--out", "merged", "--quiet")).toMatchObject({
@@ -184,7 +184,8 @@ export default definePolicy({ name: "Bad", dependsOn: "node", score: () => { thr
     workshop.write("bad.yaml", study("policies: [default, bad.ts]\n  replications: 2"));
     const { code, stderr } = await workshop.inProcess("run", "bad.yaml", "--workers", "0", "--out", "bad");
     expect(code).toBe(3);
-    expect(stderr).toContain("6 runs of policy Bad ended in an error: Error: no\n");
+    expect(stderr.match(/variant 0, policy Bad, replication 0: Error: no$/gm)).toHaveLength(1);
+    expect(stderr).toContain("6 runs ended in this error\n");
     expect(stderr).toMatch(
       /repeat it with: npx seatrial run \S*bad.yaml --variant 0 --policy Bad --replication 0/,
     );

@@ -34,7 +34,8 @@ describe("seatrial worst", () => {
     expect(await workshop.seatrial(...words)).toEqual({
       code: 0,
       stdout: expect.stringMatching(/^None of 4 schedules/),
-      stderr: "warning: fullCapacity of deployment/default/web: not judged, no run has such a figure\n",
+      stderr:
+        "warning: fullCapacity of deployment/default/web: not evaluated, because no run produced this metric\n",
     });
   });
 });

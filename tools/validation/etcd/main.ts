@@ -20,7 +20,7 @@ import { readFile } from "./files.js";
 import { judge } from "./judge.js";
 import { type FileReport, markdownOf, missed, tableOf } from "./report.js";
 import type { Columns } from "./statistic.js";
-import { type CasePlan, type LifeJob, runCell } from "./task.js";
+import { type CasePlan, type LifeJob, runJob } from "./task.js";
 
 const TRIALS = 1000;
 
@@ -118,7 +118,7 @@ export async function compareCases(
       jobs,
       order: jobs.map((_, index) => index),
       task: new URL("./task.js", import.meta.url).href,
-      load: async () => ({ runCell }),
+      load: async () => ({ runJob }),
       onOutcome: (index, outcome) => {
         const job = jobs[index] as LifeJob;
         told.progress?.(++finished, jobs.length);

@@ -15,7 +15,7 @@ export interface CasePlan {
 }
 
 /** The same life of the same case is the same whatever file it was read from, and wherever it runs. */
-export async function runCell(cases: readonly CasePlan[], { file, life }: LifeJob): Promise<Columns> {
+export async function runJob(cases: readonly CasePlan[], { file, life }: LifeJob): Promise<Columns> {
   const chosen = cases[file];
   if (chosen === undefined) throw new RangeError(`there is no case ${file}`);
   return playLife(chosen.kind, chosen.plan, `validate-etcd/${life}`);

@@ -3,7 +3,7 @@
  * distribution, the same with a planted difference, and a queue whose mean a formula gives.
  */
 
-import type { StudyPlan } from "../../../src/analysis/runner/study-plan.js";
+import type { StudyPlan } from "../../../src/analysis/experiments/study-plan.js";
 import { meanInterval } from "../../../src/analysis/statistics/statistics.js";
 import { StudySummariser } from "../../../src/analysis/statistics/study-summary.js";
 import { present } from "../../../src/base/assert.js";

@@ -13,11 +13,11 @@ import { jointLine, multiPoolText } from "../../../report/terminal/plan.js";
 import { evaluationLine, searchHeading, singlePoolLines } from "../../../report/terminal/single-pool-plan.js";
 import { storedValue } from "../../../scenario/spellings.js";
 import { EXIT } from "../exit.js";
+import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import { progressLine } from "../progress.js";
-import { reportFailures } from "../run-study.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `

@@ -1,100 +1,88 @@
 /**
- * In place of analysis/runner/pool.ts: the cells of a study over Web Workers. As there, the outcome depends neither on their
- * number nor on who is first, and a worker that dies takes its cell with it and nothing else.
+ * Replaces analysis/runner/pool.ts in the browser: runs the simulation's jobs on Web Workers. If a worker dies, only its
+ * current job fails, and a new worker takes its place.
  */
+import type { JobOutcome, JobSet, PoolOptions } from "../../../analysis/runner/pool.js";
+import type { RunIndex } from "../../../analysis/runner/runs.js";
+import { runJob, type Simulation } from "../../../analysis/runner/task.js";
+import { errorText } from "../../../analysis/runner/worker-messages.js";
 
-import { type Cell, runOrder } from "../../../analysis/runner/plan.js";
-import type { CellOutcome, PoolOptions } from "../../../analysis/runner/pool.js";
-import { runCell } from "../../../analysis/runner/run-cell.js";
-import { type CellAnswer, type CellOrder, errorText } from "../../../analysis/runner/worker-messages.js";
-import type { StudyModel } from "../../../cluster/model.js";
-
-/** What a worker of the pool hears: the study once, then its cells. */
+/** A worker receives a simulation, and then the runs that belong to it. */
 export type PoolMessage =
-  | { readonly kind: "study"; readonly study: StudyModel }
-  | ({ readonly kind: "cell" } & CellOrder);
+  | { readonly kind: "simulation"; readonly simulation: Simulation }
+  | { readonly kind: "job"; readonly run: RunIndex };
+
+/** The runner is the only caller in the browser, and it passes its jobs in this form. */
+interface SimulationJobs extends JobSet<Simulation, RunIndex, unknown> {
+  readonly common: (index: number) => Simulation;
+  readonly jobs: readonly RunIndex[];
+}
 
 let script: Blob | undefined;
 
-/** The engine's own script, which the pool's workers run too. Without it all cells run in this thread. */
+/** Sets the engine's own script, which the pool's workers also run. Without it, all jobs run in this thread. */
 export function setWorkerScript(source: Blob): void {
   script = source;
 }
 
-/** Runs every cell; the outcomes stand in the order of `cells`. Never rejects because of a cell. */
-export async function runCells(
-  study: StudyModel,
-  cells: readonly Cell[],
-  { workers, onOutcome }: PoolOptions,
-): Promise<CellOutcome[]> {
-  const outcomes = cells.map((cell): CellOutcome => ({ status: "skipped", cell }));
-  const queue = runOrder(cells);
-  const tell = (index: number, outcome: CellOutcome): void => {
-    outcomes[index] = outcome;
-    onOutcome?.(outcome);
-  };
+export async function runJobs(set: SimulationJobs, { workers }: PoolOptions): Promise<void> {
+  const queue = [...set.order];
   if (script === undefined || workers === 0 || typeof Worker === "undefined") {
     for (const index of queue) {
-      const cell = cells[index] as Cell;
-      tell(index, await outcomeOf(study, cell));
+      set.onOutcome(index, await outcomeOf(set.common(index), set.jobs[index] as RunIndex));
     }
-    return outcomes;
+    return;
   }
   const url = URL.createObjectURL(script);
-  const lane = async (): Promise<void> => {
-    while (queue.length > 0) await runWorker(url, study, cells, queue, tell);
+  const runLane = async (): Promise<void> => {
+    while (queue.length > 0) await runWorker(url, set, queue);
   };
-  await Promise.all(Array.from({ length: Math.min(workers, queue.length) }, lane));
+  await Promise.all(Array.from({ length: Math.min(workers, queue.length) }, runLane));
   URL.revokeObjectURL(url);
-  return outcomes;
 }
 
-async function outcomeOf(study: StudyModel, cell: Cell): Promise<CellOutcome> {
+/** Runs one job in this thread. */
+export async function outcomeOf(simulation: Simulation, run: RunIndex): Promise<JobOutcome<unknown>> {
   try {
-    return { status: "done", cell, replication: await runCell(study, cell) };
+    return { status: "done", result: await runJob(simulation, run) };
   } catch (error) {
-    return { status: "failed", cell, error: errorText(error) };
+    return { status: "failed", error: errorText(error) };
   }
 }
 
-/** Feeds one worker until the queue is empty or the worker has died. */
-function runWorker(
-  url: string,
-  study: StudyModel,
-  cells: readonly Cell[],
-  queue: number[],
-  tell: (index: number, outcome: CellOutcome) => void,
-): Promise<void> {
+/** Gives jobs to one worker until the queue is empty or a job fails. */
+function runWorker(url: string, set: SimulationJobs, queue: number[]): Promise<void> {
   return new Promise((resolve) => {
     const worker = new Worker(url);
     const post = (message: PoolMessage): void => worker.postMessage(message);
+    let sent: Simulation | undefined;
     let current = -1;
     const end = (): void => {
       worker.terminate();
       resolve();
     };
-    const next = (): void => {
+    const startNextJob = (): void => {
       const index = queue.shift();
       if (index === undefined) {
         end();
         return;
       }
       current = index;
-      post({ kind: "cell", index, cell: cells[index] as Cell });
+      const simulation = set.common(index);
+      if (simulation !== sent) post({ kind: "simulation", simulation });
+      sent = simulation;
+      post({ kind: "job", run: set.jobs[index] as RunIndex });
     };
-    const fail = (error: string): void => {
-      tell(current, { status: "failed", cell: cells[current] as Cell, error });
-      // What an exception has left behind is unknown: the lane goes on with a fresh worker.
-      end();
+    const report = (outcome: JobOutcome<unknown>): void => {
+      set.onOutcome(current, outcome);
+      // An exception may have left the worker in any state, so the lane continues with a new one.
+      if (outcome.status === "failed") end();
+      else startNextJob();
     };
-    worker.onmessage = ({ data }: MessageEvent<CellAnswer>) => {
-      if ("error" in data) return fail(data.error);
-      tell(data.index, { status: "done", cell: cells[data.index] as Cell, replication: data.replication });
-      next();
-    };
-    worker.onerror = (event) => fail(event.message || "the worker died");
-    worker.onmessageerror = () => fail("a result could not be sent between two workers");
-    post({ kind: "study", study });
-    next();
+    worker.onmessage = ({ data }: MessageEvent<JobOutcome<unknown>>) => report(data);
+    worker.onerror = (event) => report({ status: "failed", error: event.message || "the worker died" });
+    worker.onmessageerror = () =>
+      report({ status: "failed", error: "a result could not be sent between two workers" });
+    startNextJob();
   });
 }

@@ -1,0 +1,164 @@
+/** An EtcdStudy: variants of an etcd cluster with its clients, without Kubernetes and therefore without policies. */
+import { present } from "../../base/assert.js";
+import { quoted } from "../../base/shell-word.js";
+import { formatDuration, type Micros } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
+import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { type EtcdStudyOptions, openEtcdStudy } from "../input/open-etcd-study.js";
+import { writeEtcdResult } from "../results/etcd-tables.js";
+import { evaluateObjectives } from "../runner/objectives.js";
+import type { JobOutcome, PoolOptions } from "../runner/pool.js";
+import { type RunPlan, runPlan } from "../runner/runner.js";
+import { type RunOutcome, resultsOf } from "../runner/runs.js";
+import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
+import type { Experiment, ExperimentKind } from "./kind.js";
+
+/** One run: the index of its variant (`cell`) and its replication. */
+export interface EtcdJob {
+  readonly cell: number;
+  readonly replication: number;
+}
+
+export interface EtcdExperimentOptions extends PoolOptions {
+  readonly onProgress?: (progress: { readonly finished: number; readonly total: number }) => void;
+  /** Runs only these replications. The default is all of them. */
+  readonly replications?: readonly number[];
+}
+
+/** A run that ended in an error, which is a bug in Seatrial. */
+export interface FailedEtcdRun extends EtcdJob {
+  readonly error: string;
+}
+
+export interface EtcdExperimentResult {
+  readonly study: EtcdStudyModel;
+  /** Every run, by variant and then by replication. */
+  readonly jobs: readonly EtcdJob[];
+  readonly outcomes: readonly JobOutcome<EtcdReplication>[];
+  /** The runs that completed, in the same order. */
+  readonly runs: readonly EtcdReplication[];
+  readonly failed: readonly FailedEtcdRun[];
+  readonly complete: boolean;
+  /** The statistics compare variants here, so `policy` holds the variant's name. */
+  readonly summary: readonly SummaryRow[];
+  /** Each variant against the first. */
+  readonly comparison: readonly ComparisonRow[];
+}
+
+export interface EtcdDetails {
+  readonly kind: "EtcdStudy";
+  readonly result: EtcdExperimentResult;
+}
+
+interface Setup {
+  readonly study: EtcdStudyModel;
+  readonly objectives: readonly Objective[];
+  /** The study's file as the user named it. */
+  readonly file: string;
+  /** The value of `--horizon`. */
+  readonly horizon: Micros | undefined;
+}
+
+export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
+  evaluate({ study, objectives }, outcomes, { inputs }) {
+    const result = etcdResultOf(study, outcomes);
+    const names = study.cells.map(({ name }) => name);
+    const verdicts = names.flatMap((variant) =>
+      evaluateObjectives(objectives, [variant], result.summary).map((verdict) => ({
+        variant,
+        ...verdict,
+        policy: "",
+      })),
+    );
+    return {
+      details: { kind: "EtcdStudy", result },
+      verdicts,
+      warnings: [],
+      write: (folder) => writeEtcdResult(folder, result, VERSION, inputs, verdicts),
+    };
+  },
+  describeFailure({ study, file, horizon }, { variant, replication, error }) {
+    const { name } = present(study.cells[variant], "a run belongs to a variant");
+    const selection = ["--variant", name, "--replication", String(replication), "--seed", study.seed];
+    const overrides = horizon === undefined ? [] : ["--horizon", formatDuration(horizon)];
+    const words = ["npx", "seatrial", "etcd", file, ...selection, ...overrides, "--workers", "0"];
+    return { variant: name, replication, error, repeat: words.map(quoted).join(" ") };
+  },
+};
+
+export function openEtcdExperiment(
+  file: string,
+  options: EtcdStudyOptions,
+): Experiment<EtcdDetails, Setup, EtcdReplication> {
+  const { study, objectives, path, inputs, warnings } = openEtcdStudy(file, options);
+  const { replication, horizon } = options;
+  return {
+    kind: ETCD_STUDY,
+    head: { seatrial: VERSION, kind: "EtcdStudy", name: study.name, inputs },
+    setup: { study, objectives, file, horizon },
+    plan: etcdPlan(study, replication === undefined ? undefined : [replication]),
+    source: { command: "etcd", entryFiles: [path], files: [path] },
+    warnings,
+    isSingleReplication: replication !== undefined,
+  };
+}
+
+/** Runs every variant and summarises the results in memory. Failed runs are listed in the result. */
+export async function runEtcdExperiment(
+  study: EtcdStudyModel,
+  { replications, onProgress, ...pool }: EtcdExperimentOptions,
+): Promise<EtcdExperimentResult> {
+  const outcomes = await runPlan(etcdPlan(study, replications), {
+    ...pool,
+    onProgress: ({ finished, total }) => onProgress?.({ finished, total }),
+  });
+  return etcdResultOf(study, outcomes);
+}
+
+function etcdPlan(
+  study: EtcdStudyModel,
+  replications: readonly number[] = [...Array(study.replications).keys()],
+): RunPlan<"etcd", EtcdReplication> {
+  return {
+    variantCount: study.cells.length,
+    interleave: true,
+    simulation: (variant) => ({
+      kind: "etcd",
+      study: { ...study, cells: study.cells.slice(variant, variant + 1) },
+    }),
+    runs: () => replications.map((replication) => ({ policyIndex: 0, replication })),
+    keep: (run) => run,
+  };
+}
+
+function etcdResultOf(
+  study: EtcdStudyModel,
+  outcomes: readonly RunOutcome<EtcdReplication>[],
+): EtcdExperimentResult {
+  const jobOf = ({ variant, replication }: RunOutcome<EtcdReplication>): EtcdJob => ({
+    cell: variant,
+    replication,
+  });
+  const runs = resultsOf(outcomes);
+  const { rows, comparison } = summarise(
+    study.cells.map(({ name }) => name),
+    runs.map(({ cell, replication, metrics }) => ({ policy: cell, replication, metrics })),
+  );
+  return {
+    study,
+    jobs: outcomes.map(jobOf),
+    outcomes: outcomes.map(jobOutcomeOf),
+    runs,
+    failed: outcomes.flatMap((run) => (run.status === "failed" ? [{ ...jobOf(run), error: run.error }] : [])),
+    complete: runs.length === outcomes.length,
+    summary: rows,
+    comparison,
+  };
+}
+
+function jobOutcomeOf(run: RunOutcome<EtcdReplication>): JobOutcome<EtcdReplication> {
+  if (run.status === "done") return { status: "done", result: run.read() };
+  return run.status === "failed" ? { status: "failed", error: run.error } : { status: "skipped" };
+}

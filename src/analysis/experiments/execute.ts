@@ -1,0 +1,190 @@
+/** Runs an experiment of any kind with a journal, and writes its results. */
+import { join } from "node:path";
+import { BadInput } from "../input/bad-input.js";
+import { resultsFolder } from "../input/open-scenario.js";
+import { isSystemError } from "../results/csv.js";
+import { completeReplications, folderFor, makeFolder, writeKept } from "../results/results-folder.js";
+import { keepingWorkers } from "../runner/idle-workers.js";
+import { FileJournal, journalFolder, journalHead, removeJournal } from "../runner/journal.js";
+import { type Journal, type RunnerOptions, type RunProgress, runPlan } from "../runner/runner.js";
+import type { RunOutcome, Shard } from "../runner/runs.js";
+import { headDifferences, VERSION_DIFFERENCE, withShard } from "./head.js";
+import type { Experiment, ExperimentHead, ExperimentKind, RunError, VariantVerdict } from "./kind.js";
+import { finishedHead, readFinishedRuns, shardFolderName, writeShard } from "./shards.js";
+
+export interface ExecuteOptions extends RunnerOptions {
+  /** The results folder. The default is `results/NAME`, or `results/NAME/shard-I-of-N` for a shard. */
+  readonly out?: string;
+  /** Keeps the runs that an earlier attempt with the same inputs left in the results folder. */
+  readonly resume?: boolean;
+  readonly shard?: Shard;
+  readonly onProgress?: (progress: RunProgress) => void;
+}
+
+/** What became of an experiment. */
+export interface Execution<Details> {
+  readonly head: ExperimentHead;
+  /** Absent if no tables were made: for a study that was stopped, and for a shard that only stores its runs. */
+  readonly details?: Details;
+  readonly verdicts: readonly VariantVerdict[];
+  /** Warnings from the runs. */
+  readonly warnings: readonly string[];
+  readonly failed: readonly RunError[];
+  readonly runs: { readonly planned: number; readonly completed: number; readonly skipped: number };
+  /** Where the files were written. This is a sub-folder of `mainFolder` if they would have replaced fuller results. */
+  readonly folder: string;
+  readonly mainFolder: string;
+  readonly files: readonly string[];
+  /** One line for each file that could not be written. */
+  readonly writeErrors: readonly string[];
+  /** Whether the journal holds runs that `resume` would keep. */
+  readonly canResume: boolean;
+}
+
+/** Failed runs are listed in the result. Throws {@link BadInput} if the folder cannot be created or resumed. */
+export async function executeExperiment<Details, Setup, Result>(
+  experiment: Experiment<Details, Setup, Result>,
+  { out, resume = false, ...options }: ExecuteOptions,
+): Promise<Execution<Details>> {
+  const { kind, setup, plan, sideFolder } = experiment;
+  const { shard, onWarning } = options;
+  const head = withShard(experiment.head, shard);
+  const mainFolder =
+    out ?? resultsFolder({}, head.name, shard === undefined ? "" : `/${shardFolderName(shard)}`);
+  makeFolder(mainFolder, onWarning);
+  for (const line of experiment.warnings) onWarning?.(line);
+
+  const finished = resume ? finishedRuns(mainFolder, head, kind) : undefined;
+  const needsJournal = finished === undefined && (resume || experiment.isSingleReplication !== true);
+  const file = needsJournal ? openJournal(mainFolder, head, kind, resume, onWarning) : undefined;
+  const journal = finished ?? file;
+  let outcomes: RunOutcome<Result>[];
+  let isJournalled: boolean;
+  try {
+    const run = () => runPlan(plan, { ...options, ...(journal !== undefined && { journal }) });
+    // A plan that looks at results runs in several rounds, which should share their workers.
+    outcomes = await (plan.shardByVariant === true ? keepingWorkers(run) : run());
+  } finally {
+    isJournalled = file?.isWritable === true;
+    file?.close();
+  }
+
+  const usesSideFolder =
+    sideFolder !== undefined && out === undefined && (completeReplications(mainFolder) ?? 0) > 1;
+  const folder = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;
+  const execution = finishExperiment({ kind, head, setup }, outcomes, mainFolder, folder);
+  const { planned, skipped } = execution.runs;
+  const isUnfinished = skipped > 0 || execution.writeErrors.length > 0;
+  if (isUnfinished && skipped < planned) return { ...execution, canResume: isJournalled };
+  if (file !== undefined) discardJournal(mainFolder, onWarning);
+  return execution;
+}
+
+/** Evaluates the runs and writes the results into `folder`, unless they are partial and would replace complete ones. */
+export function finishExperiment<Details, Setup, Result>(
+  { kind, head, setup }: Pick<Experiment<Details, Setup, Result>, "kind" | "head" | "setup">,
+  outcomes: readonly RunOutcome<Result>[],
+  mainFolder: string,
+  folder = mainFolder,
+): Execution<Details> {
+  const ended = outcomes.filter((run) => run.status !== "skipped");
+  const failed = ended.flatMap((run) =>
+    run.status === "failed" ? [kind.describeFailure(setup, run, head)] : [],
+  );
+  const runs = {
+    planned: outcomes.length,
+    completed: ended.length - failed.length,
+    skipped: outcomes.length - ended.length,
+  };
+  const unwritten = {
+    head,
+    verdicts: [],
+    warnings: [],
+    failed,
+    runs,
+    folder: mainFolder,
+    mainFolder,
+    files: [],
+    writeErrors: [],
+    canResume: false,
+  };
+  const written = (target: string, write: (folder: string) => readonly string[]) => {
+    const { files, complaints } = writeKept(target, () => write(target));
+    return { folder: target, files, writeErrors: complaints };
+  };
+  // `merge` and `resume` read these results back, so they are written only when every run has ended.
+  const isReadBack = kind.tables !== undefined || head.shard !== undefined;
+  if (isReadBack && runs.skipped > 0) return unwritten;
+  if (kind.tables === undefined && head.shard !== undefined) {
+    return {
+      ...unwritten,
+      ...written(mainFolder, (target) => writeShard(target, head, setup, ended, failed)),
+    };
+  }
+  const { write, ...evaluation } = kind.evaluate(setup, outcomes, head);
+  if (!isReadBack && runs.completed === 0) return { ...unwritten, ...evaluation };
+  const isPartial = !isReadBack && runs.completed < runs.planned;
+  return {
+    ...unwritten,
+    ...evaluation,
+    ...written(isPartial ? folderFor(mainFolder, "stopped") : folder, write),
+  };
+}
+
+/** The runs of this same experiment, if it has already finished in the folder and they can be read back. */
+function finishedRuns<Details, Setup, Result>(
+  folder: string,
+  head: ExperimentHead,
+  kind: ExperimentKind<Details, Setup, Result>,
+): Journal<Result> | undefined {
+  const found = journalHead(folder) === undefined ? finishedHead(folder) : undefined;
+  if (found === undefined || headDifferences(found, head).length > 0) return undefined;
+  const stored = readFinishedRuns(folder, head, kind);
+  return stored === undefined ? undefined : { ended: stored.runs, add: (run) => run };
+}
+
+function openJournal<Details, Setup, Result>(
+  folder: string,
+  head: ExperimentHead,
+  kind: ExperimentKind<Details, Setup, Result>,
+  resume: boolean,
+  onWarning: RunnerOptions["onWarning"],
+): FileJournal<Result> {
+  const keepsRuns = resume && canResume(folder, head, onWarning);
+  const journal = new FileJournal<Result>(folder, head, {
+    resume: keepsRuns,
+    keepOnDisk: kind.tables !== undefined,
+    onUnwritable: (reason) =>
+      onWarning?.(`warning: this experiment cannot be resumed if it stops: ${reason}`),
+  });
+  // Version 0.1 journalled a study in the format of its result tables.
+  const inTables = keepsRuns ? kind.tables?.read(journalFolder(folder), head).runs : undefined;
+  for (const run of inTables ?? []) journal.ended.push(run);
+  return journal;
+}
+
+/** Whether the folder has a journal to continue. Throws {@link BadInput} if the journal is from different inputs. */
+function canResume(folder: string, head: ExperimentHead, onWarning: RunnerOptions["onWarning"]): boolean {
+  const found = journalHead(folder);
+  if (found === undefined) return false;
+  const differences = headDifferences(found, head);
+  if (differences.length === 0) return true;
+  if (differences.length === 1 && differences[0] === VERSION_DIFFERENCE) {
+    onWarning?.(
+      `warning: another version of Seatrial made the unfinished runs in ${folder}, so they are run again`,
+    );
+    return false;
+  }
+  throw new BadInput([
+    `--resume: ${folder} holds the runs of another study or of other inputs (changed: ${differences.join(", ")}); undo the change, or leave out --resume to start again`,
+  ]);
+}
+
+function discardJournal(folder: string, onWarning: RunnerOptions["onWarning"]): void {
+  try {
+    removeJournal(folder);
+  } catch (error) {
+    if (!isSystemError(error)) throw error;
+    onWarning?.(`warning: ${journalFolder(folder)} could not be removed: ${error.message}`);
+  }
+}

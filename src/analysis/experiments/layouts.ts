@@ -1,0 +1,198 @@
+/**
+ * Compares scenarios that differ in their layout. Each failure of each layout is a variant of its own. One more variant
+ * for each layout measures the latency of an etcd write while nothing has failed.
+ */
+import { basename } from "node:path";
+import { present } from "../../base/assert.js";
+import { quoted } from "../../base/shell-word.js";
+import { VERSION } from "../../base/version.js";
+import type { StudyModel } from "../../cluster/model.js";
+import type { LayoutsView, LayoutView } from "../../report/layouts-view.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { BadInput } from "../input/bad-input.js";
+import { compileStudy, type OpenedScenario, openScenario } from "../input/open-scenario.js";
+import type { ExperimentInputOptions } from "../input/options.js";
+import { policyFiles, studyInputs } from "../input/provenance.js";
+import { writeLayoutResults } from "../results/layout-tables.js";
+import type { StudyHeader } from "../runner/experiment.js";
+import { evaluateObjectives, isUntried } from "../runner/objectives.js";
+import type { RunPlan } from "../runner/runner.js";
+import { planRuns, type RunOutcome, resultsOf } from "../runner/runs.js";
+import type { SimulationOutputs } from "../runner/task.js";
+import { summarise } from "../statistics/summary.js";
+import type { Experiment, ExperimentKind, VariantVerdict } from "./kind.js";
+
+export interface LayoutsDetails {
+  readonly kind: "Layouts";
+  readonly view: LayoutsView;
+}
+
+interface Layout {
+  readonly header: StudyHeader;
+  readonly question: string;
+  readonly objectives: readonly Objective[];
+}
+
+interface LayoutVariant {
+  readonly layout: number;
+  /** Absent for the variant that measures the write latency. */
+  readonly failure?: { readonly name: string; readonly index: number };
+}
+
+interface Setup {
+  readonly layouts: readonly Layout[];
+  readonly variants: readonly LayoutVariant[];
+}
+
+type Kind = "clusterSummary" | "commitLatency";
+type LayoutRun = SimulationOutputs[Kind];
+
+export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
+  evaluate(setup, outcomes) {
+    const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
+    const view: LayoutsView = {
+      replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
+      layouts: evaluated.map(({ view: layout }) => layout),
+    };
+    const verdicts = evaluated.flatMap((layout) => layout.verdicts);
+    const complete = outcomes.every(({ status }) => status === "done");
+    return {
+      details: { kind: "Layouts", view },
+      verdicts,
+      warnings: [],
+      write: (folder) => writeLayoutResults(folder, view, complete, verdicts),
+    };
+  },
+  describeFailure: (setup, { variant, replication, error }) => ({
+    variant: variantName(setup, variant),
+    replication,
+    error,
+  }),
+};
+
+export async function openLayoutsExperiment(
+  files: readonly string[],
+  options: ExperimentInputOptions,
+): Promise<Experiment<LayoutsDetails, Setup, LayoutRun>> {
+  const opened: OpenedScenario[] = [];
+  for (const file of files) opened.push(await openScenario(file, options, "first"));
+  const scenarios: StudyModel[] = [];
+  const layouts: Layout[] = [];
+  for (const layout of opened) {
+    const { study, objectives } = await compileStudy(layout, options.nodes);
+    const { name, seed, warmUpUs, horizonUs } = study.model;
+    const policies = study.policies.slice(0, 1).map((policy) => policy.name);
+    scenarios.push(study);
+    layouts.push({
+      header: { name, seed, warmUpUs, horizonUs, replications: study.replications, policies },
+      question: layout.question,
+      objectives: options.objectives === true ? objectives : [],
+    });
+  }
+  checkLayouts(files, scenarios);
+  const variants = scenarios.flatMap(({ model }, layout): LayoutVariant[] => [
+    { layout },
+    ...model.failures.map(({ name }, index) => ({ layout, failure: { name, index } })),
+  ]);
+  const inputs = opened.map((layout, index) =>
+    studyInputs(layout, present(scenarios[index], "every layout is compiled"), options),
+  );
+  const identity = { name: "layouts", layouts: layouts.map(({ header }) => header) };
+  return {
+    kind: LAYOUTS,
+    head: {
+      seatrial: VERSION,
+      kind: "Layouts",
+      ...identity,
+      inputs: {
+        command: ["npx", "seatrial", "compare", ...opened.map(({ parsed }) => basename(parsed.file))]
+          .map(quoted)
+          .join(" "),
+        // Paths are relative to each layout's folder, so the layout's name keeps them apart.
+        files: inputs.flatMap(({ files: read }, index) =>
+          read.map(({ file, sha256 }) => ({ file: `${file} of ${layouts[index]?.header.name}`, sha256 })),
+        ),
+        overrides: { ...inputs[0]?.overrides, ...(options.objectives === true && { objectives: true }) },
+      },
+    },
+    setup: { layouts, variants },
+    plan: layoutsPlan(scenarios, variants),
+    source: {
+      command: "compare",
+      entryFiles: opened.map(({ parsed }) => parsed.file),
+      files: [...opened.flatMap(({ read }) => [...read]), ...scenarios.flatMap(policyFiles)],
+    },
+    warnings: [],
+  };
+}
+
+function checkLayouts(files: readonly string[], scenarios: readonly StudyModel[]): void {
+  const names = scenarios.map(({ model }) => model.name);
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  if (twice !== undefined) {
+    throw new BadInput([`expected each scenario's metadata.name once, ${twice} is there twice`]);
+  }
+  const without = scenarios.findIndex(({ model }) => model.failures.length === 0);
+  if (without >= 0) {
+    throw new BadInput([`${files[without]}: expected failures: each of them is a column of the table`]);
+  }
+}
+
+function layoutsPlan(
+  scenarios: readonly StudyModel[],
+  variants: readonly LayoutVariant[],
+): RunPlan<Kind, LayoutRun> {
+  const lookUp = (variant: number) => {
+    const { layout, failure } = present(variants[variant], "a run belongs to a variant");
+    return { scenario: present(scenarios[layout], "a variant belongs to a layout"), failure };
+  };
+  return {
+    variantCount: variants.length,
+    simulation(variant) {
+      const { scenario, failure } = lookUp(variant);
+      const { model } = scenario;
+      if (failure === undefined) return { kind: "commitLatency", model };
+      const failures = model.failures.slice(failure.index, failure.index + 1);
+      return { kind: "clusterSummary", ...scenario, model: { ...model, failures } };
+    },
+    runs(variant) {
+      const { scenario, failure } = lookUp(variant);
+      return planRuns(1, failure === undefined ? 1 : scenario.replications);
+    },
+    keep: (output) => output,
+  };
+}
+
+function evaluateLayout(
+  setup: Setup,
+  layout: number,
+  outcomes: readonly RunOutcome<LayoutRun>[],
+): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
+  const { header, question, objectives } = present(setup.layouts[layout], "the layout exists");
+  const results = setup.variants.flatMap(({ layout: owner, failure }, variant) =>
+    owner === layout
+      ? [{ variant, failure, outputs: resultsOf(outcomes.filter((run) => run.variant === variant)) }]
+      : [],
+  );
+  const latencies = results.flatMap(({ outputs }) =>
+    outputs.flatMap((output) => ("latencies" in output ? output.latencies : [])),
+  );
+  const verdicts: VariantVerdict[] = [];
+  const cells = results.flatMap(({ variant, failure, outputs }) => {
+    if (failure === undefined) return [];
+    const runs = outputs.filter((output) => "metrics" in output);
+    const summary = summarise(header.policies, runs).rows;
+    // A recovery objective does not apply to a failure that left the workload alone.
+    const applicable = objectives.filter((objective) => !isUntried(objective, summary));
+    const evaluated = evaluateObjectives(applicable, header.policies, summary);
+    verdicts.push(...evaluated.map((verdict) => ({ variant: variantName(setup, variant), ...verdict })));
+    const result = { ...header, question: "", runs, summary, comparison: [], objectives: evaluated };
+    return [{ failure: failure.name, result }];
+  });
+  return { view: { name: header.name, latencies, question, cells }, verdicts };
+}
+
+function variantName({ layouts, variants }: Setup, variant: number): string {
+  const { layout, failure } = present(variants[variant], "a run belongs to a variant");
+  return `${layouts[layout]?.header.name}, ${failure?.name ?? "without a failure"}`;
+}

@@ -1,0 +1,106 @@
+/** Combines the shards of an experiment into the results that a single machine would have written. */
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { VERSION } from "../../base/version.js";
+import { BadInput } from "../input/bad-input.js";
+import { resultsFolder } from "../input/open-scenario.js";
+import { makeFolder } from "../results/results-folder.js";
+import { compareTableOrder, parseShard, type Shard } from "../runner/runs.js";
+import { ETCD_STUDY } from "./etcd.js";
+import { type Execution, finishExperiment } from "./execute.js";
+import { headDifferences } from "./head.js";
+import type { ExperimentHead, ExperimentKind } from "./kind.js";
+import { LAYOUTS } from "./layouts.js";
+import type { ExperimentDetails } from "./open.js";
+import { SCENARIO } from "./scenario.js";
+import { finishedHead, readFinishedRuns } from "./shards.js";
+import { STUDY } from "./study.js";
+
+const KINDS: Readonly<Record<ExperimentHead["kind"], ExperimentKind<ExperimentDetails>>> = {
+  Scenario: SCENARIO,
+  Study: STUDY,
+  EtcdStudy: ETCD_STUDY,
+  Layouts: LAYOUTS,
+};
+
+interface FinishedShard extends Shard {
+  readonly folder: string;
+  /** The head of the whole experiment. */
+  readonly head: ExperimentHead;
+}
+
+/** Each of `folders` is a shard or contains shards. Throws {@link BadInput} unless they are all the shards of one experiment. */
+export function mergeShards(
+  folders: readonly string[],
+  options: { readonly out?: string } = {},
+): Execution<ExperimentDetails> {
+  const shards = findShards(folders);
+  const [first] = shards;
+  if (first === undefined) throw new BadInput(["expected the results of at least one shard"]);
+  checkShards(shards, first);
+  const { head } = first;
+  const kind = KINDS[head.kind];
+  // Tables are a stable format, but the records of `runs.bin` are internal to one version.
+  if (kind.tables === undefined && head.seatrial !== VERSION) {
+    throw new BadInput([
+      `${first.folder}: expected a shard of Seatrial ${VERSION}; merge it with ${head.seatrial}`,
+    ]);
+  }
+  let setup: unknown;
+  const runs = shards.flatMap(({ folder, index }) => {
+    const stored = readFinishedRuns(folder, head, kind);
+    if (stored === undefined)
+      throw new BadInput([`${folder}: its runs are missing or damaged; run the shard again`]);
+    if (index === 0) setup = stored.setup;
+    return stored.runs;
+  });
+  const folder = resultsFolder(options, head.name);
+  makeFolder(folder);
+  return finishExperiment({ kind, head, setup }, runs.sort(compareTableOrder), folder);
+}
+
+function findShards(folders: readonly string[]): FinishedShard[] {
+  const errors: string[] = [];
+  const shards = folders.flatMap(shardFolders).flatMap((folder): FinishedShard[] => {
+    const found = finishedHead(folder);
+    const shard = parseShard(found?.shard ?? "");
+    if (found === undefined || shard === undefined || !Object.hasOwn(KINDS, found.kind)) {
+      errors.push(`${folder}: expected the complete results of a shard`);
+      return [];
+    }
+    const { shard: _, ...head } = found;
+    return [{ ...shard, folder, head }];
+  });
+  if (errors.length > 0) throw new BadInput(errors);
+  return shards;
+}
+
+/** The shard folders inside a folder, or else the folder itself. */
+function shardFolders(folder: string): string[] {
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [folder];
+  const inside = readdirSync(folder)
+    .filter((name) => /^shard-[0-9]+-of-[0-9]+$/.test(name))
+    .sort();
+  return inside.length === 0 ? [folder] : inside.map((name) => join(folder, name));
+}
+
+function checkShards(shards: readonly FinishedShard[], first: FinishedShard): void {
+  const errors: string[] = [];
+  for (const { folder, head, count } of shards) {
+    const differences = [
+      ...headDifferences(head, first.head),
+      ...(count === first.count ? [] : ["the number of shards"]),
+    ];
+    if (differences.length === 0) continue;
+    errors.push(
+      `${folder}: expected a shard of the same experiment as ${first.folder} (different: ${differences.join(", ")})`,
+    );
+  }
+  for (let index = 0; index < first.count; index++) {
+    const found = shards.filter((shard) => shard.index === index).map(({ folder }) => folder);
+    const name = `shard ${index + 1} of ${first.count}`;
+    if (found.length === 0) errors.push(`${name}: expected its results, but they are missing`);
+    if (found.length > 1) errors.push(`${name}: expected once, got ${found.join(", ")}`);
+  }
+  if (errors.length > 0) throw new BadInput(errors);
+}

@@ -1,0 +1,80 @@
+/** Chooses the kind of experiment for the user's files. A kind's module is loaded only if it is needed. */
+import { BadInput } from "../input/bad-input.js";
+import { kindOfFile } from "../input/file-kind.js";
+import { userFiles } from "../input/files.js";
+import type { ExperimentInputOptions } from "../input/options.js";
+import { layoutFiles, scenarioFile } from "../input/shipped.js";
+import type { ExpectRuns } from "../runner/pool.js";
+import type { EtcdDetails } from "./etcd.js";
+import type { Experiment } from "./kind.js";
+import type { LayoutsDetails } from "./layouts.js";
+import { openScenarioExperiment, type ScenarioDetails } from "./scenario.js";
+import type { StudyDetails } from "./study.js";
+
+/** The results of an experiment, discriminated by `kind`. */
+export type ExperimentDetails = ScenarioDetails | StudyDetails | EtcdDetails | LayoutsDetails;
+
+export interface OpenExperimentOptions extends ExperimentInputOptions {
+  /** Whether a scenario runs under all of its policies (the default) or the first one. `policy` overrides this. */
+  readonly defaultPolicies?: "first" | "all";
+  /** Called before a scenario is compiled, so that workers can start early. */
+  readonly expectRuns?: ExpectRuns;
+}
+
+/**
+ * Reads and validates an experiment: one Scenario, Study or EtcdStudy, or several scenarios to compare as layouts. A name
+ * can be a file, a folder or a shipped scenario. Throws {@link BadInput} with every validation error.
+ */
+export async function openExperiment(
+  names: readonly string[],
+  options: OpenExperimentOptions = {},
+): Promise<Experiment<ExperimentDetails>> {
+  const [file, second] = layoutFiles(names, userFiles());
+  return file === undefined || second !== undefined
+    ? openComparison(names, options)
+    : openFile(file, options);
+}
+
+/** Opens one Scenario, Study or EtcdStudy. */
+export async function openFile(
+  file: string,
+  { defaultPolicies = "all", expectRuns, ...options }: OpenExperimentOptions,
+): Promise<Experiment<ExperimentDetails>> {
+  const from = userFiles();
+  // The standard input can be read only once, so it must be a scenario.
+  const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
+  if (kind === "EtcdStudy") {
+    const unsupported = ["policy", "nodes", "events", "warmUp", "traces", "check"] as const;
+    refuseOptions(options, unsupported, "expected a Scenario or Study, got an EtcdStudy");
+    return (await import("./etcd.js")).openEtcdExperiment(file, options);
+  }
+  if (kind === "Study" && options.variant === undefined) {
+    const expected = "expected with a scenario, or with one --variant of a study";
+    refuseOptions(options, ["policy", "nodes", "replication", "events"], expected);
+    return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
+  }
+  if (kind !== "Study") refuseOptions(options, ["variant"], `expected a file of kind Study, got "${file}"`);
+  return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
+}
+
+/** Opens one scenario to compare its policies, or several to compare them as layouts. */
+export async function openComparison(
+  names: readonly string[],
+  { defaultPolicies = "all", expectRuns, ...options }: OpenExperimentOptions,
+): Promise<Experiment<ExperimentDetails>> {
+  const files = layoutFiles(names, userFiles());
+  const [file] = files;
+  if (file === undefined) throw new BadInput(["expected at least one file"]);
+  if (files.length > 1) return (await import("./layouts.js")).openLayoutsExperiment(files, options);
+  return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
+}
+
+function refuseOptions(
+  options: ExperimentInputOptions,
+  names: readonly (keyof ExperimentInputOptions)[],
+  message: string,
+): void {
+  const given = names.filter((name) => options[name] !== undefined);
+  if (given.length > 0)
+    throw new BadInput(given.map((name) => `--${name === "warmUp" ? "warm-up" : name}: ${message}`));
+}

@@ -1,0 +1,131 @@
+/** One scenario under one or more policies: what `run` and `compare` do with a Scenario, or with one variant of a Study. */
+import { VERSION } from "../../base/version.js";
+import type { Model, StudyModel } from "../../cluster/model.js";
+import type { StudyResult } from "../../report/result.js";
+import { STUDY_DEFAULTS } from "../../scenario/defaults.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { BadInput } from "../input/bad-input.js";
+import {
+  compileStudy,
+  openScenario,
+  type RepeatOptions,
+  repeatCommand,
+  repeatOptions,
+} from "../input/open-scenario.js";
+import { openVariant } from "../input/open-study.js";
+import type { ExperimentInputOptions } from "../input/options.js";
+import { policyFiles, studyInputs } from "../input/provenance.js";
+import { type StudyInputs, writeResult } from "../results/csv.js";
+import { runRenderer } from "../results/rendered-runs.js";
+import { studyResultOf } from "../results/report-input.js";
+import { reportPage } from "../results/report-page.js";
+import type { RenderedRun } from "../results/scenario-tables.js";
+import {
+  failedScenarioRun,
+  type ResultFigures,
+  resultOf,
+  scenarioOutcome,
+  scenarioPlan,
+} from "../runner/experiment.js";
+import { evaluateObjectives } from "../runner/objectives.js";
+import type { ExpectRuns } from "../runner/pool.js";
+import { planRuns } from "../runner/runs.js";
+import { constantWarnings } from "../statistics/summary.js";
+import type { Experiment, ExperimentKind } from "./kind.js";
+
+export interface ScenarioDetails {
+  readonly kind: "Scenario";
+  readonly result: ResultFigures;
+  readonly model: Model;
+  /** The same result in the form that the reports take. */
+  readonly report: StudyResult;
+}
+
+interface Setup {
+  readonly scenario: StudyModel;
+  readonly question: string;
+  readonly objectives: readonly Objective[];
+  readonly inputs: StudyInputs;
+  /** Warnings about the input files, which the report page lists. */
+  readonly warnings: readonly string[];
+  readonly repeat: RepeatOptions;
+}
+
+export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
+  evaluate({ scenario, question, objectives, inputs, warnings, repeat }, outcomes) {
+    const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) => repeatCommand(repeat, run));
+    const verdicts = evaluateObjectives(objectives, result.study.policies, result.summary);
+    const report = studyResultOf(result, verdicts, question);
+    const { model, eventsOf } = scenario;
+    const ofRuns = result.replications.flatMap((run) => run.warnings);
+    return {
+      details: { kind: "Scenario", result, model, report },
+      verdicts,
+      warnings: [...new Set([...ofRuns, ...constantWarnings(result.comparison)])],
+      write: (folder) =>
+        writeResult(folder, result, { version: VERSION, events: eventsOf !== undefined, inputs }, [
+          reportPage(report, result.replications, model, warnings),
+        ]),
+    };
+  },
+  describeFailure: ({ scenario, repeat }, run) =>
+    failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named)),
+};
+
+export async function openScenarioExperiment(
+  file: string,
+  options: ExperimentInputOptions,
+  defaultPolicies: "first" | "all",
+  expectRuns?: ExpectRuns,
+): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
+  const { variant, replication, nodes } = options;
+  const opened =
+    variant === undefined
+      ? await openScenario(file, options, defaultPolicies)
+      : await openVariant(file, variant, options);
+  const replications =
+    options.replications ?? opened.parsed.scenario.spec.replications ?? STUDY_DEFAULTS.replications;
+  expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
+  const { study, objectives, warnings } = await compileStudy(opened, nodes);
+  const scenario = withSelection(study, options);
+  const inputs = studyInputs(opened, scenario, options);
+  const runs =
+    replication === undefined
+      ? planRuns(scenario.policies.length, scenario.replications)
+      : scenario.policies.map((_, policyIndex) => ({ policyIndex, replication }));
+  const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
+  return {
+    kind: SCENARIO,
+    head: { seatrial: VERSION, kind: "Scenario", ...identity, inputs },
+    setup: {
+      scenario,
+      question: opened.question,
+      objectives,
+      inputs,
+      warnings,
+      repeat: repeatOptions(opened, nodes),
+    },
+    plan: scenarioPlan(scenario, runs, runRenderer()),
+    source: {
+      command: "compare",
+      entryFiles: [opened.parsed.file],
+      files: [...opened.read, ...policyFiles(scenario)],
+    },
+    warnings,
+    ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
+  };
+}
+
+/** Applies `--replication` and `--events`. */
+function withSelection(scenario: StudyModel, { replication, events }: ExperimentInputOptions): StudyModel {
+  const eventsOf = events === undefined ? undefined : (replication ?? events);
+  if (replication === undefined && eventsOf !== undefined && eventsOf >= scenario.replications) {
+    const last = scenario.replications - 1;
+    throw new BadInput([`--events: expected a replication from 0 to ${last}, got ${eventsOf}`]);
+  }
+  return {
+    ...scenario,
+    ...(replication === undefined ? {} : { replications: 1 }),
+    ...(eventsOf === undefined ? {} : { eventsOf }),
+  };
+}

@@ -1,0 +1,75 @@
+/**
+ * The results folder of a finished shard. It holds manifest.json and `runs.bin`, which has the journal's record format:
+ * first what `merge` needs to write the results, then every run. A shard of a study holds its tables instead of `runs.bin`.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { writeTables } from "../results/csv.js";
+import { encodeRecord, RUNS_FILE, type RunRecord, readRecords, recordOf, runOf } from "../runner/journal.js";
+import type { EndedRun, Shard } from "../runner/runs.js";
+import type { ExperimentHead, ExperimentKind, RunError } from "./kind.js";
+
+interface FirstRecord<Setup> {
+  readonly setup: Setup;
+  readonly runCount: number;
+}
+
+export function shardFolderName({ index, count }: Shard): string {
+  return `shard-${index + 1}-of-${count}`;
+}
+
+export function writeShard<Result>(
+  folder: string,
+  head: ExperimentHead,
+  setup: unknown,
+  runs: readonly EndedRun<Result>[],
+  failed: readonly RunError[],
+): string[] {
+  function* records(): Iterable<Uint8Array> {
+    yield encodeRecord({ setup, runCount: runs.length } satisfies FirstRecord<unknown>);
+    for (const run of runs) yield encodeRecord(recordOf(run));
+  }
+  const manifest = (files: readonly string[]): object => ({
+    ...head,
+    complete: failed.length === 0,
+    files,
+    failed: failed.map(({ variant, policy, replication, error }) => ({
+      variant,
+      policy,
+      replication,
+      error: error.split("\n", 1)[0],
+    })),
+  });
+  return writeTables(folder, [], manifest, [{ file: RUNS_FILE, chunks: records() }]);
+}
+
+/** The head of the finished shard or study in the folder, or undefined if it holds neither. */
+export function finishedHead(folder: string): ExperimentHead | undefined {
+  const file = join(folder, "manifest.json");
+  if (!existsSync(file)) return undefined;
+  try {
+    const manifest = JSON.parse(readFileSync(file, "utf8")) as ExperimentHead & Record<string, unknown>;
+    const { complete: _, files: _files, failed: _failed, notWritten, ...head } = manifest;
+    return notWritten === undefined && (head.kind === "Study" || head.shard !== undefined) ? head : undefined;
+  } catch {
+    // The file is truncated, or it is not a manifest of Seatrial.
+    return undefined;
+  }
+}
+
+/** Reads the folder for which {@link finishedHead} returned `head`. Returns undefined if its runs are missing or damaged. */
+export function readFinishedRuns<Details, Setup, Result>(
+  folder: string,
+  head: ExperimentHead,
+  kind: ExperimentKind<Details, Setup, Result>,
+): { readonly setup: Setup; readonly runs: EndedRun<Result>[] } | undefined {
+  if (kind.tables !== undefined) {
+    return existsSync(join(folder, "cells.csv")) ? kind.tables.read(folder, head) : undefined;
+  }
+  const path = join(folder, RUNS_FILE);
+  const [first, ...records] = existsSync(path) ? readRecords(path) : [];
+  if (first === undefined) return undefined;
+  const { setup, runCount } = first.value as FirstRecord<Setup>;
+  const runs = records.map(({ value }) => runOf(value as RunRecord<Result>));
+  return runs.length === runCount ? { setup, runs } : undefined;
+}

@@ -1,0 +1,92 @@
+/** The design of a study: its variants, and how many replications each one gets. */
+import type { Objective } from "../../scenario/objectives.js";
+import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
+import { type StudyDesign, variantPlaces } from "../../scenario/study.js";
+import { meanInterval, type Observation } from "../statistics/statistics.js";
+
+export interface MetricName {
+  readonly metric: string;
+  readonly of: string;
+}
+
+/** Everything that the results of a study depend on besides its runs. It is written to the manifest. */
+export interface StudyPlan {
+  readonly name: string;
+  readonly question: string;
+  readonly seed: string;
+  readonly design: StudyDesign;
+  readonly axes: readonly { readonly name: string; readonly values: readonly string[] }[];
+  /** The first policy is the baseline. */
+  readonly policies: readonly string[];
+  readonly primary: MetricName;
+  readonly also: readonly MetricName[];
+  /** For each variant and policy. With `until`, this is the maximum. */
+  readonly replications: number;
+  readonly until?: StoppingRule;
+  /** The column of timeseries.csv from which the warm-up is determined. */
+  readonly mser5?: string;
+  readonly objectives?: readonly Objective[];
+}
+
+/** A variant has enough replications when the half-width of the primary metric's interval is at most this under every policy. */
+export interface StoppingRule {
+  readonly halfWidth: number;
+  /** With `mean`, the half-width is a fraction of the mean. With `metric`, it is in the metric's unit. */
+  readonly unit: "mean" | "metric";
+}
+
+/** For each variant, the index of its value on each axis. */
+export function valueIndicesOf({ axes, design }: StudyPlan): number[][] {
+  return variantPlaces(
+    axes.map(({ values }) => values.length),
+    design,
+  );
+}
+
+/** For each variant, the label of its value on each axis. */
+export function labelsOf(plan: StudyPlan): string[][] {
+  return valueIndicesOf(plan).map((indices) =>
+    indices.map((index, axis) => plan.axes[axis]?.values[index] ?? ""),
+  );
+}
+
+/** Returns a run's primary metric: undefined if the run has not ended, and null if it produced no value. */
+export type PrimaryValue = (policyIndex: number, replication: number) => Observation | null | undefined;
+
+/**
+ * Returns how many replications a variant needs, as far as its results show. The rule only looks at whole replications in
+ * order, so the number does not depend on which run ended first.
+ */
+export function replicationsWanted(
+  { replications, until, policies }: StudyPlan,
+  primaryValue: PrimaryValue,
+): number {
+  if (until === undefined) return replications;
+  let count = Math.min(STUDY_FILE_DEFAULTS.replicationsMin, replications);
+  while (count < replications) {
+    const byPolicy = policies.map((_, policyIndex) =>
+      Array.from({ length: count }, (__, replication) => primaryValue(policyIndex, replication)),
+    );
+    if (byPolicy.some((values) => values.includes(undefined))) return count;
+    const ratio = Math.max(...byPolicy.map((values) => widthRatio(values, until)));
+    if (ratio <= 1) return count;
+    // An interval shrinks with the square root of the count. The count at most doubles, because an early estimate of
+    // the variance is rough.
+    const next = Number.isFinite(ratio) ? Math.ceil(count * Math.min(2, ratio * ratio)) : 2 * count;
+    count = Math.min(replications, Math.max(count + 1, next));
+  }
+  return count;
+}
+
+/** The interval's width divided by the wanted width. It is infinite if there is no interval. */
+function widthRatio(values: readonly (Observation | null | undefined)[], until: StoppingRule): number {
+  const observed = values.flatMap((value) => (value == null ? [] : [value]));
+  const interval = observed.some(({ censored }) => censored)
+    ? undefined
+    : meanInterval(observed.map(({ value }) => value));
+  if (interval === undefined) return Number.POSITIVE_INFINITY;
+  const half = (interval.high - interval.low) / 2;
+  if (half === 0) return 0;
+  const mean = Math.abs(interval.high + interval.low) / 2;
+  return half / (until.unit === "mean" ? until.halfWidth * mean : until.halfWidth);
+}

@@ -1,0 +1,61 @@
+/** Finds the warm-up of a study's variants with MSER-5, from a few pilot runs that are not part of the results. */
+import { present } from "../../base/assert.js";
+import { type OpenedStudy, unknownName } from "../input/open-study.js";
+import { type RunnerOptions, runPlan } from "../runner/runner.js";
+import { planRuns, resultsOf } from "../runner/runs.js";
+import { mser5 } from "../statistics/mser.js";
+
+/** Pilot runs of each policy. */
+const PILOT_RUNS = 5;
+/** MSER-5 needs two batches of five values. */
+const SERIES_LENGTH_MIN = 10;
+
+/** Returns each variant's warm-up in µs: the longest over its policies. The result is empty if the runs were stopped. */
+export async function findWarmUps(
+  opened: OpenedStudy,
+  column: string,
+  variants: readonly number[],
+  options: RunnerOptions,
+): Promise<Map<number, number>> {
+  const { plan, studyOf } = opened;
+  const outcomes = await runPlan<"clusterSummary", readonly number[]>(
+    {
+      variantCount: variants.length,
+      simulation: (index) => ({
+        kind: "clusterSummary",
+        ...studyOf(present(variants[index], "a pilot run has a variant")),
+        seriesColumn: column,
+      }),
+      runs: () => planRuns(plan.policies.length, PILOT_RUNS),
+      keep({ series }) {
+        if (!series.columns.includes(column))
+          throw unknownName(opened, ["warmUp", "mser5"], column, series.columns);
+        return series.values;
+      },
+    },
+    options,
+  );
+  if (options.signal?.aborted === true) return new Map();
+  const warnings = new Set<string>();
+  const warmUpsUs = variants.map((variant, index): [number, number] => {
+    const { horizonUs, metrics } = studyOf(variant).model;
+    const lengths = plan.policies.map((policy, policyIndex) => {
+      const first = (index * plan.policies.length + policyIndex) * PILOT_RUNS;
+      const series = sumSeries(resultsOf(outcomes.slice(first, first + PILOT_RUNS)));
+      const length = series.length < SERIES_LENGTH_MIN ? undefined : mser5(series);
+      if (length !== undefined) return length;
+      warnings.add(
+        `warning: ${column} does not settle in the first half of the run under ${policy}: half of the run is left out as warm-up; a longer horizon may help`,
+      );
+      return Math.floor(horizonUs / metrics.seriesIntervalUs / 2);
+    });
+    return [variant, Math.max(...lengths) * metrics.seriesIntervalUs];
+  });
+  for (const warning of warnings) options.onWarning?.(warning);
+  return new Map(warmUpsUs);
+}
+
+/** Adds the series in the given order, because a floating-point sum depends on the order. */
+function sumSeries([first = [], ...others]: readonly (readonly number[])[]): readonly number[] {
+  return others.reduce((sum, series) => sum.map((value, index) => value + (series[index] ?? 0)), first);
+}

@@ -1,0 +1,191 @@
+/** A Study: the variants of a base scenario, each under every policy. */
+import type { MetricValue } from "../../base/metrics/replication.js";
+import { quoted } from "../../base/shell-word.js";
+import { formatDuration } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
+import type { StudyModel } from "../../cluster/model.js";
+import { type OpenedStudy, openStudyFile, unknownName } from "../input/open-study.js";
+import type { ScenarioOptions } from "../input/options.js";
+import { policyFiles, variantInputs } from "../input/provenance.js";
+import { type RunRow, readStudyRuns, runRowOf, type StudyRun } from "../results/study-runs.js";
+import { namesOf, type StudyHead, writeStudyResults } from "../results/study-tables.js";
+import { evaluateObjectives } from "../runner/objectives.js";
+import type { ExpectRuns } from "../runner/pool.js";
+import type { RunPlan } from "../runner/runner.js";
+import { type EndedRun, planRuns } from "../runner/runs.js";
+import type { Observation } from "../statistics/statistics.js";
+import { isOf, StudySummariser, type StudySummary, type VariantRun } from "../statistics/study-summary.js";
+import type { Experiment, ExperimentKind, VariantVerdict } from "./kind.js";
+import { labelsOf, replicationsWanted, type StudyPlan } from "./study-plan.js";
+import { findWarmUps } from "./study-warm-up.js";
+
+export interface StudyDetails {
+  readonly kind: "Study";
+  readonly head: StudyHead;
+  readonly summary: StudySummary;
+  /** The rows of cells.csv, one for each run. */
+  readonly runs: readonly RunRow[];
+}
+
+interface Setup {
+  /** The study's file as the user named it. It is unknown when shards are merged. */
+  readonly file?: string;
+}
+
+export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
+  evaluate(_, outcomes, experimentHead) {
+    const head = experimentHead as StudyHead;
+    const ended = outcomes.filter((run) => run.status !== "skipped");
+    const { summary, runs, warnings } = summariseStudy(head, ended);
+    // A shard has only some of the replications, so objectives are evaluated after the merge.
+    const verdicts = head.shard === undefined ? studyVerdicts(head, summary) : [];
+    return {
+      details: { kind: "Study", head, summary, runs },
+      verdicts,
+      warnings,
+      write: (folder) => writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }),
+    };
+  },
+  describeFailure({ file }, { variant, policyIndex, replication, error }, head) {
+    const { policies, seed } = head as StudyHead;
+    const policy = policies[policyIndex] ?? "";
+    const failure = { variant: String(variant), policy, replication, error };
+    if (file === undefined) return failure;
+    const selection = [
+      "--variant",
+      String(variant),
+      "--policy",
+      policy,
+      "--replication",
+      String(replication),
+    ];
+    const words = ["npx", "seatrial", "run", file, ...selection, "--seed", seed, "--workers", "0"];
+    return { ...failure, repeat: words.map(quoted).join(" ") };
+  },
+  tables: {
+    read: (folder, head) => ({ setup: {}, runs: readStudyRuns(folder, namesOf(head as StudyHead)) }),
+  },
+};
+
+export async function openStudyExperiment(
+  file: string,
+  options: ScenarioOptions,
+  expectRuns?: ExpectRuns,
+): Promise<Experiment<StudyDetails, Setup, StudyRun>> {
+  const opened = await openStudyFile(file, options);
+  const { study, plan, files, studyOf, warnings } = opened;
+  // Every shard that has any runs has at least one for each policy.
+  expectRuns?.(plan.policies.length);
+  const { seed, replications, horizon, warmUp, traces } = options;
+  const given = {
+    seed,
+    replications: replications?.toString(),
+    horizon: horizon === undefined ? undefined : formatDuration(horizon),
+    "warm-up": warmUp === undefined ? undefined : formatDuration(warmUp),
+    traces,
+  };
+  const inputs = variantInputs(study.file, given, files, studyOf(0));
+  const head: StudyHead = { seatrial: VERSION, kind: "Study", ...plan, inputs };
+  return {
+    kind: STUDY,
+    head,
+    setup: { file },
+    plan: studyRunPlan(opened),
+    source: { command: "run", entryFiles: [study.file], files: [...files.read, ...policyFiles(studyOf(0))] },
+    warnings,
+  };
+}
+
+function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> {
+  const { plan, study, studyOf } = opened;
+  /** The warm-up of each variant, known from MSER-5 or from the moment the variant is compiled. */
+  const warmUpsUs = new Map<number, number>();
+  const warmUpUs = (variant: number): number => warmUpsUs.get(variant) ?? 0;
+  const scenarioOf = (variant: number): StudyModel => {
+    const scenario = studyOf(variant);
+    if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
+    return { ...scenario, model: { ...scenario.model, warmUpUs: warmUpUs(variant) } };
+  };
+  // Results are on disk, and the stopping rule asks for the same values in every round.
+  const primaryValues = new WeakMap<EndedRun<StudyRun>, Observation | null>();
+  const primaryValue = (run: EndedRun<StudyRun> | undefined): Observation | null | undefined => {
+    if (run?.status !== "done") return run === undefined ? undefined : null;
+    if (!primaryValues.has(run)) primaryValues.set(run, primaryOf(plan, run.read().metrics));
+    return primaryValues.get(run);
+  };
+  return {
+    variantCount: study.variants.length,
+    shardByVariant: plan.until !== undefined || plan.mser5 !== undefined,
+    simulation: (variant) => ({ kind: "clusterSummary", ...scenarioOf(variant) }),
+    warmUpUs,
+    runs(variant, findRun) {
+      const count = replicationsWanted(plan, (policyIndex, replication) =>
+        primaryValue(findRun({ variant, policyIndex, replication })),
+      );
+      return planRuns(plan.policies.length, count);
+    },
+    async prepare(variants, findRun, options) {
+      if (plan.mser5 === undefined) return;
+      for (const variant of variants) {
+        const first = findRun({ variant, policyIndex: 0, replication: 0 });
+        const usedUs = first?.status === "done" ? first.read().warmUpUs : first?.warmUpUs;
+        if (usedUs !== undefined) warmUpsUs.set(variant, usedUs);
+      }
+      const unknown = variants.filter((variant) => !warmUpsUs.has(variant));
+      for (const [variant, us] of await findWarmUps(opened, plan.mser5, unknown, options))
+        warmUpsUs.set(variant, us);
+    },
+    keep({ metrics, steps, digest, warnings }, { variant }) {
+      if (variant === 0 && !metrics.some((row) => isOf(plan.primary, row))) {
+        const nameOf = ({ metric, of }: StudyPlan["primary"]): string => `${metric} of ${of}`;
+        throw unknownName(opened, ["primary"], nameOf(plan.primary), metrics.map(nameOf));
+      }
+      return { metrics, steps, digest, warnings, warmUpUs: warmUpUs(variant) };
+    },
+  };
+}
+
+/** Returns null if the run has no value for the primary metric. */
+function primaryOf({ primary }: StudyPlan, metrics: readonly MetricValue[]): Observation | null {
+  const row = metrics.find((each) => isOf(primary, each));
+  if (row === undefined || row.untouched === true) return null;
+  return { value: row.value, censored: row.censored === true };
+}
+
+/** Reads the runs one variant at a time, so that memory does not grow with the number of variants. */
+function summariseStudy(
+  plan: StudyPlan,
+  ended: readonly EndedRun<StudyRun>[],
+): Pick<StudyDetails, "summary" | "runs"> & { readonly warnings: readonly string[] } {
+  const summariser = new StudySummariser(plan);
+  const warnings = new Set<string>();
+  const runs: RunRow[] = [];
+  let ofVariant: VariantRun[] = [];
+  for (const [index, run] of ended.entries()) {
+    const { variant, policyIndex, replication } = run;
+    if (run.status === "failed") runs.push(runRowOf(run, run));
+    else {
+      const result = run.read();
+      runs.push(runRowOf(run, result));
+      for (const warning of result.warnings) warnings.add(warning);
+      ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, metrics: result.metrics });
+    }
+    if (ended[index + 1]?.variant === variant) continue;
+    summariser.add(variant, ofVariant);
+    ofVariant = [];
+  }
+  return { summary: summariser.finish(), runs, warnings: [...warnings] };
+}
+
+function studyVerdicts(plan: StudyPlan, { rows }: StudySummary): VariantVerdict[] {
+  const { objectives, axes, policies } = plan;
+  if (objectives === undefined) return [];
+  const labels = labelsOf(plan);
+  const rowsByVariant = labels.map((): StudySummary["rows"][number][] => []);
+  for (const row of rows) rowsByVariant[row.variant]?.push(row);
+  return labels.flatMap((values, index) => {
+    const variant = values.map((value, axis) => `${axes[axis]?.name}=${value}`).join(", ") || "base";
+    const verdicts = evaluateObjectives(objectives, policies, rowsByVariant[index] ?? []);
+    return verdicts.map((verdict) => ({ variant, ...verdict }));
+  });
+}

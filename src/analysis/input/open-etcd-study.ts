@@ -1,0 +1,85 @@
+/** Reads an EtcdStudy and applies a command's options to it. */
+import { formatDuration } from "../../base/units/time.js";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
+import { closestOf, formatProblem } from "../../kube/read/problems.js";
+import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { BadInput, stopOnErrors } from "./bad-input.js";
+import { refuseOtherKind } from "./file-kind.js";
+import { recorded, userFiles } from "./files.js";
+import type { ExperimentInputOptions } from "./options.js";
+import { etcdInputs } from "./provenance.js";
+import { scenarioFile } from "./shipped.js";
+
+export interface EtcdStudyOptions
+  extends Pick<ExperimentInputOptions, "seed" | "replications" | "replication" | "horizon"> {
+  /** Runs only the variant with this name, or else with this index. */
+  readonly variant?: string | number;
+  /** The name of `variant` in version 0.1. */
+  readonly cell?: string;
+}
+
+export interface OpenedEtcdStudy {
+  readonly study: EtcdStudyModel;
+  readonly objectives: readonly Objective[];
+  readonly path: string;
+  readonly inputs: ReturnType<typeof etcdInputs>;
+  readonly warnings: readonly string[];
+}
+
+/** Throws {@link BadInput} with every validation error. */
+export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEtcdStudy {
+  const { cell, variant, seed, replications, replication, horizon } = options;
+  const files = recorded(userFiles());
+  const { from } = files;
+  const path = scenarioFile(name, from);
+  refuseOtherKind(path, from, "EtcdStudy");
+  const {
+    study,
+    objectives = [],
+    problems,
+  } = loadEtcdStudy(path, from, {
+    ...(seed === undefined ? {} : { seed }),
+    ...(replications === undefined ? {} : { replications }),
+    ...(horizon === undefined ? {} : { horizonUs: horizon }),
+  });
+  stopOnErrors(problems);
+  if (study === undefined) throw new BadInput([`${path}: expected a study of etcd`]);
+  for (const { warmUpUs, horizonUs } of study.cells) {
+    if (warmUpUs < horizonUs) continue;
+    const message = `--horizon: expected more than the warm-up of ${formatDuration(warmUpUs)}`;
+    throw new BadInput([`${message}, got ${formatDuration(horizonUs)}`]);
+  }
+  const given = {
+    cell,
+    variant: variant?.toString(),
+    seed,
+    replications: replications?.toString(),
+    replication: replication?.toString(),
+    horizon: horizon === undefined ? undefined : formatDuration(horizon),
+  };
+  const selected = given.variant ?? cell;
+  return {
+    study:
+      selected === undefined
+        ? study
+        : withOneVariant(study, selected, variant === undefined ? "--cell" : "--variant"),
+    objectives,
+    path,
+    inputs: etcdInputs(path, given, files),
+    warnings: problems.list().map(formatProblem),
+  };
+}
+
+function withOneVariant(study: EtcdStudyModel, selected: string, flag: string): EtcdStudyModel {
+  const names = study.cells.map(({ name }) => name);
+  const index =
+    !names.includes(selected) && /^[0-9]+$/.test(selected) ? Number(selected) : names.indexOf(selected);
+  const variant = study.cells[index];
+  if (variant !== undefined) return { ...study, cells: [variant] };
+  const nearest = closestOf(selected, names);
+  const hint = nearest === undefined ? "" : `; did you mean "${nearest}"?`;
+  throw new BadInput([
+    `${flag}: expected a variant of the study (${names.join("; ")}), got "${selected}"${hint}`,
+  ]);
+}

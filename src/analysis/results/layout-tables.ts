@@ -1,0 +1,86 @@
+/** The result files of a comparison of layouts. */
+import { SECOND } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
+import { REPORT_FILE } from "../../report/html.js";
+import { latencyText, waterfallsOf } from "../../report/layouts.js";
+import { layoutsPage } from "../../report/layouts-page.js";
+import type { LayoutsView } from "../../report/layouts-view.js";
+import type { VariantVerdict } from "../experiments/kind.js";
+import type { Table } from "./columns.js";
+import { writeTables } from "./csv.js";
+import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
+
+/** Returns the names of the files, the manifest first. */
+export function writeLayoutResults(
+  folder: string,
+  view: LayoutsView,
+  complete: boolean,
+  verdicts: readonly VariantVerdict[],
+): string[] {
+  return writeTables(
+    folder,
+    [...tablesOf(view), ...objectiveTables(verdicts)],
+    (files) => manifestOf(view, complete, files),
+    [{ file: REPORT_FILE, chunks: layoutsPage(view, VERSION) }],
+    [OBJECTIVES_FILE],
+  );
+}
+
+function tablesOf({ layouts }: LayoutsView): Table[] {
+  const variants = layouts.flatMap(({ name, cells }) =>
+    cells.map((variant) => ({ layout: name, ...variant })),
+  );
+  return [
+    {
+      file: "layouts.csv",
+      header: ["layout", "failure", "metric", "of", "unit", "n", "censored", "mean", "ci95Low", "ci95High"],
+      rows: variants.flatMap(({ layout, failure, result }) =>
+        result.summary.map(({ metric, of, unit, n, censored, mean, ci95Low, ci95High }) => [
+          layout,
+          failure,
+          metric,
+          of,
+          unit,
+          n,
+          censored,
+          mean,
+          ci95Low,
+          ci95High,
+        ]),
+      ),
+    },
+    {
+      file: "waterfalls.csv",
+      header: ["layout", "failure", "until", "workload", "stage", "meanSeconds"],
+      rows: variants.flatMap(({ layout, failure, result }) =>
+        waterfallsOf(result).flatMap(({ title, ledger }) =>
+          ledger.stages.map(({ stage, us }) => [layout, failure, title, ledger.workload, stage, us / SECOND]),
+        ),
+      ),
+    },
+    {
+      file: "latencies.csv",
+      header: ["layout", "centre", "writeMedianSeconds"],
+      rows: layouts.flatMap(({ name, latencies }) =>
+        latencies.map(({ centre, medianUs }) => [name, centre, medianUs / SECOND]),
+      ),
+    },
+  ];
+}
+
+function manifestOf(view: LayoutsView, complete: boolean, files: readonly string[]): object {
+  return {
+    seatrial: VERSION,
+    complete,
+    files,
+    replications: view.replications,
+    layouts: view.layouts.map(({ name, latencies, cells }) => ({
+      name,
+      write: latencyText(latencies),
+      cells: cells.map(({ failure, result }) => ({
+        failure,
+        digests: result.runs.map((run) => ("digest" in run ? run.digest : "")),
+      })),
+    })),
+  };
+}

@@ -1,0 +1,23 @@
+/** objectives.csv, which an experiment with several variants writes if it has objectives. */
+import type { VariantVerdict } from "../experiments/kind.js";
+import { derived, type Table } from "./columns.js";
+
+export const OBJECTIVES_FILE = "objectives.csv";
+
+/** Returns no table if there are no verdicts. */
+export function objectiveTables(verdicts: readonly VariantVerdict[]): Table[] {
+  if (verdicts.length === 0) return [];
+  const header = ["variant", "policy", "metric", "of", "unit", "atLeast", "atMost", "mean", "met"];
+  const rows = verdicts.map(({ variant = "", policy, objective, of, unit, value, met, judged }) => [
+    variant,
+    policy,
+    objective.metric,
+    of,
+    unit,
+    objective.atLeast ?? null,
+    objective.atMost ?? null,
+    derived(value),
+    judged === false ? null : met,
+  ]);
+  return [{ file: OBJECTIVES_FILE, header, rows }];
+}

@@ -1,0 +1,239 @@
+/**
+ * The two tables that hold every run of a study. cells.csv has one row for each run, which says how many rows the run has
+ * in replications.csv. `merge` and `--resume` read the runs back from them.
+ */
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { join } from "node:path";
+import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import { SECOND } from "../../base/units/time.js";
+import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.js";
+import { METRIC_COLUMNS, metricCells, type Table, type TableCell } from "./columns.js";
+
+const RUNS_TABLE = "cells.csv";
+const METRICS_TABLE = "replications.csv";
+
+/** The columns of cells.csv after `variant` and the axes. */
+const RUN_COLUMNS = [
+  "policy",
+  "replication",
+  "status",
+  "warmUpSeconds",
+  "steps",
+  "digest",
+  "rows",
+  "message",
+] as const;
+
+/** What a study keeps of a completed run. */
+export interface StudyRun extends Pick<Replication, "metrics" | "digest" | "steps" | "warnings"> {
+  readonly warmUpUs: number;
+}
+
+/** A row of cells.csv. */
+export interface RunRow extends RunId {
+  readonly status: "done" | "failed";
+  readonly warmUpSeconds: number;
+  /** The number of events handled. */
+  readonly steps: number | null;
+  readonly digest: string | null;
+  /** The number of the run's rows in replications.csv. */
+  readonly rows: number;
+  /** The run's error or its warnings. */
+  readonly message: string;
+}
+
+/** How the tables name variants and policies. */
+export interface StudyNames {
+  readonly axes: readonly string[];
+  /** For each variant, its value on each axis. */
+  readonly labels: readonly (readonly string[])[];
+  readonly policies: readonly string[];
+}
+
+export function runRowOf({ variant, policyIndex, replication }: RunId, run: StudyRun | FailedRun): RunRow {
+  const id = { variant, policyIndex, replication };
+  const warmUpSeconds = (run.warmUpUs ?? 0) / SECOND;
+  if ("error" in run) {
+    const message = run.error.split("\n", 1)[0] ?? "";
+    return { ...id, status: "failed", warmUpSeconds, steps: null, digest: null, rows: 0, message };
+  }
+  const { steps, digest, metrics, warnings } = run;
+  return {
+    ...id,
+    status: "done",
+    warmUpSeconds,
+    steps,
+    digest,
+    rows: metrics.length,
+    message: warnings.join("; "),
+  };
+}
+
+/** Returns replications.csv and cells.csv. The first reads one run at a time while it is written. */
+export function runTables(
+  { axes, labels, policies }: StudyNames,
+  ended: readonly EndedRun<StudyRun>[],
+  rows: readonly RunRow[],
+): Table[] {
+  const namesOf = ({ variant, policyIndex, replication }: RunId): TableCell[] => [
+    ...(labels[variant] ?? []),
+    policies[policyIndex] ?? "",
+    replication,
+  ];
+  function* metricRows(): Iterable<readonly TableCell[]> {
+    for (const run of ended) {
+      if (run.status === "done")
+        yield* run.read().metrics.map((metric) => [...namesOf(run), ...metricCells(metric)]);
+    }
+  }
+  return [
+    {
+      file: METRICS_TABLE,
+      header: [...axes, "policy", "replication", ...METRIC_COLUMNS],
+      rows: metricRows(),
+    },
+    {
+      file: RUNS_TABLE,
+      header: ["variant", ...axes, ...RUN_COLUMNS],
+      rows: rows.map((row) => [
+        row.variant,
+        ...namesOf(row),
+        row.status,
+        row.warmUpSeconds,
+        row.steps,
+        row.digest,
+        row.rows,
+        row.message,
+      ]),
+    },
+  ];
+}
+
+/** Lists the runs in a folder's two tables, up to the last one that is complete in both. Their metrics stay on disk. */
+export function readStudyRuns(folder: string, names: StudyNames): EndedRun<StudyRun>[] {
+  const [runsPath, metricsPath] = [join(folder, RUNS_TABLE), join(folder, METRICS_TABLE)];
+  if (!existsSync(runsPath) || !existsSync(metricsPath)) return [];
+  const [runRecords, metricRecords] = [csvRecords(runsPath), csvRecords(metricsPath)];
+  runRecords.next();
+  let offset = metricRecords.next().value?.end ?? 0;
+  const runs: EndedRun<StudyRun>[] = [];
+  try {
+    for (const { fields } of runRecords) {
+      const row = parseRunRow(fields, names);
+      const start = offset;
+      for (let count = 0; count < row.rows; count++) {
+        const next = metricRecords.next();
+        if (next.done === true) return runs;
+        offset = next.value.end;
+      }
+      runs.push(runOf(row, metricsPath, start, offset - start));
+    }
+    return runs;
+  } finally {
+    metricRecords.return(undefined);
+  }
+}
+
+function parseRunRow(fields: readonly string[], { axes, policies }: StudyNames): RunRow {
+  const field = (column: (typeof RUN_COLUMNS)[number]): string =>
+    fields[1 + axes.length + RUN_COLUMNS.indexOf(column)] ?? "";
+  return {
+    variant: Number(fields[0]),
+    policyIndex: policies.indexOf(field("policy")),
+    replication: Number(field("replication")),
+    status: field("status") === "done" ? "done" : "failed",
+    warmUpSeconds: Number(field("warmUpSeconds")),
+    steps: Number(field("steps")),
+    digest: field("digest"),
+    rows: Number(field("rows")),
+    message: field("message"),
+  };
+}
+
+function runOf(row: RunRow, metricsPath: string, offset: number, length: number): EndedRun<StudyRun> {
+  const { variant, policyIndex, replication, status, steps, digest, message } = row;
+  const warmUpUs = Math.round(row.warmUpSeconds * SECOND);
+  if (status === "failed") return { variant, policyIndex, replication, status, error: message, warmUpUs };
+  return storedRun(row, () => ({
+    metrics: [...csvRecords(metricsPath, offset, length)].map(({ fields }) => parseMetric(fields)),
+    steps: steps ?? 0,
+    digest: digest ?? "",
+    warnings: message === "" ? [] : [message],
+    warmUpUs,
+  }));
+}
+
+function parseMetric(fields: readonly string[]): MetricValue {
+  const [metric = "", of = "", value = "", unit = "", censored = ""] = fields.slice(-METRIC_COLUMNS.length);
+  return {
+    metric,
+    of,
+    unit,
+    value: Number(value),
+    ...(censored === "true" ? { censored: true } : {}),
+    ...(value === "" ? { untouched: true } : {}),
+  };
+}
+
+interface CsvRecord {
+  readonly fields: string[];
+  /** The byte offset after the record. */
+  readonly end: number;
+}
+
+const CHUNK_BYTES = 1 << 18;
+const [QUOTE, LINE_FEED] = [0x22, 0x0a];
+
+/** Streams the records of a table that Seatrial wrote, with their byte offsets. An incomplete last record is left out. */
+function* csvRecords(
+  path: string,
+  from = 0,
+  length = Number.POSITIVE_INFINITY,
+): Generator<CsvRecord, undefined> {
+  const file = openSync(path, "r");
+  try {
+    const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, length));
+    let rest: Buffer = Buffer.alloc(0);
+    let start = from;
+    for (let at = from; at < from + length; ) {
+      const read = readSync(file, chunk, 0, Math.min(chunk.length, from + length - at), at);
+      if (read === 0) return undefined;
+      const bytes = Buffer.concat([rest, chunk.subarray(0, read)]);
+      let isQuoted = false;
+      let begin = 0;
+      for (let i = 0; i < bytes.length; i++) {
+        if (bytes[i] === QUOTE) isQuoted = !isQuoted;
+        else if (bytes[i] === LINE_FEED && !isQuoted) {
+          const text = bytes.toString("utf8", begin, i);
+          begin = i + 1;
+          yield { fields: splitFields(text), end: start + begin };
+        }
+      }
+      start += begin;
+      rest = bytes.subarray(begin);
+      at += read;
+    }
+    return undefined;
+  } finally {
+    closeSync(file);
+  }
+}
+
+function splitFields(record: string): string[] {
+  if (!record.includes('"')) return record.split(",");
+  const fields: string[] = [];
+  for (let at = 0; at <= record.length; at++) {
+    let field = "";
+    while (record[at] === '"') {
+      const end = record.indexOf('"', at + 1);
+      // Two quotes stand for one.
+      field += `${field === "" ? "" : '"'}${record.slice(at + 1, end)}`;
+      at = end + 1;
+    }
+    const end = record.indexOf(",", at);
+    fields.push(field + record.slice(at, end < 0 ? record.length : end));
+    if (end < 0) break;
+    at = end;
+  }
+  return fields;
+}

@@ -1,0 +1,19 @@
+import { present } from "../../base/assert.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import type { StudyModel } from "../../cluster/model.js";
+import { simulate } from "../../cluster/simulate.js";
+import { loadPolicy } from "../../policies/load.js";
+import { registryWith } from "../../policies/registry.js";
+import type { RunIndex } from "./runs.js";
+
+/** Loads the policy's file, if it has one, and simulates one replication of the scenario. */
+export async function simulateCluster(
+  scenario: StudyModel,
+  { policyIndex, replication }: RunIndex,
+): Promise<Replication> {
+  const policy = present(scenario.policies[policyIndex], `the scenario has policy ${policyIndex}`);
+  const loaded = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  const options =
+    replication === scenario.eventsOf ? { ...scenario.options, events: true } : scenario.options;
+  return simulate(scenario.model, policy, replication, options, registryWith(loaded));
+}

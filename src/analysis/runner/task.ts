@@ -1,0 +1,79 @@
+/**
+ * What a worker does for one run, for every kind of experiment. Each simulator is imported when it is first needed, so a
+ * worker that simulates etcd alone never loads the cluster.
+ */
+import { assert, present } from "../../base/assert.js";
+import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import type { Model, StudyModel } from "../../cluster/model.js";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
+import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { CommitLatency } from "./commit-latency.js";
+import type { RunIndex } from "./runs.js";
+
+/** One variant, as plain data that can be sent to a worker. */
+type AnySimulation =
+  | ({ readonly kind: "cluster" } & StudyModel)
+  | ({ readonly kind: "clusterSummary"; readonly seriesColumn?: string } & StudyModel)
+  /** `study` holds only the variant to run. */
+  | { readonly kind: "etcd"; readonly study: EtcdStudyModel }
+  | { readonly kind: "commitLatency"; readonly model: Model };
+
+export type SimulationKind = AnySimulation["kind"];
+export type Simulation<Kind extends SimulationKind = SimulationKind> = AnySimulation & {
+  readonly kind: Kind;
+};
+
+export interface SimulationOutputs {
+  readonly cluster: Replication;
+  readonly clusterSummary: RunSummary;
+  readonly etcd: EtcdReplication;
+  readonly commitLatency: { readonly latencies: readonly CommitLatency[] };
+}
+
+/** A run of a cluster without its long tables, which are expensive to send between threads. */
+export interface RunSummary extends Omit<Replication, "series" | "pods" | "events"> {
+  /** The names of all columns of the time series, and the values of `seriesColumn`. */
+  readonly series: { readonly columns: readonly string[]; readonly values: readonly number[] };
+}
+
+export async function runJob(
+  simulation: Simulation,
+  run: RunIndex,
+): Promise<SimulationOutputs[SimulationKind]> {
+  switch (simulation.kind) {
+    case "cluster":
+      return checked(await (await preload()).simulateCluster(simulation, run));
+    case "clusterSummary": {
+      const replication = await (await preload()).simulateCluster(simulation, run);
+      return summaryOf(checked(replication), simulation.seriesColumn);
+    }
+    case "etcd": {
+      const { runEtcdVariant } = await import("../../etcd/standalone/run.js");
+      return checked(runEtcdVariant(simulation.study, 0, run.replication));
+    }
+    case "commitLatency": {
+      const { commitLatencies } = await import("./commit-latency.js");
+      return { latencies: commitLatencies(simulation.model) };
+    }
+  }
+}
+
+/** Loads the cluster simulator. A worker that is started ahead of its runs calls this while it waits. */
+export function preload(): Promise<typeof import("./simulate-cluster.js")> {
+  return import("./simulate-cluster.js");
+}
+
+/** A metric that is not finite is a bug. Detected here, it fails one run instead of every result file. */
+function checked<Run extends { readonly metrics: readonly MetricValue[] }>(run: Run): Run {
+  for (const { metric, of, value } of run.metrics) {
+    assert(Number.isFinite(value), `metric ${metric} of ${of} is ${value}`);
+  }
+  return run;
+}
+
+function summaryOf({ series, pods: _, events: __, ...run }: Replication, column?: string): RunSummary {
+  const { columns, rows } = series;
+  const index = column === undefined ? -1 : columns.indexOf(column);
+  const values = index < 0 ? [] : rows.map((row) => present(row[index], "a row has every column"));
+  return { ...run, series: { columns, values } };
+}

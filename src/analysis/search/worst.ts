@@ -1,0 +1,174 @@
+/** Searches for the shortest schedule of failures that makes a scenario miss an objective. Each schedule is a variant. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, relative, resolve } from "node:path";
+import { present } from "../../base/assert.js";
+import type { StudyModel } from "../../cluster/model.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { failuresOf } from "../../scenario/schema/failures.js";
+import { BadInput } from "../input/bad-input.js";
+import { compileOpened, compileStudy, type OpenedScenario, openScenario } from "../input/open-scenario.js";
+import type { ScenarioOptions } from "../input/options.js";
+import { keepingWorkers } from "../runner/idle-workers.js";
+import { evaluateObjectives, isUntried } from "../runner/objectives.js";
+import type { PoolOptions } from "../runner/pool.js";
+import { runPlan } from "../runner/runner.js";
+import { planRuns } from "../runner/runs.js";
+import { type SummaryRow, summarise } from "../statistics/summary.js";
+import { findWorst, type Places, type ScheduledFailure } from "./failure-schedules.js";
+
+export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
+  /** The number of random schedules of each length. */
+  readonly tries: number;
+  /** The largest number of failures in a schedule. */
+  readonly maxFailures: number;
+  /** If a schedule is found, it is written to this file as a Study. */
+  readonly out?: string;
+  /** Called before each batch of schedules, with the number of failures in the first. */
+  readonly onBatch?: (failures: number) => void;
+}
+
+/** `detail` describes the objective that was missed, and `tried` counts the schedules that were simulated. */
+export type WorstCase =
+  | { readonly kind: "missedWithoutFailure"; readonly detail: string }
+  | {
+      readonly kind: "found";
+      readonly failures: readonly ScheduledFailure[];
+      readonly detail: string;
+      readonly tried: number;
+    }
+  /** `untested` lists the objectives whose metric no run produced. */
+  | { readonly kind: "notFound"; readonly tried: number; readonly untested: readonly Objective[] };
+
+type Schedule = readonly ScheduledFailure[];
+
+/** Schedules that run in parallel. The number is fixed, so that the result does not depend on the number of workers. */
+const BATCH_SIZE = 8;
+/** The primary metric of the written Study is of the cluster, so it replaces metrics that only a workload has. */
+const CLUSTER_METRIC_FOR: Readonly<Record<string, string>> = {
+  rto: "availability",
+  fullCapacity: "podsPendingMax",
+};
+
+/** Throws {@link BadInput} if the scenario is invalid or has no objectives, and the signal's reason if it is aborted. */
+export function searchWorstCase(file: string, options: WorstCaseOptions): Promise<WorstCase> {
+  return keepingWorkers(() => search(file, options));
+}
+
+async function search(file: string, options: WorstCaseOptions): Promise<WorstCase> {
+  const opened = await openScenario(file, options, "first");
+  const { study, objectives } = await compileStudy(opened);
+  const [firstObjective] = objectives;
+  if (firstObjective === undefined) {
+    throw new BadInput([
+      `${file}: expected objectives, because the search looks for failures that break one`,
+    ]);
+  }
+  const untested = new Set(objectives);
+  /** Returns the first missed objective of each schedule, or undefined if the schedule meets all of them. */
+  const missedBy = async (schedules: readonly Schedule[]): Promise<(string | undefined)[]> =>
+    (await runSchedules(opened, schedules, options)).map((rows) => {
+      const applicable = objectives.filter((objective) => !isUntried(objective, rows));
+      for (const objective of applicable) untested.delete(objective);
+      const verdicts = evaluateObjectives(applicable, [study.policies[0]?.name ?? ""], rows);
+      return verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;
+    });
+  const [withoutFailure] = await missedBy([[]]);
+  if (withoutFailure !== undefined) return { kind: "missedWithoutFailure", detail: withoutFailure };
+  const { warmUpUs, horizonUs, seed } = study.model;
+  const { worst, tried } = await findWorst(
+    targetsOf(study.model),
+    {
+      seed,
+      fromUs: warmUpUs + (horizonUs - warmUpUs) / 10,
+      toUs: warmUpUs + (horizonUs - warmUpUs) / 2,
+      tries: options.tries,
+      most: options.maxFailures,
+      batch: BATCH_SIZE,
+    },
+    async (schedules) => {
+      options.onBatch?.(schedules[0]?.length ?? 0);
+      return (await missedBy(schedules)).map((detail) => detail !== undefined);
+    },
+  );
+  if (worst === undefined) return { kind: "notFound", tried, untested: [...untested] };
+  const { failures } = worst;
+  const [detail = ""] = await missedBy([failures]);
+  const { out } = options;
+  if (out !== undefined) {
+    mkdirSync(dirname(out), { recursive: true });
+    writeFileSync(out, studyText(failures, opened.parsed.file, out, firstObjective.metric));
+  }
+  return { kind: "found", failures, detail, tried };
+}
+
+/** Runs the first replication of each schedule and returns its metrics as a summary. */
+async function runSchedules(
+  opened: OpenedScenario,
+  schedules: readonly Schedule[],
+  options: PoolOptions,
+): Promise<(readonly SummaryRow[])[]> {
+  const outcomes = await runPlan<"clusterSummary", readonly SummaryRow[]>(
+    {
+      variantCount: schedules.length,
+      simulation: (variant) => ({
+        kind: "clusterSummary",
+        ...withFailures(opened, present(schedules[variant], "every variant is a schedule")),
+      }),
+      runs: () => planRuns(1, 1),
+      keep: (run) => summarise([run.policy], [run]).rows,
+    },
+    options,
+  );
+  return outcomes.map((run) => {
+    if (run.status === "done") return run.read();
+    throw run.status === "failed" ? new Error(run.error) : options.signal?.reason;
+  });
+}
+
+function withFailures(opened: OpenedScenario, failures: Schedule): StudyModel {
+  const { scenario } = opened.parsed;
+  const spec = { ...scenario.spec, failures: failuresOf(failures) };
+  const parsed = { ...opened.parsed, scenario: { ...scenario, spec } };
+  const problems = new Problems();
+  const compiled = compileOpened({ ...opened, parsed }, [], problems);
+  if (compiled === undefined) throw new BadInput(problems.list().map(({ message }) => message));
+  return compiled.study;
+}
+
+function targetsOf({ topology, controlPlane }: StudyModel["model"]): Places {
+  const { centres, racks, nodes } = topology;
+  const centreOf = (id: number): string => centres[id]?.name ?? "";
+  return {
+    nodes: nodes.map(({ name, rack, centre }) => ({
+      name,
+      rack: racks[rack]?.name ?? "",
+      centre: centreOf(centre),
+    })),
+    racks: racks.map(({ name, centre }) => ({ name, centre: centreOf(centre) })),
+    centres: centres.map(({ name }) => name),
+    etcdMembers: controlPlane.etcd.members.map(({ name }) => name),
+    apiServers: controlPlane.apiServers.instances.map(({ name }) => name),
+  };
+}
+
+/** A Study with one variant, in which these failures replace those of the scenario. */
+function studyText(
+  failures: readonly ScheduledFailure[],
+  scenario: string,
+  out: string,
+  metric: string,
+): string {
+  const base = relative(dirname(resolve(out)), resolve(scenario)).replaceAll("\\", "/");
+  return `# Question: the shortest schedule of failures that was found to break an objective. What happens?
+apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: worst }
+spec:
+  base: ${JSON.stringify(base)}
+  vary:
+    spec.failures:
+      - ${JSON.stringify(failures)}
+  primary: { metric: ${CLUSTER_METRIC_FOR[metric] ?? metric} }
+`;
+}

@@ -1,0 +1,120 @@
+/** Formats the results of each kind of experiment as text or as JSON. */
+import type { Execution } from "../../analysis/experiments/execute.js";
+import type { ExperimentDetails } from "../../analysis/experiments/open.js";
+import { counted, tableBlocks } from "../../base/text-table.js";
+import { SECOND } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
+import { REPORT_FILE } from "../../report/html.js";
+import { layoutsTable } from "../../report/layouts.js";
+import { etcdReportLines } from "../../report/terminal/etcd-report.js";
+import { reportLines } from "../../report/terminal/report.js";
+import { studyLines } from "../../report/terminal/study.js";
+import { variantVerdictLines } from "../../report/terminal/variant-verdicts.js";
+
+export function resultLines(
+  execution: Execution<ExperimentDetails>,
+  showDetails: boolean,
+  width: number,
+): string[] {
+  const { head, details, verdicts, runs, folder, files } = execution;
+  switch (details?.kind) {
+    case undefined:
+      return [
+        `${head.name}, shard ${head.shard}: ${counted(runs.completed, "run")} in ${folder}`,
+        "When all shards have finished, combine them with seatrial merge.",
+      ];
+    case "Scenario": {
+      const { result, model, report } = details;
+      return reportLines({
+        result,
+        model,
+        verdicts,
+        told: report,
+        details: showDetails,
+        folder,
+        files,
+        width,
+      });
+    }
+    case "Study":
+      return [...studyLines(details, folder, files, width), ...variantVerdictLines(verdicts)];
+    case "EtcdStudy":
+      return [
+        ...etcdReportLines({ result: details.result, folder, files, width }),
+        ...variantVerdictLines(verdicts),
+      ];
+    case "Layouts":
+      return [
+        "Time to recover without manual action, for each layout and failure. Lost data is listed too.",
+        ...tableBlocks(layoutsTable(details.view), width).flatMap((block) => ["", ...block]),
+        ...variantVerdictLines(verdicts),
+        ...(files.includes(REPORT_FILE) ? ["", `The reasons for each result: ${folder}/${REPORT_FILE}`] : []),
+      ];
+  }
+}
+
+export function jsonDocument({
+  head,
+  details,
+  verdicts,
+  runs,
+  failed,
+  folder,
+  files,
+}: Execution<ExperimentDetails>): object {
+  const { inputs: _, ...identity } = head;
+  const variantVerdicts = verdicts.length === 0 ? {} : { objectives: verdicts };
+  switch (details?.kind) {
+    case undefined:
+      return { ...identity, runs: runs.completed, failed, folder, files };
+    case "Scenario": {
+      const { study, complete, summary, comparison } = details.result;
+      const times = { warmUpSeconds: study.warmUpUs / SECOND, horizonSeconds: study.horizonUs / SECOND };
+      return {
+        seatrial: VERSION,
+        ...study,
+        ...times,
+        complete,
+        objectives: verdicts,
+        summary,
+        comparison,
+        failed,
+        folder,
+        files,
+      };
+    }
+    case "Study": {
+      const { rows, primary, comparison, tornado } = details.summary;
+      const tables = { cells: details.runs, summary: rows, primaryComparison: primary, comparison, tornado };
+      return { ...identity, ...tables, ...variantVerdicts, folder, files };
+    }
+    case "EtcdStudy": {
+      const { study, complete, summary, comparison } = details.result;
+      const { name, question, seed, replications, axes, cells } = study;
+      // The statistics call the thing that they compare `policy`. Here it is a variant, and its key is `cell`.
+      const byVariant = <Row extends { readonly policy: string }>({ policy, ...row }: Row) => ({
+        cell: policy,
+        ...row,
+      });
+      return {
+        seatrial: VERSION,
+        kind: "EtcdStudy",
+        name,
+        question,
+        seed,
+        replications,
+        axes,
+        cells: cells.map((variant) => variant.name),
+        complete,
+        summary: summary.map(byVariant),
+        comparison: comparison.map(byVariant),
+        failed: details.result.failed,
+        ...variantVerdicts,
+        folder,
+        files,
+      };
+    }
+    case "Layouts":
+      return { ...layoutsTable(details.view), ...variantVerdicts };
+  }
+}

@@ -1,0 +1,65 @@
+/** What every command that runs an experiment does: shows progress, prints the results and chooses the exit code. */
+import { type Execution, executeExperiment } from "../../analysis/experiments/execute.js";
+import type { Experiment } from "../../analysis/experiments/kind.js";
+import type { ExperimentDetails } from "../../analysis/experiments/open.js";
+import { EXIT } from "./exit.js";
+import { jsonDocument, resultLines } from "./experiment-output.js";
+import { reportFailures } from "./failed-runs.js";
+import { interruptible } from "./interrupt.js";
+import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.js";
+import { progressLine } from "./progress.js";
+import type { Terminal } from "./terminal.js";
+
+/** Returns the exit code. */
+export function runAndShow(
+  experiment: Experiment<ExperimentDetails>,
+  options: ExecutionOptions,
+  terminal: Terminal,
+): Promise<number> {
+  const { out, resume = false, shard, quiet } = options;
+  return interruptible(async ({ signal, exitCode }) => {
+    const execution = await executeExperiment(experiment, {
+      ...poolOf(options),
+      signal,
+      resume,
+      ...(out !== undefined && { out }),
+      ...(shard !== undefined && { shard }),
+      ...(quiet !== true && {
+        onWarning: terminal.err,
+        onProgress: progressLine(terminal, experiment.head.name),
+      }),
+    });
+    terminal.status("");
+    const code = show(execution, options, terminal);
+    if (execution.runs.skipped > 0) terminal.err(stoppedLine(execution));
+    if (execution.canResume) terminal.err("To continue, run the same command with --resume.");
+    return exitCode() ?? code;
+  });
+}
+
+/** Prints the results and the errors, and returns the exit code. */
+export function show(
+  execution: Execution<ExperimentDetails>,
+  options: OutputOptions,
+  terminal: Terminal,
+): number {
+  const { details, runs, warnings, writeErrors, failed, verdicts } = execution;
+  if (details !== undefined || runs.skipped === 0) {
+    if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
+    else if (options.quiet !== true) {
+      for (const warning of warnings) terminal.err(`warning: ${warning}`);
+      terminal.out(resultLines(execution, options.details === true, terminal.width).join("\n"));
+    }
+  }
+  for (const line of writeErrors) terminal.err(line);
+  reportFailures(failed, terminal);
+  if (failed.length > 0) return EXIT.internal;
+  if (writeErrors.length > 0) return EXIT.badInput;
+  return verdicts.every(({ met }) => met) ? EXIT.fine : EXIT.missed;
+}
+
+function stoppedLine({ runs, files, folder, mainFolder }: Execution<ExperimentDetails>): string {
+  const kept = folder === mainFolder ? "" : `, the complete results in ${mainFolder} stay`;
+  const written = files.length === 0 ? "no results are written" : `what was finished is in ${folder}${kept}`;
+  return `Stopped after ${runs.completed} of ${runs.planned} runs; ${written}.`;
+}

@@ -1,0 +1,27 @@
+/** Reports the runs that ended in an error. */
+import type { RunError } from "../../analysis/experiments/kind.js";
+import { counted } from "../../base/text-table.js";
+import type { Terminal } from "./terminal.js";
+
+/** Prints each distinct error once, with the command that repeats the first run that had it. */
+export function reportFailures(failed: readonly RunError[], terminal: Terminal): void {
+  const groups = new Map<string, { readonly first: RunError; count: number }>();
+  for (const run of failed) {
+    const key = `${run.policy}\n${run.error.split("\n", 1)[0]}`;
+    const group = groups.get(key) ?? { first: run, count: 0 };
+    group.count++;
+    groups.set(key, group);
+  }
+  for (const { first, count } of groups.values()) {
+    const { variant, policy, replication, error, repeat, policyFile } = first;
+    const run = [
+      ...(variant === undefined ? [] : [`variant ${variant}`]),
+      ...(policy === undefined ? [] : [`policy ${policy}`]),
+      `replication ${replication}`,
+    ].join(", ");
+    const source = policyFile === undefined ? "internal error in" : `error in the policy file ${policyFile},`;
+    terminal.err(`${source} ${run}: ${error}`);
+    if (count > 1) terminal.err(`${counted(count, "run")} ended in this error`);
+    if (repeat !== undefined) terminal.err(`repeat it with: ${repeat}`);
+  }
+}
