@@ -71,13 +71,13 @@ export class BigCluster {
     }
   }
 
-  framework(plugins: PluginSet, literalScan: boolean, percentageOfNodesToScore = 100): SchedulingFramework {
+  framework(plugins: PluginSet, referenceScan: boolean, percentageOfNodesToScore = 100): SchedulingFramework {
     return new SchedulingFramework(profileFor(plugins, percentageOfNodesToScore), registryWith(), {
       cache: this.cache,
       nominator: this.#nominator,
       streams: new RandomStreams("bench"),
       podDisruptionBudgets: () => [],
-      literalScan,
+      referenceScan,
       rejectionsOnDemand: true,
     });
   }

@@ -20,9 +20,14 @@ export class Turnover {
   readonly #cluster: BigCluster;
   readonly #scheduler: ReturnType<BigCluster["framework"]>;
 
-  constructor(cluster: BigCluster, plugins: PluginSet, literalScan = false, percentageOfNodesToScore = 100) {
+  constructor(
+    cluster: BigCluster,
+    plugins: PluginSet,
+    referenceScan = false,
+    percentageOfNodesToScore = 100,
+  ) {
     this.#cluster = cluster;
-    this.#scheduler = cluster.framework(plugins, literalScan, percentageOfNodesToScore);
+    this.#scheduler = cluster.framework(plugins, referenceScan, percentageOfNodesToScore);
     if (kept.length === 0) kept.push(this);
   }
 

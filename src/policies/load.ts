@@ -47,7 +47,7 @@ function checkFile(file: string): void {
   if (!EXTENSIONS.includes(extname(file))) {
     throw new PolicyFileError(file, `expected a file ending in ${EXTENSIONS.join(", ")}`);
   }
-  if (!existsSync(file)) throw new PolicyFileError(file, "there is no such file");
+  if (!existsSync(file)) throw new PolicyFileError(file, "no such file");
   if (!statSync(file).isFile()) throw new PolicyFileError(file, "expected a file, found a folder");
 }
 

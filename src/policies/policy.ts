@@ -67,9 +67,7 @@ export function definePolicy(definition: PolicyDefinition): PluginFactory {
     create: (args, context) => {
       const rules = definition.create?.(context, args) ?? definition;
       if (rules.filter === undefined && rules.score === undefined) {
-        throw new PolicyDefinitionError(
-          `policy ${name}: create() gave neither a filter nor a score function`,
-        );
+        throw new PolicyDefinitionError(`policy ${name}: create() must return a filter or a score function`);
       }
       return { name, dependsOn, normalizer, ...extensionPoints(name, rules) };
     },

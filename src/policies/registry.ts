@@ -89,7 +89,7 @@ export function registryWith(
   const byName = new Map<string, PluginFactory>();
   for (const factory of [...POLICY_REGISTRY, ...userPolicies]) {
     if (byName.has(factory.name)) {
-      throw new Error(`policy ${factory.name} is on the shelf already; give yours another name`);
+      throw new Error(`policy ${factory.name} is already registered; choose another name for your policy`);
     }
     byName.set(factory.name, factory);
   }

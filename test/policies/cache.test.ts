@@ -90,7 +90,7 @@ describe("the cache", () => {
       Object.fromEntries(lists.map((_, node) => [`n${node}`, zone(`z${node % 3}`)])),
     );
     const { cache } = small;
-    const templates = [ANTI, PREFERS, { priority: 3 }, { priority: -1 }].map((words) => small.pod(words));
+    const templates = [ANTI, PREFERS, { priority: 3 }, { priority: -1 }].map((fixture) => small.pod(fixture));
     for (let step = 0; step < 4_000; step++) {
       const node = random.below(2) * random.below(lists.length);
       const list = lists[node] as PodInfo[];
@@ -171,8 +171,13 @@ function snapshotOf(view: SchedulerView): unknown {
 }
 
 describe("an overlay", () => {
-  const words = fc.constantFrom<PodFixture>(ANTI, PREFERS, PORT, { cpu: "1" }, {});
-  const step = fc.record({ node: fc.nat({ max: 4 }), words, leaving: fc.boolean(), at: fc.nat({ max: 9 }) });
+  const fixture = fc.constantFrom<PodFixture>(ANTI, PREFERS, PORT, { cpu: "1" }, {});
+  const step = fc.record({
+    node: fc.nat({ max: 4 }),
+    fixture,
+    leaving: fc.boolean(),
+    at: fc.nat({ max: 9 }),
+  });
   const steps = fc.array(step, { maxLength: 20 });
 
   it("shows what the cache would show after the same changes, and does not change the cache", () => {
@@ -208,11 +213,11 @@ describe("an overlay", () => {
     addPod(pod: PodInfo, node: number): void;
     removePod(pod: PodInfo, node: number): void;
   }
-  type Step = { node: number; words: PodFixture; leaving: boolean; at: number };
+  type Step = { node: number; fixture: PodFixture; leaving: boolean; at: number };
 
   function apply(small: SmallFramework, changes: readonly Step[], target: Target) {
     const journal: { pod: PodInfo; node: number; leaving: boolean }[] = [];
-    for (const { node, words: text, leaving, at } of changes) {
+    for (const { node, fixture: text, leaving, at } of changes) {
       const present = target.podsOn(node);
       const pod = leaving ? present[at % Math.max(1, present.length)] : small.pod(text);
       if (pod === undefined) continue;

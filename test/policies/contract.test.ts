@@ -94,7 +94,7 @@ function contents(view: SchedulerView): unknown {
  * the observed node may change too.
  */
 type Step = (typeof STEPS)[number];
-const STEPS = ["podJoins", "podLeaves", "factsChange", "nodeJoins", "nodeGoes"] as const;
+const STEPS = ["podJoins", "podLeaves", "nodeChanges", "nodeJoins", "nodeLeaves"] as const;
 
 interface Change {
   readonly what: Step;
@@ -126,9 +126,9 @@ function change(
   else if (what === "podJoins" && host !== undefined) cache.addPod(cluster.pod(pod), host);
   else if (what === "podLeaves" && host !== undefined && leaving !== undefined)
     cache.removePod(leaving, host);
-  else if (what === "factsChange" && other !== undefined) {
+  else if (what === "nodeChanges" && other !== undefined) {
     cache.updateNode(outsider(cluster, other, cache.node(other).name, at));
-  } else if (what === "nodeGoes" && other !== undefined && cache.podCount(other) === 0)
+  } else if (what === "nodeLeaves" && other !== undefined && cache.podCount(other) === 0)
     cache.removeNode(other);
 }
 
@@ -204,10 +204,13 @@ describe.each(
       const plugin = cluster.plugin(factory);
       const before = contents(cluster.cache);
       const first = resultsOf(plugin, cluster.cache, pod);
-      expect(resultsOf(plugin, cluster.cache, pod), "asked twice").toEqual(first);
-      expect(contents(cluster.cache), "the state it saw").toEqual(before);
+      expect(resultsOf(plugin, cluster.cache, pod), "a second call").toEqual(first);
+      expect(contents(cluster.cache), "the cache").toEqual(before);
       expect(resultsOf(cluster.plugin(factory), cluster.cache, pod), "a fresh instance").toEqual(first);
-      expect(resultsOf(again().plugin(factory), cluster.cache, pod), "one made elsewhere").toEqual(first);
+      expect(
+        resultsOf(again().plugin(factory), cluster.cache, pod),
+        "an instance created for another cluster",
+      ).toEqual(first);
     });
   });
 

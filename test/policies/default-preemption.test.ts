@@ -225,7 +225,7 @@ describe("DefaultPreemption selects victims on a node", () => {
 
   it("counts the pods that are nominated to the node", () => {
     const scheduler = new Scheduler([node("n1", "2", [pod("low", 1, "1"), pod("high", 9, "1")])]);
-    scheduler.framework.nominate(scheduler.cluster.pod(pod("promised", 7, "1")), 0);
+    scheduler.framework.nominate(scheduler.cluster.pod(pod("nominated", 7, "1")), 0);
     expect(scheduler.attempt(pod("x", 5, "1"))).toMatch(/preemption: .* 1 Insufficient cpu\.$/);
     expect(scheduler.attempt(pod("x", 8, "1")), "a nomination of lower priority does not count").toBe(
       "n1: low",
@@ -258,7 +258,7 @@ describe("DefaultPreemption and disruption budgets", () => {
 
   it.each<[string, string[], string[]]>([
     [
-      "each pod takes one disruption, and those past the last violate",
+      "each pod uses one disruption, and pods beyond the budget violate it",
       split([p1, p2, p3], budget("a", 2)),
       ["p3", "p1 p2"],
     ],
@@ -273,7 +273,7 @@ describe("DefaultPreemption and disruption budgets", () => {
       ["", "p1 p2 p3"],
     ],
     [
-      "other namespaces and other labels are free",
+      "pods in other namespaces or with other labels are not covered",
       split(
         [
           { ...p1, namespace: "other" },
@@ -284,15 +284,11 @@ describe("DefaultPreemption and disruption budgets", () => {
       ["", "p1 p2"],
     ],
     [
-      "a pod without labels is under no budget",
+      "no budget covers a pod without labels",
       split([{ ...p1, labels: {} }], { ...budget("a", 0), matches: () => true }),
       ["", "p1"],
     ],
-    [
-      "a budget that allows less than nothing is violated by all",
-      split([p1, p2], budget("a", -1)),
-      ["p1 p2", ""],
-    ],
+    ["every pod violates a negative budget", split([p1, p2], budget("a", -1)), ["p1 p2", ""]],
   ])("%s", (_, actual, expected) => {
     expect(actual).toEqual(expected);
   });
@@ -350,19 +346,23 @@ describe("DefaultPreemption picks one candidate", () => {
     candidates.findIndex((each) => each === pickOne(candidates, (id) => `n${1000 - id}`));
 
   it.each<[string, number, number]>([
-    ["1: fewest violations, whatever the rest", pick(candidate(1, [1, 0]), candidate(0, [9, 0], [9, 0])), 1],
+    [
+      "1: fewest budget violations, regardless of the rest",
+      pick(candidate(1, [1, 0]), candidate(0, [9, 0], [9, 0])),
+      1,
+    ],
     [
       "2: lowest priority of the most important victim",
       pick(candidate(0, [5, 0]), candidate(0, [4, 0], [4, 0], [4, 0])),
       1,
     ],
     [
-      "3: smallest sum of priorities, each counted from the lowest there is",
+      "3: smallest sum of priorities, each offset by the minimum priority",
       pick(candidate(0, [4, 0], [3, 0]), candidate(0, [4, 0], [2, 0])),
       1,
     ],
     [
-      "3: so a victim more costs more, even one of negative priority",
+      "3: an extra victim raises the sum, even with a negative priority",
       pick(candidate(0, [4, 0], [-9, 0]), candidate(0, [4, 0])),
       1,
     ],
@@ -377,7 +377,7 @@ describe("DefaultPreemption picks one candidate", () => {
       0,
     ],
     [
-      "5: one that has not started is the latest",
+      "5: a victim that has not started counts as the latest",
       pick(candidate(0, [4, 50]), candidate(0, [4, Number.POSITIVE_INFINITY])),
       1,
     ],
@@ -421,7 +421,7 @@ describe("DefaultPreemption checks whether a pod may preempt", () => {
 
   it.each<[string, readonly TestNode[], number]>([
     [
-      "the leaving pod is not of lower priority",
+      "the terminating pod does not have a lower priority",
       [
         node("n1", "1", [pod("low", 9, "1", { terminatingByPreemption: true })]),
         node("n2", "1", [pod("b", 1, "1")]),
@@ -429,12 +429,12 @@ describe("DefaultPreemption checks whether a pod may preempt", () => {
       0,
     ],
     [
-      "the leaving pod leaves for another reason",
+      "the terminating pod was not preempted",
       [node("n1", "1", [pod("low", 9, "1", { terminating: true })]), node("n2", "1", [pod("b", 1, "1")])],
       0,
     ],
     [
-      "the nominated node has become impossible",
+      "the nominated node has become unresolvable",
       [
         {
           ...node("n1", "1", [pod("low", 1, "1", { terminatingByPreemption: true })]),
@@ -444,7 +444,7 @@ describe("DefaultPreemption checks whether a pod may preempt", () => {
       ],
       0,
     ],
-    ["the nominated node is no more", full, 7],
+    ["the nominated node was deleted", full, 7],
   ])("preempts again if %s", (_, testNodes, nominatedNode) => {
     const scheduler = new Scheduler(testNodes);
     const retrying = scheduler.cluster.pod(pod("x", 9, "1"));

@@ -20,6 +20,6 @@ describe("NodeResourcesFit's scores of very large amounts", () => {
         if (Math.trunc((Number(free) * 100) / ALLOCATABLE) !== exact) differing++;
       }
     }
-    expect(differing, "amounts at which plain arithmetic is wrong").toBeGreaterThan(0);
+    expect(differing, "amounts for which double arithmetic is wrong").toBeGreaterThan(0);
   });
 });

@@ -1,4 +1,8 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
+import { DryRunShortcuts } from "../../src/policies/fast/dry-run-shortcuts.js";
+import { FastScan } from "../../src/policies/fast/fast-scan.js";
+import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { feasibleNodesToFind } from "../../src/policies/framework/sampling.js";
 import type { Decision, PluginFactory, PodInfo } from "../../src/policies/framework/types.js";
 import { definePolicy } from "../../src/policies/policy.js";
@@ -300,9 +304,9 @@ describe("a profile", () => {
 
   it("throws for an unknown plugin, and the registry throws for a duplicate name", () => {
     const small = new SmallFramework({ a: "1" });
-    expect(() => small.framework({ only: "Nowhere" })).toThrow(/names Nowhere, which is on no shelf/);
+    expect(() => small.framework({ only: "Nowhere" })).toThrow(/names Nowhere, which is not in the registry/);
     expect(() => registryWith([{ ...scoring([]), name: "BestFit" }])).toThrow(
-      /BestFit is on the shelf already/,
+      /BestFit is already registered/,
     );
   });
 
@@ -323,4 +327,28 @@ describe("a profile", () => {
       "0/2 nodes are available: 2 node(s) were not called a.",
     );
   });
+});
+
+it.each([
+  [{}, true],
+  [{ referenceScan: true }, false],
+  [{ literalScan: true }, false],
+])("with the options %j, uses the fast scan and the dry-run shortcuts: %s", (options, isFast) => {
+  const small = new SmallFramework({ a: "1" });
+  small.on(0, { cpu: "1" });
+  const framework = new SchedulingFramework(defaultProfile(), registryWith(), {
+    cache: small.cache,
+    nominator: small.nominator,
+    streams: new RandomStreams("test"),
+    podDisruptionBudgets: () => [],
+    ...options,
+  });
+  const spies = [vi.spyOn(FastScan.prototype, "begin"), vi.spyOn(DryRunShortcuts.prototype, "of")];
+  try {
+    const decision = framework.schedule(small.pod({ cpu: "1", priority: 1 }));
+    expect(decision).toMatchObject({ preemption: { kind: "nominated" } });
+    expect(spies.map((spy) => spy.mock.calls.length > 0)).toEqual([isFast, isFast]);
+  } finally {
+    vi.restoreAllMocks();
+  }
 });

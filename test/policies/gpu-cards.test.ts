@@ -83,8 +83,8 @@ describe("the published policies", () => {
   ) => {
     const profile = { args: { [policy]: args } };
     const framework = small.framework({ only: policy, profile });
-    return fixtures.map((text) => {
-      const pod = small.pod(text);
+    return fixtures.map((fixture) => {
+      const pod = small.pod(fixture);
       const decision = framework.schedule(pod);
       if (decision.kind !== "scheduled") return -1;
       small.cache.addPod(pod, decision.node);

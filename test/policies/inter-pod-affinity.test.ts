@@ -63,37 +63,37 @@ describe("InterPodAffinity filters nodes", () => {
 
   it.each<[string, readonly TestNode[], TestPod, string[]]>([
     [
-      "required affinity wants a matching pod in the node's domain, and the key",
+      "required affinity needs the topology key and a matching pod in the node's domain",
       testNodes,
       required(toA),
       [OK, OK, OWN_AFFINITY, OWN_AFFINITY],
     ],
     [
-      "every term must hold, by a pod that matches all of them",
+      "only a pod that matches all affinity terms counts",
       testNodes,
       required(toA, toB),
       [OWN_AFFINITY, OWN_AFFINITY, OWN_AFFINITY, OWN_AFFINITY],
     ],
     [
-      "the first of a group that wants itself may go anywhere with the key",
+      "the first pod with affinity to its own labels may go to any node with the key",
       testNodes.slice(2, 4),
       { ...A, ...required(toA) },
       [OK, OWN_AFFINITY],
     ],
     [
-      "but not where a pod of the group already counts somewhere",
+      "the first-pod exception ends once a matching pod is counted",
       testNodes,
       { ...A, ...required(toA) },
       [OK, OK, OWN_AFFINITY, OWN_AFFINITY],
     ],
     [
-      "nor where it would not match its own terms",
+      "the first-pod exception requires the pod to match its own terms",
       testNodes.slice(2, 3),
       { ...B, ...required(toA) },
       [OWN_AFFINITY],
     ],
     [
-      "required anti-affinity refuses the domain of a matching pod, and lets nodes without the key pass",
+      "required anti-affinity rejects the domain of a matching pod, and accepts nodes without the key",
       testNodes,
       requiredAnti(toA),
       [OWN_ANTI_AFFINITY, OWN_ANTI_AFFINITY, OK, OK],
@@ -129,7 +129,7 @@ describe("InterPodAffinity filters nodes", () => {
       [EXISTING, EXISTING, OK],
     ],
     [
-      "and is no concern of pods that it does not name",
+      "an existing pod's anti-affinity does not affect pods that it does not select",
       [node("n1", "a", [{ ...B, ...requiredAnti(toA) }])],
       B,
       [OK],
@@ -147,7 +147,7 @@ describe("InterPodAffinity filters nodes", () => {
       [OWN_ANTI_AFFINITY],
     ],
     [
-      "preferred terms refuse nothing",
+      "preferred terms reject no node",
       testNodes,
       { affinity: affinity({ preferredAnti: [{ weight: 100, podAffinityTerm: toA }] }) },
       [OK, OK, OK, OK],
@@ -169,16 +169,20 @@ describe("InterPodAffinity filters nodes", () => {
   });
 
   it.each<[string, Partial<PodAffinityTerm>, readonly string[]]>([
-    ["no namespaces mean the pod's own", {}, ["default"]],
-    ["a list means those", { namespaces: ["other", "bare"] }, ["other", "bare"]],
-    ["an empty selector means all", { namespaceSelector: selector({}) }, ["default", "other", "bare"]],
+    ["an empty list means the pod's own namespace", {}, ["default"]],
+    ["a list means the listed namespaces", { namespaces: ["other", "bare"] }, ["other", "bare"]],
+    [
+      "an empty selector means all namespaces",
+      { namespaceSelector: selector({}) },
+      ["default", "other", "bare"],
+    ],
     [
       "a selector means the namespaces with these labels",
       { namespaceSelector: selector({ team: "blue" }) },
       ["other"],
     ],
     [
-      "list and selector are united",
+      "a list and a selector are combined",
       { namespaces: ["bare"], namespaceSelector: selector({ team: "blue" }) },
       ["other", "bare"],
     ],
@@ -204,7 +208,9 @@ describe("InterPodAffinity filters nodes", () => {
     const own = requiredAnti(term(LABEL_ZONE, selector({ app: "a" }), { namespaceSelector: notBlue }));
     const inOther = { ...A, namespace: "other" };
     expect(filtered([node("n1", "a", [inOther])], own)).toEqual([OWN_ANTI_AFFINITY]);
-    expect(filtered([node("n1", "a", [own])], inOther), "existing pods' terms read it right").toEqual([OK]);
+    expect(filtered([node("n1", "a", [own])], inOther), "existing pods' terms are not affected").toEqual([
+      OK,
+    ]);
   });
 });
 
@@ -241,7 +247,7 @@ describe("InterPodAffinity scores nodes", () => {
     const averse = { ...B, affinity: affinity({ preferredAnti: [weighted(4, toA)] }) };
     const cluster = [node("n1", "a", [fond]), node("n2", "b", [averse]), node("n3", "c", [])];
     expect(scored(cluster, A)).toEqual({ raw: [10, -4, 0], normalised: [100, 0, 28] });
-    expect(scored(cluster, B), "nobody says anything of B").toBeUndefined();
+    expect(scored(cluster, B), "no term selects B").toBeUndefined();
   });
 
   it("counts existing pods' required affinity with hardPodAffinityWeight", () => {

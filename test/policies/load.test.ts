@@ -106,7 +106,7 @@ describe("a user's policy file", () => {
     ],
     ["with a syntax error", "broken.ts", "export default definePolicy({", /broken\.ts: cannot be loaded: /],
     [
-      "with a wrong definition",
+      "with an invalid definition",
       "wrong.ts",
       `import { definePolicy } from "seatrial";
        export default definePolicy({ name: "W", dependsOn: "moon", score: () => 1 });`,
@@ -119,15 +119,13 @@ describe("a user's policy file", () => {
        export default definePolicy({ name: "E", dependsOn: "node" });`,
       /policy E: expected a filter, a score or a create function/,
     ],
-    ["of another kind", "policy.yaml", "a: 1", /policy\.yaml: expected a file ending in \.ts/],
+    ["with an unsupported extension", "policy.yaml", "a: 1", /policy\.yaml: expected a file ending in \.ts/],
   ])("%s is rejected with a message that says what was expected", async (_, name, text, message) => {
     await expect(loadPolicy(write(name, text))).rejects.toThrow(message);
   });
 
   it("that does not exist or is a folder is rejected", async () => {
-    await expect(loadPolicy(join(folder, "nowhere.ts"))).rejects.toThrow(
-      /nowhere\.ts: there is no such file/,
-    );
+    await expect(loadPolicy(join(folder, "nowhere.ts"))).rejects.toThrow(/nowhere\.ts: no such file/);
     mkdirSync(join(folder, "folder.ts"));
     await expect(loadPolicy(join(folder, "folder.ts"))).rejects.toThrow(/expected a file, found a folder/);
   });

@@ -39,7 +39,7 @@ const RUNS = 200;
 
 /** The nodes with their pods, and the incoming pod. */
 interface World {
-  readonly nodes: readonly { readonly words: NodeFixture; readonly pods: readonly PodFixture[] }[];
+  readonly nodes: readonly { readonly fixture: NodeFixture; readonly pods: readonly PodFixture[] }[];
   readonly pod: PodFixture;
 }
 
@@ -81,7 +81,7 @@ const containers: fc.Arbitrary<ContainerFixture> = fc.record({
 
 const inits: fc.Arbitrary<ContainerFixture> = fc
   .tuple(containers, fc.boolean())
-  .map(([words, sidecar]) => ({ ...words, sidecar }));
+  .map(([fixture, sidecar]) => ({ ...fixture, sidecar }));
 
 const tolerations: fc.Arbitrary<Toleration> = fc
   .record({
@@ -200,7 +200,7 @@ const nodeFixtures: fc.Arbitrary<NodeFixture> = fc.record({
 });
 
 const worlds: fc.Arbitrary<World> = fc.record({
-  nodes: fc.array(fc.record({ words: nodeFixtures, pods: fc.array(pods, { maxLength: 3 }) }), {
+  nodes: fc.array(fc.record({ fixture: nodeFixtures, pods: fc.array(pods, { maxLength: 3 }) }), {
     minLength: 1,
     maxLength: 4,
   }),
@@ -213,7 +213,7 @@ const NANO = 1_000_000_000n;
 
 function exact(text: string): bigint {
   const quantity = parseQuantity(text);
-  if (quantity === undefined) throw new Error(`${text} is no quantity`);
+  if (quantity === undefined) throw new Error(`${text} is not a quantity`);
   return quantity;
 }
 
@@ -312,12 +312,12 @@ function portsClash(a: ReturnType<typeof hostPorts>[number], b: typeof a): boole
 type NodeIn = World["nodes"][number];
 type ReferenceFilter = (node: NodeIn, pod: PodFixture, name: string) => string;
 
-const FILTERS: readonly (readonly [factory: PluginFactory, twin: ReferenceFilter])[] = [
+const FILTERS: readonly (readonly [factory: PluginFactory, reference: ReferenceFilter])[] = [
   [
     nodeUnschedulable,
-    ({ words }, pod) => {
+    ({ fixture }, pod) => {
       const taint: Taint = { key: "node.kubernetes.io/unschedulable", value: "", effect: "NoSchedule" };
-      const isRejected = words.unschedulable === true && !tolerated(pod.tolerations ?? [], taint);
+      const isRejected = fixture.unschedulable === true && !tolerated(pod.tolerations ?? [], taint);
       return isRejected ? "UaU node(s) were unschedulable" : "ok";
     },
   ],
@@ -330,8 +330,8 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: ReferenceFilter
   ],
   [
     taintToleration,
-    ({ words }, pod) => {
-      const taint = words.taints?.find(
+    ({ fixture }, pod) => {
+      const taint = fixture.taints?.find(
         (given) => given.effect !== "PreferNoSchedule" && !tolerated(pod.tolerations ?? [], given),
       );
       return taint === undefined ? "ok" : `UaU node(s) had untolerated taint {${taint.key}: ${taint.value}}`;
@@ -339,13 +339,13 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: ReferenceFilter
   ],
   [
     nodeAffinity,
-    ({ words }, pod, name) => {
+    ({ fixture }, pod, name) => {
       const required = pod.affinity?.nodeAffinity?.required;
       // If every term names a node, PreFilter has already restricted the nodes, or rejected the pod if none
       // is left.
       const selected =
-        Object.entries(pod.nodeSelector ?? {}).every(([key, value]) => words.labels?.[key] === value) &&
-        (required === undefined || required.some((term) => termHolds(term, words, name)));
+        Object.entries(pod.nodeSelector ?? {}).every(([key, value]) => fixture.labels?.[key] === value) &&
+        (required === undefined || required.some((term) => termHolds(term, fixture, name)));
       return selected ? "ok" : "UaU node(s) didn't match Pod's node affinity/selector";
     },
   ],
@@ -362,12 +362,12 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: ReferenceFilter
     (node, pod) => {
       const reasons: string[] = [];
       let isUnresolvable = false;
-      if (BigInt(node.pods.length) + 1n > BigInt(node.words.allocatable?.pods ?? "0")) {
+      if (BigInt(node.pods.length) + 1n > BigInt(node.fixture.allocatable?.pods ?? "0")) {
         reasons.push("Too many pods");
       }
       for (const name of ["cpu", "memory", "ephemeral-storage", "example.com/gpu"]) {
         const wanted = request(pod, name);
-        const all = allocatable(node.words, name);
+        const all = allocatable(node.fixture, name);
         if (wanted === 0n || wanted <= all - sumOf(node.pods, (other) => request(other, name))) continue;
         reasons.push(`Insufficient ${name}`);
         if (wanted > all) isUnresolvable = true;
@@ -380,7 +380,7 @@ const FILTERS: readonly (readonly [factory: PluginFactory, twin: ReferenceFilter
 /** Returns the raw scores by node, or undefined if the plugin skips the pod. */
 type ReferenceScore = (world: World) => readonly number[] | undefined;
 
-const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: ReferenceScore])[] = [
+const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, reference: ReferenceScore])[] = [
   [
     taintToleration,
     undefined,
@@ -389,8 +389,8 @@ const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: R
         ({ effect }) => effect === "" || effect === "PreferNoSchedule",
       );
       return nodes.map(
-        ({ words }) =>
-          (words.taints ?? []).filter(
+        ({ fixture }) =>
+          (fixture.taints ?? []).filter(
             (taint) => taint.effect === "PreferNoSchedule" && !tolerated(list, taint),
           ).length,
       );
@@ -405,9 +405,9 @@ const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: R
         ({ preference }) => preference.matchExpressions.length + preference.matchFields.length > 0,
       );
       if (usable.length === 0) return undefined;
-      return nodes.map(({ words }, i) =>
+      return nodes.map(({ fixture }, i) =>
         usable.reduce(
-          (sum, { weight, preference }) => sum + (termHolds(preference, words, `n${i}`) ? weight : 0),
+          (sum, { weight, preference }) => sum + (termHolds(preference, fixture, `n${i}`) ? weight : 0),
           0,
         ),
       );
@@ -427,7 +427,7 @@ const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: R
       if (request(pod, "cpu") === 0n && request(pod, "memory") === 0n) return undefined;
       return nodes.map((node) => {
         const fractions = ["cpu", "memory"].flatMap((name) => {
-          const all = allocatable(node.words, name);
+          const all = allocatable(node.fixture, name);
           if (all === 0n) return [];
           const wanted = sumOf([...node.pods, pod], (other) => request(other, name));
           return [Math.min(1, Number(wanted) / Number(all))];
@@ -448,7 +448,7 @@ const SCORES: readonly (readonly [factory: PluginFactory, args: unknown, twin: R
         let sum = 0;
         for (const { image = "" } of all) {
           const name = image.lastIndexOf(":") <= image.lastIndexOf("/") ? `${image}:latest` : image;
-          const has = ({ words }: NodeIn) => words.images?.find(({ names }) => names.includes(name));
+          const has = ({ fixture }: NodeIn) => fixture.images?.find(({ names }) => names.includes(name));
           const holders = nodes.filter((other) => has(other) !== undefined);
           if (has(node) === undefined) continue;
           const size = has(holders[0] as NodeIn)?.sizeBytes ?? 0;
@@ -486,7 +486,7 @@ function referenceFitScore(type: ScoringStrategy["type"]): ReferenceScore {
       for (const { name, weight } of configured.resources) {
         const scalar = name === "example.com/gpu";
         const own = scalar ? request(pod, name, {}, false) : request(pod, name, DEFAULTS, false);
-        const all = allocatable(node.words, name);
+        const all = allocatable(node.fixture, name);
         if (all === 0n || (scalar && own === 0n)) continue;
         const wanted =
           own + sumOf(node.pods, (other) => (scalar ? request(other, name) : nonZeroRequest(other, name)));
@@ -519,8 +519,8 @@ function resourceScore(configured: ScoringStrategy, wanted: bigint, all: bigint)
 
 function small(world: World): SmallFramework {
   const cluster = new SmallFramework();
-  for (const [i, { words, pods: on }] of world.nodes.entries()) {
-    const id = cluster.node(`n${i}`, words);
+  for (const [i, { fixture, pods: on }] of world.nodes.entries()) {
+    const id = cluster.node(`n${i}`, fixture);
     for (const pod of on) cluster.on(id, pod);
   }
   return cluster;
@@ -545,12 +545,12 @@ describe.each(
           );
           return;
         }
-        for (const words of expected) seen.add(words.slice(0, 12));
+        for (const fixture of expected) seen.add(fixture.slice(0, 12));
         expect(verdicts(plugin, cluster.cache, pod)).toEqual(expected);
       }),
       { numRuns: RUNS, seed: SEED },
     );
-    expect(seen.size, `${name} refuses some and takes some`).toBeGreaterThan(1);
+    expect(seen.size, `${name} rejects some nodes and accepts others`).toBeGreaterThan(1);
   });
 });
 
@@ -579,10 +579,10 @@ describe.each(
 describe("SchedulingGates", () => {
   it("holds back a pod with any gate, and names all gates in order", () => {
     fc.assert(
-      fc.property(pods, (words) => {
+      fc.property(pods, (fixture) => {
         const cluster = new SmallFramework({ a: "1" });
-        const rejection = cluster.plugin(schedulingGates).preEnqueue?.(cluster.pod(words));
-        const gates = words.gates ?? [];
+        const rejection = cluster.plugin(schedulingGates).preEnqueue?.(cluster.pod(fixture));
+        const gates = fixture.gates ?? [];
         const expected =
           gates.length === 0 ? undefined : [`waiting for scheduling gates: [${gates.join(" ")}]`];
         expect(rejection?.reasons).toEqual(expected);

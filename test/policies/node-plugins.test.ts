@@ -36,7 +36,7 @@ function filtered(
   args?: unknown,
 ): string[] {
   const small = new SmallFramework(nodes);
-  for (const words of running) small.on(0, words);
+  for (const fixture of running) small.on(0, fixture);
   return verdicts(small.plugin(factory, args), small.cache, small.pod(pod));
 }
 
@@ -48,7 +48,7 @@ function scored(
   args?: unknown,
 ) {
   const small = new SmallFramework(nodes);
-  for (const words of running) small.on(0, words);
+  for (const fixture of running) small.on(0, fixture);
   return scoresOf(small.plugin(factory, args), small.cache, small.pod(pod), small.cache.nodeOrder);
 }
 
@@ -86,9 +86,17 @@ describe("NodeUnschedulable and NodeName", () => {
   const CORDONED = "UaU node(s) were unschedulable";
 
   it.each<[string, PodFixture, string[]]>([
-    ["refuses a cordoned node", {}, [CORDONED, OK]],
-    ["unless the pod tolerates the taint", tolerates({ key: "node.kubernetes.io/unschedulable" }), [OK, OK]],
-    ["for its effect", tolerates({ effect: "NoExecute" }), [CORDONED, OK]],
+    ["rejects a cordoned node", {}, [CORDONED, OK]],
+    [
+      "accepts it if the pod tolerates the taint",
+      tolerates({ key: "node.kubernetes.io/unschedulable" }),
+      [OK, OK],
+    ],
+    [
+      "rejects it if the toleration is for another effect",
+      tolerates({ effect: "NoExecute" }),
+      [CORDONED, OK],
+    ],
   ])("%s", (_, pod, expected) => {
     expect(filtered(nodeUnschedulable, cordoned, pod)).toEqual(expected);
   });
@@ -158,13 +166,17 @@ describe("NodeAffinity", () => {
   it.each<[string, PodFixture, boolean[]]>([
     ["nodeSelector", { nodeSelector: { disk: "ssd" } }, [true, false, false]],
     ["In", required(expression("disk", "In", "ssd", "nvme")), [true, false, false]],
-    ["NotIn takes a missing label", required(expression("disk", "NotIn", "ssd")), [false, true, true]],
-    ["DoesNotExist too", required(expression("disk", "DoesNotExist")), [false, false, true]],
+    ["NotIn matches a missing label", required(expression("disk", "NotIn", "ssd")), [false, true, true]],
+    [
+      "DoesNotExist matches a missing label",
+      required(expression("disk", "DoesNotExist")),
+      [false, false, true],
+    ],
     ["Exists", required(expression("disk", "Exists")), [true, true, false]],
     // 2^63 is not a 64-bit integer, so it is neither greater nor less.
     ["Gt reads 64-bit integers", required(expression("gen", "Gt", "6")), [true, false, false]],
-    ["Lt does not take a missing label", required(expression("gen", "Lt", "8")), [true, false, false]],
-    ["Gt with a bound that is no integer", required(expression("gen", "Gt", "x")), [false, false, false]],
+    ["Lt does not match a missing label", required(expression("gen", "Lt", "8")), [true, false, false]],
+    ["Gt with a bound that is not an integer", required(expression("gen", "Gt", "x")), [false, false, false]],
     [
       "an empty term matches nothing",
       required({ matchExpressions: [], matchFields: [] }),
@@ -244,8 +256,8 @@ describe("NodePorts", () => {
     ["another port", port(80), port(81), OK],
     ["another protocol", port(80), port(80, "", "UDP"), OK],
     ["two different addresses", port(80, "10.0.0.1"), port(80, "10.0.0.2"), OK],
-    ["an address against all", port(80), port(80, "10.0.0.2"), TAKEN],
-    ["all against an address", port(80, "10.0.0.1"), port(80, "0.0.0.0"), TAKEN],
+    ["one address while all are in use", port(80), port(80, "10.0.0.2"), TAKEN],
+    ["all addresses while one is in use", port(80, "10.0.0.1"), port(80, "0.0.0.0"), TAKEN],
     ["no host port", port(80), port(0), OK],
   ])("%s", (_, running, pod, expected) => {
     expect(filtered(nodePorts, { n: {} }, pod, [running])).toEqual([expected]);
@@ -272,26 +284,30 @@ describe("NodeResourcesFit filters nodes", () => {
   });
 
   it.each<[string, PodFixture, string]>([
-    ["what fits exactly is taken", container({ cpu: "500m", memory: "512Mi" }), OK],
-    ["one milli more is not", container({ cpu: "501m" }), "U Insufficient cpu"],
+    ["accepts a pod that fits exactly", container({ cpu: "500m", memory: "512Mi" }), OK],
+    ["rejects one millicore more", container({ cpu: "501m" }), "U Insufficient cpu"],
     [
-      "all that lacks is named",
+      "names every insufficient resource",
       container({ memory: "513Mi", cpu: "501m" }),
       "U Insufficient cpu, Insufficient memory",
     ],
     [
-      "more than the node has is beyond help",
+      "a request above allocatable is unresolvable",
       container({ cpu: "2001m", memory: "1Mi" }),
       "UaU Insufficient cpu",
     ],
     [
-      "one of several beyond help is enough",
+      "one request above allocatable makes the rejection unresolvable",
       container({ cpu: "501m", memory: "2Gi" }),
       "UaU Insufficient cpu, Insufficient memory",
     ],
     ["extended resources count", gpus("2"), "UaU Insufficient x.io/gpu"],
-    ["what the node does not have at all", container({ "y.io/fpga": "1" }), "UaU Insufficient y.io/fpga"],
-    ["a pod that asks for nothing", {}, OK],
+    [
+      "rejects a resource that the node does not have",
+      container({ "y.io/fpga": "1" }),
+      "UaU Insufficient y.io/fpga",
+    ],
+    ["accepts a pod without requests", {}, OK],
   ])("%s", (_, pod, expected) => {
     expect(filtered(nodeResourcesFit, nodes, pod, running)).toEqual([expected]);
   });
@@ -333,8 +349,8 @@ describe("NodeResourcesFit scores nodes", () => {
     { name: "memory", weight: 1 },
   ];
   const withGpu = [...resources, { name: "x.io/gpu", weight: 4 }];
-  const score = (words: PodFixture, args?: unknown) =>
-    scored(nodeResourcesFit, nodes, words, running, args)?.raw[0];
+  const score = (fixture: PodFixture, args?: unknown) =>
+    scored(nodeResourcesFit, nodes, fixture, running, args)?.raw[0];
 
   it("scores by free capacity with LeastAllocated, using integer division at both stages", () => {
     // cpu (4000-2500)*100/4000 = 37, memory (1000-500)*100/1000 = 50; (37+50)/2 = 43.

@@ -75,9 +75,9 @@ describe("PodTopologySpread filters nodes", () => {
       [SKEW, SKEW, SKEW, OK],
     ],
     ["fewer domains than minDomains make the minimum 0", zones, hard({ minDomains: 3 }), [SKEW, SKEW, SKEW]],
-    ["as many domains as minDomains leave it", zones, hard({ minDomains: 2 }), [SKEW, SKEW, OK]],
+    ["exactly minDomains domains keep the real minimum", zones, hard({ minDomains: 2 }), [SKEW, SKEW, OK]],
     [
-      "a node without the key is out of the question",
+      "a node without the key is rejected as unresolvable",
       [...zones, node("n4", undefined, [])],
       hard(),
       [SKEW, SKEW, OK, MISSING],
@@ -101,12 +101,12 @@ describe("PodTopologySpread filters nodes", () => {
       [OK, OK],
     ],
     [
-      "an empty selector counts nobody but matches the pod itself",
+      "an empty selector counts no existing pod but matches the incoming pod",
       zones,
       hard({ labelSelector: selector({}) }),
       [OK, OK, OK],
     ],
-    ["soft constraints refuse nothing", zones, hard({ whenUnsatisfiable: "ScheduleAnyway" }), [OK, OK, OK]],
+    ["soft constraints reject no node", zones, hard({ whenUnsatisfiable: "ScheduleAnyway" }), [OK, OK, OK]],
   ])("%s", (_, testNodes, pod, expected) => {
     expect(filtered(testNodes, pod)).toEqual(expected);
   });
@@ -192,7 +192,7 @@ describe("PodTopologySpread filters nodes", () => {
       ...owned,
       spread: [spreadOver(LABEL_ZONE, { whenUnsatisfiable: "ScheduleAnyway" as const })],
     };
-    expect(filtered(zones, soft, args), "any explicit constraint does away with the defaults").toEqual([
+    expect(filtered(zones, soft, args), "any explicit constraint replaces the defaults").toEqual([
       OK,
       OK,
       OK,

@@ -24,8 +24,8 @@ interface EventNodeFixture {
 }
 
 /** Returns a compiled node. The API's quantities are in nano-units. */
-function node(words: EventNodeFixture = {}): CompiledNode {
-  const { cpu = 8n, pods = 110n, labels = {}, taints = [], unschedulable = false } = words;
+function node(fixture: EventNodeFixture = {}): CompiledNode {
+  const { cpu = 8n, pods = 110n, labels = {}, taints = [], unschedulable = false } = fixture;
   const nano = 1_000_000_000n;
   return compileNode(
     {
@@ -42,7 +42,7 @@ function node(words: EventNodeFixture = {}): CompiledNode {
 }
 
 const taint = (key: string, effect: Taint["effect"] = "NoSchedule"): Taint => ({ key, value: "", effect });
-const added = (words: EventNodeFixture = {}): QueueEvent => ({ kind: "NodeAdd", node: node(words) });
+const added = (fixture: EventNodeFixture = {}): QueueEvent => ({ kind: "NodeAdd", node: node(fixture) });
 const changed = (
   kind: "NodeAllocatableUpdate" | "NodeLabelUpdate" | "NodeTaintUpdate",
   before: EventNodeFixture,
@@ -69,9 +69,9 @@ const onDisk: TestPod = {
 type Row = readonly [string, TestPod, string, QueueEvent, boolean];
 
 const ROWS: readonly Row[] = [
-  ["NodeResourcesFit", { cpu: "9" }, "a node with room", added({ cpu: 9n }), true],
+  ["NodeResourcesFit", { cpu: "9" }, "a node that is large enough", added({ cpu: 9n }), true],
   ["NodeResourcesFit", { cpu: "9" }, "a node too small even when empty", added({ cpu: 8n }), false],
-  ["NodeResourcesFit", { cpu: "9" }, "a node that takes no pods", added({ cpu: 9n, pods: 0n }), false],
+  ["NodeResourcesFit", { cpu: "9" }, "a node with a pod limit of 0", added({ cpu: 9n, pods: 0n }), false],
   [
     "NodeResourcesFit",
     { cpu: "2" },
@@ -89,14 +89,14 @@ const ROWS: readonly Row[] = [
   [
     "NodeResourcesFit",
     {},
-    "more cpu, of which it asks nothing",
+    "more cpu, which the pod does not request",
     changed("NodeAllocatableUpdate", { cpu: 4n }, { cpu: 5n }),
     false,
   ],
   [
     "NodeResourcesFit",
     {},
-    "room for more pods",
+    "a higher pod limit",
     changed("NodeAllocatableUpdate", { pods: 10n }, { pods: 11n }),
     true,
   ],
@@ -105,7 +105,7 @@ const ROWS: readonly Row[] = [
   [
     "NodeResourcesFit",
     { cpu: "90" },
-    "any change of taints (registered for NodeAdd, issue 109437)",
+    "any change of taints (registered for NodeAdd, Kubernetes issue 109437)",
     changed("NodeTaintUpdate", {}, { taints: [taint("x")] }),
     true,
   ],
@@ -115,28 +115,28 @@ const ROWS: readonly Row[] = [
   [
     "TaintToleration",
     {},
-    "PreferNoSchedule alone",
+    "a node with only a PreferNoSchedule taint",
     added({ taints: [taint("gpu", "PreferNoSchedule")] }),
     true,
   ],
   [
     "TaintToleration",
     {},
-    "the last of its taints gone",
+    "the last taint removed",
     changed("NodeTaintUpdate", { taints: [taint("x")] }, {}),
     true,
   ],
   [
     "TaintToleration",
     {},
-    "one of two taints gone",
+    "one of two taints removed",
     changed("NodeTaintUpdate", { taints: [taint("x"), taint("y")] }, { taints: [taint("x")] }),
     false,
   ],
   [
     "TaintToleration",
     tolerating,
-    "nothing that kept it away before",
+    "a tolerated taint removed",
     changed("NodeTaintUpdate", { taints: [taint("gpu")] }, {}),
     false,
   ],
@@ -186,11 +186,11 @@ const ROWS: readonly Row[] = [
     false,
   ],
   ["PodTopologySpread", spread, "a node with the key", added(zone("z1")), true],
-  ["PodTopologySpread", spread, "a node without it", added(), false],
+  ["PodTopologySpread", spread, "a node without the key", added(), false],
   [
     "PodTopologySpread",
     spread,
-    "a node with the key gone",
+    "a node with the key deleted",
     { kind: "NodeDelete", before: node(zone("z")) },
     true,
   ],
@@ -212,31 +212,37 @@ const ROWS: readonly Row[] = [
   [
     "PodTopologySpread",
     spread,
-    "other taints on a node without it",
+    "other taints on a node without the key",
     changed("NodeTaintUpdate", {}, { taints: [taint("x")] }),
     false,
   ],
-  ["InterPodAffinity", near, "a pod bound that it wants to be near", bound({ labels: { app: "a" } }), true],
+  ["InterPodAffinity", near, "a pod bound that matches its affinity", bound({ labels: { app: "a" } }), true],
   ["InterPodAffinity", near, "another pod bound", bound({ labels: { app: "b" } }), false],
   ["InterPodAffinity", nearBoth, "a pod that meets one of two terms", bound({ labels: { app: "a" } }), false],
   ["InterPodAffinity", nearBoth, "a pod that meets both", bound({ labels: { app: "a", tier: "db" } }), true],
   [
     "InterPodAffinity",
     near,
-    "a pod deleted that it wanted to be near",
+    "a pod deleted that matches its affinity",
     gone({ labels: { app: "a" } }),
     false,
   ],
-  ["InterPodAffinity", away, "a pod deleted that it kept away from", gone({ labels: { app: "a" } }), true],
+  [
+    "InterPodAffinity",
+    away,
+    "a pod deleted that matches its anti-affinity",
+    gone({ labels: { app: "a" } }),
+    true,
+  ],
   ["InterPodAffinity", away, "another pod deleted", gone({ labels: { app: "b" } }), false],
-  ["InterPodAffinity", {}, "the pod deleted that kept it away by its own terms", gone(away), false],
+  ["InterPodAffinity", {}, "a pod deleted whose anti-affinity rejected it", gone(away), false],
   ["InterPodAffinity", near, "a node with the key", added(zone("z1")), true],
-  ["InterPodAffinity", near, "a node without it", added(), false],
-  ["InterPodAffinity", away, "a node without it", added(), true],
+  ["InterPodAffinity", near, "a node without the key", added(), false],
+  ["InterPodAffinity", away, "a node without the key", added(), true],
   ["InterPodAffinity", near, "a node that gets the key", changed("NodeLabelUpdate", {}, zone("z1")), true],
-  ["InterPodAffinity", near, "a node that loses it", changed("NodeLabelUpdate", zone("z1"), {}), false],
-  ["InterPodAffinity", away, "a node that loses it", changed("NodeLabelUpdate", zone("z1"), {}), true],
-  ["InterPodAffinity", away, "a node that gets it", changed("NodeLabelUpdate", {}, zone("z1")), false],
+  ["InterPodAffinity", near, "a node that loses the key", changed("NodeLabelUpdate", zone("z1"), {}), false],
+  ["InterPodAffinity", away, "a node that loses the key", changed("NodeLabelUpdate", zone("z1"), {}), true],
+  ["InterPodAffinity", away, "a node that gets the key", changed("NodeLabelUpdate", {}, zone("z1")), false],
   ["VolumeRestrictions", claiming("c"), "a pod deleted that used its claim", gone(claiming("c")), true],
   ["VolumeRestrictions", claiming("c"), "a pod deleted that used another", gone(claiming("d")), false],
   ["VolumeRestrictions", onDisk, "a pod deleted that mounted its disk", gone(onDisk), true],

@@ -51,7 +51,7 @@ export class RandomVolumes {
       power: this.pick("p1", "p2"),
       // This label is nearly as selective as the hostname, but two nodes share each value and some nodes lack
       // it.
-      ...(this.below(8) > 0 && { shelf: `s${node >> 1}` }),
+      ...(this.below(8) > 0 && { chassis: `s${node >> 1}` }),
     };
   }
 
@@ -65,7 +65,9 @@ export class RandomVolumes {
       storageClass("measured", { provisioner: "measured" }),
       { kind: "CSIDriver", metadata: meta("measured"), storageCapacity: true },
       ...nodes.flatMap((node): VolumeObject[] => [
-        csiNode(node, limit === undefined ? limit : limit + this.below(2), [this.pick(LABEL_ZONE, "shelf")]),
+        csiNode(node, limit === undefined ? limit : limit + this.below(2), [
+          this.pick(LABEL_ZONE, "chassis"),
+        ]),
         ...(this.below(3) === 0 ? [this.storageCapacity(node)] : []),
         ...(this.below(4) === 0 ? [this.#attachment(node)] : []),
         this.volume(),
@@ -135,7 +137,7 @@ export class RandomVolumes {
     return this.pick<readonly NodeSelectorTerm[] | undefined>(
       undefined,
       [...host, ...zone],
-      within("shelf", `s${this.below(this.#nodes >> 1)}`, `s${this.below(this.#nodes >> 1)}`),
+      within("chassis", `s${this.below(this.#nodes >> 1)}`, `s${this.below(this.#nodes >> 1)}`),
       [{ matchExpressions: [...zone, ...host].flatMap((term) => term.matchExpressions), matchFields: [] }],
       [{ matchExpressions: [not(LABEL_HOSTNAME, this.#node())], matchFields: [] }],
       [{ matchExpressions: [], matchFields: [not("metadata.name", this.#node())] }],

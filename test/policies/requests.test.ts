@@ -4,9 +4,9 @@ import { compileShape, normalizedImageName } from "../../src/policies/framework/
 import { CPU, MEMORY } from "../../src/policies/framework/types.js";
 import { type PodFixture, podSpec } from "./small-framework.js";
 
-function shapeOf(words: PodFixture) {
+function shapeOf(fixture: PodFixture) {
   const resources = new ResourceTable();
-  const shape = compileShape({ namespace: "default", labels: {}, spec: podSpec(words) }, resources, 0);
+  const shape = compileShape({ namespace: "default", labels: {}, spec: podSpec(fixture) }, resources, 0);
   const requests = Object.fromEntries(
     shape.requests.map(({ resource, amount }) => [resources.nameOf(resource), amount]),
   );
@@ -19,37 +19,45 @@ const MIB = 1024 * 1024;
 
 describe("a pod's effective request", () => {
   it.each<[string, PodFixture, number]>([
-    ["the sum of its containers", { containers: [cpu("100m"), cpu("250m")] }, 350],
+    ["is the sum of its containers", { containers: [cpu("100m"), cpu("250m")] }, 350],
     [
-      "or its greatest init step, where that is more",
+      "is its largest init step, if that is higher",
       { containers: [cpu("100m")], init: [cpu("1"), cpu("2")] },
       2000,
     ],
-    ["sidecars count with the containers", { containers: [cpu("100m")], init: [sidecar("200m")] }, 300],
+    ["includes sidecars with the containers", { containers: [cpu("100m")], init: [sidecar("200m")] }, 300],
     // Steps: 500; then sidecar 200; then 200 + 900 = 1100. Containers and sidecar: 300.
     [
-      "an init step adds the sidecars before it",
+      "adds earlier sidecars to an init step",
       { containers: [cpu("100m")], init: [cpu("500m"), sidecar("200m"), cpu("900m")] },
       1100,
     ],
     // The init container runs before the sidecar starts: 900 alone; sidecars and containers: 300.
-    ["but not those after it", { containers: [cpu("100m")], init: [cpu("900m"), sidecar("200m")] }, 900],
+    [
+      "does not add later sidecars to an init step",
+      { containers: [cpu("100m")], init: [cpu("900m"), sidecar("200m")] },
+      900,
+    ],
     // The second sidecar's init step needs 400 + 300 = 700, which is below the total of 700 + 100.
     [
-      "two sidecars run at once",
+      "adds up several sidecars",
       { containers: [cpu("100m")], init: [sidecar("400m"), sidecar("300m")] },
       800,
     ],
-    ["pod-level amounts replace the aggregate", { containers: [cpu("3")], podLevel: { cpu: "1" } }, 1000],
     [
-      "overhead comes on top",
+      "uses pod-level amounts instead of the aggregate",
+      { containers: [cpu("3")], podLevel: { cpu: "1" } },
+      1000,
+    ],
+    [
+      "includes the overhead",
       { containers: [cpu("1")], podLevel: { cpu: "2" }, overhead: { cpu: "250m" } },
       2250,
     ],
     // 3 * 0.3 milli = 0.9 milli, rounded up once; rounding each would make 3.
-    ["fractions are rounded up once, at the end", { containers: [cpu("300u"), cpu("300u"), cpu("300u")] }, 1],
-  ])("%s", (_, words, milli) => {
-    expect(shapeOf(words).requests.cpu).toBe(milli);
+    ["is rounded up once, at the end", { containers: [cpu("300u"), cpu("300u"), cpu("300u")] }, 1],
+  ])("%s", (_, fixture, milli) => {
+    expect(shapeOf(fixture).requests.cpu).toBe(milli);
   });
 
   it("lists only amounts above 0, in the order cpu, memory, ephemeral-storage, then scalars by name", () => {

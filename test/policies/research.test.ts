@@ -18,8 +18,8 @@ function placed(
   seed = "test",
 ): number[] {
   const framework = small.framework({ only: policy, seed, profile: { tieBreak: "first" } });
-  return fixtures.map((text) => {
-    const pod = small.pod(text);
+  return fixtures.map((fixture) => {
+    const pod = small.pod(fixture);
     const decision = framework.schedule(pod);
     if (decision.kind !== "scheduled") return -1;
     small.cache.addPod(pod, decision.node);

@@ -86,13 +86,13 @@ describe("a toleration", () => {
   it.each<[string, Partial<Toleration>, boolean]>([
     ["equal in key, value and effect", {}, true],
     ["with another value", { value: "web" }, false],
-    ["that only asks for existence", { operator: "Exists", value: "" }, true],
+    ["with the operator Exists", { operator: "Exists", value: "" }, true],
     ["for every effect", { effect: "" }, true],
     ["for another effect", { effect: "NoExecute" }, false],
     ["for another key", { key: "other" }, false],
     ["for everything", { key: "", operator: "Exists", value: "", effect: "" }, true],
-    ["without key that compares values", { key: "" }, true],
-    ["without key that compares other values", { key: "", value: "web" }, false],
+    ["without a key and with the same value", { key: "" }, true],
+    ["without a key and with another value", { key: "", value: "web" }, false],
     ["for a limited time", { tolerationSeconds: 5 }, true],
   ])("%s", (_, change, expected) => {
     expect(toleratesTaint({ ...equal, ...change }, taint)).toBe(expected);

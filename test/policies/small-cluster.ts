@@ -77,18 +77,18 @@ export class SmallCluster {
   }
 
   /** Returns a pod that is not assigned to a node. */
-  pod(text: TestPod): PodInfo {
+  pod(testPod: TestPod): PodInfo {
     const id = this.#pods++;
-    const { namespace = "default", labels = {}, defaultSpreadSelector } = text;
-    const spec = podSpec(text);
+    const { namespace = "default", labels = {}, defaultSpreadSelector } = testPod;
+    const spec = podSpec(testPod);
     const input = { namespace, labels, spec, ...(defaultSpreadSelector && { defaultSpreadSelector }) };
     return {
       id,
-      name: text.name ?? `pod-${id}`,
+      name: testPod.name ?? `pod-${id}`,
       shape: compileShape(input, this.resources, id),
-      startTimeUs: text.startTimeUs ?? 0,
-      terminating: text.terminating ?? text.terminatingByPreemption ?? false,
-      terminatingByPreemption: text.terminatingByPreemption ?? false,
+      startTimeUs: testPod.startTimeUs ?? 0,
+      terminating: testPod.terminating ?? testPod.terminatingByPreemption ?? false,
+      terminatingByPreemption: testPod.terminatingByPreemption ?? false,
       nominatedNode: -1,
     };
   }
@@ -115,7 +115,7 @@ export class SmallCluster {
 export function filterAll(plugin: Plugin, view: SchedulerView, pod: PodInfo, state?: unknown): string[] {
   const result = state === undefined ? plugin.preFilter?.(view, pod) : ({ kind: "state", state } as const);
   if (result === undefined || result.kind === "reject")
-    throw new Error("the plugin does not refuse all nodes");
+    throw new Error("expected PreFilter to skip or return a state");
   return Array.from({ length: view.nodeIdsEnd }, (_, node) =>
     result.kind === "skip" ? "ok" : verdict(plugin.filter?.(view, pod, node, result.state)),
   );
@@ -189,31 +189,34 @@ export function affinity(terms: {
   };
 }
 
-function podSpec(text: TestPod): PodSpec {
-  const requests = { cpu: quantity(text.cpu ?? "0"), ...(text.memory && { memory: quantity(text.memory) }) };
-  const port = { containerPort: 80, hostPort: text.hostPort ?? 0, hostIP: "", protocol: "TCP", name: "" };
+function podSpec(testPod: TestPod): PodSpec {
+  const requests = {
+    cpu: quantity(testPod.cpu ?? "0"),
+    ...(testPod.memory && { memory: quantity(testPod.memory) }),
+  };
+  const port = { containerPort: 80, hostPort: testPod.hostPort ?? 0, hostIP: "", protocol: "TCP", name: "" };
   const container = { name: "main", image: "main:1", resources: { requests, limits: {} }, ports: [port] };
   return {
-    nodeSelector: text.nodeSelector ?? {},
-    ...(text.affinity && { affinity: text.affinity }),
-    tolerations: text.tolerations ?? [],
+    nodeSelector: testPod.nodeSelector ?? {},
+    ...(testPod.affinity && { affinity: testPod.affinity }),
+    tolerations: testPod.tolerations ?? [],
     containers: [container],
     initContainers: [],
     overhead: {},
-    priority: text.priority ?? 0,
-    preemptionPolicy: text.preemptionPolicy ?? "PreemptLowerPriority",
+    priority: testPod.priority ?? 0,
+    preemptionPolicy: testPod.preemptionPolicy ?? "PreemptLowerPriority",
     schedulerName: "default-scheduler",
     schedulingGates: [],
-    topologySpreadConstraints: text.spread ?? [],
+    topologySpreadConstraints: testPod.spread ?? [],
     hostNetwork: false,
     restartPolicy: "Always",
     terminationGracePeriodSeconds: 30,
-    volumes: text.volumes ?? [],
+    volumes: testPod.volumes ?? [],
   };
 }
 
 function quantity(text: string): bigint {
   const parsed = parseQuantity(text);
-  if (parsed === undefined) throw new Error(`${text} is no quantity`);
+  if (parsed === undefined) throw new Error(`${text} is not a quantity`);
   return parsed;
 }

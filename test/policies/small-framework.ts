@@ -83,17 +83,17 @@ export class SmallFramework {
 
   /** Takes the nodes by name, in order. A string stands for a node with that much CPU. */
   constructor(nodes: Readonly<Record<string, string | NodeFixture>> = {}) {
-    for (const [name, words] of Object.entries(nodes)) this.node(name, words);
+    for (const [name, fixture] of Object.entries(nodes)) this.node(name, fixture);
   }
 
-  node(name: string, words: string | NodeFixture, id = this.cache.nodeIdsEnd): number {
+  node(name: string, fixture: string | NodeFixture, id = this.cache.nodeIdsEnd): number {
     const {
       allocatable = {},
       labels = {},
       taints = [],
       unschedulable = false,
       images = [],
-    } = typeof words === "string" ? { allocatable: { cpu: words } } : words;
+    } = typeof fixture === "string" ? { allocatable: { cpu: fixture } } : fixture;
     const facts = {
       name,
       labels,
@@ -106,13 +106,13 @@ export class SmallFramework {
     return id;
   }
 
-  pod(words: PodFixture = {}): PodInfo {
+  pod(fixture: PodFixture = {}): PodInfo {
     const id = this.#pods++;
-    const { namespace = "default", labels = {} } = words;
+    const { namespace = "default", labels = {} } = fixture;
     return {
       id,
-      name: words.name ?? `pod-${id}`,
-      shape: compileShape({ namespace, labels, spec: podSpec(words) }, this.resources, id),
+      name: fixture.name ?? `pod-${id}`,
+      shape: compileShape({ namespace, labels, spec: podSpec(fixture) }, this.resources, id),
       startTimeUs: 0,
       terminating: false,
       terminatingByPreemption: false,
@@ -121,8 +121,8 @@ export class SmallFramework {
   }
 
   /** Creates a pod and adds it to the node. */
-  on(node: number, words: PodFixture = {}): PodInfo {
-    const pod = this.pod(words);
+  on(node: number, fixture: PodFixture = {}): PodInfo {
+    const pod = this.pod(fixture);
     this.cache.addPod(pod, node);
     return pod;
   }
@@ -132,59 +132,59 @@ export class SmallFramework {
     return factory.create(args, { streams: new RandomStreams("test"), resources, cache, now: () => 0 });
   }
 
-  framework(words: FrameworkFixture = {}): SchedulingFramework {
-    const profile = words.only === undefined ? defaultProfile() : profileOf(words.only);
-    return new SchedulingFramework({ ...profile, ...words.profile }, registryWith(words.own), {
+  framework(fixture: FrameworkFixture = {}): SchedulingFramework {
+    const profile = fixture.only === undefined ? defaultProfile() : profileOf(fixture.only);
+    return new SchedulingFramework({ ...profile, ...fixture.profile }, registryWith(fixture.own), {
       cache: this.cache,
       nominator: this.nominator,
-      streams: new RandomStreams(words.seed ?? "test"),
+      streams: new RandomStreams(fixture.seed ?? "test"),
       podDisruptionBudgets: () => [],
     });
   }
 }
 
-export function podSpec(words: PodFixture): PodSpec {
-  const { cpu } = words;
-  const containers = words.containers ?? [cpu === undefined ? {} : { requests: { cpu } }];
+export function podSpec(fixture: PodFixture): PodSpec {
+  const { cpu } = fixture;
+  const containers = fixture.containers ?? [cpu === undefined ? {} : { requests: { cpu } }];
   return {
-    nodeSelector: words.nodeSelector ?? {},
-    tolerations: words.tolerations ?? [],
+    nodeSelector: fixture.nodeSelector ?? {},
+    tolerations: fixture.tolerations ?? [],
     containers: containers.map(container),
-    initContainers: (words.init ?? []).map(container),
-    overhead: amounts(words.overhead ?? {}),
+    initContainers: (fixture.init ?? []).map(container),
+    overhead: amounts(fixture.overhead ?? {}),
     preemptionPolicy: "PreemptLowerPriority",
     schedulerName: "default-scheduler",
-    schedulingGates: words.gates ?? [],
+    schedulingGates: fixture.gates ?? [],
     topologySpreadConstraints: [],
     hostNetwork: false,
     restartPolicy: "Always",
     terminationGracePeriodSeconds: 30,
     volumes: [],
-    ...(words.nodeName !== undefined && { nodeName: words.nodeName }),
-    ...(words.affinity !== undefined && { affinity: words.affinity }),
-    ...(words.priority !== undefined && { priority: words.priority }),
-    ...(words.podLevel !== undefined && { resources: { requests: amounts(words.podLevel), limits: {} } }),
+    ...(fixture.nodeName !== undefined && { nodeName: fixture.nodeName }),
+    ...(fixture.affinity !== undefined && { affinity: fixture.affinity }),
+    ...(fixture.priority !== undefined && { priority: fixture.priority }),
+    ...(fixture.podLevel !== undefined && { resources: { requests: amounts(fixture.podLevel), limits: {} } }),
   };
 }
 
-export function amounts(words: Amounts): ResourceList {
+export function amounts(fixture: Amounts): ResourceList {
   return Object.fromEntries(
-    Object.entries(words).map(([name, text]) => {
+    Object.entries(fixture).map(([name, text]) => {
       const quantity = parseQuantity(text);
-      if (quantity === undefined) throw new Error(`${text} is no quantity`);
+      if (quantity === undefined) throw new Error(`${text} is not a quantity`);
       return [name, quantity];
     }),
   );
 }
 
-function container(words: ContainerFixture, index: number): Container {
+function container(fixture: ContainerFixture, index: number): Container {
   const port = { containerPort: 80, hostPort: 0, hostIP: "", protocol: "TCP", name: "" };
   return {
     name: `c${index}`,
-    image: words.image ?? "app",
-    resources: { requests: amounts(words.requests ?? {}), limits: {} },
-    ports: (words.hostPorts ?? []).map((given) => ({ ...port, ...given })),
-    ...(words.sidecar === true && { restartPolicy: "Always" as const }),
+    image: fixture.image ?? "app",
+    resources: { requests: amounts(fixture.requests ?? {}), limits: {} },
+    ports: (fixture.hostPorts ?? []).map((given) => ({ ...port, ...given })),
+    ...(fixture.sidecar === true && { restartPolicy: "Always" as const }),
   };
 }
 

@@ -80,7 +80,7 @@ const rbd = (readOnly: boolean, rest: { monitors?: string[]; pool?: string; imag
 describe("VolumeRestrictions", () => {
   const single = claim("single", { accessModes: ["ReadWriteOncePod"] });
   table(volumeRestrictions, [
-    { rule: "has nothing to say of a pod without volumes", expected: "skip" },
+    { rule: "skips a pod without volumes", expected: "skip" },
     {
       rule: "needs the claim to exist",
       mounts: ["data"],
@@ -94,13 +94,13 @@ describe("VolumeRestrictions", () => {
       expected: "skip",
     },
     {
-      rule: "skips a ReadWriteOncePod claim that nobody uses",
+      rule: "skips a ReadWriteOncePod claim that no pod uses",
       objects: [single],
       mounts: ["single"],
       expected: "skip",
     },
     {
-      rule: "refuses every node while a ReadWriteOncePod claim is in use anywhere, as preemption could change that",
+      rule: "rejects every node, resolvably, while a ReadWriteOncePod claim is in use",
       objects: [single],
       mounts: ["single"],
       nodes: [{}, {}],
@@ -108,19 +108,19 @@ describe("VolumeRestrictions", () => {
       expected: [IN_USE, IN_USE],
     },
     {
-      rule: "keeps claims of one name in two namespaces apart",
+      rule: "distinguishes claims with the same name in two namespaces",
       objects: [single],
       mounts: ["single"],
       existing: [[{ ...mounting("single"), namespace: "other" }]],
       expected: "skip",
     },
     {
-      rule: "does not ask what an ephemeral volume's claim allows",
+      rule: "ignores the access modes of an ephemeral volume's claim",
       mounts: [{ name: "tmp", ephemeral: { labels: {}, annotations: {}, spec: single.spec } }],
       expected: "skip",
     },
     {
-      rule: "refuses a GCE disk that is mounted there",
+      rule: "rejects a node where the GCE disk is already mounted",
       mounts: [gce(false)],
       nodes: [{}, {}],
       existing: [[mounting(gce(true))], []],
@@ -133,31 +133,31 @@ describe("VolumeRestrictions", () => {
       expected: ["ok"],
     },
     {
-      rule: "refuses a GCE disk mounted read-only by others only",
+      rule: "rejects a writable mount of a GCE disk that others mount read-only",
       mounts: [gce(false)],
       existing: [[mounting(gce(true))]],
       expected: [DISK],
     },
     {
-      rule: "lets two GCE disks be",
+      rule: "allows two different GCE disks",
       mounts: [gce(false)],
       existing: [[mounting(gce(false, "other"))]],
       expected: ["ok"],
     },
     {
-      rule: "refuses a second mount of an EBS volume",
+      rule: "rejects a second mount of an EBS volume",
       mounts: [ebs("v")],
       existing: [[mounting(ebs("v"))]],
       expected: [DISK],
     },
     {
-      rule: "lets two EBS volumes be",
+      rule: "allows two different EBS volumes",
       mounts: [ebs("v")],
       existing: [[mounting(ebs("w"))]],
       expected: ["ok"],
     },
     {
-      rule: "refuses an iSCSI target that is written to",
+      rule: "rejects an iSCSI target that is written to",
       mounts: [iscsi(true)],
       existing: [[mounting(iscsi(false))]],
       expected: [DISK],
@@ -169,25 +169,25 @@ describe("VolumeRestrictions", () => {
       expected: ["ok"],
     },
     {
-      rule: "lets two iSCSI targets be",
+      rule: "allows two different iSCSI targets",
       mounts: [iscsi(false)],
       existing: [[mounting(iscsi(false, "b"))]],
       expected: ["ok"],
     },
     {
-      rule: "refuses an RBD image of a shared monitor, pool and name",
+      rule: "rejects an RBD image with the same pool and name and a shared monitor",
       mounts: [rbd(false)],
       existing: [[mounting(rbd(false, { monitors: ["m2", "m3"] }))]],
       expected: [DISK],
     },
     {
-      rule: "lets RBD images of other monitors be",
+      rule: "allows RBD images with different monitors",
       mounts: [rbd(false)],
       existing: [[mounting(rbd(false, { monitors: ["m3"] }))]],
       expected: ["ok"],
     },
     {
-      rule: "lets RBD images of another pool be",
+      rule: "allows RBD images in different pools",
       mounts: [rbd(false)],
       existing: [[mounting(rbd(false, { pool: "p" }))]],
       expected: ["ok"],
@@ -199,7 +199,7 @@ describe("VolumeRestrictions", () => {
       expected: ["ok"],
     },
     {
-      rule: "knows disks of different kinds apart",
+      rule: "distinguishes disks of different types",
       mounts: [gce(false)],
       existing: [[mounting(ebs("pd"), iscsi(false, "pd"), rbd(false, { image: "pd" }))]],
       expected: ["ok"],
@@ -236,9 +236,9 @@ describe("NodeVolumeLimits", () => {
     persistentVolumeName: pv,
   });
   table(nodeVolumeLimits, [
-    { rule: "has nothing to say of a pod without claims", mounts: [iscsi(false, "v")], expected: "skip" },
+    { rule: "skips a pod without claims", mounts: [iscsi(false, "v")], expected: "skip" },
     {
-      rule: "counts disks and claims of Kubernetes' own plugins for the driver that took over",
+      rule: "counts in-tree disks and claims for the CSI driver that they were migrated to",
       objects: [
         { kind: "CSINode", metadata: meta("n0"), drivers: [ebsDriver(2)] },
         { kind: "CSINode", metadata: meta("n1"), drivers: [ebsDriver(3)] },
@@ -257,19 +257,19 @@ describe("NodeVolumeLimits", () => {
       expected: [TOO_MANY, "ok"],
     },
     {
-      rule: "counts nothing where no driver named a limit",
+      rule: "accepts a node whose driver has no limit",
       objects: [...bound("a"), csiNode("n0")],
       mounts: ["a"],
       expected: ["ok"],
     },
     {
-      rule: "counts nothing on a node without a CSINode",
+      rule: "accepts a node without a CSINode",
       objects: bound("a"),
       mounts: ["a"],
       expected: ["ok"],
     },
     {
-      rule: "refuses a node whose driver takes no more",
+      rule: "rejects a node whose driver is at its limit",
       objects: [...bound("a"), ...bound("b"), csiNode("n0", 1), csiNode("n1", 2)],
       mounts: ["a"],
       nodes: [{}, {}],
@@ -283,27 +283,27 @@ describe("NodeVolumeLimits", () => {
       expected: [TOO_MANY],
     },
     {
-      rule: "counts a volume once that several pods use",
+      rule: "counts a shared volume once",
       objects: [...bound("a"), csiNode("n0", 1)],
       mounts: ["a"],
       existing: [[mounting("a"), mounting("a")]],
       expected: ["ok"],
     },
     {
-      rule: "counts a volume that is attached though nobody uses it",
+      rule: "counts a volume that is attached but unused",
       objects: [...bound("a"), csi("left"), attachment("left"), csiNode("n0", 1)],
       mounts: ["a"],
       expected: [TOO_MANY],
     },
     {
-      rule: "counts an attached volume once that a pod uses",
+      rule: "counts a volume that is both attached and used once",
       objects: [...bound("a"), ...bound("b"), attachment("pv-b"), csiNode("n0", 2)],
       mounts: ["a"],
       existing: [[mounting("b")]],
       expected: ["ok"],
     },
     {
-      rule: "counts a volume still to be made by its class' provisioner",
+      rule: "counts an unprovisioned volume for its class's provisioner",
       objects: [claim("a", { storageClassName: "wait" }), wait, ...bound("b"), csiNode("n0", 1)],
       mounts: ["a"],
       existing: [[mounting("b")]],
@@ -317,7 +317,7 @@ describe("NodeVolumeLimits", () => {
       expected: ["ok"],
     },
     {
-      rule: "does not count missing claims of pods that run",
+      rule: "does not count missing claims of running pods",
       objects: [...bound("a"), csiNode("n0", 1)],
       mounts: ["a"],
       existing: [[mounting("gone")]],
@@ -360,7 +360,7 @@ describe("VolumeBinding", () => {
   const pv = (name: string, rest: Parameters<typeof volume>[1] = {}) =>
     volume(name, { storageClassName: "local", ...rest });
   table(volumeBinding, [
-    { rule: "has nothing to say of a pod without claims", expected: "skip" },
+    { rule: "skips a pod without claims", expected: "skip" },
     {
       rule: "needs the claim to exist",
       mounts: ["data"],
@@ -372,19 +372,19 @@ describe("VolumeBinding", () => {
       expected: 'UaU waiting for ephemeral volume controller to create the persistentvolumeclaim "new-tmp"',
     },
     {
-      rule: "refuses an ephemeral volume whose claim is another's",
+      rule: "rejects an ephemeral volume whose claim the pod does not own",
       objects: [claim("new-tmp")],
       mounts: [{ name: "tmp", ephemeral: template }],
       expected: "UaU PVC default/new-tmp was not created for pod default/new (pod is not owner)",
     },
     {
-      rule: "refuses a claim that lost its volume",
+      rule: "rejects a claim that lost its volume",
       objects: [claim("data", { volumeName: "gone" }, { phase: "Lost" })],
       mounts: ["data"],
       expected: 'UaU persistentvolumeclaim "data" bound to non-existent persistentvolume "gone"',
     },
     {
-      rule: "refuses a claim that is being deleted",
+      rule: "rejects a claim that is being deleted",
       objects: [
         claim("data", { volumeName: "pv" }, { metadata: { deletionTimestamp: "2025-01-01T00:00:00Z" } }),
       ],
@@ -392,7 +392,7 @@ describe("VolumeBinding", () => {
       expected: 'UaU persistentvolumeclaim "data" is being deleted',
     },
     {
-      rule: "wants immediate claims bound before",
+      rule: "requires Immediate claims to be bound already",
       objects: [
         claim("data", { storageClassName: "now" }),
         storageClass("now", { volumeBindingMode: "Immediate" }),
@@ -401,19 +401,19 @@ describe("VolumeBinding", () => {
       expected: IMMEDIATE,
     },
     {
-      rule: "takes a claim of no class for immediate",
+      rule: "treats a claim without a class as Immediate",
       objects: [claim("data")],
       mounts: ["data"],
       expected: IMMEDIATE,
     },
     {
-      rule: "takes a claim of an unknown class for immediate",
+      rule: "treats a claim of an unknown class as Immediate",
       objects: [claim("data", { storageClassName: "gone" })],
       mounts: ["data"],
       expected: IMMEDIATE,
     },
     {
-      rule: "takes a claim that names its volume for immediate while the binding is not complete",
+      rule: "treats a claim that names its volume as Immediate until the binding is complete",
       objects: [
         wait,
         claim("data", { storageClassName: "wait", volumeName: "pv" }, { metadata: { annotations: {} } }),
@@ -423,21 +423,21 @@ describe("VolumeBinding", () => {
       expected: IMMEDIATE,
     },
     {
-      rule: "keeps a pod where its bound volume is",
+      rule: "accepts only nodes that can access the bound volume",
       objects: [claim("data", { volumeName: "pv" }), volume("pv", inA)],
       mounts: ["data"],
       nodes: AB,
       expected: ["ok", NODE],
     },
     {
-      rule: "lets a volume without node affinity be anywhere",
+      rule: "accepts every node for a volume without node affinity",
       objects: [claim("data", { volumeName: "pv" }), volume("pv")],
       mounts: ["data"],
       nodes: AB,
       expected: ["ok", "ok"],
     },
     {
-      rule: "refuses all nodes where a bound volume is gone",
+      rule: "rejects all nodes if a bound volume does not exist",
       objects: [claim("data", { volumeName: "pv" })],
       mounts: ["data"],
       expected: ["UaU node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)"],
@@ -457,7 +457,7 @@ describe("VolumeBinding", () => {
       expected: ["ok", BIND],
     },
     {
-      rule: "wants all labels of one allowed topology",
+      rule: "requires all labels of one allowed topology",
       objects: [
         storageClass("wait", {
           allowedTopologies: [
@@ -475,7 +475,7 @@ describe("VolumeBinding", () => {
       expected: ["ok", BIND],
     },
     {
-      rule: "provisions for the node selected before, and for no other",
+      rule: "provisions only for the node that was already selected",
       objects: [
         wait,
         claim("data", { storageClassName: "wait" }, { metadata: { annotations: { [SELECTED_NODE]: "n1" } } }),
@@ -485,38 +485,38 @@ describe("VolumeBinding", () => {
       expected: [BIND, "ok"],
     },
     {
-      rule: "finds no volume where none is made and none provisioned",
+      rule: "rejects a node if no volume matches and none can be provisioned",
       objects: [local, waitingLocal],
       mounts: ["data"],
       expected: [BIND],
     },
     {
-      rule: "binds to an available volume within reach",
+      rule: "binds to an available volume that the node can access",
       objects: [local, waitingLocal, pv("pv", inA)],
       mounts: ["data"],
       nodes: AB,
       expected: ["ok", BIND],
     },
     {
-      rule: "binds no volume that is too small",
+      rule: "does not bind a volume that is too small",
       objects: [local, claim("data", { storageClassName: "local", storage: 2n * GIB }), pv("pv")],
       mounts: ["data"],
       expected: [BIND],
     },
     {
-      rule: "binds no volume of another class",
+      rule: "does not bind a volume of another class",
       objects: [local, waitingLocal, volume("pv")],
       mounts: ["data"],
       expected: [BIND],
     },
     {
-      rule: "binds no volume of another mode",
+      rule: "does not bind a volume of another mode",
       objects: [local, waitingLocal, pv("pv", { volumeMode: "Block" })],
       mounts: ["data"],
       expected: [BIND],
     },
     {
-      rule: "binds no volume without all access modes",
+      rule: "does not bind a volume without all access modes",
       objects: [
         local,
         claim("data", { storageClassName: "local", accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }),
@@ -526,19 +526,19 @@ describe("VolumeBinding", () => {
       expected: [BIND],
     },
     {
-      rule: "binds no volume that is released",
+      rule: "does not bind a volume that is released",
       objects: [local, waitingLocal, pv("pv", { phase: "Released" })],
       mounts: ["data"],
       expected: [BIND],
     },
     {
-      rule: "binds no volume that is being deleted",
+      rule: "does not bind a volume that is being deleted",
       objects: [local, waitingLocal, pv("pv", { metadata: { deletionTimestamp: "2025-01-01T00:00:00Z" } })],
       mounts: ["data"],
       expected: [BIND],
     },
     {
-      rule: "binds no volume that is kept for another claim",
+      rule: "does not bind a volume that is pre-bound to another claim",
       objects: [
         local,
         waitingLocal,
@@ -548,7 +548,7 @@ describe("VolumeBinding", () => {
       expected: [BIND],
     },
     {
-      rule: "binds no volume that the claim does not select",
+      rule: "does not bind a volume that the claim does not select",
       objects: [
         local,
         claim("data", {
@@ -574,7 +574,7 @@ describe("VolumeBinding", () => {
       expected: ["ok"],
     },
     {
-      rule: "takes the volume kept for the claim, available or not, and no other",
+      rule: "uses only the pre-bound volume, even if it is not available",
       objects: [
         local,
         waitingLocal,
@@ -604,14 +604,14 @@ describe("VolumeBinding", () => {
       expected: ["ok"],
     },
     {
-      rule: "provisions what it cannot match",
+      rule: "provisions a volume if none matches",
       objects: [wait, waiting, volume("pv", { storageClassName: "wait", ...inA })],
       mounts: ["data"],
       nodes: AB,
       expected: ["ok", "ok"],
     },
     {
-      rule: "provisions where the driver has room, if it says so",
+      rule: "provisions only where the driver reports enough capacity",
       objects: [
         wait,
         claim("data", { storageClassName: "wait", storage: 2n * GIB }),
@@ -624,7 +624,7 @@ describe("VolumeBinding", () => {
       expected: ["ok", SPACE, SPACE],
     },
     {
-      rule: "takes a driver that does not tell its room to have it",
+      rule: "assumes enough capacity if the driver does not report it",
       objects: [wait, waiting, storageCapacity("a", 0n)],
       mounts: ["data"],
       nodes: AB,
@@ -654,7 +654,7 @@ describe("VolumeZone", () => {
     expected,
   });
   table(volumeZone, [
-    { rule: "has nothing to say of a pod without claims", expected: "skip" },
+    { rule: "skips a pod without claims", expected: "skip" },
     { rule: "skips volumes without zone or region", ...cases({}, [{}], "skip") },
     {
       rule: "keeps a pod in its volume's zone",
@@ -669,19 +669,19 @@ describe("VolumeZone", () => {
       ...cases({ [ZONE]: "a__b" }, [{ [ZONE]: "b" }, { [ZONE]: "c" }], ["ok", CONFLICT]),
     },
     {
-      rule: "ignores a label with an empty zone among them",
+      rule: "ignores a label with an empty zone name",
       ...cases({ [ZONE]: "a__" }, [{ [ZONE]: "c" }], "skip"),
     },
     {
-      rule: "lets every volume onto a node without any zone or region",
+      rule: "accepts a node without zone or region labels for every volume",
       ...cases({ [ZONE]: "a" }, [{}], ["ok"]),
     },
     {
-      rule: "finds labels of old under their new name on the node",
+      rule: "matches a volume's beta label with the node's current label",
       ...cases({ [ZONE_BETA]: "a" }, [{ [ZONE]: "a" }, { [ZONE]: "b" }], ["ok", CONFLICT]),
     },
     {
-      rule: "does not find new labels under their old name",
+      rule: "does not match a volume's current label with the node's beta label",
       ...cases({ [ZONE]: "a" }, [{ [ZONE_BETA]: "a" }], [CONFLICT]),
     },
     {
@@ -696,13 +696,13 @@ describe("VolumeZone", () => {
       expected: 'UaU persistentvolume "pv" not found',
     },
     {
-      rule: "needs a class of an unbound claim",
+      rule: "needs an unbound claim to have a class",
       objects: [claim("data")],
       mounts: ["data"],
       expected: "UaU PersistentVolumeClaim had no pv name and storageClass name",
     },
     {
-      rule: "needs that class to exist",
+      rule: "needs an unbound claim's class to exist",
       objects: [claim("data", { storageClassName: "c" })],
       mounts: ["data"],
       expected: 'UaU storageclass.storage.k8s.io "c" not found',
@@ -824,7 +824,7 @@ describe("volume binding before and after scheduling", () => {
     expect(volumes.claim("default", "db-0-tmp")?.phase).toBe("Bound");
     const before = volumes.version;
     ensureClaims(volumes, { namespace: "default", name: "db-0", uid: "" }, spec);
-    expect(volumes.version, "claims that are there are left alone").toBe(before);
+    expect(volumes.version, "existing claims are not changed").toBe(before);
     expect(cluster.cache.version).toBeGreaterThan(before);
   });
 
@@ -843,12 +843,12 @@ describe("volume binding before and after scheduling", () => {
       volume("named"),
       volume("small", { storage: 2n * GIB }),
       volume("kept", {
-        claimRef: { namespace: "default", name: "promised", uid: "" },
+        claimRef: { namespace: "default", name: "pre-bound", uid: "" },
         storageClassName: "wait",
       }),
       fresh("by-name", { volumeName: "named", storageClassName: "" }),
       fresh("by-size", { storageClassName: "" }),
-      fresh("promised", { storageClassName: "wait" }),
+      fresh("pre-bound", { storageClassName: "wait" }),
       fresh("waits", { storageClassName: "wait" }),
       fresh("made", { storageClassName: "now" }),
       claim("old", { storageClassName: "now" }),
@@ -857,11 +857,11 @@ describe("volume binding before and after scheduling", () => {
     const bound = (name: string) => volumes.claim("default", name)?.spec.volumeName;
     expect(bound("by-name")).toBe("named");
     expect(bound("by-size")).toBe("small");
-    expect(bound("promised")).toBe("kept");
+    expect(bound("pre-bound")).toBe("kept");
     expect(bound("waits")).toBeUndefined();
     expect(bound("made")).toBe("pvc-default-made");
     expect(volumes.volume("pvc-default-made")?.object.nodeAffinity).toEqual(within(ZONE, "b"));
-    expect(bound("old"), "a snapshot's claim has a phase: its cluster has spoken").toBeUndefined();
+    expect(bound("old"), "a snapshot's claim has a phase, so it is not bound again").toBeUndefined();
   });
 
   it("skips the volume plugins when volumes are not modelled", () => {

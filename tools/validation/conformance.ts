@@ -45,8 +45,8 @@ interface Replay {
   run(): Differences;
 }
 
-/** What is to be done with a file's content. `literalScan`: kube-scheduler's steps, node by node. Throws {@link UnreadableRecording}. */
-function replaysOf(bytes: Uint8Array, literalScan: boolean): readonly Replay[] {
+/** What is to be done with a file's content. `referenceScan`: kube-scheduler's steps, node by node. Throws {@link UnreadableRecording}. */
+function replaysOf(bytes: Uint8Array, referenceScan: boolean): readonly Replay[] {
   const data = readObject(bytes);
   const autoscaling = autoscalingReplayOf(data);
   if (autoscaling !== undefined) return [autoscaling];
@@ -59,8 +59,8 @@ function replaysOf(bytes: Uint8Array, literalScan: boolean): readonly Replay[] {
   const recording = recordingOf(data);
   const { family, steps } = recording;
   return [
-    { table: "stepwise", family, steps: steps.length, run: () => replayStepwise(recording, literalScan) },
-    { table: "own choices", family, steps: steps.length, run: () => replayOwn(recording, literalScan) },
+    { table: "stepwise", family, steps: steps.length, run: () => replayStepwise(recording, referenceScan) },
+    { table: "own choices", family, steps: steps.length, run: () => replayOwn(recording, referenceScan) },
   ];
 }
 
@@ -80,7 +80,7 @@ export function conformance(
   paths: readonly string[],
   out: (line: string) => void,
   err: (line: string) => void,
-  literalScan = false,
+  referenceScan = false,
 ): number {
   let unreadable = 0;
   const complain = (file: string, message: string) => {
@@ -90,7 +90,7 @@ export function conformance(
   const tallies = new Map(TABLES.map((table) => [table, new Map<string, Tally>()]));
   for (const file of paths.flatMap((path) => corpusFiles(path, complain))) {
     try {
-      for (const replay of replaysOf(readFileSync(file), literalScan))
+      for (const replay of replaysOf(readFileSync(file), referenceScan))
         addTo(tallies.get(replay.table), file, replay);
     } catch (error) {
       if (!(error instanceof UnreadableRecording) && !isFileError(error)) throw error;

@@ -34,7 +34,7 @@ export interface SchedulerSetup {
    */
   readonly volumes: VolumeTable;
   /** See RunOptions. */
-  readonly literalScan: boolean;
+  readonly referenceScan: boolean;
   readonly warnings: Set<string>;
   /** What a pod uses of cpu, in thousandths of a core, as metrics-server says. */
   readonly cpuMilliOf: (podId: number) => number | undefined;
@@ -58,7 +58,7 @@ export class KnownCluster {
   /** A new leader's: everything that the API holds, but for pods that its watches have yet to show. */
   constructor(core: ClusterCore, setup: SchedulerSetup, unheard: ReadonlySet<number>) {
     const { store, model, streams } = core;
-    const { policy, shelf, budgets, volumes, literalScan, cpuMilliOf } = setup;
+    const { policy, shelf, budgets, volumes, referenceScan, cpuMilliOf } = setup;
     this.#core = core;
     this.#setup = setup;
     this.#shapes = new ShapesByTemplate(store, model.topology, new PodShapes(this.#resources, model.objects));
@@ -76,7 +76,7 @@ export class KnownCluster {
       streams,
       now,
       cpuMilliOf,
-      literalScan,
+      referenceScan,
       podDisruptionBudgets: budgets,
     };
     this.#frameworks = new Map(

@@ -64,13 +64,13 @@ export class Scheduler {
     policy: PolicyModel,
     shelf: ReadonlyMap<string, PluginFactory>,
     budgets: () => readonly DisruptionBudget[],
-    literalScan = false,
+    referenceScan = false,
     cpuMilliOf: SchedulerSetup["cpuMilliOf"] = () => undefined,
   ) {
     this.#core = core;
     const volumes = VolumeTable.of(core.model.objects);
     bindImmediateClaims(volumes);
-    this.#setup = { policy, shelf, budgets, volumes, literalScan, warnings: this.warnings, cpuMilliOf };
+    this.#setup = { policy, shelf, budgets, volumes, referenceScan, warnings: this.warnings, cpuMilliOf };
     const { clientQps, clientBurst } = core.model.controlPlane.scheduler;
     this.#client = core.api.client("kube-scheduler", () => this.#centre, clientQps, clientBurst);
     core.api.onDispatch((centre, change) => {

@@ -20,7 +20,7 @@ import type { ResourceQuery } from "./resource-query.js";
 import type { WindowRequest } from "./scan-window.js";
 import { TieCache } from "./tie-cache.js";
 import { searchTree, upperBoundOf } from "./tree-search.js";
-import { type Deduction, ListedTies, type Stretch, type TiedNodes, Winners } from "./winners.js";
+import { ListedTies, type Penalty, type PositionRange, type TiedNodes, Winners } from "./winners.js";
 
 /**
  * What the search needs from the profile's plugins. They only see the representatives and the exception
@@ -33,7 +33,7 @@ export interface SearchPlugins extends SearchFilters {
    * Returns how much lower nodes score than their group's representative, apart from resources. Call it after
    * {@link score}.
    */
-  less(): Deduction | undefined;
+  less(): Penalty | undefined;
 }
 
 export interface SearchResult {
@@ -62,7 +62,7 @@ export class BestNodeSearch {
   #bounds = new Float64Array(0);
   readonly #winners = new Winners();
   readonly #listedTies: ListedTies;
-  readonly #equalNodes: TieCache;
+  readonly #tieCache: TieCache;
   /** Used for a scan window for which the tie cache has no answer. */
   readonly #linearSearch = new LinearSearch();
   readonly #windowTies: ListedTies;
@@ -73,7 +73,7 @@ export class BestNodeSearch {
     this.#pools = ResourcePools.of(groups);
     this.#listedTies = new ListedTies(groups.cache, this.#winners);
     const positions = new PoolPositions(groups.cache, this.#pools);
-    this.#equalNodes = new TieCache(groups.cache, this.#pools, positions);
+    this.#tieCache = new TieCache(groups.cache, this.#pools, positions);
     this.finder = new FeasibleNodeFinder(groups, this.#pools, positions);
     this.#windowTies = new ListedTies(groups.cache, this.#linearSearch.winners);
   }
@@ -83,21 +83,21 @@ export class BestNodeSearch {
    * node is feasible, and undefined if the search does not apply (see {@link FeasibleNodeFinder.find}).
    */
   find(
-    worth: ResourceQuery,
+    query: ResourceQuery,
     plugins: SearchPlugins,
-    sample?: WindowRequest,
+    windowRequest?: WindowRequest,
   ): SearchResult | "none" | undefined {
     const { finder } = this;
-    if (!finder.find(worth, plugins, sample)) return undefined;
+    if (!finder.find(query, plugins, windowRequest)) return undefined;
     if (finder.count === 0) return "none";
     const found = finder.feasible();
     const { nodes, unnamed } = found;
     unnamed.mayOverrate =
-      finder.window === undefined && nodes.length === unnamed.samples && !this.#equalNodes.isCached(worth);
+      finder.window === undefined && nodes.length === unnamed.samples && !this.#tieCache.isCached(query);
     let ties: TiedNodes | undefined;
     // This loop runs at most twice: first with approximate totals, then with exact ones.
     while (ties === undefined) {
-      ties = this.#search(worth, nodes, plugins.score(found), unnamed.samples, plugins.less());
+      ties = this.#search(query, nodes, plugins.score(found), unnamed.samples, plugins.less());
       unnamed.mayOverrate = false;
     }
     return {
@@ -112,45 +112,45 @@ export class BestNodeSearch {
    * undefined if the totals were approximate and exact ones are needed.
    */
   #search(
-    worth: ResourceQuery,
+    query: ResourceQuery,
     nodes: Int32Array,
     totals: Float64Array,
     representativeCount: number,
-    less: Deduction | undefined,
+    penalty: Penalty | undefined,
   ): TiedNodes | undefined {
     const { of: groupOf } = this.#groups.nodes;
     const winners = this.#winners;
     const pools = this.#pools;
     if (this.#baseScores.length !== this.#groups.nodes.count)
       this.#baseScores = new Float64Array(this.#groups.nodes.count);
-    const own = this.#baseScores;
-    for (let group = 0; group < own.length; group++) own[group] = Number.NEGATIVE_INFINITY;
+    const baseScores = this.#baseScores;
+    for (let group = 0; group < baseScores.length; group++) baseScores[group] = Number.NEGATIVE_INFINITY;
     for (let i = 0; i < representativeCount; i++)
-      own[groupOf[nodes[i] as number] as number] = totals[i] as number;
-    let most = Number.NEGATIVE_INFINITY;
+      baseScores[groupOf[nodes[i] as number] as number] = totals[i] as number;
+    let maxTotal = Number.NEGATIVE_INFINITY;
     for (let i = representativeCount; i < nodes.length; i++) {
       const node = nodes[i] as number;
-      totals[i] = (totals[i] as number) + pools.scoreOf(worth, node);
-      most = Math.max(most, totals[i] as number);
+      totals[i] = (totals[i] as number) + pools.scoreOf(query, node);
+      maxTotal = Math.max(maxTotal, totals[i] as number);
     }
-    const { apart, window: sample } = this.finder;
-    const exceptions = { apart, most, less, sample };
-    const known = this.#equalNodes.find(worth, own, exceptions);
-    if (known !== undefined) return known;
-    if (sample?.isOfWholeGroups === true) {
+    const { exceptionNodes, window: scanWindow } = this.finder;
+    const exceptions = { exceptionNodes, maxTotal, penalty, scanWindow };
+    const cached = this.#tieCache.find(query, baseScores, exceptions);
+    if (cached !== undefined) return cached;
+    if (scanWindow?.isOfWholeGroups === true) {
       // The number of ties is not known yet. Report the size of the window, which is the work that the tie
       // cache would save.
-      this.#equalNodes.recordTies(worth, sample.length);
-      return this.#searchSample(sample, worth, own, less);
+      this.#tieCache.recordTies(query, scanWindow.length);
+      return this.#searchWindow(scanWindow, query, baseScores, penalty);
     }
-    if (!this.#searchOptimistically(worth, own, less)) {
-      if (less?.isRough === true) return undefined;
-      winners.begin(apart.ifAny, less, sample);
-      this.#searchPools(worth, own);
+    if (!this.#searchOptimistically(query, baseScores, penalty)) {
+      if (penalty?.isRough === true) return undefined;
+      winners.begin(exceptionNodes.ifNotEmpty, penalty, scanWindow);
+      this.#searchPools(query, baseScores);
     }
     for (let i = representativeCount; i < nodes.length; i++)
       winners.add(nodes[i] as number, totals[i] as number);
-    this.#equalNodes.recordTies(worth, winners.count);
+    this.#tieCache.recordTies(query, winners.count);
     return this.#listedTies;
   }
 
@@ -159,55 +159,65 @@ export class BestNodeSearch {
    * affected. This avoids a cache miss for each candidate. Returns false if too many nodes are affected to
    * try, or if no winner is left.
    */
-  #searchOptimistically(worth: ResourceQuery, own: Float64Array, less: Deduction | undefined): boolean {
-    const { apart, window } = this.finder;
-    if ((apart.listed + (less?.listed ?? 0)) * OPTIMISTIC_SEARCH_RATIO >= this.#cache.nodeOrder.length)
+  #searchOptimistically(
+    query: ResourceQuery,
+    baseScores: Float64Array,
+    penalty: Penalty | undefined,
+  ): boolean {
+    const { exceptionNodes, window } = this.finder;
+    if (
+      (exceptionNodes.listed + (penalty?.listed ?? 0)) * OPTIMISTIC_SEARCH_RATIO >=
+      this.#cache.nodeOrder.length
+    )
       return false;
     const winners = this.#winners;
     winners.begin(undefined, undefined, window);
-    this.#searchPools(worth, own);
-    return (apart.listed === 0 || winners.drop(apart)) && (less === undefined || winners.drop(less));
+    this.#searchPools(query, baseScores);
+    return (
+      (exceptionNodes.listed === 0 || winners.drop(exceptionNodes)) &&
+      (penalty === undefined || winners.drop(penalty))
+    );
   }
 
-  #searchPools(worth: ResourceQuery, own: Float64Array): void {
+  #searchPools(query: ResourceQuery, baseScores: Float64Array): void {
     const pools = this.#pools;
     const winners = this.#winners;
     if (this.#bounds.length < pools.all.length) this.#bounds = new Float64Array(2 * pools.all.length);
     const bounds = this.#bounds;
-    const scorer = pools.scorerFor(worth);
+    const scorer = pools.scorerFor(query);
     // Search the pool with the highest bound first, so that most other pools can be skipped.
     let first: Pool | undefined;
-    let most = Number.NEGATIVE_INFINITY;
+    let maxTotal = Number.NEGATIVE_INFINITY;
     for (const pool of pools.all) {
-      const baseScore = own[pool.group] as number;
+      const baseScore = baseScores[pool.group] as number;
       const bound =
         baseScore === Number.NEGATIVE_INFINITY ? baseScore : baseScore + upperBoundOf(pool.tree, scorer);
       bounds[pool.index] = bound;
-      if (bound <= most) continue;
+      if (bound <= maxTotal) continue;
       first = pool;
-      most = bound;
+      maxTotal = bound;
     }
-    if (first !== undefined) this.#searchPool(first, scorer, own);
+    if (first !== undefined) this.#searchPool(first, scorer, baseScores);
     for (const pool of pools.all) {
       const bound = bounds[pool.index] as number;
       if (pool !== first && bound >= winners.best && bound > Number.NEGATIVE_INFINITY)
-        this.#searchPool(pool, scorer, own);
+        this.#searchPool(pool, scorer, baseScores);
     }
   }
 
-  #searchPool({ tree, group }: Pool, scorer: FixedPointScorer, own: Float64Array): void {
+  #searchPool({ tree, group }: Pool, scorer: FixedPointScorer, baseScores: Float64Array): void {
     const winners = this.#winners;
     const { best, count } = winners;
-    searchTree(tree, scorer, own[group] as number, winners);
+    searchTree(tree, scorer, baseScores[group] as number, winners);
     winners.setGroup(group, winners.best === best ? count : 0);
   }
 
   /** Scores each feasible node of the scan window. */
-  #searchSample(
-    { start, length }: Stretch,
-    worth: ResourceQuery,
-    own: Float64Array,
-    less: Deduction | undefined,
+  #searchWindow(
+    { start, length }: PositionRange,
+    query: ResourceQuery,
+    baseScores: Float64Array,
+    penalty: Penalty | undefined,
   ): TiedNodes {
     const { of: groupOf } = this.#groups.nodes;
     const order = this.#cache.nodeOrder;
@@ -220,12 +230,12 @@ export class BestNodeSearch {
       i++, position = position + 1 === order.length ? 0 : position + 1
     ) {
       const node = order[position] as number;
-      const total = own[groupOf[node] as number] as number;
+      const total = baseScores[groupOf[node] as number] as number;
       if (total === Number.NEGATIVE_INFINITY) continue;
       nodes[count] = node;
       totals[count++] = total;
     }
-    this.#linearSearch.find(worth, this.#cache.columns, nodes.subarray(0, count), totals, less);
+    this.#linearSearch.find(query, this.#cache.columns, nodes.subarray(0, count), totals, penalty);
     return this.#windowTies;
   }
 }

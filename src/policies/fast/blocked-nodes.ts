@@ -72,10 +72,8 @@ export class BlockedNodes {
     memoryNow: number,
   ): void {
     if (node >= this.#nodeIdsEnd) return;
-    /**
-     * `left & -left` isolates the lowest set bit and `left &= left - 1` clears it, so the inner loop visits
-     * each set that contains the node.
-     */
+    // `left & -left` isolates the lowest set bit and `left &= left - 1` clears it, so the inner loop visits
+    // each set that contains the node.
     for (let word = 0; word < this.#words; word++) {
       for (let left = this.#bits[node * this.#words + word] as number; left !== 0; left &= left - 1) {
         const id = 32 * word + 31 - Math.clz32(left & -left);

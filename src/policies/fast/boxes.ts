@@ -49,10 +49,10 @@ export function unite(boxes: Int32Array, at: number, first: number, second: numb
   let changes = 0;
   for (let low = 0, high = Branch.High; low < Axis.Count; low++, high++) {
     const min = smaller(boxes[first + low] as number, boxes[second + low] as number);
-    const most = larger(boxes[first + high] as number, boxes[second + high] as number);
-    changes |= (min ^ (boxes[at + low] as number)) | (most ^ (boxes[at + high] as number));
+    const max = larger(boxes[first + high] as number, boxes[second + high] as number);
+    changes |= (min ^ (boxes[at + low] as number)) | (max ^ (boxes[at + high] as number));
     boxes[at + low] = min;
-    boxes[at + high] = most;
+    boxes[at + high] = max;
   }
   return changes !== 0;
 }

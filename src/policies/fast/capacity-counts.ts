@@ -66,7 +66,7 @@ export class CapacityCounts {
   }
 
   /** Returns how many nodes of the pool lack free capacity. Valid after {@link count}. */
-  without(pool: Pool): number {
+  unfittingCount(pool: Pool): number {
     return pool.size - (this.#fittingByPool[pool.index] as number);
   }
 
@@ -85,7 +85,7 @@ export class CapacityCounts {
     const shortages = { nodes: 0, tooSmall: 0, pods: 0, cpu: 0, memory: 0 };
     for (const pool of selected) {
       const { index, size, tree } = pool;
-      shortages.nodes += this.without(pool);
+      shortages.nodes += this.unfittingCount(pool);
       if (cpuMilli > tree.capacity.cpuMax || memoryBytes > tree.capacity.memoryMax)
         shortages.tooSmall += size;
       shortages.pods += size - tree.count(BranchId.Root);

@@ -67,7 +67,7 @@ class DefaultWeightsScorer extends FixedPointScorer {
    * Also uses a joint bound: the sum of both scores is at most the smaller free fraction plus a perfect
    * balance score.
    */
-  override most(branches: Int32Array, at: number): number {
+  override upperBound(branches: Int32Array, at: number): number {
     const cpuLeft = this.#cpuLeft;
     const memoryLeft = this.#memoryLeft;
     const cpu = (cpuLeft - (branches[at + Axis.CpuUsed] as number)) | 0;

@@ -21,7 +21,7 @@ import type { Candidates, NodeSet } from "./winners.js";
 const MIN_TRACKED_NODES = 48;
 const MAX_TRACKED_LISTS = 8;
 
-export class ApartNodes implements NodeSet {
+export class ExceptionNodes implements NodeSet {
   /**
    * The exception nodes that have enough free capacity and must be filtered individually. Filled by {@link
    * subtractFrom}.
@@ -46,7 +46,7 @@ export class ApartNodes implements NodeSet {
   }
 
   /** This set, or undefined if it is empty, so that callers can skip the lookups. */
-  get ifAny(): NodeSet | undefined {
+  get ifNotEmpty(): NodeSet | undefined {
     return this.lists.length === 0 ? undefined : this;
   }
 
@@ -88,15 +88,15 @@ export class ApartNodes implements NodeSet {
    * Subtracts the exception nodes that have enough free capacity from `counts`, which is indexed by group.
    * Returns false if that would visit more than `maxNodes` nodes.
    */
-  subtractFrom(counts: Int32Array, query: ResourceQuery, most: number): boolean {
-    return this.lists.length === 0 || this.#subtractListed(counts, query, most);
+  subtractFrom(counts: Int32Array, query: ResourceQuery, maxNodes: number): boolean {
+    return this.lists.length === 0 || this.#subtractListed(counts, query, maxNodes);
   }
 
   /**
    * This is a separate method because V8 allocates a function's closure context even when the function
    * returns early.
    */
-  #subtractListed(counts: Int32Array, query: ResourceQuery, most: number): boolean {
+  #subtractListed(counts: Int32Array, query: ResourceQuery, maxNodes: number): boolean {
     const pools = this.#pools;
     const rejectingLists = [...this.#rejectingLists];
     if (
@@ -108,10 +108,10 @@ export class ApartNodes implements NodeSet {
         const { group } = pools.all[pool] as Pool;
         counts[group] = (counts[group] as number) - count;
       });
-    } else if (!rejectingLists.every((list) => this.#markAll(list, most))) return false;
+    } else if (!rejectingLists.every((list) => this.#markAll(list, maxNodes))) return false;
     const marked = this.#marked;
     const rejectedEnd = marked.length;
-    if (!this.lists.every((list) => this.isRejecting(list) || this.#markAll(list, most))) return false;
+    if (!this.lists.every((list) => this.isRejecting(list) || this.#markAll(list, maxNodes))) return false;
     for (let i = 0; i < marked.length; i++) {
       const node = marked[i] as number;
       if (!pools.rows.fits(query, node)) continue;
@@ -138,13 +138,13 @@ export class ApartNodes implements NodeSet {
     return [...found];
   }
 
-  #markAll({ nodes }: NodeCounts, most: number): boolean {
-    if (nodes.length > most) return false;
+  #markAll({ nodes }: NodeCounts, maxNodes: number): boolean {
+    if (nodes.length > maxNodes) return false;
     for (const node of nodes) {
       if (this.has(node)) continue;
       this.#isMarked[node] = 1;
       this.#marked.push(node);
     }
-    return this.#marked.length <= most;
+    return this.#marked.length <= maxNodes;
   }
 }

@@ -164,7 +164,7 @@ export class FastScan {
    * feasible nodes and one more, which is dropped. Returns the number of feasible nodes. `cycle` supplies the
    * ordinary PreFilter states, which are needed for nodes with nominated pods.
    */
-  walk(
+  scanWithRejections(
     pod: PodInfo,
     nodes: Int32Array,
     startIndex: number,
@@ -204,18 +204,18 @@ export class FastScan {
    * Returns "none" if no node is feasible. Returns undefined if the search does not apply; use {@link find}
    * or {@link scanWithRejections} then.
    */
-  best(pod: PodInfo, sample?: WindowRequest): SearchResult | "none" | undefined {
-    const evaluatedCount = sample?.wanted ?? this.#cache.nodeOrder.length;
+  best(pod: PodInfo, windowRequest?: WindowRequest): SearchResult | "none" | undefined {
+    const evaluatedCount = windowRequest?.wanted ?? this.#cache.nodeOrder.length;
     if (evaluatedCount < this.#searchFromNodes) return undefined;
-    return this.#areAllFiltersGrouped ? this.#search.best(pod, sample) : undefined;
+    return this.#areAllFiltersGrouped ? this.#search.best(pod, windowRequest) : undefined;
   }
 
   /**
    * Counts the rejections after {@link best} returned "none". Returns undefined if {@link scanWithRejections}
    * is needed to find them.
    */
-  refusals(): RejectionTally | undefined {
-    return this.#search.refusals();
+  tallyRejections(): RejectionTally | undefined {
+    return this.#search.tallyRejections();
   }
 
   /**

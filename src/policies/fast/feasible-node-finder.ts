@@ -10,14 +10,14 @@ import { RejectionTally } from "../framework/tally.js";
 import type { Rejection } from "../framework/types.js";
 import type { Shortages } from "./capacity-counts.js";
 import type { ClusterGroups } from "./cluster-groups.js";
-import { ApartNodes } from "./exception-nodes.js";
+import { ExceptionNodes } from "./exception-nodes.js";
 import type { FeasibleNodes } from "./feasible-nodes.js";
 import type { NodeCounts } from "./node-counts.js";
 import type { Pool } from "./pool.js";
 import type { PoolPositions } from "./pool-positions.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceQuery } from "./resource-query.js";
-import { SampleWindow, type WindowRequest } from "./scan-window.js";
+import { ScanWindow, type WindowRequest } from "./scan-window.js";
 import { someFitting } from "./tree-search.js";
 
 /**
@@ -60,11 +60,11 @@ export class FeasibleNodeFinder {
   /** The number of feasible nodes. */
   count = 0;
   /** The scan window, or undefined if all nodes are evaluated. */
-  window: SampleWindow | undefined;
-  readonly apart: ApartNodes;
+  window: ScanWindow | undefined;
+  readonly exceptionNodes: ExceptionNodes;
   readonly #groups: ClusterGroups;
   readonly #pools: ResourcePools;
-  readonly #window: SampleWindow;
+  readonly #window: ScanWindow;
   #query: ResourceQuery | undefined;
   /**
    * By group, without exception nodes: the number of nodes with enough free capacity, and the number of
@@ -90,7 +90,7 @@ export class FeasibleNodeFinder {
     this.#query !== undefined &&
     this.#pools.rows.fits(this.#query, node) &&
     (this.#representedCounts[this.#pools.poolOf(node)?.group as number] as number) > 0 &&
-    !this.apart.has(node);
+    !this.exceptionNodes.has(node);
   readonly #some = (group: number, visit: (node: number) => boolean): void => {
     assert(this.#query !== undefined, "nodes were counted for a pod");
     if (this.window !== undefined) {
@@ -99,47 +99,49 @@ export class FeasibleNodeFinder {
       return;
     }
     const filter = this.#pools.scorerFor(this.#query);
-    const { ifAny } = this.apart;
-    const represented = ifAny === undefined ? visit : (node: number) => !ifAny.has(node) && visit(node);
+    const { ifNotEmpty } = this.exceptionNodes;
+    const represented =
+      ifNotEmpty === undefined ? visit : (node: number) => !ifNotEmpty.has(node) && visit(node);
     this.#pools.inGroup(group).some(({ tree }) => someFitting(tree, filter, represented));
   };
 
   constructor(groups: ClusterGroups, pools: ResourcePools, positions: PoolPositions) {
     this.#groups = groups;
     this.#pools = pools;
-    this.apart = new ApartNodes(pools);
-    this.#window = new SampleWindow(groups.cache, pools, positions);
+    this.exceptionNodes = new ExceptionNodes(pools);
+    this.#window = new ScanWindow(groups.cache, pools, positions);
   }
 
   /**
    * Finds the feasible nodes of the cluster or of a scan window. Returns false if a linear scan is needed,
    * for example because there are too many exception nodes.
    */
-  find(query: ResourceQuery, filters: SearchFilters, sample: WindowRequest | undefined): boolean {
+  find(query: ResourceQuery, filters: SearchFilters, windowRequest: WindowRequest | undefined): boolean {
     const { nodeIdsEnd, nodeOrder } = this.#groups.cache;
     const groups = this.#groups.nodes.count;
-    const { apart } = this;
+    const { exceptionNodes } = this;
     const pools = this.#pools;
-    const most =
-      sample === undefined
+    const maxPools =
+      windowRequest === undefined
         ? Math.max(ALWAYS_ALLOWED_POOLS, nodeOrder.length / MIN_NODES_PER_POOL)
-        : Math.max(ALWAYS_ALLOWED_WINDOW_POOLS, sample.wanted / MIN_WINDOW_NODES_PER_POOL);
-    if (Math.max(groups, pools.all.length) > most) return false;
-    apart.clear(nodeIdsEnd);
-    filters.apart(apart.add);
-    if (sample !== undefined && apart.listed > sample.wanted) return false;
+        : Math.max(ALWAYS_ALLOWED_WINDOW_POOLS, windowRequest.wanted / MIN_WINDOW_NODES_PER_POOL);
+    if (Math.max(groups, pools.all.length) > maxPools) return false;
+    exceptionNodes.clear(nodeIdsEnd);
+    filters.apart(exceptionNodes.add);
+    if (windowRequest !== undefined && exceptionNodes.listed > windowRequest.wanted) return false;
     pools.refresh();
     if (pools.hasUnsearchableNode) return false;
     this.#query = query;
     this.#clear(groups);
     pools.capacityCounts.count(pools.all, query, this.#fittingCounts);
-    if (!apart.subtractFrom(this.#fittingCounts, query, nodeOrder.length / MIN_NODES_PER_EXCEPTION))
+    if (!exceptionNodes.subtractFrom(this.#fittingCounts, query, nodeOrder.length / MIN_NODES_PER_EXCEPTION))
       return false;
     this.#runFilters(filters);
     this.window = undefined;
     // If there are no more feasible nodes than wanted, kube-scheduler visits all nodes, so there is no
     // window.
-    if (sample !== undefined && this.count > sample.wanted) this.#restrictToWindow(query, sample);
+    if (windowRequest !== undefined && this.count > windowRequest.wanted)
+      this.#restrictToWindow(query, windowRequest);
     return true;
   }
 
@@ -153,7 +155,7 @@ export class FeasibleNodeFinder {
     const firstNodes = this.#firstNodes;
     dropFirst(groups, groups.length);
     dropFirst(firstNodes, firstNodes.length);
-    let samples = 0;
+    let representativeCount = 0;
     let kept = 0;
     for (let i = 0; i < this.#filteredCount; i++) {
       if (this.#verdicts[i] !== undefined) continue;
@@ -164,7 +166,7 @@ export class FeasibleNodeFinder {
           ? (this.#representedCounts[group] as number)
           : +(this.window?.includes(node) !== false);
       if (count === 0) continue;
-      if (i < this.#representativeCount) samples++;
+      if (i < this.#representativeCount) representativeCount++;
       if (counts[group] === 0) {
         groups.push(group);
         firstNodes.push(node);
@@ -174,13 +176,13 @@ export class FeasibleNodeFinder {
       filtered[kept++] = node;
     }
     const represented = {
-      samples,
+      samples: representativeCount,
       counts: this.#representedCounts,
       start: this.window?.start,
       mayOverrate: false,
       includes: this.#includes,
       some: this.#some,
-      refuse: this.apart.isRejecting,
+      refuse: this.exceptionNodes.isRejecting,
     };
     return {
       nodes: filtered.subarray(0, kept),
@@ -195,9 +197,9 @@ export class FeasibleNodeFinder {
   /**
    * Counts the rejections when no node is feasible. Only static filters may come before the resource filter.
    */
-  refusals(filters: SearchFilters): RejectionTally {
+  tallyRejections(filters: SearchFilters): RejectionTally {
     const query = this.#query;
-    assert(query !== undefined && this.count === 0, "no node takes the pod");
+    assert(query !== undefined && this.count === 0, "no node is feasible");
     const { of } = this.#groups.nodes;
     const pools = this.#pools;
     const verdicts = this.#verdicts;
@@ -209,11 +211,11 @@ export class FeasibleNodeFinder {
         i < this.#representativeCount ? (this.#fittingCounts[group] as number) : 1,
       );
     }
-    const blocked = this.apart.rejectedDespiteFitting(query);
+    const blocked = this.exceptionNodes.rejectedDespiteFitting(query);
     if (blocked.length > 0) filters.filter(Int32Array.from(blocked), blocked.length, verdicts, false);
     for (let i = 0; i < blocked.length; i++) tally.add(verdicts[i] as Rejection, 1);
 
-    const shortPools = pools.all.filter((pool) => pools.capacityCounts.without(pool) > 0);
+    const shortPools = pools.all.filter((pool) => pools.capacityCounts.unfittingCount(pool) > 0);
     this.#reserve(shortPools.length);
     for (let i = 0; i < shortPools.length; i++) this.#filtered[i] = pools.anyNodeOf(shortPools[i] as Pool);
     filters.filterStatic(this.#filtered, shortPools.length, verdicts);
@@ -221,7 +223,7 @@ export class FeasibleNodeFinder {
     for (let i = 0; i < shortPools.length; i++) {
       const verdict = verdicts[i];
       if (verdict === undefined) others.push(shortPools[i] as Pool);
-      else tally.add(verdict, pools.capacityCounts.without(shortPools[i] as Pool));
+      else tally.add(verdict, pools.capacityCounts.unfittingCount(shortPools[i] as Pool));
     }
     filters.tallyLacking(tally, pools.capacityCounts.shortages(others, pools.all, query));
     return tally;
@@ -247,7 +249,7 @@ export class FeasibleNodeFinder {
   }
 
   #runFilters(filters: SearchFilters): void {
-    const { individual, ifAny } = this.apart;
+    const { individual, ifNotEmpty } = this.exceptionNodes;
     const represented = this.#representedCounts;
     this.#reserve(represented.length + individual.length);
     const filtered = this.#filtered;
@@ -255,11 +257,11 @@ export class FeasibleNodeFinder {
     for (const pool of this.#pools.all) {
       const { group } = pool;
       if (represented[group] === this.#fittingCounts[group]) continue;
-      const sample = this.#pools.representativeOf(pool, ifAny);
-      if (sample < 0) continue;
+      const representative = this.#pools.representativeOf(pool, ifNotEmpty);
+      if (representative < 0) continue;
       represented[group] = this.#fittingCounts[group] as number;
       this.#groupOf[end] = group;
-      filtered[end++] = sample;
+      filtered[end++] = representative;
     }
     this.#representativeCount = end;
     for (const node of individual) filtered[end++] = node;
@@ -275,17 +277,17 @@ export class FeasibleNodeFinder {
   }
 
   /** Reduces each group's count to the nodes in the scan window. */
-  #restrictToWindow(query: ResourceQuery, sample: WindowRequest): void {
+  #restrictToWindow(query: ResourceQuery, windowRequest: WindowRequest): void {
     const counts = this.#representedCounts;
     const { sizes } = this.#groups.nodes;
-    const { lists, individual } = this.apart;
+    const { lists, individual } = this.exceptionNodes;
     this.window = this.#window;
-    this.count = sample.wanted;
+    this.count = windowRequest.wanted;
     let areWholeGroups = lists.length === 0;
     for (let group = 0; areWholeGroups && group < counts.length; group++)
       areWholeGroups = counts[group] === 0 || counts[group] === sizes[group];
-    if (areWholeGroups && this.#window.locateByGroups(sample, counts)) return;
-    const taking = individual.filter((_, i) => this.#verdicts[this.#representativeCount + i] === undefined);
-    this.#window.locate(query, sample, counts, { lists, taking });
+    if (areWholeGroups && this.#window.locateByGroups(windowRequest, counts)) return;
+    const feasible = individual.filter((_, i) => this.#verdicts[this.#representativeCount + i] === undefined);
+    this.#window.locate(query, windowRequest, counts, { lists, feasible });
   }
 }

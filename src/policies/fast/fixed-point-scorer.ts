@@ -178,7 +178,7 @@ export class FixedPointScorer {
    * Scores such a list and keeps the entries that may reach `minScore`. A kept entry that does not reach it
    * gets some score below `minScore`. Returns the new end of the list.
    */
-  scoreEach(entries: Int32Array, listed: number, least: number, scored: Int32Array): number {
+  scoreEach(entries: Int32Array, listed: number, minScore: number, scored: Int32Array): number {
     const flip = this.#flip;
     const cpuBase = (this.#base + (this.#fitCpu ^ flip) - flip) | 0;
     const memoryBase = (this.#base + (this.#fitMemory ^ flip) - flip) | 0;
@@ -191,10 +191,10 @@ export class FixedPointScorer {
       const memory = entries[at + Axis.MemoryNonZero] as number;
       const cpuUsed = entries[at + Axis.CpuUsed] as number;
       const memoryUsed = entries[at + Axis.MemoryUsed] as number;
-      const apart = (cpuUsed - memoryUsed + added) | 0;
+      const imbalance = (cpuUsed - memoryUsed + added) | 0;
       const cpuFraction = ((cpu ^ flip) + cpuBase) | 0;
       const memoryFraction = ((memory ^ flip) + memoryBase) | 0;
-      const balanceFraction = (Fraction.Even - Math.abs(apart)) | 0;
+      const balanceFraction = (Fraction.Even - Math.abs(imbalance)) | 0;
       // The OR is negative if any operand is: if a fraction exceeds its limit, or lies within the margin of a
       // whole score.
       const uncertainty =
@@ -207,20 +207,20 @@ export class FixedPointScorer {
       anyUncertainty |= uncertainty;
       scored[end] = at;
       scored[end + 1] = score | (uncertainty & Rounding.Uncertain);
-      end = (end + (2 & ((~(score - least) | uncertainty) >> 31))) | 0;
+      end = (end + (2 & ((~(score - minScore) | uncertainty) >> 31))) | 0;
     }
-    if (anyUncertainty < 0) this.#resolveUncertain(entries, least, scored, end);
+    if (anyUncertainty < 0) this.#resolveUncertain(entries, minScore, scored, end);
     return end;
   }
 
   /** Replaces the uncertain scores, using the nodes' exact amounts where the score may matter. */
-  #resolveUncertain(entries: Int32Array, least: number, scored: Int32Array, end: number): void {
+  #resolveUncertain(entries: Int32Array, minScore: number, scored: Int32Array, end: number): void {
     for (let i = 0; i < end; i += 2) {
       const at = scored[i] as number;
       const score = scored[i + 1] as number;
       if (score >= 0) continue;
       scored[i + 1] =
-        this.#isWithinLimits(entries, at) && (score & ~Rounding.Uncertain) < least
+        this.#isWithinLimits(entries, at) && (score & ~Rounding.Uncertain) < minScore
           ? Score.NoFit
           : this.#rows.score(this.query, this.#capacity, entries[at + Entry.Node] as number);
     }
@@ -249,7 +249,7 @@ export class FixedPointScorer {
    * Returns a lower bound on the scores in a non-empty branch, or a negative number if the pod may not fit on
    * one of its nodes.
    */
-  least(branches: Int32Array, at: number): number {
+  lowerBound(branches: Int32Array, at: number): number {
     const high = at + Branch.High;
     if (!this.#isWithinLimits(branches, high)) return Score.NoFit;
     const flip = this.#flip;
@@ -277,7 +277,7 @@ export class FixedPointScorer {
    * resource is taken at its minimum. The sum is linear in the other resource, so its maximum is at one end
    * of the range.
    */
-  most(branches: Int32Array, at: number): number {
+  upperBound(branches: Int32Array, at: number): number {
     const cpuUsed = branches[at + Axis.CpuUsed] as number;
     const memoryUsed = branches[at + Axis.MemoryUsed] as number;
     if (cpuUsed > this.#cpuThreshold || memoryUsed > this.#memoryThreshold) return Score.NoFit;
@@ -286,13 +286,13 @@ export class FixedPointScorer {
     const memoryLow = capAtFull(memoryUsed + this.#balanceMemory);
     const cpuHigh = (branches[at + Branch.High + Axis.CpuUsed] as number) + this.#balanceCpu;
     const memoryHigh = (branches[at + Branch.High + Axis.MemoryUsed] as number) + this.#balanceMemory;
-    const apart = aboveZero(cpuLow - memoryHigh) + aboveZero(memoryLow - cpuHigh);
+    const imbalance = aboveZero(cpuLow - memoryHigh) + aboveZero(memoryLow - cpuHigh);
     const corner = at + (Branch.High & ~flip);
     const cpuFraction =
       (capAtFull((branches[corner + Axis.CpuNonZero] as number) + this.#fitCpu) ^ flip) + this.#base;
     const memoryFraction =
       (capAtFull((branches[corner + Axis.MemoryNonZero] as number) + this.#fitMemory) ^ flip) + this.#base;
-    const separateBound = this.#weightedScore(cpuFraction, memoryFraction, Fraction.Even - apart);
+    const separateBound = this.#weightedScore(cpuFraction, memoryFraction, Fraction.Even - imbalance);
     if (flip === 0) return separateBound;
     const higher = cpuLow + aboveZero(memoryLow - cpuLow);
     const gain = this.#gainOfCpu * (higher - cpuLow) + this.#gainOfMemory * (higher - memoryLow);

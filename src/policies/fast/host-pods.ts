@@ -47,7 +47,7 @@ export class HostPods {
 
   /** The highest count on any node. */
   get most(): number {
-    return this.#single?.most ?? this.#counts.reduce((most, count) => Math.max(most, count), 0);
+    return this.#single?.most ?? this.#counts.reduce((max, count) => Math.max(max, count), 0);
   }
 
   get isEmpty(): boolean {

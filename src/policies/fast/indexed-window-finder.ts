@@ -27,7 +27,7 @@ const MAX_BYTES = 64 * 2 ** 20;
 /** The state for one resource query. */
 interface QueryState {
   /** The length of the pools' change log when the last such pod was scheduled. */
-  seen: number;
+  changesSeen: number;
   /**
    * The cost that the set has recently saved, or would have saved. It is capped at the cost of building the
    * set.
@@ -62,7 +62,7 @@ export class IndexedWindowFinder {
     counts: Int32Array,
     exceptions: WindowExceptions,
   ): number | undefined {
-    if (exceptions.taking.length > 0) return undefined;
+    if (exceptions.feasible.length > 0) return undefined;
     const total = this.#cache.nodeOrder.length;
     const feasibleCount = counts.reduce((sum, count) => sum + count, 0);
     const fitting = this.#refresh(query, (wanted * total) / feasibleCount);
@@ -93,12 +93,12 @@ export class IndexedWindowFinder {
   #refresh(query: ResourceQuery, passLength: number): PositionSet | undefined {
     const pools = this.#pools;
     const state = this.#stateOf(query);
-    const { seen: changesSeen, fitting } = state;
+    const { changesSeen, fitting } = state;
     const changes = pools.changes - changesSeen;
     const buildCost = Cost.Node * this.#positions.order.length;
     const savings = state.savings + passLength - Cost.Change * changes - Cost.Pool * pools.all.length;
     state.savings = changes > pools.changesKept ? 0 : Math.max(0, Math.min(buildCost, savings));
-    state.seen = pools.changes;
+    state.changesSeen = pools.changes;
     if (state.savings === 0) state.fitting = undefined;
     else if (fitting !== undefined) this.#replayChanges(fitting, query, changesSeen);
     else if (state.savings === buildCost && this.#bytes < MAX_BYTES) state.fitting = this.#build(query);
@@ -115,7 +115,7 @@ export class IndexedWindowFinder {
     }
     let state = this.#states.get(query);
     if (state === undefined) {
-      state = { seen: this.#pools.changes, savings: 0, fitting: undefined };
+      state = { changesSeen: this.#pools.changes, savings: 0, fitting: undefined };
       this.#states.set(query, state);
     }
     return state;

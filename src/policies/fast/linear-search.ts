@@ -2,7 +2,7 @@ import type { CacheColumns } from "../framework/cache.js";
 import { CPU, MEMORY } from "../framework/types.js";
 import { Axis, Score } from "./layout.js";
 import { isSearchableCapacity, type ResourceQuery } from "./resource-query.js";
-import { type Deduction, Winners } from "./winners.js";
+import { type Penalty, Winners } from "./winners.js";
 
 /** Finds the best of a list of feasible nodes by scoring each one. */
 export class LinearSearch {
@@ -21,7 +21,7 @@ export class LinearSearch {
     columns: CacheColumns,
     nodes: Int32Array,
     baseScores: Float64Array,
-    less?: Deduction,
+    penalty?: Penalty,
   ): boolean {
     const { allocatable, requested, nonZeroCpuMilli, nonZeroMemoryBytes } = columns;
     const cpuMaxOf = allocatable[CPU] as Float64Array;
@@ -31,7 +31,7 @@ export class LinearSearch {
     const used = this.#used;
     const capacity = this.#capacity;
     const { winners } = this;
-    winners.begin(undefined, less);
+    winners.begin(undefined, penalty);
     for (let i = 0; i < nodes.length; i++) {
       const node = nodes[i] as number;
       capacity.cpuMax = cpuMaxOf[node] as number;

@@ -10,7 +10,7 @@ export interface WindowExceptions {
   /** All exception nodes. */
   readonly lists: readonly NodeCounts[];
   /** The exception nodes that are feasible. */
-  readonly taking: readonly number[];
+  readonly feasible: readonly number[];
 }
 
 /**
@@ -73,7 +73,7 @@ export class LinearWindowFinder {
         groupAt[position] = INFEASIBLE;
       }
     }
-    for (const node of exceptions.taking) groupAt[cache.nodePosition(node)] = FEASIBLE;
+    for (const node of exceptions.feasible) groupAt[cache.nodePosition(node)] = FEASIBLE;
     const end = this.#scan(query, start, wanted);
     for (let i = 0; i < replaced.length; i += 2) groupAt[replaced[i] as number] = replaced[i + 1] as number;
     for (let group = 0; group < counts.length; group++)
@@ -101,7 +101,7 @@ export class LinearWindowFinder {
       if (remaining < 0) return position;
       feasibleCounts[group] = (feasibleCounts[group] as number) + isFeasible;
     }
-    assert(false, "more nodes take the pod than its sample has");
+    assert(false, "there are more feasible nodes than the scan window holds");
   }
 
   #refresh(): void {

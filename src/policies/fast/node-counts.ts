@@ -88,14 +88,14 @@ export class NodeCounts extends NodeTable {
    * Returns the nodes whose count exceeds `threshold`, as a set that is kept up to date from now on. Its own
    * counts have no meaning.
    */
-  above(most: number): NodeCounts {
-    if (most === 0) return this;
+  above(threshold: number): NodeCounts {
+    if (threshold === 0) return this;
     this.#above ??= new Map();
-    let above = this.#above.get(most);
+    let above = this.#above.get(threshold);
     if (above === undefined) {
       above = new NodeCounts(this.slabs);
-      for (const node of this.#nodes.slice(0, this.#withAtLeast[most + 1] ?? 0)) above.add(node, 1);
-      this.#above.set(most, above);
+      for (const node of this.#nodes.slice(0, this.#withAtLeast[threshold + 1] ?? 0)) above.add(node, 1);
+      this.#above.set(threshold, above);
     }
     return above;
   }

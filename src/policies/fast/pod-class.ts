@@ -97,9 +97,10 @@ export class PodClass {
 
   #rebuildBloomFilter(): void {
     const { size } = this.on;
-    let most = 0;
-    for (let group = 0; group < this.groupsEnd; group++) most = Math.max(most, this.inGroup(group));
-    this.#bloomFilter.clear(size, Math.min(size, most));
+    let maxPerGroup = 0;
+    for (let group = 0; group < this.groupsEnd; group++)
+      maxPerGroup = Math.max(maxPerGroup, this.inGroup(group));
+    this.#bloomFilter.clear(size, Math.min(size, maxPerGroup));
     this.#forEach((node, group) => this.#bloomFilter.add(node, group));
     this.#changesLeft = size;
   }

@@ -15,5 +15,5 @@ export interface Pool {
   /** The number of nodes in the pool. */
   size: number;
   /** One node of the pool, or -1 if none has been chosen. */
-  sample: number;
+  representative: number;
 }

@@ -83,8 +83,8 @@ export class PositionSet {
   }
 
   restore(): void {
-    const missing = this.#excluded;
-    for (let i = 0; i < this.#excludedEnd; i += 2) this.add(missing[i] as number, missing[i + 1] as number);
+    const excluded = this.#excluded;
+    for (let i = 0; i < this.#excludedEnd; i += 2) this.add(excluded[i] as number, excluded[i + 1] as number);
     this.#excludedEnd = 0;
   }
 

@@ -16,7 +16,7 @@ import type { ScanPlugins } from "./scan-plugins.js";
 import type { WindowRequest } from "./scan-window.js";
 import { ShapeMap } from "./shape-map.js";
 import type { StaticPluginCache } from "./static-plugin-cache.js";
-import type { Deduction } from "./winners.js";
+import type { Penalty } from "./winners.js";
 
 /**
  * Connects the plugins of one profile to the best-node search. It separates the resource rules, which become
@@ -93,22 +93,22 @@ export class ProfileSearch implements SearchPlugins {
    * The rules must have begun the attempt for this pod. Returns undefined if a rule must visit every node, or
    * as {@link BestNodeSearch.find} does.
    */
-  best(pod: PodInfo, sample: WindowRequest | undefined): SearchResult | "none" | undefined {
+  best(pod: PodInfo, windowRequest: WindowRequest | undefined): SearchResult | "none" | undefined {
     const query = this.#canSearch ? this.#queryFor(pod.shape) : undefined;
     if (query === undefined) return undefined;
     this.#search ??= new BestNodeSearch(this.#groups);
     this.#pod = pod;
     this.#nominated.begin(pod);
-    return this.#search.find(query, this, sample);
+    return this.#search.find(query, this, windowRequest);
   }
 
   /**
    * Counts the rejections after {@link best} returned "none". Returns undefined if every node must be
    * filtered to find them.
    */
-  refusals(): RejectionTally | undefined {
+  tallyRejections(): RejectionTally | undefined {
     if (this.#leadingResourceFilter === undefined || this.#search === undefined) return undefined;
-    return this.#nominated.correctReasons(this.#search.finder.refusals(this));
+    return this.#nominated.correctReasons(this.#search.finder.tallyRejections(this));
   }
 
   /**
@@ -132,7 +132,7 @@ export class ProfileSearch implements SearchPlugins {
 
   filterStatic(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     const pod = this.#pod;
-    assert(pod !== undefined, "a search is about a pod");
+    assert(pod !== undefined, "a search has been started for a pod");
     const groups = this.#groups.nodes;
     this.#staticResults.filter(groups, this.#cache, pod, nodes, count, verdicts);
   }
@@ -143,7 +143,7 @@ export class ProfileSearch implements SearchPlugins {
 
   score(feasible: FeasibleNodes): Float64Array {
     const pod = this.#pod;
-    assert(pod !== undefined, "a search is about a pod");
+    assert(pod !== undefined, "a search has been started for a pod");
     return this.#scorer.score(pod, this.#groups, feasible);
   }
 
@@ -155,13 +155,13 @@ export class ProfileSearch implements SearchPlugins {
       rule.apart?.((nodes, areRejected) => areRejected || visit(nodes, false), this.#isGroupRejected);
   }
 
-  less(): Deduction | undefined {
-    let less: Deduction | undefined;
+  less(): Penalty | undefined {
+    let penalty: Penalty | undefined;
     for (const rule of this.#scoreRules) {
       const next = rule.less?.();
-      if (next !== undefined) less = less === undefined ? next : combinePenalties(less, next);
+      if (next !== undefined) penalty = penalty === undefined ? next : combinePenalties(penalty, next);
     }
-    return less;
+    return penalty;
   }
 
   /** Returns undefined if the shape's result depends on more than CPU and memory. */
@@ -190,7 +190,7 @@ export class ProfileSearch implements SearchPlugins {
   }
 }
 
-function combinePenalties(one: Deduction, other: Deduction): Deduction {
+function combinePenalties(one: Penalty, other: Penalty): Penalty {
   return {
     lists: [...one.lists, ...other.lists],
     listed: one.listed + other.listed,

@@ -150,17 +150,17 @@ export class ResourcePools implements CacheObserver {
   /** Returns any node of the pool, which must not be empty. */
   anyNodeOf(pool: Pool): number {
     if (this.representativeOf(pool, undefined) < 0)
-      pool.sample = this.#cache.nodeOrder.find((node) => this.poolOf(node) === pool) ?? -1;
-    return pool.sample;
+      pool.representative = this.#cache.nodeOrder.find((node) => this.poolOf(node) === pool) ?? -1;
+    return pool.representative;
   }
 
   /**
    * Returns a node of the pool that is not in `excluded`. May return -1 if no such node has a free pod slot.
    */
   representativeOf(pool: Pool, excluded: NodeSet | undefined): number {
-    if (pool.sample >= 0 && excluded?.has(pool.sample) !== true) return pool.sample;
+    if (pool.representative >= 0 && excluded?.has(pool.representative) !== true) return pool.representative;
     const node = anyNode(pool.tree, excluded);
-    if (node >= 0) pool.sample = node;
+    if (node >= 0) pool.representative = node;
     return node;
   }
 
@@ -225,7 +225,7 @@ export class ResourcePools implements CacheObserver {
     if (before !== undefined) {
       this.capacityCounts.change(before, node);
       before.size--;
-      if (before.sample === node) before.sample = -1;
+      if (before.representative === node) before.representative = -1;
     }
     const group = this.#groups.of[node] ?? -1;
     const pool = group < 0 ? undefined : this.#poolFor(group, node, columns);
@@ -267,7 +267,7 @@ export class ResourcePools implements CacheObserver {
         tree: new UsageTree(capacity, this.rows),
         fitting: new PoolCounts(),
         size: 0,
-        sample: node,
+        representative: node,
       };
       this.#byKey.set(key, pool);
       this.#pools.push(pool);

@@ -24,7 +24,7 @@ export interface WindowRequest {
 /** With more pools than this, a linear pass finds the end of a window faster than the position bitmaps do. */
 const MAX_POOLS = 32;
 
-export class SampleWindow {
+export class ScanWindow {
   /** The number of positions in the current window, including those of infeasible nodes. */
   length = 0;
   /** The first position of the window. */

@@ -9,14 +9,14 @@
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import { CachedTies } from "./cached-ties.js";
-import type { ApartNodes } from "./exception-nodes.js";
+import type { ExceptionNodes } from "./exception-nodes.js";
 import type { PoolPositions } from "./pool-positions.js";
 import { PositionSet } from "./position-set.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceQuery } from "./resource-query.js";
-import type { SampleWindow } from "./scan-window.js";
+import type { ScanWindow } from "./scan-window.js";
 import { upperBoundOf } from "./tree-search.js";
-import { type Deduction, ListedTies, type TiedNodes, Winners } from "./winners.js";
+import { ListedTies, type Penalty, type TiedNodes, Winners } from "./winners.js";
 
 /** With fewer ties than this, a search costs no more than maintaining the cache. */
 const MIN_TIES = 64;
@@ -62,12 +62,12 @@ interface QueryState {
 /** The nodes that an attempt excludes or scores individually. */
 export interface Exceptions {
   /** Exception nodes, which must not be part of the result. */
-  readonly apart: ApartNodes;
+  readonly exceptionNodes: ExceptionNodes;
   /** The best total among the exception nodes. */
-  readonly most: number;
-  readonly less: Deduction | undefined;
+  readonly maxTotal: number;
+  readonly penalty: Penalty | undefined;
   /** The scan window, or undefined if all nodes are evaluated. */
-  readonly sample: SampleWindow | undefined;
+  readonly scanWindow: ScanWindow | undefined;
 }
 
 export class TieCache implements TiedNodes {
@@ -136,21 +136,21 @@ export class TieCache implements TiedNodes {
     // The cache must visit every node that has a penalty, which may cost more than the alternative.
     const searchCost = Math.max(
       state.tieCount,
-      exceptions.sample?.isOfWholeGroups === true ? exceptions.sample.length : 0,
+      exceptions.scanWindow?.isOfWholeGroups === true ? exceptions.scanWindow.length : 0,
     );
-    if ((exceptions.less?.listed ?? 0) > MIN_TIES + searchCost) return undefined;
+    if ((exceptions.penalty?.listed ?? 0) > MIN_TIES + searchCost) return undefined;
     const cached = this.#refresh(state, query, searchCost);
-    if (cached === undefined || exceptions.less?.isRough === true) return undefined;
-    this.#first = exceptions.sample?.start ?? 0;
+    if (cached === undefined || exceptions.penalty?.isRough === true) return undefined;
+    this.#first = exceptions.scanWindow?.start ?? 0;
     const winners = this.#winners;
     for (let isRetry = false; ; isRetry = true) {
       const best = this.#bestTiedTotal(cached, query, baseScores, exceptions);
-      if (exceptions.most >= Math.max(best, winners.best)) return undefined;
+      if (exceptions.maxTotal >= Math.max(best, winners.best)) return undefined;
       if (winners.best > best) return this.#listedTies;
       this.#choosePools(cached, baseScores, best);
       state.tieCount = this.count;
-      if (exceptions.sample !== undefined)
-        this.count = cached.tied.countIn(this.#first, exceptions.sample.length);
+      if (exceptions.scanWindow !== undefined)
+        this.count = cached.tied.countIn(this.#first, exceptions.scanWindow.length);
       this.#excludeExceptions(exceptions);
       this.#listedTieCount = winners.best === best ? winners.count : 0;
       this.count += this.#listedTieCount;
@@ -204,8 +204,8 @@ export class TieCache implements TiedNodes {
   #refresh(state: QueryState, query: ResourceQuery, searchCost: number): CachedTies | undefined {
     const pools = this.#pools;
     const changes = pools.changes - state.changesSeen;
-    const most = BASE_CHANGE_BUDGET + searchCost / TIES_PER_CHANGE;
-    if (changes <= most / BUILD_COST_FACTOR) state.streak++;
+    const changeBudget = BASE_CHANGE_BUDGET + searchCost / TIES_PER_CHANGE;
+    if (changes <= changeBudget / BUILD_COST_FACTOR) state.streak++;
     else {
       state.previousStreak = state.streak;
       state.streak = 0;
@@ -213,7 +213,7 @@ export class TieCache implements TiedNodes {
     // A query that had a long streak before is likely to have one again, so it may replay more changes.
     if (
       searchCost < MIN_TIES ||
-      changes > Math.min(pools.changesKept, most + CHANGES_PER_POD * state.previousStreak)
+      changes > Math.min(pools.changesKept, changeBudget + CHANGES_PER_POD * state.previousStreak)
     ) {
       if (state.cached !== undefined) this.#cachedCount--;
       state.cached = undefined;
@@ -270,13 +270,13 @@ export class TieCache implements TiedNodes {
   #compareListed(
     { listed }: CachedTies,
     baseScores: Float64Array,
-    { apart, less, sample }: Exceptions,
+    { exceptionNodes, penalty, scanWindow }: Exceptions,
   ): void {
     const winners = this.#winners;
-    winners.begin(apart.ifAny, less);
+    winners.begin(exceptionNodes.ifNotEmpty, penalty);
     // `forEach` avoids the iterator, which allocates an object per entry.
     listed.forEach((score, node) => {
-      if (sample?.includes(node) === false) return;
+      if (scanWindow?.includes(node) === false) return;
       const total = (baseScores[this.#pools.poolOf(node)?.group as number] as number) + score;
       if (total > Number.NEGATIVE_INFINITY) winners.offer(node, total);
     });
@@ -295,9 +295,10 @@ export class TieCache implements TiedNodes {
     }
   }
 
-  #excludeExceptions({ apart, less, sample }: Exceptions): void {
-    for (const { nodes } of apart.lists) this.#excludeNodes(nodes, sample, undefined);
-    if (less !== undefined) for (const nodes of less.lists) this.#excludeNodes(nodes, sample, less);
+  #excludeExceptions({ exceptionNodes, penalty, scanWindow }: Exceptions): void {
+    for (const { nodes } of exceptionNodes.lists) this.#excludeNodes(nodes, scanWindow, undefined);
+    if (penalty !== undefined)
+      for (const nodes of penalty.lists) this.#excludeNodes(nodes, scanWindow, penalty);
   }
 
   /**
@@ -305,8 +306,8 @@ export class TieCache implements TiedNodes {
    */
   #excludeNodes(
     nodes: readonly number[],
-    sample: SampleWindow | undefined,
-    less: Deduction | undefined,
+    scanWindow: ScanWindow | undefined,
+    penalty: Penalty | undefined,
   ): void {
     const cache = this.#cache;
     const tied = this.#tied;
@@ -314,9 +315,9 @@ export class TieCache implements TiedNodes {
       const node = nodes[i] as number;
       const position = cache.nodePosition(node);
       // The list may be long and mostly outside the scan window, so test that first.
-      if (position < 0 || sample?.hasPosition(position) === false) continue;
+      if (position < 0 || scanWindow?.hasPosition(position) === false) continue;
       const pool = tied.poolAt(position);
-      if (pool < 0 || less?.of(node) === 0) continue;
+      if (pool < 0 || penalty?.of(node) === 0) continue;
       tied.exclude(position, pool);
       this.count--;
     }

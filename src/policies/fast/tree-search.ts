@@ -20,8 +20,8 @@ const PENDING = new Int32Array(128);
 /** Returns an upper bound on the resource scores in the tree, or -Infinity if the pod fits on no node. */
 export function upperBoundOf(tree: UsageTree, scorer: FixedPointScorer): number {
   scorer.useCapacity(tree.capacity);
-  const most = scorer.most(tree.branches, BranchId.Root);
-  return most === Score.NoFit ? Number.NEGATIVE_INFINITY : most;
+  const bound = scorer.upperBound(tree.branches, BranchId.Root);
+  return bound === Score.NoFit ? Number.NEGATIVE_INFINITY : bound;
 }
 
 /**
@@ -38,30 +38,30 @@ export function searchTree(
   let minScore = winners.minScoreFor(baseScore);
   let stack = PENDING;
   let at: number = BranchId.Root;
-  let most = scorer.most(tree.branches, at);
+  let bound = scorer.upperBound(tree.branches, at);
   for (let pending = 0; ; ) {
-    while (most < minScore) {
+    while (bound < minScore) {
       if (pending === 0) return;
-      most = stack[--pending] as number;
+      bound = stack[--pending] as number;
       at = stack[--pending] as number;
     }
     let child = tree.firstChild(at);
     if (child === BranchId.None) {
-      child = searchLeaf(tree, scorer, baseScore, winners, at, most);
+      child = searchLeaf(tree, scorer, baseScore, winners, at, bound);
       minScore = winners.minScoreFor(baseScore);
-      most = Score.NoFit;
+      bound = Score.NoFit;
       if (child === BranchId.None) continue;
     }
     tree.steps++;
-    const first = scorer.most(tree.branches, child);
-    const second = scorer.most(tree.branches, child + Branch.Size);
+    const first = scorer.upperBound(tree.branches, child);
+    const second = scorer.upperBound(tree.branches, child + Branch.Size);
     // Descend into the better child first, so that the other can often be skipped. `isSecond` is all ones if
     // the second child has the higher bound, and selects the child without a branch, which would be
     // mispredicted half of the time. The other child stays on the stack only if its bound reaches `minScore`.
     const isSecond = (first - second) >> 31;
     const lead = (second - first) & isSecond;
     at = child + (Branch.Size & isSecond);
-    most = first + lead;
+    bound = first + lead;
     if (pending === stack.length) stack = withLength(stack, 2 * pending);
     stack[pending] = child + (Branch.Size & ~isSecond);
     stack[pending + 1] = second - lead;
@@ -79,13 +79,13 @@ function searchLeaf(
   baseScore: number,
   winners: Winners,
   leaf: number,
-  most: number,
+  bound: number,
 ): number {
   let from = tree.block(leaf);
   let left = tree.count(leaf);
-  const minScore = scorer.least(tree.branches, leaf);
-  if (minScore === most) {
-    winners.offerAll(tree.entries, from, left, baseScore + most);
+  const lowerBound = scorer.lowerBound(tree.branches, leaf);
+  if (lowerBound === bound) {
+    winners.offerAll(tree.entries, from, left, baseScore + bound);
     return BranchId.None;
   }
   const child = tree.expand(leaf, Leaf.Nodes);
@@ -95,7 +95,7 @@ function searchLeaf(
     const count = left < Leaf.Nodes ? left : Leaf.Nodes;
     const needed = winners.minScoreFor(baseScore);
     const listed =
-      minScore < 0
+      lowerBound < 0
         ? scorer.listFitting(tree.entries, from, count, SCORED)
         : scorer.listCandidates(tree.entries, from, count, needed, SCORED);
     if (listed === 0) continue;
@@ -112,16 +112,19 @@ function searchLeaf(
 export function countFitting(
   tree: UsageTree,
   scorer: FixedPointScorer,
-  most: number,
+  maxLeafNodes: number,
   at: number = BranchId.Root,
 ): number {
   scorer.useCapacity(tree.capacity);
   const count = tree.count(at);
   if (scorer.headroom(tree.branches, at) < 0) return 0;
   if (scorer.headroom(tree.branches, at + Branch.High) > 0) return count;
-  const child = tree.expand(at, most);
+  const child = tree.expand(at, maxLeafNodes);
   if (child !== BranchId.None)
-    return countFitting(tree, scorer, most, child) + countFitting(tree, scorer, most, child + Branch.Size);
+    return (
+      countFitting(tree, scorer, maxLeafNodes, child) +
+      countFitting(tree, scorer, maxLeafNodes, child + Branch.Size)
+    );
   const { entries } = tree;
   let fitting = 0;
   for (let i = 0, entry = tree.block(at); i < count; i++, entry += Entry.Size) {

@@ -147,10 +147,10 @@ export class UsageTree {
    * Like {@link firstChild}, but first splits a leaf with more than `maxLeafNodes` nodes, unless all of them
    * have the same usage.
    */
-  expand(at: number, most: number): number {
+  expand(at: number, maxLeafNodes: number): number {
     if (this.firstChild(at) === BranchId.None) {
       if (this.branches[at + Branch.IsLoose] === 1) this.#tighten(at);
-      if (this.count(at) > most && !isPoint(this.branches, at)) this.#split(at);
+      if (this.count(at) > maxLeafNodes && !isPoint(this.branches, at)) this.#split(at);
     }
     return this.firstChild(at);
   }

@@ -13,7 +13,7 @@ export interface NodeSet {
 }
 
 /** A contiguous range of the node order, wrapping at the end. */
-export interface Stretch {
+export interface PositionRange {
   readonly start: number;
   readonly length: number;
   /** Returns true if this live node is in the range. */
@@ -32,7 +32,7 @@ export interface Candidates {
  * The amount by which a node's total is lower than that of the best node in its group with the same
  * resources.
  */
-export interface Deduction {
+export interface Penalty {
   /** The nodes that may have a penalty. It is 0 for all other nodes. */
   readonly lists: readonly (readonly number[])[];
   /** The total length of the lists. */
@@ -81,19 +81,19 @@ export class Winners {
   #marks = new Uint8Array(0);
   /** Nodes that the search must skip, because they are scored elsewhere. */
   #excluded: NodeSet | undefined;
-  #penalty: Deduction | undefined;
+  #penalty: Penalty | undefined;
   /** Leaf entries outside this range are ignored. */
-  #within: Stretch | undefined;
+  #within: PositionRange | undefined;
   /** True if there are no excluded nodes, no penalty and no range to check. */
   #isUnrestricted = true;
 
-  begin(excluded: NodeSet | undefined, less: Deduction | undefined, within?: Stretch): void {
+  begin(excluded: NodeSet | undefined, penalty: Penalty | undefined, within?: PositionRange): void {
     this.best = Number.NEGATIVE_INFINITY;
     this.count = 0;
     this.#excluded = excluded;
-    this.#penalty = less;
+    this.#penalty = penalty;
     this.#within = within;
-    this.#isUnrestricted = (excluded ?? less ?? within) === undefined;
+    this.#isUnrestricted = (excluded ?? penalty ?? within) === undefined;
   }
 
   /** Returns the winners, valid until the next search. */
@@ -169,7 +169,7 @@ export class Winners {
   }
 
   /** Removes the winners that `marker` marks. Returns false if none is left. */
-  drop(marker: Pick<Deduction, "mark">): boolean {
+  drop(marker: Pick<Penalty, "mark">): boolean {
     const { nodes, positions } = this;
     if (this.#marks.length < this.count) this.#marks = new Uint8Array(nodes.length);
     const marks = this.#marks;
@@ -232,11 +232,8 @@ export class ListedTies implements TiedNodes {
     const total = nodeOrder.length;
     for (let i = 0; i < count; i++) {
       const stored = positions[i] as number;
-      /**
-       * The next statement turns the distance into one that wraps: it adds `total` if the distance is
-       * negative, without a branch.
-       */
       const distance = (stored === UNKNOWN ? this.#cache.nodePosition(nodes[i] as number) : stored) - start;
+      // Wraps around the end of the order: adds `total` if the distance is negative, without a branch.
       positions[i] = distance + (total & (distance >> 31));
     }
     return nodeOrder[(kthSmallest(positions, count, k, total) + start) % total] as number;

@@ -219,7 +219,7 @@ export class SchedulerCache implements BaseView {
 
   node(node: number): NodeInfo {
     const info = this.#infos[node];
-    assert(info !== undefined, "the node asked for is live");
+    assert(info !== undefined, "the requested node is live");
     return info;
   }
 
@@ -304,7 +304,7 @@ export class SchedulerCache implements BaseView {
   }
 
   #podsAt(node: number): NodePods {
-    assert(node >= 0 && node < this.#nodeIdsEnd, "the node asked for is known");
+    assert(node >= 0 && node < this.#nodeIdsEnd, "the requested node id is known");
     return this.#pods.on(node);
   }
 

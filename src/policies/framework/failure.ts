@@ -98,7 +98,7 @@ export function failureText(nodes: number, { byReason }: RejectionTally): string
  * Splits a failure message into the filter rejections and the part that PostFilter plugins added (about
  * device claims and preemption). The second part is "" if they added nothing.
  */
-export function failureParts(message: string): readonly [refusals: string, postFilter: string] {
+export function failureParts(message: string): readonly [filters: string, postFilter: string] {
   const found = /(?<=[.:]) (?=no new claims to deallocate|preemption: |not found$)/.exec(message);
   if (found === null) return [message, ""];
   return [message.slice(0, found.index), message.slice(found.index + 1)];

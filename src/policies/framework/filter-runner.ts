@@ -59,7 +59,7 @@ export class FilterRunner {
   lazyPreFilter(view: BaseView, pod: PodInfo): Extract<PreFilterOutcome, { kind: "ready" }> {
     return new LazyPreFilterOutcome(() => {
       const outcome = this.preFilter(view, pod);
-      assert(outcome.kind === "ready", "a pod of the grouped scan passes PreFilter");
+      assert(outcome.kind === "ready", "a pod that uses the fast scan passes PreFilter");
       return outcome.cycle;
     });
   }

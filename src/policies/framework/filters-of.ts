@@ -19,7 +19,7 @@ export function filtersOf(
   const plugins = profile.plugins
     .filter(({ filter }) => filter)
     .map(({ name }) => {
-      const factory = present(registry.get(name), `plugin ${name} is on the shelf`);
+      const factory = present(registry.get(name), `plugin ${name} is in the registry`);
       return withOwnShortcuts(factory.create(profile.args[name], context), factory);
     })
     .filter((plugin) => (plugin.preFilter ?? plugin.filter) !== undefined);

@@ -50,6 +50,8 @@ export interface FrameworkContext {
    * Call every plugin for every node in each attempt, instead of using the fast scan. This is slower and
    * makes the same decisions.
    */
+  readonly referenceScan?: boolean;
+  /** @deprecated Use `referenceScan`. */
   readonly literalScan?: boolean;
   /**
    * Set this if the caller reads a decision's `rejections` before the cluster changes, or not at all.
@@ -65,7 +67,7 @@ export interface FrameworkContext {
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
-const STALE_REJECTIONS = "rejections are read before anything changes";
+const STALE_REJECTIONS = "rejections are read before the cluster changes";
 
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
@@ -90,13 +92,14 @@ export class SchedulingFramework {
   constructor(profile: ProfileSpec, registry: ReadonlyMap<string, PluginFactory>, context: FrameworkContext) {
     this.profile = profile;
     this.#context = context;
-    const { streams, cache: known, now = () => 0, cpuMilliOf = () => undefined } = context;
-    const pluginContext = { streams, resources: known.resources, cache: known, now, cpuMilliOf };
+    const isReferenceScan = context.referenceScan ?? context.literalScan ?? false;
+    const { streams, cache, now = () => 0, cpuMilliOf = () => undefined } = context;
+    const pluginContext = { streams, resources: cache.resources, cache, now, cpuMilliOf };
     const enabled = profile.plugins.map((entry) => {
       const factory = registry.get(entry.name);
       assert(
         factory !== undefined,
-        `profile ${profile.schedulerName} names ${entry.name}, which is on no shelf`,
+        `profile ${profile.schedulerName} names ${entry.name}, which is not in the registry`,
       );
       const plugin = factory.create(profile.args[entry.name], pluginContext);
       return { entry, plugin: withOwnShortcuts(plugin, factory) };
@@ -107,29 +110,31 @@ export class SchedulingFramework {
     const filters = enabled
       .filter(({ entry, plugin }) => entry.filter && (plugin.preFilter ?? plugin.filter) !== undefined)
       .map(({ plugin }) => plugin);
-    this.#filters = new FilterRunner(
-      filters,
-      context.nominator,
-      context.literalScan === true ? undefined : known,
-    );
-    this.#referenceScan = new ReferenceScan(known, this.#filters, this.#buffers);
+    this.#filters = new FilterRunner(filters, context.nominator, isReferenceScan ? undefined : cache);
+    this.#referenceScan = new ReferenceScan(cache, this.#filters, this.#buffers);
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
       .map(({ plugin }) => plugin);
     const preemptionRandom = streams.counted(`scheduler/preemption/${profile.schedulerName}`);
-    this.#postFilters = new PostFilterRunner(postFilters, this.#filters, context, preemptionRandom);
+    this.#postFilters = new PostFilterRunner(
+      postFilters,
+      this.#filters,
+      context,
+      preemptionRandom,
+      isReferenceScan,
+    );
     const scorers = enabled
       .filter(({ entry, plugin }) => entry.scoreWeight > 0 && plugin.score !== undefined)
       .map(({ entry, plugin }) => ({ plugin, weight: entry.scoreWeight }));
     this.#scores = new ScoreRunner(scorers);
     const runners = { filterRunner: this.#filters, scoreRunner: this.#scores };
-    if (context.literalScan !== true) {
-      const { cache, nominator, searchFromNodes = MIN_NODES_FOR_SEARCH } = context;
+    if (!isReferenceScan) {
+      const { nominator, searchFromNodes = MIN_NODES_FOR_SEARCH } = context;
       this.#fastScan = new FastScan(cache, nominator, { filters, scorers, ...runners }, searchFromNodes);
     }
     this.#reserving = enabled.map(({ plugin }) => plugin).filter((plugin) => plugin.reserve !== undefined);
     const tieRandom = streams.counted(`scheduler/ties/${profile.schedulerName}`);
-    this.#ties = new TieBreak(known, profile.tieBreak, tieRandom);
+    this.#ties = new TieBreak(cache, profile.tieBreak, tieRandom);
   }
 
   /**
@@ -144,18 +149,19 @@ export class SchedulingFramework {
     if (isNominated && this.#fastScan !== undefined && this.check(pod, pod.nominatedNode) === undefined)
       return this.#scheduled(pod, pod.nominatedNode, 1, 1);
     const fastScan = this.#fastScan?.begin(pod) === true ? this.#fastScan : undefined;
-    const known = this.#scores.hasScoring ? fastScan?.best(pod, this.#windowRequest()) : undefined;
-    if (known === "none") return this.#unschedulable(pod);
-    if (known === undefined) return this.#scheduleByScan(pod, isNominated ? undefined : fastScan);
+    const searchResult = this.#scores.hasScoring ? fastScan?.best(pod, this.#windowRequest()) : undefined;
+    if (searchResult === "none") return this.#unschedulable(pod);
+    if (searchResult === undefined) return this.#scheduleByScan(pod, isNominated ? undefined : fastScan);
     const nodes = cache.nodeOrder.length;
     const start = this.#nextStartIndex % nodes;
-    const node = this.#ties.choose(pod, known.ties, start);
+    const node = this.#ties.choose(pod, searchResult.ties, start);
     // A nominated node outside the scan window was evaluated too.
     const isOutside =
-      isNominated && (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= known.evaluated;
-    const evaluated = known.evaluated + (isOutside ? 1 : 0);
+      isNominated &&
+      (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= searchResult.evaluated;
+    const evaluated = searchResult.evaluated + (isOutside ? 1 : 0);
     this.#nextStartIndex = (start + evaluated) % nodes;
-    return this.#scheduled(pod, node, known.feasible, evaluated);
+    return this.#scheduled(pod, node, searchResult.feasible, evaluated);
   }
 
   #scheduled(pod: PodInfo, node: number, feasible: number, evaluated: number): Decision {
@@ -293,10 +299,10 @@ export class SchedulingFramework {
   #unschedulable(pod: PodInfo): Decision {
     const { cache, rejectionsOnDemand } = this.#context;
     const fastScan = this.#fastScan;
-    assert(fastScan !== undefined, "the search is the grouped scan's");
+    assert(fastScan !== undefined, "the best-node search belongs to a fast scan");
     const start = this.#nextStartIndex % cache.nodeOrder.length;
     this.#nextStartIndex = start;
-    const tally = rejectionsOnDemand === true ? fastScan.refusals() : undefined;
+    const tally = rejectionsOnDemand === true ? fastScan.tallyRejections() : undefined;
     if (tally === undefined)
       return this.#postFilters.unschedulable(pod, this.#fastScanWithRejections(pod, fastScan));
     const { version } = cache;
@@ -329,7 +335,14 @@ export class SchedulingFramework {
     const preFilter = this.#filters.lazyPreFilter(cache, pod);
     const wanted = this.#feasibleNodesWanted(nodes.length);
     const found = this.#buffers;
-    const feasible = fastScan.walk(pod, nodes, startIndex, wanted, found, () => preFilter.cycle);
+    const feasible = fastScan.scanWithRejections(
+      pod,
+      nodes,
+      startIndex,
+      wanted,
+      found,
+      () => preFilter.cycle,
+    );
     return found.toResult(preFilter, startIndex, feasible);
   }
 

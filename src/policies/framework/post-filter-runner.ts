@@ -30,7 +30,6 @@ import type {
 interface PreemptionInputs {
   readonly cache: SchedulerCache;
   readonly nominator: Nominator;
-  readonly referenceScan?: boolean;
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
@@ -58,8 +57,9 @@ export class PostFilterRunner {
     filters: FilterRunner,
     context: PreemptionInputs,
     random: CounterBasedStream,
+    isReferenceScan: boolean,
   ) {
-    if (context.referenceScan !== true && plugins.every(hasBuiltInPostFilter))
+    if (!isReferenceScan && plugins.every(hasBuiltInPostFilter))
       this.#shortcuts = new DryRunShortcuts(context.cache, context.nominator);
     this.#plugins = plugins;
     this.#filters = filters;
@@ -199,11 +199,11 @@ export class PostFilterRunner {
       situation: () => shortcuts().situation,
       overlay: () => new Overlay(cache),
       cloneCycle: () => {
-        assert(preFilter.kind === "ready", "a pod refused by PreFilter has no cycle");
+        assert(preFilter.kind === "ready", "a cycle is cloned only for a pod that passed PreFilter");
         return filters.clone(preFilter.cycle);
       },
       filter: (overlay, cycle, filtered, node) => {
-        assert(overlay instanceof Overlay, "the overlay is one of this context");
+        assert(overlay instanceof Overlay, "the overlay was created by this context");
         return filters.filter(overlay, cycle, filtered, node);
       },
       addPod: (overlay, cycle, filtered, added, node) =>

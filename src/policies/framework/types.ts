@@ -19,7 +19,7 @@ import type { FeasibleNodes } from "../fast/feasible-nodes.js";
 import type { NodeCounts } from "../fast/node-counts.js";
 import type { PodClass } from "../fast/pod-class.js";
 import type { ResourceTerms } from "../fast/resource-query.js";
-import type { Deduction } from "../fast/winners.js";
+import type { Penalty } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import type { RejectionTally } from "./tally.js";
 import type { VolumesView } from "./volumes.js";
@@ -390,7 +390,7 @@ export interface GroupedRule {
    * After `score` ran on representatives: returns the weighted penalty of the represented nodes relative to
    * their representative. If absent or undefined, they all score the same.
    */
-  less?(): Deduction | undefined;
+  less?(): Penalty | undefined;
   /**
    * For a rule whose result depends on a node's resources: describes it in `terms`, so that the best-node
    * search can evaluate it, and returns true. The search then calls neither `filter` nor `score`. Returns

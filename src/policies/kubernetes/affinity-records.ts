@@ -18,11 +18,12 @@ export class ExistingTerm {
   }
 
   matches(incoming: AffinityRecord): boolean {
-    const known = this.#verdicts[incoming.group] ?? 0;
+    const known = this.#verdicts[incoming.labelSet] ?? 0;
     if (known !== 0) return known === 2;
     const verdict = this.term.matches(incoming.shape, incoming.namespaceLabels);
-    for (let group = this.#verdicts.length; group < incoming.group; group++) this.#verdicts[group] = 0;
-    this.#verdicts[incoming.group] = verdict ? 2 : 1;
+    for (let labelSet = this.#verdicts.length; labelSet < incoming.labelSet; labelSet++)
+      this.#verdicts[labelSet] = 0;
+    this.#verdicts[incoming.labelSet] = verdict ? 2 : 1;
     return verdict;
   }
 }
@@ -35,7 +36,7 @@ export interface AffinityRecord {
   readonly shape: PodShape;
   readonly namespaceLabels: Labels;
   /** A dense id that is equal for pods with the same namespace and labels, which no term can distinguish. */
-  readonly group: number;
+  readonly labelSet: number;
   /**
    * The terms that contribute to scores: required affinity with hardPodAffinityWeight, then preferred
    * affinity and anti-affinity.
@@ -77,7 +78,7 @@ export class PodRecords {
     const record = {
       shape,
       namespaceLabels,
-      group: this.#labelSetOf(shape, namespaceLabels),
+      labelSet: this.#labelSetOf(shape, namespaceLabels),
       scoring: scoringTerms(shape, this.#hardPodAffinityWeight),
     };
     for (let id = this.#records.length; id < shape.id; id++) this.#records[id] = undefined;
@@ -93,12 +94,12 @@ export class PodRecords {
     }
     const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
     const key = JSON.stringify([shape.namespace, labels]);
-    let group = labelSets.get(key);
-    if (group === undefined) {
-      group = this.#labelSetCount++;
-      labelSets.set(key, group);
+    let labelSet = labelSets.get(key);
+    if (labelSet === undefined) {
+      labelSet = this.#labelSetCount++;
+      labelSets.set(key, labelSet);
     }
-    return group;
+    return labelSet;
   }
 }
 

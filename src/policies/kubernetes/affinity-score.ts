@@ -128,7 +128,7 @@ class WeightAccumulator {
 
   add(shape: PodShape, info: NodeInfo): void {
     const existing = this.#records.of(shape, this.#view);
-    for (const { key, weight } of this.#own[existing.group] ?? this.#ownWeights(existing))
+    for (const { key, weight } of this.#own[existing.labelSet] ?? this.#ownWeights(existing))
       key.add(info, weight);
     const { scoring } = existing;
     for (let i = 0; i < scoring.length; i++) {
@@ -148,8 +148,9 @@ class WeightAccumulator {
     for (const term of preferredAffinity) addTerm(term, term.weight);
     for (const term of preferredAntiAffinity) addTerm(term, -term.weight);
     const weights = sums.size === 0 ? NO_WEIGHTS : Array.from(sums, ([key, weight]) => ({ key, weight }));
-    for (let group = this.#own.length; group < existing.group; group++) this.#own[group] = undefined;
-    this.#own[existing.group] = weights;
+    for (let labelSet = this.#own.length; labelSet < existing.labelSet; labelSet++)
+      this.#own[labelSet] = undefined;
+    this.#own[existing.labelSet] = weights;
     return weights;
   }
 

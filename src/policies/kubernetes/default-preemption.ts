@@ -20,7 +20,7 @@ import { VictimBudgets } from "./victim-budgets.js";
 export const defaultPreemption: PluginFactory = {
   name: "DefaultPreemption",
   description:
-    "Makes room for a pod by evicting pods of lower priority from the node where that hurts least.",
+    "Preempts lower-priority pods for an unschedulable pod, on the node where that does the least harm.",
   origin: "kubernetes",
   create: (args) => {
     const limits = argsOr(args, DEFAULT_PREEMPTION_ARGS);

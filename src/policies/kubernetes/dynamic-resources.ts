@@ -15,7 +15,7 @@ const NO_STATE: PostFilterResult = { kind: "failed", message: "not found" };
  */
 export const dynamicResources: PluginFactory = {
   name: "DynamicResources",
-  description: "Claims for devices, which are not modelled: it only adds its words to a failure's text.",
+  description: "Only adds its sentence to failure messages, because device claims are not modelled.",
   origin: "kubernetes",
   create: () => ({
     name: "DynamicResources",

@@ -1,13 +1,5 @@
-import type { ClusterGroups } from "../fast/cluster-groups.js";
-import type { FeasibleNodes } from "../fast/feasible-nodes.js";
-import type {
-  GroupedRule,
-  NodeInfo,
-  Plugin,
-  PluginFactory,
-  PodInfo,
-  SchedulerView,
-} from "../framework/types.js";
+import { GroupedImageRule } from "../fast/plugins/image-rule.js";
+import type { NodeInfo, Plugin, PluginFactory } from "../framework/types.js";
 import { MAX_NODE_SCORE } from "../framework/types.js";
 
 const MEBIBYTE = 1024 * 1024;
@@ -24,8 +16,7 @@ const MAX_BYTES_PER_CONTAINER = 1000 * MEBIBYTE;
  */
 export const imageLocality: PluginFactory = {
   name: "ImageLocality",
-  description:
-    "Prefers nodes that already have the pod's images, by their size and how many nodes have them.",
+  description: "Prefers nodes that already have the pod's images, weighted by image size and spread.",
   origin: "kubernetes",
   create: () => {
     const namesByNode = new WeakMap<NodeInfo, ReadonlySet<string>>();
@@ -56,45 +47,6 @@ export const imageLocality: PluginFactory = {
     return { ...plugin, grouped: new GroupedImageRule(plugin) };
   },
 };
-
-/** The grouped rule of ImageLocality. If no node has any of the pod's images, all nodes score 0. */
-class GroupedImageRule implements GroupedRule {
-  readonly #plugin: Plugin;
-  #view: SchedulerView | undefined;
-  #pod: PodInfo | undefined;
-
-  constructor(plugin: Plugin) {
-    this.#plugin = plugin;
-  }
-
-  begin({ cache }: ClusterGroups, pod: PodInfo): boolean {
-    this.#view = cache;
-    this.#pod = pod;
-    return true;
-  }
-
-  /**
-   * If some node has one of the images, the nodes of a group can differ, so the best-node search does not
-   * apply.
-   */
-  weighResources(): boolean {
-    return !this.#isAnyImagePresent();
-  }
-
-  score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
-    const view = this.#view;
-    const pod = this.#pod;
-    if (view === undefined || pod === undefined || !this.#isAnyImagePresent()) return;
-    for (let i = 0; i < nodes.length; i++) {
-      const score = this.#plugin.score?.(view, pod, nodes[i] as number, undefined) ?? 0;
-      totals[i] = (totals[i] as number) + weight * score;
-    }
-  }
-
-  #isAnyImagePresent(): boolean {
-    return this.#pod?.shape.images.some((name) => this.#view?.image(name) !== undefined) === true;
-  }
-}
 
 function scoreOf(bytes: number, containers: number): number {
   const max = MAX_BYTES_PER_CONTAINER * containers;

@@ -32,7 +32,7 @@ import { TopologyDomains } from "./topology-domains.js";
 export const interPodAffinity: PluginFactory = {
   name: "InterPodAffinity",
   description:
-    "Puts pods near the pods they have affinity to and away from those they, or that, have anti-affinity to.",
+    "Applies required and preferred pod affinity and anti-affinity, including that of existing pods.",
   origin: "kubernetes",
   create: (args) => create(argsOr(args, DEFAULT_INTER_POD_AFFINITY_ARGS)),
 };

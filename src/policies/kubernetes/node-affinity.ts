@@ -20,7 +20,7 @@ const CONFLICT = rejectionOf("pod affinity terms conflict");
 export const nodeAffinity: PluginFactory = {
   name: NAME,
   description:
-    "Refuses nodes outside the pod's nodeSelector and required node affinity; prefers its preferred terms.",
+    "Rejects nodes that do not match nodeSelector or required node affinity, and scores preferred terms.",
   origin: "kubernetes",
   create: (args) => {
     const { addedAffinity } = argsOr(args, DEFAULT_NODE_AFFINITY_ARGS);

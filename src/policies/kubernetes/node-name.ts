@@ -9,7 +9,7 @@ const REJECTION: Rejection = {
 /** NodeName allows only the node named in spec.nodeName, if that is set. */
 export const nodeName: PluginFactory = {
   name: "NodeName",
-  description: "Refuses every node but the one that the pod names in spec.nodeName.",
+  description: "Rejects every node except the one named in spec.nodeName.",
   origin: "kubernetes",
   create: () => ({
     name: "NodeName",

@@ -11,7 +11,7 @@ const REJECTION: Rejection = {
 /** NodePorts rejects nodes where a host port that the pod requests is in use. */
 export const nodePorts: PluginFactory = {
   name: "NodePorts",
-  description: "Refuses nodes where one of the pod's host ports is in use.",
+  description: "Rejects nodes where one of the pod's host ports is in use.",
   origin: "kubernetes",
   create: () => ({
     name: "NodePorts",

@@ -10,7 +10,7 @@ const NAME = "NodeResourcesBalancedAllocation";
 /** NodeResourcesBalancedAllocation prefers nodes whose resources would be used in equal fractions. */
 export const nodeResourcesBalancedAllocation: PluginFactory = {
   name: NAME,
-  description: "Prefers nodes whose resources would be used in equal shares (small standard deviation).",
+  description: "Prefers nodes whose resources would be used in equal fractions.",
   origin: "kubernetes",
   create: (args) => {
     const { resources } = argsOr(args, DEFAULT_BALANCED_ALLOCATION_ARGS);

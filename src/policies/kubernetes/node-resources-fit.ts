@@ -27,7 +27,7 @@ const NAME = "NodeResourcesFit";
 export const nodeResourcesFit: PluginFactory = {
   name: NAME,
   description:
-    "Refuses nodes without room for the pod; prefers the least (or most) allocated, or a ratio of one's own.",
+    "Rejects nodes without enough free capacity, and prefers the least allocated (or as scoringStrategy says).",
   origin: "kubernetes",
   create: (args, context) => createFit(argsOr(args, DEFAULT_NODE_RESOURCES_FIT_ARGS), context),
 };

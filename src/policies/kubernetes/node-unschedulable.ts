@@ -14,7 +14,7 @@ const REJECTION: Rejection = {
 /** NodeUnschedulable rejects a cordoned node unless the pod tolerates the unschedulable taint. */
 export const nodeUnschedulable: PluginFactory = {
   name: "NodeUnschedulable",
-  description: "Refuses cordoned nodes, unless the pod tolerates node.kubernetes.io/unschedulable.",
+  description: "Rejects cordoned nodes, unless the pod tolerates node.kubernetes.io/unschedulable.",
   origin: "kubernetes",
   create: () => ({
     name: "NodeUnschedulable",

@@ -24,7 +24,7 @@ const TOO_MANY: Rejection = {
  */
 export const nodeVolumeLimits: PluginFactory = {
   name: NAME,
-  description: "Refuses nodes where a CSI driver could not attach the pod's volumes besides those there.",
+  description: "Rejects nodes where the pod's volumes would exceed a CSI driver's attach limit.",
   origin: "kubernetes",
   create: () => withVolumeRule(create(), nodesNearLimit),
 };

@@ -19,7 +19,8 @@ import { TopologyDomains } from "./topology-domains.js";
  */
 export const podTopologySpread: PluginFactory = {
   name: "PodTopologySpread",
-  description: "Spreads matching pods over the domains of topology keys, as hard and as soft constraints.",
+  description:
+    "Spreads matching pods over topology domains, with DoNotSchedule and ScheduleAnyway constraints.",
   origin: "kubernetes",
   create: (args) => create(argsOr(args, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS)),
 };

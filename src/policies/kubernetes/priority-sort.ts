@@ -3,7 +3,7 @@ import type { PluginFactory, QueuedPod } from "../framework/types.js";
 /** PrioritySort orders pods by descending priority, and then by how long they have waited. */
 export const prioritySort: PluginFactory = {
   name: "PrioritySort",
-  description: "Takes pods of higher priority first, and among equals those that have waited longer.",
+  description: "Orders the queue by priority, and then by waiting time.",
   origin: "kubernetes",
   create: () => ({ name: "PrioritySort", dependsOn: "facts", queueSort: comparePriority }),
 };

@@ -9,7 +9,7 @@ import type { NodeInfo, Plugin, PluginFactory, Rejection } from "../framework/ty
 export const taintToleration: PluginFactory = {
   name: "TaintToleration",
   description:
-    "Refuses nodes with a taint that the pod does not tolerate; prefers fewer untolerated PreferNoSchedule taints.",
+    "Rejects nodes with untolerated taints, and prefers nodes with fewer untolerated PreferNoSchedule taints.",
   origin: "kubernetes",
   create: () => {
     // Rejections are cached per Taint object, which lives as long as its NodeInfo and is usually shared

@@ -35,7 +35,7 @@ const VOLUME_MISSING = "node(s) unavailable due to one or more pvc(s) bound to n
 export const volumeBinding: PluginFactory = {
   name: NAME,
   description:
-    "Refuses nodes that the pod's volumes do not reach, and where its unbound claims could not be satisfied.",
+    "Rejects nodes that cannot access the pod's volumes, or where its unbound claims cannot be satisfied.",
   origin: "kubernetes",
   create() {
     const cached = new VolumeVerdictCache();
@@ -104,7 +104,7 @@ export function classifyClaims(volumes: VolumesView, pod: PodInfo): PodClaims | 
   return {
     bound: claims.filter(isFullyBound),
     delayed: unbound.sort(bySize),
-    kept: new Map(unbound.map((claim) => [claim, preBoundVolumes(volumes, claim)])),
+    preBound: new Map(unbound.map((claim) => [claim, preBoundVolumes(volumes, claim)])),
   };
 }
 
@@ -135,7 +135,7 @@ function whyUnusable(
  */
 export function findPodVolumes(
   volumes: VolumesView,
-  { bound, delayed, kept }: PodClaims,
+  { bound, delayed, preBound }: PodClaims,
   node: NodeInfo,
 ): PodVolumes | string[] {
   const reasons = boundConflicts(volumes, bound, node);
@@ -155,7 +155,7 @@ export function findPodVolumes(
       provisions.push(claim);
       continue;
     }
-    const candidates = [...(kept.get(claim) ?? []), ...volumes.unclaimedVolumes(classOf(claim), node)];
+    const candidates = [...(preBound.get(claim) ?? []), ...volumes.unclaimedVolumes(classOf(claim), node)];
     const volume = findMatchingVolume(claim, candidates, node, chosen, true);
     if (volume === undefined) unmatched.push(claim);
     else {

@@ -24,7 +24,7 @@ export interface PodClaims {
   /** The unbound WaitForFirstConsumer claims, smallest request first. */
   readonly delayed: readonly PersistentVolumeClaim[];
   /** For each delayed claim, the volumes whose claimRef names it. */
-  readonly kept: ReadonlyMap<PersistentVolumeClaim, readonly VolumeInfo[]>;
+  readonly preBound: ReadonlyMap<PersistentVolumeClaim, readonly VolumeInfo[]>;
 }
 
 export function isClaim(volume: PodVolume): volume is ClaimVolume {

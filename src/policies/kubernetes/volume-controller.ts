@@ -132,7 +132,7 @@ function provision(
     phase: "Available",
   });
   const created = table.volume(volumeName);
-  assert(created !== undefined, "a volume just made is there");
+  assert(created !== undefined, "a provisioned volume is in the table");
   return created;
 }
 

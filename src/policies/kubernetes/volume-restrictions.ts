@@ -30,7 +30,7 @@ const CLAIM_IN_USE: Rejection = {
 export const volumeRestrictions: PluginFactory = {
   name: NAME,
   description:
-    "Refuses nodes where a disk of the pod is mounted already, and all nodes while its ReadWriteOncePod claim is in use.",
+    "Rejects nodes with a conflicting disk mount, and all nodes while a ReadWriteOncePod claim is in use.",
   origin: "kubernetes",
   create: (_args, { cache }) => create(cache),
 };

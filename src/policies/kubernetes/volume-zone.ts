@@ -27,7 +27,7 @@ const DELIMITER = "__";
  */
 export const volumeZone: PluginFactory = {
   name: NAME,
-  description: "Refuses nodes outside the zones and regions that the pod's bound volumes are labelled with.",
+  description: "Rejects nodes outside the zones and regions in the labels of the pod's bound volumes.",
   origin: "kubernetes",
   create,
 };

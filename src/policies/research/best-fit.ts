@@ -8,8 +8,7 @@ import { defineResearchPolicy } from "./define.js";
  */
 export const bestFit = defineResearchPolicy({
   name: "BestFit",
-  description:
-    "Prefers the node that would be left with the least free capacity (mean share over its resources).",
+  description: "Prefers the node that would have the least free capacity left, averaged over its resources.",
   dependsOn: "node",
   score: (view, pod, node) => 100 - Math.floor(100 * freeShareAfter(view, pod, node)),
   scoreAll(cache, pod, nodes, scores) {

@@ -18,12 +18,12 @@ const TIMEOUT_US = 60_000_000;
  */
 export const coscheduling: PluginFactory = {
   name: "Coscheduling",
-  description: "Starts the pods of a PodGroup together, or none of them.",
+  description: "Schedules the pods of a PodGroup together or not at all (gang scheduling).",
   origin: "research",
   ordersQueue: true,
   create: (args, { cache }) => {
     const groups = new Groups();
-    observePods(present(cache, "who starts groups sees the cluster"), {
+    observePods(present(cache, "Coscheduling has access to the scheduler cache"), {
       pod: (pod, delta) => groups.placed(pod, delta),
     });
     const timeoutUs = timeoutOf(args) ?? TIMEOUT_US;
@@ -32,7 +32,7 @@ export const coscheduling: PluginFactory = {
       dependsOn: "cluster",
       queueSort: compareGroups,
       preEnqueue: (pod) => {
-        groups.member(pod);
+        groups.addMember(pod);
         return undefined;
       },
       preFilter: (_, pod) => {
@@ -94,14 +94,14 @@ class Groups {
     return group;
   }
 
-  member({ id, shape }: PodInfo): void {
+  addMember({ id, shape }: PodInfo): void {
     if (shape.podGroup !== undefined) this.of(shape.podGroup.key).members.add(id);
   }
 
   placed(pod: PodInfo, delta: 1 | -1): void {
     const { podGroup } = pod.shape;
     if (podGroup === undefined) return;
-    this.member(pod);
+    this.addMember(pod);
     this.of(podGroup.key).placed += delta;
   }
 

@@ -11,11 +11,13 @@ import { comparePriority } from "../kubernetes/priority-sort.js";
  */
 export const dominantResourceFairness: PluginFactory = {
   name: "DominantResourceFairness",
-  description: "Takes next a pod of the namespace that has least of what it has most of.",
+  description: "Schedules pods first from the namespace with the smallest share of its most-used resource.",
   origin: "research",
   ordersQueue: true,
   create: (_, { cache }) => {
-    const shares = new DominantShares(present(cache, "who orders a queue sees the cluster"));
+    const shares = new DominantShares(
+      present(cache, "DominantResourceFairness has access to the scheduler cache"),
+    );
     return {
       name: "DominantResourceFairness",
       dependsOn: "cluster",

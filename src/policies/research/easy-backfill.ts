@@ -21,13 +21,13 @@ const TEMPORARY_REJECTERS: ReadonlySet<string> = new Set(["NodeResourcesFit", RE
 export const easyBackfill: PluginFactory = {
   name: "EasyBackfill",
   description:
-    "Goes by arrival, and lets a later pod go first only where it delays the first that waits by nothing.",
+    "Schedules in order of arrival, but lets a later pod go first if that does not delay the first waiting pod.",
   origin: "research",
   ordersQueue: true,
   create: (_, { cache, now }) => {
     const queue = new BackfillQueue(
-      present(cache, "who keeps room sees the cluster"),
-      present(now, "who keeps room knows the time"),
+      present(cache, "EasyBackfill has access to the scheduler cache"),
+      present(now, "EasyBackfill has access to the clock"),
     );
     return {
       name: "EasyBackfill",

@@ -4,7 +4,7 @@ import { defineResearchPolicy } from "./define.js";
 /** First fit selects the first feasible node in the scheduler's node order. */
 export const firstFit = defineResearchPolicy({
   name: "FirstFit",
-  description: "Takes the first node, in the scheduler's order, on which the pod fits.",
+  description: "Selects the first feasible node in the scheduler's node order.",
   // Adding or removing a node shifts the positions of the others.
   dependsOn: "cluster",
   score: (view, _pod, node) => -view.nodePosition(node),

@@ -9,7 +9,7 @@ import { defineResearchPolicy } from "./define.js";
  */
 export const powerOfTwo = defineResearchPolicy({
   name: "PowerOfTwo",
-  description: "Draws two nodes on which the pod fits and takes the one that would be left emptier.",
+  description: "Samples two feasible nodes and selects the one that would have more free capacity left.",
   dependsOn: "cluster",
   create: ({ streams }) => {
     const stream = streams.counted("policies/PowerOfTwo");

@@ -7,7 +7,7 @@ import { defineResearchPolicy } from "./define.js";
  */
 export const random = defineResearchPolicy({
   name: "Random",
-  description: "Takes a node on which the pod fits, uniformly at random.",
+  description: "Selects a feasible node uniformly at random.",
   dependsOn: "cluster",
   create: ({ streams }) => {
     const stream = streams.counted("policies/Random");

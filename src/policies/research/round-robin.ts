@@ -6,7 +6,7 @@ import { defineResearchPolicy } from "./define.js";
  */
 export const roundRobin = defineResearchPolicy({
   name: "RoundRobin",
-  description: "Takes the next node that fits, in the scheduler's order, after the one used last.",
+  description: "Selects the next feasible node after the one used last, in the scheduler's node order.",
   dependsOn: "cluster",
   create: () => {
     let last = -1;

@@ -12,7 +12,7 @@ const TARGET = 40;
  */
 export const targetLoadPacking = defineResearchPolicy({
   name: "TargetLoadPacking",
-  description: "Fills nodes up to 40 % of real use of their cpu, measured and not asked for.",
+  description: "Fills nodes up to 40 % of their CPU, based on measured usage instead of requests.",
   dependsOn: "cluster",
   asksUsage: true,
   create: ({ cpuMilliOf = () => undefined }) => ({

@@ -8,8 +8,7 @@ import { defineResearchPolicy } from "./define.js";
  */
 export const worstFit = defineResearchPolicy({
   name: "WorstFit",
-  description:
-    "Prefers the node that would be left with the most free capacity (mean share over its resources).",
+  description: "Prefers the node that would have the most free capacity left, averaged over its resources.",
   dependsOn: "node",
   score: (view, pod, node) => Math.floor(100 * freeShareAfter(view, pod, node)),
   scoreAll(cache, pod, nodes, scores) {

@@ -6,7 +6,7 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { studyOf } from "../scenarios.js";
 
-const LIVES = Number(process.env.SEATRIAL_TWIN_LIVES ?? 8);
+const LIVES = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 8);
 
 /** The choices of one life. */
 function chanceOf(kind: string, life: number) {

@@ -35,7 +35,7 @@ it("the registry stores a user's factory unchanged", () => {
   expect(registryWith([own]).get(own.name)).toBe(own);
 });
 
-describe.each([true, false])("consecutive pods (reference scan: %s)", (literalScan) => {
+describe.each([true, false])("consecutive pods (reference scan: %s)", (referenceScan) => {
   /** Returns a function that reports where a pod would be scheduled. */
   function scheduler(cluster: SmallCluster, replaced?: string): (pod: TestPod) => string {
     const { cache } = cluster;
@@ -51,7 +51,7 @@ describe.each([true, false])("consecutive pods (reference scan: %s)", (literalSc
         streams: new RandomStreams("shared"),
         podDisruptionBudgets: () => [],
         searchFromNodes: 1,
-        literalScan,
+        referenceScan,
       },
     );
     const pods = new Map<TestPod, ReturnType<SmallCluster["pod"]>>();

@@ -28,7 +28,7 @@ import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small
 const NODES = 240;
 const STEPS = 2_000;
 /** `npm run nightly` does more runs. */
-const RUNS = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
 
 const requiredTerm = (key: string, app: string) => ({
@@ -124,11 +124,11 @@ class DifferentialRun {
       searchFromNodes: 1,
       rejectionsOnDemand,
     };
-    const scheduler = (literalScan: boolean) =>
+    const scheduler = (referenceScan: boolean) =>
       new SchedulingFramework(profile, registryWith(), {
         ...shared,
         streams: new RandomStreams(seed),
-        literalScan,
+        referenceScan,
       });
     this.schedulers = [scheduler(false), scheduler(true)];
   }
@@ -212,42 +212,42 @@ const isFit = ({ name }: { readonly name: string }) => +(name === "NodeResources
 
 /** The code paths that a run must have used. Otherwise it would prove nothing about them. */
 const PATHS = {
-  refusals: () => vi.spyOn(FeasibleNodeFinder.prototype, "refusals"),
-  barred: () => vi.spyOn(BlockedNodes.prototype, "of"),
-  samples: () => vi.spyOn(LinearWindowFinder.prototype, "endOf"),
-  shunned: () => vi.spyOn(AvoidedHosts.prototype, "lowest"),
-  crowded: () => vi.spyOn(CrowdedHosts.prototype, "apart"),
-  rough: () => vi.spyOn(SpreadExtremes.prototype, "settle"),
+  rejectionTally: () => vi.spyOn(FeasibleNodeFinder.prototype, "tallyRejections"),
+  blocked: () => vi.spyOn(BlockedNodes.prototype, "of"),
+  windows: () => vi.spyOn(LinearWindowFinder.prototype, "endOf"),
+  avoided: () => vi.spyOn(AvoidedHosts.prototype, "lowest"),
+  crowded: () => vi.spyOn(CrowdedHosts.prototype, "reportExceptions"),
+  approximate: () => vi.spyOn(SpreadExtremes.prototype, "resolveMax"),
 };
 
 const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[], typeof DEPLOYMENTS?])[] = [
-  ["many Deployments", ALL, ["shunned", "crowded", "rough"], MANY_DEPLOYMENTS],
+  ["many Deployments", ALL, ["avoided", "crowded", "approximate"], MANY_DEPLOYMENTS],
   [
-    "samples for many Deployments, the most allocated",
+    "scan windows, many Deployments and MostAllocated",
     { ...defaultProfile(), args: PACKING },
-    ["shunned", "samples"],
+    ["avoided", "windows"],
     MANY_DEPLOYMENTS,
   ],
   [
-    "many Deployments, and nobody to mind their selectors",
+    "many Deployments and without the NodeAffinity plugin",
     { ...ALL, plugins: ALL.plugins.filter(({ name }) => name !== "NodeAffinity") },
     ["crowded"],
     MANY_DEPLOYMENTS,
   ],
-  ["all nodes scored", ALL, ["refusals", "barred"]],
-  ["samples", defaultProfile(), ["refusals", "samples"]],
+  ["all nodes scored", ALL, ["rejectionTally", "blocked"]],
+  ["scan windows", defaultProfile(), ["rejectionTally", "windows"]],
   [
-    "large samples of the most allocated, ties by name",
+    "large scan windows, MostAllocated and ties by name",
     { ...ALL, percentageOfNodesToScore: 60, args: PACKING, tieBreak: "name" },
-    ["refusals", "samples"],
+    ["rejectionTally", "windows"],
   ],
   [
     "resources as the last filter",
     { ...ALL, plugins: ALL.plugins.toSorted((a, b) => isFit(a) - isFit(b)) },
-    ["barred"],
+    ["blocked"],
   ],
   [
-    "InterPodAffinity for scores alone",
+    "InterPodAffinity only scoring",
     {
       ...ALL,
       plugins: ALL.plugins.map((entry) => ({
@@ -255,7 +255,7 @@ const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[],
         filter: entry.filter && entry.name !== "InterPodAffinity",
       })),
     },
-    ["refusals"],
+    ["rejectionTally"],
   ],
 ];
 
@@ -270,7 +270,7 @@ for (const [title, profile, paths, deployments] of PROFILES)
         for (let id = 0; id < STEPS; id++) run.step(id);
         // Few decisions depend on the exact highest raw score.
         for (const [i, spy] of spies.entries())
-          expect(spy.mock.calls.length).toBeGreaterThan(paths[i] === "rough" ? 10 : 50);
+          expect(spy.mock.calls.length).toBeGreaterThan(paths[i] === "approximate" ? 10 : 50);
       } finally {
         vi.restoreAllMocks();
       }
@@ -289,7 +289,7 @@ it.each([
       ...(nth === 15 && { nodeSelector: { disk: "ssd" } }),
     },
   ]);
-  const run = new DifferentialRun("sieves", { ...ALL, percentageOfNodesToScore }, true, deployments);
+  const run = new DifferentialRun("bloom filters", { ...ALL, percentageOfNodesToScore }, true, deployments);
   run.scatter(1_400);
   const rebuilds = vi.spyOn(NodeBloomFilter.prototype, "clear");
   try {
@@ -354,20 +354,20 @@ it("prefers a new node that has the pod's image, after pods of that shape have b
 describe("an unschedulable pod", () => {
   const scheduleOversizedPod = (isOnDemand: boolean) => {
     const { cluster, schedulers } = new DifferentialRun("refused", ALL, isOnDemand);
-    const scanSpy = vi.spyOn(FastScan.prototype, "walk");
+    const scanSpy = vi.spyOn(FastScan.prototype, "scanWithRejections");
     const decision = schedulers[0].schedule(cluster.pod({ cpu: "13" }));
-    const walks = scanSpy.mock.calls.length;
+    const scans = scanSpy.mock.calls.length;
     scanSpy.mockRestore();
     cluster.cache.removeNode(0);
     if (decision.kind === "scheduled") throw new Error("no node is that large");
-    return { decision, walks };
+    return { decision, scans };
   };
 
   it("gets its message without a scan, and reading a rejection after a change throws", () => {
-    const { decision, walks } = scheduleOversizedPod(true);
-    expect(walks).toBe(0);
+    const { decision, scans } = scheduleOversizedPod(true);
+    expect(scans).toBe(0);
     expect(decision.message).toMatch(/^0\/240 nodes are available: .*Insufficient cpu/);
-    expect(() => decision.rejections.get(1)).toThrow("before anything changes");
+    expect(() => decision.rejections.get(1)).toThrow("before the cluster changes");
   });
 
   it("keeps each node's rejection when rejectionsOnDemand is off", () => {

@@ -52,10 +52,10 @@ it("decides like the reference scan while pods and nodes change", () => {
     cache.addNode(nodeOf(id, id % 2, 1 + random.below(2)));
     if (random.below(2) === 0) place(cluster.pod({ cpu: "8" }), id);
   }
-  const scheduler = (literalScan: boolean) =>
+  const scheduler = (referenceScan: boolean) =>
     new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore: 15 }, registryWith(), {
       cache,
-      literalScan,
+      referenceScan,
       nominator: new Nominator(),
       streams: new RandomStreams("samples"),
       podDisruptionBudgets: () => [],

@@ -24,9 +24,9 @@ function expectAllInOrder(found: readonly Counted[], expected: ReadonlyMap<numbe
 }
 
 it.each([
-  ["few nodes with many each", 40],
-  ["several on most nodes", 500],
-  ["one on most nodes", 5_000],
+  ["few nodes with many pods each", 40],
+  ["several pods on most nodes", 500],
+  ["one pod on most nodes", 5_000],
 ])("counts two classes that share slabs while they grow and shrink to nothing: %s", (title, nodes) => {
   const random = new RandomStreams(title).stream("steps");
   const all = Array.from({ length: nodes }, () => random.below(NODES));

@@ -24,7 +24,7 @@ import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from
 
 const STEPS = 400;
 /** `npm run nightly` does more runs. */
-const RUNS = Number(process.env.SEATRIAL_TWIN_LIVES ?? 1);
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 
 const on = (key: string, app: string) => term(key, selector({ app }));
 const evenly = (key: string, app: string, maxSkew: number) =>
@@ -95,7 +95,7 @@ class DifferentialRun {
       cache.addNode(this.#node(node));
       this.#fill(node);
     }
-    const scheduler = (literalScan: boolean) =>
+    const scheduler = (referenceScan: boolean) =>
       new SchedulingFramework({ ...defaultProfile(), percentageOfNodesToScore }, registryWith(), {
         cache,
         nominator: this.#nominator,
@@ -103,7 +103,7 @@ class DifferentialRun {
         podDisruptionBudgets: () => BUDGETS,
         searchFromNodes: 1,
         rejectionsOnDemand: true,
-        literalScan,
+        referenceScan,
       });
     this.#schedulers = [scheduler(false), scheduler(true)];
   }
@@ -243,14 +243,14 @@ describe.each([
   });
 });
 
-function schedulerOf({ cache }: SmallCluster, literalScan = false): SchedulingFramework {
+function schedulerOf({ cache }: SmallCluster, referenceScan = false): SchedulingFramework {
   return new SchedulingFramework(defaultProfile(), registryWith(), {
     cache,
     nominator: new Nominator(),
     streams: new RandomStreams("small"),
     podDisruptionBudgets: () => [],
     searchFromNodes: 1,
-    literalScan,
+    referenceScan,
   });
 }
 
@@ -258,9 +258,9 @@ it.each([
   0, 99, 100, 199,
 ])("counts the infeasible nominated node %i once, whether it is inside or outside the scan window", (node) => {
   const nodes = Array.from({ length: 200 }, (_, id) => ({ name: `n${id}`, cpu: id === node ? "1" : "4" }));
-  const [searched, reference] = [false, true].map((literalScan) => {
+  const [searched, reference] = [false, true].map((referenceScan) => {
     const cluster = new SmallCluster(nodes);
-    const scheduler = schedulerOf(cluster, literalScan);
+    const scheduler = schedulerOf(cluster, referenceScan);
     const pod = cluster.pod({ cpu: "3" });
     scheduler.nominate(pod, node);
     return [scheduler.schedule(pod), scheduler.schedule(cluster.pod({ cpu: "3" }))];

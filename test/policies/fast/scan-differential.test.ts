@@ -77,7 +77,7 @@ const PODS = fc
 const userPolicy: PluginFactory = definePolicy({
   name: "LikesShortNames",
   dependsOn: "node",
-  filter: (view, _pod, node) => (view.podCount(node) > 11 ? "Insufficient love" : undefined),
+  filter: (view, _pod, node) => (view.podCount(node) > 11 ? "Too many pods for this policy" : undefined),
   score: (view, pod, node) => (view.node(node).name.length * 7 + pod.name.length + view.podCount(node)) % 100,
 });
 
@@ -98,15 +98,15 @@ class DifferentialRun {
 
   constructor(seed: number, nodes: number, profile: ProfileSpec) {
     this.#hasImages = nodes === 40;
-    this.#random = new RandomStreams(`twin/${seed}`).stream("steps");
+    this.#random = new RandomStreams(`differential/${seed}`).stream("steps");
     this.#cluster.cache.setVolumes(tableOf(...VOLUMES));
     for (let node = 0; node < nodes; node++) this.#join(node);
     this.#schedulers = [false, true].map(
-      (literalScan) =>
+      (referenceScan) =>
         new SchedulingFramework(profile, registryWith([userPolicy]), {
           cache: this.#cluster.cache,
           nominator: this.#nominator,
-          streams: new RandomStreams(`twin/${seed}`),
+          streams: new RandomStreams(`differential/${seed}`),
           podDisruptionBudgets: () => [
             {
               namespace: "default",
@@ -115,7 +115,7 @@ class DifferentialRun {
               disruptedPods: new Set(),
             },
           ],
-          literalScan,
+          referenceScan,
           rejectionsOnDemand: true,
           searchFromNodes: 1,
         }),
@@ -231,10 +231,10 @@ const PROFILES: readonly (readonly [string, ProfileSpec])[] = [
     "all nodes scored, ties by name",
     { ...defaultProfile(), percentageOfNodesToScore: 100, tieBreak: "name" },
   ],
-  ["the research shelf's policies together", { ...profileOf("BestFit"), plugins: withResearch() }],
-  ["a user's own policy", profileOf("LikesShortNames")],
+  ["several research policies together", { ...profileOf("BestFit"), plugins: withResearch() }],
+  ["a user's policy", profileOf("LikesShortNames")],
   [
-    "its own arguments",
+    "non-default plugin arguments",
     {
       ...defaultProfile(),
       args: {

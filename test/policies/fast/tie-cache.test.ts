@@ -64,7 +64,7 @@ describe.each([
     };
     for (let id = 0; id < NODES; id++) join(id);
     const [fast, reference] = [false, true].map(
-      (literalScan) =>
+      (referenceScan) =>
         new SchedulingFramework(
           { ...defaultProfile(), percentageOfNodesToScore: percentage, tieBreak },
           registryWith(),
@@ -73,7 +73,7 @@ describe.each([
             nominator: new Nominator(),
             streams: new RandomStreams("equals"),
             podDisruptionBudgets: () => [],
-            literalScan,
+            referenceScan,
             searchFromNodes: 1,
           },
         ),

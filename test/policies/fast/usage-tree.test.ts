@@ -87,18 +87,23 @@ function plainScore(
 describe.each([true, false])("usage trees (LeastAllocated: %s)", (prefersFree) => {
   it.each([
     ["any amounts", USUAL, 64_000, 0],
-    ["few amounts, so that many are alike", USUAL, 8, 0],
-    ["whole per cents", { cpuMax: 10_000, memoryMax: 1e11 }, 20, 0],
-    ["thirds that add up to whole per cents", { cpuMax: 96_000, memoryMax: 384 * 2 ** 30 }, 12, 0],
-    ["a byte beside whole per cents, which shares can't tell apart", { cpuMax: 1e12, memoryMax: 8e13 }, 4, 1],
-    ["as much beside them as shares are rounded", { cpuMax: 1e9, memoryMax: 3e9 }, 5, 20],
+    ["few distinct amounts, so that many nodes are identical", USUAL, 8, 0],
+    ["whole percentages", { cpuMax: 10_000, memoryMax: 1e11 }, 20, 0],
+    ["thirds that add up to whole percentages", { cpuMax: 96_000, memoryMax: 384 * 2 ** 30 }, 12, 0],
     [
-      "a thousandth of a cpu beside whole per cents, on the largest node with exact shares",
+      "one byte off a whole percentage, which fixed point cannot distinguish",
+      { cpuMax: 1e12, memoryMax: 8e13 },
+      4,
+      1,
+    ],
+    ["off a whole percentage by about the rounding error", { cpuMax: 1e9, memoryMax: 3e9 }, 5, 20],
+    [
+      "one millicore off a whole percentage, on the largest node where rounding CPU is harmless",
       { cpuMax: 262_101, memoryMax: 1e11 + 7 },
       100,
       1,
     ],
-    ["hardly anything to give", { cpuMax: 7, memoryMax: 5 }, 7, 0],
+    ["tiny nodes", { cpuMax: 7, memoryMax: 5 }, 7, 0],
   ])("find the best nodes and count the fitting ones while nodes fill and empty: %s", (title, capacity, steps, jitter) => {
     const random = new RandomStreams(title).stream("nodes");
     const amount = (all: number, limit: number): number =>

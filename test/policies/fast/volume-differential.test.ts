@@ -173,13 +173,13 @@ describe("pods with volumes", () => {
     const { cache } = run.cluster;
     const profile = { ...defaultProfile(), percentageOfNodesToScore: percentage };
     const schedulers = [false, true].map(
-      (literalScan) =>
+      (referenceScan) =>
         new SchedulingFramework(profile, registryWith([]), {
           cache,
           nominator: new Nominator(),
           streams: new RandomStreams("volumes"),
           podDisruptionBudgets: () => [],
-          literalScan,
+          referenceScan,
           rejectionsOnDemand: true,
           searchFromNodes: 1,
         }),
@@ -197,6 +197,6 @@ describe("pods with volumes", () => {
     }
     const searched = search.mock.results.filter(({ value }) => value !== undefined).length;
     search.mockRestore();
-    if (limit !== 1) expect(searched, "found without a look at each node").toBeGreaterThan(15);
+    if (limit !== 1) expect(searched, "decisions made by the best-node search").toBeGreaterThan(15);
   });
 });

@@ -10,8 +10,8 @@ import { UnreadableRecording } from "./recording.js";
 import { LAST_ATTEMPT, RecordedScheduler } from "./scheduler.js";
 
 /** Each step from the recorded state: whatever we decide, what was recorded is done. */
-export function replayStepwise(recording: Recording, literalScan = false): Differences {
-  const scheduler = new RecordedScheduler(recording, { dryRuns: true, literalScan });
+export function replayStepwise(recording: Recording, referenceScan = false): Differences {
+  const scheduler = new RecordedScheduler(recording, { dryRuns: true, referenceScan });
   const differences = new Differences();
   const { cluster, framework } = scheduler;
   const order = [...cluster.cache.nodeOrder].map((node) => cluster.nodeName(node));
@@ -100,8 +100,8 @@ interface Retry {
 }
 
 /** Our own choices from the first arrival to the last retry. Stops where the order of attempts is another one. */
-export function replayOwn(recording: Recording, literalScan = false): Differences {
-  return new OwnReplay(recording, literalScan).run();
+export function replayOwn(recording: Recording, referenceScan = false): Differences {
+  return new OwnReplay(recording, referenceScan).run();
 }
 
 class OwnReplay {
@@ -111,9 +111,9 @@ class OwnReplay {
   #retries: Retry[] = [];
   #next = 0;
 
-  constructor(recording: Recording, literalScan: boolean) {
+  constructor(recording: Recording, referenceScan: boolean) {
     this.#recording = recording;
-    this.#scheduler = new RecordedScheduler(recording, { dryRuns: false, literalScan });
+    this.#scheduler = new RecordedScheduler(recording, { dryRuns: false, referenceScan });
   }
 
   run(): Differences {

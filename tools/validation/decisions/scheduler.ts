@@ -26,12 +26,12 @@ export class RecordedScheduler {
   dryRun: DryRun | undefined;
 
   /**
-   * `dryRuns`: keep what preemption found, at the price of looking twice. `literalScan`: ask each plugin about each node;
+   * `dryRuns`: keep what preemption found, at the price of looking twice. `referenceScan`: ask each plugin about each node;
    * otherwise the best node is searched for wherever it can be, however small the cluster.
    */
   constructor(
     recording: Recording,
-    { dryRuns, literalScan }: { readonly dryRuns: boolean; readonly literalScan: boolean },
+    { dryRuns, referenceScan }: { readonly dryRuns: boolean; readonly referenceScan: boolean },
   ) {
     this.cluster = new RecordedCluster(recording);
     const shelf = new Map(registryWith());
@@ -46,7 +46,7 @@ export class RecordedScheduler {
       nominator: this.nominator,
       streams: new RandomStreams("conformance"),
       podDisruptionBudgets: () => this.cluster.budgets,
-      literalScan,
+      referenceScan,
       rejectionsOnDemand: true,
       searchFromNodes: 1,
     });

@@ -89,16 +89,16 @@ export class AvoidedHosts {
     const { of } = this.#groups.nodes;
     let lowest = lowestSoFar;
     for (let nth = 0; ; nth++) {
-      let most = 0;
+      let threshold = 0;
       for (const { pods, weight } of this.#avoided)
-        if (nth < pods.on.size) most += weight * pods.on.countAt(nth);
-      if (most === 0 || floor + most >= lowest) return lowest;
+        if (nth < pods.on.size) threshold += weight * pods.on.countAt(nth);
+      if (threshold === 0 || floor + threshold >= lowest) return lowest;
       for (const { pods } of this.#avoided) {
         if (nth >= pods.on.size) continue;
         const node = pods.on.nodes[nth] as number;
         const group = of[node] as number;
         const groupScore = groupScores[group] as number;
-        if (represented.counts[group] !== 0 && groupScore + most < lowest && represented.includes(node))
+        if (represented.counts[group] !== 0 && groupScore + threshold < lowest && represented.includes(node))
           lowest = Math.min(lowest, groupScore + this.on(node, group));
       }
     }

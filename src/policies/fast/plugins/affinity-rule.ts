@@ -21,7 +21,7 @@ import { keepPassing } from "../keep-passing.js";
 import type { NodeCounts } from "../node-counts.js";
 import { NodeMarks } from "../node-marks.js";
 import type { PodClass } from "../pod-class.js";
-import type { Deduction } from "../winners.js";
+import type { Penalty } from "../winners.js";
 import { AvoidedHosts } from "./affinity-avoided-hosts.js";
 import { type AffinityPlan, AffinityPlans, hasRequiredTerms, type TermMatch } from "./affinity-plan.js";
 import { affinityByClasses } from "./affinity-prefilter.js";
@@ -56,7 +56,7 @@ export class GroupedAffinityRule implements GroupedRule {
   #scoredTerms: readonly TermMatch[] = [];
   #avoided: AvoidedHosts | undefined;
   readonly #scoring = new AffinityScoring();
-  #penalty: Deduction | undefined;
+  #penalty: Penalty | undefined;
 
   /** `columns` are the topology domains that the plugin's own states use. */
   constructor(args: InterPodAffinityArgs, columns: TopologyDomains) {
@@ -138,7 +138,7 @@ export class GroupedAffinityRule implements GroupedRule {
     );
   }
 
-  less(): Deduction | undefined {
+  less(): Penalty | undefined {
     return this.#penalty;
   }
 

@@ -7,7 +7,7 @@ import { normalizedAffinity } from "../../kubernetes/affinity-score.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 import { NodeMarks } from "../node-marks.js";
-import type { Deduction } from "../winners.js";
+import type { Penalty } from "../winners.js";
 import type { AvoidedHosts } from "./affinity-avoided-hosts.js";
 import type { TermMatch } from "./affinity-plan.js";
 
@@ -27,7 +27,7 @@ export class AffinityScoring {
     feasible: FeasibleNodes,
     totals: Float64Array,
     weight: number,
-  ): Deduction | undefined {
+  ): Penalty | undefined {
     const { nodes, groupOf, unnamed: represented } = feasible;
     const samples = represented?.samples ?? 0;
     const marks = this.#marks;
@@ -79,7 +79,7 @@ function createPenalty(
   { nodes: all }: ClusterGroups,
   { lists }: AvoidedHosts,
   of: (node: number, group: number) => number,
-): Deduction {
+): Penalty {
   return {
     lists,
     listed: lists.reduce((sum, { length }) => sum + length, 0),

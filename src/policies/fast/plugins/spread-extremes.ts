@@ -65,7 +65,7 @@ export class SpreadExtremes {
    * on a represented node, or a lower bound on it if `isApproximate` is set. The approximate mode requires
    * sorted pod counts and no scan window.
    */
-  includeUnnamed(
+  includeRepresented(
     groups: ClusterGroups,
     feasible: FeasibleNodes,
     represented: RepresentedNodes,
@@ -95,7 +95,7 @@ export class SpreadExtremes {
   }
 
   /** Computes the exact maximum after an approximate run. */
-  settle(groups: ClusterGroups, feasible: FeasibleNodes, represented: RepresentedNodes): void {
+  resolveMax(groups: ClusterGroups, feasible: FeasibleNodes, represented: RepresentedNodes): void {
     this.#findMax(groups, feasible, represented);
     this.maxAtMost = this.max;
   }
@@ -146,7 +146,7 @@ export class SpreadExtremes {
     const raw = this.#groupScores;
     let maxOnHost = pods.most;
     // An upper bound on the raw scores of the nodes that are still to be visited.
-    let most = this.#scoreGroupsAt(maxOnHost, feasible, represented);
+    let upperLimit = this.#scoreGroupsAt(maxOnHost, feasible, represented);
     let budget = this.#visitBudget(feasible, represented);
     for (let step = 0, visits = 0; step < turns; step++) {
       const node = pods.nodeAt(step);
@@ -154,10 +154,10 @@ export class SpreadExtremes {
       const onHost = pods.countAt(step);
       if (isSorted && onHost !== maxOnHost) {
         maxOnHost = onHost;
-        most = this.#scoreGroupsAt(onHost, feasible, represented);
+        upperLimit = this.#scoreGroupsAt(onHost, feasible, represented);
         budget = this.#visitBudget(feasible, represented);
       }
-      if (most <= this.max) return;
+      if (upperLimit <= this.max) return;
       if (visits++ > budget) {
         for (const group of feasible.groups)
           if ((raw[group] as number) > this.max) this.#findMaxIn(group, represented);
@@ -185,11 +185,11 @@ export class SpreadExtremes {
   }
 
   #findMaxIn(group: number, represented: RepresentedNodes): void {
-    let most = 0;
+    let upperLimit = 0;
     represented.some(group, (node) => {
       const onHost = this.#raw.pods.on(node, group);
-      if (onHost <= most) return false;
-      most = onHost;
+      if (onHost <= upperLimit) return false;
+      upperLimit = onHost;
       this.include(this.#raw.of(group, onHost));
       return (this.#groupScores[group] as number) <= this.max;
     });
@@ -197,15 +197,15 @@ export class SpreadExtremes {
 
   /** Fills `#groupScores` for nodes with `onHost` matching pods, and returns the highest of these scores. */
   #scoreGroupsAt(onHost: number, { groups }: FeasibleNodes, { counts }: RepresentedNodes): number {
-    let most = Number.NEGATIVE_INFINITY;
+    let upperLimit = Number.NEGATIVE_INFINITY;
     for (let i = 0; i < groups.length; i++) {
       const group = groups[i] as number;
       if (counts[group] === 0 || this.#raw.isIgnored[group] === true) continue;
       const raw = this.#raw.of(group, onHost);
       this.#groupScores[group] = raw;
-      if (raw > most) most = raw;
+      if (raw > upperLimit) upperLimit = raw;
     }
-    return most;
+    return upperLimit;
   }
 
   /** Finds the smallest pod count in each crowded group. */

@@ -42,7 +42,7 @@ export class CrowdedHosts {
   }
 
   /** Implements `GroupedRule.apart`. */
-  apart(
+  reportExceptions(
     visit: (nodes: NodeCounts, areRejected: boolean) => void,
     isGroupRejected: (group: number) => boolean,
   ): void {

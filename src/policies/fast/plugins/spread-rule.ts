@@ -19,7 +19,7 @@ import { keepPassing } from "../keep-passing.js";
 import type { NodeCounts } from "../node-counts.js";
 import type { GroupDomains } from "../node-groups.js";
 import type { PodClass } from "../pod-class.js";
-import type { Deduction } from "../winners.js";
+import type { Penalty } from "../winners.js";
 import { CrowdedHosts } from "./spread-hosts.js";
 import { type SpreadPlan, SpreadPlans } from "./spread-plan.js";
 import { SpreadPreFilter } from "./spread-prefilter.js";
@@ -95,7 +95,7 @@ export class GroupedSpreadRule implements GroupedRule {
   ): void {
     if (this.#groups === undefined || this.#plan === undefined || this.#plan.rules.hard.length === 0) return;
     if (!this.#isCounted) this.#count(this.#groups, this.#plan);
-    if (this.#hasHostnameConstraint) this.#hosts.apart(visit, isGroupRejected);
+    if (this.#hasHostnameConstraint) this.#hosts.reportExceptions(visit, isGroupRejected);
   }
 
   score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
@@ -103,8 +103,8 @@ export class GroupedSpreadRule implements GroupedRule {
     this.#scoring.score(this.#groups, this.#plan, feasible, totals, weight);
   }
 
-  less(): Deduction | undefined {
-    return this.#scoring.less;
+  less(): Penalty | undefined {
+    return this.#scoring.penalty;
   }
 
   /** Counts the matching pods by domain and derives each group's filter result. */
@@ -114,26 +114,26 @@ export class GroupedSpreadRule implements GroupedRule {
     this.#before = new Array<Rejection | undefined>(nodes.count).fill(undefined);
     this.#after = new Array<Rejection | undefined>(nodes.count).fill(undefined);
     this.#hasHostnameConstraint = false;
-    let refusals = this.#before;
+    let rejections = this.#before;
     for (const constraint of plan.rules.hard) {
       const { rule, isEligible } = constraint;
       const counted = plan.countedBy(constraint, groups.pods);
       if (rule.isHostname) {
         for (let group = 0; group < nodes.count; group++) {
-          if (!nodes.hasHostname(group)) refusals[group] ??= MISSING_KEY;
+          if (!nodes.hasHostname(group)) rejections[group] ??= MISSING_KEY;
         }
         this.#hosts.begin(groups, constraint, counted);
         this.#hasHostnameConstraint = true;
-        refusals = this.#after;
+        rejections = this.#after;
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);
       const counts = countDomains(groups, domains, counted, isEligible.byGroup(groups));
-      const most = rule.maxSkew - rule.selfMatch + minCountOf(counts, rule.minDomains);
+      const maxCount = rule.maxSkew - rule.selfMatch + minCountOf(counts, rule.minDomains);
       for (let group = 0; group < nodes.count; group++) {
         const domain = domains.of[group] as number;
-        if (domain < 0) refusals[group] ??= MISSING_KEY;
-        else if (Math.max(0, counts[domain] as number) > most) refusals[group] ??= SKEW_TOO_LARGE;
+        if (domain < 0) rejections[group] ??= MISSING_KEY;
+        else if (Math.max(0, counts[domain] as number) > maxCount) rejections[group] ??= SKEW_TOO_LARGE;
       }
     }
   }

@@ -7,7 +7,7 @@ import { present } from "../../../base/assert.js";
 import { MAX_NODE_SCORE } from "../../framework/types.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes, RepresentedNodes } from "../feasible-nodes.js";
-import type { Candidates, Deduction } from "../winners.js";
+import type { Candidates, Penalty } from "../winners.js";
 import { SpreadExtremes } from "./spread-extremes.js";
 import type { SpreadPlan } from "./spread-plan.js";
 import { RawSpreadScores } from "./spread-raw-scores.js";
@@ -27,9 +27,9 @@ interface Scored {
   readonly weight: number;
 }
 
-export class SpreadScoring implements Deduction {
+export class SpreadScoring implements Penalty {
   /** The penalty of represented nodes relative to their group's representative. Set by {@link score}. */
-  less: Deduction | undefined;
+  penalty: Penalty | undefined;
   isRough = false;
   /** The attempt that {@link penalty} belongs to. */
   #scored: Scored | undefined;
@@ -50,7 +50,7 @@ export class SpreadScoring implements Deduction {
     totals: Float64Array,
     weight: number,
   ): void {
-    this.less = undefined;
+    this.penalty = undefined;
     if (plan.rules.soft.length === 0) return;
     this.#raw.begin(groups, plan, feasible);
     this.#extremes.clear();
@@ -72,7 +72,7 @@ export class SpreadScoring implements Deduction {
       pods.isSorted &&
       matched > MIN_NODES_TO_APPROXIMATE &&
       matched * MIN_NODES_PER_MATCHED_NODE <= groups.cache.nodeOrder.length;
-    const fewest = this.#extremes.includeUnnamed(groups, feasible, represented, isRough);
+    const fewest = this.#extremes.includeRepresented(groups, feasible, represented, isRough);
     const first = represented.samples;
     for (let i = first; i < nodes.length; i++) {
       const group = groupOf[i] as number;
@@ -92,10 +92,10 @@ export class SpreadScoring implements Deduction {
     if (pods.isEmpty) return;
     this.#scored = { groups, feasible, represented, weight };
     this.isRough = isRough;
-    this.less = this;
+    this.penalty = this;
   }
 
-  get lists(): Deduction["lists"] {
+  get lists(): Penalty["lists"] {
     return [this.#raw.pods.nodes];
   }
 
@@ -104,7 +104,7 @@ export class SpreadScoring implements Deduction {
   }
 
   of(node: number): number {
-    const { groups, weight } = present(this.#scored, "samples were scored");
+    const { groups, weight } = present(this.#scored, "the representatives have been scored");
     const group = groups.nodes.of[node] as number;
     const onHost = this.#raw.pods.on(node, group);
     if (onHost === 0) return 0;
@@ -113,8 +113,8 @@ export class SpreadScoring implements Deduction {
 
   mark(candidates: Candidates, marks: Uint8Array): void {
     if (this.#mark(candidates, marks)) return;
-    const { groups, feasible, represented } = present(this.#scored, "samples were scored");
-    this.#extremes.settle(groups, feasible, represented);
+    const { groups, feasible, represented } = present(this.#scored, "the representatives have been scored");
+    this.#extremes.resolveMax(groups, feasible, represented);
     this.#mark(candidates, marks);
   }
 

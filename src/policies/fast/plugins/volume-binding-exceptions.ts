@@ -19,7 +19,7 @@ export function exceptionsForClaims(
   claims: PodClaims,
   verdictCache: VolumeVerdictCache,
 ): VolumeExceptions | undefined {
-  const { bound, delayed, kept } = claims;
+  const { bound, delayed, preBound } = claims;
   const nodes = VolumeNodes.of(groups.cache);
   const areGrouped = (keys: readonly string[] | undefined): boolean =>
     keys !== undefined && !keys.some((key) => nodes.isNearlyUnique(key)) && groups.ask(keys);
@@ -27,7 +27,7 @@ export function exceptionsForClaims(
     return { nodes: nodes.all, memoize: verdictCache.memoizerFor(nodes, volumes, claims) };
   const assigned: VolumeInfo[] = [
     ...bound.flatMap(({ spec }) => volumes.volume(spec.volumeName ?? "") ?? []),
-    ...[...kept.values()].flat(),
+    ...[...preBound.values()].flat(),
   ];
   const pins: Pin[] = [];
   for (const volume of assigned) {

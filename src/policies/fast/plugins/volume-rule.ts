@@ -69,9 +69,9 @@ class GroupedVolumeRule<S> implements GroupedRule {
     const result = this.#plugin.preFilter?.(cache, pod);
     if (result?.kind !== "state") return result?.kind === "skip";
     const runFilter: NodeFilter = (node) => this.#plugin.filter?.(cache, pod, node, result.state);
-    const apart = this.#findExceptions(groups, volumes, result.state);
-    this.#nodeFilter = apart?.memoize?.(runFilter) ?? runFilter;
-    this.#exceptionNodes = apart?.nodes;
+    const exceptions = this.#findExceptions(groups, volumes, result.state);
+    this.#nodeFilter = exceptions?.memoize?.(runFilter) ?? runFilter;
+    this.#exceptionNodes = exceptions?.nodes;
     return true;
   }
 

@@ -36,9 +36,9 @@ export class VolumeVerdictCache {
   memoizerFor(
     nodes: VolumeNodes,
     volumes: VolumesView,
-    { bound, delayed, kept }: PodClaims,
+    { bound, delayed, preBound }: PodClaims,
   ): MemoizeFilter | undefined {
-    if (bound.length > 0 || [...kept.values()].some(({ length }) => length > 0)) return undefined;
+    if (bound.length > 0 || [...preBound.values()].some(({ length }) => length > 0)) return undefined;
     if (delayed.some(({ metadata }) => metadata.annotations[SELECTED_NODE] !== undefined)) return undefined;
     this.#invalidateChanged(nodes, volumes, delayed.map(classOf));
     const specsKey = JSON.stringify(delayed.map(({ spec }) => ({ ...spec, storage: String(spec.storage) })));

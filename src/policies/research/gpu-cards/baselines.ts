@@ -14,7 +14,8 @@ const GPU_MILLI_MAX = 8_000;
 /** Prefers the node with the least CPU and GPU left, each as a fraction of the largest node. */
 export const fgdBestFit = defineGpuPolicy({
   name: "FgdBestFit",
-  description: "Best fit of the FGD comparison: the least CPU and GPU left, as shares of the largest node.",
+  description:
+    "FGD baseline: prefers the node with the least CPU and GPU left, relative to the largest node.",
   rule: () => ({
     score: ({ cpuFreeMilli, freeMilli }, { cpuMilli, gpus, gpuMilli }) =>
       Math.trunc(
@@ -31,7 +32,7 @@ export const fgdBestFit = defineGpuPolicy({
  */
 export const fgdDotProd = defineGpuPolicy({
   name: "FgdDotProd",
-  description: "Dot product of the FGD comparison: what is free and what is asked for align the least.",
+  description: "FGD baseline: prefers the smallest dot product of the free and the requested CPU and GPU.",
   rule: () => ({
     score: ({ cpuFreeMilli, freeMilli }, { cpuMilli, gpus, gpuMilli }) =>
       Math.trunc(
@@ -47,7 +48,7 @@ export const fgdDotProd = defineGpuPolicy({
 /** Prefers partly used cards, then idle cards on nodes in use, then idle nodes. It ignores CPU. */
 export const fgdGpuPacking = defineGpuPolicy({
   name: "FgdGpuPacking",
-  description: "GPU packing of the FGD comparison: cards in use first, then nodes in use, then idle ones.",
+  description: "FGD baseline: prefers partly used GPUs, then nodes in use, then idle nodes.",
   rule: () => ({ score: packingScore }),
 });
 
@@ -68,7 +69,7 @@ function packingScore(node: GpuNode, demand: GpuDemand): number {
 /** Places pods next to pods with the same number of GPUs, preferring the fullest node. It ignores CPU. */
 export const fgdGpuClustering = defineGpuPolicy({
   name: "FgdGpuClustering",
-  description: "GPU clustering of the FGD comparison: next to pods that hold as many GPUs.",
+  description: "FGD baseline: places pods next to pods with the same number of GPUs.",
   rule: () => ({ score: clusteringScore }),
 });
 
@@ -83,7 +84,7 @@ function clusteringScore({ freeMilli, hosted }: GpuNode, demand: GpuDemand): num
 /** Selects a random feasible node, and a random fitting card on it. */
 export const fgdRandom = defineGpuPolicy({
   name: "FgdRandom",
-  description: "Random of the FGD comparison: any node that fits, and any card of it.",
+  description: "FGD baseline: selects a random feasible node and a random fitting GPU.",
   anyNode: true,
   rule: ({ randomFor }) => ({
     score: () => 0,

@@ -11,7 +11,8 @@ import { defineGpuPolicy } from "./gpu-policy.js";
  */
 export const fgd = defineGpuPolicy({
   name: "Fgd",
-  description: "Takes the node and card where the pod adds the least GPU fragmentation (FGD).",
+  description:
+    "Selects the node and GPU where the pod adds the least fragmentation (fragmentation gradient descent, FGD).",
   rule: ({ typicalPods }) => {
     const fragmentation = new Fragmentation(typicalPods);
     return {

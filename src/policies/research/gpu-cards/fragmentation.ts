@@ -119,7 +119,7 @@ export class Fragmentation {
     const allowed = this.#allowedOn(model);
     const lost = this.#lost.fill(0);
     for (let pod = 0; pod < allowed.length; pod++) {
-      const share = this.#weights[pod] as number;
+      const weight = this.#weights[pod] as number;
       const gpus = this.#gpus[pod] as number;
       const cpuFits = cpuFreeMilli >= (this.#cpuMilli[pod] as number);
       let cause: number;
@@ -132,7 +132,7 @@ export class Fragmentation {
         cause = LACKS_GPU;
         amount = this.#tooFull[this.#cardAmountIndex[pod] as number] as number;
       } else cause = LACKS_CPU;
-      lost[cause] = (lost[cause] as number) + share * amount;
+      lost[cause] = (lost[cause] as number) + weight * amount;
     }
     let sum = 0;
     for (let cause = 0; cause < CAUSES; cause++) sum += lost[cause] as number;

@@ -1,0 +1,42 @@
+import type { GroupedRule, Plugin, PodInfo, SchedulerView } from "../../framework/types.js";
+import type { ClusterGroups } from "../cluster-groups.js";
+import type { FeasibleNodes } from "../feasible-nodes.js";
+
+/** The grouped rule of ImageLocality. If no node has any of the pod's images, all nodes score 0. */
+export class GroupedImageRule implements GroupedRule {
+  readonly #plugin: Plugin;
+  #view: SchedulerView | undefined;
+  #pod: PodInfo | undefined;
+
+  constructor(plugin: Plugin) {
+    this.#plugin = plugin;
+  }
+
+  begin({ cache }: ClusterGroups, pod: PodInfo): boolean {
+    this.#view = cache;
+    this.#pod = pod;
+    return true;
+  }
+
+  /**
+   * If some node has one of the images, the nodes of a group can differ, so the best-node search does not
+   * apply.
+   */
+  weighResources(): boolean {
+    return !this.#isAnyImagePresent();
+  }
+
+  score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
+    const view = this.#view;
+    const pod = this.#pod;
+    if (view === undefined || pod === undefined || !this.#isAnyImagePresent()) return;
+    for (let i = 0; i < nodes.length; i++) {
+      const score = this.#plugin.score?.(view, pod, nodes[i] as number, undefined) ?? 0;
+      totals[i] = (totals[i] as number) + weight * score;
+    }
+  }
+
+  #isAnyImagePresent(): boolean {
+    return this.#pod?.shape.images.some((name) => this.#view?.image(name) !== undefined) === true;
+  }
+}
