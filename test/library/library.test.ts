@@ -31,6 +31,11 @@ describe("the library", () => {
     for (const name of names) expect(library, name).toHaveProperty(name);
   });
 
+  it("keeps playCell as an alias of runEtcdVariant", () => {
+    expect(library.playCell).toBeTypeOf("function");
+    expect(library.playCell).toBe(library.runEtcdVariant);
+  });
+
   it("exports what a policy file may import", () => {
     expect(library).toMatchObject({ ...authoring });
   });

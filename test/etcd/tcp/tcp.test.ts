@@ -18,10 +18,10 @@ describe("a healthy connection", () => {
     });
     rig.until(400);
     expect(b.arrivals).toEqual([
-      { at: 315, what: "x" },
-      { at: 315, what: "y" },
+      { at: 315, item: "x" },
+      { at: 315, item: "y" },
     ]);
-    expect(a.arrivals).toEqual([{ at: 315, what: "z" }]);
+    expect(a.arrivals).toEqual([{ at: 315, item: "z" }]);
     expect(rig.simulation.steps - steps).toBe(1 + 3);
   });
 
@@ -142,10 +142,10 @@ describe("a two-way partition", () => {
     rig.at(5000, () => rig.healBoth(0, 1));
     rig.until(20_000);
     const retransmission = 7424;
-    expect(b.arrivals[0]).toEqual({ at: retransmission + 1.25, what: "lost in flight" });
+    expect(b.arrivals[0]).toEqual({ at: retransmission + 1.25, item: "lost in flight" });
     // The rest arrives one round trip later, because forty small items fit into a few packets.
-    expect(b.arrivals[1]).toEqual({ at: retransmission + 3.75, what: "1" });
-    expect(b.arrivals[3]).toEqual({ at: retransmission + 3.75, what: "3" });
+    expect(b.arrivals[1]).toEqual({ at: retransmission + 3.75, item: "1" });
+    expect(b.arrivals[3]).toEqual({ at: retransmission + 3.75, item: "3" });
     expect(b.items).toEqual(["lost in flight", ...Array.from({ length: 39 }, (_, n) => `${n + 1}`)]);
   });
 
@@ -178,8 +178,8 @@ describe("a two-way partition", () => {
     // With a timeout of 232 ms, timers fire at 980 + 232 → 1216, + 464 → 1696 and + 928 → 2656. The waiting
     // item arrives 1.5 round trips later.
     expect(b.arrivals).toEqual([
-      { at: 995.35, what: "arrived" },
-      { at: 2702.05, what: "waits" },
+      { at: 995.35, item: "arrived" },
+      { at: 2702.05, item: "waits" },
     ]);
   });
 
@@ -190,7 +190,7 @@ describe("a two-way partition", () => {
     alone.at(1001, () => send(one.a, "x"));
     alone.at(1010, () => alone.healBoth(0, 1));
     alone.until(3000);
-    expect(one.b.arrivals).toEqual([{ at: 1236 + 15, what: "x" }]);
+    expect(one.b.arrivals).toEqual([{ at: 1236 + 15, item: "x" }]);
 
     const followed = new Rig({ oneWayMs: 15 });
     const { a, b } = followed.pair();
@@ -219,9 +219,9 @@ describe("a two-way partition", () => {
     // The timer fires at 1001 + 232 → 1236. The buffered item is delivered with the lost one, and the other a
     // round trip later.
     expect(b.arrivals).toEqual([
-      { at: 1251, what: "lost" },
-      { at: 1251, what: "kept" },
-      { at: 1281, what: "lost as well" },
+      { at: 1251, item: "lost" },
+      { at: 1251, item: "kept" },
+      { at: 1281, item: "lost as well" },
     ]);
   });
 
@@ -349,7 +349,7 @@ describe("a process that exits", () => {
       rig.network.exit(1);
     });
     rig.until(2000);
-    expect(a.arrivals).toEqual([{ at: 1015, what: "last item" }]);
+    expect(a.arrivals).toEqual([{ at: 1015, item: "last item" }]);
     expect(a.end).toEqual({ at: 1015, reason: "closed" });
     expect(b.end).toBeUndefined();
     expect(rig.network.connections).toBe(0);
@@ -458,7 +458,7 @@ describe("pings", () => {
     rig.until(20_000);
     // Pings are sent at 300 + 1666.667 n ms, so the first during the partition is at 3633.334 ms.
     const third = retransmissions(3633.334, 204, 3)[2] as number;
-    expect(b.arrivals).toEqual([{ at: third + 2.5 + 1.25, what: "x" }]);
+    expect(b.arrivals).toEqual([{ at: third + 2.5 + 1.25, item: "x" }]);
   });
 
   it("can be in flight when a partition starts", () => {
@@ -469,7 +469,7 @@ describe("pings", () => {
     rig.at(1400, () => send(a, "x"));
     rig.at(1500, () => rig.healBoth(0, 1));
     rig.until(20_000);
-    expect(b.arrivals).toEqual([{ at: 1536 + 30 + 15, what: "x" }]);
+    expect(b.arrivals).toEqual([{ at: 1536 + 30 + 15, item: "x" }]);
   });
 
   it("detect a rebooted host within one period", () => {
