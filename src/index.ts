@@ -3,7 +3,7 @@
  * (parseScenario, compile, simulate, summarise, writeResult), and what policy files import.
  */
 
-export type { CapacityResult, CapacitySearch, Evaluation, Judgement } from "./analysis/capacity/bisection.js";
+export type { CapacityResult, CapacitySearch, Evaluation, Judgement as CapacityVerdict } from "./analysis/capacity/bisection.js";
 export { findCapacity } from "./analysis/capacity/bisection.js";
 export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-pool.js";
 export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capacity.js";
@@ -15,11 +15,7 @@ export { runEtcdExperiment } from "./analysis/experiments/etcd.js";
 export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
 export { mergeShards } from "./analysis/experiments/merge.js";
-export {
-  type ExperimentDetails,
-  type OpenExperimentOptions,
-  openExperiment,
-} from "./analysis/experiments/open.js";
+export { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./analysis/experiments/open.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
 export { importOpenb, type OpenbImportOptions } from "./analysis/import/openb.js";
 export { importSnapshot, type SnapshotImportOptions } from "./analysis/import/snapshot.js";
@@ -30,31 +26,16 @@ export { type AddressUsage, addressUsage } from "./analysis/inspect/addresses.js
 export { explainPendingAt, type InspectedRun, nodeViews } from "./analysis/inspect/run-state.js";
 export { type ValidatedFile, validateFiles } from "./analysis/inspect/validate.js";
 export { type AuditQuery, auditIsolation } from "./analysis/isolation/audit.js";
-export {
-  type ExportedIsolation,
-  exportIsolation,
-  type IsolationExportOptions,
-} from "./analysis/isolation/export.js";
+export { type ExportedIsolation, exportIsolation, type IsolationExportOptions } from "./analysis/isolation/export.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
 export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
-export type {
-  ExperimentOptions,
-  ExperimentResult,
-  FailedScenarioRun,
-  FailedScenarioRun as FailedCell,
-  NamedRun,
-  NamedRun as NamedCell,
-  Progress,
-  ScenarioOutcome,
-  ScenarioOutcome as CellOutcome,
-  StudyHeader,
-} from "./analysis/runner/experiment.js";
+export type { ExperimentOptions, ExperimentResult, FailedScenarioRun, NamedRun, Progress, ScenarioOutcome, StudyHeader as ExperimentHeader } from "./analysis/runner/experiment.js";
 export { runExperiment } from "./analysis/runner/experiment.js";
 export type { Verdict } from "./analysis/runner/objectives.js";
 export { evaluateObjectives } from "./analysis/runner/objectives.js";
 export type { RunProgress } from "./analysis/runner/runner.js";
-export type { RunIndex, RunIndex as Cell, Shard } from "./analysis/runner/runs.js";
+export type { RunIndex, Shard } from "./analysis/runner/runs.js";
 export type { Divergence } from "./analysis/search/divergence.js";
 export { firstDivergence } from "./analysis/search/divergence.js";
 export { searchWorstCase, type WorstCase, type WorstCaseOptions } from "./analysis/search/worst.js";
@@ -69,51 +50,29 @@ export { Explainer } from "./analysis/snapshot/explain.js";
 export type { Headroom } from "./analysis/snapshot/headroom.js";
 export { headroomFor } from "./analysis/snapshot/headroom.js";
 export type { NodeAnswer } from "./analysis/snapshot/node-answer.js";
-export {
-  type ExplainedSnapshot,
-  type ExplainQuery,
-  explainSnapshot,
-} from "./analysis/snapshot/queries/explain-snapshot.js";
-export {
-  fitIntoSnapshot,
-  type ScheduledSnapshot,
-  type ScheduleQuery,
-  scheduleSnapshot,
-} from "./analysis/snapshot/queries/schedule-snapshot.js";
+export { type ExplainedSnapshot, type ExplainQuery, explainSnapshot } from "./analysis/snapshot/queries/explain-snapshot.js";
+export { fitIntoSnapshot, type ScheduledSnapshot, type ScheduleQuery, scheduleSnapshot } from "./analysis/snapshot/queries/schedule-snapshot.js";
 export type { ReadObjects } from "./analysis/snapshot/read.js";
 export { readObjects } from "./analysis/snapshot/read.js";
 export type { Outcome, Placement, ScheduleResult } from "./analysis/snapshot/schedule.js";
 export { schedulePending } from "./analysis/snapshot/schedule.js";
-export type { ScheduledChanges as PlayedOut } from "./analysis/snapshot/schedule-after-changes.js";
-export { scheduleAfterChanges as playOut } from "./analysis/snapshot/schedule-after-changes.js";
+export type { ScheduledChanges } from "./analysis/snapshot/schedule-after-changes.js";
+export { scheduleAfterChanges } from "./analysis/snapshot/schedule-after-changes.js";
 export type { Suggestion } from "./analysis/snapshot/suggestions.js";
 export type { ZoneUtilisation } from "./analysis/snapshot/utilisation.js";
 export { utilisationOf } from "./analysis/snapshot/utilisation.js";
-export type { Aftermath, Doings } from "./analysis/snapshot/what-if.js";
+export type { Aftermath as ChangedCluster, Doings as ClusterChanges } from "./analysis/snapshot/what-if.js";
 export { whatIf } from "./analysis/snapshot/what-if.js";
-export type { Difference, Figures, Observation } from "./analysis/statistics/statistics.js";
+export type { Difference, Figures as SampleStatistics, Observation } from "./analysis/statistics/statistics.js";
 export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
 export { summarise } from "./analysis/statistics/summary.js";
-export type {
-  EventRow,
-  FailureRow,
-  MetricValue,
-  PodRow,
-  Replication,
-  SeriesTable,
-  StageName,
-} from "./base/metrics/replication.js";
+export type { EventRow, FailureRow, MetricValue, PodRow, Replication, SeriesTable, StageName } from "./base/metrics/replication.js";
 export { STAGES } from "./base/metrics/replication.js";
-export type {
-  Model,
-  PolicyModel,
-  RunOptions,
-  StudyModel,
-} from "./cluster/model.js";
+export type { Model, PolicyModel, RunOptions, StudyModel as ScenarioModel } from "./cluster/model.js";
 export { simulate } from "./cluster/simulate.js";
-export type { EtcdStudyModel, EtcdVariant, EtcdVariant as StudyCell } from "./etcd/standalone/model.js";
+export type { EtcdStudyModel, EtcdVariant } from "./etcd/standalone/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
-export { runEtcdVariant, runEtcdVariant as playCell } from "./etcd/standalone/run.js";
+export { runEtcdVariant } from "./etcd/standalone/run.js";
 export type { FileSource } from "./kube/read/files.js";
 export { fileSource } from "./kube/read/files.js";
 export type { Problem, Severity } from "./kube/read/problems.js";
@@ -123,7 +82,7 @@ export * from "./policies/authoring.js";
 export { loadPolicy, PolicyFileError } from "./policies/load.js";
 export { PolicyDefinitionError } from "./policies/policy.js";
 export { defaultProfile } from "./policies/profiles.js";
-export { POLICY_REGISTRY as SHELF, registryWith as shelfWith } from "./policies/registry.js";
+export { POLICY_REGISTRY, registryWith } from "./policies/registry.js";
 export type { CompiledScenario, CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
 export { compile, loadScenario } from "./scenario/compile/compile.js";
 export type { EtcdStudyOverrides, LoadedEtcdStudy } from "./scenario/etcd-study/etcd-study.js";
@@ -133,3 +92,70 @@ export type { Objective } from "./scenario/objectives.js";
 export type { ParsedScenario, ScenarioFile } from "./scenario/scenario.js";
 export { parseScenario } from "./scenario/scenario.js";
 export type { Scenario } from "./scenario/schema/scenario.js";
+
+// Deprecated names of release 0.1.0. They keep working, but the manual documents only the names above.
+
+export type {
+  /** @deprecated Use `CapacityVerdict`. */
+  Judgement,
+} from "./analysis/capacity/bisection.js";
+export type {
+  /** @deprecated Use `FailedScenarioRun`. */
+  FailedScenarioRun as FailedCell,
+} from "./analysis/runner/experiment.js";
+export type {
+  /** @deprecated Use `NamedRun`. */
+  NamedRun as NamedCell,
+} from "./analysis/runner/experiment.js";
+export type {
+  /** @deprecated Use `ScenarioOutcome`. */
+  ScenarioOutcome as CellOutcome,
+} from "./analysis/runner/experiment.js";
+export type {
+  /** @deprecated Use `ExperimentHeader`. */
+  StudyHeader,
+} from "./analysis/runner/experiment.js";
+export type {
+  /** @deprecated Use `RunIndex`. */
+  RunIndex as Cell,
+} from "./analysis/runner/runs.js";
+export type {
+  /** @deprecated Use `ScheduledChanges`. */
+  ScheduledChanges as PlayedOut,
+} from "./analysis/snapshot/schedule-after-changes.js";
+export {
+  /** @deprecated Use `scheduleAfterChanges`. */
+  scheduleAfterChanges as playOut,
+} from "./analysis/snapshot/schedule-after-changes.js";
+export type {
+  /** @deprecated Use `ChangedCluster`. */
+  Aftermath,
+} from "./analysis/snapshot/what-if.js";
+export type {
+  /** @deprecated Use `ClusterChanges`. */
+  Doings,
+} from "./analysis/snapshot/what-if.js";
+export type {
+  /** @deprecated Use `SampleStatistics`. */
+  Figures,
+} from "./analysis/statistics/statistics.js";
+export type {
+  /** @deprecated Use `ScenarioModel`. */
+  StudyModel,
+} from "./cluster/model.js";
+export type {
+  /** @deprecated Use `EtcdVariant`. */
+  EtcdVariant as StudyCell,
+} from "./etcd/standalone/model.js";
+export {
+  /** @deprecated Use `runEtcdVariant`. */
+  runEtcdVariant as playCell,
+} from "./etcd/standalone/run.js";
+export {
+  /** @deprecated Use `POLICY_REGISTRY`. */
+  POLICY_REGISTRY as SHELF,
+} from "./policies/registry.js";
+export {
+  /** @deprecated Use `registryWith`. */
+  registryWith as shelfWith,
+} from "./policies/registry.js";

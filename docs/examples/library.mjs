@@ -6,10 +6,10 @@ import {
   evaluateObjectives,
   fileSource,
   formatProblem,
-  freeShareAfter,
+  freeFractionAfter,
   parseScenario,
   runExperiment,
-  shelfWith,
+  registryWith,
   simulate,
 } from "seatrial";
 
@@ -46,7 +46,7 @@ console.log(`first transition: ${run.events[0]?.kind} of ${run.events[0]?.subjec
 const fullest = definePolicy({
   name: "Fullest",
   dependsOn: "node",
-  score: (view, pod, node) => 100 - Math.floor(100 * freeShareAfter(view, pod, node)),
+  score: (view, pod, node) => 100 - Math.floor(100 * freeFractionAfter(view, pod, node)),
 });
 const [base] = study.policies[0].profiles;
 const profile = {
@@ -57,7 +57,7 @@ const profile = {
   ],
 };
 const policy = { name: fullest.name, profiles: [profile] };
-const other = simulate(study.model, policy, 0, {}, shelfWith([fullest]));
+const other = simulate(study.model, policy, 0, {}, registryWith([fullest]));
 console.log(`${fullest.name}: digest ${other.digest}`);
 
 // 5. A whole study over worker threads: every policy × replication, with 95 % intervals and verdicts.

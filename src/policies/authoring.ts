@@ -16,4 +16,13 @@ export type {
 export { CPU, EPHEMERAL_STORAGE, MAX_NODE_SCORE, MEMORY } from "./framework/types.js";
 export type { PolicyDefinition, PolicyRules } from "./policy.js";
 export { definePolicy } from "./policy.js";
-export { demandTimesFree, freeShareAfter, freeShareOf } from "./view-helpers.js";
+export { demandTimesFree, freeFractionAfter, freeFractionOf } from "./view-helpers.js";
+
+// Deprecated names of release 0.1.0.
+
+export {
+  /** @deprecated Use `freeFractionAfter`. */
+  freeFractionAfter as freeShareAfter,
+  /** @deprecated Use `freeFractionOf`. */
+  freeFractionOf as freeShareOf,
+} from "./view-helpers.js";

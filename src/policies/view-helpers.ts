@@ -8,7 +8,7 @@ import type { PodInfo, SchedulerView } from "./framework/types.js";
  * Returns the fraction of one resource that would be free after placing the pod, from 0 to 1. It is 0 if the
  * node does not have the resource.
  */
-export function freeShareOf(view: SchedulerView, pod: PodInfo, node: number, resource: number): number {
+export function freeFractionOf(view: SchedulerView, pod: PodInfo, node: number, resource: number): number {
   const allocatable = view.allocatable(node, resource);
   if (allocatable === 0) return 0;
   const free = allocatable - view.requested(node, resource) - pod.shape.requestOf(resource);
@@ -19,13 +19,13 @@ export function freeShareOf(view: SchedulerView, pod: PodInfo, node: number, res
  * Returns the mean fraction that would be free after placing the pod, over the resources that the node has,
  * from 0 to 1.
  */
-export function freeShareAfter(view: SchedulerView, pod: PodInfo, node: number): number {
+export function freeFractionAfter(view: SchedulerView, pod: PodInfo, node: number): number {
   let sum = 0;
   let resources = 0;
   const { count } = view.resources;
   for (let resource = 0; resource < count; resource++) {
     if (view.allocatable(node, resource) === 0) continue;
-    sum += freeShareOf(view, pod, node, resource);
+    sum += freeFractionOf(view, pod, node, resource);
     resources++;
   }
   return resources === 0 ? 0 : sum / resources;

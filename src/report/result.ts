@@ -2,6 +2,7 @@
  * What the answer and the report are made from: a result's tables as plain data. Whoever has run or read a study fills
  * this in; everything after it is pure.
  */
+import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Replication } from "../base/metrics/replication.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
@@ -48,6 +49,8 @@ export interface StudyResult {
   readonly name: string;
   /** What the author asked; empty: nothing. */
   readonly question: string;
+  /** The scenario's own words for centres and sites. */
+  readonly terms?: TopologyTerms | undefined;
   readonly seed: string;
   /** The first is what the others are compared with. */
   readonly policies: readonly string[];

@@ -1,6 +1,6 @@
 /** The research policies on a few nodes, with expected values calculated from the rules. */
 import { describe, expect, it } from "vitest";
-import { freeShareAfter } from "../../src/policies/view-helpers.js";
+import { freeFractionAfter } from "../../src/policies/view-helpers.js";
 import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
 
 const gpuNode = (cpu: string, gpu: string): NodeFixture => ({
@@ -40,7 +40,7 @@ describe("the free fraction after placing a pod", () => {
     const pod = small.pod(requesting("2", "1"));
     // First node: cpu (8-2-2)/8 = 1/2 and gpu (4-1-1)/4 = 1/2. Second node: only cpu, 6/8. Third node: no
     // resources.
-    expect([0, 1, 2].map((node) => freeShareAfter(small.cache, pod, node))).toEqual([0.5, 0.75, 0]);
+    expect([0, 1, 2].map((node) => freeFractionAfter(small.cache, pod, node))).toEqual([0.5, 0.75, 0]);
   });
 });
 

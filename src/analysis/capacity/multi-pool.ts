@@ -60,7 +60,7 @@ export async function planMultiPool(
   const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
   const estate = new PlanEstate(base.study.model, {
     profiles: policy.profiles,
-    shelf: registryWith(own),
+    registry: registryWith(own),
     seed: base.study.model.seed,
     survive,
     mayWait: written?.mayWait ?? [],

@@ -55,7 +55,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate({ scenario, question, objectives, inputs, warnings, repeat }, outcomes) {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) => repeatCommand(repeat, run));
     const verdicts = evaluateObjectives(objectives, result.study.policies, result.summary);
-    const report = studyResultOf(result, verdicts, question);
+    const report = studyResultOf(result, verdicts, question, scenario.model.terms);
     const { model, eventsOf } = scenario;
     const ofRuns = result.replications.flatMap((run) => run.warnings);
     return {

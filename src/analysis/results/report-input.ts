@@ -1,4 +1,5 @@
 /** A finished experiment as the report takes it. */
+import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { NodePlace } from "../../report/node-place.js";
 import type { StudyResult } from "../../report/result.js";
 import type { Topology } from "../../topology/topology.js";
@@ -13,13 +14,14 @@ export function studyResultOf(
   result: ResultFigures,
   verdicts: readonly Verdict[],
   question: string,
+  terms?: TopologyTerms,
 ): StudyResult {
   const { study, replications, summary } = result;
   const comparison = result.comparison.map(({ difference, ...row }) => ({
     ...row,
     difference: { ...difference, significant: difference.constant || difference.significant },
   }));
-  return { ...study, question, runs: replications, summary, comparison, objectives: verdicts };
+  return { ...study, question, terms, runs: replications, summary, comparison, objectives: verdicts };
 }
 
 /** Each node with the names of where it stands. */

@@ -31,7 +31,9 @@ export interface ClusterOptions {
   readonly profiles: readonly ProfileSpec[];
   /** Root of the draws (ties, where preemption begins). */
   readonly seed?: string;
-  /** Plugins that the profiles name; by default those of the shelf. */
+  /** Plugins that the profiles name; by default the built-in ones. */
+  readonly registry?: ReadonlyMap<string, PluginFactory>;
+  /** @deprecated Use `registry`. */
   readonly shelf?: ReadonlyMap<string, PluginFactory>;
   /** true: claims are looked at even where there is no volume object. */
   readonly volumes?: boolean;
@@ -104,7 +106,7 @@ export class PlacementCluster {
     if (volumes !== undefined) this.cache.setVolumes(volumes);
     for (const { metadata } of namespaces) this.cache.setNamespaceLabels(metadata.name, metadata.labels);
     const streams = new RandomStreams(options.seed ?? "placement");
-    const shelf = options.shelf ?? registryWith();
+    const shelf = options.registry ?? options.shelf ?? registryWith();
     this.#frameworks = new Map(
       options.profiles.map((profile) => [
         profile.schedulerName,

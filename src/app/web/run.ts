@@ -51,7 +51,7 @@ export async function runFolder(
   const { policies } = result.study;
   const verdicts = evaluateObjectives(loaded.objectives, policies, result.summary);
   const question = questionOf(text);
-  const told = studyResultOf(result, verdicts, question);
+  const told = studyResultOf(result, verdicts, question, model.terms);
   const places = nodePlaces(model.topology);
   const firsts = result.replications.filter(({ replication }) => replication === 0);
   const [pictured] = firsts;

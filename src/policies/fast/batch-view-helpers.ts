@@ -5,7 +5,7 @@
 import type { SchedulerCache } from "../framework/cache.js";
 import type { PodInfo } from "../framework/types.js";
 
-/** Computes `freeShareAfter` for each node. */
+/** Computes `freeFractionAfter` for each node. */
 export function freeFractionsAfter(
   cache: SchedulerCache,
   pod: PodInfo,

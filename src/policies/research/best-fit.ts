@@ -1,5 +1,5 @@
 import { freeFractionsAfter } from "../fast/batch-view-helpers.js";
-import { freeShareAfter } from "../view-helpers.js";
+import { freeFractionAfter } from "../view-helpers.js";
 import { defineResearchPolicy } from "./define.js";
 
 /**
@@ -10,7 +10,7 @@ export const bestFit = defineResearchPolicy({
   name: "BestFit",
   description: "Prefers the node that would have the least free capacity left, averaged over its resources.",
   dependsOn: "node",
-  score: (view, pod, node) => 100 - Math.floor(100 * freeShareAfter(view, pod, node)),
+  score: (view, pod, node) => 100 - Math.floor(100 * freeFractionAfter(view, pod, node)),
   scoreAll(cache, pod, nodes, scores) {
     freeFractionsAfter(cache, pod, nodes, scores);
     for (let i = 0; i < nodes.length; i++) scores[i] = 100 - Math.floor(100 * (scores[i] as number));

@@ -1,5 +1,5 @@
 import { podNumber } from "../framework/pod-number.js";
-import { freeShareAfter } from "../view-helpers.js";
+import { freeFractionAfter } from "../view-helpers.js";
 import { defineResearchPolicy } from "./define.js";
 
 /**
@@ -21,7 +21,7 @@ export const powerOfTwo = defineResearchPolicy({
         // The second node is chosen among the others, so that the two are never the same.
         const step = 1 + Math.floor(stream.uniform(number, 1) * (nodes.length - 1));
         const [a = -1, b = -1] = [nodes[first], nodes[(first + step) % nodes.length]];
-        chosen = freeShareAfter(view, pod, b) > freeShareAfter(view, pod, a) ? b : a;
+        chosen = freeFractionAfter(view, pod, b) > freeFractionAfter(view, pod, a) ? b : a;
       },
       score: (_view, _pod, node) => (node === chosen ? 100 : 0),
     };

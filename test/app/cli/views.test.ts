@@ -54,7 +54,7 @@ describe("seatrial views", () => {
     const { code, stderr } = await shop.inProcess("views", "scenario.yaml", "dc-w-9");
     expect([code, stderr]).toEqual([
       2,
-      expect.stringMatching(/expected a node of the scenario, got "dc-w-9"; did you mean dc-w-\d/),
+      expect.stringMatching(/expected a node of the scenario, got "dc-w-9"; did you mean "dc-w-\d"/),
     ]);
   });
 });

@@ -1,0 +1,63 @@
+/** Every name that release 0.1.0 exported is still exported. Never remove a name from these lists. */
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import * as library from "../../src/index.js";
+import * as authoring from "../../src/policies/authoring.js";
+
+const words = (text: string): string[] => text.trim().split(/\s+/);
+
+const VALUES = words(`
+  CPU EPHEMERAL_STORAGE Explainer MAX_NODE_SCORE MEMORY PlacementCluster PolicyDefinitionError
+  PolicyFileError Problems SHELF STAGES applyChanges bindingConstraints compile defaultProfile
+  definePolicy demandTimesFree etcdStudyJsonSchema evaluateObjectives fileSource findCapacity
+  firstDivergence formatProblem freeShareAfter freeShareOf headroomFor loadEtcdStudy loadPolicy
+  loadScenario parseScenario playCell playOut podNumber readObjects runEtcdExperiment runExperiment
+  scenarioJsonSchema schedulePending shelfWith simulate studyJsonSchema summarise utilisationOf whatIf
+  writeEtcdResult writeResult
+`);
+
+const TYPES = words(`
+  Aftermath BindingConstraint CapacityResult CapacitySearch Cell CellOutcome Change ClusterOptions
+  ComparisonRow CompileOverrides CompiledScenario DependsOn Difference Divergence Doings
+  EtcdExperimentOptions EtcdExperimentResult EtcdReplication EtcdStudyModel EtcdStudyOverrides
+  Evaluation EventRow ExperimentOptions ExperimentResult ExplainOptions Explanation FailedCell
+  FailureRow Figures FileSource Headroom Judgement LoadedEtcdStudy MetricValue Model NamedCell
+  NodeAnswer NodeInfo Normalizer Objective Observation Outcome ParsedScenario PlacedPod Placement
+  PlanRange PlayedOut PluginContext PluginFactory PodInfo PodRow PodShape PolicyDefinition PolicyModel
+  PolicyRules Preemption Problem Progress ReadObjects Replication RunOptions Scenario ScenarioFile
+  ScheduleResult SchedulerView SeriesTable Severity StageName StudyCell StudyHeader StudyModel
+  Suggestion Summary SummaryRow Verdict WriteOptions ZoneUtilisation
+`);
+
+/** The names that the package's type declarations export, its own and those for policy files. */
+function declaredNames(): string[] {
+  const entry = new URL("../../dist/index.d.ts", import.meta.url);
+  const text = readFileSync(entry, "utf8");
+  const reexported = [...text.matchAll(/export \* from "(.+)\.js"/g)].map(([, path]) =>
+    readFileSync(new URL(`${path}.d.ts`, entry), "utf8"),
+  );
+  const code = [text, ...reexported].join("\n").replace(/\/\*.*?\*\//gs, "");
+  return [...code.matchAll(/(\w+)\s*[,}]/g)].map(([, name]) => name ?? "");
+}
+
+describe("the released names of the library", () => {
+  it("are all exported as values or types", () => {
+    expect(VALUES.filter((name) => !(name in library))).toEqual([]);
+    const declared = declaredNames();
+    expect([...VALUES, ...TYPES].filter((name) => !declared.includes(name))).toEqual([]);
+  });
+
+  it("are aliases of the standard names", () => {
+    expect(library.SHELF).toBe(library.POLICY_REGISTRY);
+    expect(library.shelfWith).toBe(library.registryWith);
+    expect(library.playOut).toBe(library.scheduleAfterChanges);
+    expect(library.playCell).toBe(library.runEtcdVariant);
+    expect(authoring.freeShareOf).toBe(authoring.freeFractionOf);
+    expect(authoring.freeShareAfter).toBe(authoring.freeFractionAfter);
+  });
+
+  it.each(["shelf", "registry"])("include the option %s of a PlacementCluster", (option) => {
+    const options = { profiles: [library.defaultProfile()], [option]: new Map() };
+    expect(() => library.PlacementCluster.of([], options)).toThrow();
+  });
+});
