@@ -3,7 +3,12 @@
  * (parseScenario, compile, simulate, summarise, writeResult), and what policy files import.
  */
 
-export type { CapacityResult, CapacitySearch, Evaluation, Judgement as CapacityVerdict } from "./analysis/capacity/bisection.js";
+export type {
+  CapacityResult,
+  CapacitySearch,
+  Evaluation,
+  Judgement as CapacityVerdict,
+} from "./analysis/capacity/bisection.js";
 export { findCapacity } from "./analysis/capacity/bisection.js";
 export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-pool.js";
 export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capacity.js";
@@ -15,7 +20,11 @@ export { runEtcdExperiment } from "./analysis/experiments/etcd.js";
 export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
 export { mergeShards } from "./analysis/experiments/merge.js";
-export { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./analysis/experiments/open.js";
+export {
+  type ExperimentDetails,
+  type OpenExperimentOptions,
+  openExperiment,
+} from "./analysis/experiments/open.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
 export { importOpenb, type OpenbImportOptions } from "./analysis/import/openb.js";
 export { importSnapshot, type SnapshotImportOptions } from "./analysis/import/snapshot.js";
@@ -26,11 +35,23 @@ export { type AddressUsage, addressUsage } from "./analysis/inspect/addresses.js
 export { explainPendingAt, type InspectedRun, nodeViews } from "./analysis/inspect/run-state.js";
 export { type ValidatedFile, validateFiles } from "./analysis/inspect/validate.js";
 export { type AuditQuery, auditIsolation } from "./analysis/isolation/audit.js";
-export { type ExportedIsolation, exportIsolation, type IsolationExportOptions } from "./analysis/isolation/export.js";
+export {
+  type ExportedIsolation,
+  exportIsolation,
+  type IsolationExportOptions,
+} from "./analysis/isolation/export.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
 export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
-export type { ExperimentOptions, ExperimentResult, FailedScenarioRun, NamedRun, Progress, ScenarioOutcome, StudyHeader as ExperimentHeader } from "./analysis/runner/experiment.js";
+export type {
+  ExperimentOptions,
+  ExperimentResult,
+  FailedScenarioRun,
+  NamedRun,
+  Progress,
+  ScenarioOutcome,
+  StudyHeader as ExperimentHeader,
+} from "./analysis/runner/experiment.js";
 export { runExperiment } from "./analysis/runner/experiment.js";
 export type { Verdict } from "./analysis/runner/objectives.js";
 export { evaluateObjectives } from "./analysis/runner/objectives.js";
@@ -50,8 +71,17 @@ export { Explainer } from "./analysis/snapshot/explain.js";
 export type { Headroom } from "./analysis/snapshot/headroom.js";
 export { headroomFor } from "./analysis/snapshot/headroom.js";
 export type { NodeAnswer } from "./analysis/snapshot/node-answer.js";
-export { type ExplainedSnapshot, type ExplainQuery, explainSnapshot } from "./analysis/snapshot/queries/explain-snapshot.js";
-export { fitIntoSnapshot, type ScheduledSnapshot, type ScheduleQuery, scheduleSnapshot } from "./analysis/snapshot/queries/schedule-snapshot.js";
+export {
+  type ExplainedSnapshot,
+  type ExplainQuery,
+  explainSnapshot,
+} from "./analysis/snapshot/queries/explain-snapshot.js";
+export {
+  fitIntoSnapshot,
+  type ScheduledSnapshot,
+  type ScheduleQuery,
+  scheduleSnapshot,
+} from "./analysis/snapshot/queries/schedule-snapshot.js";
 export type { ReadObjects } from "./analysis/snapshot/read.js";
 export { readObjects } from "./analysis/snapshot/read.js";
 export type { Outcome, Placement, ScheduleResult } from "./analysis/snapshot/schedule.js";
@@ -63,10 +93,22 @@ export type { ZoneUtilisation } from "./analysis/snapshot/utilisation.js";
 export { utilisationOf } from "./analysis/snapshot/utilisation.js";
 export type { Aftermath as ChangedCluster, Doings as ClusterChanges } from "./analysis/snapshot/what-if.js";
 export { whatIf } from "./analysis/snapshot/what-if.js";
-export type { Difference, Figures as SampleStatistics, Observation } from "./analysis/statistics/statistics.js";
+export type {
+  Difference,
+  Figures as SampleStatistics,
+  Observation,
+} from "./analysis/statistics/statistics.js";
 export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
 export { summarise } from "./analysis/statistics/summary.js";
-export type { EventRow, FailureRow, MetricValue, PodRow, Replication, SeriesTable, StageName } from "./base/metrics/replication.js";
+export type {
+  EventRow,
+  FailureRow,
+  MetricValue,
+  PodRow,
+  Replication,
+  SeriesTable,
+  StageName,
+} from "./base/metrics/replication.js";
 export { STAGES } from "./base/metrics/replication.js";
 export type { Model, PolicyModel, RunOptions, StudyModel as ScenarioModel } from "./cluster/model.js";
 export { simulate } from "./cluster/simulate.js";
@@ -102,16 +144,10 @@ export type {
 export type {
   /** @deprecated Use `FailedScenarioRun`. */
   FailedScenarioRun as FailedCell,
-} from "./analysis/runner/experiment.js";
-export type {
   /** @deprecated Use `NamedRun`. */
   NamedRun as NamedCell,
-} from "./analysis/runner/experiment.js";
-export type {
   /** @deprecated Use `ScenarioOutcome`. */
   ScenarioOutcome as CellOutcome,
-} from "./analysis/runner/experiment.js";
-export type {
   /** @deprecated Use `ExperimentHeader`. */
   StudyHeader,
 } from "./analysis/runner/experiment.js";
@@ -130,8 +166,6 @@ export {
 export type {
   /** @deprecated Use `ChangedCluster`. */
   Aftermath,
-} from "./analysis/snapshot/what-if.js";
-export type {
   /** @deprecated Use `ClusterChanges`. */
   Doings,
 } from "./analysis/snapshot/what-if.js";
@@ -154,8 +188,6 @@ export {
 export {
   /** @deprecated Use `POLICY_REGISTRY`. */
   POLICY_REGISTRY as SHELF,
-} from "./policies/registry.js";
-export {
   /** @deprecated Use `registryWith`. */
   registryWith as shelfWith,
 } from "./policies/registry.js";

@@ -2,8 +2,9 @@
  * What the answer and the report are made from: a result's tables as plain data. Whoever has run or read a study fills
  * this in; everything after it is pure.
  */
-import type { TopologyTerms } from "../base/topology-terms.js";
+
 import type { Replication } from "../base/metrics/replication.js";
+import type { TopologyTerms } from "../base/topology-terms.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export interface SummaryFigures {

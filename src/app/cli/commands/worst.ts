@@ -1,10 +1,10 @@
 /** `seatrial worst`: the shortest schedule of failures that breaks an objective of a scenario. */
 import type { Command } from "commander";
-import { searchWorstCase } from "../../analysis/search/worst.js";
-import { EXIT } from "./exit.js";
-import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "./options.js";
-import type { Run } from "./program.js";
-import type { Terminal } from "./terminal.js";
+import { searchWorstCase } from "../../../analysis/search/worst.js";
+import { EXIT } from "../exit.js";
+import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
 
 interface Options extends StudyOptions {
   readonly tries: number;

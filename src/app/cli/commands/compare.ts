@@ -1,9 +1,9 @@
 /** `seatrial compare`: several policies on the same arrivals and failures, or several layouts under each failure. */
 import type { Command } from "commander";
-import { withEarlyWorkers } from "../../analysis/runner/pool.js";
-import { addRunOptions, collect, poolOf, type RunOptions, wholeNumber } from "./options.js";
-import type { Run } from "./program.js";
-import type { Terminal } from "./terminal.js";
+import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
+import { addRunOptions, collect, poolOf, type RunOptions, wholeNumber } from "../options.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
@@ -56,14 +56,14 @@ export function addCompareCommand(program: Command, run: Run): void {
 /** The modules that read the files are imported late, while the first worker is loading the simulator. */
 async function compare(files: string[], options: Options, terminal: Terminal): Promise<number> {
   if (options.firstDifference !== undefined) {
-    const { showDivergence } = await import("./first-difference.js");
+    const { showDivergence } = await import("../first-difference.js");
     return showDivergence(files, options, options.firstDifference, terminal);
   }
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {
     expectRuns(1);
     const [{ openComparison }, { runAndShow }] = await Promise.all([
-      import("../../analysis/experiments/open.js"),
-      import("./experiment.js"),
+      import("../../../analysis/experiments/open.js"),
+      import("../experiment.js"),
     ]);
     return runAndShow(await openComparison(files, { ...options, expectRuns }), options, terminal);
   });

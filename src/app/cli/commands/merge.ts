@@ -1,9 +1,9 @@
 /** `seatrial merge`: combines the shards of an experiment. */
 import type { Command } from "commander";
-import { mergeShards } from "../../analysis/experiments/merge.js";
-import { show } from "./experiment.js";
-import type { OutputOptions } from "./options.js";
-import type { Run } from "./program.js";
+import { mergeShards } from "../../../analysis/experiments/merge.js";
+import { show } from "../experiment.js";
+import type { OutputOptions } from "../options.js";
+import type { Run } from "../program.js";
 
 const EXAMPLES = `
 Examples:

@@ -1,9 +1,9 @@
 /** `seatrial run`: a scenario under one policy, or every variant of a study. */
 import type { Command } from "commander";
-import { withEarlyWorkers } from "../../analysis/runner/pool.js";
-import { addRunOptions, poolOf, type RunOptions, wholeNumber } from "./options.js";
-import type { Run } from "./program.js";
-import type { Terminal } from "./terminal.js";
+import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
+import { addRunOptions, poolOf, type RunOptions, wholeNumber } from "../options.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
@@ -45,8 +45,8 @@ function start(file: string, { policy, ...others }: Options, terminal: Terminal)
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {
     expectRuns(1);
     const [{ openFile }, { runAndShow }] = await Promise.all([
-      import("../../analysis/experiments/open.js"),
-      import("./experiment.js"),
+      import("../../../analysis/experiments/open.js"),
+      import("../experiment.js"),
     ]);
     const experiment = await openFile(file, { ...options, defaultPolicies: "first", expectRuns });
     return runAndShow(experiment, options, terminal);

@@ -1,16 +1,16 @@
 /** `seatrial etcd`: every variant of an EtcdStudy, side by side. */
 import { type Command, Option } from "commander";
-import { openEtcdExperiment } from "../../analysis/experiments/etcd.js";
-import type { EtcdStudyOptions } from "../../analysis/input/open-etcd-study.js";
-import { runAndShow } from "./experiment.js";
+import { openEtcdExperiment } from "../../../analysis/experiments/etcd.js";
+import type { EtcdStudyOptions } from "../../../analysis/input/open-etcd-study.js";
+import { runAndShow } from "../experiment.js";
 import {
   addExecutionOptions,
   addWorkerOptions,
   type ExecutionOptions,
   positiveDuration,
   wholeNumber,
-} from "./options.js";
-import type { Run } from "./program.js";
+} from "../options.js";
+import type { Run } from "../program.js";
 
 const EXAMPLES = `
 Examples:
