@@ -10,17 +10,17 @@ const CLASSES =
   "kind: PriorityClass\nmetadata: {name: patient}\nvalue: 500\npreemptionPolicy: Never\n---\n";
 const GLOBAL = "kind: PriorityClass\nmetadata: {name: normal}\nvalue: 7\nglobalDefault: true\n---\n";
 
-function admit(text: string): { objects: KubernetesObject[]; told: string[] } {
+function admit(text: string): { objects: KubernetesObject[]; messages: string[] } {
   const problems = new Problems();
   const objects = admitObjects(objectsOf(text), { ...DEFAULT_ADMISSION, file: "scenario.yaml" }, problems);
-  return { objects, told: problems.list().map(formatProblem) };
+  return { objects, messages: problems.list().map(formatProblem) };
 }
 
 function podSpec(fields: string, classes = CLASSES): PodSpec {
-  const { objects, told } = admit(
+  const { objects, messages } = admit(
     `${classes}kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], ${fields}}\n`,
   );
-  expect(told).toEqual([]);
+  expect(messages).toEqual([]);
   const pod = objects.find((object) => object.kind === "Pod");
   if (pod?.kind !== "Pod") throw new Error("no pod");
   return pod.spec;
@@ -41,11 +41,11 @@ describe("Priority admission", () => {
   });
 
   it("keeps a priority without a class, and warns that the API server would reject it", () => {
-    const { objects, told } = admit(
+    const { objects, messages } = admit(
       "kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], priority: 42}\n",
     );
     expect(objects).toMatchObject([{ spec: { priority: 42 } }]);
-    expect(told).toEqual([
+    expect(messages).toEqual([
       "scenario.yaml: warning: Pod default/p: spec.priority: expected a priorityClassName instead: the API server refuses a priority of one's own, got 42",
     ]);
   });
@@ -53,10 +53,10 @@ describe("Priority admission", () => {
   it("reports a missing class, and a priority that contradicts its class", () => {
     const pod = (fields: string): string =>
       `${CLASSES}kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], ${fields}}\n`;
-    expect(admit(pod("priorityClassName: hihg")).told).toEqual([
+    expect(admit(pod("priorityClassName: hihg")).messages).toEqual([
       'scenario.yaml: Pod default/p: spec.priorityClassName: expected the name of a PriorityClass, got "hihg"; did you mean "high"?',
     ]);
-    expect(admit(pod("priorityClassName: high, priority: 5")).told).toEqual([
+    expect(admit(pod("priorityClassName: high, priority: 5")).messages).toEqual([
       "scenario.yaml: Pod default/p: spec.priority: expected no priority, or 1000 as its class high says, got 5",
     ]);
   });
@@ -102,7 +102,12 @@ describe("PodTolerationRestriction", () => {
   it.each([
     ["a Burstable pod", "{name: c, resources: {requests: {cpu: 1m}}}", "", 1],
     ["a BestEffort pod", "{name: c}", "", 0],
-    ["one that has its own", "{name: c, resources: {requests: {cpu: 1m}}}", `{key: ${MEMORY_PRESSURE}}`, 1],
+    [
+      "a pod with its own toleration",
+      "{name: c, resources: {requests: {cpu: 1m}}}",
+      `{key: ${MEMORY_PRESSURE}}`,
+      1,
+    ],
   ])("decides whether %s tolerates memory pressure", (_, container, own, count) => {
     const text = `kind: Pod\nmetadata: {name: p}\nspec: {containers: [${container}], tolerations: [${own.replace("}", ", operator: Exists}")}]}\n`;
     const tolerations = (podTolerationRestriction: boolean): readonly unknown[] => {

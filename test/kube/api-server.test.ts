@@ -123,7 +123,7 @@ describe("A namespace with LimitRanges and ResourceQuotas", () => {
       const [ranges, quotas] = [new LimitRanges(objects), new Quotas(objects)];
       return pods.flatMap((testCase) => {
         const [pod] = read(testCase);
-        if (pod?.kind !== "Pod") throw new Error(`${testCase.line} is no pod`);
+        if (pod?.kind !== "Pod") throw new Error(`${testCase.line} is not a pod`);
         const spec = ranges.admit(pod.spec, "default");
         const refused = ranges.refusals(spec, "default");
         const reason = refused.length === 0 ? quotas.create(spec, "default", 1).reason : refused.join(", ");

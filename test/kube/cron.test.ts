@@ -6,7 +6,7 @@ const minuteOf = (text: string) => Date.parse(text) / 60_000;
 /** Returns the scheduled times between two dates, as strings. */
 function due(schedule: string, from: string, to: string): string[] {
   const parsed = parseCron(schedule);
-  if (parsed === undefined) throw new Error(`${schedule} is a schedule`);
+  if (parsed === undefined) throw new Error(`${schedule} is not a valid schedule`);
   return cronMinutes(parsed, minuteOf(from), minuteOf(to)).map((minute) =>
     new Date(minute * 60_000).toISOString().slice(0, 16),
   );
@@ -74,7 +74,7 @@ describe("a CronJob schedule", () => {
 
   it("follows the calendar over a century", () => {
     const daily = parseCron("0 0 1 * *");
-    if (daily === undefined) throw new Error("it is a schedule");
+    if (daily === undefined) throw new Error("the schedule is not valid");
     const months = cronMinutes(daily, minuteOf("1999-01-01T00:00Z"), minuteOf("2101-01-01T00:00Z"));
     expect(months).toHaveLength(102 * 12);
     for (const minute of months) expect(new Date(minute * 60_000).getUTCDate()).toBe(1);

@@ -271,7 +271,7 @@ describe("Reading a workload", () => {
     expect(
       messagesFor(`kind: DaemonSet\n${OWNER}  updateStrategy: {rollingUpdate: {maxSurge: 1}}\n`),
     ).toEqual([
-      "f.yaml:8:46: warning: spec.updateStrategy.rollingUpdate.maxSurge: expected maxUnavailable: 0 beside it, without which the API server refuses this; taken as 0, got 1",
+      "f.yaml:8:46: warning: spec.updateStrategy.rollingUpdate.maxSurge: the API server accepts maxSurge only with maxUnavailable: 0, which is assumed here, got 1",
     ]);
   });
 

@@ -76,7 +76,7 @@ function chooser(seed: number): (count: number) => number {
 function stream(
   written: string,
   { seed = 1, wholeLengthMax = 40, reread = false } = {},
-): { documents: YamlDocument[]; told: string[]; problems: Problems } {
+): { documents: YamlDocument[]; messages: string[]; problems: Problems } {
   const bytes = new TextEncoder().encode(written);
   const problems = new Problems();
   const again = (offset: number, length: number): string =>
@@ -87,7 +87,7 @@ function stream(
       ...(reread ? { reread: again } : {}),
     }),
   ];
-  return { documents, told: problems.list().map(formatProblem), problems };
+  return { documents, messages: problems.list().map(formatProblem), problems };
 }
 
 describe("Chunked JSON", () => {
@@ -126,8 +126,8 @@ describe("Chunked JSON", () => {
           const { kind: _, items: __, ...rest } = more;
           const list = isKindFirst ? { kind: "List", ...rest, items } : { ...rest, items, kind: "List" };
           const written = render(list, chooser(seed));
-          const { documents, told } = stream(written, { seed, wholeLengthMax });
-          expect(told).toEqual([]);
+          const { documents, messages } = stream(written, { seed, wholeLengthMax });
+          expect(messages).toEqual([]);
           const frame = documents.at(-1)?.data as Record<string, unknown>;
           const expected = JSON.parse(JSON.stringify(list)) as Record<string, unknown>;
           const apart = new TextEncoder().encode(written.trim()).length > wholeLengthMax;
@@ -157,8 +157,8 @@ describe("Chunked JSON", () => {
     const objects = [{ kind: "a" }, { kind: "List", items: [{ kind: "b" }, { kind: "c".repeat(50) }] }];
     const lines = objects.map((each) => JSON.stringify(each));
     for (const between of ["", "\n", "\n---\n", "\r\n\r\n"]) {
-      const { documents, told } = stream(lines.join(between));
-      expect(told).toEqual([]);
+      const { documents, messages } = stream(lines.join(between));
+      expect(messages).toEqual([]);
       expect(documents.map(({ data }) => (data as { kind: string }).kind)).toEqual([
         "a",
         "b",
@@ -207,7 +207,7 @@ describe("Errors in streamed JSON", () => {
     null,
     2,
   );
-  const told = (written: string, reread: boolean, indent?: number): string[] => {
+  const messages = (written: string, reread: boolean, indent?: number): string[] => {
     const bytes = new TextEncoder().encode(
       indent === undefined ? written : JSON.stringify(JSON.parse(written)),
     );
@@ -227,25 +227,25 @@ describe("Errors in streamed JSON", () => {
     const whole = new Problems();
     const from: FileSource = { readFile: () => lists, list: () => undefined };
     readManifests(readDocuments("f.json", from, whole), whole);
-    expect(told(lists, true)).toEqual(whole.list().map(formatProblem));
-    expect(told(lists, true)).toHaveLength(3);
-    expect(told(lists, true).join("\n")).toContain(
+    expect(messages(lists, true)).toEqual(whole.list().map(formatProblem));
+    expect(messages(lists, true)).toHaveLength(3);
+    expect(messages(lists, true).join("\n")).toContain(
       `f.json:${lineOf('"two"')}:22: items[1].items[1].status.allocatable.cpu: expected`,
     );
   });
 
   it("point to the object's first line if its text cannot be read again", () => {
-    const duplicate = told(lists, false).find((each) => each.includes("once")) ?? "";
-    expect(duplicate).toContain(`says something else at f.json:${lineOf("{", '"kind": "List",')}`);
+    const duplicate = messages(lists, false).find((each) => each.includes("once")) ?? "";
+    expect(duplicate).toContain(`has a different definition at f.json:${lineOf("{", '"kind": "List",')}`);
     expect(duplicate).toMatch(
       /^f\.json:\d+:\d+: items\[1\]\.items\[2\]\.metadata\.name: expected each object/,
     );
   });
 
   it("count columns in characters, not bytes, in a single-line file", () => {
-    const [, two = ""] = told(lists, true, 0);
+    const [, two = ""] = messages(lists, true, 0);
     const line = JSON.stringify(JSON.parse(lists));
-    const columns = told(lists, true, 0).map((each) => Number(each.split(":")[2]));
+    const columns = messages(lists, true, 0).map((each) => Number(each.split(":")[2]));
     expect(two).toContain("f.json:1:");
     expect(columns).toContain(line.indexOf('"two"') + 1);
   });
@@ -253,7 +253,7 @@ describe("Errors in streamed JSON", () => {
   it("say what was expected at which position", () => {
     const items = (middle: string): string =>
       `{"kind": "List",\n "items": [\n  {"kind": "a", "text": "${"long ".repeat(10)}"},\n${middle}`;
-    const cases: readonly [written: string, told: string][] = [
+    const cases: readonly [written: string, messages: string][] = [
       [items('  {"kind": }\n]}'), "f.json:4:12: items[1]: expected well-formed JSON: a value"],
       [
         items('  {"kind": "b"} {"kind": "c"}\n]}'),
@@ -263,7 +263,7 @@ describe("Errors in streamed JSON", () => {
       [items('  {"kind": "b"},\n]}'), "f.json:5:1: items[2]: expected well-formed JSON: a value"],
       [
         items('  {"kind": "b\n"}]}'),
-        "f.json:4:12: items[1]: expected well-formed JSON: a string on one line with its closing quote and JSON's escapes",
+        "f.json:4:12: items[1]: expected well-formed JSON: a single-line string with a closing quote and valid escapes",
       ],
       [
         items('  {"kind": "b"'),
@@ -284,23 +284,25 @@ describe("Errors in streamed JSON", () => {
       [items('  tru, {"kind": "b"}]}'), "f.json:4:3: items[1]: expected well-formed JSON: a value"],
     ];
     for (const [written, expected] of cases) {
-      for (const seed of [1, 2, 3]) expect(stream(written, { seed }).told, written).toEqual([expected]);
+      for (const seed of [1, 2, 3]) expect(stream(written, { seed }).messages, written).toEqual([expected]);
     }
   });
 
   it("do not hide later items if the brackets balance, and never throw", () => {
-    const { told, documents } = stream(
+    const { messages, documents } = stream(
       `{"kind":"List","items":[{"kind": x},{"kind":"b","text":"${"long ".repeat(9)}"},{"kind": y}]}`,
     );
-    expect(told).toHaveLength(2);
+    expect(messages).toHaveLength(2);
     expect(documents.map(({ data }) => (data as { kind: string }).kind)).toEqual(["b", "List"]);
     fc.assert(
       fc.property(fc.nat(), fc.constantFrom("", ...'{}[],:"\\x1\n'), fc.integer(), (at, inserted, seed) => {
         const cut = at % lists.length;
         const written = lists.slice(0, cut) + inserted + (inserted === "" ? "" : lists.slice(cut + 1));
         // Corrupting a letter of "List" leaves valid JSON whose kind is not a list.
-        const told = stream(written, { seed }).told.filter((line) => !line.includes("expected a kind"));
-        expect(told.length > 0, written).toBe(!isJson(written) && written.trim() !== "");
+        const messages = stream(written, { seed }).messages.filter(
+          (line) => !line.includes("expected a kind"),
+        );
+        expect(messages.length > 0, written).toBe(!isJson(written) && written.trim() !== "");
       }),
     );
   });
@@ -335,7 +337,7 @@ describe("The kind of a list", () => {
   it("is reported if it does not end in List and the items were already read", () => {
     const items = [NODE("a", "1")];
     const after = stream(JSON.stringify({ items, kind: "Basket" }));
-    expect(after.told).toEqual([
+    expect(after.messages).toEqual([
       `f.json:1:${JSON.stringify({ items }).length + 8}: kind: expected a kind that ends in List for a large object with items, got "Basket"`,
     ]);
     const before = stream(JSON.stringify({ kind: "Basket", items }));
@@ -383,7 +385,7 @@ describe("JSON files", () => {
     const from: FileSource = { ...fileSource(folder), readChunks: failing };
     expect([...readDocuments("disk.json", from, problems, 1)]).not.toEqual([]);
     expect(problems.list().map(formatProblem)).toEqual([
-      "disk.json: expected a file that can be read to its end",
+      "disk.json: reading failed before the end of the file",
       "nothing.json: expected a file that can be read",
     ]);
   });

@@ -48,8 +48,8 @@ describe("A large list", () => {
       200: (text) => text.replace("priority: 0", "priority: 0\n    priority: 1"),
     });
     expect(readYaml(text, "f", problems)).toEqual([]);
-    const told = problems.list().map(formatProblem);
-    expect(told[0]).toContain(`f:${2 + 100 * LINES_OF_ITEM + 8}:15: expected well-formed YAML`);
+    const messages = problems.list().map(formatProblem);
+    expect(messages[0]).toContain(`f:${2 + 100 * LINES_OF_ITEM + 8}:15: expected well-formed YAML`);
   });
 
   it("may contain an alias that refers to another item", () => {

@@ -17,10 +17,10 @@ const quota = (hard: object) => ({
   spec: { hard },
 });
 
-function admitted(items: readonly object[]): { objects: readonly KubernetesObject[]; said: string[] } {
+function admitted(items: readonly object[]): { objects: readonly KubernetesObject[]; messages: string[] } {
   const problems = new Problems();
   const objects = admitObjects(objectsOf(items as never), { ...DEFAULT_ADMISSION, file: "f" }, problems);
-  return { objects: withinQuotas(objects, "f", problems), said: problems.list().map(formatProblem) };
+  return { objects: withinQuotas(objects, "f", problems), messages: problems.list().map(formatProblem) };
 }
 
 function requestsOf(objects: readonly KubernetesObject[]) {
@@ -49,8 +49,8 @@ describe("a LimitRange", () => {
   it("rejects pods outside its bounds, but only in its own namespace", () => {
     const item = { type: "Container", max: { cpu: "500m" } };
     const big = podJson("big", { cpu: "1" });
-    const { said } = admitted([range(item), big, podJson("other", { cpu: "1", namespace: "else" })]);
-    expect(said).toEqual([
+    const { messages } = admitted([range(item), big, podJson("other", { cpu: "1", namespace: "else" })]);
+    expect(messages).toEqual([
       "f: Pod default/big: spec: expected a pod that the namespace's LimitRange allows: maximum cpu usage per Container is 500m, but request is 1",
     ]);
   });
@@ -72,15 +72,15 @@ describe("a ResourceQuota", () => {
   };
 
   it("limits the pods of a workload and warns about it", () => {
-    const { objects, said } = admitted([quota({ "requests.cpu": "2", pods: "9" }), web]);
+    const { objects, messages } = admitted([quota({ "requests.cpu": "2", pods: "9" }), web]);
     expect(objects.find(({ kind }) => kind === "Deployment")).toMatchObject({ replicas: 6 });
-    expect(said).toEqual([
+    expect(messages).toEqual([
       "f: warning: Deployment default/web: 6 of 10 pods are created: exceeded quota: team, requested: requests.cpu=300m, used: requests.cpu=1800m, limited: requests.cpu=2",
     ]);
   });
 
   it("requires pods to specify the resources that it limits", () => {
-    const { said } = admitted([quota({ memory: "1Gi" }), web]);
-    expect(said[0]).toContain("0 of 10 pods are created: failed quota: team: must specify memory");
+    const { messages } = admitted([quota({ memory: "1Gi" }), web]);
+    expect(messages[0]).toContain("0 of 10 pods are created: failed quota: team: must specify memory");
   });
 });

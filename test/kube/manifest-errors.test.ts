@@ -40,7 +40,12 @@ spec:
 `;
 
 /** Each case has a description, the text to replace, its replacement and the expected messages. */
-const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, told: readonly string[]])[] = [
+const ERROR_CASES: readonly (readonly [
+  what: string,
+  from: string,
+  to: string,
+  messages: readonly string[],
+])[] = [
   [
     "a negative number of replicas",
     "replicas: 3",
@@ -54,7 +59,7 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ['f.yaml:7:13: spec.replicas: expected a whole number of at least 0, got "3"'],
   ],
   [
-    "half a replica",
+    "a fractional number of replicas",
     "replicas: 3",
     "replicas: 2.5",
     ["f.yaml:7:13: spec.replicas: expected a whole number of at least 0, got 2.5"],
@@ -65,25 +70,25 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     "  name: frontend\n",
     "  name: Front_End\n",
     [
-      "f.yaml:4:9: metadata.name: expected a name of lower-case letters, digits, '-' and '.', at most 253 long, got \"Front_End\"; did you mean \"front-end\"?",
+      "f.yaml:4:9: metadata.name: expected a name of lower-case letters, digits, '-' and '.', at most 253 characters long, got \"Front_End\"; did you mean \"front-end\"?",
     ],
   ],
   [
     "a number as name",
     "  name: frontend\n",
     "  name: 12\n",
-    ["f.yaml:4:9: metadata.name: expected a string (a number must stand in quotes), got 12"],
+    ["f.yaml:4:9: metadata.name: expected a string (put the number in quotes), got 12"],
   ],
   [
-    "a label that YAML takes for a boolean",
+    "a label that YAML reads as a boolean",
     "      labels:\n        app: frontend",
     "      labels:\n        app: frontend\n        canary: yes",
     [
-      "f.yaml:15:17: spec.template.metadata.labels.canary: expected a string (in quotes; YAML takes y, yes, on, n, no and off for booleans), got true",
+      "f.yaml:15:17: spec.template.metadata.labels.canary: expected a string (add quotes: YAML reads y, yes, on, n, no and off as booleans), got true",
     ],
   ],
   [
-    "a quantity with a byte too many",
+    "a quantity in MB",
     "memory: 256Mi",
     "memory: 256MB",
     [
@@ -115,7 +120,7 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ],
   ],
   [
-    "an unknown policy of spread",
+    "an unknown whenUnsatisfiable",
     "whenUnsatisfiable: DoNotSchedule",
     "whenUnsatisfiable: Never",
     [
@@ -131,7 +136,7 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ],
   ],
   [
-    "a port that is none",
+    "a port out of range",
     "containerPort: 8080",
     "containerPort: 80800",
     [
@@ -139,7 +144,7 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ],
   ],
   [
-    "containers that are no list",
+    "containers that are not a list",
     "        - name: web\n          image: web:1\n",
     "          name: web\n          image: web:1\n",
     ["f.yaml:16:7: spec.template.spec.containers: expected a list, got a mapping with name, image, ports, …"],
@@ -159,16 +164,16 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ["f.yaml:6:1: spec.selector: expected a selector, but it is missing"],
   ],
   [
-    "a misspelt key of YAML's grammar",
+    "wrong indentation",
     "  replicas: 3\n",
     "  replicas: 3\n   x: 1\n",
     ["f.yaml:7:13: expected well-formed YAML:"],
   ],
   [
-    "a key twice",
+    "a duplicate key",
     "  replicas: 3\n",
     "  replicas: 3\n  replicas: 4\n",
-    ['f.yaml:8:3: spec.replicas: expected each key once, "replicas" is here again'],
+    ['f.yaml:8:3: spec.replicas: duplicate key "replicas"'],
   ],
   [
     "a misspelt field",
@@ -177,7 +182,7 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ['f.yaml:7:12: spec.replica: unknown field; did you mean "replicas"?'],
   ],
   [
-    "a misspelt field that has to be there",
+    "a misspelt required field",
     "  selector:\n",
     "  selectors:\n",
     ['f.yaml:8:3: spec.selectors: unknown field; did you mean "selector"?'],
@@ -197,15 +202,15 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     ],
   ],
   [
-    "a variable's value that is no text",
+    "an environment variable whose value is not a string",
     "          image: web:1\n",
     "          image: web:1\n          env: [{ name: PORT, value: 80 }]\n",
     [
-      "f.yaml:19:38: spec.template.spec.containers[0].env[0].value: expected a string (a number must stand in quotes), got 80",
+      "f.yaml:19:38: spec.template.spec.containers[0].env[0].value: expected a string (put the number in quotes), got 80",
     ],
   ],
   [
-    "a probe that asks nothing",
+    "a probe without a handler",
     "          image: web:1\n",
     "          image: web:1\n          readinessProbe: { periodSeconds: 5 }\n",
     [
@@ -216,21 +221,21 @@ const ERROR_CASES: readonly (readonly [what: string, from: string, to: string, t
     "a misspelt kind",
     "kind: Deployment",
     "kind: Deploymnet",
-    ['f.yaml:2:7: kind: expected a kind that Kubernetes has, got "Deploymnet"; did you mean "Deployment"?'],
+    ['f.yaml:2:7: kind: expected a Kubernetes kind, got "Deploymnet"; did you mean "Deployment"?'],
   ],
 ];
 
 describe("Errors in a manifest", () => {
-  it.each(ERROR_CASES)("are reported with line, path, value and expectation: %s", (_, from, to, told) => {
+  it.each(ERROR_CASES)("are reported with line, path, value and expectation: %s", (_, from, to, messages) => {
     expect(messagesFor(DEPLOYMENT)).toEqual([]);
     expect(DEPLOYMENT).toContain(from);
     const reported = messagesFor(DEPLOYMENT.replace(from, to));
-    expect(reported.length).toBeGreaterThanOrEqual(told.length);
-    for (const [index, line] of told.entries()) {
+    expect(reported.length).toBeGreaterThanOrEqual(messages.length);
+    for (const [index, line] of messages.entries()) {
       if (line.endsWith(":")) expect(reported[index]).toContain(line);
       else expect(reported[index]).toBe(line);
     }
-    if (!told.some((line) => line.endsWith(":"))) expect(reported).toHaveLength(told.length);
+    if (!messages.some((line) => line.endsWith(":"))) expect(reported).toHaveLength(messages.length);
   });
 
   it("are warnings in a snapshot, except for unknown fields", () => {
@@ -250,7 +255,7 @@ describe("Errors in a manifest", () => {
     loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems, { toApply: true });
     expect(problems.list().map(formatProblem)).toEqual([
       "f.yaml:1:1: warning: apiVersion: expected v1, which kubectl needs, but it is missing",
-      "f.yaml:3:22: warning: spec.containers[0].image: expected an image, without which the API server takes no container, but it is missing",
+      "f.yaml:3:22: warning: spec.containers[0].image: expected an image, which the API server requires, but it is missing",
     ]);
   });
 
@@ -298,7 +303,7 @@ describe("Errors in a manifest", () => {
     [
       "kind: ReplicaSet\nmetadata: {name: j}\nspec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {restartPolicy: Never, containers: [{name: c}]}}}\n",
       [
-        'f.yaml:3:102: spec.template.spec.restartPolicy: expected Always, as only pods of Jobs may end, got "Never"',
+        'f.yaml:3:102: spec.template.spec.restartPolicy: expected Always, because only the pods of a Job may run to completion, got "Never"',
       ],
     ],
     [
@@ -324,21 +329,21 @@ describe("Errors in a manifest", () => {
       "kind: Pod\nmetadata: {name: p}\nspec:\n  containers: [{name: c}]\n  tolerations: [{value: x}, {key: k, effect: NoSchedule, tolerationSeconds: 5, operator: Exists}]\n",
       [
         "f.yaml:5:17: spec.tolerations[0].operator: expected the operator Exists for a toleration without a key",
-        'f.yaml:5:46: spec.tolerations[1].effect: expected the effect NoExecute where tolerationSeconds is given, got "NoSchedule"',
+        'f.yaml:5:46: spec.tolerations[1].effect: expected the effect NoExecute when tolerationSeconds is set, got "NoSchedule"',
       ],
     ],
     [
       "kind: PriorityClass\nmetadata: {name: a}\nvalue: 1\n---\nkind: PriorityClass\nmetadata:\n  name: a\nvalue: 2\n",
       [
-        "f.yaml:7:9: metadata.name: expected each object once, PriorityClass a says something else at f.yaml:2",
+        "f.yaml:7:9: metadata.name: expected each object once, PriorityClass a has a different definition at f.yaml:2",
       ],
     ],
     [
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c, namespace: shop}\n---\napiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {name: s}\n",
-      ["f.yaml: warning: left out, deciding nothing here: 1 ConfigMap, 1 Service"],
+      ["f.yaml: warning: ignored (deciding nothing in the simulation): 1 ConfigMap, 1 Service"],
     ],
-  ])("are reported for %j", (text, told) => {
-    expect(messagesFor(text)).toEqual(told);
+  ])("are reported for %j", (text, messages) => {
+    expect(messagesFor(text)).toEqual(messages);
   });
 });
 
@@ -355,16 +360,19 @@ describe("Manifest files", () => {
     "empty/readme.md": "",
   };
 
-  function load(...paths: string[]): { names: string[]; told: string[] } {
+  function load(...paths: string[]): { names: string[]; messages: string[] } {
     const problems = new Problems();
     const objects = loadManifests(paths, memorySource(files), problems);
-    return { names: objects.map(({ metadata }) => metadata.name), told: problems.list().map(formatProblem) };
+    return {
+      names: objects.map(({ metadata }) => metadata.name),
+      messages: problems.list().map(formatProblem),
+    };
   }
 
   it("are read from folders recursively, in bytewise order of their paths", () => {
-    expect(load("m")).toEqual({ names: ["a", "b", "c", "d"], told: [] });
-    expect(load("m/")).toEqual({ names: ["a", "b", "c", "d"], told: [] });
-    expect(load("m/sub", "m/a.yml", "m/sub/c.json")).toEqual({ names: ["c", "d", "a"], told: [] });
+    expect(load("m")).toEqual({ names: ["a", "b", "c", "d"], messages: [] });
+    expect(load("m/")).toEqual({ names: ["a", "b", "c", "d"], messages: [] });
+    expect(load("m/sub", "m/a.yml", "m/sub/c.json")).toEqual({ names: ["c", "d", "a"], messages: [] });
   });
 
   it("are found by globs", () => {
@@ -376,11 +384,11 @@ describe("Manifest files", () => {
   });
 
   it("are reported if they are missing", () => {
-    expect(load("nowhere.yaml", "m/*.yam", "empty", "bad.yaml").told).toEqual([
+    expect(load("nowhere.yaml", "m/*.yam", "empty", "bad.yaml").messages).toEqual([
       expect.stringContaining("bad.yaml:"),
       "empty: expected a folder with *.yaml, *.yml or *.json files",
       "m/*.yam: expected a pattern that matches a file, but nothing matches",
-      "nowhere.yaml: expected a file or folder, but there is none",
+      "nowhere.yaml: expected a file or folder, but it does not exist",
     ]);
   });
 });

@@ -27,7 +27,9 @@ describe("node ports", () => {
   it("are rejected if they are out of range or allocated to another Service", () => {
     const serviceWith = (port: number) => `{ type: NodePort, ports: [{ port: 80, nodePort: ${port} }] }`;
     expect(problemsOf([serviceWith(30_080), serviceWith(30_080), serviceWith(8080)])).toEqual([
-      expect.stringContaining("expected a node port of its own: default/s0 has it already, got 30080"),
+      expect.stringContaining(
+        "expected an unused node port, but default/s0 already uses this one, got 30080",
+      ),
       expect.stringContaining("expected a port from 30000 to 32767, got 8080"),
     ]);
   });

@@ -21,18 +21,18 @@ const POD_HEADER =
 
 function nodes(text: string) {
   const problems = new Problems();
-  return { nodes: readOpenbNodes(text, "nodes.csv", problems), told: problems.list().map(formatProblem) };
+  return { nodes: readOpenbNodes(text, "nodes.csv", problems), messages: problems.list().map(formatProblem) };
 }
 
 function pods(text: string) {
   const problems = new Problems();
-  return { pods: readOpenbPods(text, "pods.csv", problems), told: problems.list().map(formatProblem) };
+  return { pods: readOpenbPods(text, "pods.csv", problems), messages: problems.list().map(formatProblem) };
 }
 
 describe("The openb tables", () => {
   it("give nodes with GPUs in thousandths and a label for the model", () => {
     const read = nodes(`${NODE_HEADER}\na,32000,262144,0,\nb,96000,393216,8,G2\n`);
-    expect(read.told).toEqual([]);
+    expect(read.messages).toEqual([]);
     const [a, b] = openbNodeObjects(read.nodes);
     expect(a?.allocatable).toEqual({
       cpu: fromMilli(32_000),
@@ -45,10 +45,10 @@ describe("The openb tables", () => {
   });
 
   it("give pods that request fractions of GPUs, restricted to the models that the trace lists", () => {
-    const { pods: read, told } = pods(
+    const { pods: read, messages } = pods(
       `${POD_HEADER}\np,4000,0,1,460,V100M16|V100M32|V100M16,LS,Running,5,105,15\nq,2000,1024,2,1000,,BE,Pending,7,9,\nr,1000,1,0,0,T4,BE,Failed,8,9,8\n`,
     );
-    expect(told).toEqual([]);
+    expect(messages).toEqual([]);
     const [p, q, r] = read.map((pod) => openbTemplate(pod).spec);
     expect(p?.containers[0]?.resources.requests).toEqual({
       cpu: fromMilli(4000),
@@ -93,33 +93,33 @@ describe("The openb tables", () => {
 
   it("report errors with file and line", () => {
     expect(
-      nodes(`${NODE_HEADER}\na,32000,1,0,\nb,x,1,0,\nc,1,1\nd,1,1,"2,T4\n\ne,1,1,2,\n,1,1,0,\n`).told,
+      nodes(`${NODE_HEADER}\na,32000,1,0,\nb,x,1,0,\nc,1,1\nd,1,1,"2,T4\n\ne,1,1,2,\n,1,1,0,\n`).messages,
     ).toEqual([
       'nodes.csv:3: cpu_milli: expected a whole number of at least 0, got "x"',
       "nodes.csv:4: expected 5 cells as in the header, got 3",
-      "nodes.csv:5: expected a quote at the end of the cell that begins with one",
+      "nodes.csv:5: expected a closing quote for a quoted cell",
       'nodes.csv:7: model: expected the model of the node\'s GPUs, got ""',
       'nodes.csv:8: sn: expected a string, got ""',
     ]);
     expect(nodes("sn,cpu_mili,memory_mib,gpu,model\na,1,1,0,\n")).toEqual({
       nodes: [],
-      told: ['nodes.csv:1: expected a column "cpu_milli", found "cpu_mili"'],
+      messages: ['nodes.csv:1: expected a column "cpu_milli", found "cpu_mili"'],
     });
-    expect(pods(`${POD_HEADER}\np,1,1,2,500,,LS,Running,9,5,\nq,1,1,0,500,,LS,Running,1,-5,\n`).told).toEqual(
-      [
-        'pods.csv:2: deletion_time: expected a time after the creation, got "5"',
-        'pods.csv:2: gpu_milli: expected whole GPUs (1000) where several are asked for, got "500"',
-        'pods.csv:3: deletion_time: expected a whole number of at least 0, got "-5"',
-        'pods.csv:3: gpu_milli: expected 0 where num_gpu is 0, got "500"',
-      ],
-    );
+    expect(
+      pods(`${POD_HEADER}\np,1,1,2,500,,LS,Running,9,5,\nq,1,1,0,500,,LS,Running,1,-5,\n`).messages,
+    ).toEqual([
+      'pods.csv:2: deletion_time: expected a time after creation_time, got "5"',
+      'pods.csv:2: gpu_milli: expected 1000 (whole GPUs) when num_gpu is above 1, got "500"',
+      'pods.csv:3: deletion_time: expected a whole number of at least 0, got "-5"',
+      'pods.csv:3: gpu_milli: expected 0 when num_gpu is 0, got "500"',
+    ]);
   });
 
   it("may omit the optional columns", () => {
-    const { pods: read, told } = pods(
+    const { pods: read, messages } = pods(
       "name,cpu_milli,memory_mib,num_gpu,gpu_milli,creation_time,deletion_time\r\np,1,2,1,1500,3,4\r\n",
     );
-    expect(told).toEqual([]);
+    expect(messages).toEqual([]);
     expect(read).toEqual([
       {
         name: "p",
@@ -143,8 +143,8 @@ describe("The generated sample in the openb format", () => {
 
   it("has no errors and roughly the same mix of pods as the trace", () => {
     const read = nodes(sample.nodeList);
-    const { pods: list, told } = pods(sample.podList);
-    expect([...read.told, ...told]).toEqual([]);
+    const { pods: list, messages } = pods(sample.podList);
+    expect([...read.messages, ...messages]).toEqual([]);
     expect(read.nodes).toHaveLength(40);
     expect(list).toHaveLength(400);
     const fraction = (of: (pod: (typeof list)[number]) => boolean): number => list.filter(of).length / 400;
@@ -180,7 +180,7 @@ describe.skipIf(absent)("The real openb trace", () => {
 
   it("has the published nodes", () => {
     const all = nodes(text("openb_node_list_all_node.csv"));
-    expect(all.told).toEqual([]);
+    expect(all.messages).toEqual([]);
     expect(all.nodes).toHaveLength(1523);
     expect(all.nodes.filter(({ gpus }) => gpus === 0)).toHaveLength(310);
     const { nodes: gpu } = nodes(text("openb_node_list_gpu_node.csv"));
@@ -193,8 +193,8 @@ describe.skipIf(absent)("The real openb trace", () => {
   });
 
   it("has the published pods", () => {
-    const { pods: list, told } = pods(text("openb_pod_list_default.csv"));
-    expect(told).toEqual([]);
+    const { pods: list, messages } = pods(text("openb_pod_list_default.csv"));
+    expect(messages).toEqual([]);
     expect(list).toHaveLength(8152);
     expect(list.reduce((sum, { cpuMilli }) => sum + cpuMilli, 0)).toBe(85_436_012);
     expect(list.reduce((sum, { gpus, gpuMilli }) => sum + gpus * gpuMilli, 0)).toBe(6_086_800);
@@ -229,8 +229,8 @@ describe.skipIf(absent)("The real openb trace", () => {
   });
 
   it("has pods that are restricted to certain GPU models in the gpuspec list", () => {
-    const { pods: list, told } = pods(text("openb_pod_list_gpuspec33.csv"));
-    expect(told).toEqual([]);
+    const { pods: list, messages } = pods(text("openb_pod_list_gpuspec33.csv"));
+    expect(messages).toEqual([]);
     // The list restricts a third of the GPU pods.
     const fraction =
       list.filter(({ models }) => models.length > 0).length / list.filter(({ gpus }) => gpus > 0).length;

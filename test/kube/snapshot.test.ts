@@ -167,14 +167,14 @@ metadata:
   resourceVersion: ""
 `;
 
-function read(text: string): { snapshot: Snapshot; told: string[] } {
+function read(text: string): { snapshot: Snapshot; messages: string[] } {
   const problems = new Problems();
   const snapshot = readSnapshot(text, "cluster.yaml", problems);
-  return { snapshot, told: problems.list().map(formatProblem) };
+  return { snapshot, messages: problems.list().map(formatProblem) };
 }
 
 describe("A snapshot", () => {
-  const { snapshot, told } = read(SNAPSHOT);
+  const { snapshot, messages } = read(SNAPSHOT);
 
   it("gives its objects and bound pods, and lists each ignored kind once", () => {
     expect(snapshot.objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual([
@@ -191,7 +191,9 @@ describe("A snapshot", () => {
       status: { phase: "Running", ready: true },
     });
     expect(snapshot.objects[1]).toMatchObject({ ready: false });
-    expect(told).toEqual(["cluster.yaml: warning: left out, deciding nothing here: 2 ConfigMap, 1 Secret"]);
+    expect(messages).toEqual([
+      "cluster.yaml: warning: ignored (deciding nothing in the simulation): 2 ConfigMap, 1 Secret",
+    ]);
   });
 
   it("gives the same result from JSON", () => {
@@ -276,7 +278,7 @@ describe("A snapshot", () => {
   });
 
   it("is rejected if the file contains no objects", () => {
-    expect(read("").told).toEqual([
+    expect(read("").messages).toEqual([
       "cluster.yaml: expected the output of kubectl get -o yaml or -o json, found no object",
     ]);
   });

@@ -11,7 +11,7 @@ const isKnownZone = (name: string): boolean => findTimeZone(name) !== undefined;
 
 function runs(schedule: string, zone: string, from: string, to: string): string[] {
   const parsed = parseCron(schedule);
-  if (parsed === undefined) throw new Error(`${schedule} is a schedule`);
+  if (parsed === undefined) throw new Error(`${schedule} is not a valid schedule`);
   return cronMinutes(parsed, minuteOf(from), minuteOf(to), present(findTimeZone(zone), zone)).map((minute) =>
     new Date(minute * 60_000).toISOString().slice(0, 16),
   );
@@ -120,8 +120,8 @@ spec:
   timeZone: Mars/Olympus
   jobTemplate: { spec: { template: { spec: { restartPolicy: Never, containers: [{ name: c }] } } } }
 `;
-    const [told = ""] = messagesFor(text);
-    expect(told).toMatch(
+    const [messages = ""] = messagesFor(text);
+    expect(messages).toMatch(
       /^f\.yaml:6:13: spec\.timeZone: expected an IANA time zone name such as "Europe\/Berlin", got "Mars\/Olympus"$/,
     );
     expect(messagesFor(text.replace("Mars/Olympus", "Australia/Sidney")).join()).toContain(

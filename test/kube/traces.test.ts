@@ -74,7 +74,7 @@ describe("The Google 2011 importer", () => {
   it("reports invalid rows with file, line, column and value", () => {
     const rows = [event(1, 7, 0), event(2, 7, 9), "1,2,3", event(3, 7, 0).replace("0.2", "much")];
     expect(read("google-2011", rows.join("\n")).bad).toEqual([
-      'rows:2: event type: expected an event from 0 to 8, got "9"',
+      'rows:2: event type: expected an event type from 0 to 8, got "9"',
       "rows:3: expected 13 columns, got 3",
       'rows:4: memory request: expected a number of at least 0, got "much"',
     ]);
@@ -155,7 +155,7 @@ describe("The Azure packing importer", () => {
         task({ atSeconds: 0, seconds: 43_200, cpuMilli: 5000, memoryMib: 250, priority: 1 }),
         task({ atSeconds: 86_400, seconds: undefined, cpuMilli: 5000, memoryMib: 250 }),
       ],
-      bad: ['rows:4: vmTypeId: expected a type of the table vmType, got "8"'],
+      bad: ['rows:4: vmTypeId: expected a VM type from the vmType table, got "8"'],
     });
   });
 });

@@ -9,44 +9,41 @@ import { memorySource, messagesFor, objectsOf } from "./helpers.js";
 const POD = "{metadata: {labels: {app: a}}, spec: {containers: [{name: c}]}}";
 const OWNER = `metadata: {name: a}\nspec: {selector: {matchLabels: {app: a}}, template: ${POD}`;
 
-function load(files: Readonly<Record<string, string>>, path = ""): { names: string[]; told: string[] } {
+function load(files: Readonly<Record<string, string>>, path = ""): { names: string[]; messages: string[] } {
   const problems = new Problems();
   const objects = loadManifests([path], memorySource(files), problems);
   return {
     names: objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
-    told: problems.list().map(formatProblem),
+    messages: problems.list().map(formatProblem),
   };
 }
 
 describe("A wrong kind or apiVersion", () => {
   it.each([
-    [
-      "apiVersion: v1\nkind: Deployment",
-      '1:13: apiVersion: expected apps/v1, in which Deployment is, got "v1"',
-    ],
+    ["apiVersion: v1\nkind: Deployment", '1:13: apiVersion: expected apps/v1 for kind Deployment, got "v1"'],
     [
       "apiVersion: app/v1\nkind: Deployment",
-      '1:13: apiVersion: expected apps/v1, in which Deployment is, got "app/v1"',
+      '1:13: apiVersion: expected apps/v1 for kind Deployment, got "app/v1"',
     ],
-    ["apiVersion: apps/v1\nkind: Pod", '1:13: apiVersion: expected v1, in which Pod is, got "apps/v1"'],
+    ["apiVersion: apps/v1\nkind: Pod", '1:13: apiVersion: expected v1 for kind Pod, got "apps/v1"'],
     [
       "apiVersion: apps/v1\nkind: deployment",
-      '2:7: kind: expected a kind that Kubernetes has, got "deployment"; did you mean "Deployment"?',
+      '2:7: kind: expected a Kubernetes kind, got "deployment"; did you mean "Deployment"?',
     ],
     [
       "kind: Statefulset",
-      '1:7: kind: expected a kind that Kubernetes has, got "Statefulset"; did you mean "StatefulSet"?',
+      '1:7: kind: expected a Kubernetes kind, got "Statefulset"; did you mean "StatefulSet"?',
     ],
-  ])("is an error in %j", (head, told) => {
-    expect(messagesFor(`${head}\n${OWNER}}\n`)).toEqual([`f.yaml:${told}`]);
+  ])("is an error in %j", (head, messages) => {
+    expect(messagesFor(`${head}\n${OWNER}}\n`)).toEqual([`f.yaml:${messages}`]);
   });
 
   it("is only a warning for a custom resource or a kind's former API group", () => {
     expect(messagesFor("apiVersion: example.com/v1\nkind: Deploymnt\nmetadata: {name: a}\n")).toEqual([
-      "f.yaml: warning: left out, deciding nothing here: 1 Deploymnt",
+      "f.yaml: warning: ignored (deciding nothing in the simulation): 1 Deploymnt",
     ]);
     expect(messagesFor(`apiVersion: extensions/v1beta1\nkind: Deployment\n${OWNER}}\n`)).toEqual([
-      'f.yaml:1:13: warning: apiVersion: expected apps/v1: Kubernetes has no Deployment in this version any more; read as if it were, got "extensions/v1beta1"',
+      'f.yaml:1:13: warning: apiVersion: expected apps/v1: this version of Deployment has been removed from Kubernetes, so the object is read as apps/v1, got "extensions/v1beta1"',
     ]);
   });
 });
@@ -64,9 +61,9 @@ describe("Unsupported input", () => {
       object("cert-manager.io/v1", "Certificate", "a", "spec: {secretName: a}\n"),
     ].join("");
     expect(messagesFor(text)).toEqual([
-      "f.yaml: warning: left out, deciding nothing here: 2 ConfigMap, 1 Certificate",
-      "f.yaml:6:7: warning: kind: CronJob is not simulated: a cluster would run its Jobs by the clock; here their pods never come, unless its annotation seatrial.dev/duration says how long they work (2 times, here first)",
-      "f.yaml:18:7: warning: kind: Kafka is not simulated: an operator would make pods of it; here they are missing",
+      "f.yaml: warning: ignored (deciding nothing in the simulation): 2 ConfigMap, 1 Certificate",
+      "f.yaml:6:7: warning: kind: CronJob is not simulated: it creates no Jobs unless the annotation seatrial.dev/duration sets how long they run (2 occurrences, this is the first)",
+      "f.yaml:18:7: warning: kind: Kafka is not simulated: the pods that its operator would create are missing",
     ]);
   });
 
@@ -75,7 +72,7 @@ describe("Unsupported input", () => {
       `apiVersion: batch/v1\nkind: Job\nmetadata: {name: ${name}}\nspec: {completionMode: Indexed, completions: 2, successPolicy: {rules: [{succeededCount: 1}]}, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}\n---\n`;
     expect(messagesFor(job("a") + job("b"))).toEqual([
       expect.stringContaining(
-        "warning: spec.successPolicy: successPolicy is not simulated: the Job ends when all completions are there (2 times, here first)",
+        "warning: spec.successPolicy: successPolicy is not simulated: the Job finishes only when it reaches all its completions (2 occurrences, this is the first)",
       ),
     ]);
   });
@@ -85,9 +82,9 @@ describe("A field that is not simulated", () => {
   it.each([
     ["StatefulSet", "ordinals: {start: 5}", "ordinals.start is not simulated: pods are numbered from 0"],
     ["StatefulSet", "ordinals: {start: 0}", undefined],
-  ])("is reported in a %s with %s only if it changes the result", (kind, field, told) => {
+  ])("is reported in a %s with %s only if it changes the result", (kind, field, messages) => {
     const text = `apiVersion: apps/v1\nkind: ${kind}\n${OWNER}, ${field}}\n`;
-    expect(messagesFor(text)).toEqual(told === undefined ? [] : [expect.stringContaining(told)]);
+    expect(messagesFor(text)).toEqual(messages === undefined ? [] : [expect.stringContaining(messages)]);
   });
 });
 
@@ -121,7 +118,7 @@ describe("The manifests in a folder", () => {
       "a.yaml": `${namespace("a: b")}---\n${pod}`,
       "b.yaml": `${namespace("a: c")}---\n${pod}`,
     };
-    expect(load(files)).toEqual({ names: ["Namespace shop", "Pod p"], told: [] });
+    expect(load(files)).toEqual({ names: ["Namespace shop", "Pod p"], messages: [] });
     const problems = new Problems();
     const [shop] = loadManifests([""], memorySource(files), problems);
     expect(shop?.metadata.labels).toEqual({ a: "c" });
@@ -140,17 +137,17 @@ describe("The manifests in a folder", () => {
     };
     expect(load(files)).toEqual({
       names: ["Namespace shop", "Namespace pay"],
-      told: [
-        "named: warning: a kustomization with namespace, which are not applied here: render it (kubectl kustomize named > all.yaml) and give the result",
-        "prod: expected manifests, found a kustomization with patch files: render it (kubectl kustomize prod > all.yaml) and give the result",
-        "web: expected manifests, found a Helm chart: render it (helm template NAME web > NAME.yaml) and give the result",
+      messages: [
+        "named: warning: a kustomization with namespace is read without those changes: render it (kubectl kustomize named > all.yaml) and use the output",
+        "prod: expected manifests, found a kustomization with patch files: render it (kubectl kustomize prod > all.yaml) and use the output",
+        "web: expected manifests, found a Helm chart: render it (helm template NAME web > NAME.yaml) and use the output",
       ],
     });
-    expect(load({ "prod/kustomization.yaml": "resources: [../base]\n" }, "prod").told).toEqual([
-      "prod: expected manifests, found a kustomization of other folders: render it (kubectl kustomize prod > all.yaml) and give the result",
+    expect(load({ "prod/kustomization.yaml": "resources: [../base]\n" }, "prod").messages).toEqual([
+      "prod: expected manifests, found a kustomization that only refers to other folders: render it (kubectl kustomize prod > all.yaml) and use the output",
     ]);
-    expect(load(files, "web/templates").told).toEqual([
-      'web/templates/web.yaml:1:7: expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and give the result, got "{{ .Values.kind }}"',
+    expect(load(files, "web/templates").messages).toEqual([
+      'web/templates/web.yaml:1:7: expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and use the output, got "{{ .Values.kind }}"',
     ]);
   });
 });
@@ -171,9 +168,9 @@ spec:
   it("is reported once per missing object, and the assumed objects supply all of it", () => {
     const objects = objectsOf(CLAIMS);
     expect(missingStorage(objects).map(describeMissing)).toEqual([
-      "StatefulSet shop/db claims storage without naming a class, and there is no default StorageClass: its pods wait for ever",
-      'StatefulSet shop/db claims storage of the class "fast", and there is no such StorageClass: its pods wait for ever',
-      'StatefulSet shop/db uses the claim "shared", and there is no such PersistentVolumeClaim: its pods wait for ever',
+      "StatefulSet shop/db claims storage without naming a class, and there is no default StorageClass: its pods stay Pending",
+      'StatefulSet shop/db claims storage of the class "fast", and there is no such StorageClass: its pods stay Pending',
+      'StatefulSet shop/db uses the claim "shared", and there is no such PersistentVolumeClaim: its pods stay Pending',
     ]);
     const assumed = assumedStorage(objects).map(writeYaml).join("---\n");
     expect(readYaml(assumed, "f", new Problems())).toHaveLength(3);

@@ -120,7 +120,7 @@ describe("The YAML reader", () => {
       e: true,
     });
     expect(errorsIn("a: !!int x\n")).toEqual([
-      'f.yaml:1:10: a: expected a value that fits its tag !!int, got "x"',
+      'f.yaml:1:10: a: expected a value that matches its tag !!int, got "x"',
     ]);
   });
 
@@ -150,20 +150,14 @@ describe("The YAML reader", () => {
       (_, n) => `l${n + 1}: &l${n + 1} [${Array(9).fill(`*l${n}`).join(", ")}]`,
     );
     expect(errorsIn(`l0: &l0 [x, x]\n${levels.join("\n")}\n`)).toEqual([
-      "f.yaml:1:1: expected fewer aliases: the document is mostly their expansion",
+      "f.yaml:1:1: expected fewer aliases: most of the document comes from alias expansion",
     ]);
   });
 
   it("rejects a duplicate key and reports its second occurrence", () => {
-    expect(errorsIn("a:\n  b: 1\n  c: 2\n  b: 3\n")).toEqual([
-      'f.yaml:4:3: a.b: expected each key once, "b" is here again',
-    ]);
-    expect(errorsIn("y: 1\ntrue: 2\n")).toEqual([
-      'f.yaml:2:1: true: expected each key once, "true" is here again',
-    ]);
-    expect(errorsIn('{"a": 1, "a": 2}')).toEqual([
-      'f.yaml:1:10: a: expected each key once, "a" is here again',
-    ]);
+    expect(errorsIn("a:\n  b: 1\n  c: 2\n  b: 3\n")).toEqual(['f.yaml:4:3: a.b: duplicate key "b"']);
+    expect(errorsIn("y: 1\ntrue: 2\n")).toEqual(['f.yaml:2:1: true: duplicate key "true"']);
+    expect(errorsIn('{"a": 1, "a": 2}')).toEqual(['f.yaml:1:10: a: duplicate key "a"']);
   });
 
   it("splits documents, skips empty ones and keeps line numbers", () => {

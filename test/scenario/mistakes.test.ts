@@ -321,7 +321,7 @@ const MISTAKES: readonly Mistake[] = [
     "manifests: [web.yaml]",
     "manifests: [web.yaml, api.yaml]",
     [
-      'scenario.yaml:24:27: spec.workload.manifests[1]: expected a file or folder, but there is none, got "api.yaml"',
+      'scenario.yaml:24:27: spec.workload.manifests[1]: expected a file or folder, but it does not exist, got "api.yaml"',
     ],
   ],
   [
@@ -342,7 +342,7 @@ const MISTAKES: readonly Mistake[] = [
     "a kind that is not modelled",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, map.yaml]",
-    ["map.yaml: warning: left out, deciding nothing here: 1 ConfigMap"],
+    ["map.yaml: warning: ignored (deciding nothing in the simulation): 1 ConfigMap"],
     { "map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n" },
   ],
   [
@@ -389,7 +389,7 @@ const MISTAKES: readonly Mistake[] = [
     "a key written twice",
     "horizon: 10m",
     "horizon: 10m\n  horizon: 5m",
-    ['scenario.yaml:7:3: spec.horizon: expected each key once, "horizon" is here again'],
+    ['scenario.yaml:7:3: spec.horizon: duplicate key "horizon"'],
   ],
   ["broken YAML", "horizon: 10m", "horizon: [10m", ["scenario.yaml:7:3: expected well-formed YAML: …"]],
   [

@@ -4,7 +4,7 @@ import { MINUTE, parseDuration, SECOND } from "../../base/units/time.js";
 
 /** Describes a valid schedule in error messages. */
 export const CRON_EXPECTED =
-  'a schedule such as "*/15 * * * *" or "0 2 * * MON", or a word such as "@hourly"';
+  'a schedule such as "*/15 * * * *" or "0 2 * * MON", or a macro such as "@hourly"';
 
 export interface CronSchedule {
   readonly minutes: ReadonlySet<number>;

@@ -109,10 +109,10 @@ export function readCsv(
   const { width } = header;
   for (const { cells, line, hasUnclosedQuote } of recordsOf(lines, header.separator)) {
     if (line <= record.line) continue;
-    if (hasUnclosedQuote) add(line, "expected a quote at the end of the cell that begins with one");
+    if (hasUnclosedQuote) add(line, "expected a closing quote for a quoted cell");
     if (cells.every((cell) => cell === "")) continue;
     if (TOTALS.test(cells.find((cell) => cell !== "") ?? "")) {
-      add(line, "expected a row of the table, found its totals: remove them");
+      add(line, "expected a data row, found a totals row: remove it");
       continue;
     }
     const last = cells.findLastIndex((cell) => cell !== "");
@@ -223,7 +223,7 @@ function parseCount(text: string, separator: string): number | string {
     if (isGrouped && marks.length === 1 && !isUnambiguous && Number(plain.replace(last, "")) !== 0) {
       const [whole = "", rest = ""] = plain.split(last);
       const either = Number(rest) === 0 ? `${whole} or ` : "";
-      return `, without separators: this may be ${either}${whole}${rest}`;
+      return ` without separators, because this could mean ${either}${whole}${rest}`;
     }
     const groups = isGrouped && (marks.length > 1 || last === ",");
     const decimals = groups ? "" : plain.slice(plain.lastIndexOf(last) + 1);
@@ -240,5 +240,5 @@ function parseCount(text: string, separator: string): number | string {
   const isWhole = decimals.length >= Number(exponent) || text.includes("e");
   const value = Number(`${leading}.${decimals || "0"}e${exponent}`);
   if (isWhole && Number.isSafeInteger(value)) return value;
-  return isWhole ? "" : ", with all its digits: a spreadsheet may have rounded this";
+  return isWhole ? "" : " with all its digits, because a spreadsheet may have rounded this one";
 }

@@ -277,8 +277,8 @@ function integerExpected({ min, max }: IntegerBounds): string {
  * as numbers.
  */
 export function unquotedHint(value: unknown): string {
-  if (typeof value === "boolean") return " (in quotes; YAML takes y, yes, on, n, no and off for booleans)";
-  return typeof value === "number" || typeof value === "bigint" ? " (a number must stand in quotes)" : "";
+  if (typeof value === "boolean") return " (add quotes: YAML reads y, yes, on, n, no and off as booleans)";
+  return typeof value === "number" || typeof value === "bigint" ? " (put the number in quotes)" : "";
 }
 
 /** Suggests a correction for a quantity that has a non-Kubernetes unit, a space or the wrong case. */

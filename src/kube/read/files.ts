@@ -147,11 +147,11 @@ function noMatchMessage(path: string, from: FileSource): string {
   if (isGlob(path)) return "expected a pattern that matches a file, but nothing matches";
   const names = from.list(path);
   if (names?.some(isKustomization) === true) {
-    return `expected manifests, found a kustomization of other folders: ${howToRender(path || ".")}`;
+    return `expected manifests, found a kustomization that only refers to other folders: ${howToRender(path || ".")}`;
   }
   return names !== undefined
     ? "expected a folder with *.yaml, *.yml or *.json files"
-    : "expected a file or folder, but there is none";
+    : "expected a file or folder, but it does not exist";
 }
 
 type OnSource = (folder: string, source: ManifestSource) => void;

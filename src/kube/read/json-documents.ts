@@ -61,7 +61,7 @@ export function* readDocuments(
   bufferUpTo(TEXT_LENGTH_MAX);
   if (!isComplete) {
     pieces.return();
-    problems.addFileError(file, "expected YAML of less than 512 MB (JSON may be of any size)");
+    problems.addFileError(file, "expected YAML of less than 512 MB (JSON may have any size)");
     return;
   }
   yield* readText(decodePieces(head), file, problems);
@@ -80,7 +80,7 @@ function readText(text: string, file: string, problems: Problems): Iterable<Yaml
   const before = problems.count;
   const documents = readYaml(text, file, problems);
   if (documents.length === 0 && problems.count === before) {
-    problems.add({ file, path: "", message: "there is nothing in this file", severity: "warning" });
+    problems.add({ file, path: "", message: "the file is empty", severity: "warning" });
   }
   return documents;
 }
@@ -93,7 +93,7 @@ function* reportingReadErrors(
   try {
     yield* chunks;
   } catch {
-    problems.addFileError(file, "expected a file that can be read to its end");
+    problems.addFileError(file, "reading failed before the end of the file");
   }
 }
 

@@ -133,7 +133,7 @@ export function jsonErrorOffset(text: string): number {
   return findJsonError(text).offset;
 }
 
-const WHOLE_STRING = "a string on one line with its closing quote and JSON's escapes";
+const WHOLE_STRING = "a single-line string with a closing quote and valid escapes";
 const EXPECTED = {
   value: "a value",
   valueOrEnd: 'a value or "]"',
@@ -158,7 +158,7 @@ export function findJsonError(text: string): { readonly offset: number; readonly
     const here = text.charAt(at);
     const closing = open.at(-1);
     if (expected === "commaOrEnd") {
-      if (closing === undefined) return { offset: at, expected: "nothing more" };
+      if (closing === undefined) return { offset: at, expected: "the end of the document" };
       if (here === ",") expected = closing === "}" ? "key" : "value";
       else if (here === closing) open.pop();
       else return { offset: at, expected: `"," or "${closing}"` };

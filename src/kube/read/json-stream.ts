@@ -53,7 +53,7 @@ export function readJsonStream(
 }
 
 /** Thrown to stop reading a file after the reason has been reported. */
-const STOP = new Error("no way to go on");
+const STOP = new Error("cannot continue reading the file");
 
 /** A list whose items are being read. Its `kind` and `apiVersion` may come after the items. */
 interface OpenList {

@@ -272,7 +272,7 @@ class ManifestReader {
     } else if (object.kind === "Namespace") first.object = object;
     else if (!isDeepEqual(first.object, object)) {
       const place = `${first.field.file}:${first.field.in("metadata", "name").line()}`;
-      const message = `expected each object once, ${describe(object.kind, namespace, name)} says something else at ${place}`;
+      const message = `expected each object once, ${describe(object.kind, namespace, name)} has a different definition at ${place}`;
       field.in("metadata", "name").problem(message, { hideValue: true });
     }
   }

@@ -36,7 +36,7 @@ export function checkNodePorts(
       if (uid === "" && (nodePort < NODE_PORTS.first || nodePort > NODE_PORTS.last)) {
         at.at("nodePort").problem(`expected a port from ${NODE_PORTS.first} to ${NODE_PORTS.last}`);
       } else if (owner !== undefined) {
-        at.at("nodePort").problem(`expected a node port of its own: ${owner} has it already`);
+        at.at("nodePort").problem(`expected an unused node port, but ${owner} already uses this one`);
       }
       owners.set(`${protocol}/${nodePort}`, `${namespace}/${name}`);
       numbers.add(nodePort);
@@ -45,7 +45,7 @@ export function checkNodePorts(
   // Ports without an explicit nodePort are allocated in order from the remaining ones.
   const first = autoAllocated[Math.max(0, NODE_PORT_COUNT - numbers.size)];
   first?.problem(
-    `expected at most ${NODE_PORT_COUNT} node ports in the cluster: ${NODE_PORTS.first} to ${NODE_PORTS.last} are all taken`,
+    `expected at most ${NODE_PORT_COUNT} node ports in the cluster: ${NODE_PORTS.first} to ${NODE_PORTS.last} are all allocated`,
     { hideValue: true },
   );
 }

@@ -97,5 +97,5 @@ export function describeMissing({ by, missing }: MissingStorage): string {
       : missing.kind === "class"
         ? `claims storage of the class "${missing.name}", and there is no such StorageClass`
         : `uses the claim "${missing.name}", and there is no such PersistentVolumeClaim`;
-  return `${by} ${what}: its pods wait for ever`;
+  return `${by} ${what}: its pods stay Pending`;
 }

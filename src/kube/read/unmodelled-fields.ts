@@ -19,8 +19,12 @@ const isSet = (value: unknown): boolean => value !== undefined && value !== null
 
 /** Paths are relative to the pod spec. */
 const POD_FIELDS: readonly UnmodelledField[] = [
-  { path: ["readinessGates"], matters: isNonEmptyList, effect: "pods are ready without them" },
-  { path: ["activeDeadlineSeconds"], matters: isSet, effect: "pods may run longer" },
+  {
+    path: ["readinessGates"],
+    matters: isNonEmptyList,
+    effect: "pods become Ready without waiting for the gates",
+  },
+  { path: ["activeDeadlineSeconds"], matters: isSet, effect: "pods may run past the deadline" },
   {
     path: ["resourceClaims"],
     matters: isNonEmptyList,
@@ -40,15 +44,19 @@ const FIELDS_BY_KIND: Readonly<Partial<Record<KubernetesObject["kind"], readonly
     {
       path: ["managedBy"],
       matters: (manager) => isSet(manager) && manager !== "kubernetes.io/job-controller",
-      effect: "the Job controller runs the Job, too",
+      effect: "the built-in Job controller runs the Job",
     },
     {
       path: ["podFailurePolicy", "rules"],
       matters: (rules) => Array.isArray(rules) && rules.some((rule) => isSet(rule?.onExitCodes)),
-      effect: "exit codes are not told apart, and pods that fail by themselves count against backoffLimit",
+      effect: "exit codes are ignored, and pods whose containers fail count against backoffLimit",
     },
-    { path: ["successPolicy"], matters: isSet, effect: "the Job ends when all completions are there" },
-    { path: ["backoffLimitPerIndex"], matters: isSet, effect: "an index is tried again until it succeeds" },
+    {
+      path: ["successPolicy"],
+      matters: isSet,
+      effect: "the Job finishes only when it reaches all its completions",
+    },
+    { path: ["backoffLimitPerIndex"], matters: isSet, effect: "an index is retried until it succeeds" },
   ],
 };
 

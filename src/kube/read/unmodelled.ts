@@ -68,12 +68,12 @@ export function reportKindTypo(object: Field, kind: string): boolean {
     return false;
   if (BUILT_IN_KINDS.includes(kind)) {
     if (!version.present) return false;
-    version.problem(`expected ${apiVersionOf(kind)}, in which ${kind} is`);
+    version.problem(`expected ${apiVersionOf(kind)} for kind ${kind}`);
     return true;
   }
   const suggestion = closestOf(kind.normalize("NFKC"), [...(builtInGroup?.kinds ?? []), ...BUILT_IN_KINDS]);
   if (suggestion === undefined) return false;
-  object.at("kind").problem("expected a kind that Kubernetes has", { suggestion: suggestion });
+  object.at("kind").problem("expected a Kubernetes kind", { suggestion: suggestion });
   return true;
 }
 
@@ -82,20 +82,19 @@ function isCustomGroup(group: string): boolean {
   return group.includes(".") && !BUILT_IN.has(group);
 }
 
-const INSTALLS = "what it installs is missing here until its manifests are given too";
+const INSTALLS = "the workloads that it installs are missing unless you add their manifests";
 
 /**
  * Kinds that would change the results, by API group, with a description of what the simulation does instead.
  */
 const EFFECTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   batch: {
-    CronJob:
-      "a cluster would run its Jobs by the clock; here their pods never come, unless its annotation seatrial.dev/duration says how long they work",
+    CronJob: "it creates no Jobs unless the annotation seatrial.dev/duration sets how long they run",
   },
-  "autoscaling.k8s.io": { VerticalPodAutoscaler: "requests stay as they are written" },
+  "autoscaling.k8s.io": { VerticalPodAutoscaler: "requests keep the values in the manifests" },
   "keda.sh": {
-    ScaledObject: "its target keeps the replicas that are written",
-    ScaledJob: "a cluster would make Jobs by its triggers; here their pods never come",
+    ScaledObject: "its target keeps the replica count in its manifest",
+    ScaledJob: "its triggers create no Jobs",
   },
   "argoproj.io": { Application: INSTALLS, ApplicationSet: INSTALLS },
   "helm.toolkit.fluxcd.io": { HelmRelease: INSTALLS },
@@ -107,7 +106,7 @@ function effectOf(object: Field, kind: string): string | undefined {
   const known = EFFECTS[group]?.[kind];
   if (known !== undefined) return known;
   return isCustomGroup(group) && !group.endsWith(".k8s.io") && hasPodKeys(object.at("spec").value, 4)
-    ? "an operator would make pods of it; here they are missing"
+    ? "the pods that its operator would create are missing"
     : undefined;
 }
 
@@ -163,12 +162,12 @@ export class IgnoredObjects {
 
   report(problems: Problems): void {
     for (const { first, message, count } of this.#effects.values()) {
-      const occurrences = count === 1 ? "" : ` (${count} times, here first)`;
+      const occurrences = count === 1 ? "" : ` (${count} occurrences, this is the first)`;
       first.problem(`${message}${occurrences}`, { severity: "warning", hideValue: true });
     }
     if (this.#others.size === 0) return;
     const counts = [...this.#others].map(([kind, count]) => `${count} ${kind}`).join(", ");
-    const message = `left out, deciding nothing here: ${counts}`;
+    const message = `ignored (deciding nothing in the simulation): ${counts}`;
     problems.add({ file: commonPath([...this.#files]), path: "", message, severity: "warning" });
   }
 }

@@ -33,7 +33,7 @@ export function detectManifestSource(
 ): ManifestSource | undefined {
   const path = folder === "" ? "." : folder;
   if (names.includes("Chart.yaml")) {
-    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${shellQuote(path)} > NAME.yaml) and give the result`;
+    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${shellQuote(path)} > NAME.yaml) and use the output`;
     return { message, severity: "error" };
   }
   const name = names.find(isKustomization);
@@ -44,12 +44,12 @@ export function detectManifestSource(
   const what = `a kustomization with ${changes.join(", ")}`;
   return changes.some((key) => KEYS_WITH_PARTIAL_FILES.has(key))
     ? { message: `expected manifests, found ${what}: ${render}`, severity: "error" }
-    : { message: `${what}, which are not applied here: ${render}`, severity: "warning" };
+    : { message: `${what} is read without those changes: ${render}`, severity: "warning" };
 }
 
 /** Returns the advice on how to render a kustomization. */
 export function howToRender(folder: string): string {
-  return `render it (kubectl kustomize ${shellQuote(folder)} > all.yaml) and give the result`;
+  return `render it (kubectl kustomize ${shellQuote(folder)} > all.yaml) and use the output`;
 }
 
 /**

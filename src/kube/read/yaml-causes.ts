@@ -15,17 +15,17 @@ interface Cause {
  * Each cause has a pattern, a message, and the maximum distance in lines between a match and the parser's
  * error.
  */
-const CAUSES: readonly (readonly [what: RegExp, message: string, near: number])[] = [
+const CAUSES: readonly (readonly [pattern: RegExp, message: string, distanceMax: number])[] = [
   [
     // A Go template or Jinja expression.
     /\{\{-? *[\w.$/"(][^\n{}]*\}\}|\{%-? *[a-z][^\n{}]*%\}/g,
-    "expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and give the result",
+    "expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and use the output",
     Number.POSITIVE_INFINITY,
   ],
   [/^ *\t/gm, "expected well-formed YAML: tabs are not allowed as indentation", 2],
   [
     /(?:^[ \u00A0]*|[:-] *)[\u00A0\u2007\u202F\u3000]/gm,
-    "expected a space, found a no-break space, which YAML takes for a letter (pages and mails bring it along)",
+    "expected a space, found a no-break space, which YAML does not treat as whitespace (it often comes from web pages or email)",
     2,
   ],
 ];

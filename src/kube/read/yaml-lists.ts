@@ -16,26 +16,26 @@ const LIST_ERRORS_MAX = 20;
  */
 export function readLargeList(
   part: Part,
-): { readonly data: unknown; readonly mistakes: readonly YamlSyntaxError[] } | undefined {
+): { readonly data: unknown; readonly errors: readonly YamlSyntaxError[] } | undefined {
   const split = splitItems(part);
   if (split === undefined) return undefined;
   const frame = readFullYaml(split.frame);
-  if (frame.mistakes.length > 0 || typeof frame.data !== "object" || frame.data === null) return undefined;
+  if (frame.errors.length > 0 || typeof frame.data !== "object" || frame.data === null) return undefined;
   const items: unknown[] = [];
-  const mistakes: YamlSyntaxError[] = [];
+  const errors: YamlSyntaxError[] = [];
   let offset = split.offset;
   for (const [index, item] of split.items.entries()) {
     const plain = readPlainYaml(item.text);
-    const read = plain === undefined ? readFullYaml(item.text) : { data: plain.data, mistakes: [] };
+    const read = plain === undefined ? readFullYaml(item.text) : { data: plain.data, errors: [] };
     if (Array.isArray(read.data)) items.push(...(read.data as unknown[]));
-    for (const error of read.mistakes) {
+    for (const error of read.errors) {
       const path = error.path.replace(/^(\[0\])?/, `items[${index}]`);
-      mistakes.push({ ...error, path, offset: offset + error.offset });
+      errors.push({ ...error, path, offset: offset + error.offset });
     }
-    if (mistakes.length >= LIST_ERRORS_MAX) break;
+    if (errors.length >= LIST_ERRORS_MAX) break;
     offset += item.text.length;
   }
-  return { data: { ...frame.data, items }, mistakes };
+  return { data: { ...frame.data, items }, errors };
 }
 
 /**

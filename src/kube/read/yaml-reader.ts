@@ -100,21 +100,21 @@ function readDocument(part: Part, file: string, problems: Problems): YamlDocumen
   const plain = json === undefined ? readPlainYaml(part.text) : undefined;
   if (plain !== undefined) return wholeDocument(part, file, plain.data);
   const list = large && json === undefined ? readLargeList(part) : undefined;
-  if (list?.mistakes.length === 0) return wholeDocument(part, file, list.data);
+  if (list?.errors.length === 0) return wholeDocument(part, file, list.data);
   if (part.text.length > FULL_PARSER_LENGTH_MAX) {
-    const message = "expected the style in which kubectl writes, for a document of more than 20 MB";
-    const found = list?.mistakes ?? [json?.mistake ?? { offset: 0, path: "", message }];
-    for (const mistake of found) reportSyntaxError(part, file, mistake, problems);
+    const message = "expected block-style YAML, as kubectl writes it, in a document of more than 20 MB";
+    const found = list?.errors ?? [json?.error ?? { offset: 0, path: "", message }];
+    for (const error of found) reportSyntaxError(part, file, error, problems);
     return undefined;
   }
-  const { data, mistakes } = readFullYaml(part.text);
-  for (const mistake of mistakes) reportSyntaxError(part, file, mistake, problems);
-  return mistakes.length > 0 ? undefined : wholeDocument(part, file, data);
+  const { data, errors } = readFullYaml(part.text);
+  for (const error of errors) reportSyntaxError(part, file, error, problems);
+  return errors.length > 0 ? undefined : wholeDocument(part, file, data);
 }
 
 type JsonResult =
-  | { readonly kind: "read"; readonly data: unknown; readonly mistake?: never }
-  | { readonly kind: "malformed"; readonly mistake: YamlSyntaxError };
+  | { readonly kind: "read"; readonly data: unknown; readonly error?: never }
+  | { readonly kind: "malformed"; readonly error: YamlSyntaxError };
 
 function parseJson(text: string): JsonResult {
   try {
@@ -122,13 +122,13 @@ function parseJson(text: string): JsonResult {
   } catch {
     return {
       kind: "malformed",
-      mistake: { offset: jsonErrorOffset(text), path: "", message: "expected well-formed JSON" },
+      error: { offset: jsonErrorOffset(text), path: "", message: "expected well-formed JSON" },
     };
   }
 }
 
-function reportSyntaxError(part: Part, file: string, mistake: YamlSyntaxError, problems: Problems): void {
-  const { offset, ...details } = mistake;
+function reportSyntaxError(part: Part, file: string, error: YamlSyntaxError, problems: Problems): void {
+  const { offset, ...details } = error;
   problems.add({ file, ...positionInFile(part, offset), ...details, severity: "error" });
 }
 

@@ -52,27 +52,27 @@ const PARSE_OPTIONS = {
  */
 export function readFullYaml(text: string): {
   readonly data: unknown;
-  readonly mistakes: readonly YamlSyntaxError[];
+  readonly errors: readonly YamlSyntaxError[];
 } {
   let document: Document.Parsed;
   try {
     document = parseDocument(text, PARSE_OPTIONS);
     // The package reports some stack overflows as syntax errors.
     if (document.errors.some(({ message }) => /call stack/i.test(message))) throw new RangeError("nested");
-    const mistakes = document.errors.map(
+    const errors = document.errors.map(
       ({ pos, message }): YamlSyntaxError => ({
         offset: pos[0],
         path: "",
         message: `expected well-formed YAML: ${lowerFirst(message)}`,
       }),
     );
-    if (mistakes.length > 0) return { data: null, mistakes };
+    if (errors.length > 0) return { data: null, errors };
     const converter = new Converter();
     const data = document.contents === null ? null : converter.convert(document.contents, "");
-    return { data, mistakes: converter.mistakes };
+    return { data, errors: converter.errors };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { data: null, mistakes: [{ offset: 0, path: "", message: "expected YAML nested less deeply" }] };
+    return { data: null, errors: [{ offset: 0, path: "", message: "expected YAML nested less deeply" }] };
   }
 }
 
@@ -85,7 +85,7 @@ const ALIAS_BOMB = new Error("alias bomb");
 
 /** Converts the package's syntax tree to plain data by go-yaml's rules. */
 class Converter {
-  readonly mistakes: YamlSyntaxError[] = [];
+  readonly errors: YamlSyntaxError[] = [];
   readonly #anchors = new Map<string, Node>();
   readonly #open = new Set<Node>();
   readonly #budget = new AliasBudget();
@@ -96,7 +96,11 @@ class Converter {
       return this.#value(root, path);
     } catch (error) {
       if (error !== ALIAS_BOMB) throw error;
-      this.#reportError(root, path, "expected fewer aliases: the document is mostly their expansion");
+      this.#reportError(
+        root,
+        path,
+        "expected fewer aliases: most of the document comes from alias expansion",
+      );
       return null;
     }
   }
@@ -139,8 +143,7 @@ class Converter {
       const key = this.#key(keyNode, node, path);
       if (key === undefined) continue;
       const inner = path === "" ? key : `${path}.${key}`;
-      if (written.has(key))
-        this.#reportError(keyNode ?? node, inner, `expected each key once, "${key}" is here again`);
+      if (written.has(key)) this.#reportError(keyNode ?? node, inner, `duplicate key "${key}"`);
       written.add(key);
       setOwn(object, key, this.#value(asNode(pair.value), inner));
     }
@@ -165,7 +168,12 @@ class Converter {
     for (const source of [...sources].reverse()) {
       if (typeof source !== "object" || source === null || Array.isArray(source)) {
         if (node !== undefined)
-          this.#reportError(node, path, "expected a mapping, or a list of mappings, to merge by <<", source);
+          this.#reportError(
+            node,
+            path,
+            "expected a mapping, or a list of mappings, as the value of the merge key <<",
+            source,
+          );
         return;
       }
       for (const [key, merged] of Object.entries(source)) setOwn(object, key, merged);
@@ -181,13 +189,13 @@ class Converter {
     if (typeof value === "number" && !Number.isFinite(value)) {
       this.#reportError(node, path, "expected a finite number", text);
     } else if (tag !== undefined && !fitsTag(tag, value)) {
-      this.#reportError(node, path, `expected a value that fits its tag !!${tag}`, text);
+      this.#reportError(node, path, `expected a value that matches its tag !!${tag}`, text);
     }
     return value;
   }
 
   #reportError(node: Node, path: string, message: string, value?: unknown): null {
-    this.mistakes.push({
+    this.errors.push({
       offset: node.range?.[0] ?? 0,
       path,
       ...(value === undefined ? {} : { value }),

@@ -50,7 +50,7 @@ interface VmType {
  */
 export const azurePacking: TraceFormat = {
   name: "azure-packing",
-  description: "Azure's virtual machines for packing (AzureTracesForPacking2020), its two tables as CSV",
+  description: "Azure's VM packing trace (AzureTracesForPacking2020), with its two tables as CSV",
   tasks: "vm.csv",
   read: (context) => azureTasks(context, new Map()),
   types: {
@@ -74,7 +74,7 @@ function azureTasks(context: TraceContext, types: ReadonlyMap<string, VmType>): 
   return withHeader(["vmTypeId", "starttime", "endtime"], context, (value) => {
     const id = integerText(value("vmTypeId"));
     const type = types.get(id);
-    if (type === undefined) return rows.bad("vmTypeId", "expected a type of the table vmType", id);
+    if (type === undefined) return rows.bad("vmTypeId", "expected a VM type from the vmType table", id);
     const start = rows.number(value("starttime"), "starttime", Number.NEGATIVE_INFINITY);
     const end = rows.number(value("endtime"), "endtime", Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY);
     const priority = rows.number(value("priority"), "priority", 0, 0);

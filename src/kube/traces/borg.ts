@@ -127,19 +127,17 @@ export const google2011: TraceFormat = {
  * UPDATE_RUNNING.
  */
 const STEPS_2019: readonly Step[] = [
-  ...([
-    "submit",
-    "other",
-    "other",
-    "schedule",
-    "evict",
-    "end",
-    "end",
-    "end",
-    "end",
-    "other",
-    "other",
-  ] as const),
+  "submit",
+  "other",
+  "other",
+  "schedule",
+  "evict",
+  "end",
+  "end",
+  "end",
+  "end",
+  "other",
+  "other",
 ];
 
 type Values = (column: string) => string | undefined;
@@ -151,7 +149,7 @@ type Values = (column: string) => string | undefined;
  */
 export const google2019: TraceFormat = {
   name: "google-2019",
-  description: "Google's Borg cells of 2019 (clusterdata-2019), exported from BigQuery in order of time",
+  description: "Google's Borg cells of 2019 (clusterdata-2019), exported from BigQuery in time order",
   tasks: "instance_events.csv or .json",
   read: (context) => {
     const tasks = new BorgTasks(context);
@@ -182,7 +180,7 @@ export const google2019: TraceFormat = {
           header = new Map(names.map((name, index) => [name, index]));
           return;
         }
-        if (header === undefined) return rows.bad("", "expected a header with the columns' names");
+        if (header === undefined) return rows.bad("", "expected a header with the column names");
         const columnIndices = header;
         handle((column) => cells[columnIndices.get(column) ?? -1]);
       },
@@ -198,7 +196,7 @@ function stepOf(
   { rows }: TraceContext,
 ): Step | undefined {
   const step = steps[text === undefined || text === "" ? -1 : Number(text)];
-  if (step === undefined) rows.bad(column, `expected an event from 0 to ${steps.length - 1}`, text);
+  if (step === undefined) rows.bad(column, `expected an event type from 0 to ${steps.length - 1}`, text);
   return step;
 }
 

@@ -52,7 +52,7 @@ export interface TraceFormat {
 const KEPT_MAX = 20;
 
 /**
- * Collects invalid rows with their file and line. A table reader calls `reject` and continues with the next
+ * Collects invalid rows with their file and line. A table reader calls `bad` and continues with the next
  * row.
  */
 export class RowProblems {

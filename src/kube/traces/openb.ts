@@ -112,11 +112,11 @@ function rowsOf(
 
 function checkPod(pod: OpenbPod, row: CsvRow): void {
   if (pod.deletionSeconds < pod.creationSeconds)
-    row.problem("deletion_time", "expected a time after the creation");
+    row.problem("deletion_time", "expected a time after creation_time");
   if (pod.gpus > 1 && pod.gpuMilli < GPU_MILLI_PER_GPU) {
-    row.problem("gpu_milli", "expected whole GPUs (1000) where several are asked for");
+    row.problem("gpu_milli", "expected 1000 (whole GPUs) when num_gpu is above 1");
   }
-  if (pod.gpus === 0 && pod.gpuMilli > 0) row.problem("gpu_milli", "expected 0 where num_gpu is 0");
+  if (pod.gpus === 0 && pod.gpuMilli > 0) row.problem("gpu_milli", "expected 0 when num_gpu is 0");
 }
 
 /** Converts the trace's nodes to Node objects. */

@@ -43,7 +43,7 @@ export function readTasks(chunks: Iterable<Uint8Array>, file: string, problems: 
   feeder.end();
   for (const problem of rows.kept) problems.add(problem);
   if (rows.count > rows.kept.length) {
-    problems.addFileError(file, `${rows.count - rows.kept.length} more rows are not as expected`);
+    problems.addFileError(file, `${rows.count - rows.kept.length} more errors are not shown`);
   }
   if (tasks.length === 0 && rows.count === 0)
     problems.addFileError(file, "expected at least one task below the header");

@@ -200,7 +200,7 @@ describe("seatrial explain", () => {
     [
       "a file that is not there",
       ["--snapshot", "no.yaml"],
-      /no\.yaml: expected a file or folder, but there is none/,
+      /no\.yaml: expected a file or folder, but it does not exist/,
     ],
     ["no node", ["--snapshot", "pod.yaml"], /expected Node objects/],
     ["broken YAML", ["--snapshot", "broken.yaml"], /broken\.yaml:4:1: expected well-formed YAML/],
@@ -212,7 +212,7 @@ describe("seatrial explain", () => {
     [
       "an object given twice",
       ["--snapshot", "cluster.yaml", "copy.yaml"],
-      /copy\.yaml:\d+:\d+: .*expected each object once, .* says something else at .*cluster\.yaml:\d+/,
+      /copy\.yaml:\d+:\d+: .*expected each object once, .* has a different definition at .*cluster\.yaml:\d+/,
     ],
     [
       "an unknown pod",

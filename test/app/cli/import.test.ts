@@ -101,7 +101,9 @@ describe("import snapshot", () => {
   it("makes manifests and a scenario that validates and runs", async () => {
     const imported = await workshop.seatrial("import", "snapshot", "cluster.yaml", "--out", "mine");
     expect(imported.code).toBe(0);
-    expect(imported.stderr).toBe("cluster.yaml: warning: left out, deciding nothing here: 1 ConfigMap\n");
+    expect(imported.stderr).toBe(
+      "cluster.yaml: warning: ignored (deciding nothing in the simulation): 1 ConfigMap\n",
+    );
     expect(workshop.list("mine")).toEqual(["manifests", "scenario.yaml"]);
     expect(workshop.list("mine/manifests")).toEqual(["deployments.yaml", "nodes.yaml", "services.yaml"]);
     expect(workshop.read("mine/scenario.yaml")).toContain("Regions and zones: metro (east, west)");
@@ -140,7 +142,7 @@ describe("import snapshot", () => {
   });
 
   it.each<[string, string, RegExp]>([
-    ["that is not there", "", /nothing\.yaml: expected a file or folder, but there is none$/m],
+    ["that is not there", "", /nothing\.yaml: expected a file or folder, but it does not exist$/m],
     [
       "without nodes",
       SNAPSHOT.replace(/- apiVersion: v1\n {2}kind: Node[\s\S]*?(?=- apiVersion: apps)/, ""),

@@ -149,7 +149,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   "an object that is described twice, and differently": {
     manifest: [/$/, `---\n${deployment(3)}`],
     expected: [
-      /^pods\.yaml:19:9: metadata\.name: expected each object once, Deployment default\/web says something else at pods\.yaml:4$/m,
+      /^pods\.yaml:19:9: metadata\.name: expected each object once, Deployment default\/web has a different definition at pods\.yaml:4$/m,
     ],
   },
   "several mistakes in scenario and manifest, shown together": {

@@ -161,7 +161,7 @@ describe("an HTTPRoute", () => {
       ),
     ).toEqual(["cart", "old", "cart", "404", "404"]);
     expect(objectsOf(text).warnings).toEqual([
-      "expected a regular expression that JavaScript knows, too: no request matches",
+      "this is not a valid JavaScript regular expression, so it matches no request in the simulation",
     ]);
   });
 });

@@ -1,4 +1,4 @@
-# One manifest of each kind that the API server takes; the cases change it.
+# One valid manifest of each kind. The cases modify these.
 apiVersion: v1
 kind: Pod
 metadata: { name: web }

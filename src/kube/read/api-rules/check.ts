@@ -47,7 +47,7 @@ export function checkObject(
   if (!TYPES.has(type) || object.in("metadata", "uid").present) return;
   const served = apiVersionOf(kind);
   if (version.present && version.value !== served && !isOlderAutoscaler) {
-    const message = `expected ${served}: Kubernetes has no ${kind} in this version any more; read as if it were`;
+    const message = `expected ${served}: this version of ${kind} has been removed from Kubernetes, so the object is read as ${served}`;
     version.problem(message, { severity: "warning" });
   }
   if (options.toApply) expectPresent(version.onlyWarning(), `${served}, which kubectl needs`);
@@ -94,10 +94,7 @@ function checkFields(
     else member.problem(UNKNOWN_FIELD, { suggestion: suggestField(key, type, context), hideValue: true });
   }
   if (context.toApply && type === "Container") {
-    expectPresent(
-      field.at("image").onlyWarning(),
-      "an image, without which the API server takes no container",
-    );
+    expectPresent(field.at("image").onlyWarning(), "an image, which the API server requires");
   }
   const target = context.isSnapshot ? field.onlyWarning() : field;
   for (const rule of RULES.get(type) ?? []) rule(target, context.object);
@@ -130,7 +127,7 @@ const DEPTH_MAX = 4;
 
 /** Returns the shortest path from a type to a field with this name, such as `template.spec.nodeSelector`. */
 function pathTo(key: string, from: string): string | undefined {
-  let paths: (readonly [way: string, type: string])[] = [["", from]];
+  let paths: (readonly [path: string, type: string])[] = [["", from]];
   for (let depth = 0; depth < DEPTH_MAX; depth++) {
     const found = paths.find(([, type]) => TYPES.get(type)?.has(key));
     if (found !== undefined) return `${found[0]}${key}`;

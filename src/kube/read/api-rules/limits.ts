@@ -60,7 +60,8 @@ function checkItem(item: Field): void {
     });
   if (type === "Pod") {
     for (const name of ["default", "defaultRequest"]) {
-      if (item.at(name).present) item.at(name).problem("expected none for the type Pod", { hideValue: true });
+      if (item.at(name).present)
+        item.at(name).problem("not allowed in a limit of type Pod", { hideValue: true });
     }
   }
   if (
@@ -68,7 +69,9 @@ function checkItem(item: Field): void {
     !item.in("min", "storage").present &&
     !item.in("max", "storage").present
   )
-    item.problem("expected a min or max of storage for claims", { hideValue: true });
+    item.problem("expected min.storage or max.storage in a limit of type PersistentVolumeClaim", {
+      hideValue: true,
+    });
   for (const amount of AMOUNTS) {
     for (const [name, field] of item.at(amount).entries()) {
       if (!isResource(name) && name !== "storage")
@@ -113,7 +116,7 @@ function checkOrder(item: Field, name: string): void {
 
 function checkHardLimit(name: string, field: Field): void {
   if (!STANDARD_QUOTA_RESOURCES.includes(name) && !(name.includes("/") && QUALIFIED_NAME.fits(name))) {
-    const message = `expected something that a quota can bound, such as pods or requests.cpu, got "${name}"`;
+    const message = `expected a quota resource name such as pods or requests.cpu, got "${name}"`;
     field.problem(message, { suggestion: closestOf(name, STANDARD_QUOTA_RESOURCES), hideValue: true });
   } else if (OBJECT_COUNT_RESOURCE.test(name) && !isWholeAmount(field))
     field.problem("expected a whole number");
@@ -128,5 +131,8 @@ function checkScopes(spec: Field): void {
   }
   const otherResource = presentKeys(spec.at("hard")).find((name) => name !== "pods");
   if (given.includes("BestEffort") && otherResource !== undefined)
-    spec.at("hard").at(otherResource).problem("expected pods alone in a quota for BestEffort pods");
+    spec
+      .at("hard")
+      .at(otherResource)
+      .problem("not allowed with the BestEffort scope, which can only limit pods");
 }

@@ -21,13 +21,13 @@ const PORT_NAME = /^(?=.*[a-z])[a-z0-9]([a-z0-9]|-(?!-))*$/;
 /** See IsDNS1123Label upstream. */
 export const DNS_LABEL: StringFormat = {
   fits: (text) => text.length <= LABEL_LENGTH_MAX && LABEL.test(text),
-  expected: "a name of lower-case letters, digits and '-', at most 63 long",
+  expected: "a name of lower-case letters, digits and '-', at most 63 characters long",
 };
 
 /** See IsDNS1123Subdomain upstream. */
 export const DNS_SUBDOMAIN: StringFormat = {
   fits: (text) => text.length <= SUBDOMAIN_LENGTH_MAX && SUBDOMAIN.test(text),
-  expected: "a name of lower-case letters, digits, '-' and '.', at most 253 long",
+  expected: "a name of lower-case letters, digits, '-' and '.', at most 253 characters long",
 };
 
 /** The format of label keys, annotation keys and resource names. See IsQualifiedName upstream. */
@@ -41,19 +41,21 @@ export const QUALIFIED_NAME: StringFormat = {
       NAME_PART.test(name)
     );
   },
-  expected: "a key such as app or example.com/app, of letters, digits, '-', '_' and '.', at most 63 long",
+  expected:
+    "a key such as app or example.com/app, of letters, digits, '-', '_' and '.', at most 63 characters long",
 };
 
 /** See IsValidLabelValue upstream. */
 export const LABEL_VALUE: StringFormat = {
   fits: (text) => text === "" || (text.length <= LABEL_LENGTH_MAX && NAME_PART.test(text)),
-  expected: "a label's value of letters, digits, '-', '_' and '.', at most 63 long",
+  expected: "a label value of letters, digits, '-', '_' and '.', at most 63 characters long",
 };
 
 /** See IsValidPortName upstream. */
 export const PORT_NAME_FORMAT: StringFormat = {
   fits: (text) => text.length <= PORT_NAME_LENGTH_MAX && PORT_NAME.test(text) && !text.endsWith("-"),
-  expected: "a port's name of lower-case letters, digits and '-', at most 15 long and with a letter in it",
+  expected:
+    "a port name of lower-case letters, digits and '-', with at most 15 characters and at least one letter",
 };
 
 const IPV4 =
@@ -62,7 +64,7 @@ const IPV6 = /^[0-9a-f:]*:[0-9a-f:.]*$/i;
 
 export const ADDRESS: StringFormat = {
   fits: (text) => IPV4.test(text) || IPV6.test(text),
-  expected: "an address such as 10.0.0.1",
+  expected: "an IP address such as 10.0.0.1",
 };
 
 /**

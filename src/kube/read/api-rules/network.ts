@@ -21,11 +21,11 @@ import {
 
 const CIDR: StringFormat = {
   fits: (text) => /^[^/]+\/[0-9]{1,3}$/.test(text) && ADDRESS.fits(text.slice(0, text.indexOf("/"))),
-  expected: "a range of addresses such as 10.0.0.0/8",
+  expected: "a CIDR range such as 10.0.0.0/8",
 };
 const HOST: StringFormat = {
   fits: (text) => !ADDRESS.fits(text) && DNS_SUBDOMAIN.fits(text.replace(/^\*\./, "")),
-  expected: "a host's name such as shop.example.com or *.example.com",
+  expected: "a host name such as shop.example.com or *.example.com",
 };
 const PATH: StringFormat = {
   fits: (text) => text.startsWith("/") && !/\/\/|\/\.\.?(\/|$)|%2[fF]/.test(text),
@@ -76,8 +76,8 @@ export const NETWORK_RULES: Rules = {
     const end = port.at("endPort");
     const { value: first } = port.at("port");
     if (typeof end.value !== "number") return;
-    if (typeof first !== "number") end.problem("expected a port as number beside it");
-    else if (end.value < first) end.problem(`expected at least the port, which is ${first}`);
+    if (typeof first !== "number") end.problem("requires a numeric port");
+    else if (end.value < first) end.problem(`expected at least the value of port, which is ${first}`);
   },
 };
 
@@ -98,9 +98,10 @@ function checkService(spec: Field): void {
   for (const name of type === "LoadBalancer" ? [] : LOAD_BALANCER_FIELDS) {
     const isEmpty = itemsOf(spec.at(name)).length === 0 && Array.isArray(spec.at(name).value);
     if (spec.at(name).present && !isEmpty)
-      spec.at(name).problem("expected none without the type LoadBalancer");
+      spec.at(name).problem("only allowed in a Service of type LoadBalancer");
   }
-  if (type === "ExternalName") expectPresent(spec.at("externalName"), "the name outside");
+  if (type === "ExternalName")
+    expectPresent(spec.at("externalName"), "a DNS name in a Service of type ExternalName");
   else if (ports.length === 0 && address.value !== "None")
     expectPresent(spec.at("ports"), "at least one port");
   if (ports.length > 1)
@@ -116,12 +117,13 @@ function checkService(spec: Field): void {
   );
   for (const port of ports) {
     if (type === "ClusterIP" && presentKeys(port).includes("nodePort") && port.at("nodePort").value !== 0)
-      port.at("nodePort").problem("expected none without the type NodePort or LoadBalancer");
+      port.at("nodePort").problem("only allowed in a Service of type NodePort or LoadBalancer");
   }
-  if (address.value === "None" && isExternal) address.problem(`expected an address with the type ${type}`);
+  if (address.value === "None" && isExternal)
+    address.problem(`expected an IP address, because a Service of type ${type} cannot be headless`);
   else if (textOf(address) !== "" && address.value !== "None" && !ADDRESS.fits(textOf(address)))
-    address.problem("expected None or an address");
+    address.problem("expected None or an IP address");
   const policy = spec.at("externalTrafficPolicy");
   if (textOf(policy) !== "" && !isExternal && itemsOf(spec.at("externalIPs")).length === 0)
-    policy.problem("expected none without the type NodePort or LoadBalancer");
+    policy.problem("only allowed in a Service of type NodePort or LoadBalancer");
 }

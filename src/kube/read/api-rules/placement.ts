@@ -50,7 +50,7 @@ export const PLACEMENT_RULES: Rules = {
     const mismatched = itemsOf(term.at("mismatchLabelKeys")).map(textOf);
     for (const key of itemsOf(term.at("matchLabelKeys"))) {
       if (mismatched.includes(textOf(key)))
-        key.problem("expected a key that is not in mismatchLabelKeys, too");
+        key.problem("expected a key that is not also in mismatchLabelKeys");
     }
   },
   TopologySpreadConstraint: checkLabelKeys,
@@ -93,7 +93,7 @@ function checkNodeSelectorTerm(term: Field): void {
   for (const requirement of itemsOf(term.at("matchFields"))) {
     const key = requirement.at("key");
     if (key.present && key.value !== "metadata.name")
-      key.problem("expected metadata.name, the only field to select by");
+      key.problem("expected metadata.name, the only field that matchFields supports");
     if (itemsOf(requirement.at("values")).length > 1)
       requirement.at("values").problem("expected exactly one value in matchFields");
   }
@@ -103,6 +103,6 @@ function checkLabelKeys(term: Field): void {
   if (term.at("labelSelector").present) return;
   for (const name of ["matchLabelKeys", "mismatchLabelKeys"]) {
     if (itemsOf(term.at(name)).length > 0)
-      term.at(name).problem("expected a labelSelector beside it", { hideValue: true });
+      term.at(name).problem("requires a labelSelector", { hideValue: true });
   }
 }

@@ -58,14 +58,14 @@ export const POD_RULES: Rules = {
     checkIds(context);
     const escalation = context.at("allowPrivilegeEscalation");
     if (escalation.value === false && context.at("privileged").value === true)
-      escalation.problem("expected true beside privileged: true");
+      escalation.problem("must not be false when privileged is true");
   },
   PodSecurityContext: checkIds,
   HostAlias: (alias) => {
-    expectPresent(alias.at("ip"), "an address");
+    expectPresent(alias.at("ip"), "an IP address");
     expectFormat(alias.at("ip"), ADDRESS);
   },
-  EnvFromSource: (source) => expectOneOf(source, ["configMapRef", "secretRef"], "where the variables are"),
+  EnvFromSource: (source) => expectOneOf(source, ["configMapRef", "secretRef"], "a source"),
   SeccompProfile: checkProfile,
   AppArmorProfile: checkProfile,
   PodOS: (os) => os.at("name").oneOf(["linux", "windows"], "linux"),
@@ -82,12 +82,16 @@ export const POD_RULES: Rules = {
 function checkProfile(profile: Field): void {
   expectPresent(profile.at("type"), "RuntimeDefault, Unconfined or Localhost");
   if (profile.at("type").value === "Localhost")
-    expectPresent(profile.at("localhostProfile"), "the profile on the node");
+    expectPresent(profile.at("localhostProfile"), "the name of a profile on the node");
 }
 
 function checkPodSpec(spec: Field, object: Field): void {
   if (itemsOf(spec.at("ephemeralContainers")).length > 0)
-    spec.at("ephemeralContainers").problem("expected none: they come to pods that run", { hideValue: true });
+    spec
+      .at("ephemeralContainers")
+      .problem("not allowed, because ephemeral containers can only be added to a running pod", {
+        hideValue: true,
+      });
   if (spec.at("dnsPolicy").value === "None")
     expectPresent(spec.at("dnsConfig"), "a dnsConfig with dnsPolicy: None");
   const containers = itemsOf(spec.at("containers"));
@@ -116,7 +120,7 @@ function checkPodSpec(spec: Field, object: Field): void {
     expectFormat(gate.at("name"), QUALIFIED_NAME);
   }
   if (gates.length > 0 && textOf(spec.at("nodeName")) !== "")
-    spec.at("nodeName").problem("expected no nodeName where schedulingGates are given");
+    spec.at("nodeName").problem("not allowed in a pod with schedulingGates");
   checkDeadline(spec.at("activeDeadlineSeconds"), textOf(object.at("kind")));
 }
 
@@ -125,7 +129,7 @@ const KINDS_WITH_DEADLINE = ["Pod", "Job", "CronJob"];
 function checkDeadline(field: Field, kind: string): void {
   if (!field.present) return;
   if (!KINDS_WITH_DEADLINE.includes(kind))
-    field.problem(`expected none in a ${kind}, whose pods run for ever`);
+    field.problem(`not allowed in a ${kind}, whose pods run indefinitely`);
   else expectAtLeast(field, 1);
 }
 
@@ -139,7 +143,7 @@ function checkInitContainer(container: Field): void {
     if (container.at(name).present)
       container
         .at(name)
-        .problem("expected none in an init container without restartPolicy: Always", { hideValue: true });
+        .problem("not allowed in an init container without restartPolicy: Always", { hideValue: true });
   }
 }
 
@@ -157,7 +161,7 @@ function checkContainer(container: Field): void {
     if (numberOf(threshold) > 1) threshold.problem(`expected 1 in a ${name}`);
   }
   const grace = container.in("readinessProbe", "terminationGracePeriodSeconds");
-  if (grace.present) grace.problem("expected none in a readinessProbe, which ends no container");
+  if (grace.present) grace.problem("not allowed in a readinessProbe, which never terminates a container");
 }
 
 /** The containers of a pod cannot use the same host port twice. */
@@ -170,13 +174,13 @@ function checkHostPorts(containers: readonly Field[]): void {
       return [port.at("hostPort"), `${protocol}/${textOf(port.at("hostIP"))}/${port.at("hostPort").value}`];
     }),
   );
-  expectUnique([...keys.keys()], "port of the node", (field) => keys.get(field) ?? "");
+  expectUnique([...keys.keys()], "host port", (field) => keys.get(field) ?? "");
 }
 
 function checkPort(port: Field): void {
   if (typeof port.value === "string") expectFormat(port, PORT_NAME_FORMAT);
   else if (port.present) port.optionalInteger(PORT);
-  else expectPresent(port, "a port or its name");
+  else expectPresent(port, "a port number or name");
 }
 
 function checkIds(context: Field): void {
@@ -186,7 +190,7 @@ function checkIds(context: Field): void {
 function checkMode(source: Field): void {
   const mode = source.at("defaultMode");
   if (numberOf(mode) > MODE_MAX || numberOf(mode) < 0)
-    mode.problem("expected a file mode from 0 to 0777 (with the leading 0, else it is a decimal number)");
+    mode.problem("expected a file mode from 0 to 0777 (without a leading 0, the number is decimal)");
 }
 
 function checkVolume(volume: Field): void {

@@ -41,20 +41,19 @@ export const RESOURCE_RULES: Rules = {
     const storage = spec.in("resources", "requests", "storage");
     const amount = amountOf(storage);
     if (amount === undefined) {
-      if (!storage.present) storage.problem("expected an amount of storage, but it is missing");
+      if (!storage.present) storage.problem("expected a storage size, but it is missing");
     } else if (amount === 0n) storage.problem("expected more than 0");
     expectFormat(spec.at("storageClassName"), DNS_SUBDOMAIN);
     checkAccessModes(spec.at("accessModes"));
   },
   PersistentVolumeSpec: (spec) => {
     if (!spec.in("capacity", "storage").present)
-      spec.in("capacity", "storage").problem("expected an amount of storage, but it is missing");
+      spec.in("capacity", "storage").problem("expected a storage size, but it is missing");
     const kinds = presentKeys(spec).filter((key) => !NON_SOURCE_FIELDS.has(key));
-    if (kinds.length === 0)
-      spec.problem("expected where the storage is, e.g. csi or nfs", { hideValue: true });
-    else expectOneOf(spec, kinds, "storage");
+    if (kinds.length === 0) spec.problem("expected a volume source such as csi or nfs", { hideValue: true });
+    else expectOneOf(spec, kinds, "a volume source");
     if (spec.at("local").present && !spec.at("nodeAffinity").present)
-      spec.at("nodeAffinity").problem("expected the nodes that have the local volume, but it is missing");
+      spec.at("nodeAffinity").problem("expected a nodeAffinity for a local volume, but it is missing");
     spec.at("persistentVolumeReclaimPolicy").oneOf(["Retain", "Delete", "Recycle"], "Retain");
     checkAccessModes(spec.at("accessModes"));
     expectFormat(spec.at("storageClassName"), DNS_SUBDOMAIN);
@@ -77,7 +76,7 @@ export function isWholeAmount(field: Field): boolean {
 
 function checkAccessModes(modes: Field): void {
   if (itemsOf(modes).length > 1 && itemsOf(modes).some((mode) => textOf(mode) === "ReadWriteOncePod"))
-    modes.problem("expected ReadWriteOncePod alone", { hideValue: true });
+    modes.problem("ReadWriteOncePod cannot be combined with other access modes", { hideValue: true });
 }
 
 /** Extended resources and huge pages cannot be overcommitted, so their request must equal their limit. */
@@ -88,13 +87,17 @@ function checkContainerResources(resources: Field): void {
   for (const name of names) {
     if (!forbidsOvercommit(name) || !requests.at(name).present) continue;
     if (!limits.at(name).present)
-      limits.at(name).problem(`expected the request of ${name} as limit, too: it cannot be overcommitted`);
+      limits
+        .at(name)
+        .problem(`expected a limit equal to the request, because ${name} cannot be overcommitted`);
     else if (amountOf(requests.at(name)) !== amountOf(limits.at(name)))
-      requests.at(name).problem("expected the same as its limit: it cannot be overcommitted");
+      requests
+        .at(name)
+        .problem(`expected a request equal to the limit, because ${name} cannot be overcommitted`);
   }
   const usesPages = [...names].some((name) => name.startsWith(HUGE_PAGES));
   if (usesPages && !names.has("cpu") && !names.has("memory"))
-    resources.problem("expected cpu or memory beside huge pages", { hideValue: true });
+    resources.problem("expected cpu or memory in addition to huge pages", { hideValue: true });
 }
 
 function forbidsOvercommit(name: string): boolean {
@@ -125,7 +128,7 @@ function checkPodResources(spec: Field): void {
   for (const list of [resources.at("requests"), resources.at("limits")]) {
     for (const [name, field] of list.entries()) {
       if (!POD_LEVEL_RESOURCES.includes(name) && !name.startsWith(HUGE_PAGES))
-        field.problem(`expected cpu, memory or hugepages-… for a whole pod, got "${name}"`, {
+        field.problem(`expected cpu, memory or hugepages-… in pod-level resources, got "${name}"`, {
           hideValue: true,
         });
     }
@@ -138,13 +141,13 @@ function checkPodResources(spec: Field): void {
     for (const container of containers) {
       const containerLimit = container.in("limits", name);
       if (limit !== undefined && (amountOf(containerLimit) ?? 0n) > limit)
-        containerLimit.problem("expected at most the pod's own limit");
+        containerLimit.problem("expected at most the pod-level limit");
       requested += amountOf(container.in("requests", name)) ?? amountOf(containerLimit) ?? 0n;
     }
     const allowed = amountOf(request) ?? limit;
     if (allowed !== undefined && requested > allowed) {
       const field = request.present ? request : resources.in("limits", name);
-      field.problem("expected at least what its containers request together");
+      field.problem("expected at least the sum of the containers' requests");
     }
   }
 }

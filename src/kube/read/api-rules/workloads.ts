@@ -25,7 +25,7 @@ const INDEXED_PARALLELISM_MAX = 100_000;
  */
 const CRON_JOB_NAME: StringFormat = {
   fits: (name) => name.length <= 52,
-  expected: "a name of at most 52 letters, since its Jobs get 11 more",
+  expected: "a name of at most 52 characters, because the names of its Jobs add 11 more",
 };
 
 const checkHistory: Rule = (spec) => expectAtLeast(spec.at("revisionHistoryLimit"), 0);
@@ -37,7 +37,7 @@ export const WORKLOAD_RULES: Rules = {
     const ready = numberOf(spec.at("minReadySeconds"));
     if (numberOf(deadline, PROGRESS_DEADLINE_SECONDS) > ready) return;
     const what = `expected more than minReadySeconds, which is ${ready}`;
-    deadline.problem(deadline.present ? what : `${what}; without one it is ${PROGRESS_DEADLINE_SECONDS}`);
+    deadline.problem(deadline.present ? what : `${what}; the default is ${PROGRESS_DEADLINE_SECONDS}`);
   },
   ReplicationControllerSpec: (spec) => {
     const labels = spec.in("template", "metadata", "labels");
@@ -56,7 +56,7 @@ export const WORKLOAD_RULES: Rules = {
       type: spec.in("updateStrategy", "type"),
     };
     if (type.value === "OnDelete" && rollingUpdate.present)
-      rollingUpdate.problem("expected none with the type OnDelete", { hideValue: true });
+      rollingUpdate.problem("not allowed with the type OnDelete", { hideValue: true });
   },
   DaemonSetSpec: checkHistory,
   RollingUpdateDaemonSet: (rolling) => {
@@ -64,7 +64,7 @@ export const WORKLOAD_RULES: Rules = {
     expectAtMost100Percent(rolling.at("maxSurge"));
     expectAtMost100Percent(unavailable);
     if (isZero(unavailable) && (!rolling.at("maxSurge").present || isZero(rolling.at("maxSurge"))))
-      unavailable.problem("expected more than 0 where maxSurge is 0");
+      unavailable.problem("expected more than 0 when maxSurge is 0");
   },
   RuntimeClass: (object) => expectFormat(object.at("handler"), DNS_LABEL),
   CronJob: (object) => expectFormat(object.in("metadata", "name"), CRON_JOB_NAME),
@@ -74,17 +74,17 @@ export const WORKLOAD_RULES: Rules = {
   },
   JobSpec: checkJob,
   PodFailurePolicyRule: (rule) => {
-    expectOneOf(rule, ["onExitCodes", "onPodConditions"], "what the rule is about");
+    expectOneOf(rule, ["onExitCodes", "onPodConditions"], "a requirement");
     const codes = rule.at("onExitCodes");
     for (const value of itemsOf(codes.at("values"))) {
       if (value.value === 0 && codes.at("operator").value === "In")
-        value.problem("expected an exit code that is no success");
+        value.problem("expected a non-zero exit code with the operator In");
     }
   },
   PriorityClass: (object) => {
     const name = object.in("metadata", "name");
     if (textOf(name).startsWith("system-") && !SYSTEM_CLASSES.includes(textOf(name)))
-      name.problem("expected a name without system-, which is kept for Kubernetes' own");
+      name.problem("expected a name without the prefix system-, which is reserved for Kubernetes");
   },
   PodDisruptionBudgetSpec: (spec) => {
     for (const name of ["minAvailable", "maxUnavailable"]) expectAtMost100Percent(spec.at(name));
@@ -95,12 +95,14 @@ export const WORKLOAD_RULES: Rules = {
   HPAScalingRules: (rules) => {
     const policies = rules.at("policies");
     if (Array.isArray(policies.value) && policies.value.length === 0)
-      policies.problem("expected at least one policy, or none of the field", { hideValue: true });
+      policies.problem("expected at least one policy (omit the field to use the defaults)", {
+        hideValue: true,
+      });
   },
   MetricTarget: (target) => {
     const raw = target.at(target.at("value").present ? "value" : "averageValue");
     if (raw.present && target.at("averageUtilization").present)
-      raw.problem("expected either an amount or averageUtilization, not both");
+      raw.problem("expected either a target value or averageUtilization, not both");
   },
 };
 
@@ -117,9 +119,9 @@ function isZero({ value }: Field): boolean {
 function checkTarget(target: Field): void {
   const version = target.at("apiVersion");
   const kind = textOf(target.at("kind"));
-  for (const name of ["kind", "name"]) expectPresent(target.at(name), `the ${name} of what is scaled`);
+  for (const name of ["kind", "name"]) expectPresent(target.at(name), `the ${name} of the scale target`);
   if (kind === "" || kind === "ReplicationController" || textOf(version).includes("/")) return;
-  const message = `expected the apiVersion of the ${kind}, such as apps/v1, without which the API server refuses this`;
+  const message = `expected the apiVersion of the ${kind}, such as apps/v1, which the API server requires`;
   version.problem(message, { severity: "warning" });
 }
 
@@ -134,23 +136,26 @@ function checkJob(spec: Field): void {
   const isManual = spec.at("manualSelector").value === true;
   if (isManual) expectPresent(selector, "a selector with manualSelector: true");
   if (!isEmpty && !isGenerated && !isManual)
-    selector.problem("expected none: the API server makes it, but for manualSelector: true", {
-      hideValue: true,
-    });
+    selector.problem(
+      "only allowed with manualSelector: true, because the API server generates the selector",
+      {
+        hideValue: true,
+      },
+    );
   if (isIndexed && numberOf(spec.at("parallelism")) > INDEXED_PARALLELISM_MAX)
     spec
       .at("parallelism")
       .problem(`expected at most ${INDEXED_PARALLELISM_MAX} with completionMode: Indexed`);
   for (const name of ["backoffLimitPerIndex", "successPolicy"]) {
     if (spec.at(name).present && !isIndexed)
-      spec.at(name).problem("expected completionMode: Indexed beside it", { hideValue: true });
+      spec.at(name).problem("requires completionMode: Indexed", { hideValue: true });
   }
   if (spec.at("maxFailedIndexes").present && !spec.at("backoffLimitPerIndex").present)
-    spec.at("maxFailedIndexes").problem("expected backoffLimitPerIndex beside it");
+    spec.at("maxFailedIndexes").problem("requires backoffLimitPerIndex");
   if (!spec.at("podFailurePolicy").present) return;
   const restart = spec.in("template", "spec", "restartPolicy");
-  if (restart.value === "OnFailure") restart.problem("expected Never beside podFailurePolicy");
+  if (restart.value === "OnFailure") restart.problem("expected Never in a Job with a podFailurePolicy");
   const replacement = spec.at("podReplacementPolicy");
   if (replacement.value === "TerminatingOrFailed")
-    replacement.problem("expected Failed beside podFailurePolicy");
+    replacement.problem("expected Failed in a Job with a podFailurePolicy");
 }

@@ -121,7 +121,7 @@ export function readToleration(field: Field): Toleration {
   }
   const seconds = field.at("tolerationSeconds").optionalInteger();
   if (seconds !== undefined && effect !== "NoExecute") {
-    effectField.problem("expected the effect NoExecute where tolerationSeconds is given");
+    effectField.problem("expected the effect NoExecute when tolerationSeconds is set");
   }
   return { key, operator, value, effect, ...(seconds === undefined ? {} : { tolerationSeconds: seconds }) };
 }
@@ -143,7 +143,7 @@ export function readSpreadConstraint(field: Field): TopologySpreadConstraint {
   const minDomains = field.at("minDomains").optionalInteger({ min: 1 });
   const whenUnsatisfiable = field.at("whenUnsatisfiable").oneOf(["DoNotSchedule", "ScheduleAnyway"]);
   if (minDomains !== undefined && whenUnsatisfiable !== "DoNotSchedule") {
-    field.at("minDomains").problem("expected whenUnsatisfiable: DoNotSchedule where minDomains is given");
+    field.at("minDomains").problem("expected whenUnsatisfiable: DoNotSchedule when minDomains is set");
   }
   return {
     maxSkew: field.at("maxSkew").integer({ min: 1 }),

@@ -84,7 +84,7 @@ export function checkHostPorts(containers: Field): void {
     const hostPort = port.at("hostPort");
     const containerPort = port.at("containerPort").value;
     if (hostPort.present && hostPort.value !== 0 && hostPort.value !== containerPort)
-      hostPort.problem(`expected the container's port ${containerPort}, as with hostNetwork`);
+      hostPort.problem(`expected the containerPort ${containerPort}, because hostNetwork is true`);
   }
 }
 

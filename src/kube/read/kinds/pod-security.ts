@@ -70,7 +70,7 @@ function restrictedViolation(spec: unknown, containers: readonly unknown[]): str
       at(context, name) ?? at(at(spec, "securityContext"), name);
     if (at(context, "allowPrivilegeEscalation") !== false) return "allowPrivilegeEscalation is not false";
     const capabilities = at(context, "capabilities");
-    if (!listAt(capabilities, "drop").includes("ALL")) return "capabilities.drop has not ALL";
+    if (!listAt(capabilities, "drop").includes("ALL")) return "capabilities.drop does not include ALL";
     const added = listAt(capabilities, "add").find((item) => item !== "NET_BIND_SERVICE");
     if (added !== undefined) return `the capability ${String(added)}`;
     if (effectiveSetting("runAsNonRoot") !== true) return "runAsNonRoot is not true";

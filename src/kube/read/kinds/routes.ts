@@ -128,7 +128,10 @@ function readValueMatch(field: Field): RouteValue {
 
 function checkPattern(field: Field, pattern: string): void {
   if (patternOf(pattern) === undefined)
-    field.problem("expected a regular expression that JavaScript knows, too: no request matches", {
-      severity: "warning",
-    });
+    field.problem(
+      "this is not a valid JavaScript regular expression, so it matches no request in the simulation",
+      {
+        severity: "warning",
+      },
+    );
 }

@@ -44,7 +44,7 @@ function readStrategy(strategy: Field): Deployment["strategy"] {
   const maxSurge = readIntOrPercent(rolling.at("maxSurge")) ?? QUARTER;
   const maxUnavailable = readIntOrPercent(rolling.at("maxUnavailable")) ?? QUARTER;
   if (isZero(maxSurge) && isZero(maxUnavailable)) {
-    rolling.at("maxUnavailable").problem("expected more than 0 where maxSurge is 0");
+    rolling.at("maxUnavailable").problem("expected more than 0 when maxSurge is 0");
   }
   return { type: "RollingUpdate", maxSurge, maxUnavailable };
 }
@@ -159,7 +159,7 @@ function readDaemonSetUpdate(rolling: Field): Pick<DaemonSet, "maxUnavailable" |
   if (isZero(maxSurge) || isZero(maxUnavailable)) return { maxSurge, maxUnavailable };
   rolling
     .at("maxSurge")
-    .problem("expected maxUnavailable: 0 beside it, without which the API server refuses this; taken as 0", {
+    .problem("the API server accepts maxSurge only with maxUnavailable: 0, which is assumed here", {
       severity: "warning",
     });
   return { maxSurge, maxUnavailable: { absolute: 0 } };
@@ -304,7 +304,9 @@ const EMPTY_TEMPLATE: PodTemplate = { labels: {}, annotations: {}, spec: emptyPo
  */
 function checkRestartPolicy(spec: Field, { spec: pod }: PodTemplate): void {
   if (pod.restartPolicy === "Always") return;
-  spec.in("template", "spec", "restartPolicy").problem("expected Always, as only pods of Jobs may end");
+  spec
+    .in("template", "spec", "restartPolicy")
+    .problem("expected Always, because only the pods of a Job may run to completion");
 }
 
 /**
