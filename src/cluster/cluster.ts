@@ -204,29 +204,29 @@ export class Cluster {
     this.#rollouts = new Rollouts(core);
     this.descheduler = model.descheduler && new Descheduler(core, model.descheduler);
     const kubectl = new Kubectl(core);
-    this.#failures = new Failures(core, {
-      people: {
-        drain: (nodes) => {
-          for (const node of nodes) kubectl.drain(node, () => undefined);
-        },
-        uncordon: (nodes) => {
-          for (const node of nodes) kubectl.cordon(node, false, () => undefined);
+    this.#failures = new Failures(
+      core,
+      {
+        network: this.network,
+        etcd: this.etcd,
+        api: this.api,
+        controllerElection: this.controllerElection,
+        schedulerElection: this.schedulerElection,
+        kubelets: this.kubelets,
+        leases: this.leases,
+        entryPoints: this.traffic.doors,
+        kubectl,
+      },
+      {
+        failureBegan: (failure) => this.isolation?.failureBegan(failure),
+        failureEnded: (failure) => this.isolation?.failureEnded(failure),
+        networkChanged: () => {
+          this.traffic.networkChanged();
+          this.isolation?.networkChanged();
+          this.data?.changed();
         },
       },
-      network: this.network,
-      doors: this.traffic.doors,
-      etcd: this.etcd,
-      apiServers: this.api,
-      controllerManager: this.controllerElection,
-      scheduler: this.schedulerElection,
-      kubelets: this.kubelets,
-      clocks: this.leases,
-      networkChanged: () => {
-        this.traffic.networkChanged();
-        this.isolation?.networkChanged();
-        this.data?.changed();
-      },
-    });
+    );
     const upgrades = new NodeUpgrades(core, kubectl, this.#failures.machines);
     this.#actors = new Actors(core, {
       kubectl,
@@ -260,14 +260,6 @@ export class Cluster {
       ...this.#arrivals.handlers,
       ...this.#rollouts.handlers,
       ...failures,
-      "failure-begin": (failure, occurrence) => {
-        this.isolation?.failureBegan(failure);
-        failures["failure-begin"](failure, occurrence);
-      },
-      "failure-end": (failure, occurrence) => {
-        failures["failure-end"](failure, occurrence);
-        this.isolation?.failureEnded(failure);
-      },
       ...this.#actors.handlers,
       ...kubectl.handlers,
       "elector-tick": (candidate, generation) =>

@@ -3,6 +3,9 @@
  * whole µs, places are dense ids of the topology. Defaults and their sources stand in scenario/defaults.ts.
  */
 
+import type { FailureKindName } from "../base/failures/failure-kinds.js";
+import type { FailureParameters } from "../base/failures/fault-injector.js";
+import type { FailureTarget } from "../base/failures/targets.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Micros } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
@@ -340,69 +343,20 @@ export interface TrafficModel {
   readonly kept?: number;
 }
 
-export type FailureTarget =
-  | { readonly kind: "node"; readonly node: number }
-  | { readonly kind: "rack"; readonly rack: number }
-  | { readonly kind: "centre"; readonly centre: number }
-  | { readonly kind: "site"; readonly site: number }
-  /** One direction. */
-  | { readonly kind: "link"; readonly from: number; readonly to: number }
-  | { readonly kind: "etcdMember"; readonly member: number }
-  | { readonly kind: "apiServer"; readonly instance: number }
-  | { readonly kind: "controllerManager"; readonly centre: number }
-  | { readonly kind: "scheduler"; readonly centre: number }
-  /** A host of a front door, by its place in `hostsOf(network.doors)`. */
-  | { readonly kind: "door"; readonly host: number }
-  /** The node where a workload (kind/namespace/name) or a pod (pod/namespace/name) runs when it is struck. */
-  | { readonly kind: "nodeOf"; readonly workload: string }
-  /** What runs in the pods of a workload, or in one pod. */
-  | { readonly kind: "podsOf"; readonly workload: string; readonly what: "containers" | "sandboxes" };
+export type { FailureTarget };
 
-export interface FailureModel {
-  /** Unique; the address of its draws and its name in results. */
+export interface FailureModel extends FailureParameters {
+  /** Unique. It names the failure in results, and its random stream. */
   readonly name: string;
-  /**
-   * `power`: everything in a node, rack, centre or site stops at once. `isolate`: a node, rack, centre or site is cut
-   * off from the rest and goes on inside. `crash`: a process is killed (etcd member, API server, controller manager,
-   * scheduler). `cut`: a link direction drops everything. `loseApi`: kubelets reach no API server; all else goes on.
-   * `notReady`: kubelets say that their nodes are not ready; what runs goes on. `shutdown`: power goes after the kubelets have stopped their pods in order. `drain`: nodes are emptied by people.
-   * `terminate`: a process is asked to end (SIGTERM). `pause`: it is stopped where it stands, and goes on (SIGSTOP).
-   * `clock`: the clocks of nodes are set back, or run too fast or too slow. `certificate`: a certificate has expired, until it is renewed.
-   */
-  readonly kind:
-    | "power"
-    | "isolate"
-    | "crash"
-    | "terminate"
-    | "pause"
-    | "cut"
-    | "slow"
-    | "loseApi"
-    | "notReady"
-    | "shutdown"
-    | "drain"
-    | "clock"
-    | "certificate";
-  /** All struck at the same moment (both directions of a link are two targets). */
+  readonly kind: FailureKindName;
+  /** All targets fail at the same instant. The two directions of a link are two targets. */
   readonly targets: readonly FailureTarget[];
-  /** When it strikes: fixed moments, or a drawn time after each repair (the first after time 0). */
+  /** The failure begins at fixed times, or a random time after `notBeforeUs` and after each repair. */
   readonly occurrence:
     | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
     | { readonly kind: "drawn"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros };
-  /** Time to repair in µs; undefined: never. */
+  /** Time to repair in µs; undefined: the failure is never repaired. */
   readonly repairUs?: Variate;
-  /** Of `clock`: it is set by so much (0 or less), and runs so many times as fast as it should. */
-  readonly clock?: { readonly byUs: Micros; readonly rate: number };
-  /** Of `slow`: what becomes of the line, or of the disk, which loses nothing. */
-  readonly slow?: SlowLine;
-}
-
-/** A line that carries on, worse. */
-export interface SlowLine {
-  /** Everything takes so many times as long. */
-  readonly latency: number;
-  /** Share of what is sent that is lost besides, 0 to 1. */
-  readonly loss: number;
 }
 
 /** A deed of a person or a runbook. `seen`: the nodes, the nodes of the pods, or the members of etcd that made them act. */

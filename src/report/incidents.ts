@@ -1,22 +1,29 @@
-/** What happened, in words: the failures of a study, from their rows. */
+/** Describes the failures of a study in one sentence, from the failure rows of its runs. */
+import type { FailureSubject } from "../base/failures/failure-kind.js";
+import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
+import type { FailureTarget } from "../base/failures/targets.js";
 import type { Micros } from "../base/units/time.js";
 import { at } from "./condition-sentences.js";
 import type { StudyResult } from "./result.js";
 import { listText, spanText, subjectText } from "./words.js";
 
-/** One failure as it struck in the first run that had it. */
+/** One failure, as it occurred in the first run that had it. */
 export interface Incident {
   readonly name: string;
-  readonly kind: string;
+  readonly kind: FailureKindName;
+  /** The `scope` column of failures.csv: the names of the targets, separated by spaces. */
   readonly scope: string;
   readonly atUs: Micros;
-  /** null: not before the run ended. */
+  /** null: the failure lasted until the end of the run. */
   readonly endedUs: Micros | null;
-  /** undefined: nobody repairs it. */
+  /** undefined: the failure is never repaired. */
   readonly repairDueUs?: Micros | undefined;
 }
 
-/** Each failure once, in order of time. */
+/** More failures than this are listed by name instead of being described one by one. */
+const DESCRIBED_MAX = 2;
+
+/** Returns each failure once, in order of time. */
 export function incidentsOf({ runs }: Pick<StudyResult, "runs">): Incident[] {
   const incidents = new Map<string, Incident>();
   for (const run of runs) {
@@ -31,117 +38,98 @@ export function incidentsOf({ runs }: Pick<StudyResult, "runs">): Incident[] {
   return [...incidents.values()].sort((a, b) => a.atUs - b.atUs);
 }
 
-/** One sentence on all of them; "" where nothing failed. */
+/** Returns "" if nothing failed. */
 export function incidentSentence(incidents: readonly Incident[]): string {
   const [first] = incidents;
   if (first === undefined) return "";
-  const together = incidents.every(
+  const areAlike = incidents.every(
     (one) =>
       one.kind === first.kind &&
       one.atUs === first.atUs &&
       one.endedUs === first.endedUs &&
       one.repairDueUs === first.repairDueUs,
   );
-  if (together) return `${struck(first.kind, incidents)} ${whenOf(first)}.`;
-  if (incidents.length > MANY) {
+  if (areAlike) return `${clauseOf(first, incidents)}.`;
+  if (incidents.length > DESCRIBED_MAX) {
     const names = new Set(incidents.map(({ name }) => name.replace(/#\d+$/, "")));
-    return `${incidents.length} failures struck (${listText([...names])}), the first at ${at(first.atUs)}.`;
+    return `${incidents.length} failures occurred (${listText([...names])}), the first at ${at(first.atUs)}.`;
   }
-  return `${incidents.map((one) => `${struck(one.kind, [one])} ${whenOf(one)}`).join("; ")}.`;
+  return `${incidents.map((one) => clauseOf(one, [one])).join("; ")}.`;
 }
 
-const MANY = 2;
-
-function struck(kind: string, incidents: readonly Incident[]): string {
-  const places = [...new Set(incidents.flatMap(({ scope }) => placesOf(scope)))];
-  const who = placeText(places);
-  const many = places.length > 1;
-  switch (kind) {
-    case "power":
-      return `${who} lost ${many ? "their" : "its"} power`;
-    case "isolate":
-      return `${who} ${many ? "were" : "was"} cut off from the rest`;
-    case "crash":
-      return `${who} ${many || isRestartedByKubelets(incidents) ? "were" : "was"} killed`;
-    case "terminate":
-      return `${who} ${many ? "were" : "was"} asked to end`;
-    case "pause":
-      return `${who} stood still`;
-    case "slow":
-      if (places.every((place) => place.startsWith("etcd member/")))
-        return `the ${many ? "disks" : "disk"} of ${who} ${many ? "were" : "was"} slow`;
-      return `${who} ${many ? "were" : "was"} slow or lost packets`;
-    case "cut":
-      return `${who} carried nothing`;
-    case "loseApi":
-      return `the kubelets of ${who} reached no API server`;
-    case "clock":
-      return `the clocks of ${who} went wrong`;
-    case "certificate":
-      return `${certificatesOf(places, who)} expired`;
-    case "notReady":
-      return `the kubelets of ${who} called ${many ? "them" : "it"} not ready`;
-    case "shutdown":
-      return `${who} ${many ? "were" : "was"} shut down`;
-    case "drain":
-      return `${who} ${many ? "were" : "was"} drained`;
-    default:
-      return `${kind} of ${who}`;
-  }
+/** Describes incidents that have the kind and the times of `first`. */
+function clauseOf(first: Incident, incidents: readonly Incident[]): string {
+  const all = incidents.flatMap(({ scope }) => targetsOf(scope));
+  const targets = [...new Map(all.map((target) => [`${target.noun} ${target.name}`, target])).values()];
+  // The scope `nodeOf` resolves to nothing while the workload has no pod on a node.
+  if (targets.length === 0) return `failure ${first.name} found no node to affect at ${at(first.atUs)}`;
+  const subject = subjectOf(targets);
+  return `${FAILURE_KINDS[first.kind].summary(subject)} ${timeOf(first, subject)}`;
 }
 
-/** Whose they are, and what for. */
-function certificatesOf(places: readonly string[], who: string): string {
-  const are = (start: string): boolean => places.every((place) => place.startsWith(start));
-  const noun = places.length > 1 ? "certificates" : "certificate";
-  if (are("API server/")) return `the serving ${noun} of ${who}`;
-  if (are("etcd member/")) return `the peer ${noun} of ${who}`;
-  if (are("kube-")) return `the client ${noun} of ${who}`;
-  return places.some((place) => /^(API|etcd|kube-)/.test(place))
-    ? `the certificates of ${who}`
-    : `the client certificates of the kubelets of ${who}`;
+interface NamedTarget {
+  readonly kind: FailureTarget["kind"];
+  readonly noun: string;
+  readonly name: string;
 }
 
-/** `centre/production`: centre production; a line that is cut in both directions is one place. */
-function placesOf(scope: string): string[] {
-  const targets = scope.split(/ (?!of\/)/);
-  return targets.map((target) => {
-    const [, what = "", workload = ""] = RESTARTED.exec(target) ?? [];
-    if (what !== "") return `the ${what}/of ${subjectText(workload)}`;
-    const [, from = "", to = ""] = /^link\/(.*)>(.*)$/.exec(target) ?? [];
-    if (from === "")
-      return target.replace(/^kube-apiserver\//, "API server/").replace(/^etcd\//, "etcd member/");
-    if (targets.includes(`link/${to}>${from}`)) return `the line between/${[from, to].sort().join(" and ")}`;
-    return `the line/from ${from} to ${to}`;
+/** By the prefix of a target's name in the `scope` column. */
+const PREFIXES: Readonly<Record<string, Omit<NamedTarget, "name">>> = {
+  node: { kind: "node", noun: "node" },
+  rack: { kind: "rack", noun: "rack" },
+  centre: { kind: "centre", noun: "centre" },
+  site: { kind: "site", noun: "site" },
+  link: { kind: "link", noun: "the link" },
+  etcd: { kind: "etcdMember", noun: "etcd member" },
+  "kube-apiserver": { kind: "apiServer", noun: "API server" },
+  "kube-controller-manager": { kind: "controllerManager", noun: "kube-controller-manager" },
+  "kube-scheduler": { kind: "scheduler", noun: "kube-scheduler" },
+  door: { kind: "door", noun: "entry point host" },
+  "containers of": { kind: "podsOf", noun: "the containers of" },
+  "sandboxes of": { kind: "podsOf", noun: "the sandboxes of" },
+};
+
+/** Both directions of a link get the same name. */
+function targetsOf(scope: string): NamedTarget[] {
+  const ids = scope.split(/ (?!of\/)/);
+  return ids.flatMap((id) => {
+    const slash = id.indexOf("/");
+    const type = PREFIXES[id.slice(0, slash)];
+    if (type === undefined) return [];
+    const name = id.slice(slash + 1);
+    if (type.kind === "podsOf") return { ...type, name: subjectText(name) };
+    if (type.kind !== "link") return { ...type, name };
+    const [from = "", to = ""] = name.split(">");
+    const isBothWays = ids.includes(`link/${to}>${from}`);
+    return {
+      ...type,
+      name: isBothWays ? `between ${[from, to].sort().join(" and ")}` : `from ${from} to ${to}`,
+    };
   });
 }
 
-/** `node a`, `nodes a, b and c`. */
-function placeText(places: readonly string[]): string {
-  const kinds = new Set(places.map((place) => place.split("/", 1)[0] ?? ""));
-  const [kind = ""] = kinds;
-  const names = places.map((place) => place.slice(place.indexOf("/") + 1));
-  if (kinds.size > 1 || kind.startsWith("the "))
-    return listText(places.map((place) => place.replace("/", " ")));
-  return `${kind}${names.length > 1 ? "s" : ""} ${listText(names)}`;
+/** For example "node a", "nodes a, b and c" or "node a and rack r". */
+function subjectOf(targets: readonly NamedTarget[]): FailureSubject {
+  const kinds = targets.map(({ kind }) => kind);
+  const noun = targets[0]?.noun ?? "";
+  const isPlural = targets.length > 1 || kinds.includes("podsOf");
+  const sharesNoun = !noun.startsWith("the ") && targets.every((target) => target.noun === noun);
+  const text = sharesNoun
+    ? `${noun}${isPlural ? "s" : ""} ${listText(targets.map(({ name }) => name))}`
+    : listText(targets.map((target) => `${target.noun} ${target.name}`));
+  return { text, isPlural, kinds };
 }
 
-const RESTARTED = /^(containers|sandboxes) of\/(.*)$/;
-
-/** Containers and sandboxes: nobody repairs them, and they are soon back all the same. */
-function isRestartedByKubelets(incidents: readonly Incident[]): boolean {
-  return incidents.every(({ scope }) => RESTARTED.test(scope));
-}
-
-function whenOf(incident: Incident): string {
-  const { atUs, endedUs, repairDueUs, kind } = incident;
-  const from = `at ${at(atUs)}`;
-  if (kind === "certificate") {
+function timeOf({ atUs, endedUs, repairDueUs, kind }: Incident, { kinds }: FailureSubject): string {
+  const start = `at ${at(atUs)}`;
+  if (hasTrait(kind, "expiresCertificates")) {
     const renewed = endedUs === null ? "not renewed in the run" : `renewed after ${spanText(endedUs - atUs)}`;
-    return `${from}, ${renewed}`;
+    return `${start}, ${renewed}`;
   }
-  if (endedUs !== null) return `${from}, for ${spanText(endedUs - atUs)}`;
+  if (endedUs !== null) return `${start}, for ${spanText(endedUs - atUs)}`;
   if (repairDueUs !== undefined)
-    return `${from}, for ${spanText(repairDueUs - atUs)}, beyond the end of the run`;
-  return isRestartedByKubelets([incident]) || kind === "drain" ? from : `${from}, for good`;
+    return `${start}, for ${spanText(repairDueUs - atUs)}, beyond the end of the run`;
+  // Kubelets restart containers and sandboxes, so these need no repair.
+  const needsNoRepair = hasTrait(kind, "isMaintenance") || kinds.every((target) => target === "podsOf");
+  return needsNoRepair ? start : `${start}, permanently`;
 }

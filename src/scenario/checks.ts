@@ -1,14 +1,17 @@
 /** What a scenario file must hold beyond its shape and can be judged by the file alone. */
+
+import { DISK_SCOPES, FAILURE_KIND_NAMES, FAILURE_KINDS, hasTrait } from "../base/failures/failure-kinds.js";
 import { SECOND } from "../base/units/time.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { ETCD_DEFAULTS, STUDY_DEFAULTS } from "./defaults.js";
+import { PARAMETER_GROUPS } from "./failure-parameters.js";
 import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { checkObjectiveFields } from "./objectives.js";
 import { durationUs } from "./scalars.js";
-import type { FailureWritten } from "./schema/failures.js";
+import type { FailureWritten, ScopeWritten } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
 
@@ -177,82 +180,27 @@ function checkIdeal(spec: ScenarioSpec, report: Report): void {
   }
 }
 
-const MACHINES = ["node", "nodeOf", "rack", "centre", "site", "eachNode", "eachRack", "eachCentre"];
-const LINKS = ["link", "between", "eachLink"];
-const PROCESSES = [
-  "etcdMember",
-  "apiServer",
-  "controllerManager",
-  "scheduler",
-  "eachEtcdMember",
-  "eachApiServer",
-  "door",
-];
-const DISKS = ["etcdMember", "eachEtcdMember"];
-/** What runs in pods is started again by itself. */
-const PODS = ["containersOf", "sandboxesOf"];
-
-/** Scopes that a kind of failure can strike. A machine that crashes has lost its power, as far as others can see. */
-const SCOPES: Readonly<Record<FailureWritten["kind"], readonly string[]>> = {
-  power: MACHINES,
-  isolate: MACHINES,
-  crash: [...PROCESSES, ...PODS, ...MACHINES],
-  terminate: PROCESSES,
-  pause: ["etcdMember", "apiServer", "controllerManager", "scheduler", "eachEtcdMember", "eachApiServer"],
-  cut: LINKS,
-  slow: [...LINKS, ...DISKS],
-  loseApi: MACHINES,
-  notReady: MACHINES,
-  shutdown: MACHINES,
-  drain: MACHINES,
-  clock: MACHINES,
-  certificate: [
-    ...MACHINES,
-    "etcdMember",
-    "apiServer",
-    "controllerManager",
-    "scheduler",
-    "eachEtcdMember",
-    "eachApiServer",
-  ],
-};
-
 /** Scopes of which it is known how often they fail. */
 const PUBLISHED = ["node", "eachNode", "rack", "eachRack", "centre", "eachCentre", "between", "eachLink"];
 
 function checkFailure(failure: FailureWritten, index: number, spec: ScenarioSpec, report: Report): void {
-  const { kind, latency, loss, timeToFailure } = failure;
-  if (kind === "slow" && latency === undefined && loss === undefined)
-    report(["failures", index], "expected latency, loss or both: how slow it gets");
-  if (kind !== "slow" && (latency !== undefined || loss !== undefined)) {
-    const field = latency === undefined ? "loss" : "latency";
-    report(["failures", index, field], `expected no ${field} but with kind: slow`, {
-      value: latency ?? loss,
-    });
-  }
-  if (kind === "clock" && failure.back === undefined && failure.rate === undefined)
-    report(["failures", index], "expected back, rate or both: what is wrong with the clocks");
-  for (const field of ["back", "rate"] as const) {
-    if (kind !== "clock" && failure[field] !== undefined) {
-      const message = `expected no ${field} but with kind: clock`;
-      report(["failures", index, field], message, { value: failure[field] });
-    }
-  }
+  const { kind, loss, timeToFailure } = failure;
+  checkFailureParameters(failure, index, report);
   const [thing = ""] = keysGiven(failure.scope);
   if (timeToFailure === "published" && !PUBLISHED.includes(thing)) {
     const message = `expected a distribution: "published" is known of ${PUBLISHED.join(", ")}`;
     report(["failures", index, "timeToFailure"], message, { value: timeToFailure });
   }
   const struck = failure.scope.all ?? [failure.scope];
-  const isDisk = struck.every((one) => keysGiven(one).some((key) => DISKS.includes(key)));
-  if (kind === "slow" && isDisk && loss !== undefined)
+  const isDisk = struck.every((one) => DISK_SCOPES.some((scope) => keysGiven(one).includes(scope)));
+  if (hasTrait(kind, "slowsDisks") && isDisk && loss !== undefined)
     report(["failures", index, "loss"], "expected latency alone: a slow disk loses nothing", { value: loss });
-  const able = SCOPES[failure.kind];
+  const able: readonly (keyof ScopeWritten)[] = FAILURE_KINDS[kind].scopes;
   for (const [nth, one] of struck.entries()) {
     const [scope] = keysGiven(one);
-    if (scope === undefined || able.includes(scope)) continue;
+    if (scope === undefined || able.some((key) => key === scope)) continue;
     const path = ["failures", index, "scope", ...(failure.scope.all === undefined ? [] : ["all", nth])];
-    const message = `expected a scope that ${failure.kind} can strike: one of ${able.join(", ")}`;
+    const message = `expected a scope that ${kind} can affect: one of ${able.join(", ")}`;
     report(path, message, { value: scope });
   }
   const last =
@@ -260,6 +208,21 @@ function checkFailure(failure: FailureWritten, index: number, spec: ScenarioSpec
   if (last !== undefined && last >= durationUs(spec.horizon)) {
     const message = `the last of ${failure.count} strikes is not before the horizon of ${spec.horizon}`;
     report(["failures", index, "count"], message, { value: failure.count, severity: "warning" });
+  }
+}
+
+function checkFailureParameters(failure: FailureWritten, index: number, report: Report): void {
+  for (const [group, { fields, missing }] of Object.entries(PARAMETER_GROUPS)) {
+    const kinds = FAILURE_KIND_NAMES.filter((kind) => FAILURE_KINDS[kind].parameters === group);
+    const given = fields.filter((field) => failure[field] !== undefined);
+    if (kinds.includes(failure.kind)) {
+      if (given.length === 0) report(["failures", index], missing);
+      continue;
+    }
+    for (const field of given) {
+      const message = `expected ${field} only with kind: ${kinds.join(" or ")}`;
+      report(["failures", index, field], message, { value: failure[field] });
+    }
   }
 }
 

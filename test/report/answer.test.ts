@@ -73,7 +73,7 @@ describe("the answer", () => {
   it("says what happened, how long users and replicas took, and which stage took most of it", () => {
     const { main } = answerOf(study([[failure(50, 350)], [failure(54, 360)]]));
     expect(main).toEqual([
-      "Node w-1 lost its power at 3m, for good.",
+      "Node w-1 lost its power at 3m, permanently.",
       "Users were served as before after 52 s (web), nearly all of it until the lost pods are marked not Ready. At worst 50 % of its requests were answered.",
       "All replicas were back after 5 min 55 s, nearly all of it until the lost pod is marked for deletion.",
     ]);
@@ -266,13 +266,13 @@ describe("words", () => {
   });
 
   it("name a line that is cut in both directions once", () => {
-    const cut = { name: "x", kind: "cut", scope: "link/a>b link/b>a", atUs: MINUTE, endedUs: 2 * MINUTE };
-    expect(incidentSentence([cut])).toBe("the line between a and b carried nothing at 1m, for 60 s.");
+    const cut = { name: "x", kind: "cut" as const, scope: "link/a>b link/b>a", atUs: MINUTE, endedUs: 2 * MINUTE };
+    expect(incidentSentence([cut])).toBe("the link between a and b was down at 1m, for 60 s.");
   });
 
   it("calls nothing final whose repair comes after the run, or that kubelets start again", () => {
-    const plug = { name: "plug", kind: "power", scope: "node/n1", atUs: 3 * MINUTE, endedUs: null };
-    expect(incidentSentence([plug])).toBe("node n1 lost its power at 3m, for good.");
+    const plug = { name: "plug", kind: "power" as const, scope: "node/n1", atUs: 3 * MINUTE, endedUs: null };
+    expect(incidentSentence([plug])).toBe("node n1 lost its power at 3m, permanently.");
     expect(incidentSentence([{ ...plug, repairDueUs: 123 * MINUTE }])).toBe(
       "node n1 lost its power at 3m, for 2 h, beyond the end of the run.",
     );

@@ -61,7 +61,7 @@ describe("report.html", () => {
     const body = page.slice(page.indexOf("<main>"), page.indexOf("</main>"));
     expect(body).toContain("&lt;/script&gt;&lt;script&gt;window.ran = 1");
     expect(body).not.toContain("<script");
-    expect(body).toContain("<p>Node a-w-1 lost its power at 2m, for good.</p>");
+    expect(body).toContain("<p>Node a-w-1 lost its power at 2m, permanently.</p>");
     expect(body).toMatch(/MISSED: availability of web is [\d.]+ %, promised at least 99\.99 %/);
     expect(page).toContain("default-src 'none'");
     for (const title of ["Requests answered, web", "Nodes, a/w", "Cost of the nodes"]) {

@@ -52,7 +52,7 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     after: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
     spec: "failures: [{ at: 5m, kind: cut, scope: { between: [a, c] }, for: 6m }]",
     manifests: SHOP,
-    says: [/^The line between a and c carried nothing at 5m, for 6 min\.$/],
+    says: [/^The link between a and c was down at 5m, for 6 min\.$/],
     // Its API server asks another member, so that nobody loses the nodes there.
     saysNot: /NotReady/,
   },

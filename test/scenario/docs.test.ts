@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { FAILURE_KINDS_HEADER, failureKindsReference } from "../../tools/docs/failure-kinds.js";
 import { scenarioReference } from "../../tools/docs/field-reference.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
@@ -13,7 +14,10 @@ describe("docs/reference/scenario.md", () => {
   // The tables are made from the schema: `npx vitest run test/scenario/docs.test.ts -u` writes them anew.
   it("lists every field with its default, as the schema has them", async () => {
     const whole = `${text.slice(0, text.indexOf(GENERATED))}${GENERATED}\n${scenarioReference()}`;
-    await expect(whole).toMatchFileSnapshot(`../../${FILE}`);
+    const header = whole.indexOf(FAILURE_KINDS_HEADER);
+    expect(header).toBeGreaterThan(0);
+    const kinds = whole.slice(header, whole.indexOf("\n\n", header) + 1);
+    await expect(whole.replace(kinds, failureKindsReference)).toMatchFileSnapshot(`../../${FILE}`);
   });
 
   it("opens with an example that compiles", () => {

@@ -175,7 +175,7 @@ const MISTAKES: readonly Mistake[] = [
     "kind: power",
     "kind: cut",
     [
-      'scenario.yaml:30:7: spec.failures[0].scope: expected a scope that cut can strike: one of link, between, eachLink, got "centre"',
+      'scenario.yaml:30:7: spec.failures[0].scope: expected a scope that cut can affect: one of link, between, eachLink, got "centre"',
     ],
   ],
   [
@@ -218,13 +218,13 @@ const MISTAKES: readonly Mistake[] = [
     "a dark centre's clock",
     "for: 1m",
     "for: 1m\n      back: 3m",
-    ['scenario.yaml:33:13: spec.failures[0].back: expected no back but with kind: clock, got "3m"'],
+    ['scenario.yaml:33:13: spec.failures[0].back: expected back only with kind: clock, got "3m"'],
   ],
   [
     "how slow a dark centre is",
     "kind: power\n      scope: { centre: production }",
     "kind: power\n      latency: 3\n      scope: { centre: production }",
-    ["scenario.yaml:30:16: spec.failures[0].latency: expected no latency but with kind: slow, got 3"],
+    ["scenario.yaml:30:16: spec.failures[0].latency: expected latency only with kind: slow, got 3"],
   ],
   [
     "a link from a centre to itself",

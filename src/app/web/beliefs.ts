@@ -1,5 +1,6 @@
 /** Who took a thing for what, over a whole run: a lane for each who has a view of it. */
 
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { SECOND } from "../../base/units/time.js";
 import type { NodeSight } from "../../cluster/node-views/node-sights.js";
 import { BELIEVERS, beliefCells } from "../../cluster/node-views/sight-words.js";
@@ -36,19 +37,6 @@ export function lanesOf(playback: Playback, thing: Thing, inside: readonly numbe
     : [truth, { who: "node controller", spans: takenFor(playback, inside) }];
 }
 
-const STRUCK: Readonly<Record<string, string>> = {
-  power: "no power",
-  isolate: "cut off",
-  cut: "carries nothing",
-  slow: "slow",
-  clock: "clock wrong",
-  drain: "being drained",
-  shutdown: "shut down",
-  loseApi: "reaches no API",
-  notReady: "not ready",
-  certificate: "certificate expired",
-};
-
 function truthOf({ failures }: Playback, { kind, name }: Thing, inside: readonly number[]): Span[] {
   const nodes = new Set(inside);
   const hits = failures.filter((failure) =>
@@ -65,7 +53,7 @@ function truthOf({ failures }: Playback, { kind, name }: Thing, inside: readonly
           const struck = failure.nodes.filter((node) => nodes.has(node)).length;
           const part =
             kind === "line" || struck === inside.length ? "" : ` on ${struck} of ${inside.length} nodes`;
-          return `${STRUCK[failure.kind] ?? failure.kind}${part}`;
+          return `${FAILURE_KINDS[failure.kind].label}${part}`;
         });
         return { from: at, text: texts.length === 0 ? well : [...new Set(texts)].join(", ") };
       }),

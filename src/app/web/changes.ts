@@ -1,10 +1,12 @@
 /** What can be changed by hand on the page, and how it is said. */
+
+import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.js";
 import { timeText } from "../../report/page/time.js";
 
 export type Change =
   | {
       readonly kind: "fail";
-      readonly failure: "power" | "isolate" | "drain" | "cut";
+      readonly failure: FailureKindName;
       /** As a failure's `scope` has it. */
       readonly scope: Readonly<Record<string, string | readonly string[]>>;
       readonly atSeconds: number;
@@ -60,10 +62,14 @@ export function changeText(change: Change): string {
     case "fail": {
       const [[what, which] = ["", ""]] = Object.entries(change.scope);
       const name =
-        what === "between" ? `line ${[which].flat().join(" – ")}` : `${what} ${[which].flat().join(" ")}`;
-      const span = change.forSeconds === null ? "for good" : `for ${timeText(change.forSeconds)}`;
-      const deed = { power: "loses its power", isolate: "is cut off", drain: "is drained", cut: "is cut" };
-      return `${name} ${deed[change.failure]} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; nothing else fails later" : ""}`;
+        what === "between" ? `link ${[which].flat().join(" – ")}` : `${what} ${[which].flat().join(" ")}`;
+      const span = change.forSeconds === null ? "permanently" : `for ${timeText(change.forSeconds)}`;
+      const summary = FAILURE_KINDS[change.failure].summary({
+        text: name,
+        isPlural: false,
+        kinds: [what === "between" ? "link" : "node"],
+      });
+      return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; nothing else fails later" : ""}`;
     }
     case "scale":
       return `${change.name} has ${change.replicas} replicas from ${timeText(change.atSeconds)} on`;

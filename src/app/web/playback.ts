@@ -1,5 +1,6 @@
 /** One run as it can be played: what becomes of pods and nodes, in order, and the state at any moment. Times in seconds. */
 
+import type { FailureKindName } from "../../base/failures/failure-kinds.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import type { FailureTarget, Model } from "../../cluster/model.js";
@@ -53,7 +54,7 @@ export interface PlayedEvent {
 
 export interface PlayedFailure {
   readonly name: string;
-  readonly kind: string;
+  readonly kind: FailureKindName;
   readonly from: number;
   /** Infinity: not repaired. */
   readonly to: number;

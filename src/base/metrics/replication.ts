@@ -2,6 +2,8 @@
  * What one run leaves behind: tables of plain, structured-cloneable data. The cluster writes them, the experiment
  * summarises them and writes them out.
  */
+
+import type { FailureKindName } from "../failures/failure-kinds.js";
 import type { Micros } from "../units/time.js";
 import type { ConditionRow } from "./conditions.js";
 import type { IsolationTables } from "./isolation.js";
@@ -54,7 +56,7 @@ export interface MetricValue {
 /** One failure, each time that it struck. */
 export interface StruckFailure {
   readonly failure: string;
-  readonly kind: string;
+  readonly kind: FailureKindName;
   readonly scope: string;
   readonly atUs: Micros;
   /** When it was repaired; null: not before the horizon. */

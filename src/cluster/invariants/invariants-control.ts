@@ -1,6 +1,7 @@
 /** What must hold for the control plane after every event: who may write, who hears what, how fast nodes are given up. */
 
 import { assert } from "../../base/assert.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
 import type { ApiChange } from "../store/writes.js";
@@ -15,7 +16,8 @@ const JUDGED_US = 30 * SECOND;
 export function isSomebodyWoken({ model, now }: Watched): boolean {
   const { renewDeadlineUs } = model.controlPlane.controllerManager.leaderElection;
   return model.failures.some(({ kind, occurrence, repairUs }) => {
-    if (kind !== "pause" || occurrence.kind !== "at" || repairUs?.kind !== "constant") return false;
+    if (!hasTrait(kind, "pausesProcesses") || occurrence.kind !== "at" || repairUs?.kind !== "constant")
+      return false;
     return occurrence.timesUs.some((atUs) => {
       const awakeUs = now() - atUs - repairUs.value;
       return awakeUs >= 0 && awakeUs <= renewDeadlineUs + JUDGED_US;
@@ -26,7 +28,8 @@ export function isSomebodyWoken({ model, now }: Watched): boolean {
 /** The disk of a member is slow, or was a moment ago: what was written to it one after the other is applied at once. */
 function isDiskSlow({ model, now }: Watched): boolean {
   return model.failures.some(({ kind, targets, occurrence, repairUs }) => {
-    if (kind !== "slow" || targets[0]?.kind !== "etcdMember" || occurrence.kind !== "at") return false;
+    if (!hasTrait(kind, "slowsDisks") || targets[0]?.kind !== "etcdMember" || occurrence.kind !== "at")
+      return false;
     const lastsUs = repairUs?.kind === "constant" ? repairUs.value : Number.POSITIVE_INFINITY;
     return occurrence.timesUs.some((atUs) => now() >= atUs && now() <= atUs + lastsUs + JUDGED_US);
   });

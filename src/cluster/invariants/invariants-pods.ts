@@ -1,6 +1,7 @@
 /** What must hold for pods after every event: where they are bound, when they may go, who may call them Ready. */
 
 import { assert } from "../../base/assert.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
 import type { Taint } from "../../kube/api/objects.js";
@@ -57,7 +58,7 @@ export class PodRules {
 
   constructor(watched: Watched) {
     this.#watched = watched;
-    const cuts = watched.model.failures.filter(({ kind }) => kind === "cut" || kind === "isolate");
+    const cuts = watched.model.failures.filter(({ kind }) => hasTrait(kind, "partitionsNetwork"));
     this.#heldUpUs = Math.max(
       0,
       ...cuts.map(({ repairUs }) =>

@@ -3,6 +3,7 @@
  * the end of one does not heal another.
  */
 import { assert } from "../../base/assert.js";
+import type { Slowdown } from "../../base/failures/fault-injector.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { DelayTable } from "../../engine/delay-table.js";
@@ -10,7 +11,6 @@ import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile, scaled } from "../../engine/variates.js";
 import { linkBetween } from "../../topology/topology.js";
 import type { ClusterCore, Network } from "../core.js";
-import type { SlowLine } from "../model.js";
 
 /** Linux' first retransmission on these lines; it doubles (measured, docs/concepts/control-plane.md §2). */
 const RETRANSMISSION_US = 0.21 * SECOND;
@@ -35,7 +35,7 @@ interface DirectedLink {
   loss: number;
   /** Everything takes so many times as long now. */
   latency: number;
-  readonly slowness: SlowLine[];
+  readonly slowness: Slowdown[];
   readonly delays: CounterBasedStream;
   /** Of `oneWayUs`, for as long as nothing slows the line. */
   readonly usual: DelayTable;
@@ -199,7 +199,7 @@ export class NetworkState implements Network {
   }
 
   /** The line gets worse; several such failures add up. */
-  slow(from: number, to: number, how: SlowLine): void {
+  slow(from: number, to: number, how: Slowdown): void {
     const link = this.#link(from, to);
     link.slowness.push(how);
     settleSlowness(link);
@@ -207,7 +207,7 @@ export class NetworkState implements Network {
   }
 
   /** Undoes one {@link slow}. */
-  hasten(from: number, to: number, how: SlowLine): void {
+  hasten(from: number, to: number, how: Slowdown): void {
     const link = this.#link(from, to);
     const place = link.slowness.indexOf(how);
     assert(place >= 0, "a line recovers from what made it slow");

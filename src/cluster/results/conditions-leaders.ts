@@ -1,7 +1,8 @@
 /** Why nobody leads etcd, the controller manager or the scheduler, from the failures that there are. */
+
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
-import { FAILURE_KINDS } from "../failures/failure-kinds.js";
 import { centresOf } from "../failures/failure-targets.js";
 import type { Model } from "../model.js";
 import type { LeaderOf } from "../observer.js";
@@ -60,7 +61,9 @@ export function lostProcessRows(model: Model, present: readonly PresentFailure[]
     const sinceUs = Math.max(...downSince);
     if (!Number.isFinite(sinceUs)) return [];
     const isExpired = instances.every((centre) =>
-      present.some((one) => one.model.kind === "certificate" && holdsDown(model, one, kind, centre)),
+      present.some(
+        (one) => hasTrait(one.model.kind, "expiresCertificates") && holdsDown(model, one, kind, centre),
+      ),
     );
     const cause = isExpired ? "expired" : "processesLost";
     return [leaderlessRow(of, sinceUs, null, { cause, detail: "" })];
@@ -83,11 +86,10 @@ function holdsDown(
   process: "controllerManager" | "scheduler",
   centre: number,
 ): boolean {
-  const { stopsProcesses, stopsLeaders } = FAILURE_KINDS[kind];
   return targets.some(
     (target) =>
-      (stopsProcesses && centresOf(topology, target).includes(centre)) ||
-      (stopsLeaders && target.kind === process && target.centre === centre),
+      (hasTrait(kind, "stopsProcesses") && centresOf(topology, target).includes(centre)) ||
+      (hasTrait(kind, "stopsLeaders") && target.kind === process && target.centre === centre),
   );
 }
 
@@ -98,7 +100,7 @@ function membersDown({ topology, controlPlane }: Model, failures: readonly Prese
     model: { kind },
     targets,
   } of failures) {
-    if (!FAILURE_KINDS[kind].stopsProcesses) continue;
+    if (!hasTrait(kind, "stopsProcesses")) continue;
     for (const target of targets) {
       if (target.kind === "etcdMember") down.add(target.member);
       const dark = centresOf(topology, target);
@@ -112,11 +114,13 @@ function membersDown({ topology, controlPlane }: Model, failures: readonly Prese
 
 /** Names of the members whose disks the failures make slow. */
 function slowMembers({ controlPlane }: Model, present: readonly PresentFailure[]): string[] {
-  const struck = present.filter(({ model }) => model.kind === "slow").flatMap(({ targets }) => targets);
+  const struck = present
+    .filter(({ model }) => hasTrait(model.kind, "slowsDisks"))
+    .flatMap(({ targets }) => targets);
   const slow = struck.flatMap((target) => (target.kind === "etcdMember" ? [target.member] : []));
   return [...new Set(slow)].map((id) => controlPlane.etcd.members[id]?.name ?? "");
 }
 
 function isPeerExpired({ model: { kind }, targets }: PresentFailure): boolean {
-  return kind === "certificate" && targets.some((target) => target.kind === "etcdMember");
+  return hasTrait(kind, "expiresCertificates") && targets.some((target) => target.kind === "etcdMember");
 }

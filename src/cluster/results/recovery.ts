@@ -2,6 +2,9 @@
  * What a failure did to each workload: when each stage of the recovery was reached, how long users were without
  * service, how many requests were lost. Fed with the store's changes and with each service's success share.
  */
+
+import type { FailureTrait } from "../../base/failures/failure-kind.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { LedgerSpan, Milestone, UserStage } from "../../base/metrics/ledgers.js";
 import {
   type FailureRow,
@@ -11,7 +14,6 @@ import {
 } from "../../base/metrics/replication.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { isActive } from "../controllers/pods.js";
-import { FAILURE_KINDS } from "../failures/failure-kinds.js";
 import { controlCentresOf, nameOf, nodesOf } from "../failures/failure-targets.js";
 import type { FailureModel, FailureTarget, Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
@@ -276,22 +278,21 @@ export class RecoveryTracker {
   isLost(node: number, now: Micros): boolean {
     this.#settle(now);
     return this.#open.some(
-      (open) => !open.settled && open.struckNodes.has(node) && !this.#kindOf(open).sparesPods,
+      (open) => !open.settled && open.struckNodes.has(node) && this.#hasTrait(open, "disruptsPods"),
     );
   }
 
   /** Whether one of those set the node's clock wrong. */
   isClockWrong(node: number): boolean {
     return this.#open.some(
-      (open) =>
-        !open.settled && open.struckNodes.has(node) && this.#model.failures[open.failure]?.kind === "clock",
+      (open) => !open.settled && open.struckNodes.has(node) && this.#hasTrait(open, "skewsClocks"),
     );
   }
 
   /** Whether a failure that is not repaired keeps the node from running. */
   isDark(node: number): boolean {
     return this.#open.some(
-      (open) => open.endedUs === null && open.struckNodes.has(node) && this.#kindOf(open).stopsNodes,
+      (open) => open.endedUs === null && open.struckNodes.has(node) && this.#hasTrait(open, "stopsNodes"),
     );
   }
 
@@ -318,7 +319,8 @@ export class RecoveryTracker {
     const nodeMonitorGracePeriodUs = this.#longestGraceUs;
     this.#settle(horizonUs);
     return this.#occurrences.flatMap((open, index) => {
-      if (this.#kindOf(open).sparesPods) for (const loss of open.workloads.values()) loss.spareReady();
+      if (!this.#hasTrait(open, "disruptsPods"))
+        for (const loss of open.workloads.values()) loss.spareReady();
       // What comes after the next failure may be its doing.
       const nextUs = this.#occurrences[index + 1]?.atUs ?? horizonUs;
       const feltByUs = Math.min(nextUs, open.atUs + nodeMonitorGracePeriodUs + AFTERMATH_US);
@@ -368,8 +370,8 @@ export class RecoveryTracker {
     };
   }
 
-  #kindOf({ failure }: Occurrence): (typeof FAILURE_KINDS)[FailureModel["kind"]] {
-    return FAILURE_KINDS[(this.#model.failures[failure] as FailureModel).kind];
+  #hasTrait({ failure }: Occurrence, trait: FailureTrait): boolean {
+    return hasTrait((this.#model.failures[failure] as FailureModel).kind, trait);
   }
 
   #nameOf({ failure, occurrence }: Occurrence): string {

@@ -1,13 +1,16 @@
 /** Failures of a scenario: scopes turned into targets, `each...` scopes into one failure for each thing. */
 
+import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
+import { isMachine } from "../../base/failures/targets.js";
 import type { DoorHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel, FailureModel, FailureTarget } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { PUBLISHED_RATES } from "../defaults.js";
+import { PARAMETER_GROUPS } from "../failure-parameters.js";
 import { keysGiven } from "../fields.js";
-import { type DistributionSpec, durationUs, fullReference, shareOf, variateUs } from "../scalars.js";
+import { type DistributionSpec, durationUs, fullReference, variateUs } from "../scalars.js";
 import type { FailureWritten, ScopeWritten } from "../schema/failures.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ScenarioObjects } from "./objects.js";
@@ -57,16 +60,14 @@ function freeName(wanted: string, taken: ReadonlySet<string>): string {
 function failureModel(failure: FailureWritten, struck: Struck): Omit<FailureModel, "name"> {
   const published = failure.timeToFailure === "published" ? ratesOf(struck.targets[0]) : undefined;
   const repair = failure.for ?? failure.timeToRepair ?? published?.repair;
-  const { latency = 1, loss = 0 } = failure;
+  const { parameters } = FAILURE_KINDS[failure.kind];
+  const isPowerLoss = hasTrait(failure.kind, "isPowerLossOnMachines") && struck.targets.every(isMachine);
   return {
-    kind: kindOn(failure.kind, struck.targets[0]),
+    kind: isPowerLoss ? "power" : failure.kind,
     targets: struck.targets,
     occurrence: occurrenceOf(failure, published?.failure),
     ...(repair === undefined ? {} : { repairUs: variateUs(repair) }),
-    ...(failure.kind === "clock"
-      ? { clock: { byUs: -durationUs(failure.back ?? "0"), rate: failure.rate ?? 1 } }
-      : {}),
-    ...(failure.kind === "slow" ? { slow: { latency, loss: shareOf(loss) } } : {}),
+    ...(parameters === undefined ? {} : PARAMETER_GROUPS[parameters].compile(failure)),
   };
 }
 
@@ -76,12 +77,6 @@ function ratesOf(target: FailureTarget | undefined): (typeof PUBLISHED_RATES)[ke
   return kind === "rack" || kind === "centre" || kind === "link"
     ? PUBLISHED_RATES[kind]
     : PUBLISHED_RATES.node;
-}
-
-/** A machine that crashes stops with everything on it, which is what losing its power does. */
-function kindOn(kind: FailureWritten["kind"], target: FailureTarget | undefined): FailureModel["kind"] {
-  const machine = ["node", "nodeOf", "rack", "centre", "site"].includes(target?.kind ?? "");
-  return kind === "crash" && machine ? "power" : kind;
 }
 
 function occurrenceOf(

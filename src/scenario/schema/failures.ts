@@ -1,5 +1,6 @@
 /** Failures as they are written: what is struck, how, and when. */
 import { z } from "zod";
+import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { exactlyOne, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
 import {
   distribution,
@@ -62,22 +63,8 @@ const scope = exactlyOne({
 export const failure = withExactlyOneOf(
   z.strictObject({
     name: optional(name, "Unique; default: <kind>-<target>."),
-    kind: oneOf([
-      "power",
-      "isolate",
-      "crash",
-      "terminate",
-      "pause",
-      "cut",
-      "slow",
-      "loseApi",
-      "notReady",
-      "shutdown",
-      "drain",
-      "clock",
-      "certificate",
-    ]).describe(
-      "power: everything in a node, rack, centre or site stops at once. isolate: it is cut off from the rest and goes on inside. crash: a process is killed (on a node: the node stops). terminate: it is asked to end (SIGTERM); a scheduler gives its lease back. pause: it is stopped where it stands and goes on later (SIGSTOP). cut: a link drops everything. slow: a link takes `latency` times as long and loses a share of `loss` more; the disk of an etcd member takes `latency` times as long for each sync. loseApi: kubelets reach no API server any more, everybody else does, and users reach the pods. notReady: kubelets say that their nodes are not ready, as when the container runtime hangs; what runs goes on. shutdown: nodes are switched off in order, within kubelet.shutdownGracePeriod. drain: nodes are emptied as by kubectl drain; `for`: until they are uncordoned. clock: nodes' clocks are set `back` or run at another `rate`, until they are put right. certificate: one expires, and is renewed with the repair: that of kubelets, controller managers and schedulers as clients, of API servers as servers, of etcd's members among themselves.",
+    kind: oneOf(FAILURE_KIND_NAMES).describe(
+      FAILURE_KIND_NAMES.map((kind) => `${kind}: ${FAILURE_KINDS[kind].description}`).join(" "),
     ),
     scope: scope.describe("What is struck."),
     at: optional(

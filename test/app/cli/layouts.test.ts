@@ -52,7 +52,7 @@ describe("several scenarios", () => {
     expect(rows[0]).toEqual(["one", expect.stringMatching(/ ms$/), "never; etcd lost", "–"]);
     expect(rows[1]?.slice(2)).toEqual([expect.stringMatching(/ s$/), expect.stringMatching(/ s$/)]);
     const page = shop.read("out/report.html");
-    expect(page).toContain("Centre a lost its power at 2m, for good.");
+    expect(page).toContain("Centre a lost its power at 2m, permanently.");
     expect(page).toMatch(/<figure><figcaption>users served as before: \d+ s/);
     expect(shop.read("out/waterfalls.csv")).toMatch(/^two,centre-lost,users served as before,/m);
   });

@@ -5,7 +5,7 @@ import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf } from "../scenarios.js";
-import { FAILURE_KINDS, kindOf, randomLife, SLOW_DISK } from "./random-life.js";
+import { FUZZED_FAILURES, kindOf, randomLife, SLOW_DISK } from "./random-life.js";
 import { WAY_FAILURES } from "./random-way.js";
 
 /** `npm run nightly` plays more. */
@@ -35,9 +35,9 @@ describe("the swarm", () => {
         }
       }
       expect(wrong, "lives that went wrong").toEqual([]);
-      const counts = FAILURE_KINDS.map((kind) => `${kind} ${struck.get(kind) ?? 0}`).join(", ");
+      const counts = FUZZED_FAILURES.map((kind) => `${kind} ${struck.get(kind) ?? 0}`).join(", ");
       console.log(`swarm: ${LIVES} lives, ${checks} events checked; ${counts}`);
-      for (const kind of [...FAILURE_KINDS, SLOW_DISK, ...WAY_FAILURES]) {
+      for (const kind of [...FUZZED_FAILURES, SLOW_DISK, ...WAY_FAILURES]) {
         expect(struck.get(kind) ?? 0, `${kind} occurred`).toBeGreaterThanOrEqual(TIMES_MIN);
       }
     },

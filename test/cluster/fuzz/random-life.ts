@@ -1,4 +1,13 @@
 /** Random small clusters with random failures, for the swarm. A life is a function of its seed. */
+
+import { present } from "../../../src/base/assert.js";
+import {
+  FAILURE_KIND_NAMES,
+  FAILURE_KINDS,
+  type FailureKindName,
+} from "../../../src/base/failures/failure-kinds.js";
+import type { FailureParameters } from "../../../src/base/failures/fault-injector.js";
+import type { FailureScope } from "../../../src/base/failures/targets.js";
 import type { FailureModel, StudyModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { studyOf } from "../scenarios.js";
@@ -8,35 +17,49 @@ import { randomWay } from "./random-way.js";
 export const FAILURES_END_MINUTES = 8;
 export const HORIZON_MINUTES = 14;
 
-/** The kinds of failure that the swarm throws, by kind and target. */
-export const FAILURE_KINDS = [
-  "power/node",
-  "power/rack",
-  "power/centre",
-  "power/site",
-  "isolate/node",
-  "isolate/rack",
-  "isolate/centre",
-  "isolate/site",
-  "cut/link",
-  "cut/between",
-  "slow/between",
-  "crash/etcdMember",
-  "crash/apiServer",
-  "crash/controllerManager",
-  "crash/scheduler",
-  "terminate/scheduler",
-  "pause/etcdMember",
-  "pause/apiServer",
-  "pause/controllerManager",
-  "pause/scheduler",
-  "loseApi/node",
-  "loseApi/centre",
-  "notReady/node",
-  "shutdown/node",
-  "drain/node",
-  "clock/node",
-] as const;
+/** The scopes that {@link randomLife} can generate. */
+const GENERATED_SCOPES: readonly FailureScope[] = [
+  "node",
+  "rack",
+  "centre",
+  "site",
+  "link",
+  "between",
+  "etcdMember",
+  "apiServer",
+  "controllerManager",
+  "scheduler",
+];
+
+/**
+ * The scopes with which each kind is injected. A kind that is not listed is injected with the first of its scopes that
+ * can be generated, so a new kind is fuzzed without an edit here. The order determines what each seed generates.
+ */
+const CHOSEN_SCOPES: Partial<Record<FailureKindName, readonly FailureScope[]>> = {
+  power: ["node", "rack", "centre", "site"],
+  isolate: ["node", "rack", "centre", "site"],
+  cut: ["link", "between"],
+  slow: ["between"],
+  crash: ["etcdMember", "apiServer", "controllerManager", "scheduler"],
+  terminate: ["scheduler"],
+  pause: ["etcdMember", "apiServer", "controllerManager", "scheduler"],
+  loseApi: ["node", "centre"],
+  // Certificates expire by a random stream of their own.
+  certificate: [],
+};
+
+/** Every pair of kind and scope that the fuzzer injects, as "kind/scope". */
+export const FUZZED_FAILURES = [
+  ...new Set([...(Object.keys(CHOSEN_SCOPES) as FailureKindName[]), ...FAILURE_KIND_NAMES]),
+].flatMap((kind) => {
+  const scopes = CHOSEN_SCOPES[kind] ?? [
+    present(
+      FAILURE_KINDS[kind].scopes.find((scope) => GENERATED_SCOPES.includes(scope)),
+      `the fuzzer can generate a scope for ${kind}`,
+    ),
+  ];
+  return scopes.map((scope) => `${kind}/${scope}`);
+});
 
 /** Thrown besides the others, by draws of its own. */
 export const SLOW_DISK = "slow/etcdMember";
@@ -47,12 +70,12 @@ const SLOW_DISK_SHARE = 0.3;
 const STEPS =
   "initContainers: [{ name: fetch, image: fetch }, { name: proxy, image: proxy, restartPolicy: Always }]";
 
-/** Which of {@link FAILURE_KINDS} a compiled failure is. */
+/** Which of {@link FUZZED_FAILURES} a compiled failure is. */
 export function kindOf(failure: FailureModel): string {
   const [first] = failure.targets;
   if (first?.kind === "podsOf") return `crash/${first.workload.endsWith("/coredns") ? "dns" : first.what}`;
   const target = first?.kind ?? "none";
-  return `${failure.kind}/${(failure.kind === "cut" || failure.kind === "slow") && failure.targets.length > 1 ? "between" : target}`;
+  return `${failure.kind}/${target === "link" && failure.targets.length > 1 ? "between" : target}`;
 }
 
 /** The study of one seed. */
@@ -77,7 +100,7 @@ export function randomLife(seed: number): StudyModel {
     Array.from({ length: count }, (_, i) => `kube-apiserver-${centre}-${i}`),
   );
   const failures = Array.from({ length: 3 + draws.below(4) }, () => {
-    const [kind = "", target = ""] = pick(FAILURE_KINDS).split("/");
+    const [kind = "", target = ""] = pick(FUZZED_FAILURES).split("/");
     const centre = pick(centres);
     const other = pick(centres.filter((name) => name !== centre));
     const scopes: Readonly<Record<string, string>> = {
@@ -94,9 +117,13 @@ export function randomLife(seed: number): StudyModel {
     };
     const at = 60 + draws.below(240);
     const length = 5 + draws.below(60 * FAILURES_END_MINUTES - at - 5);
-    const how = kind === "slow" ? `, latency: ${1 + draws.below(20)}, loss: 0.${draws.below(6)}` : "";
-    const back = kind === "clock" ? `, back: ${1 + draws.below(300)}s` : "";
-    return `    - { kind: ${kind}, scope: { ${scopes[target]} }, at: ${at}s, for: ${length}s${how}${back} }`;
+    const groups: Record<keyof FailureParameters, () => string> = {
+      slow: () => `, latency: ${1 + draws.below(20)}, loss: 0.${draws.below(6)}`,
+      clock: () => `, back: ${1 + draws.below(300)}s`,
+    };
+    const group = FAILURE_KINDS[kind as FailureKindName].parameters;
+    const parameters = group === undefined ? "" : groups[group]();
+    return `    - { kind: ${kind}, scope: { ${scopes[target]} }, at: ${at}s, for: ${length}s${parameters} }`;
   });
   const diskDraws = new RandomStreams("swarm-disks").stream(String(seed));
   if (diskDraws.uniform() < SLOW_DISK_SHARE) {

@@ -1,4 +1,10 @@
 /** What if, by hand: the chosen thing fails or is drained at the moment that is shown, workloads are scaled, timers changed. */
+
+import {
+  FAILURE_KIND_NAMES,
+  FAILURE_KINDS,
+  type FailureKindName,
+} from "../../../base/failures/failure-kinds.js";
 import { element } from "../../../report/page/colours.js";
 import { type Change, TIMERS, type TimerName } from "../changes.js";
 import type { Changeable } from "../messages.js";
@@ -87,7 +93,7 @@ export class Hand {
   }
 
   #offer(thing: Thing): void {
-    const button = (text: string, failure: "power" | "isolate" | "drain" | "cut"): HTMLElement =>
+    const button = (text: string, failure: FailureKindName): HTMLElement =>
       pressed(text, () => {
         const [from = "", to = ""] = thing.name.split(" – ");
         this.#options.onChange({
@@ -99,15 +105,12 @@ export class Hand {
           isLast: this.#isLast.checked,
         });
       });
-    this.#deeds.replaceChildren(
-      ...(thing.kind === "line"
-        ? [button("Cut it", "cut")]
-        : [
-            button("Turn its power off", "power"),
-            button("Cut it off", "isolate"),
-            button("Drain it", "drain"),
-          ]),
-    );
+    const scope = thing.kind === "line" ? "between" : thing.kind;
+    const buttons = FAILURE_KIND_NAMES.flatMap((name) => {
+      const { button: text, scopes } = FAILURE_KINDS[name];
+      return text !== undefined && scopes.includes(scope) ? [button(text, name)] : [];
+    });
+    this.#deeds.replaceChildren(...buttons);
   }
 
   #scaling(): HTMLElement {

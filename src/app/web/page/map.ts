@@ -1,4 +1,6 @@
 /** The cluster on a canvas: centres, their racks, a box for each node, a square for each pod. Only what changed is drawn again. */
+
+import { hasTrait } from "../../../base/failures/failure-kinds.js";
 import { colourOf } from "../../../report/page/colours.js";
 import { NODE, type Playback, POD, type Stage, type Thing } from "../playback.js";
 
@@ -129,7 +131,10 @@ export class ClusterMap {
     const side = this.#side - (this.#side > 12 ? 3 : 1);
     const isStruck = this.#playback.failures.some(
       ({ kind, from, to }, index) =>
-        kind !== "drain" && from <= this.#now && this.#now < to && this.#struck[index]?.has(node) === true,
+        !hasTrait(kind, "isMaintenance") &&
+        from <= this.#now &&
+        this.#now < to &&
+        this.#struck[index]?.has(node) === true,
     );
     pen.clearRect(x, y, side, side);
     pen.fillStyle = isStruck ? this.#colours.lost : this.#colours.panel;

@@ -1,0 +1,56 @@
+/** The shape of an entry in the table of failure kinds (failure-kinds.ts). */
+import type { FailureParameters, FaultInjector } from "./fault-injector.js";
+import type { FailureScope, FailureTarget } from "./targets.js";
+
+export interface FailureKind {
+  /** The scopes that a scenario may use with this kind. */
+  readonly scopes: readonly FailureScope[];
+  /** The group of settings that this kind requires. Settings of other groups are validation errors. */
+  readonly parameters?: keyof FailureParameters;
+  /** Called once for each target when the failure begins. */
+  inject(faults: FaultInjector, target: FailureTarget, parameters: FailureParameters): void;
+  /** Called once for each target when the failure ends. */
+  repair(faults: FaultInjector, target: FailureTarget, parameters: FailureParameters): void;
+  readonly traits: readonly FailureTrait[];
+  /** The state of an affected node or link in a few words, for timelines. */
+  readonly label: string;
+  /** A clause in the past tense, for summaries: "node a lost its power". */
+  summary(subject: FailureSubject): string;
+  /** Full sentences for the JSON Schema and the manual. */
+  readonly description: string;
+  /** Further sentences for the manual only. */
+  readonly details?: string;
+  /** The text of the button that injects this kind on the web page; undefined: the page does not offer it. */
+  readonly button?: string;
+}
+
+/** What a failure does until it is repaired. Results use traits so that they never blame a failure for what it cannot do. */
+export type FailureTrait =
+  /** Affected nodes run nothing. */
+  | "stopsNodes"
+  /** Users cannot reach the pods on affected nodes. Without this trait, the pods serve until the cluster removes them. */
+  | "disruptsPods"
+  /** Control plane processes do not run, whether they are targets themselves or part of an affected centre. */
+  | "stopsProcesses"
+  /** An affected controller manager or scheduler cannot hold its lease. */
+  | "stopsLeaders"
+  /** Stopped processes keep their memory, and act on stale state after the repair. */
+  | "pausesProcesses"
+  /** Messages between running components are held up until the repair. */
+  | "partitionsNetwork"
+  | "slowsDisks"
+  | "skewsClocks"
+  | "expiresCertificates"
+  /** On machines, this kind cannot be told apart from `power`, and results report it as that. */
+  | "isPowerLossOnMachines"
+  /** An operator does this on purpose, so the nodes are not shown as failed and no repair is expected. */
+  | "isMaintenance";
+
+/** The targets of a failure, as the subject of a sentence. */
+export interface FailureSubject {
+  /** For example "nodes a and b". */
+  readonly text: string;
+  readonly isPlural: boolean;
+  /** The kind of each target. */
+  readonly kinds: readonly FailureTarget["kind"][];
+}

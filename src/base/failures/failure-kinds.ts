@@ -1,0 +1,205 @@
+/**
+ * The table of failure kinds. The scenario schema, validation, the simulation, results, reports, the web page, the
+ * cluster fuzzer and the manual all read it, so a new kind is one more entry here.
+ */
+import { fail } from "../assert.js";
+import type { FailureKind, FailureSubject, FailureTrait } from "./failure-kind.js";
+import type { FailureParameters } from "./fault-injector.js";
+import { isMachine } from "./targets.js";
+
+const MACHINES = ["node", "nodeOf", "rack", "centre", "site", "eachNode", "eachRack", "eachCentre"] as const;
+const LINKS = ["link", "between", "eachLink"] as const;
+const CONTROL_PLANE = [
+  "etcdMember",
+  "apiServer",
+  "controllerManager",
+  "scheduler",
+  "eachEtcdMember",
+  "eachApiServer",
+] as const;
+const PROCESSES = [...CONTROL_PLANE, "door"] as const;
+const PODS = ["containersOf", "sandboxesOf"] as const;
+export const DISK_SCOPES = ["etcdMember", "eachEtcdMember"] as const;
+
+const KINDS = {
+  power: {
+    scopes: MACHINES,
+    inject: (faults, target) => faults.powerOff(target),
+    repair: (faults, target) => faults.powerOn(target),
+    traits: ["stopsNodes", "disruptsPods", "stopsProcesses", "stopsLeaders"],
+    label: "no power",
+    summary: ({ text, isPlural }) => `${text} lost ${isPlural ? "their" : "its"} power`,
+    description: "Everything in a node, rack, centre or site stops at once, and boots after the repair.",
+    button: "Turn its power off",
+  },
+  isolate: {
+    scopes: MACHINES,
+    inject: (faults, target) => faults.isolate(target),
+    repair: (faults, target) => faults.rejoin(target),
+    traits: ["disruptsPods", "partitionsNetwork"],
+    label: "isolated",
+    summary: (subject) => `${was(subject)} isolated from the network`,
+    description:
+      "A network partition separates a node, rack, centre or site from the rest. It keeps running.",
+    button: "Isolate it",
+  },
+  crash: {
+    scopes: [...PROCESSES, ...PODS, ...MACHINES],
+    inject: (faults, target) => (isMachine(target) ? faults.powerOff(target) : faults.kill(target)),
+    repair: (faults, target) => (isMachine(target) ? faults.powerOn(target) : faults.restart(target)),
+    traits: ["stopsNodes", "disruptsPods", "stopsProcesses", "stopsLeaders", "isPowerLossOnMachines"],
+    label: "crashed",
+    summary: (subject) => `${was(subject)} killed`,
+    description:
+      "A process is killed, and restarts after the repair. On machines, this is the same as `power`.",
+    details: "Kubelets restart containers and sandboxes without a repair.",
+  },
+  terminate: {
+    scopes: PROCESSES,
+    inject: (faults, target) => faults.terminate(target),
+    repair: (faults, target) => faults.restart(target),
+    traits: ["stopsProcesses", "stopsLeaders"],
+    label: "terminated",
+    summary: (subject) => `${was(subject)} terminated`,
+    description: "A process receives SIGTERM and exits, and restarts after the repair.",
+    details: "A scheduler releases its lease, so another one leads after 1 to 4 s.",
+  },
+  pause: {
+    scopes: CONTROL_PLANE,
+    inject: (faults, target) => faults.pause(target),
+    repair: (faults, target) => faults.resume(target),
+    traits: ["stopsProcesses", "stopsLeaders", "pausesProcesses"],
+    label: "paused",
+    summary: (subject) => `${was(subject)} paused`,
+    description: "A process is suspended (SIGSTOP, a frozen virtual machine), and resumes after the repair.",
+    details:
+      "A controller manager that has lost its lease meanwhile works for another 10 s beside its successor.",
+  },
+  cut: {
+    scopes: LINKS,
+    inject: (faults, target) => faults.setLinkDown(target),
+    repair: (faults, target) => faults.setLinkUp(target),
+    traits: ["partitionsNetwork"],
+    label: "down",
+    summary: (subject) => `${was(subject)} down`,
+    description: "A link drops all packets, in one direction or in both.",
+    button: "Take it down",
+  },
+  slow: {
+    scopes: [...LINKS, ...DISK_SCOPES],
+    parameters: "slow",
+    inject: (faults, target, parameters) => faults.addSlowdown(target, required(parameters, "slow")),
+    repair: (faults, target, parameters) => faults.removeSlowdown(target, required(parameters, "slow")),
+    traits: ["slowsDisks"],
+    label: "slow",
+    summary: (subject) =>
+      subject.kinds.every((kind) => kind === "etcdMember")
+        ? `the ${subject.isPlural ? "disks" : "disk"} of ${was(subject)} slow`
+        : `${was(subject)} slow or lost packets`,
+    description:
+      "A link takes `latency` times as long and loses an additional fraction `loss` of its packets, or each sync of an etcd member's disk takes `latency` times as long.",
+    details:
+      "An etcd leader sends no heartbeats while it waits for its disk, so it loses leadership if a sync outlasts the election timeout.",
+  },
+  loseApi: {
+    scopes: MACHINES,
+    inject: (faults, target) => faults.blockApi(target),
+    repair: (faults, target) => faults.unblockApi(target),
+    traits: [],
+    label: "API unreachable",
+    summary: ({ text }) => `the kubelets of ${text} could not reach any API server`,
+    description: "Kubelets cannot reach any API server. Other clients can, and the pods keep running.",
+    details: "The nodes become Unknown, and their pods are removed from the endpoints.",
+  },
+  notReady: {
+    scopes: MACHINES,
+    inject: (faults, target) => faults.reportReady(target, false),
+    repair: (faults, target) => faults.reportReady(target, true),
+    traits: [],
+    label: "not ready",
+    summary: ({ text }) => `${text} reported NotReady`,
+    description: "Kubelets report their nodes as NotReady, as they do when the container runtime hangs.",
+    details:
+      "The nodes get no new pods. Running pods serve until their toleration ends and they are evicted.",
+  },
+  shutdown: {
+    scopes: MACHINES,
+    inject: (faults, target) => faults.shutDown(target),
+    repair: (faults, target) => faults.startUp(target),
+    traits: ["stopsNodes", "disruptsPods"],
+    label: "shut down",
+    summary: (subject) => `${was(subject)} shut down`,
+    description:
+      "Kubelets stop their pods within `kubelet.shutdownGracePeriod`, and then the nodes power off.",
+    details:
+      "The stopped pods are Failed and are replaced at once, including those of a StatefulSet. The control plane keeps running.",
+  },
+  drain: {
+    scopes: MACHINES,
+    inject: (faults, target) => faults.drain(target),
+    repair: (faults, target) => faults.uncordon(target),
+    traits: ["isMaintenance"],
+    label: "being drained",
+    summary: (subject) => `${was(subject)} drained`,
+    description: "Nodes are drained as by `kubectl drain`, and uncordoned at the repair.",
+    details: "Evictions respect PodDisruptionBudgets.",
+    button: "Drain it",
+  },
+  clock: {
+    scopes: MACHINES,
+    parameters: "clock",
+    inject: (faults, target, parameters) => faults.skewClocks(target, required(parameters, "clock")),
+    repair: (faults, target, parameters) => faults.correctClocks(target, required(parameters, "clock")),
+    traits: ["skewsClocks"],
+    label: "clock skewed",
+    summary: ({ text }) => `the clocks of ${text} were skewed`,
+    description:
+      "The clocks of nodes are set `back` or run at another `rate`, until the repair corrects them.",
+    details:
+      "A node whose clock was set back becomes Unknown for some seconds about once a minute, until the clock has caught up. A fast clock does harm only when it is corrected, because that sets it back. A slow clock does harm if the node renews its lease too rarely (a rate below 0.2 with default timers).",
+  },
+  certificate: {
+    scopes: [...MACHINES, ...CONTROL_PLANE],
+    inject: (faults, target) =>
+      isMachine(target) ? faults.blockApi(target) : faults.expireCertificate(target),
+    repair: (faults, target) =>
+      isMachine(target) ? faults.unblockApi(target) : faults.renewCertificate(target),
+    traits: ["stopsLeaders", "expiresCertificates"],
+    label: "certificate expired",
+    summary: (subject) => `${certificatesOf(subject)} expired`,
+    description:
+      "A certificate expires, and is renewed at the repair: the client certificate of a kubelet, controller manager or scheduler, the serving certificate of an API server, or the peer certificate of an etcd member.",
+    details:
+      "For kubelets, the effect is that of `loseApi`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), and has none after its own restart. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
+  },
+} satisfies Record<string, FailureKind>;
+
+export type FailureKindName = keyof typeof KINDS;
+
+export const FAILURE_KINDS: Readonly<Record<FailureKindName, FailureKind>> = KINDS;
+
+/** In the order of the table. */
+export const FAILURE_KIND_NAMES = Object.keys(KINDS) as [FailureKindName, ...FailureKindName[]];
+
+export function hasTrait(kind: FailureKindName, trait: FailureTrait): boolean {
+  return FAILURE_KINDS[kind].traits.includes(trait);
+}
+
+function required<Group extends keyof FailureParameters>(parameters: FailureParameters, group: Group): NonNullable<FailureParameters[Group]> {
+  return parameters[group] ?? fail(`a failure that needs the ${group} parameters has them`);
+}
+
+function was({ text, isPlural }: FailureSubject): string {
+  return `${text} ${isPlural ? "were" : "was"}`;
+}
+
+function certificatesOf({ text, isPlural, kinds }: FailureSubject): string {
+  const noun = isPlural ? "certificates" : "certificate";
+  const areAll = (...wanted: FailureSubject["kinds"]): boolean =>
+    kinds.every((kind) => wanted.includes(kind));
+  if (areAll("apiServer")) return `the serving ${noun} of ${text}`;
+  if (areAll("etcdMember")) return `the peer ${noun} of ${text}`;
+  if (areAll("controllerManager", "scheduler")) return `the client ${noun} of ${text}`;
+  if (areAll("node", "rack", "centre", "site")) return `the client certificates of the kubelets of ${text}`;
+  return `the certificates of ${text}`;
+}

@@ -1,0 +1,68 @@
+/** The interface through which a failure kind acts on a cluster. It keeps the table of kinds free of the simulation. */
+import type { Micros } from "../units/time.js";
+import type { FailureTarget } from "./targets.js";
+
+/** How much a link or a disk is degraded. */
+export interface Slowdown {
+  /** The factor by which every message or disk sync takes longer. */
+  readonly latency: number;
+  /** The additional fraction of packets that a link loses, from 0 to 1. Disks lose nothing. */
+  readonly loss: number;
+}
+
+export interface ClockSkew {
+  /** The step that is applied to the clock; 0 or negative. */
+  readonly byUs: Micros;
+  /** The speed of the clock; 1 is correct. */
+  readonly rate: number;
+}
+
+/** The groups of settings that only some failure kinds have. */
+export interface FailureParameters {
+  readonly slow?: Slowdown;
+  readonly clock?: ClockSkew;
+}
+
+/**
+ * Faults and their repairs. Faults are counted: if two failures cause the same fault, it lasts until both have been
+ * repaired. Methods that act on nodes accept any target and apply to all nodes in it.
+ */
+export interface FaultInjector {
+  /** Stops the nodes at once. A centre or site also loses its control plane processes and its links. */
+  powerOff(target: FailureTarget): void;
+  powerOn(target: FailureTarget): void;
+  /** Powers the nodes off after a graceful node shutdown. The control plane's own machines stay on. */
+  shutDown(target: FailureTarget): void;
+  startUp(target: FailureTarget): void;
+  drain(target: FailureTarget): void;
+  uncordon(target: FailureTarget): void;
+
+  /** Disconnects a node or rack from its centre's network, or a centre or site from all other centres. */
+  isolate(target: FailureTarget): void;
+  rejoin(target: FailureTarget): void;
+  setLinkDown(target: FailureTarget): void;
+  setLinkUp(target: FailureTarget): void;
+  /** Degrades a link, or the disk of an etcd member. */
+  addSlowdown(target: FailureTarget, slowdown: Slowdown): void;
+  removeSlowdown(target: FailureTarget, slowdown: Slowdown): void;
+
+  /** Sends SIGKILL to a process or to containers. Kubelets restart containers without a repair. */
+  kill(target: FailureTarget): void;
+  /** Sends SIGTERM to a process. After it has exited, it is down like a killed one. */
+  terminate(target: FailureTarget): void;
+  restart(target: FailureTarget): void;
+  /** Sends SIGSTOP to a control plane process. */
+  pause(target: FailureTarget): void;
+  resume(target: FailureTarget): void;
+  /** Expires the certificate of a control plane process. */
+  expireCertificate(target: FailureTarget): void;
+  renewCertificate(target: FailureTarget): void;
+
+  /** Keeps the kubelets from reaching any API server. */
+  blockApi(target: FailureTarget): void;
+  unblockApi(target: FailureTarget): void;
+  /** Sets the Ready condition that the kubelets report for their nodes. */
+  reportReady(target: FailureTarget, isReady: boolean): void;
+  skewClocks(target: FailureTarget, skew: ClockSkew): void;
+  correctClocks(target: FailureTarget, skew: ClockSkew): void;
+}

@@ -1,0 +1,47 @@
+/** The things that a failure can affect: as a scenario file names them (scopes), and after compilation (targets). */
+
+/** A key of a failure's `scope`. `all` is not listed, because it only combines other scopes. */
+export type FailureScope =
+  | "node"
+  | "nodeOf"
+  | "rack"
+  | "centre"
+  | "site"
+  | "link"
+  | "between"
+  | "etcdMember"
+  | "apiServer"
+  | "controllerManager"
+  | "scheduler"
+  | "door"
+  | "containersOf"
+  | "sandboxesOf"
+  | "eachNode"
+  | "eachRack"
+  | "eachCentre"
+  | "eachLink"
+  | "eachEtcdMember"
+  | "eachApiServer";
+
+export type FailureTarget =
+  | { readonly kind: "node"; readonly node: number }
+  | { readonly kind: "rack"; readonly rack: number }
+  | { readonly kind: "centre"; readonly centre: number }
+  | { readonly kind: "site"; readonly site: number }
+  /** One direction of the link between two centres. */
+  | { readonly kind: "link"; readonly from: number; readonly to: number }
+  | { readonly kind: "etcdMember"; readonly member: number }
+  | { readonly kind: "apiServer"; readonly instance: number }
+  | { readonly kind: "controllerManager"; readonly centre: number }
+  | { readonly kind: "scheduler"; readonly centre: number }
+  /** A host of an entry point, by its index in `hostsOf(network.doors)`. */
+  | { readonly kind: "door"; readonly host: number }
+  /** The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure begins. */
+  | { readonly kind: "nodeOf"; readonly workload: string }
+  /** The containers or sandboxes of a workload's pods, or of one pod. */
+  | { readonly kind: "podsOf"; readonly workload: string; readonly what: "containers" | "sandboxes" };
+
+/** Whether the target consists of whole machines, rather than processes or links. */
+export function isMachine({ kind }: FailureTarget): boolean {
+  return kind === "node" || kind === "nodeOf" || kind === "rack" || kind === "centre" || kind === "site";
+}

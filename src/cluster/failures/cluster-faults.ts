@@ -1,0 +1,290 @@
+/**
+ * Applies faults to the components of a cluster. Failures can overlap, so faults are counted, here or by the affected
+ * component: something is up again only when every failure that took it down has been repaired.
+ */
+import { assert, fail, present } from "../../base/assert.js";
+import type { ClockSkew, FaultInjector, Slowdown } from "../../base/failures/fault-injector.js";
+import type { ClusterCore } from "../core.js";
+import type { Doors } from "../entry-points/doors.js";
+import type { EtcdMembers } from "../etcd/etcd.js";
+import type { Kubelets } from "../kubelets/kubelet.js";
+import type { Kubectl } from "../manual-actions/kubectl.js";
+import type { FailureTarget } from "../model.js";
+import type { NetworkState } from "../network/network.js";
+import type { LeaseBook } from "../nodes/leases.js";
+import { centresOf, nodesOf, podKey, processesIn } from "./failure-targets.js";
+
+/** The instances of one control plane component. */
+interface Processes {
+  crash(id: number): void;
+  restart(id: number): void;
+  pause(id: number): void;
+  resume(id: number): void;
+  expire(id: number): void;
+  renew(id: number): void;
+}
+
+/** Processes that take part in a leader election are identified by their centre. */
+interface Candidates extends Processes {
+  terminate(centre: number): void;
+}
+
+/** The components that faults act on. */
+export interface FallibleParts {
+  readonly network: NetworkState;
+  readonly etcd: EtcdMembers;
+  readonly api: Processes;
+  readonly controllerElection: Candidates;
+  readonly schedulerElection: Candidates;
+  readonly kubelets: Kubelets;
+  readonly leases: LeaseBook;
+  /** undefined: the scenario has no entry points. */
+  readonly entryPoints: Doors | undefined;
+  readonly kubectl: Kubectl;
+}
+
+export class ClusterFaults implements FaultInjector {
+  readonly #core: ClusterCore;
+  readonly #parts: FallibleParts;
+  readonly #onShutdownComplete: () => void;
+  readonly #killed = new FaultCounts();
+  readonly #paused = new FaultCounts();
+  /** For each node that is shutting down but still has power: the number of failures that want it off. */
+  readonly #pendingShutdowns = new Map<number, number>();
+
+  constructor(core: ClusterCore, parts: FallibleParts, onShutdownComplete: () => void) {
+    this.#core = core;
+    this.#parts = parts;
+    this.#onShutdownComplete = onShutdownComplete;
+  }
+
+  powerOff(target: FailureTarget): void {
+    const { topology, controlPlane } = this.#core.model;
+    for (const centre of centresOf(topology, target)) {
+      this.#parts.network.darkenCentre(centre);
+      for (const instance of processesIn(controlPlane, centre)) this.kill(instance);
+    }
+    for (const node of this.#nodesOf(target)) {
+      this.#completeShutdown(node);
+      this.#powerOffNode(node);
+    }
+  }
+
+  powerOn(target: FailureTarget): void {
+    const { topology, controlPlane } = this.#core.model;
+    for (const centre of centresOf(topology, target)) {
+      this.#parts.network.lightCentre(centre);
+      for (const instance of processesIn(controlPlane, centre)) this.restart(instance);
+    }
+    for (const node of this.#nodesOf(target)) this.#powerOnNode(node);
+  }
+
+  shutDown(target: FailureTarget): void {
+    for (const node of this.#nodesOf(target)) {
+      const pending = this.#pendingShutdowns.get(node) ?? 0;
+      this.#pendingShutdowns.set(node, pending + 1);
+      if (pending > 0) continue;
+      this.#parts.kubelets.shutDown(node, () => {
+        this.#completeShutdown(node);
+        this.#onShutdownComplete();
+      });
+    }
+  }
+
+  startUp(target: FailureTarget): void {
+    for (const node of this.#nodesOf(target)) {
+      this.#completeShutdown(node);
+      this.#powerOnNode(node);
+    }
+  }
+
+  drain(target: FailureTarget): void {
+    for (const node of this.#nodesOf(target)) this.#parts.kubectl.drain(node, () => undefined);
+  }
+
+  uncordon(target: FailureTarget): void {
+    for (const node of this.#nodesOf(target)) this.#parts.kubectl.cordon(node, false, () => undefined);
+  }
+
+  isolate(target: FailureTarget): void {
+    const { network, kubelets } = this.#parts;
+    const { links, nodes } = this.#boundaryOf(target);
+    for (const [from, to] of links) network.cut(from, to);
+    for (const node of nodes) if (network.isolateNode(node)) kubelets.isolate(node);
+  }
+
+  rejoin(target: FailureTarget): void {
+    const { network, kubelets } = this.#parts;
+    const { links, nodes } = this.#boundaryOf(target);
+    for (const [from, to] of links) network.heal(from, to);
+    for (const node of nodes) if (network.rejoinNode(node)) kubelets.reconnect(node);
+  }
+
+  setLinkDown(target: FailureTarget): void {
+    this.#parts.network.cut(...endsOf(target));
+  }
+
+  setLinkUp(target: FailureTarget): void {
+    this.#parts.network.heal(...endsOf(target));
+  }
+
+  addSlowdown(target: FailureTarget, slowdown: Slowdown): void {
+    if (target.kind === "etcdMember") this.#parts.etcd.slow(target.member, slowdown.latency);
+    else this.#parts.network.slow(...endsOf(target), slowdown);
+  }
+
+  removeSlowdown(target: FailureTarget, slowdown: Slowdown): void {
+    if (target.kind === "etcdMember") this.#parts.etcd.hasten(target.member, slowdown.latency);
+    else this.#parts.network.hasten(...endsOf(target), slowdown);
+  }
+
+  kill(target: FailureTarget): void {
+    if (target.kind === "podsOf") {
+      this.#crashPods(target.workload, target.what === "sandboxes");
+      return;
+    }
+    const [owner, id] = this.#processOf(target);
+    if (this.#killed.add(target.kind, id)) owner.crash(id);
+  }
+
+  terminate(target: FailureTarget): void {
+    const { controllerElection, schedulerElection, entryPoints } = this.#parts;
+    if (target.kind === "controllerManager") controllerElection.terminate(target.centre);
+    if (target.kind === "scheduler") schedulerElection.terminate(target.centre);
+    if (target.kind === "door") entryPoints?.terminate(target.host);
+    this.kill(target);
+  }
+
+  restart(target: FailureTarget): void {
+    if (target.kind === "podsOf") return;
+    const [owner, id] = this.#processOf(target);
+    if (this.#killed.remove(target.kind, id)) owner.restart(id);
+  }
+
+  pause(target: FailureTarget): void {
+    const [owner, id] = this.#controlPlaneProcessOf(target);
+    if (this.#paused.add(target.kind, id)) owner.pause(id);
+  }
+
+  resume(target: FailureTarget): void {
+    const [owner, id] = this.#controlPlaneProcessOf(target);
+    if (this.#paused.remove(target.kind, id)) owner.resume(id);
+  }
+
+  expireCertificate(target: FailureTarget): void {
+    const [owner, id] = this.#controlPlaneProcessOf(target);
+    owner.expire(id);
+  }
+
+  renewCertificate(target: FailureTarget): void {
+    const [owner, id] = this.#controlPlaneProcessOf(target);
+    owner.renew(id);
+  }
+
+  blockApi(target: FailureTarget): void {
+    for (const node of this.#nodesOf(target)) this.#parts.kubelets.loseApi(node);
+  }
+
+  unblockApi(target: FailureTarget): void {
+    for (const node of this.#nodesOf(target)) this.#parts.kubelets.findApi(node);
+  }
+
+  reportReady(target: FailureTarget, isReady: boolean): void {
+    for (const node of this.#nodesOf(target)) this.#parts.kubelets.callReady(node, isReady);
+  }
+
+  skewClocks(target: FailureTarget, skew: ClockSkew): void {
+    for (const node of this.#nodesOf(target)) this.#parts.leases.clockFails(node, skew);
+  }
+
+  correctClocks(target: FailureTarget, skew: ClockSkew): void {
+    for (const node of this.#nodesOf(target)) this.#parts.leases.clockMended(node, skew);
+  }
+
+  #nodesOf(target: FailureTarget): number[] {
+    return nodesOf(this.#core.model.topology, target);
+  }
+
+  #powerOffNode(node: number): void {
+    if (this.#parts.network.darkenNode(node)) this.#parts.kubelets.powerOff(node);
+  }
+
+  #powerOnNode(node: number): void {
+    if (this.#parts.network.lightNode(node)) this.#parts.kubelets.powerOn(node);
+  }
+
+  /** Ends a graceful shutdown, either because the pods have stopped or because a power loss or a start interrupts it. */
+  #completeShutdown(node: number): void {
+    const pending = this.#pendingShutdowns.get(node) ?? 0;
+    this.#pendingShutdowns.delete(node);
+    for (let count = 0; count < pending; count++) this.#powerOffNode(node);
+  }
+
+  /** What must be disconnected to isolate the target: the outside links of a centre or site, otherwise its nodes. */
+  #boundaryOf(target: FailureTarget): { links: Link[]; nodes: number[] } {
+    const { topology } = this.#core.model;
+    const inside = centresOf(topology, target);
+    if (inside.length === 0) return { links: [], nodes: this.#nodesOf(target) };
+    const links: Link[] = [];
+    for (const { id: outside } of topology.centres) {
+      if (inside.includes(outside)) continue;
+      for (const centre of inside) links.push([centre, outside], [outside, centre]);
+    }
+    return { links, nodes: [] };
+  }
+
+  #crashPods(workload: string, withSandbox: boolean): void {
+    for (const pod of [...this.#core.store.livePods]) {
+      if (pod.workload === workload || podKey(pod) === workload) this.#parts.kubelets.crash(pod, withSandbox);
+    }
+  }
+
+  #processOf(target: FailureTarget): [owner: Pick<Processes, "crash" | "restart">, id: number] {
+    if (target.kind !== "door") return this.#controlPlaneProcessOf(target);
+    return [present(this.#parts.entryPoints, "an entry point that fails exists"), target.host];
+  }
+
+  #controlPlaneProcessOf(target: FailureTarget): [owner: Processes, id: number] {
+    switch (target.kind) {
+      case "etcdMember":
+        return [this.#parts.etcd, target.member];
+      case "apiServer":
+        return [this.#parts.api, target.instance];
+      case "controllerManager":
+        return [this.#parts.controllerElection, target.centre];
+      case "scheduler":
+        return [this.#parts.schedulerElection, target.centre];
+      default:
+        return fail(`a ${target.kind} is not a control plane process`);
+    }
+  }
+}
+
+type Link = [from: number, to: number];
+
+function endsOf(target: FailureTarget): Link {
+  assert(target.kind === "link", `a ${target.kind} is not a link`);
+  return [target.from, target.to];
+}
+
+/** Counts the active failures that cause one sort of fault in each process. */
+class FaultCounts {
+  readonly #counts = new Map<string, number>();
+
+  /** Returns true for the first failure. */
+  add(kind: FailureTarget["kind"], id: number): boolean {
+    return this.#change(`${kind}/${id}`, 1) === 1;
+  }
+
+  /** Returns true for the last repair. */
+  remove(kind: FailureTarget["kind"], id: number): boolean {
+    return this.#change(`${kind}/${id}`, -1) === 0;
+  }
+
+  #change(key: string, delta: 1 | -1): number {
+    const count = (this.#counts.get(key) ?? 0) + delta;
+    assert(count >= 0, `${key} is repaired only after it has failed`);
+    this.#counts.set(key, count);
+    return count;
+  }
+}

@@ -1,0 +1,90 @@
+import { describe, expect, it } from "vitest";
+import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../src/base/failures/failure-kinds.js";
+import type { FailureParameters } from "../../../src/base/failures/fault-injector.js";
+import type { FailureScope } from "../../../src/base/failures/targets.js";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { incidentSentence } from "../../../src/report/incidents.js";
+import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
+
+const SCOPES: Readonly<Record<FailureScope, string>> = {
+  node: "production-web-0",
+  nodeOf: "deployment/shop/web",
+  rack: "production-r1",
+  centre: "production",
+  site: "away",
+  link: "{ from: production, to: local-dr }",
+  between: "[production, local-dr]",
+  etcdMember: "etcd-production-0",
+  apiServer: "kube-apiserver-production-0",
+  controllerManager: "production",
+  scheduler: "production",
+  door: "lb-production-0",
+  containersOf: "deployment/shop/web",
+  sandboxesOf: "deployment/shop/web",
+  eachNode: "true",
+  eachRack: "true",
+  eachCentre: "true",
+  eachLink: "true",
+  eachEtcdMember: "true",
+  eachApiServer: "true",
+};
+
+const PARAMETERS: Readonly<Record<keyof FailureParameters, string>> = {
+  slow: ", latency: 3",
+  clock: ", back: 30s",
+};
+
+describe("the table of failure kinds", () => {
+  it.each(FAILURE_KIND_NAMES)("injects, repairs and describes %s in each of its scopes", (kind) => {
+    const { scopes, parameters } = FAILURE_KINDS[kind];
+    for (const scope of scopes) {
+      const settings = parameters === undefined ? "" : PARAMETERS[parameters];
+      const run = runOf(`kind: ${kind}, scope: { ${scope}: ${SCOPES[scope]} }${settings}`);
+      const [row] = [...run.failures, ...(run.unfelt ?? [])];
+      expect(row, scope).toMatchObject({ atUs: 70 * SECOND, endedUs: 75 * SECOND });
+      const sentence = incidentSentence(row === undefined ? [] : [{ ...row, name: row.failure }]);
+      expect(sentence, scope).toMatch(/^\w.* at 1m.*, (for|renewed after) 5.*\.$/);
+    }
+  });
+
+  it("reports a crash of machines as a power failure", () => {
+    expect(studyWith("kind: crash, scope: { rack: production-r1 }").model.failures[0]?.kind).toBe("power");
+  });
+
+  it.each([
+    "{ rack: production-r1 }, { etcdMember: etcd-remote-dr-0 }",
+    "{ etcdMember: etcd-remote-dr-0 }, { rack: production-r1 }",
+  ])("crashes both the machines and the processes of [%s]", (scopes) => {
+    const { cluster } = clusterOf(studyWith(`kind: crash, scope: { all: [${scopes}] }`));
+    const areUp = (): boolean[] => [cluster.network.nodeOnNetwork(0), cluster.etcd.memberUp(4)];
+    cluster.sim.run(72 * SECOND);
+    expect(areUp()).toEqual([false, false]);
+    cluster.sim.run(90 * SECOND);
+    expect(areUp()).toEqual([true, true]);
+  });
+
+  it("names a failure whose scope resolved to no node", () => {
+    const { unfelt = [] } = runOf("name: loss, kind: power, scope: { nodeOf: pod/shop/none }");
+    expect(incidentSentence(unfelt.map((row) => ({ ...row, name: row.failure })))).toMatch(
+      /^failure loss found no node to affect at 1m/,
+    );
+  });
+});
+
+function studyWith(failure: string) {
+  const text = threeCentres(`    - { ${failure}, at: 70s, for: 5s }`, {
+    nodes: 2,
+    replicas: 3,
+    horizon: "90s",
+  });
+  const [scenario = "", manifests = ""] = text.split("---FILE---\n");
+  const network = "  network:\n    doors: [{ name: lb, kind: vrrp, in: [production, local-dr] }]\n";
+  return studyOf(scenario + network, { "web.yaml": manifests });
+}
+
+function runOf(failure: string) {
+  const { model, policies } = studyWith(failure);
+  if (policies[0] === undefined) throw new Error("a study has a policy");
+  return simulate(model, policies[0], 0, { checkInvariants: true });
+}

@@ -1,0 +1,13 @@
+/** Generates the manual's table of failure kinds. */
+import { FAILURE_KINDS } from "../../src/base/failures/failure-kinds.js";
+
+export const FAILURE_KINDS_HEADER = "| Kind | Scopes | Effect |\n|---|---|---|\n";
+
+/** Returns a Markdown table. */
+export function failureKindsReference(): string {
+  const rows = Object.entries(FAILURE_KINDS).map(([name, { scopes, description, details }]) => {
+    const effect = details === undefined ? description : `${description} ${details}`;
+    return `| \`${name}\` | ${scopes.map((scope) => `\`${scope}\``).join(", ")} | ${effect} |\n`;
+  });
+  return FAILURE_KINDS_HEADER + rows.join("");
+}
