@@ -266,7 +266,13 @@ describe("words", () => {
   });
 
   it("name a line that is cut in both directions once", () => {
-    const cut = { name: "x", kind: "cut" as const, scope: "link/a>b link/b>a", atUs: MINUTE, endedUs: 2 * MINUTE };
+    const cut = {
+      name: "x",
+      kind: "cut" as const,
+      scope: "link/a>b link/b>a",
+      atUs: MINUTE,
+      endedUs: 2 * MINUTE,
+    };
     expect(incidentSentence([cut])).toBe("the link between a and b was down at 1m, for 60 s.");
   });
 

@@ -185,7 +185,10 @@ export function hasTrait(kind: FailureKindName, trait: FailureTrait): boolean {
   return FAILURE_KINDS[kind].traits.includes(trait);
 }
 
-function required<Group extends keyof FailureParameters>(parameters: FailureParameters, group: Group): NonNullable<FailureParameters[Group]> {
+function required<Group extends keyof FailureParameters>(
+  parameters: FailureParameters,
+  group: Group,
+): NonNullable<FailureParameters[Group]> {
   return parameters[group] ?? fail(`a failure that needs the ${group} parameters has them`);
 }
 

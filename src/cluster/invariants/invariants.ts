@@ -10,8 +10,7 @@ import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js
 import { podRequestsOf, type Requests } from "../../policies/framework/pod-requests.js";
 import { RaftInvariants } from "../../raft/checkers.js";
 import type { RaftNode } from "../../raft/node.js";
-import { packetFacts, podFacts } from "../container-network/network-facts.js";
-import { brokenPrinciples, PRINCIPLES } from "../container-network/rules/principles.js";
+import { checkPodNetwork } from "../container-network/network-invariants.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { ControlRules } from "./invariants-control.js";
@@ -77,9 +76,7 @@ export class Invariants {
     const { changes } = pods.addresses;
     if (changes === this.#addresses && this.#dirtyNodes.size === 0) return;
     this.#addresses = changes;
-    const centreOf = (node: number): number => model.topology.nodes[node]?.centre ?? -1;
-    const [broken] = brokenPrinciples(podFacts(store, pods), packetFacts(store, pods, centreOf));
-    assert(broken === undefined, `${broken && PRINCIPLES[broken.principle]}: ${broken?.by}`);
+    checkPodNetwork(store.livePods, pods, model.topology);
   }
 
   /** To be called after every event. Throws an AssertionError that names the broken rule. */

@@ -1,6 +1,6 @@
 /** The parts of a cluster that the invariant checks read. */
 import type { Micros } from "../../base/units/time.js";
-import type { PodNetwork } from "../container-network/network-facts.js";
+import type { PodNetwork } from "../container-network/network-invariants.js";
 import type { Api, Network } from "../core.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
 import type { LeaderElection } from "../leader-election/leader-election.js";

@@ -1,66 +1,73 @@
-/** Each principle of the pods' network is caught when it is broken on purpose. */
+/** Each check of the pod network is shown to fail by injecting a bug into a running cluster. */
 
-import { describe, expect, it } from "vitest";
-import {
-  brokenPrinciples,
-  type PacketFact,
-  type PodFact,
-  PRINCIPLES,
-  type Principle,
-} from "../../../src/cluster/container-network/rules/principles.js";
+import { describe, expect, it, vi } from "vitest";
+import { MINUTE } from "../../../src/base/units/time.js";
+import type { Cluster } from "../../../src/cluster/cluster.js";
+import { PRINCIPLES, type Principle } from "../../../src/cluster/container-network/rules/principles.js";
 import { givenUpBy } from "../../../src/cluster/traffic/rules/given-up.js";
 import type { Container, ContainerPort, Deployment } from "../../../src/kube/api/objects.js";
+import { clusterOf, threeCentresStudy } from "../scenarios.js";
 import { deployment, podTemplate } from "../workload-harness.js";
 
-const pod = (name: string, address: string, more: Partial<PodFact> = {}): PodFact => ({
-  name,
-  hostNetwork: false,
-  addresses: [address],
-  ownAddresses: [address],
-  allocations: 1,
-  portClash: false,
-  ...more,
-});
-const [WEB, DB] = [pod("web", "10.244.1.2"), pod("db", "10.244.2.2")];
-const packet = (more: Partial<PacketFact> = {}): PacketFact => ({
-  from: { kind: "pod", address: "10.244.1.2" },
-  to: DB,
-  mayPass: true,
-  passes: true,
-  seenSource: "10.244.1.2",
-  target: "10.244.2.2",
-  throughHostPort: false,
-  ...more,
-});
+/** Six pods start on three nodes. After a minute their sandboxes crash, and they get new addresses. */
+function run(injectBug: (cluster: Cluster) => void): void {
+  const crash = "    - { kind: crash, scope: { sandboxesOf: deployment/shop/web }, at: 70s }";
+  const { model, ...study } = threeCentresStudy(crash, { nodes: 1, replicas: 6 });
+  const network = { ...model.network, podAddresses: { nodes: 256, podsPerNode: 253, pods: Infinity } };
+  const { cluster } = clusterOf({ ...study, model: { ...model, network } });
+  injectBug(cluster);
+  cluster.sim.run(2 * MINUTE);
+}
 
-const BROKEN: Readonly<Record<Principle, readonly [readonly PodFact[], readonly PacketFact[]]>> = {
-  ownAddress: [[WEB, pod("other", "10.244.1.2")], []],
-  flat: [[], [packet({ passes: false })]],
-  sameAccess: [[], [packet({ target: "10.96.0.9" })]],
-  noMapping: [[], [packet({ throughHostPort: true, target: "192.168.0.4" })]],
-  podsWithoutNat: [[], [packet({ seenSource: "192.168.0.3" })]],
-  nodesWithoutNat: [[], [packet({ from: { kind: "node", address: "192.168.0.3" } })]],
-  oneView: [[pod("web", "10.244.1.2", { ownAddresses: ["172.17.0.2"] })], []],
-  oneStack: [[pod("web", "10.244.1.2", { portClash: true })], []],
-  perPod: [[pod("web", "10.244.1.2", { allocations: 2 })], []],
-};
+const BUGS: readonly (readonly [Principle, (cluster: Cluster) => void])[] = [
+  [
+    "ownAddress",
+    ({ kubelets: { addresses } }) => {
+      const placeOf = addresses.placeOf.bind(addresses);
+      vi.spyOn(addresses, "placeOf").mockImplementation((pod) =>
+        placeOf(pod) === undefined ? undefined : 0,
+      );
+    },
+  ],
+  [
+    "perPod",
+    ({ kubelets: { addresses } }) => {
+      // The address of a dead sandbox stays allocated beside the new one.
+      const allocationsOf = addresses.allocationsOf.bind(addresses);
+      let leaked = 0;
+      vi.spyOn(addresses, "release").mockImplementation(() => {
+        leaked = 1;
+        addresses.changes++;
+      });
+      vi.spyOn(addresses, "allocationsOf").mockImplementation((pod) => allocationsOf(pod) + leaked);
+    },
+  ],
+  [
+    "flat",
+    ({ traffic }) => vi.spyOn(traffic.answers.routes, "connected").mockImplementation((a, b) => a <= b),
+  ],
+  [
+    "oneStack",
+    ({ sim, store }) => {
+      sim.run(MINUTE);
+      const port = { containerPort: 80, hostPort: 0, hostIP: "", protocol: "TCP", name: "" };
+      for (const { template } of store.livePods)
+        Object.assign(template.spec, {
+          containers: template.spec.containers
+            .slice(0, 1)
+            .flatMap((one) => [{ ...one, ports: [port] }, container([port])]),
+        });
+    },
+  ],
+];
 
-describe("the principles of the pods' network", () => {
-  it.each(
-    Object.keys(PRINCIPLES) as Principle[],
-  )("%s is caught when it is broken, and it alone", (principle) => {
-    expect(brokenPrinciples(...BROKEN[principle]).map((one) => one.principle)).toEqual([principle]);
+describe("the checks of the pod network", () => {
+  it("pass in a correct run", () => {
+    expect(() => run(() => undefined)).not.toThrow();
   });
 
-  it("are kept by pods that reach each other as they are, and ask nothing of pods on the host's network", () => {
-    const agent = pod("agent", "192.168.0.4", {
-      hostNetwork: true,
-      addresses: [],
-      ownAddresses: ["192.168.0.4"],
-    });
-    expect(
-      brokenPrinciples([WEB, DB, agent], [packet(), packet({ to: agent, target: "192.168.0.4" })]),
-    ).toEqual([]);
+  it.each(BUGS)("fail in a run that violates %s", (principle, injectBug) => {
+    expect(() => run(injectBug)).toThrow(PRINCIPLES[principle]);
   });
 });
 

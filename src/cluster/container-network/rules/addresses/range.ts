@@ -56,7 +56,7 @@ export function rangeAt(family: Family, address: bigint, prefix: number): Addres
 }
 
 /** An address as people write it. */
-export function addressText(family: Family, address: bigint): string {
+function addressText(family: Family, address: bigint): string {
   const bytes: number[] = [];
   for (let shift = BITS[family] - 8; shift >= 0; shift -= 8)
     bytes.push(Number((address >> BigInt(shift)) & 255n));

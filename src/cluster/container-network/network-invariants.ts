@@ -1,0 +1,51 @@
+/**
+ * Checks the principles of the pod network that depend on the state of a run. The simulation models neither address
+ * translation nor single packets, so the principles about those cannot be violated and are not checked.
+ */
+import { fail } from "../../base/assert.js";
+import type { Topology } from "../../topology/topology.js";
+import { hasPortClash } from "../kubelets/port-clash.js";
+import type { PodRecord } from "../store/records.js";
+import type { PodAddresses } from "./pod-addresses.js";
+import type { PodRoutes } from "./pod-routes.js";
+import { PRINCIPLES, type Principle } from "./rules/principles.js";
+
+export interface PodNetwork {
+  readonly addresses: PodAddresses;
+  readonly routes: PodRoutes;
+}
+
+/** Throws an AssertionError that names the first violated principle. */
+export function checkPodNetwork(
+  pods: Iterable<PodRecord>,
+  { addresses, routes }: PodNetwork,
+  { centres }: Topology,
+): void {
+  const owners = new Map<string, PodRecord>();
+  for (const pod of pods) {
+    // If two containers want the same port, one of them crash-loops, so the pod can never be Ready.
+    if (pod.ready && hasPortClash(pod)) violated("oneStack", nameOf(pod));
+    const place = addresses.placeOf(pod);
+    if (addresses.allocationsOf(pod) !== (place === undefined ? 0 : 1)) violated("perPod", nameOf(pod));
+    if (place === undefined) continue;
+    const address = `${pod.node}/${place}`;
+    const owner = owners.get(address);
+    if (owner !== undefined) violated("ownAddress", `${nameOf(pod)} and ${nameOf(owner)}`);
+    owners.set(address, pod);
+  }
+  // A request needs a route for its response, so pods reach each other in both directions or in neither.
+  for (const a of centres) {
+    for (const b of centres.slice(0, a.id)) {
+      if (routes.connected(a.id, b.id) !== routes.connected(b.id, a.id))
+        violated("flat", `only one direction is routed between ${b.name} and ${a.name}`);
+    }
+  }
+}
+
+function violated(principle: Principle, detail: string): never {
+  return fail(`${PRINCIPLES[principle]}: ${detail}`);
+}
+
+function nameOf({ namespace, name }: PodRecord): string {
+  return `${namespace}/${name}`;
+}
