@@ -1,7 +1,4 @@
-/**
- * What the parts of the cluster share, and the faces they show each other. Each part is one class with one owner;
- * cluster.ts builds them and wires events to handlers.
- */
+/** The services that all components of a cluster share, and their interfaces. cluster.ts builds the components. */
 
 import type { Micros } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
@@ -37,7 +34,7 @@ export interface ClusterCore {
   /** Whom API servers ask before they make a pod; undefined: nobody. */
   readonly webhooks?: { ask(pod: NewPod, centre: number): WebhookAnswer } | undefined;
   /** Who gets cores of its own; undefined: nobody does. */
-  readonly cores?: { admit(pod: PodRecord): boolean; release(pod: PodRecord): void };
+  readonly cores?: { admit(pod: PodRecord): boolean; release(pod: PodRecord): void } | undefined;
   /** Draws for costs of single steps (see {@link Noise}). */
   readonly noise: Noise;
 }

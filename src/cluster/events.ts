@@ -1,7 +1,8 @@
 /**
- * The page where events have their names. Beside each stand its subject and its detail. A generation is that of the
- * subject or, where the subject is 0, of the part whose event it is: an older one is stale. A slot is a place in a
- * table of things that wait.
+ * The kinds of event of a cluster. Each comment gives the event's subject and its detail.
+ *
+ * Events cannot be cancelled. Instead they carry a generation, and a handler ignores an event whose generation is older
+ * than that of its subject (or of its component, if the subject is 0). A slot is an index into a table of pending work.
  */
 
 export const EVENT_NAMES = [
@@ -31,10 +32,14 @@ export const EVENT_NAMES = [
   /** member of etcd; 0 */
   "etcd-unled",
   // Leader election
-  /** candidate, the scheduler's from SCHEDULER_CANDIDATES on; generation */
-  "elector-tick",
-  /** as elector-tick */
-  "elector-restart",
+  /** candidate; generation */
+  "controller-elector-tick",
+  /** candidate; generation */
+  "controller-elector-restart",
+  /** candidate; generation */
+  "scheduler-elector-tick",
+  /** candidate; generation */
+  "scheduler-elector-restart",
   // Scheduler
   /** 0; generation */
   "scheduler-cycle",

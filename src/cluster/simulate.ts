@@ -1,4 +1,4 @@
-/** One run: simulate(model, policy, seed) → Replication. A function of its arguments and of nothing else. */
+/** Simulates one run. The result depends only on the arguments. */
 
 import type { Replication } from "../base/metrics/replication.js";
 import { RandomStreams } from "../engine/random.js";
@@ -6,28 +6,27 @@ import type { PluginFactory } from "../policies/framework/types.js";
 import { registryWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
 import { Invariants } from "./invariants/invariants.js";
-import { withMore } from "./load/load-results.js";
 import type { Model, PolicyModel, RunOptions } from "./model.js";
 import { modelUnder } from "./under-policy.js";
 
 /**
- * Simulates one replication of a model under one policy, to the horizon. `shelf` holds every plugin that the policy
- * names (default: the project's own). Throws an AssertionError for a bug of ours, a LivelockError or StepLimitError
- * where the run does not end.
+ * Simulates one replication of a model under one policy, up to the horizon. `registry` must hold every plugin that the
+ * policy names; the default is the built-in plugins. Throws an AssertionError for a bug in Seatrial, and a LivelockError
+ * or StepLimitError if the run does not end.
  */
 export function simulate(
   model: Model,
   policy: PolicyModel,
   replication: number,
   options: RunOptions = {},
-  shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
+  registry: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): Replication {
-  // The policy is not in the root: all policies of a replication meet the same arrivals and the same failures.
-  const own = modelUnder(model, policy);
-  const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), options);
+  // The seed leaves out the policy, so that all policies of a replication see the same arrivals and failures.
+  const streams = new RandomStreams(`${model.seed}/${replication}`);
+  const cluster = new Cluster(modelUnder(model, policy), policy, registry, streams, options);
   if (options.checkInvariants === true) {
     const invariants = new Invariants({
-      model: own,
+      model: cluster.core.model,
       store: cluster.store,
       etcd: cluster.etcd,
       elections: [cluster.controllerElection, cluster.schedulerElection],
@@ -39,18 +38,5 @@ export function simulate(
   }
   cluster.start();
   cluster.sim.run(model.horizonUs);
-  const warnings = [...cluster.scheduler.warnings];
-  const tables = cluster.recorder.finish(
-    policy.name,
-    replication,
-    model.seed,
-    cluster.sim.steps,
-    warnings,
-    options.pendingReasons,
-  );
-  const timed = cluster.latency === undefined ? tables : withMore(tables, cluster.latency.metrics(), []);
-  const all = cluster.elasticity.addTo(timed);
-  const audited = cluster.isolation?.addTo(all) ?? all;
-  const moved = cluster.descheduler?.addTo(audited) ?? audited;
-  return cluster.etcdLosses.addTo(cluster.data?.addTo(moved) ?? moved);
+  return cluster.results(replication);
 }

@@ -76,7 +76,7 @@ describe("a node that joins", () => {
     expect(cluster.store.node(2)).toMatchObject({ exists: false, taints: [] });
     expect(podsOn(cluster.store, "daemonset/default/agent")).toEqual([0, 1]);
     expect(podsOn(cluster.store, "deployment/default/web")).toEqual([-1, 0, 1]);
-    expect(cluster.nodeLifecycle.zoneStates).toEqual(["Normal"]);
+    expect(cluster.controllerManager.nodeLifecycle.zoneStates).toEqual(["Normal"]);
   });
 
   it("loses its not-ready taint within a second, gets its DaemonSet pod, and takes who waited", () => {

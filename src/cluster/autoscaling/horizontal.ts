@@ -48,6 +48,12 @@ export class HorizontalController implements Controller {
   #centre = -1;
   #generation = 0;
 
+  /** Returns undefined if the scenario has no horizontal autoscaling. */
+  static of(core: ClusterCore, load: Load, metrics: MetricsServer): HorizontalController | undefined {
+    const settings = core.model.autoscaling?.horizontal;
+    return settings && new HorizontalController(core, settings, load, metrics);
+  }
+
   /** After the initial objects are in the store. */
   constructor(core: ClusterCore, model: HorizontalModel, load: Load, metrics: MetricsServer) {
     const { clientQps, clientBurst } = core.model.controlPlane.controllerManager;
@@ -73,6 +79,10 @@ export class HorizontalController implements Controller {
     if (kind === "Deployment") return store.deployment(id).replicas;
     return kind === "StatefulSet" ? store.statefulSet(id).replicas : store.replicaSet(id).replicas;
   }
+
+  readonly handlers = {
+    "horizontal-pass": (index: number, generation: number) => this.pass(index, generation),
+  };
 
   start(centre: number): void {
     this.#centre = centre;

@@ -19,18 +19,46 @@ interface Sample {
   readonly memoryBytes: number;
 }
 
+/** The value of --metric-resolution in the manifests of metrics-server. */
+const DEFAULT_RESOLUTION_US = 15_000_000;
+
 export class MetricsServer {
   readonly #core: ClusterCore;
   readonly #load: Load;
   readonly #serving: ServingPods;
   readonly #resolutionUs: Micros;
+  readonly #listeners: (() => void)[] = [];
   #samples = new Map<number, Sample>();
+
+  /** Returns undefined if neither an autoscaler nor the scheduling policy reads metrics. */
+  static of(
+    core: ClusterCore,
+    load: Load,
+    serving: ServingPods,
+    policyNeedsUsage: boolean,
+  ): MetricsServer | undefined {
+    const { autoscaling } = core.model;
+    if (autoscaling === undefined && !policyNeedsUsage) return undefined;
+    return new MetricsServer(core, load, serving, autoscaling?.resolutionUs ?? DEFAULT_RESOLUTION_US);
+  }
 
   constructor(core: ClusterCore, load: Load, serving: ServingPods, resolutionUs: Micros) {
     this.#core = core;
     this.#load = load;
     this.#serving = serving;
     this.#resolutionUs = resolutionUs;
+  }
+
+  readonly handlers = {
+    "metrics-scrape": () => {
+      this.scrape();
+      for (const listener of this.#listeners) listener();
+    },
+  };
+
+  /** `listener` is called after each scrape. */
+  onScrape(listener: () => void): void {
+    this.#listeners.push(listener);
   }
 
   start(): void {

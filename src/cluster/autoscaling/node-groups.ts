@@ -98,6 +98,10 @@ export class NodeGroups {
     return free;
   }
 
+  readonly handlers = {
+    "node-delivered": (node: number, orderedUs: Micros) => this.delivered(node, orderedUs),
+  };
+
   /** The order of that moment is due. */
   delivered(node: number, orderedUs: Micros): void {
     const { network, model } = this.#core;

@@ -1,7 +1,6 @@
 /** What pods of each workload with a cost should request, as the VerticalPodAutoscaler would say; nobody acts on it. */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { SeriesTable } from "../../base/metrics/replication.js";
 import { MINUTE } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { cpuRequestOf } from "../load/load-amounts.js";
@@ -14,13 +13,19 @@ export class VerticalReport {
   readonly #histories = new Map<string, UsageHistory>();
   #lookedUs = Number.NEGATIVE_INFINITY;
 
+  /** Returns undefined unless the scenario asks for vertical recommendations. */
+  static of(core: ClusterCore, metrics: MetricsServer): VerticalReport | undefined {
+    return core.model.autoscaling?.vertical === true ? new VerticalReport(core, metrics) : undefined;
+  }
+
   constructor(core: ClusterCore, metrics: MetricsServer) {
     this.#core = core;
     this.#metrics = metrics;
+    metrics.onScrape(() => this.#sample());
   }
 
-  /** To be called when there are new metrics; it looks once a minute. */
-  look(): void {
+  /** Adds the current usage to the histories, at most once a minute. */
+  #sample(): void {
     const { sim, store, model } = this.#core;
     if (sim.now - this.#lookedUs < MINUTE) return;
     this.#lookedUs = sim.now;
@@ -49,9 +54,5 @@ export class VerticalReport {
       ];
       return [...rows("cpu", found.cpu), ...rows("memory", found.memory)];
     });
-  }
-
-  series(): SeriesTable {
-    return { intervalUs: this.#core.model.metrics.seriesIntervalUs, columns: [], rows: [] };
   }
 }

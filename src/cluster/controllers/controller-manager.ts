@@ -1,101 +1,88 @@
 /**
- * kube-controller-manager: a process that leads has its controllers at work. One that was paused and overtaken works on
- * beside its successor when it wakes (measured: 10 s long each deleted pod got two replacements), so each such process
- * has a crew of controllers of its own, with its own clients, queues and timers.
+ * kube-controller-manager: the process that holds the lease runs the controllers.
+ *
+ * A process that was paused and lost its lease keeps working beside its successor after it resumes (measured: for 10 s,
+ * each deleted pod got two replacements). Each process that works at the same time as another therefore has its own
+ * controllers, clients, queues and timers.
  */
 
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
-import type { Handler } from "../../engine/simulation.js";
+import type { Handler, Handlers } from "../../engine/simulation.js";
 import type { Api, ApiClient, Clock, ClusterCore, Controller } from "../core.js";
-import type { EventName } from "../events.js";
 import type { LeaderCallbacks } from "../leader-election/leader-election.js";
+import type { NodeLifecycle } from "../nodes/node-lifecycle.js";
 import type { ApiChange } from "../store/writes.js";
+import { type ControllerSet, createControllerSet, type SharedParts } from "./controller-set.js";
 
 const NAME = "kube-controller-manager";
-/** The subjects of the n-th crew's events begin at n times this. */
-const SUBJECTS = 2 ** 40;
 
-/** Events of a crew's own. */
-const CREW_EVENTS = [
-  "monitor-pass",
-  "monitor-mark",
-  "monitor-pass-end",
-  "eviction-worker",
-  "taint-retry",
-  "node-reported",
-  "toleration-end",
-  "pod-gc",
-  "controller-sync",
-  "controller-timer",
-] as const satisfies readonly EventName[];
+/**
+ * An event has only a subject and a detail, and controllers use both. The number of processes is not known in advance,
+ * so they cannot have their own kinds of event either. Instead, each process owns a range of subjects of this size,
+ * which is larger than any pod or node id. The first process owns the range from 0 and needs no translation.
+ */
+const SUBJECTS_PER_PROCESS = 2 ** 40;
 
-type CrewHandlers = Readonly<Record<(typeof CREW_EVENTS)[number], Handler>>;
-
-/** What one process works with. */
-export interface Crew {
-  /** In the order in which they start and hear of changes. */
-  readonly controllers: readonly Controller[];
-  readonly handlers: CrewHandlers;
-}
+type ControllerEvent = keyof ControllerSet["handlers"];
 
 interface Process {
-  readonly crew: Crew;
+  readonly set: ControllerSet;
   readonly clients: readonly ApiClient[];
   readonly inbox: Inbox;
-  /** -1: idle. */
+  /** -1: the process is not leading, and can be reused. */
   centre: number;
 }
 
 export class ControllerManager implements LeaderCallbacks {
+  /** Each handler passes its event to the process that scheduled it. */
+  readonly handlers: Handlers<ControllerEvent>;
   readonly #core: ClusterCore;
-  readonly #makeCrew: (core: ClusterCore) => Crew;
-  readonly #shared: ReadonlySet<Controller>;
+  readonly #shared: SharedParts;
+  readonly #sharedControllers: ReadonlySet<Controller | undefined>;
   readonly #processes: Process[] = [];
-  /** Who won the lease last, if it still runs. */
+  /** The process that won the lease most recently, if it is still running. */
   #leader: Process | undefined;
+  #gracePeriodUs: Micros;
 
-  /**
-   * `shared` controllers are there once, and work for the latest leader alone; the others are made for each process by
-   * `makeCrew`, which puts the shared ones in their places.
-   */
-  constructor(core: ClusterCore, makeCrew: (core: ClusterCore) => Crew, shared: readonly Controller[]) {
+  constructor(core: ClusterCore, shared: SharedParts) {
     this.#core = core;
-    this.#makeCrew = makeCrew;
-    this.#shared = new Set(shared);
-    this.#hire();
+    this.#shared = shared;
+    this.#sharedControllers = new Set([shared.volumes, ...shared.optional]);
+    this.#gracePeriodUs = core.model.controlPlane.controllerManager.nodeMonitorGracePeriodUs;
+    const events = Object.keys(this.#spawnProcess().set.handlers) as ControllerEvent[];
+    this.handlers = Object.fromEntries(
+      events.map((name) => [name, this.#dispatcher(name)]),
+    ) as Handlers<ControllerEvent>;
     core.api.onDispatch((centre, change) => {
-      for (const worker of this.#processes) if (worker.centre === centre) this.#tell(worker, change);
+      for (const worker of this.#processes) if (worker.centre === centre) this.#notify(worker, change);
     }, NAME);
   }
 
-  /** Centre of the process that leads, or -1. */
+  /** The centre of the leading process, or -1. */
   get centre(): number {
     return this.#leader?.centre ?? -1;
   }
 
-  /** Each event finds its crew by its subject. */
-  get handlers(): CrewHandlers {
-    const entries = CREW_EVENTS.map((name): [string, Handler] => [
-      name,
-      (subject, detail) => {
-        const { crew, inbox } = this.#process(Math.floor(subject / SUBJECTS));
-        if (!inbox.paused) crew.handlers[name](subject % SUBJECTS, detail);
-        else inbox.runOrQueue(() => crew.handlers[name](subject % SUBJECTS, detail));
-      },
-    ]);
-    return Object.fromEntries(entries) as CrewHandlers;
+  /** The node lifecycle controller of the first process, which is the only one unless a paused leader loses its lease. */
+  get nodeLifecycle(): NodeLifecycle {
+    return this.#process(0).set.nodeLifecycle;
+  }
+
+  /** Sets --node-monitor-grace-period for controllers that start from now on. */
+  configure(gracePeriodUs: Micros): void {
+    this.#gracePeriodUs = gracePeriodUs;
   }
 
   onStartedLeading(centre: number): void {
-    const worker = this.#processes.find((one) => one.centre < 0) ?? this.#hire();
-    if (this.#leader !== undefined) for (const controller of this.#shared) controller.stop();
+    const worker = this.#processes.find((one) => one.centre < 0) ?? this.#spawnProcess();
+    if (this.#leader !== undefined) for (const controller of this.#sharedControllers) controller?.stop();
     worker.centre = centre;
     this.#leader = worker;
-    // Its informers start only now, with a list of everything (CreateControllerContext, in OnStartedLeading).
+    // The informers start only now, with a full list (CreateControllerContext, called in OnStartedLeading).
     this.#core.api.clientStarted(NAME, centre);
-    for (const controller of worker.crew.controllers) controller.start(centre);
+    for (const controller of worker.set.controllers) controller.start(centre);
   }
 
   onStoppedLeading(centre: number): void {
@@ -103,7 +90,7 @@ export class ControllerManager implements LeaderCallbacks {
     if (worker === undefined) return;
     worker.centre = -1;
     worker.inbox.clear();
-    for (const controller of worker.crew.controllers)
+    for (const controller of worker.set.controllers)
       if (this.#worksFor(controller, worker)) controller.stop();
     if (worker === this.#leader) this.#leader = undefined;
   }
@@ -124,42 +111,59 @@ export class ControllerManager implements LeaderCallbacks {
     }
   }
 
-  #tell(worker: Process, change: ApiChange): void {
+  #dispatcher(name: ControllerEvent): Handler {
+    return (sharedSubject, detail) => {
+      const { set, inbox } = this.#process(Math.floor(sharedSubject / SUBJECTS_PER_PROCESS));
+      const subject = sharedSubject % SUBJECTS_PER_PROCESS;
+      if (!inbox.paused) set.handlers[name](subject, detail);
+      else inbox.runOrQueue(() => set.handlers[name](subject, detail));
+    };
+  }
+
+  #notify(worker: Process, change: ApiChange): void {
     if (worker.inbox.paused) {
-      worker.inbox.runOrQueue(() => this.#tell(worker, change));
+      worker.inbox.runOrQueue(() => this.#notify(worker, change));
       return;
     }
-    for (const controller of worker.crew.controllers) {
+    for (const controller of worker.set.controllers) {
       if (this.#worksFor(controller, worker)) controller.onChange(change);
     }
   }
 
   #worksFor(controller: Controller, worker: Process): boolean {
-    return worker === this.#leader || !this.#shared.has(controller);
+    return worker === this.#leader || !this.#sharedControllers.has(controller);
   }
 
-  /** One more process than ever worked at a time before. */
-  #hire(): Process {
+  #spawnProcess(): Process {
     const clients: ApiClient[] = [];
-    const { sim, api, ...shared } = this.#core;
-    const core = {
-      sim: this.#processes.length === 0 ? sim : new CrewClock(sim, this.#processes.length * SUBJECTS),
-      api: noting(api, clients),
-      // Not first: see docs/internals/performance.md, "Compiling".
-      ...shared,
+    const index = this.#processes.length;
+    const { model, sim, streams, store, network, etcd, api, observer, webhooks, cores, noise } = this.#core;
+    const core: ClusterCore = {
+      sim: index === 0 ? sim : new ProcessClock(sim, index * SUBJECTS_PER_PROCESS),
+      api: collectingClients(api, clients),
+      model,
+      streams,
+      store,
+      network,
+      etcd,
+      observer,
+      webhooks,
+      cores,
+      noise,
     };
-    const worker = { crew: this.#makeCrew(core), clients, inbox: new Inbox(), centre: -1 };
+    const set = createControllerSet(core, this.#shared, () => this.#gracePeriodUs);
+    const worker = { set, clients, inbox: new Inbox(), centre: -1 };
     this.#processes.push(worker);
     return worker;
   }
 
   #process(index: number): Process {
-    return present(this.#processes[index], "a crew's event has its crew");
+    return present(this.#processes[index], "the process that scheduled an event exists");
   }
 }
 
-/** The API as a process uses it; `clients` are those that it opens. */
-function noting(api: Api, clients: ApiClient[]): Api {
+/** Wraps the API so that every client opened through it is added to `clients`, and can be paused with its process. */
+function collectingClients(api: Api, clients: ApiClient[]): Api {
   return {
     client: (name, where, qps, burst) => {
       const client = api.client(name, where, qps, burst);
@@ -178,15 +182,15 @@ function noting(api: Api, clients: ApiClient[]): Api {
   };
 }
 
-/** The clock, with events that find the way back to their crew. */
-class CrewClock implements Clock {
+/** A clock that moves the subject of each event into the range of one process. */
+class ProcessClock implements Clock {
   readonly #sim: Clock;
-  readonly #subjects: number;
+  readonly #firstSubject: number;
   readonly kinds: Clock["kinds"];
 
-  constructor(sim: Clock, subjects: number) {
+  constructor(sim: Clock, firstSubject: number) {
     this.#sim = sim;
-    this.#subjects = subjects;
+    this.#firstSubject = firstSubject;
     this.kinds = sim.kinds;
   }
 
@@ -195,11 +199,11 @@ class CrewClock implements Clock {
   }
 
   schedule(at: Micros, kind: number, subject: number, detail = 0): void {
-    this.#sim.schedule(at, kind, this.#subjects + subject, detail);
+    this.#sim.schedule(at, kind, this.#firstSubject + subject, detail);
   }
 
   after(delay: Micros, kind: number, subject: number, detail = 0): void {
-    this.#sim.after(delay, kind, this.#subjects + subject, detail);
+    this.#sim.after(delay, kind, this.#firstSubject + subject, detail);
   }
 
   idleUntil(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {

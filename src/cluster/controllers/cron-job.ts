@@ -41,6 +41,8 @@ export class CronJobController implements Controller {
     });
   }
 
+  readonly handlers = { "cron-job": (index: number, generation: number) => this.due(index, generation) };
+
   /** The next run of a CronJob is due. */
   due(index: number, generation: number): void {
     if (generation === this.#generation) this.#sync(index);

@@ -111,6 +111,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
 
   /** Before the run: the members have found each other, and the first listed leads. */
   start(): void {
+    if (this.#core.model.controlPlane.mode === "ideal") return;
     this.#group.start();
     this.#settle();
     this.#aheadUs = this.#sim.now;

@@ -5,9 +5,9 @@ import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { Load } from "../load/load.js";
 
 export interface WatchedElasticity {
-  readonly load: Load | undefined;
-  readonly horizontal: HorizontalController | undefined;
-  readonly groups: NodeGroups | undefined;
+  readonly load?: Load | undefined;
+  readonly horizontal?: HorizontalController | undefined;
+  readonly nodeGroups?: NodeGroups | undefined;
 }
 
 /** Requests are real numbers that are summed up second by second: what rounding may lose of each. */
@@ -35,7 +35,7 @@ export class ElasticityRules {
   }
 
   check(): void {
-    for (const { model, size } of this.#watched.groups?.groups ?? []) {
+    for (const { model, size } of this.#watched.nodeGroups?.groups ?? []) {
       const isWithin = size >= model.minSize && size <= model.maxSize;
       assert(isWithin, `pool ${model.name} has ${model.minSize} to ${model.maxSize} nodes, not ${size}`);
     }

@@ -51,8 +51,7 @@ export class Invariants {
     this.#pods = new PodRules(watched);
     this.#control = new ControlRules(watched);
     this.#users = new UserRules(watched);
-    const { elasticity } = watched.parts ?? {};
-    this.#elasticity = elasticity === undefined ? undefined : new ElasticityRules(elasticity);
+    this.#elasticity = watched.parts && new ElasticityRules(watched.parts);
     for (const pod of watched.store.pods) this.#takeOver(pod);
     watched.store.listen((change) => this.#onChange(change));
     watched.etcd.observe(() => {

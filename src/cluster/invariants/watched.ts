@@ -19,11 +19,10 @@ export interface Watched {
   /** undefined: nobody gives pods addresses. */
   readonly pods?: PodNetwork | undefined;
   /** Who knows the truth behind the API; undefined: rules that need it are not held. */
-  readonly parts?: {
+  readonly parts?: WatchedElasticity & {
     readonly network: Network;
     readonly api: Api;
     readonly kubelets: { isServing(pod: PodRecord): boolean };
     readonly traffic?: Pick<Traffic, "services" | "share" | "entriesOf">;
-    readonly elasticity?: WatchedElasticity;
   };
 }

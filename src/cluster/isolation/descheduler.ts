@@ -3,8 +3,7 @@
  * refuses wait for its next round.
  */
 
-import { measurement } from "../../base/metrics/metric-table.js";
-import type { Replication } from "../../base/metrics/replication.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { NodeInfo } from "../../policies/framework/types.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
@@ -24,16 +23,16 @@ export class Descheduler {
     this.#client = core.api.client("descheduler", () => firstCentreWithApi(core), 0, 0);
   }
 
+  readonly handlers = { descheduler: () => this.round() };
+
   /** Before the run. */
   start(): void {
     const { sim } = this.#core;
     sim.after(this.#model.everyUs, sim.kinds.descheduler, 0);
   }
 
-  /** The run's tables with what it did. */
-  addTo(run: Replication): Replication {
-    const value = measurement("descheduled", "cluster", this.#evictions);
-    return { ...run, metrics: [...run.metrics, value] };
+  metrics(): Measurement[] {
+    return [measurement("descheduled", "cluster", this.#evictions)];
   }
 
   /** It looks, and asks for evictions. */

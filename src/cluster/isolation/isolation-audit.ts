@@ -4,15 +4,17 @@
  */
 
 import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.js";
-import type { Replication } from "../../base/metrics/replication.js";
+import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { KubernetesObject, PodTemplate } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { isSandbox } from "../../kube/api/runtime-classes.js";
 import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf } from "../failures/failure-targets.js";
+import type { ClusterRecorder } from "../results/recorder.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange, ScalableKind } from "../store/writes.js";
+import type { CoreAdmission } from "./core-admission.js";
 import { isolationMetrics } from "./isolation-metrics.js";
 import { Audit } from "./rules/audit/audit.js";
 import type { Carried } from "./rules/audit/carried.js";
@@ -44,9 +46,14 @@ export class IsolationAudit {
   readonly #struck = new Map<number, number>();
   /** The failure that struck last, or -1. */
   #cause = -1;
+  #finalTables: IsolationTables | undefined;
 
   /** Undefined where no rule is set and no workload of the manifests has constraints of its own. */
-  static of(core: ClusterCore): IsolationAudit | undefined {
+  static of(
+    core: ClusterCore,
+    recorder: ClusterRecorder,
+    cores: CoreAdmission | undefined,
+  ): IsolationAudit | undefined {
     const { model, store } = core;
     if (model.isolation === undefined && !model.objects.some(asksForPlaces)) return undefined;
     const written = workloadsOf(model.isolation?.plain?.objects ?? model.objects);
@@ -76,7 +83,10 @@ export class IsolationAudit {
       ),
       coreManager: model.kubelet.cores !== undefined,
     });
-    return new IsolationAudit(core, audit);
+    const component = new IsolationAudit(core, audit);
+    recorder.onContainers((pod, delta) => component.runs(pod, delta));
+    cores?.onScattered((pod, delta) => component.scattered(pod, delta));
+    return component;
   }
 
   private constructor(core: ClusterCore, audit: Audit) {
@@ -128,12 +138,16 @@ export class IsolationAudit {
     this.#note();
   }
 
-  /** The run's tables with those of the audit, and its metrics where they were asked for. */
-  addTo(run: Replication): Replication {
-    const tables = this.#tables();
-    const { model } = this.#core;
-    const metrics = model.isolation === undefined ? [] : isolationMetrics(tables, model.isolation.rules);
-    return { ...run, metrics: [...run.metrics, ...metrics], isolation: tables };
+  /** There are metrics only if the scenario has isolation rules. */
+  metrics(): Measurement[] {
+    const { isolation } = this.#core.model;
+    return isolation === undefined ? [] : isolationMetrics(this.isolationTables(), isolation.rules);
+  }
+
+  /** The first call closes the violation logs at the horizon. */
+  isolationTables(): IsolationTables {
+    this.#finalTables ??= this.#tables();
+    return this.#finalTables;
   }
 
   #hold(failure: number, delta: 1 | -1): void {

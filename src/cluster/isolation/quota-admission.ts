@@ -15,12 +15,12 @@ export class QuotaAdmission {
   readonly #quotas: Quotas;
   readonly #counted = new IdSet();
 
-  /** Nothing is there to hold anybody to where no namespace has a quota. */
-  static install(store: ClusterStore, objects: readonly KubernetesObject[]): void {
+  /** Returns undefined if no namespace has a quota. */
+  static of(store: ClusterStore, objects: readonly KubernetesObject[]): QuotaAdmission | undefined {
     const quotas = objects.flatMap((object) =>
       object.kind === "ResourceQuota" ? [{ ...object, used: {} }] : [],
     );
-    if (quotas.length > 0) new QuotaAdmission(store, quotas);
+    return quotas.length === 0 ? undefined : new QuotaAdmission(store, quotas);
   }
 
   private constructor(store: ClusterStore, quotas: readonly KubernetesObject[]) {

@@ -12,8 +12,10 @@
 import { fail } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import type { EventName } from "../events.js";
 import type { LeaderElectionModel } from "../model.js";
 import type { LeaderOf } from "../observer.js";
+import type { EtcdLoss } from "../results/etcd-losses.js";
 
 /** client-go JitterFactor of the candidates' polls. */
 const JITTER_FACTOR = 1.2;
@@ -67,15 +69,20 @@ interface Lease {
   transitions: number;
 }
 
-export class LeaderElection {
+/** The subject of both events is the index of a candidate. */
+interface ElectionEvents {
+  readonly tick: EventName;
+  readonly restart: EventName;
+}
+
+export abstract class LeaderElection {
   readonly #core: ClusterCore;
   readonly #of: LeaderOf;
   readonly #model: LeaderElectionModel;
   readonly #callbacks: LeaderCallbacks;
   readonly #candidates: Candidate[];
   readonly #lease: Lease = { holder: -1, version: 0, transitions: 0 };
-  /** Added to a candidate's index in events, since all elections share two kinds of event. */
-  readonly #base: number;
+  readonly #events: ElectionEvents;
   readonly #requestLimitUs: Micros;
   /** A renewal lies in a paused etcd. */
   #leftBehind = false;
@@ -85,13 +92,13 @@ export class LeaderElection {
     of: LeaderOf,
     instances: readonly number[],
     model: LeaderElectionModel,
-    base: number,
+    events: ElectionEvents,
     callbacks: LeaderCallbacks,
   ) {
     this.#core = core;
     this.#of = of;
     this.#model = model;
-    this.#base = base;
+    this.#events = events;
     this.#callbacks = callbacks;
     this.#candidates = instances.map((centre, index) => ({
       index,
@@ -215,8 +222,13 @@ export class LeaderElection {
     }
   }
 
-  /** Handler of `elector-tick`; `subject` already reduced by this election's base. */
-  tick(index: number, generation: number): void {
+  /** After a restore that lost writes, the caches of all candidates are ahead of etcd, so the operator restarts them. */
+  etcdRestored({ writes }: EtcdLoss): void {
+    if (writes > 0) this.restartAll();
+  }
+
+  /** A candidate tries to acquire or renew the lease. */
+  protected tick(index: number, generation: number): void {
     const candidate = this.#candidate(index);
     if (candidate.generation !== generation || !candidate.running) return;
     candidate.overdue = candidate.paused;
@@ -227,8 +239,8 @@ export class LeaderElection {
     else this.#tryToAcquire(candidate);
   }
 
-  /** Handler of `elector-restart`. */
-  restarted(index: number, generation: number): void {
+  /** The process of a candidate has started again after an exit. */
+  protected restarted(index: number, generation: number): void {
     const candidate = this.#candidate(index);
     if (candidate.generation !== generation || candidate.running) return;
     candidate.running = true;
@@ -361,13 +373,13 @@ export class LeaderElection {
     const { sim, noise } = this.#core;
     candidate.generation++;
     const delay = noise.us("elector-restart", this.#model.restartUs);
-    sim.after(delay, sim.kinds["elector-restart"], this.#base + candidate.index, candidate.generation);
+    sim.after(delay, sim.kinds[this.#events.restart], candidate.index, candidate.generation);
   }
 
   #tickAfter(candidate: Candidate, delay: Micros): void {
     const { sim } = this.#core;
     candidate.generation++;
-    sim.after(delay, sim.kinds["elector-tick"], this.#base + candidate.index, candidate.generation);
+    sim.after(delay, sim.kinds[this.#events.tick], candidate.index, candidate.generation);
   }
 
   #name(candidate: Candidate): string {

@@ -1,6 +1,6 @@
 /** What a run says of load: series over time, and metrics since the warm-up. */
 import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
-import type { Replication, SeriesTable } from "../../base/metrics/replication.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model.js";
@@ -56,22 +56,4 @@ export class LoadResults {
       if (warm) this.#responseMaxUs[i] = Math.max(this.#responseMaxUs[i] ?? 0, responseUs);
     });
   }
-}
-
-/** The replication with more metrics, and more columns beside its series, which have the same grid. */
-export function withMore(
-  replication: Replication,
-  metrics: readonly Measurement[],
-  more: readonly SeriesTable[],
-): Replication {
-  const { series } = replication;
-  return {
-    ...replication,
-    metrics: [...replication.metrics, ...metrics],
-    series: {
-      ...series,
-      columns: [...series.columns, ...more.flatMap(({ columns }) => columns)],
-      rows: series.rows.map((row, i) => [...row, ...more.flatMap(({ rows }) => rows[i] ?? [])]),
-    },
-  };
 }

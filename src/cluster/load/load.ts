@@ -88,6 +88,8 @@ export class Load {
     });
   }
 
+  readonly handlers = { "load-step": () => this.step() };
+
   /** Before the run; listeners hear that all is well until the first step says otherwise. */
   start(): void {
     const { sim } = this.#core;

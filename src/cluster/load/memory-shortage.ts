@@ -4,7 +4,6 @@
  */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { SeriesTable } from "../../base/metrics/replication.js";
 import { wholeValue } from "../../base/units/quantity.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { qosClassOf } from "../../kube/api/qos.js";
@@ -13,7 +12,6 @@ import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import type { Load } from "./load.js";
 import { memoryLimitOf, memoryRequestOf } from "./load-amounts.js";
-import type { RequestCost } from "./rules/cost.js";
 import { EVICTION_HARD_BYTES, evictionOrder, type MemoryUser, oomVictim } from "./rules/node-memory.js";
 
 /** The eviction manager's rhythm (pkg/kubelet, evictionMonitoringPeriod). */
@@ -40,6 +38,13 @@ export class MemoryShortage {
   #kills = 0;
   #evictions = 0;
 
+  /** Returns undefined unless the scenario gives the memory use of some pod. */
+  static of(core: ClusterCore, load: Load, pods: KilledPods & ServingPods): MemoryShortage | undefined {
+    const costs = [...(core.model.load?.costs.values() ?? [])];
+    const usesMemory = costs.some((cost) => cost.memoryBytes > 0 || cost.memoryPerRequestBytes > 0);
+    return usesMemory ? new MemoryShortage(core, load, pods) : undefined;
+  }
+
   constructor(core: ClusterCore, load: Load, pods: KilledPods & ServingPods) {
     this.#core = core;
     this.#load = load;
@@ -52,20 +57,11 @@ export class MemoryShortage {
     });
   }
 
-  /** Whether a scenario says what any pod uses. */
-  static isModelled(costs: Iterable<RequestCost>): boolean {
-    return [...costs].some((cost) => cost.memoryBytes > 0 || cost.memoryPerRequestBytes > 0);
-  }
-
   metrics(): Measurement[] {
     return [
       measurement("memoryKills", "cluster", this.#kills),
       measurement("memoryEvictions", "cluster", this.#evictions),
     ];
-  }
-
-  series(): SeriesTable {
-    return { intervalUs: this.#core.model.metrics.seriesIntervalUs, columns: [], rows: [] };
   }
 
   /** True: the kubelet looks, and finds less left than its threshold. */

@@ -62,7 +62,8 @@ function isSame({ fromUs: _, ...before }: NodeSight, { fromUs: __, ...now }: Nod
 }
 
 function sightOf(cluster: Cluster, node: number): NodeSight {
-  const { nodeLifecycle, scheduler, sim } = cluster;
+  const { scheduler, sim } = cluster;
+  const { nodeLifecycle } = cluster.controllerManager;
   const known = nodeLifecycle.sees(node);
   const taints = scheduler.sees(node);
   return {

@@ -74,6 +74,7 @@ export class LeaseBook {
 
   /** Before the run: the API as it stands. */
   start(): void {
+    if (this.#core.model.controlPlane.mode === "ideal") return;
     this.#availabilityChanged();
   }
 

@@ -6,7 +6,6 @@
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { Replication } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DataModel } from "../model.js";
@@ -48,22 +47,21 @@ export class DataCopies {
       losses: [],
     }));
     // Members of etcd are up again some time after the repair.
-    core.api.onAvailability(() => this.changed());
+    core.api.onAvailability(() => this.networkChanged());
   }
 
-  /** Darkness, a cut, or its end; for etcd also a leader found or lost. */
-  changed(): void {
+  /** Also called when etcd has gained or lost a leader. */
+  networkChanged(): void {
     for (const item of this.#items) this.#look(item);
   }
 
-  /** The tables of the run with what is known here. */
-  addTo(tables: Replication): Replication {
+  metrics(): Measurement[] {
     for (const item of this.#items) this.#settle(item);
-    return {
-      ...tables,
-      metrics: [...tables.metrics, ...this.#items.flatMap(metricsOf)],
-      conditions: [...(tables.conditions ?? []), ...this.#items.flatMap((item) => this.#rowsOf(item))],
-    };
+    return this.#items.flatMap(metricsOf);
+  }
+
+  conditions(): ConditionRow[] {
+    return this.#items.flatMap((item) => this.#rowsOf(item));
   }
 
   #look(item: Item): void {

@@ -2,7 +2,6 @@
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { Replication } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 
 export interface EtcdLoss {
@@ -17,35 +16,33 @@ export interface EtcdLoss {
 export class EtcdLosses {
   readonly #losses: EtcdLoss[] = [];
 
-  add(loss: EtcdLoss): void {
+  etcdRestored(loss: EtcdLoss): void {
     this.#losses.push(loss);
   }
 
-  /** The tables of the run with what is known here. */
-  addTo(tables: Replication): Replication {
-    if (this.#losses.length === 0) return tables;
-    const lostUs = this.#losses.map(({ sinceUs, untilUs, writes }) => (writes === 0 ? 0 : untilUs - sinceUs));
+  metrics(): Measurement[] {
+    if (this.#losses.length === 0) return [];
     const writes = this.#losses.reduce((sum, loss) => sum + loss.writes, 0);
-    const metrics: Measurement[] = [
-      measurement("rpo", "etcd/objects", Math.max(...lostUs) / SECOND),
+    return [
+      measurement("rpo", "etcd/objects", Math.max(...this.#losses.map(lostSeconds))),
       measurement("writesLost", "etcd/objects", writes),
     ];
-    const conditions = this.#losses.map(
-      (loss, nth): ConditionRow => ({
-        of: "etcd",
-        condition: "dataLost",
-        cause: "restored",
-        amount: loss.writes,
-        unit: "writes",
-        fromUs: loss.atUs,
-        untilUs: loss.atUs,
-        detail: String((lostUs[nth] ?? 0) / SECOND),
-      }),
-    );
-    return {
-      ...tables,
-      metrics: [...tables.metrics, ...metrics],
-      conditions: [...(tables.conditions ?? []), ...conditions],
-    };
   }
+
+  conditions(): ConditionRow[] {
+    return this.#losses.map((loss) => ({
+      of: "etcd",
+      condition: "dataLost",
+      cause: "restored",
+      amount: loss.writes,
+      unit: "writes",
+      fromUs: loss.atUs,
+      untilUs: loss.atUs,
+      detail: String(lostSeconds(loss)),
+    }));
+  }
+}
+
+function lostSeconds({ sinceUs, untilUs, writes }: EtcdLoss): number {
+  return writes === 0 ? 0 : (untilUs - sinceUs) / SECOND;
 }

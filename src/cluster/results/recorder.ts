@@ -35,10 +35,7 @@ const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings"
 type CountedMetric = (typeof COUNTED)[number];
 
 export class ClusterRecorder implements Observer {
-  /** Told of containers that start and end, whatever the API knows of it. */
-  onRuns: ((pod: PodRecord, delta: 1 | -1) => void) | undefined;
-  /** Whether requests from a centre get to a node. */
-  reaches: (centre: number, node: number) => boolean = () => true;
+  readonly #containerListeners: ((pod: PodRecord, delta: 1 | -1) => void)[] = [];
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #now: () => Micros;
@@ -60,11 +57,13 @@ export class ClusterRecorder implements Observer {
   /** While etcd is restored: the pods that this has taken from each workload, until others come in their places. */
   #undone: Map<string, PodRecord[]> | undefined;
 
+  /** `reaches` returns whether requests from a centre currently get to a node. */
   constructor(
     model: Model,
     store: ClusterStore,
     now: () => Micros,
     traffic: TrafficTotals,
+    reaches: (centre: number, node: number) => boolean,
     keepEvents: boolean,
   ) {
     this.#model = model;
@@ -77,8 +76,13 @@ export class ClusterRecorder implements Observer {
     this.#recovery = new RecoveryTracker(model, this.#users.workloads);
     this.#trails = new UserTrails(store);
     this.#conditions = new Conditions(model, store, this.#recovery);
-    this.#earlyStops = new EarlyStops(model, store, (centre, node) => this.reaches(centre, node));
+    this.#earlyStops = new EarlyStops(model, store, reaches);
     store.listen((change) => this.#onChange(change));
+  }
+
+  /** `listener` is called when the containers of a pod start (1) or stop (-1), whether or not the API knows. */
+  onContainers(listener: (pod: PodRecord, delta: 1 | -1) => void): void {
+    this.#containerListeners.push(listener);
   }
 
   /** Before the run: what the store holds already. */
@@ -322,11 +326,11 @@ export class ClusterRecorder implements Observer {
     if (transition === "started") {
       this.#recovery.containersRun(pod, now);
       this.#splitBrains.started(pod, now);
-      this.onRuns?.(pod, 1);
+      for (const listener of this.#containerListeners) listener(pod, 1);
     } else if (transition === "stopped") {
       this.#earlyStops.stopped(pod, now);
       this.#splitBrains.stopped(pod, now);
-      this.onRuns?.(pod, -1);
+      for (const listener of this.#containerListeners) listener(pod, -1);
     }
     this.#log.pod(transition, pod, now);
   }

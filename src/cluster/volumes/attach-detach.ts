@@ -42,6 +42,13 @@ export class AttachDetachController implements Controller {
   readonly #listeners: ((pod: PodRecord) => void)[] = [];
   #leading = false;
 
+  /** Returns a controller that has attached the volumes of the initial pods. */
+  static of(core: ClusterCore): AttachDetachController {
+    const controller = new AttachDetachController(core);
+    controller.takeOver();
+    return controller;
+  }
+
   constructor(core: ClusterCore) {
     this.#core = core;
     // Where every write takes effect at once, volumes are everywhere at once.

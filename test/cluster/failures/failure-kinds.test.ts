@@ -65,8 +65,8 @@ describe("the table of failure kinds", () => {
   });
 
   it("names a failure whose scope resolved to no node", () => {
-    const { unfelt = [] } = runOf("name: loss, kind: power, scope: { nodeOf: pod/shop/none }");
-    expect(incidentSentence(unfelt.map((row) => ({ ...row, name: row.failure })))).toMatch(
+    const { failures, unfelt = [] } = runOf("name: loss, kind: power, scope: { nodeOf: pod/shop/none }");
+    expect(incidentSentence([...failures, ...unfelt].map((row) => ({ ...row, name: row.failure })))).toMatch(
       /^failure loss found no node to affect at 1m/,
     );
   });

@@ -113,7 +113,7 @@ describe("lives with autoscalers", () => {
         try {
           const study = elasticLife(seed);
           const { cluster } = clusterOf(study);
-          cluster.elasticity.horizontal?.onScaling((_, __, to) => {
+          cluster.horizontal?.onScaling((_, __, to) => {
             scalings++;
             if (to === 0) emptied++;
           });
@@ -121,7 +121,7 @@ describe("lives with autoscalers", () => {
           store.listen((change) => {
             if (change.type === "nodeTaints" && store.node(change.node).memoryPressure) short++;
           });
-          cluster.elasticity.groups?.onSize(() => ordered++);
+          cluster.nodeGroups?.onSize(() => ordered++);
           cluster.sim.run(study.model.horizonUs);
         } catch (cause) {
           throw new Error(`life ${seed}: elasticLife(${seed})`, { cause });

@@ -24,12 +24,10 @@ export class LiteralChecker {
   constructor(cluster: Cluster, model: Model) {
     this.#cluster = cluster;
     this.#model = model;
-    const { onRuns } = cluster.recorder;
-    cluster.recorder.onRuns = (pod, delta) => {
-      onRuns?.(pod, delta);
+    cluster.recorder.onContainers((pod, delta) => {
       this.#running = delta > 0 ? [...this.#running, pod] : this.#running.filter((one) => one !== pod);
       this.changes++;
-    };
+    });
   }
 
   /** Pods that have a node and will stay there. */

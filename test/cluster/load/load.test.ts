@@ -80,7 +80,7 @@ describe("too many requests", () => {
     const { cluster } = clusterOf(studyOf(text, { "web.yaml": WEB(2) }), 0, false);
     for (const seconds of [30, 200, 301, 420]) {
       cluster.sim.run(seconds * 1e6);
-      const [service] = cluster.elasticity.load?.services ?? [];
+      const [service] = cluster.load?.services ?? [];
       const { arrived, answered, failed } = service?.attempts.totals ?? {
         arrived: 0,
         answered: 0,

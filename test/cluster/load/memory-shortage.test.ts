@@ -22,11 +22,10 @@ ${objects.map((object) => `      - ${object}`).join("\n")}
 `);
   const { cluster } = clusterOf(study);
   cluster.sim.run(5 * MINUTE);
-  const { store, elasticity } = cluster;
-  const run = cluster.recorder.finish("default", 0, "", 0, []);
+  const { store } = cluster;
   const counts = Object.fromEntries(
-    elasticity
-      .addTo(run)
+    cluster
+      .results(0)
       .metrics.filter(({ metric }) => metric.startsWith("memory"))
       .map(({ metric, value }) => [metric, value]),
   );

@@ -103,7 +103,7 @@ describe("a member that goes on alone", () => {
     expect([voters(), own.store.deployments[0]?.replicas]).toEqual([["etcd-b-0", "etcd-c-0"], 2]);
     run(30);
     expect(readyPods(own)).toHaveLength(2);
-    const tables = own.etcdLosses.addTo(own.recorder.finish("", 0, "", 0, []));
+    const tables = own.results(0);
     const loss = tables.conditions?.find(({ cause }) => cause === "restored");
     expect(loss?.amount).toBeGreaterThanOrEqual(3);
     // From the first write that it had not heard of, at 5 min, until the majority was lost at 6.
@@ -144,7 +144,7 @@ describe("etcd restored from a backup", () => {
     expect(own.store.deployments[0]?.replicas).toBe(2);
     // The pods of before the backup were there all the time; those that came later are gone.
     expect(readyPods(own)).toEqual(before.slice(0, 2));
-    const { metrics } = own.etcdLosses.addTo(own.recorder.finish("", 0, "", 0, []));
+    const { metrics } = own.results(0);
     const figure = (name: string) =>
       metrics.find(({ metric, of }) => metric === name && of === "etcd/objects")?.value;
     expect(figure("rpo")).toBeGreaterThan(6 * 60 - 1);

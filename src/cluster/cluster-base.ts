@@ -1,0 +1,116 @@
+/**
+ * What exists before the first component is built: the clock, the store and the core.
+ *
+ * The core's services depend on each other in a cycle (etcd notifies the API servers, which propose to etcd), so each
+ * gets the core before the core is complete. Reading a service that has not been built yet fails an assertion.
+ */
+import { fail } from "../base/assert.js";
+import type { RandomStreams } from "../engine/random.js";
+import { Simulation } from "../engine/simulation.js";
+import type { PluginFactory } from "../policies/framework/types.js";
+import type { Component } from "./component.js";
+import { ComponentList } from "./component-list.js";
+import { type ClusterCore, Noise } from "./core.js";
+import { EVENT_NAMES, type EventName } from "./events.js";
+import type { Model, PolicyModel, RunOptions } from "./model.js";
+import { applyInitialObjects } from "./store/initial-objects.js";
+import { ClusterStore } from "./store/store.js";
+
+/** This is a base class so that the field initialisers of `Cluster` can use the constructor's arguments. */
+export abstract class ClusterBase {
+  readonly sim: Simulation<EventName>;
+  readonly store = new ClusterStore();
+  readonly core: ClusterCore;
+  protected readonly components = new ComponentList();
+  readonly #services: Services = {
+    network: null,
+    api: null,
+    etcd: null,
+    observer: null,
+    webhooks: null,
+    cores: null,
+  };
+
+  constructor(
+    protected readonly model: Model,
+    protected readonly policy: PolicyModel,
+    protected readonly registry: ReadonlyMap<string, PluginFactory>,
+    streams: RandomStreams,
+    protected readonly options: RunOptions,
+  ) {
+    const { stepsMax } = options;
+    this.sim = new Simulation<EventName>(EVENT_NAMES, stepsMax === undefined ? {} : { stepsMax });
+    applyInitialObjects(this.store, model);
+    this.core = new Core(model, this.sim, streams, this.store, this.#services);
+  }
+
+  /** Appends a component to the list, and returns it. undefined stands for one that the scenario does not use. */
+  protected add<Part extends Component | undefined>(component: Part): Part {
+    if (component !== undefined) this.components.add(component);
+    return component;
+  }
+
+  /** Adds only the handlers of a controller, because the controller manager starts it after winning its lease. */
+  protected addController<Part extends Pick<Component, "handlers"> | undefined>(controller: Part): Part {
+    if (controller?.handlers !== undefined) this.components.add({ handlers: controller.handlers });
+    return controller;
+  }
+
+  /** Makes the service available to all components through the core, and returns it. */
+  protected provide<Name extends ServiceName, Service extends Services[Name]>(
+    name: Name,
+    service: Service,
+  ): Service {
+    this.#services[name] = service;
+    return service;
+  }
+}
+
+type ServiceName = "network" | "api" | "etcd" | "observer" | "webhooks" | "cores";
+
+/** null: not built yet. An optional service that the scenario does not use is undefined. */
+type Services = { [Name in ServiceName]: ClusterCore[Name] | null };
+
+class Core implements ClusterCore {
+  readonly noise: Noise;
+  readonly #services: Services;
+
+  constructor(
+    readonly model: Model,
+    readonly sim: Simulation<EventName>,
+    readonly streams: RandomStreams,
+    readonly store: ClusterStore,
+    services: Services,
+  ) {
+    this.noise = new Noise(streams, () => sim.now);
+    this.#services = services;
+  }
+
+  get network() {
+    return this.#services.network ?? notBuilt("network");
+  }
+
+  get api() {
+    return this.#services.api ?? notBuilt("api");
+  }
+
+  get etcd() {
+    return this.#services.etcd ?? notBuilt("etcd");
+  }
+
+  get observer() {
+    return this.#services.observer ?? notBuilt("observer");
+  }
+
+  get webhooks() {
+    return this.#services.webhooks === null ? notBuilt("webhooks") : this.#services.webhooks;
+  }
+
+  get cores() {
+    return this.#services.cores === null ? notBuilt("cores") : this.#services.cores;
+  }
+}
+
+function notBuilt(name: ServiceName): never {
+  return fail(`core.${name} is used before it is built; check the order of the components in cluster.ts`);
+}

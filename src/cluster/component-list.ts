@@ -1,0 +1,86 @@
+/** Calls the components of a cluster in order, and combines their handlers and their results. */
+import { assert, fail } from "../base/assert.js";
+import type { Replication, SeriesTable } from "../base/metrics/replication.js";
+import type { Micros } from "../base/units/time.js";
+import type { Handler, Handlers } from "../engine/simulation.js";
+import type { Component, Reconfiguration } from "./component.js";
+import { EVENT_NAMES, type EventName } from "./events.js";
+import type { EtcdLoss } from "./results/etcd-losses.js";
+
+export class ComponentList {
+  readonly #components: Component[] = [];
+
+  add(component: Component): void {
+    this.#components.push(component);
+  }
+
+  /** `Handled` names the events whose components are listed, whether or not this scenario uses them. */
+  handlers<Handled extends EventName>(): Handlers<Handled> {
+    const handlers = new Map<string, Handler>();
+    for (const component of this.#components) {
+      for (const [name, handler] of Object.entries(component.handlers ?? {})) {
+        assert(!handlers.has(name), `only one component handles events of kind "${name}"`);
+        handlers.set(name, handler);
+      }
+    }
+    const entries = EVENT_NAMES.map((name) => [
+      name,
+      handlers.get(name) ?? (() => fail(`no component of this run handles events of kind "${name}"`)),
+    ]);
+    return Object.fromEntries(entries) as Handlers<Handled>;
+  }
+
+  start(): void {
+    for (const component of this.#components) component.start?.();
+  }
+
+  failureBegan(failure: number): void {
+    for (const component of this.#components) component.failureBegan?.(failure);
+  }
+
+  failureEnded(failure: number): void {
+    for (const component of this.#components) component.failureEnded?.(failure);
+  }
+
+  networkChanged(): void {
+    for (const component of this.#components) component.networkChanged?.();
+  }
+
+  etcdRestored(loss: EtcdLoss): void {
+    for (const component of this.#components) component.etcdRestored?.(loss);
+  }
+
+  reconfigure(settings: Reconfiguration): void {
+    for (const component of this.#components) component.reconfigure?.(settings);
+  }
+
+  warnings(): string[] {
+    return this.#components.flatMap((component) => [...(component.warnings ?? [])]);
+  }
+
+  /** Returns the run with the rows and columns of all components appended to its tables. */
+  appendResults(run: Replication, horizonUs: Micros): Replication {
+    const collect = <Row>(read: (component: Component) => Row | readonly Row[] | undefined): Row[] =>
+      this.#components.flatMap((component) => read(component) ?? []);
+    const [isolation] = collect((component) => component.isolationTables?.());
+    return {
+      ...run,
+      metrics: [...run.metrics, ...collect((component) => component.metrics?.())],
+      conditions: [...(run.conditions ?? []), ...collect((component) => component.conditions?.())],
+      series: appendColumns(
+        run.series,
+        collect((component) => component.series?.(horizonUs)),
+      ),
+      ...(isolation === undefined ? {} : { isolation }),
+    };
+  }
+}
+
+function appendColumns(series: SeriesTable, tables: readonly SeriesTable[]): SeriesTable {
+  if (tables.length === 0) return series;
+  return {
+    ...series,
+    columns: [...series.columns, ...tables.flatMap(({ columns }) => columns)],
+    rows: series.rows.map((row, index) => [...row, ...tables.flatMap(({ rows }) => rows[index] ?? [])]),
+  };
+}

@@ -1,0 +1,45 @@
+/** The interface between a cluster and each of its components. cluster.ts has the list of components. */
+import type { ConditionRow } from "../base/metrics/conditions.js";
+import type { IsolationTables } from "../base/metrics/isolation.js";
+import type { Measurement } from "../base/metrics/metric-table.js";
+import type { SeriesTable } from "../base/metrics/replication.js";
+import type { Micros } from "../base/units/time.js";
+import type { Handlers } from "../engine/simulation.js";
+import type { EventName } from "./events.js";
+import type { ActorStep } from "./model.js";
+import type { EtcdLoss } from "./results/etcd-losses.js";
+
+/** A component has only the members that it needs. Each member is called on all components in the order of the list. */
+export interface Component {
+  /** The kinds of event that belong to this component. Each kind belongs to exactly one. */
+  readonly handlers?: Partial<Handlers<EventName>>;
+  /** Called at time 0, after all components have been built. */
+  start?(): void;
+
+  /** Called before a failure is injected. `failure` is its index in the model. */
+  failureBegan?(failure: number): void;
+  /** Called after a failure has been repaired. */
+  failureEnded?(failure: number): void;
+  /** Called after power, reachability or the set of running processes may have changed. */
+  networkChanged?(): void;
+  /** Called after etcd has been restarted from a backup or from one member's data. */
+  etcdRestored?(loss: EtcdLoss): void;
+  /** Called when an operator changes the settings of the control plane. */
+  reconfigure?(settings: Reconfiguration): void;
+
+  // The following members are read once, at the end of the run.
+
+  readonly warnings?: Iterable<string>;
+  metrics?(): readonly Measurement[];
+  conditions?(): readonly ConditionRow[];
+  /** Further columns of timeseries.csv. */
+  series?(horizonUs: Micros): SeriesTable;
+  isolationTables?(): IsolationTables;
+}
+
+export type Reconfiguration = Extract<ActorStep, { kind: "reconfigure" }>;
+
+/** The kinds of event that a component, or a union of components, has handlers for. */
+export type EventsHandledBy<Part> = Part extends { readonly handlers: infer Own }
+  ? keyof Own & EventName
+  : never;

@@ -1,0 +1,54 @@
+/** The controllers of one kube-controller-manager process. */
+import type { Micros } from "../../base/units/time.js";
+import type { ClusterCore, Controller } from "../core.js";
+import type { LeaseBook } from "../nodes/leases.js";
+import { NodeLifecycle } from "../nodes/node-lifecycle.js";
+import { TaintEviction } from "../nodes/taint-eviction.js";
+import { DaemonSetController } from "./daemon-set.js";
+import { DeploymentController } from "./deployment.js";
+import { EndpointSliceController } from "./endpoint-slice.js";
+import { JobController } from "./job.js";
+import { NodeTtlController } from "./node-ttl.js";
+import { PodGc } from "./pod-gc.js";
+import { ReplicaSetController } from "./replica-set.js";
+import { StatefulSetController } from "./stateful-set.js";
+import { WorkQueues } from "./work-queue.js";
+
+/** What all processes share. A shared controller exists once, and works only for the most recent leader. */
+export interface SharedParts {
+  readonly leases: LeaseBook;
+  /** The shared attach-detach controller. */
+  readonly volumes: Controller;
+  /** Shared controllers that are undefined unless the scenario needs them. */
+  readonly optional: readonly (Controller | undefined)[];
+  /** Whether the node monitor runs every pass, without the idle fast-forward. */
+  readonly isReference: boolean;
+}
+
+export type ControllerSet = ReturnType<typeof createControllerSet>;
+
+/** `gracePeriodUs` returns the current --node-monitor-grace-period, which an operator can change. */
+export function createControllerSet(core: ClusterCore, shared: SharedParts, gracePeriodUs: () => Micros) {
+  const queues = new WorkQueues(core);
+  const nodeLifecycle = new NodeLifecycle(core, shared.leases, shared.isReference, gracePeriodUs);
+  const eviction = new TaintEviction(core);
+  const podGc = new PodGc(core);
+  // In an ideal control plane, nodes send no heartbeats and never fail.
+  const nodeControllers =
+    core.model.controlPlane.mode === "ideal"
+      ? []
+      : [new NodeTtlController(core), nodeLifecycle, eviction, podGc, shared.volumes];
+  // Controllers start and are notified of changes in this order.
+  const controllers: readonly Controller[] = [
+    ...nodeControllers,
+    new DeploymentController(core, queues),
+    new ReplicaSetController(core, queues),
+    new StatefulSetController(core, queues),
+    new DaemonSetController(core, queues),
+    new JobController(core, queues),
+    new EndpointSliceController(core, queues),
+    ...shared.optional.filter((controller) => controller !== undefined),
+  ];
+  const handlers = { ...nodeLifecycle.handlers, ...eviction.handlers, ...podGc.handlers, ...queues.handlers };
+  return { controllers, handlers, nodeLifecycle };
+}
