@@ -66,13 +66,13 @@ export class Proposals {
       respond(errors.REQUEST_TOO_LARGE);
       return undefined;
     }
-    const cancel = this.#begin(this.#requests, { respond: respond, request, change: undefined });
+    const cancel = this.#begin(this.#requests, { respond, request, change: undefined });
     this.#scheduleTimeoutCheck();
     return cancel;
   }
 
   proposeChange(change: ConfigurationChange, respond: Respond): Cancel {
-    return this.#begin(this.#changes, { respond: respond, request: undefined, change });
+    return this.#begin(this.#changes, { respond, request: undefined, change });
   }
 
   /** Proposes the held requests once Raft knows a leader. */
