@@ -23,13 +23,16 @@ import { Quotas } from "./quotas.js";
 import { RuntimeClasses } from "./runtime-classes.js";
 import { isWorkload, managedBy, podSpecOf, withSize } from "./workload-kinds.js";
 
-/** Classes that every cluster has (pkg/apis/scheduling/v1/helpers.go). */
+/** The built-in PriorityClasses (pkg/apis/scheduling/v1/helpers.go). */
 const SYSTEM_PRIORITY_CLASSES: ReadonlyMap<string, number> = new Map([
   ["system-node-critical", 2_000_001_000],
   ["system-cluster-critical", 2_000_000_000],
 ]);
 
-/** kube-apiserver --default-not-ready-toleration-seconds and --default-unreachable-toleration-seconds. */
+/**
+ * The default of kube-apiserver's --default-not-ready-toleration-seconds and
+ * --default-unreachable-toleration-seconds.
+ */
 export const DEFAULT_TOLERATION_SECONDS = 300;
 
 /** The kinds that {@link admitObjects} consults when it admits a pod. */
@@ -43,23 +46,23 @@ export const ADMISSION_INPUT_KINDS: readonly KubernetesObject["kind"][] = [
 const NO_EXECUTE: TaintEffect = "NoExecute";
 
 export interface AdmissionOptions {
-  /** The DefaultTolerationSeconds plugin; undefined switches it off. */
+  /** The settings of the DefaultTolerationSeconds plugin. Undefined disables it. */
   readonly defaultTolerationSeconds?: { readonly notReady: number; readonly unreachable: number } | undefined;
-  /** The PodTolerationRestriction plugin, which a fresh kube-apiserver has not (DefaultOffAdmissionPlugins). */
+  /** Enables the PodTolerationRestriction plugin, which is off by default (DefaultOffAdmissionPlugins). */
   readonly podTolerationRestriction?: boolean;
-  /** Named in problems, e.g. the scenario's file. */
+  /** The file name to show in errors and warnings, such as the scenario's file. */
   readonly file: string;
 }
 
-/** As a fresh kube-apiserver is set. */
+/** The default settings of kube-apiserver. */
 export const DEFAULT_ADMISSION: Pick<AdmissionOptions, "defaultTolerationSeconds"> = {
   defaultTolerationSeconds: { notReady: DEFAULT_TOLERATION_SECONDS, unreachable: DEFAULT_TOLERATION_SECONDS },
 };
 
 /**
- * The objects with admission done on pods and pod templates, by the PriorityClasses among them. A class that is not
- * there is a problem. DaemonSets keep their tolerations: their controller adds unlimited ones to each pod, before
- * which admission has nothing to add.
+ * Applies admission to all pods and pod templates, using the PriorityClasses and other admission inputs in
+ * `objects`. A missing PriorityClass is an error. DaemonSets get no default tolerations, because their
+ * controller adds unlimited ones to each pod before admission sees it.
  */
 export function admitObjects(
   objects: readonly KubernetesObject[],
@@ -73,18 +76,21 @@ export function admitObjects(
   return objects.map((object) => {
     const { namespace } = object.metadata;
     const admit = (spec: PodSpec, path: string): PodSpec => {
-      const least = levels.get(namespace);
-      const because = least === undefined ? undefined : whyBelow(spec, least);
-      if (because !== undefined) {
+      const level = levels.get(namespace);
+      const violation = level === undefined ? undefined : whyBelow(spec, level);
+      if (violation !== undefined) {
         problems.add({
           file: options.file,
           path: `${object.kind} ${namespace}/${object.metadata.name}: ${path}`,
-          message: `a cluster makes no such pod in this namespace, which enforces the Pod Security level ${least}: ${because}`,
+          message: `a cluster makes no such pod in this namespace, which enforces the Pod Security level ${level}: ${violation}`,
           severity: "warning",
         });
       }
-      const isolated = runtimes.admit(spec, `${object.kind} ${namespace}/${object.metadata.name}: ${path}`);
-      const withRequests = ranges.admit(isolated, namespace);
+      const withRuntime = runtimes.admit(
+        spec,
+        `${object.kind} ${namespace}/${object.metadata.name}: ${path}`,
+      );
+      const withRequests = ranges.admit(withRuntime, namespace);
       for (const reason of ranges.refusals(withRequests, namespace)) {
         problems.add({
           file: options.file,
@@ -110,7 +116,9 @@ export function admitObjects(
       );
       if (managedBy("DaemonSet", object) !== undefined) return withPriority;
       const tolerating = withDefaultTolerations(withPriority, options);
-      return options.podTolerationRestriction === true ? bearingMemoryPressure(tolerating) : tolerating;
+      return options.podTolerationRestriction === true
+        ? withMemoryPressureToleration(tolerating)
+        : tolerating;
     };
     if (object.kind === "Pod") return { ...object, spec: admit(object.spec, "spec") };
     if (!isWorkload(object)) return object;
@@ -121,20 +129,20 @@ export function admitObjects(
   });
 }
 
-/** By namespace: the Pod Security level of its label, where there is one. */
+/** Returns the Pod Security level of each namespace that has an `enforce` label. */
 function enforcedLevels(objects: readonly KubernetesObject[]): Map<string, SecurityLevel> {
   const levels = new Map<string, SecurityLevel>();
   for (const { kind, metadata } of objects) {
     const label = kind === "Namespace" ? metadata.labels["pod-security.kubernetes.io/enforce"] : undefined;
-    const level = SECURITY_LEVELS.find((one) => one === label);
+    const level = SECURITY_LEVELS.find((candidate) => candidate === label);
     if (level !== undefined) levels.set(metadata.name, level);
   }
   return levels;
 }
 
 /**
- * The objects with workloads cut down to the pods that the ResourceQuotas among them let the API server create, in
- * order; each cut is a warning. All are created anew, so that a status of before does not count.
+ * Scales workloads down, in order, to the number of pods that the ResourceQuotas allow, with a warning for
+ * each reduction. All pods are treated as new, so the quotas' recorded usage is ignored.
  */
 export function withinQuotas(
   objects: readonly KubernetesObject[],
@@ -148,7 +156,7 @@ export function withinQuotas(
   const quotas = new Quotas(unused);
   return objects.flatMap((object): KubernetesObject[] => {
     const { namespace, name, ownerReferences } = object.metadata;
-    // What a controller of these objects made is in its owner's count.
+    // An object that a controller owns is already counted through its owner.
     if (ownerReferences.some(({ controller }) => controller)) return [object];
     const spec = podSpecOf(object);
     const wanted = isWorkload(object) ? initialPodCount(object) : 1;
@@ -174,20 +182,23 @@ export class PriorityClasses {
     for (const object of objects) {
       if (object.kind !== "PriorityClass") continue;
       this.#classes.set(object.metadata.name, object);
-      // Of several global defaults the lowest counts.
+      // If there are several global defaults, the one with the lowest value is used.
       const lower = this.#default === undefined || object.value < this.#default.value;
       if (object.globalDefault && lower) this.#default = object;
     }
   }
 
-  /** Whether a priority that is given without a class is the one that the pod gets anyway. */
+  /**
+   * Returns false if the pod has no class and sets a priority that differs from the default, which the API
+   * server rejects.
+   */
   computes({ priority, priorityClassName }: PodSpec): boolean {
     return (
       priority === undefined || priorityClassName !== undefined || priority === (this.#default?.value ?? 0)
     );
   }
 
-  /** The spec with priority and preemption policy resolved. A priority given without a class is kept. */
+  /** Resolves the pod's priority and preemption policy. An explicit priority without a class is kept. */
   admit(spec: PodSpec, path: string, file: string, problems: Problems): PodSpec {
     const name = spec.priorityClassName;
     if (name === undefined) {
@@ -225,7 +236,10 @@ function resolved(
   return { priority: found.value, preemptionPolicy: never ? "Never" : "PreemptLowerPriority" };
 }
 
-/** Adds the tolerations unless the pod has its own for the taint (plugin/pkg/admission/defaulttolerationseconds). */
+/**
+ * Adds the not-ready and unreachable tolerations, unless the pod already tolerates the taint
+ * (plugin/pkg/admission/defaulttolerationseconds).
+ */
 export function withDefaultTolerations(
   spec: PodSpec,
   { defaultTolerationSeconds: seconds }: Pick<AdmissionOptions, "defaultTolerationSeconds">,
@@ -237,8 +251,11 @@ export function withDefaultTolerations(
   return added.length === 0 ? spec : { ...spec, tolerations: [...spec.tolerations, ...added] };
 }
 
-/** All but BestEffort pods may go to nodes that are short of memory (plugin/pkg/admission/podtolerationrestriction, Admit). */
-function bearingMemoryPressure(spec: PodSpec): PodSpec {
+/**
+ * Lets every pod except a BestEffort one tolerate memory pressure (Admit in
+ * plugin/pkg/admission/podtolerationrestriction).
+ */
+function withMemoryPressureToleration(spec: PodSpec): PodSpec {
   const taint = { key: TAINT_MEMORY_PRESSURE, value: "", effect: "NoSchedule" } as const;
   if (qosClassOf(spec) === "BestEffort" || isTolerated(spec.tolerations, taint)) return spec;
   return { ...spec, tolerations: [...spec.tolerations, { ...taint, operator: "Exists" }] };

@@ -1,13 +1,13 @@
 /**
- * LimitRanges as the LimitRanger admission plugin applies them to pods (plugin/pkg/admission/limitranger): defaults for
- * containers that do not say, then the bounds.
+ * The LimitRanger admission plugin (plugin/pkg/admission/limitranger). It fills in missing container requests
+ * and limits, and then checks the minimums, maximums and ratios.
  */
 
 import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
 import type { Container, KubernetesObject, LimitRange, PodSpec, ResourceList } from "../api/objects.js";
 import { podLevelResources } from "../read/kinds/resources.js";
 
-/** The LimitRanges of a number of objects, by namespace. */
+/** The LimitRanges in a set of objects, indexed by namespace. */
 export class LimitRanges {
   readonly #ranges = new Map<string, LimitRange[]>();
 
@@ -19,7 +19,7 @@ export class LimitRanges {
     }
   }
 
-  /** The spec with defaults where a container names no request or limit; what is given stays. */
+  /** Returns the spec with defaults for any missing container requests and limits. */
   admit(spec: PodSpec, namespace: string): PodSpec {
     const items = this.#itemsOf(namespace, "Container");
     if (items.length === 0) return spec;
@@ -38,24 +38,25 @@ export class LimitRanges {
       ...spec,
       containers,
       initContainers,
-      // Missing requests of the pod as a whole are filled in again, from what its containers have now.
+      // Missing pod-level requests are defaulted again from the updated containers.
       ...(resources && { resources: podLevelResources(resources, containers, initContainers) }),
     };
   }
 
-  /** Why the API server refuses the pod, each reason in its words. */
+  /** Returns the reasons why the API server rejects the pod, in the API server's wording. */
   refusals(spec: PodSpec, namespace: string): string[] {
     const containers = [...spec.initContainers, ...spec.containers];
-    const outsideOfBounds = [
+    const violations = [
       ...this.#itemsOf(namespace, "Container").flatMap((item) =>
-        containers.flatMap(({ resources }) => outside(item, resources.requests, resources.limits)),
+        containers.flatMap(({ resources }) => boundViolations(item, resources.requests, resources.limits)),
       ),
       ...this.#itemsOf(namespace, "Pod").flatMap((item) =>
-        outside(item, amountsOf(spec, "requests"), amountsOf(spec, "limits")),
+        boundViolations(item, amountsOf(spec, "requests"), amountsOf(spec, "limits")),
       ),
     ];
-    if (outsideOfBounds.length > 0) return outsideOfBounds;
-    // Validation comes after admission: a request above the limit that the range gave, which its author does not see.
+    if (violations.length > 0) return violations;
+    // Validation runs after admission, so it can reject a request that exceeds a limit which the LimitRange
+    // has added.
     return [...containers.flatMap(({ resources }) => aboveLimit(resources)), ...belowContainers(spec)];
   }
 
@@ -66,11 +67,11 @@ export class LimitRanges {
   }
 }
 
-/** Of a pod that says what it requests as a whole. */
+/** Reports pod-level requests that are below the containers' aggregate requests. */
 function belowContainers(spec: PodSpec): string[] {
-  const together = sumOf(spec, "requests");
+  const aggregate = sumOf(spec, "requests");
   return Object.entries(spec.resources?.requests ?? {}).flatMap(([name, request]) => {
-    const sum = together[name] ?? 0n;
+    const sum = aggregate[name] ?? 0n;
     return sum <= request
       ? []
       : [
@@ -90,7 +91,7 @@ function aboveLimit({ requests, limits }: Container["resources"]): string[] {
   });
 }
 
-function outside(
+function boundViolations(
   { type, min, max, maxLimitRequestRatio }: LimitRange["limits"][number],
   requests: ResourceList,
   limits: ResourceList,
@@ -136,12 +137,18 @@ function outside(
 /** A quantity of 1. */
 const UNIT = 1_000_000_000n;
 
-/** What a pod says of itself as a whole, else what its containers say together. */
+/**
+ * Returns the pod-level requests or limits, and the containers' aggregate for resources that have no
+ * pod-level value.
+ */
 export function amountsOf(spec: PodSpec, which: "requests" | "limits"): ResourceList {
   return { ...sumOf(spec, which), ...spec.resources?.[which] };
 }
 
-/** Of a pod as a whole: regular containers and sidecars together, or an init step where that is more. */
+/**
+ * Aggregates the containers' requests or limits. The result is the sum of the regular containers and
+ * sidecars, or the peak during initialisation if that is larger.
+ */
 export function sumOf(
   { containers, initContainers }: PodSpec,
   which: "requests" | "limits",

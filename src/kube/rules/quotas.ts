@@ -1,6 +1,6 @@
 /**
- * ResourceQuotas as the API server's admission holds pods to them (plugin/pkg/admission/resourcequota): a pod that would
- * pass a bound is not created, and its controller tries again for ever. Of a workload so many replicas are left as fit.
+ * The ResourceQuota admission plugin (plugin/pkg/admission/resourcequota). A pod that would exceed a quota is
+ * not created, and its controller keeps retrying. A workload therefore gets only as many replicas as fit.
  */
 
 import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
@@ -10,7 +10,7 @@ import { amountsOf } from "./limit-ranges.js";
 
 const ONE = 1_000_000_000n;
 
-/** What one pod takes from a quota, by the quota's own names (pkg/quota/v1/evaluator/core/pods.go). */
+/** Returns the quota usage of one pod, keyed by quota resource name (pkg/quota/v1/evaluator/core/pods.go). */
 function usageOf(spec: PodSpec): Record<string, Quantity> {
   const usage: Record<string, Quantity> = { pods: ONE, "count/pods": ONE };
   for (const [name, amount] of Object.entries(withOverhead(spec, amountsOf(spec, "requests")))) {
@@ -30,26 +30,26 @@ function withOverhead({ overhead }: PodSpec, amounts: ResourceList): ResourceLis
   return sum;
 }
 
-/** Must be said by every container of a pod where a quota bounds it. */
-const DEMANDED = /^((requests|limits)\.)?(cpu|memory)$/;
+/** If a quota limits one of these resources, every container must specify it. */
+const REQUIRED_RESOURCE = /^((requests|limits)\.)?(cpu|memory)$/;
 
 export interface QuotaAnswer {
-  /** So many of the pods are created. */
+  /** The number of pods that were created. */
   readonly pods: number;
-  /** The API server's words for the first that is not. */
+  /** The API server's message for the first pod that was rejected. */
   readonly reason: string | undefined;
 }
 
-interface Held {
+interface QuotaUsage {
   readonly quota: ResourceQuota;
   readonly used: Record<string, Quantity>;
 }
 
-/** The quotas of a number of objects with what is used of them; asking for pods takes them. */
+/** Tracks the usage of the ResourceQuotas in a set of objects. Creating a pod adds to the usage. */
 export class Quotas {
-  readonly #quotas: readonly Held[];
+  readonly #quotas: readonly QuotaUsage[];
 
-  /** Without a status the objects' own pods are what is used. */
+  /** If a quota has no status, its initial usage is computed from the pods in `objects`. */
   constructor(objects: readonly KubernetesObject[]) {
     this.#quotas = objects.flatMap((object) =>
       object.kind === "ResourceQuota" ? [{ quota: object, used: { ...object.used } }] : [],
@@ -57,31 +57,31 @@ export class Quotas {
     const uncounted = this.#quotas.filter(({ quota }) => quota.used === undefined);
     for (const pod of objects) {
       if (pod.kind !== "Pod" || pod.status.phase === "Succeeded" || pod.status.phase === "Failed") continue;
-      for (const { used } of holding(uncounted, pod.spec, pod.metadata.namespace))
+      for (const { used } of matchingQuotas(uncounted, pod.spec, pod.metadata.namespace))
         take(used, usageOf(pod.spec));
     }
   }
 
-  /** A pod that is there all the same counts. */
+  /** Adds the usage of an existing pod, even if that exceeds a quota. */
   take(spec: PodSpec, namespace: string): void {
-    for (const { used } of holding(this.#quotas, spec, namespace)) take(used, usageOf(spec));
+    for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) take(used, usageOf(spec));
   }
 
-  /** A pod has ended or is gone. */
+  /** Subtracts the usage of a pod that has terminated or been deleted. */
   release(spec: PodSpec, namespace: string): void {
-    for (const { used } of holding(this.#quotas, spec, namespace)) {
+    for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) {
       for (const [name, amount] of Object.entries(usageOf(spec))) used[name] = (used[name] ?? 0n) - amount;
     }
   }
 
-  /** Creates up to `count` alike pods in the namespace. */
+  /** Creates up to `count` identical pods in the namespace. */
   create(spec: PodSpec, namespace: string, count: number): QuotaAnswer {
-    const own = holding(this.#quotas, spec, namespace);
+    const own = matchingQuotas(this.#quotas, spec, namespace);
     if (own.length === 0) return { pods: count, reason: undefined };
     const usage = usageOf(spec);
     for (let pods = 0; pods < count; pods++) {
       for (const { quota, used } of own) {
-        const reason = unsaid(quota, spec) ?? refusal(quota, used, usage);
+        const reason = missingResourcesMessage(quota, spec) ?? exceededMessage(quota, used, usage);
         if (reason !== undefined) return { pods, reason };
       }
       for (const { used } of own) take(used, usage);
@@ -90,15 +90,15 @@ export class Quotas {
   }
 }
 
-/** The quotas that hold such a pod. */
-function holding(quotas: readonly Held[], spec: PodSpec, namespace: string): Held[] {
+/** Returns the quotas that apply to the pod. */
+function matchingQuotas(quotas: readonly QuotaUsage[], spec: PodSpec, namespace: string): QuotaUsage[] {
   return quotas.filter(
     ({ quota }) =>
       quota.metadata.namespace === namespace && quota.scopes.every((scope) => isInScope(scope, spec)),
   );
 }
 
-/** podMatchesScopeFunc in pkg/quota/v1/evaluator/core/pods.go. */
+/** Follows podMatchesScopeFunc in pkg/quota/v1/evaluator/core/pods.go. */
 function isInScope({ name, operator, values }: QuotaScope, spec: PodSpec): boolean {
   switch (name) {
     case "BestEffort":
@@ -110,7 +110,7 @@ function isInScope({ name, operator, values }: QuotaScope, spec: PodSpec): boole
     case "NotTerminating":
       return spec.activeDeadlineSeconds === undefined;
     case "CrossNamespacePodAffinity":
-      return looksElsewhere(spec);
+      return hasCrossNamespaceAffinity(spec);
     case "VolumeAttributesClass":
       return false;
     case "PriorityClass": {
@@ -122,7 +122,7 @@ function isInScope({ name, operator, values }: QuotaScope, spec: PodSpec): boole
   }
 }
 
-function looksElsewhere({ affinity }: PodSpec): boolean {
+function hasCrossNamespaceAffinity({ affinity }: PodSpec): boolean {
   return [affinity?.podAffinity, affinity?.podAntiAffinity].some((terms) =>
     [
       ...(terms?.required ?? []),
@@ -131,21 +131,24 @@ function looksElsewhere({ affinity }: PodSpec): boolean {
   );
 }
 
-/** Cpu and memory that a quota bounds have to be said by every container, or by the pod as a whole. */
-function unsaid({ metadata, hard }: ResourceQuota, spec: PodSpec): string | undefined {
-  const parts = spec.resources === undefined ? [...spec.containers, ...spec.initContainers] : [];
+/**
+ * If a quota limits CPU or memory, every container must specify it unless the pod has pod-level resources.
+ * Returns the API server's message if that is violated.
+ */
+function missingResourcesMessage({ metadata, hard }: ResourceQuota, spec: PodSpec): string | undefined {
+  const containers = spec.resources === undefined ? [...spec.containers, ...spec.initContainers] : [];
   const missing = Object.keys(hard)
-    .filter((name) => DEMANDED.test(name))
+    .filter((name) => REQUIRED_RESOURCE.test(name))
     .sort()
     .flatMap((name) => {
       const which = name.startsWith("limits.") ? "limits" : "requests";
       const resource = name.slice(name.indexOf(".") + 1);
-      const silent = parts.filter(({ resources }) => resources[which][resource] === undefined);
-      return silent.length === 0
+      const incomplete = containers.filter(({ resources }) => resources[which][resource] === undefined);
+      return incomplete.length === 0
         ? []
         : [
-            `${name} for: ${silent
-              .map((one) => one.name)
+            `${name} for: ${incomplete
+              .map((container) => container.name)
               .sort()
               .join(",")}`,
           ];
@@ -155,14 +158,14 @@ function unsaid({ metadata, hard }: ResourceQuota, spec: PodSpec): string | unde
     : `failed quota: ${metadata.name}: must specify ${missing.join("; ")}`;
 }
 
-function refusal(
+function exceededMessage(
   { metadata, hard }: ResourceQuota,
   used: Readonly<Record<string, Quantity>>,
   usage: Readonly<Record<string, Quantity>>,
 ): string | undefined {
   const over = Object.entries(hard).filter(([name, bound]) => {
-    const more = usage[name] ?? 0n;
-    return more > 0n && (used[name] ?? 0n) + more > bound;
+    const requested = usage[name] ?? 0n;
+    return requested > 0n && (used[name] ?? 0n) + requested > bound;
   });
   if (over.length === 0) return undefined;
   const list = (amountOf: (name: string) => Quantity): string =>

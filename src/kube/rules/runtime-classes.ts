@@ -1,4 +1,7 @@
-/** The RuntimeClass admission plugin (plugin/pkg/admission/runtimeclass): what a pod's class costs, and where it can run. */
+/**
+ * The RuntimeClass admission plugin (plugin/pkg/admission/runtimeclass), which adds a class's overhead and
+ * scheduling constraints to its pods.
+ */
 import type { KubernetesObject, PodSpec, RuntimeClass } from "../api/objects.js";
 import { withRuntimeClass } from "../api/runtime-classes.js";
 import type { Problems } from "../read/problems.js";
@@ -18,11 +21,14 @@ export class RuntimeClasses {
     this.#problems = problems;
   }
 
-  /** The spec with its class's overhead, node labels and tolerations; a class that is not there is worth a word. */
+  /**
+   * Adds the overhead, node selector and tolerations of the pod's RuntimeClass. A missing class causes a
+   * warning.
+   */
   admit(spec: PodSpec, path: string): PodSpec {
     const { runtimeClassName: name, nodeSelector } = spec;
     if (name === undefined) return spec;
-    const tell = (message: string, severity: "error" | "warning"): void => {
+    const report = (message: string, severity: "error" | "warning"): void => {
       this.#problems.add({
         file: this.#file,
         path: `${path}.runtimeClassName`,
@@ -33,15 +39,18 @@ export class RuntimeClasses {
     };
     const found = this.#classes.get(name);
     if (found === undefined) {
-      // An admitted pod has its class's overhead already.
+      // A pod that a cluster has admitted already has its class's overhead.
       if (Object.keys(spec.overhead).length === 0) {
-        tell("this RuntimeClass is not among the manifests: its overhead and nodes are not added", "warning");
+        report(
+          "this RuntimeClass is not among the manifests: its overhead and nodes are not added",
+          "warning",
+        );
       }
       return spec;
     }
     for (const [key, value] of Object.entries(found.nodeSelector)) {
       if (nodeSelector[key] === undefined || nodeSelector[key] === value) continue;
-      tell(`expected a nodeSelector that goes with its class, which wants ${key}: ${value}`, "error");
+      report(`expected a nodeSelector that goes with its class, which wants ${key}: ${value}`, "error");
     }
     return withRuntimeClass(spec, found);
   }
