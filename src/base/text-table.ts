@@ -1,31 +1,34 @@
-/** Aligned text tables. Widths count characters: what is shown here takes one column each. */
+/** Aligned text tables. Widths are counted in characters, because every character that we print is one column wide. */
+
+type Row = readonly string[];
 
 export interface TextTable {
-  readonly header: readonly string[];
-  readonly rows: readonly (readonly string[])[];
+  readonly header: Row;
+  readonly rows: readonly Row[];
+  /** The number of leading columns that name a row; 1 by default. They are left-aligned, and the values right-aligned. */
+  readonly labelColumns?: number;
+  /** True if the last column holds text, which is left-aligned. */
+  readonly endsWithText?: boolean;
 }
 
-const GAP = 3;
+const GAP = "   ";
 
-/** The table's lines: the first column to the left, all others to the right, no space at line ends. */
-export function tableLines({ header, rows }: TextTable): string[] {
-  const all = [header, ...rows];
-  const widths = header.map((_, column) => Math.max(...all.map((row) => (row[column] ?? "").length)));
-  return all.map((row) =>
-    widths
-      .map((width, column) => {
-        const cell = row[column] ?? "";
-        return column === 0 ? cell.padEnd(width) : " ".repeat(GAP) + cell.padStart(width);
-      })
-      .join("")
-      .trimEnd(),
-  );
+/** The table's lines, without trailing spaces. */
+export function tableLines({ header, rows, labelColumns = 1, endsWithText = false }: TextTable): string[] {
+  const isLeft = (column: number): boolean =>
+    column < labelColumns || (endsWithText && column === header.length - 1);
+  return alignedLines([header, ...rows], header.length, isLeft);
 }
 
-/** The same, in blocks of as many columns as `width` holds; each block begins with the first column. */
+/** Rows as left-aligned columns. */
+export function listLines(rows: readonly Row[]): string[] {
+  return alignedLines(rows, Math.max(0, ...rows.map((row) => row.length)), () => true);
+}
+
+/** Splits the table into blocks of as many columns as fit in `width`. Every block repeats the label columns. */
 export function tableBlocks(table: TextTable, width: number): string[][] {
   const blocks: string[][] = [];
-  let first = 1;
+  let first = table.labelColumns ?? 1;
   while (first < table.header.length || blocks.length === 0) {
     let last = Math.max(first, table.header.length - 1);
     while (last > first && widest(table, first, last) > width) last--;
@@ -35,27 +38,35 @@ export function tableBlocks(table: TextTable, width: number): string[][] {
   return blocks;
 }
 
-function widest(table: TextTable, first: number, last: number): number {
-  return Math.max(...tableLines(columnsOf(table, first, last)).map((line) => line.length));
+/** The blocks of {@link tableBlocks}, with an empty line between them. */
+export function fittedTableLines(table: TextTable, width: number): string[] {
+  return tableBlocks(table, width).flatMap((block, index) => (index === 0 ? block : ["", ...block]));
 }
 
-function columnsOf({ header, rows }: TextTable, first: number, last: number): TextTable {
-  const pick = (row: readonly string[]): string[] => [row[0] ?? "", ...row.slice(first, last + 1)];
-  return { header: pick(header), rows: rows.map(pick) };
-}
-
-/** Rows as left-aligned columns, the last one running on. */
-export function listLines(rows: readonly (readonly string[])[]): string[] {
-  const columns = Math.max(0, ...rows.map((row) => row.length));
+function alignedLines(rows: readonly Row[], columns: number, isLeft: (column: number) => boolean): string[] {
   const widths = Array.from({ length: columns }, (_, column) =>
     Math.max(...rows.map((row) => (row[column] ?? "").length)),
   );
   return rows.map((row) =>
-    row
-      .map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd((widths[column] ?? 0) + GAP)))
-      .join("")
+    widths
+      .map((width, column) => {
+        const cell = row[column] ?? "";
+        return isLeft(column) ? cell.padEnd(width) : cell.padStart(width);
+      })
+      .join(GAP)
       .trimEnd(),
   );
+}
+
+function widest(table: TextTable, first: number, last: number): number {
+  return Math.max(...tableLines(columnsOf(table, first, last)).map((line) => line.length));
+}
+
+function columnsOf(table: TextTable, first: number, last: number): TextTable {
+  const { header, rows, labelColumns = 1 } = table;
+  const pick = (row: Row): string[] => [...row.slice(0, labelColumns), ...row.slice(first, last + 1)];
+  const endsWithText = table.endsWithText === true && last === header.length - 1;
+  return { header: pick(header), rows: rows.map(pick), labelColumns, endsWithText };
 }
 
 /** `1 node`, `2 nodes`, `1 policy`, `2 policies`. */

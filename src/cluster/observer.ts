@@ -52,6 +52,6 @@ export interface Observer {
   process(name: string, action: "exit" | "start"): void;
   /** A scheduler begins to look for a node. */
   attempt(pod: PodRecord): void;
-  /** Its attempt found none. */
-  unschedulable(pod: PodRecord, message: string): void;
+  /** A scheduling attempt failed. `filterMessage` is `message` without what the PostFilter plugins added. */
+  unschedulable(pod: PodRecord, message: string, filterMessage?: string): void;
 }

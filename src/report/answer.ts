@@ -2,16 +2,20 @@
  * The answer to a study in a few sentences made from its figures: what happened, how long users went without service and
  * which stage took most of it, what never came back and why, whether the policies differ, which promise is missed.
  */
+
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
+import { type Metric, type MetricName, scenarioMetric } from "../base/metrics/metric-table.js";
+import { boundText, percentText, valueText } from "../base/metrics/metric-text.js";
 import type { FailureRow } from "../base/metrics/replication.js";
+import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 import { conditionSentences } from "./condition-sentences.js";
 import { incidentSentence, incidentsOf } from "./incidents.js";
 import { type MeanLedger, meanLedgers } from "./ledger-means.js";
 import type { ComparedFigures, JudgedObjective, StudyResult, SummaryFigures } from "./result.js";
-import { listText, nameText, ninesText, percentText, sentence, spanText, subjectText } from "./words.js";
+import { countText, listText, nameText, ninesText, sentence, subjectText } from "./words.js";
 
 export interface Answer {
   /** What happened and what it meant; never empty. */
@@ -22,6 +26,7 @@ export interface Answer {
   readonly policies: readonly string[];
   /** The promises. */
   readonly objectives: readonly string[];
+  readonly hasMissedObjective: boolean;
 }
 
 /** Missed promises that are told one by one. */
@@ -36,6 +41,7 @@ export function answerOf(result: StudyResult): Answer {
       conditions: [],
       policies: [],
       objectives: objectiveLines(result),
+      hasMissedObjective: result.objectives.some(isMissed),
     };
   }
   const incident = incidentSentence(incidentsOf(result));
@@ -51,6 +57,7 @@ export function answerOf(result: StudyResult): Answer {
     conditions: conditionSentences(result, baseline),
     policies: policyLines(result),
     objectives: objectiveLines(result),
+    hasMissedObjective: result.objectives.some(isMissed),
   };
 }
 
@@ -84,7 +91,7 @@ function usersLines(result: StudyResult, policy: string): string[] {
       ? [`The failure touched ${who} in ${slowest.runs} of ${finished} runs; times are of these.`]
       : [];
   return [
-    `Users were served as before after ${spanText(slowest.totalUs)} (${who}${others})${longest(slowest, USER_STAGES)}. ${worstText(result, policy, slowest.workload)}${lost < 0.05 ? "" : `${sentence(requests(lost))} failed.`}`.trimEnd(),
+    `Users were served as before after ${durationText(slowest.totalUs)} (${who}${others})${longest(slowest, USER_STAGES)}. ${worstText(result, policy, slowest.workload)}${lost < 0.05 ? "" : `${sentence(requests(lost))} failed.`}`.trimEnd(),
     ...often,
   ];
 }
@@ -101,7 +108,7 @@ function ninesLines(result: StudyResult, policy: string): string[] {
     ci95Low === null || ci95High === null ? "" : ` (95 %: ${ninesText(ci95Low)} to ${ninesText(ci95High)})`;
   const lostUs = (1 - mean) * 365 * 24 * 3600 * SECOND;
   return [
-    `Availability has ${ninesText(mean)} nines${interval}: ${spanText(lostUs)} without service a year.`,
+    `Availability has ${ninesText(mean)} nines${interval}: ${durationText(lostUs)} without service a year.`,
   ];
 }
 
@@ -130,7 +137,6 @@ function requests(count: number): string {
 
 /** When all replicas were back; those that never were are told with their cause. */
 function capacityLines(result: StudyResult, policy: string): string[] {
-  // A DaemonSet's place is its node: nothing is missing elsewhere.
   const ledgers = meanLedgers(result, policy, "capacity").filter(
     ({ workload }) => workloadKindOfSubject(workload)?.size === "replicas",
   );
@@ -146,7 +152,7 @@ function capacityLines(result: StudyResult, policy: string): string[] {
         ? ""
         : ` (${nameText(slowest.workload)}${back.length > 1 ? `, the slowest of ${back.length}` : ""})`;
     lines.push(
-      `${ledgers.some(({ censored }) => censored > 0) ? "Lost replicas that came back took" : "All replicas were back after"} ${spanText(slowest.totalUs)}${which}${longest(slowest, CAPACITY_STAGES)}.`,
+      `${ledgers.some(({ censored }) => censored > 0) ? "Lost replicas that came back took" : "All replicas were back after"} ${durationText(slowest.totalUs)}${which}${longest(slowest, CAPACITY_STAGES)}.`,
     );
   }
   if (never.length > 0)
@@ -176,7 +182,7 @@ const TOLD_SHARE = 0.2;
 function longest({ stages, totalUs }: MeanLedger, meanings: Readonly<Record<string, string>>): string {
   const told = stages.filter(({ us }) => us / totalUs >= TOLD_SHARE);
   const texts = told.map(({ stage, us }, nth) => {
-    const share = us / totalUs > 0.95 ? "nearly all" : spanText(us);
+    const share = us / totalUs > 0.95 ? "nearly all" : durationText(us);
     return `${share}${nth === 0 ? " of it" : ""} until ${meanings[stage] ?? stage}`;
   });
   return texts.length === 0 ? "" : `, ${texts.join(", then ")}`;
@@ -187,20 +193,22 @@ function jobLines(result: StudyResult, policy: string): string[] {
   const struck = new Set(
     result.runs.flatMap((run) =>
       run.policy === policy
-        ? run.failures.map(({ workload }) => workload).filter((name) => name.startsWith("job/"))
+        ? run.failures
+            .map(({ workload }) => workload)
+            .filter((name) => workloadKindOfSubject(name)?.controller === "Job")
         : [],
     ),
   );
   return [...struck].slice(0, 3).flatMap((job) => {
     const row = rowOf(result, policy, "completion", job);
     if (row?.mean == null) return [];
-    return [`${subjectText(job)} lost a pod and was complete after ${spanText(row.mean * SECOND)}.`];
+    return [`${subjectText(job)} lost a pod and was complete after ${durationText(row.mean * SECOND)}.`];
   });
 }
 
 /** Where nothing failed and nobody asks: how many pods found a place. */
 function placementLines(result: StudyResult, policy: string): string[] {
-  const [placed, created, pending] = ["podsPlaced", "podsCreated", "podsPendingAtEnd"].map(
+  const [placed, created, pending] = (["podsPlaced", "podsCreated", "podsPendingAtEnd"] as const).map(
     (metric) => rowOf(result, policy, metric, "cluster")?.mean,
   );
   if (placed == null || created == null) return [];
@@ -211,24 +219,22 @@ function placementLines(result: StudyResult, policy: string): string[] {
   return [`${Math.round(placed)} of ${Math.round(created)} pods got a node; ${waiting}.`];
 }
 
-/** What tells policies apart, in this order: for users, then for pods. */
-const TELLING: readonly (readonly [metric: string, what: string, better: 1 | -1])[] = [
-  ["availability", "availability", 1],
-  ["podsPendingAtEnd", "pods without a node at the end", -1],
-  ["podsPlaced", "pods placed", 1],
-];
+/** The metrics that decide which policy is better, the most important first. */
+const DECIDING: readonly MetricName[] = ["availability", "podsPendingAtEnd", "podsPlaced"];
 
 function policyLines(result: StudyResult): string[] {
   const [baseline, ...others] = result.policies;
   if (baseline === undefined || others.length === 0) return [];
-  for (const [metric, what, better] of TELLING) {
+  for (const metric of DECIDING) {
+    const { label, better } = scenarioMetric(metric);
+    const what = label.toLowerCase();
     const rows = result.comparison.filter((row) => row.metric === metric && row.of === "cluster");
     const differing = rows.filter(({ difference }) => difference.significant === true);
     if (differing.length > 0) return [differenceLine(baseline, differing, what, better, others.length)];
     // Users come first: where they are served alike, that is the answer.
     if (metric === "availability" && rows.length > 0) {
       return [
-        `The policies do not differ in availability, as far as ${result.replications} replication${result.replications === 1 ? "" : "s"} can tell.`,
+        `The policies do not differ in ${what}, as far as ${result.replications} replication${result.replications === 1 ? "" : "s"} can tell.`,
       ];
     }
   }
@@ -244,7 +250,7 @@ function differenceLine(
   baseline: string,
   differing: readonly ComparedFigures[],
   what: string,
-  better: 1 | -1,
+  better: Metric["better"],
   others: number,
 ): string {
   const texts = differing.map(({ policy, unit, difference }) => {
@@ -253,7 +259,7 @@ function differenceLine(
       unit === "share"
         ? `${Number(Math.abs(100 * mean).toPrecision(2))} points`
         : String(Number(Math.abs(mean).toPrecision(3)));
-    return `${policy} is ${mean * better > 0 ? "better" : "worse"} by ${amount}`;
+    return `${policy} is ${(better === "higher" ? mean > 0 : mean < 0) ? "better" : "worse"} by ${amount}`;
   });
   const rest = others - differing.length;
   const same = rest === 0 ? "" : `; ${rest === 1 ? "the other one does" : `the other ${rest} do`} not differ`;
@@ -261,48 +267,60 @@ function differenceLine(
 }
 
 function objectiveLines({ objectives, policies }: StudyResult): string[] {
-  if (objectives.length === 0) return [];
-  const missed = objectives.filter(({ met, judged }) => !met && judged !== false);
-  const unjudged = objectives.filter(({ judged }) => judged === false).length;
-  const met = objectives.length - missed.length - unjudged;
-  const rest =
-    unjudged === 0
+  const withPolicy = policies.length > 1;
+  const missed = objectives.filter(isMissed);
+  const met = objectives.filter((one) => one.met);
+  const unevaluated = objectives.length - missed.length - met.length;
+  // An objective is met without a value only if no failure affected its subject, which the reader must know.
+  const untested = met
+    .filter(({ value }) => value === null)
+    .map((one) => `${subjectOfObjective(one)}${withPolicy ? ` (${one.policy})` : ""}`);
+  const notes = [
+    ...(untested.length === 0
+      ? []
+      : [`Not tested, because no failure affected the workload: ${listText(untested)}.`]),
+    ...(unevaluated === 0
       ? []
       : [
-          `${unjudged} objective${unjudged === 1 ? "" : "s"} could not be judged: no run of ${unjudged === 1 ? "its" : "their"} policy was finished.`,
-        ];
+          `${countText(unevaluated, "objective")} could not be evaluated: no run of ${unevaluated === 1 ? "its" : "their"} policy finished.`,
+        ]),
+  ];
   if (missed.length === 0) {
-    if (met === 0) return rest;
-    return [met === 1 ? "The objective is met." : `All ${met} objectives are met.`, ...rest];
+    if (met.length === 0) return notes;
+    return [met.length === 1 ? "The objective is met." : `All ${met.length} objectives are met.`, ...notes];
   }
   return [
-    ...missed.slice(0, MISSED_MAX).map((one) => `MISSED: ${missedText(one, policies.length > 1)}.`),
+    ...missed
+      .slice(0, MISSED_MAX)
+      .map((one) => `MISSED: ${missedText(one)}${withPolicy ? ` (${one.policy})` : ""}.`),
     ...(missed.length > MISSED_MAX ? [`${missed.length - MISSED_MAX} more objectives are missed.`] : []),
-    ...(met === 0 ? [] : [`${met} other${met === 1 ? " is" : "s are"} met.`]),
-    ...rest,
+    ...(met.length === 0 ? [] : [`${met.length} other${met.length === 1 ? " is" : "s are"} met.`]),
+    ...notes,
   ];
 }
 
-/** `availability of shop/web is 98.1 %, promised at least 99 %: 0.91 points short (default)`. */
-function missedText(
-  { objective, of, policy, value, unit, detail }: JudgedObjective,
-  withPolicy: boolean,
-): string {
-  const who = withPolicy ? ` (${policy})` : "";
+function isMissed({ met, judged }: JudgedObjective): boolean {
+  return !met && judged !== false;
+}
+
+/** `availability of shop/web is 98.1 %, expected at least 99 %: missed by 0.9 points`. */
+function missedText(verdict: JudgedObjective): string {
+  const { objective, value, unit, detail } = verdict;
   const bound = objective.atLeast ?? objective.atMost;
-  if (value === null || bound === undefined) return `${detail}${who}`;
-  const figure = (one: number): string =>
-    unit === "share" ? percentText(one) : `${Number(one.toPrecision(4))}${unit === "s" ? " s" : ""}`;
+  if (value === null || bound === undefined) return detail;
   const gap = Math.abs(value - bound);
-  const by = unit === "share" ? `${Number((100 * gap).toPrecision(2))} points` : figure(gap);
-  const promised = `${objective.atLeast === undefined ? "at most" : "at least"} ${figure(bound)}`;
-  return `${objective.metric} of ${of === "cluster" ? "the cluster" : nameText(of)} is ${figure(value)}, promised ${promised}: missed by ${by}${who}`;
+  const by = unit === "share" ? `${Number((100 * gap).toPrecision(2))} points` : valueText(gap, unit);
+  return `${subjectOfObjective(verdict)} is ${valueText(value, unit)}, expected ${boundText(objective, unit)}: missed by ${by}`;
+}
+
+function subjectOfObjective({ objective, of }: JudgedObjective): string {
+  return `${objective.metric} of ${of === "cluster" ? "the cluster" : nameText(of)}`;
 }
 
 function rowOf(
   { summary }: StudyResult,
   policy: string,
-  metric: string,
+  metric: MetricName,
   of: string,
 ): SummaryFigures | undefined {
   return summary.find((row) => row.policy === policy && row.metric === metric && row.of === of);

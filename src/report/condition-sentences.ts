@@ -1,17 +1,11 @@
 /** What was not as it should be, as sentences: each with its cause, and in how many runs. */
+
 import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
-import { formatDuration, SECOND } from "../base/units/time.js";
+import { percentText } from "../base/metrics/metric-text.js";
+import { durationText } from "../base/units/duration-text.js";
+import { SECOND } from "../base/units/time.js";
 import type { StudyResult } from "./result.js";
-import {
-  countText,
-  listText,
-  nameText,
-  percentText,
-  rangeText,
-  sentence,
-  spanText,
-  subjectText,
-} from "./words.js";
+import { countText, listText, nameText, rangeText, sentence, subjectText } from "./words.js";
 
 /** One kind of thing with one cause, over the runs of a policy. */
 interface Found {
@@ -122,7 +116,7 @@ function rankOf({ condition, detail }: ConditionRow): number {
 }
 
 function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
-  const { of, fromUs, untilUs, detail } = row;
+  const { of, fromUs, untilUs, detail, facts = {} } = row;
   const isOne = Math.max(...amounts) === 1;
   const from = at(fromUs);
   switch (row.condition) {
@@ -141,14 +135,15 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       return `etcd was not made to go on at ${from}: ${detail}`;
     case "notReady": {
       const when = untilUs === null ? `from ${from} on` : `between ${from} and ${at(untilUs)}`;
-      const [during = "", evicted = ""] = detail.split("; ");
+      const { failures = [], evictedPods = 0 } = facts;
+      const during = failures.join(", ");
       const meant =
         row.cause === "allUnheard"
           ? "; with no node Ready all Services are without endpoints, except where proxies do not hear of it, and nothing is evicted"
           : row.cause === "shortGrace"
             ? ", which is shorter than two heartbeats: one that comes late is enough"
             : "";
-      const then = evicted === "" ? "" : `; ${evicted}`;
+      const then = evictedPods === 0 ? "" : `; ${countText(evictedPods, "pod")} evicted`;
       if (row.cause === "clock") {
         return `${rangeText(amounts, "node")} turned NotReady again and again ${when}: ${isOne ? "its clock" : "their clocks"} had been set back, so that the leases that ${isOne ? "its kubelet" : "their kubelets"} renewed looked old until the clock had caught up${then}`;
       }
@@ -158,13 +153,13 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       return `${fromUs === 0 ? "in the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(amounts))} of the requests to ${nameText(of)} failed`;
     case "notReplaced":
       if (untilUs !== null) {
-        return `${subjectText(of)} waited ${spanText(mean(lengthsUs))} for its node ${detail}: there is no new pod before the old one has ended there or somebody frees it`;
+        return `${subjectText(of)} waited ${durationText(mean(lengthsUs))} for its node ${detail}: there is no new pod before the old one has ended there or somebody frees it`;
       }
       return notReplaced(row, amounts);
     case "notComplete":
       return `${subjectText(of)} replaced what it lost and had done its work by ${from}; it is called Complete only when its old pod on ${detail} has ended`;
     case "shutOut": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))}`;
+      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
       const names = subjects.map(nameText);
       // In each run one, and not the same in all.
       const isEach = amounts.length === runs;
@@ -181,37 +176,40 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       return `${subjectText(of)} missed ${rangeText(amounts, "run")} of ${detail}${why}`;
     }
     case "preempted": {
-      const whose = detail === "" ? "pods" : `pods of ${listText(detail.split(" ").map(subjectText))}`;
+      const { preemptors = [] } = facts;
+      const whose = preemptors.length === 0 ? "pods" : `pods of ${listText(preemptors.map(subjectText))}`;
       return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} deleted from ${from} on to make room for ${whose}, whose priority is higher`;
     }
     case "dataLost":
       return dataLost(row, amounts);
     case "unscheduled": {
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "has" : "have"} no node at the end: ${schedulerWords(detail)}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "has" : "have"} no node at the end: ${schedulerWords(facts.filterMessage ?? detail)}`;
     }
     case "volume": {
-      const [claim = "", node = ""] = detail.split(" on ");
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))}`;
-      return `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}: ${node}, which says nothing, keeps it until 6 minutes after its pod was told to go, or until somebody marks that node out of service`;
+      const { claim = "", nodes = "" } = facts;
+      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
+      return `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}: ${nodes}, which says nothing, keeps it until 6 minutes after its pod was told to go, or until somebody marks that node out of service`;
     }
     case "image": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))}`;
+      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
       return `${rangeText(amounts, "pod")} of ${subjectText(of)} waited ${when} for ${isOne ? "its" : "their"} images: the registry in ${detail} was out of reach`;
     }
     case "refused": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))}`;
+      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
       return `no new pod of ${subjectText(of)} could be made ${when}: the admission webhook ${detail} did not answer, and its failurePolicy is Fail`;
     }
     case "tooManyRequests": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))} from ${from} on`;
+      const when =
+        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
       return `${nameText(of)} refused ${rangeText(amounts, "request")} ${when} (429 Too Many Requests): more came at a time than it works on`;
     }
     case "address": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))}`;
+      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
       return `${rangeText(amounts, "pod")} of ${subjectText(of)} hung in ContainerCreating ${when}: no address was left for ${isOne ? "it" : "them"} on ${detail}`;
     }
     case "noNames": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))} from ${from} on`;
+      const when =
+        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
       return `pods could not look up names ${when}: no pod behind ${nameText(of)} answered`;
     }
     case "noRange":
@@ -229,12 +227,13 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
             : `; one would never end where ${detail} stands, whose budget allows no disruption`;
         return `${begun} found no pod to evict${elsewhere}`;
       }
-      const end = untilUs === null ? "never ended" : `was done after ${spanText(tookUs)}`;
+      const end = untilUs === null ? "never ended" : `was done after ${durationText(tookUs)}`;
       const why = row.cause === null ? "" : `: the budget of ${detail} allowed no disruption`;
       return `${begun} ${end}${why}`;
     }
     case "noAccess": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))} from ${from} on`;
+      const when =
+        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
       const why =
         row.cause === "expired"
           ? "the certificates of the API servers had expired, and only who was connected before got through"
@@ -244,20 +243,21 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       return `nobody could do anything by hand ${when}: ${why}`;
     }
     case "ranTwice": {
-      const when = untilUs === null ? `from ${from} on` : `for ${spanText(mean(lengthsUs))} from ${from} on`;
+      const when =
+        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
       return `pod ${detail} of ${subjectText(of)} ran in two places at the same time ${when}: the old pod went on, on a node that nobody reached, while a new one had taken its name`;
     }
     case "upgrade": {
-      const what = `the upgrade of ${countText(Number(detail), "node")}, begun at ${from},`;
-      if (untilUs !== null) return `${what} was done after ${spanText(mean(lengthsUs))}`;
+      const what = `the upgrade of ${countText(facts.total ?? 0, "node")}, begun at ${from},`;
+      if (untilUs !== null) return `${what} was done after ${durationText(mean(lengthsUs))}`;
       return `${what} got to ${rangeText(amounts, "node")} by the end of the run`;
     }
     case "rollOut": {
       if (untilUs !== null) {
-        return `the roll-out of ${subjectText(of)}, begun at ${from}, was done after ${spanText(mean(lengthsUs))}`;
+        return `the roll-out of ${subjectText(of)}, begun at ${from}, was done after ${durationText(mean(lengthsUs))}`;
       }
-      const [progress = "", node = ""] = detail.split("; ");
-      const lost = `the pod on ${node}, which is lost, uses up what may be unavailable at a time`;
+      const progress = `${row.amount} of ${facts.total}`;
+      const lost = `the pod on ${facts.nodes}, which is lost, uses up what may be unavailable at a time`;
       const open =
         row.cause === "paused"
           ? "the Deployment is paused"
@@ -268,21 +268,22 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       return `the roll-out of ${subjectText(of)}, begun at ${from}, got to ${progress} pods: ${why}`;
     }
     case "rollOutFailed": {
-      const end = untilUs === null ? "nobody undid it" : `it went on after ${spanText(mean(lengthsUs))}`;
-      return `the roll-out of ${subjectText(of)} made no progress for ${spanText(Number(detail) * SECOND)} and counted as failed from ${from} on: ${end}`;
+      const end = untilUs === null ? "nobody undid it" : `it went on after ${durationText(mean(lengthsUs))}`;
+      return `the roll-out of ${subjectText(of)} made no progress for ${durationText(facts.durationUs ?? 0)} and counted as failed from ${from} on: ${end}`;
     }
     case "unprobed":
       return `${subjectText(of)} has no readiness probe: ${rangeText(amounts, "new pod")} got requests as soon as ${isOne ? "it" : "they"} ran, before ${isOne ? "it" : "they"} answered`;
     case "stoppedEarly":
       return `${countText(Math.round(mean(amounts)), "request")} to ${subjectText(of)} failed because its old pods ended before the proxies knew: a preStop sleep of a few seconds avoids that`;
     case "notStarted":
-      if (detail !== "") {
-        const [name = "", , madeAt = "", by = ""] = detail.split(" ");
-        const read =
-          by === "" ? "" : "; containers get its address in their environment only when they start";
-        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was made at ${madeAt}${read}`;
+      if (facts.awaitedService !== undefined) {
+        const { name, createdUs, isFoundByEnvironment } = facts.awaitedService;
+        const read = isFoundByEnvironment
+          ? "; containers get its address in their environment only when they start"
+          : "";
+        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was made at ${at(createdUs)}${read}`;
       }
-      return `the run began with an empty cluster: requests to ${listText(subjects.map(nameText))} failed for the first ${spanText((untilUs ?? fromUs) - fromUs)} and count (${fromUs === 0 ? "" : "a longer "}--warm-up leaves such a time out)`;
+      return `the run began with an empty cluster: requests to ${listText(subjects.map(nameText))} failed for the first ${durationText((untilUs ?? fromUs) - fromUs)} and count (${fromUs === 0 ? "" : "a longer "}--warm-up leaves such a time out)`;
   }
 }
 
@@ -324,12 +325,16 @@ function notReplaced({ of, cause, detail }: ConditionRow, amounts: readonly numb
   }
 }
 
-function dataLost({ of, cause, untilUs, fromUs, detail }: ConditionRow, amounts: readonly number[]): string {
+function dataLost(
+  { of, cause, untilUs, fromUs, detail, facts }: ConditionRow,
+  amounts: readonly number[],
+): string {
   const when = at(fromUs);
-  const writes = countText(Math.round(mean(amounts)), "acknowledged write");
+  const lost = Math.round(mean(amounts));
+  const writes = countText(lost, "acknowledged write");
   if (cause === "restored") {
     if (Math.max(...amounts) === 0) return `etcd went on at ${when} without any loss`;
-    return `etcd went on at ${when} from an earlier state: ${writes} of the last ${spanText(Number(detail) * SECOND)} ${writes.startsWith("1 ") ? "was" : "were"} lost, and all that had been done since then was undone`;
+    return `etcd went on at ${when} from an earlier state: ${writes} of the last ${durationText(facts?.durationUs ?? 0)} ${lost === 1 ? "was" : "were"} lost, and all that had been done since then was undone`;
   }
   const whose = of === "etcd" ? "etcd" : subjectText(of);
   if (cause === "noCopy") {
@@ -342,18 +347,15 @@ function dataLost({ of, cause, untilUs, fromUs, detail }: ConditionRow, amounts:
   return `going on with ${who} costs ${whose} ${writes} of before ${when}`;
 }
 
-/** The scheduler's message without what PostFilter adds about claims and preemption; pods.csv has all of it. */
+/** The scheduler's message as the end of a sentence, which gets its own full stop. */
 function schedulerWords(message: string): string {
   if (message === "") return "no scheduler has tried them";
-  return message
-    .replace(/\.?\s*(?:no new claims to deallocate|preemption: ).*$/s, "")
-    .replace(/\. not found$/, "")
-    .replace(/\.$/, "");
+  return message.endsWith(".") ? message.slice(0, -1) : message;
 }
 
 /** A moment of the run, to the second. */
 export function at(us: number): string {
-  return formatDuration(Math.round(us / SECOND) * SECOND);
+  return durationText(Math.round(us / SECOND) * SECOND);
 }
 
 function mean(values: readonly number[]): number {

@@ -2,13 +2,18 @@
  * A result as one HTML page that needs nothing else: the answer, figures and reasons are plain text in it; pictures are
  * drawn from data in the page by the script that comes with it. Texts from users' files stay text.
  */
+
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
-import { formatDuration } from "../base/units/time.js";
+import { scenarioMetric } from "../base/metrics/metric-table.js";
+import { boundText, valueText } from "../base/metrics/metric-text.js";
+import { durationText } from "../base/units/duration-text.js";
+import { SECOND } from "../base/units/time.js";
 import { answerOf } from "./answer.js";
 import type { PageData } from "./page-data.js";
 import type { StudyResult } from "./result.js";
+import { hasTraffic } from "./shown-metrics.js";
 import { STYLE } from "./style.js";
-import { percentText, subjectText } from "./words.js";
+import { subjectText } from "./words.js";
 
 export interface PageParts {
   readonly result: StudyResult;
@@ -24,7 +29,7 @@ export interface PageParts {
 /** The page in pieces. */
 export function* pageChunks({ result, data, warnings, version, script }: PageParts): Iterable<string> {
   const { name, question, policies, replications, seed, warmUpUs, horizonUs } = result;
-  const { main, conditions, policies: compared, objectives } = answerOf(result);
+  const { main, conditions, policies: compared, objectives, hasMissedObjective } = answerOf(result);
   // No request to anywhere, whatever a text in the page says.
   const rules = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
   yield `<!doctype html>
@@ -44,13 +49,13 @@ export function* pageChunks({ result, data, warnings, version, script }: PagePar
 <h1>${escaped(question === "" ? name : question)}</h1>
 </header>
 <section class="answer" aria-label="Answer">
-${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(objectives)}</section>
+${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(objectives, hasMissedObjective)}</section>
 `;
   if (data.series.length > 0)
     yield picture(
       "series",
-      data.series.every(({ isShare }) => isShare) && hasUsers(result)
-        ? "Requests answered over time"
+      data.series.every(({ isShare }) => isShare) && hasTraffic(result.summary)
+        ? `${scenarioMetric("availability").label} over time`
         : "The course of the run",
       `The mean of the replications, by policy. Grey: a failure, until it was repaired.${
         data.furtherServices === 0
@@ -84,7 +89,7 @@ ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(obj
   if (warnings.length > 0) {
     yield `<section><h2>What the model leaves out</h2>${list(warnings)}</section>\n`;
   }
-  const measured = `${formatDuration(horizonUs - warmUpUs)}${warmUpUs === 0 ? "" : ` after ${formatDuration(warmUpUs)} of warm-up`}`;
+  const measured = `${durationText(horizonUs - warmUpUs)}${warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`}`;
   yield `<footer><p>${replications} replication${replications === 1 ? "" : "s"} of ${measured}, seed “${escaped(seed)}”, Seatrial ${escaped(version)}. All figures are in the CSV files beside this page.</p></footer>
 </main>
 <script type="application/json" id="data">`;
@@ -103,10 +108,6 @@ export function escaped(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-function hasUsers({ summary }: StudyResult): boolean {
-  return summary.some(({ metric }) => metric === "availability");
-}
-
 function paragraphs(texts: readonly string[]): string {
   return texts.map((text) => `<p>${escaped(text)}</p>\n`).join("");
 }
@@ -116,8 +117,7 @@ function list(texts: readonly string[]): string {
   return `<ul>\n${texts.map((text) => `<li>${escaped(text)}</li>\n`).join("")}</ul>\n`;
 }
 
-function objectiveList(texts: readonly string[]): string {
-  const missed = texts.some((text) => text.startsWith("MISSED"));
+function objectiveList(texts: readonly string[], missed: boolean): string {
   return texts.map((text) => `<p class="${missed ? "missed" : "met"}">${escaped(text)}</p>\n`).join("");
 }
 
@@ -138,7 +138,7 @@ function stageList({ ledgers, policies }: PageData): string {
         ledger === "users" ? "users served again" : "all replicas back",
         workload,
         `until ${meanings[ledger]?.[stage] ?? stage}`,
-        `${Number(seconds.toPrecision(3))} s`,
+        { value: durationText(seconds * SECOND) },
       ]),
     );
   return details("As a table", table(["", "workload", "stage", "took"], rows));
@@ -147,7 +147,7 @@ function stageList({ ledgers, policies }: PageData): string {
 function comparisonTable({ comparison, policies }: PageData): string {
   const rows = comparison.map(({ title, unit, figures }) => [
     title,
-    ...figures.map((figure) => (figure === null ? "–" : figureText(figure.mean, unit))),
+    ...figures.map((figure) => ({ value: figure === null ? "–" : valueText(figure.mean, unit) })),
   ]);
   return details("As a table", table(["", ...policies], rows));
 }
@@ -157,43 +157,41 @@ function pendingTable({ runs, policies }: StudyResult): string {
     const first = runs.find((run) => run.policy === policy);
     return (first?.conditions ?? [])
       .filter(({ condition }) => condition === "unscheduled")
-      .map(({ of, amount, detail }) => [policy, subjectText(of), String(amount), detail]);
+      .map(({ of, amount, detail }) => [policy, subjectText(of), { value: String(amount) }, detail]);
   });
   if (rows.length === 0) return "";
-  return `<section><h2>Pods without a node when the run ended</h2>\n<p class="note">In the first replication of each policy, with the scheduler’s words.</p>\n${table(["policy", "workload", "pods", "why"], rows)}</section>\n`;
+  return `<section><h2>Pending pods at the end of the run</h2>\n<p class="note">In the first replication of each policy, with the scheduler’s words.</p>\n${table(["policy", "workload", "pods", "why"], rows)}</section>\n`;
 }
 
 function objectiveTable({ objectives, policies }: StudyResult): string {
   if (objectives.length === 0) return "";
   const rows = objectives.map(({ policy, of, met, judged, value, unit, objective }) => {
-    const bound = objective.atLeast ?? objective.atMost ?? 0;
     return [
       ...(policies.length > 1 ? [policy] : []),
       `${objective.metric} of ${of}`,
-      `${objective.atLeast === undefined ? "at most" : "at least"} ${figureText(bound, unit)}`,
-      value === null ? "–" : figureText(value, unit),
-      judged === false ? "not judged" : met ? "met" : "MISSED",
+      boundText(objective, unit),
+      { value: value === null ? "–" : valueText(value, unit) },
+      judged === false ? "not evaluated" : !met ? "MISSED" : value === null ? "met, not tested" : "met",
     ];
   });
-  const head = [...(policies.length > 1 ? ["policy"] : []), "objective", "promised", "mean", ""];
+  const head = [...(policies.length > 1 ? ["policy"] : []), "objective", "bound", "mean", ""];
   return `<section><h2>Objectives</h2>\n${table(head, rows)}</section>\n`;
-}
-
-function figureText(value: number, unit: string): string {
-  if (unit === "share") return percentText(value);
-  return `${Number(value.toPrecision(4))}${unit === "s" ? " s" : ""}`;
 }
 
 function details(title: string, content: string): string {
   return `<details><summary>${title}</summary>\n${content}</details>\n`;
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const cells = (row: readonly string[], tag: "th" | "td"): string =>
+/** A text, or a value, which is right-aligned. */
+type Cell = string | { readonly value: string };
+
+function table(head: readonly string[], rows: readonly (readonly Cell[])[]): string {
+  const cells = (row: readonly Cell[], tag: "th" | "td"): string =>
     row
-      .map(
-        (cell) =>
-          `<${tag}${/^[−-]?[\d.]+( %| s)?$/.test(cell) ? ' class="figure"' : ""}>${escaped(cell)}</${tag}>`,
+      .map((cell) =>
+        typeof cell === "string"
+          ? `<${tag}>${escaped(cell)}</${tag}>`
+          : `<${tag} class="figure">${escaped(cell.value)}</${tag}>`,
       )
       .join("");
   return `<div class="table" tabindex="0"><table><thead><tr>${cells(head, "th")}</tr></thead>\n<tbody>\n${rows

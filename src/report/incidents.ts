@@ -1,11 +1,13 @@
 /** Describes the failures of a study in one sentence, from the failure rows of its runs. */
+
 import type { FailureSubject } from "../base/failures/failure-kind.js";
 import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../base/failures/targets.js";
+import { durationText } from "../base/units/duration-text.js";
 import type { Micros } from "../base/units/time.js";
 import { at } from "./condition-sentences.js";
 import type { StudyResult } from "./result.js";
-import { listText, spanText, subjectText } from "./words.js";
+import { listText, subjectText } from "./words.js";
 
 /** One failure, as it occurred in the first run that had it. */
 export interface Incident {
@@ -123,12 +125,13 @@ function subjectOf(targets: readonly NamedTarget[]): FailureSubject {
 function timeOf({ atUs, endedUs, repairDueUs, kind }: Incident, { kinds }: FailureSubject): string {
   const start = `at ${at(atUs)}`;
   if (hasTrait(kind, "expiresCertificates")) {
-    const renewed = endedUs === null ? "not renewed in the run" : `renewed after ${spanText(endedUs - atUs)}`;
+    const renewed =
+      endedUs === null ? "not renewed in the run" : `renewed after ${durationText(endedUs - atUs)}`;
     return `${start}, ${renewed}`;
   }
-  if (endedUs !== null) return `${start}, for ${spanText(endedUs - atUs)}`;
+  if (endedUs !== null) return `${start}, for ${durationText(endedUs - atUs)}`;
   if (repairDueUs !== undefined)
-    return `${start}, for ${spanText(repairDueUs - atUs)}, beyond the end of the run`;
+    return `${start}, for ${durationText(repairDueUs - atUs)}, beyond the end of the run`;
   // Kubelets restart containers and sandboxes, so these need no repair.
   const needsNoRepair = hasTrait(kind, "isMaintenance") || kinds.every((target) => target === "podsOf");
   return needsNoRepair ? start : `${start}, permanently`;

@@ -1,11 +1,12 @@
 /** The comparison of layouts as one HTML page: the table, and behind each cell its answer and its waterfalls. */
+
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
+import { durationText } from "../base/units/duration-text.js";
 import { answerOf } from "./answer.js";
 import { escaped } from "./html.js";
 import { cellText, failuresOf, type LayoutsView, latencyText, waterfallsOf } from "./layouts.js";
 import type { MeanLedger } from "./ledger-means.js";
 import { STYLE } from "./style.js";
-import { spanText } from "./words.js";
 
 const MEANINGS: Readonly<Record<string, string>> = { ...USER_STAGES, ...CAPACITY_STAGES };
 
@@ -70,7 +71,7 @@ function anchor(layout: string, failure: string): string {
 
 function waterfall(title: string, { totalUs, stages }: MeanLedger): string {
   const parts = stages.map(({ stage, us }, index) => ({
-    text: `${spanText(us)} until ${MEANINGS[stage] ?? stage}`,
+    text: `${durationText(us)} until ${MEANINGS[stage] ?? stage}`,
     share: (100 * us) / totalUs,
     colour: SHADES[index % SHADES.length],
   }));
@@ -81,5 +82,5 @@ function waterfall(title: string, { totalUs, stages }: MeanLedger): string {
   const list = parts.map(
     ({ text, colour }) => `<li><span style="color:${colour}">■</span> ${escaped(text)}</li>`,
   );
-  return `<figure><figcaption>${escaped(title)}: ${spanText(totalUs)}</figcaption>\n<div class="bar">${bars.join("")}</div>\n<ul>${list.join("")}</ul></figure>\n`;
+  return `<figure><figcaption>${escaped(title)}: ${durationText(totalUs)}</figcaption>\n<div class="bar">${bars.join("")}</div>\n<ul>${list.join("")}</ul></figure>\n`;
 }

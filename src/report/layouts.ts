@@ -1,14 +1,15 @@
 /** Layouts × failures in words: one short text a cell, and what it is made of. */
 
-import { MILLISECOND, SECOND } from "../base/units/time.js";
+import { durationText } from "../base/units/duration-text.js";
+import { SECOND } from "../base/units/time.js";
 import type { CommitLatencyFigure, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanLedger, meanLedgers } from "./ledger-means.js";
 import type { StudyResult, SummaryFigures } from "./result.js";
-import { countText, spanText } from "./words.js";
+import { countText } from "./words.js";
 
 /** What became of the users and the data of a layout under one failure. */
 export interface CellText {
-  /** `48 s`, `never`, `0 s; 240 writes lost`. */
+  /** `48s`, `never`, `0s; 240 writes lost`. */
   readonly text: string;
   /** All users were served again without hands, and no data is gone. */
   readonly survives: boolean;
@@ -20,7 +21,7 @@ export function cellText(result: StudyResult): CellText {
   const stuck = ledgers.some(({ censored }) => censored > 0);
   const slowest = Math.max(0, ...ledgers.map(({ totalUs }) => totalUs));
   const lost = dataTexts(result.summary);
-  const users = stuck ? "never" : spanText(slowest);
+  const users = stuck ? "never" : durationText(slowest);
   return { text: [users, ...lost].join("; "), survives: !stuck && lost.length === 0 };
 }
 
@@ -62,10 +63,10 @@ export function layoutsTable(view: LayoutsView): {
 
 /** Medians of the nearest and the farthest centre with a member. */
 export function latencyText(latencies: readonly CommitLatencyFigure[]): string {
-  const all = latencies.map(({ medianUs }) => Number((medianUs / MILLISECOND).toPrecision(2)));
-  const [least, most] = [Math.min(...all), Math.max(...all)];
+  const all = latencies.map(({ medianUs }) => Number(medianUs.toPrecision(2)));
   if (all.length === 0) return "–";
-  return least === most ? `${least} ms` : `${least} to ${most} ms`;
+  const [least, most] = [durationText(Math.min(...all)), durationText(Math.max(...all))];
+  return least === most ? least : `${least} to ${most}`;
 }
 
 /** The waterfalls of a cell: users and replicas, of the workload that took longest. */

@@ -1,12 +1,16 @@
 /** What the report page draws from: plain data, sampled to what a screen can show. */
+
 import type { LedgerSpan } from "../base/metrics/ledgers.js";
+import { scenarioMetric } from "../base/metrics/metric-table.js";
 import type { PodRow, SeriesTable } from "../base/metrics/replication.js";
+import { subjectOf } from "../base/metrics/subject.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { incidentsOf } from "./incidents.js";
 import { type LedgerName, meanLedgers } from "./ledger-means.js";
 import type { NodePlace } from "./node-place.js";
 import { type PlacementPicture, placementOf } from "./placement-picture.js";
 import type { StudyResult } from "./result.js";
+import { metricLine, shownMetrics } from "./shown-metrics.js";
 import { nameText, subjectText } from "./words.js";
 
 /** A run with the tables that pictures need. */
@@ -128,7 +132,7 @@ function seriesOf(
     stepSeconds: (size * intervalUs) / SECOND,
     values: policies.map((policy) => meanSeries(runs, policy, column, skipped, size, lowest)),
   });
-  const nameIn = (column: string): string => column.slice(column.indexOf("/") + 1);
+  const nameIn = (column: string): string => subjectOf(column).name;
   const levels = LEVELS.flatMap(([prefix, title, most]) =>
     columns
       .filter((column) => column.startsWith(prefix))
@@ -141,14 +145,14 @@ function seriesOf(
   );
   if (services.length > 0) {
     // Alone they have their heading.
-    const what = levels.length === 0 ? "" : "Requests answered, ";
+    const what = levels.length === 0 ? "" : `${scenarioMetric("availability").label}, `;
     const shares = services.map((column) =>
       picture(column, `${what}${nameText(`service/${nameIn(column)}`)}`, true, true),
     );
     return [...shares, ...levels];
   }
   const requested = columns.flatMap((column) => {
-    if (column === "podsPending") return [picture(column, "Pods without a node", false)];
+    if (column === "podsPending") return [picture(column, "Pending pods", false)];
     return column.startsWith("utilisation/") ? [picture(column, `Requested ${nameIn(column)}`, true)] : [];
   });
   return [...requested, ...levels];
@@ -201,33 +205,21 @@ function inSeconds(us: Micros): number {
   return Number((us / SECOND).toPrecision(6));
 }
 
-/** Metrics of the whole cluster first, then the slowest recoveries: what one compares policies by. */
-const COMPARED: readonly (readonly [metric: string, title: string])[] = [
-  ["availability", "Requests answered"],
-  ["responseTimeP99", "Response time, 99th percentile"],
-  ["rto", "Users served again after"],
-  ["fullCapacity", "All replicas back after"],
-  ["podsPlaced", "Pods placed"],
-  ["podsPendingAtEnd", "Pods without a node at the end"],
-  ["schedulingWaitP99", "Wait for a node, 99th percentile"],
-  ["cost", "Cost of the nodes"],
-];
-
+/** A chart for each metric that the table names: of the whole cluster if it is measured, or else of the first subjects. */
 function comparisonOf({ policies, summary }: StudyResult): ComparisonPicture[] {
   if (policies.length < 2) return [];
-  return COMPARED.flatMap(([metric, title]) => {
-    const rows = summary.filter((row) => row.metric === metric);
-    const things = [...new Set(rows.map(({ of }) => of))];
-    const shown = things.includes("cluster") ? ["cluster"] : things.slice(0, 3);
+  return shownMetrics("report", summary).flatMap((metric) => {
+    const { name, unit, measured } = metric;
+    const rows = summary.filter((row) => row.metric === name);
+    const shown = measured.includes("cluster") ? ["cluster"] : measured.slice(0, 3);
     return shown.flatMap((of) => {
       const figures = policies.map((policy) => {
         const row = rows.find((one) => one.policy === policy && one.of === of);
         if (row?.mean == null) return null;
         return { mean: row.mean, low: row.ci95Low ?? row.mean, high: row.ci95High ?? row.mean };
       });
-      const unit = rows[0]?.unit ?? "";
       if (figures.every((figure) => figure === null || figure.mean === 0)) return [];
-      return [{ title: of === "cluster" ? title : `${title}, ${nameText(of)}`, unit, figures }];
+      return [{ title: metricLine(metric, of).label, unit, figures }];
     });
   });
 }

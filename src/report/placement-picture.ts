@@ -93,13 +93,14 @@ function staysOf(
   workloads: ReadonlyMap<string, number>,
   frameUs: Micros,
 ): PlacementPicture["stays"] {
-  const counts = new Map<string, number>();
+  const stays = new Map<string, [place: number, workload: number, from: number, to: number, pods: number]>();
   const count = (place: number, workload: number, fromUs: Micros, toUs: Micros | null): void => {
     const from = Math.ceil(fromUs / frameUs);
     const to = toUs === null ? FRAMES + 1 : Math.ceil(toUs / frameUs);
     if (to <= from) return; // between two frames
     const key = `${place} ${workload} ${from} ${to}`;
-    counts.set(key, (counts.get(key) ?? 0) + 1);
+    const pods = stays.get(key)?.[4] ?? 0;
+    stays.set(key, [place, workload, from, to, pods + 1]);
   };
   for (const pod of pods) {
     const workload = workloads.get(pod.workload) ?? workloads.size;
@@ -107,10 +108,7 @@ function staysOf(
     if (pod.scheduledUs === null) continue;
     count(placeOfNode.get(pod.node) ?? -1, workload, pod.scheduledUs, pod.endedUs);
   }
-  return Array.from(counts, ([key, pods]) => {
-    const [place = 0, workload = 0, from = 0, to = 0] = key.split(" ").map(Number);
-    return [place, workload, from, to, pods];
-  });
+  return [...stays.values()];
 }
 
 /** Whether the failure's scope takes in the whole place. */

@@ -1,29 +1,6 @@
 /** Figures and names as a sentence has them. */
-import { type Micros, SECOND } from "../base/units/time.js";
+import { subjectOf } from "../base/metrics/subject.js";
 import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
-
-/** A span as people say it: `0.4 s`, `75 s`, `9 min 18 s`, `2 h 5 min`. */
-export function spanText(us: Micros): string {
-  const seconds = us / SECOND;
-  if (seconds < 9.95) return `${Number(seconds.toFixed(1))} s`;
-  const whole = Math.round(seconds);
-  if (whole < 120) return `${whole} s`;
-  if (whole < 7200) return joined(Math.floor(whole / 60), "min", whole % 60, "s");
-  const minutes = Math.round(whole / 60);
-  return joined(Math.floor(minutes / 60), "h", minutes % 60, "min");
-}
-
-function joined(large: number, largeUnit: string, small: number, smallUnit: string): string {
-  return small === 0 ? `${large} ${largeUnit}` : `${large} ${largeUnit} ${small} ${smallUnit}`;
-}
-
-/** A share in percent, with as many digits as tell it from 0 and from 1. */
-export function percentText(share: number): string {
-  const percent = 100 * share;
-  const rest = Math.min(percent, 100 - percent);
-  const decimals = rest === 0 || rest >= 10 ? 0 : rest >= 1 ? 1 : rest >= 0.1 ? 2 : 3;
-  return `${Number(percent.toFixed(decimals))} %`;
-}
 
 /** How many nines a share has: 0.999 has 3, 0.9995 has 3.3. */
 export function ninesText(share: number): string {
@@ -58,15 +35,17 @@ const KINDS: Readonly<Record<string, string>> = {
   arrival: "arrivals",
 };
 
+const DEFAULT_NAMESPACE = "default/";
+
 /** `deployment/shop/web`: shop/web; without the namespace `default`. */
 export function nameText(of: string): string {
-  const [, ...rest] = of.split("/");
-  return (rest.length > 1 && rest[0] === "default" ? rest.slice(1) : rest).join("/") || of;
+  const { name } = subjectOf(of);
+  return (name.startsWith(DEFAULT_NAMESPACE) ? name.slice(DEFAULT_NAMESPACE.length) : name) || of;
 }
 
 /** `statefulset/default/db`: StatefulSet db. */
 export function subjectText(of: string): string {
-  const kind = workloadKindOfSubject(of)?.label ?? KINDS[of.split("/", 1)[0] ?? ""];
+  const kind = workloadKindOfSubject(of)?.label ?? KINDS[subjectOf(of).kind];
   return kind === undefined ? of : `${kind} ${nameText(of)}`;
 }
 

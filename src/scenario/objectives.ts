@@ -84,18 +84,20 @@ export function subjectPrefixes({ subjects }: Metric): string[] {
   return [...new Set(subjects.flatMap((kind) => SUBJECT_PREFIXES[kind]))];
 }
 
+const WORKLOAD_PREFIXES = [...workloadPrefixes(() => true), "pod"];
+
 const SUBJECT_PREFIXES: Readonly<Record<SubjectKind, readonly string[]>> = {
   cluster: ["cluster"],
   service: ["service"],
   serviceFromCentre: ["service"],
-  workload: [...workloadPrefixes(() => true), "pod", "arrival"],
+  workload: [...WORKLOAD_PREFIXES, "arrival"],
   scalableWorkload: workloadPrefixes(({ size }) => size === "replicas"),
   job: workloadPrefixes(({ controller }) => controller === "Job"),
   workloadByDomain: DOMAINS,
   resource: ["resource"],
   pool: ["pool"],
   isolation: ["isolation"],
-  etcd: ["etcd"],
+  data: [...WORKLOAD_PREFIXES, "etcd"],
   etcdObjects: ["etcd"],
   group: ["group"],
   clients: ["clients"],

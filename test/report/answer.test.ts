@@ -1,14 +1,17 @@
 /** The answer in sentences: each said from rows whose meaning is known. */
+
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import { percentText } from "../../src/base/metrics/metric-text.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
+import { durationText } from "../../src/base/units/duration-text.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { answerOf } from "../../src/report/answer.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
 import { meanLedgers } from "../../src/report/ledger-means.js";
 import type { StudyResult } from "../../src/report/result.js";
-import { listText, nameText, percentText, spanText, subjectText } from "../../src/report/words.js";
+import { listText, nameText, subjectText } from "../../src/report/words.js";
 
 /** A node that is lost at 3 min: users back after `rto` s, replicas after `full` s or never. */
 function failure(rto: number, full: number | null): FailureRow {
@@ -74,8 +77,8 @@ describe("the answer", () => {
     const { main } = answerOf(study([[failure(50, 350)], [failure(54, 360)]]));
     expect(main).toEqual([
       "Node w-1 lost its power at 3m, permanently.",
-      "Users were served as before after 52 s (web), nearly all of it until the lost pods are marked not Ready. At worst 50 % of its requests were answered.",
-      "All replicas were back after 5 min 55 s, nearly all of it until the lost pod is marked for deletion.",
+      "Users were served as before after 52s (web), nearly all of it until the lost pods are marked not Ready. At worst 50 % of its requests were answered.",
+      "All replicas were back after 5m 55s, nearly all of it until the lost pod is marked for deletion.",
     ]);
   });
 
@@ -107,7 +110,7 @@ describe("the answer", () => {
     const summary = [{ ...figures, mean: 0.9995, ci95Low: 0.999, ci95High: 1 }];
     const { main } = answerOf(study([[]], [], { summary, horizonUs: 30 * 24 * 60 * MINUTE }));
     expect(main).toContain(
-      "Availability has 3.3 nines (95 %: 3.0 to all): 4 h 23 min without service a year.",
+      "Availability has 3.3 nines (95 %: 3.0 to all): 4h 22m 48s without service a year.",
     );
   });
 
@@ -123,9 +126,20 @@ describe("the answer", () => {
       }),
     );
     expect(objectives).toEqual([
-      "MISSED: availability of web is 98.1 %, promised at least 99 %: missed by 0.9 points.",
-      "1 objective could not be judged: no run of its policy was finished.",
+      "MISSED: availability of web is 98.1 %, expected at least 99 %: missed by 0.9 points.",
+      "1 objective could not be evaluated: no run of its policy finished.",
     ]);
+  });
+
+  it("says so when an objective is met only because no failure affected the workload", () => {
+    const objective = { metric: "rto", atMost: 60 };
+    const verdict = { policy: "default", of: "deployment/shop/web", unit: "s", detail: "", objective };
+    const answer = answerOf(study([[]], [], { objectives: [{ ...verdict, met: true, value: null }] }));
+    expect(answer.objectives).toEqual([
+      "The objective is met.",
+      "Not tested, because no failure affected the workload: rto of shop/web.",
+    ]);
+    expect(answer.hasMissedObjective).toBe(false);
   });
 
   it("names the policies that differ and does not claim a difference that the runs cannot show", () => {
@@ -142,13 +156,13 @@ describe("the answer", () => {
       comparison: [row("a", -0.0056, true), row("b", 0.001, false)],
     });
     expect(answerOf(differ).policies).toEqual([
-      "Against default, in availability: a is worse by 0.56 points; the other one does not differ.",
+      "Against default, in success rate: a is worse by 0.56 points; the other one does not differ.",
     ]);
     const same = study([[]], [], {
       policies,
       comparison: [row("a", -0.0056, false), row("b", 0.001, false)],
     });
-    expect(answerOf(same).policies[0]).toContain("do not differ in availability");
+    expect(answerOf(same).policies[0]).toContain("do not differ in success rate");
   });
 });
 
@@ -179,7 +193,10 @@ describe("the sentences on conditions", () => {
       fromUs: MINUTE,
       unit: "share",
     } as const;
-    const made = "shop/stock at 4m";
+    const awaiting = (isFoundByEnvironment: boolean) => ({
+      detail: `shop/stock at 4m${isFoundByEnvironment ? " by environment" : ""}`,
+      facts: { awaitedService: { name: "shop/stock", createdUs: 4 * MINUTE, isFoundByEnvironment } },
+    });
     const rollOut = {
       ...CONDITION,
       cause: null,
@@ -190,13 +207,13 @@ describe("the sentences on conditions", () => {
     expect(
       say(
         { ...rollOut, detail: "" },
-        { ...waits, of: "service/shop/a", untilUs: 4.2 * MINUTE, detail: made },
-        { ...waits, of: "service/shop/b", untilUs: 10.5 * MINUTE, detail: `${made} by environment` },
+        { ...waits, of: "service/shop/a", untilUs: 4.2 * MINUTE, ...awaiting(false) },
+        { ...waits, of: "service/shop/b", untilUs: 10.5 * MINUTE, ...awaiting(true) },
       ),
     ).toEqual([
-      "Requests to shop/a failed until 4m12s: they need shop/stock, a Service that was made at 4m.",
-      "Requests to shop/b failed until 10m30s: they need shop/stock, a Service that was made at 4m; containers get its address in their environment only when they start.",
-      "The roll-out of Deployment shop/b, begun at 5m, was done after 4 min.",
+      "Requests to shop/a failed until 4m 12s: they need shop/stock, a Service that was made at 4m.",
+      "Requests to shop/b failed until 10m 30s: they need shop/stock, a Service that was made at 4m; containers get its address in their environment only when they start.",
+      "The roll-out of Deployment shop/b, begun at 5m, was done after 4m.",
     ]);
   });
 
@@ -219,7 +236,9 @@ describe("the sentences on conditions", () => {
     } as const;
     const detail =
       "0/3 nodes are available: 3 Insufficient cpu. no new claims to deallocate, preemption: 0/3 nodes are available: 3 x.";
-    expect(say({ ...pods, detail })).toEqual([
+    expect(
+      say({ ...pods, detail, facts: { filterMessage: "0/3 nodes are available: 3 Insufficient cpu." } }),
+    ).toEqual([
       "1 pod of StatefulSet db has no node at the end: 0/3 nodes are available: 3 Insufficient cpu.",
     ]);
   });
@@ -235,7 +254,10 @@ describe("the sentences on conditions", () => {
     const result = study([[], []], []);
     const [first, second] = result.runs;
     if (first === undefined || second === undefined) throw new Error("two runs");
-    const runs = [{ ...first, conditions: [{ ...rows, amount: 12, detail: "lb" }] }, second];
+    const runs = [
+      { ...first, conditions: [{ ...rows, amount: 12, detail: "lb", facts: { failures: ["lb"] } }] },
+      second,
+    ];
     expect(conditionSentences({ runs }, "default")[0]).toMatch(
       /^12 healthy nodes turned NotReady from 5m on \(during lb\): .* \(in 1 of 2 runs\)\.$/,
     );
@@ -244,12 +266,12 @@ describe("the sentences on conditions", () => {
 
 describe("words", () => {
   it("give spans, shares, names and lists as people say them", () => {
-    expect([0.4, 75.2, 558, 600, 7500].map((seconds) => spanText(seconds * SECOND))).toEqual([
-      "0.4 s",
-      "75 s",
-      "9 min 18 s",
-      "10 min",
-      "2 h 5 min",
+    expect([0.4, 75.2, 558, 600, 7500].map((seconds) => durationText(seconds * SECOND))).toEqual([
+      "400ms",
+      "1m 15s",
+      "9m 18s",
+      "10m",
+      "2h 05m",
     ]);
     // Never rounded to all or nothing.
     expect([1, 0.99996, 0.981, 0.5, 0.0004, 0].map(percentText)).toEqual([
@@ -273,14 +295,14 @@ describe("words", () => {
       atUs: MINUTE,
       endedUs: 2 * MINUTE,
     };
-    expect(incidentSentence([cut])).toBe("the link between a and b was down at 1m, for 60 s.");
+    expect(incidentSentence([cut])).toBe("the link between a and b was down at 1m, for 1m.");
   });
 
   it("calls nothing final whose repair comes after the run, or that kubelets start again", () => {
     const plug = { name: "plug", kind: "power" as const, scope: "node/n1", atUs: 3 * MINUTE, endedUs: null };
     expect(incidentSentence([plug])).toBe("node n1 lost its power at 3m, permanently.");
     expect(incidentSentence([{ ...plug, repairDueUs: 123 * MINUTE }])).toBe(
-      "node n1 lost its power at 3m, for 2 h, beyond the end of the run.",
+      "node n1 lost its power at 3m, for 2h, beyond the end of the run.",
     );
     const scope = "containers of/deployment/default/web";
     expect(incidentSentence([{ ...plug, kind: "crash", scope }])).toBe(

@@ -52,7 +52,7 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     after: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
     spec: "failures: [{ at: 5m, kind: cut, scope: { between: [a, c] }, for: 6m }]",
     manifests: SHOP,
-    says: [/^The link between a and c was down at 5m, for 6 min\.$/],
+    says: [/^The link between a and c was down at 5m, for 6m\.$/],
     // Its API server asks another member, so that nobody loses the nodes there.
     saysNot: /NotReady/,
   },
@@ -95,7 +95,7 @@ webhooks:
     spec: `data: [{ of: statefulset/default/db, copies: { from: a, to: b, mode: async, lag: 1s }, writes: 100/s }]
   failures: [{ at: 5m, kind: cut, scope: { between: [a, b] }, for: 43s }, { at: 5m40s, kind: power, scope: { centre: a } }]`,
     manifests: workload("StatefulSet", "db", 1),
-    says: [/the copy in b costs StatefulSet db 4100 acknowledged writes of before 5m40s/],
+    says: [/the copy in b costs StatefulSet db 4100 acknowledged writes of before 5m 40s/],
   },
   {
     after: "quay.io, 2020: the registry is gone when pods have to move",
@@ -118,7 +118,7 @@ webhooks:
     - { name: scale, at: 10m, do: [{ scale: { of: deployment/default/shop, replicas: 3 } }] }
     - { name: restore, at: 20m, do: [{ restore: [etcd-a-0, etcd-b-0, etcd-c-0] }] }`,
     manifests: SHOP,
-    says: [/etcd went on at 20m from an earlier state: \d+ acknowledged writes of the last 15 min were lost/],
+    says: [/etcd went on at 20m from an earlier state: \d+ acknowledged writes of the last 15m were lost/],
   },
   {
     after: "a wrong time server: nodes' clocks go back by ten minutes",

@@ -55,8 +55,19 @@ export function digestRows(library, root, scenario) {
     // The audit of isolation rules found in manifests does not affect the run, so it is only hashed if the
     // scenario declares rules of its own.
     const tables = model.isolation === undefined ? others : { ...others, isolation };
-    return { scenario, policy: policy.name, digest, steps, tables: hash(JSON.stringify(tables)) };
+    return {
+      scenario,
+      policy: policy.name,
+      digest,
+      steps,
+      tables: hash(JSON.stringify(tables, withoutFacts)),
+    };
   });
+}
+
+/** A condition's `facts` repeat its `detail` as data for the reports, and are in no result file. */
+function withoutFacts(key, value) {
+  return key === "facts" ? undefined : value;
 }
 
 /** Returns one row per variant of an EtcdStudy. */

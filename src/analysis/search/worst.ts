@@ -1,7 +1,9 @@
 /** Searches for the shortest schedule of failures that makes a scenario miss an objective. Each schedule is a variant. */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { present } from "../../base/assert.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
 import type { StudyModel } from "../../cluster/model.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -44,11 +46,11 @@ type Schedule = readonly ScheduledFailure[];
 
 /** Schedules that run in parallel. The number is fixed, so that the result does not depend on the number of workers. */
 const BATCH_SIZE = 8;
-/** The primary metric of the written Study is of the cluster, so it replaces metrics that only a workload has. */
-const CLUSTER_METRIC_FOR: Readonly<Record<string, string>> = {
-  rto: "availability",
-  fullCapacity: "podsPendingMax",
-};
+/** The written study needs a metric of the whole cluster, so another one stands in for a metric of a single subject. */
+function primaryMetricFor(metric: string): string {
+  if (metric === "rto") return "availability";
+  return METRICS.Scenario.find(metric)?.subjects.includes("cluster") === true ? metric : "podsPendingMax";
+}
 
 /** Throws {@link BadInput} if the scenario is invalid or has no objectives, and the signal's reason if it is aborted. */
 export function searchWorstCase(file: string, options: WorstCaseOptions): Promise<WorstCase> {
@@ -169,6 +171,6 @@ spec:
   vary:
     spec.failures:
       - ${JSON.stringify(failures)}
-  primary: { metric: ${CLUSTER_METRIC_FOR[metric] ?? metric} }
+  primary: { metric: ${primaryMetricFor(metric)} }
 `;
 }

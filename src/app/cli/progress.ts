@@ -1,5 +1,6 @@
 /** The progress line on a terminal. */
-import { formatDuration, MILLISECOND, SECOND } from "../../base/units/time.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Terminal } from "./terminal.js";
 
 /** Returns a function that shows the finished runs, the elapsed time and the remaining time after `label`. */
@@ -20,5 +21,5 @@ export function progressLine(
 }
 
 function formatMs(ms: number): string {
-  return formatDuration(Math.round((ms * MILLISECOND) / SECOND) * SECOND);
+  return durationText(Math.round((ms * MILLISECOND) / SECOND) * SECOND);
 }

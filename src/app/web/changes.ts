@@ -1,6 +1,8 @@
 /** What can be changed by hand on the page, and how it is said. */
 
 import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import { timeText } from "../../report/page/time.js";
 
 export type Change =
@@ -83,7 +85,7 @@ export function changeText(change: Change): string {
       return `compared: ${change.policies.join(", ")}`;
     case "timer": {
       const since = change.atSeconds === null ? "" : ` from ${timeText(change.atSeconds)} on`;
-      return `${TIMERS[change.timer].text.toLowerCase()} ${change.seconds} s${since}`;
+      return `${TIMERS[change.timer].text.toLowerCase()} ${durationText(change.seconds * SECOND, MILLISECOND)}${since}`;
     }
   }
 }

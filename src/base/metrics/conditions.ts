@@ -98,4 +98,32 @@ export interface ConditionRow {
   readonly untilUs: Micros | null;
   /** Names and numbers that belong to the reason, in words. */
   readonly detail: string;
+  /** What `detail` says, as data, where a report needs its parts. It is not written to conditions.csv. */
+  readonly facts?: ConditionFacts;
+}
+
+export interface ConditionFacts {
+  /** `notReady`: the names of the failures that were in effect. */
+  readonly failures?: readonly string[];
+  /** `notReady`: the number of pods that were evicted from the nodes. */
+  readonly evictedPods?: number;
+  /** `preempted`: the workloads whose pods took the place of the victims. */
+  readonly preemptors?: readonly string[];
+  /** `unscheduled`: the scheduler's message without the part that the PostFilter plugins add. */
+  readonly filterMessage?: string;
+  /** `volume`: the PersistentVolumeClaim, as `NAMESPACE/NAME`. */
+  readonly claim?: string;
+  /** `volume`: the node that holds the volume. `rollOut`: the lost nodes that block it. */
+  readonly nodes?: string;
+  /** `rollOut`, `upgrade`: the number of pods or nodes to update. */
+  readonly total?: number;
+  /** `rollOutFailed`: progressDeadlineSeconds. `dataLost` after a restore: the period whose writes were lost. */
+  readonly durationUs?: Micros;
+  /** `notStarted`: a Service that the requests need and that was created during the run. */
+  readonly awaitedService?: {
+    readonly name: string;
+    readonly createdUs: Micros;
+    /** True if its callers find it through environment variables, which are set only when a container starts. */
+    readonly isFoundByEnvironment: boolean;
+  };
 }

@@ -149,14 +149,14 @@ export const ETCD_METRICS = {
   latencyP50: {
     unit: "ms",
     subjects: ["client"],
-    label: "Latency, median",
+    label: "Latency (median)",
     description: "The median latency of the client's successful operations.",
     better: "lower",
   },
   latencyP99: {
     unit: "ms",
     subjects: ["client"],
-    label: "Latency, p99",
+    label: "Latency (p99)",
     description: "The 99th percentile of the latency of the client's successful operations.",
     better: "lower",
   },
@@ -171,7 +171,7 @@ export const ETCD_METRICS = {
   staleAgeP99: {
     unit: "s",
     subjects: ["client"],
-    label: "Staleness, p99",
+    label: "Staleness (p99)",
     description:
       "The 99th percentile, over the client's serializable reads, of how long the returned value had been out of date.",
     better: "lower",
@@ -179,7 +179,7 @@ export const ETCD_METRICS = {
   staleAgeMax: {
     unit: "s",
     subjects: ["client"],
-    label: "Staleness, longest",
+    label: "Staleness (longest)",
     description:
       "The longest time for which a value returned by one of the client's serializable reads had been out of date.",
     better: "lower",
@@ -196,7 +196,7 @@ export const ETCD_METRICS = {
   timeToLeader: {
     unit: "s",
     subjects: ["event"],
-    label: "Time to leader, mean",
+    label: "Time to leader (mean)",
     description:
       "The mean time from the event until a leader has a quorum. An occurrence that does not affect the leader counts as 0.",
     better: "lower",
@@ -205,7 +205,7 @@ export const ETCD_METRICS = {
   timeToLeaderMax: {
     unit: "s",
     subjects: ["event"],
-    label: "Time to leader, longest",
+    label: "Time to leader (longest)",
     description:
       "The longest time from the event until a leader has a quorum. Only events that happen more than once have it.",
     better: "lower",
@@ -214,7 +214,7 @@ export const ETCD_METRICS = {
   timeToWrite: {
     unit: "s",
     subjects: ["event"],
-    label: "Time to write, mean",
+    label: "Time to write (mean)",
     description: "The mean time from the event until a write that began after it is acknowledged.",
     better: "lower",
     onlyAfterFailure: true,
@@ -222,7 +222,7 @@ export const ETCD_METRICS = {
   timeToWriteMax: {
     unit: "s",
     subjects: ["event"],
-    label: "Time to write, longest",
+    label: "Time to write (longest)",
     description:
       "The longest time from the event until a write that began after it is acknowledged. Only events that happen more than once have it.",
     better: "lower",

@@ -30,7 +30,7 @@ export const SUBJECT_FORMS = {
   resource: "resource/NAME",
   pool: "pool/NAME",
   isolation: "isolation/RULE",
-  etcd: "etcd",
+  data: "DATA",
   etcdObjects: "etcd/objects",
   group: "group",
   clients: "clients",

@@ -35,6 +35,10 @@ export const METRICS: {
   readonly EtcdStudy: MetricTable<EtcdMetricName>;
 } = { Scenario: tableOf(SCENARIO_METRICS), EtcdStudy: tableOf(ETCD_METRICS) };
 
+export function scenarioMetric(name: MetricName): Metric<MetricName> {
+  return { name, ...SCENARIO_METRICS[name] };
+}
+
 /** A value of a Scenario's run, in the table's unit. A censored value is a lower bound: the run ended first. */
 export function measurement(metric: MetricName, of: string, value: number, censored = false): Measurement {
   return withUnit(SCENARIO_METRICS, metric, of, value, censored);

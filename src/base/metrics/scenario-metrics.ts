@@ -57,7 +57,7 @@ export const SCENARIO_METRICS = {
   responseTime: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time, mean",
+    label: "Response time (mean)",
     description:
       "The mean response time of successful requests, including queueing. Requires `workload.load`.",
     better: "lower",
@@ -65,14 +65,14 @@ export const SCENARIO_METRICS = {
   responseTimeP95: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time, p95",
+    label: "Response time (p95)",
     description: "The 95th percentile of the response time of successful requests. Requires `workload.load`.",
     better: "lower",
   },
   responseTimeP99: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time, p99",
+    label: "Response time (p99)",
     description: "The 99th percentile of the response time of successful requests. Requires `workload.load`.",
     better: "lower",
     show: { summary: "always", report: "always" },
@@ -80,7 +80,7 @@ export const SCENARIO_METRICS = {
   responseTimeMax: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time, peak",
+    label: "Response time (peak)",
     description:
       "The highest mean response time in any one step of the load model. Requires `workload.load`.",
     better: "lower",
@@ -88,7 +88,7 @@ export const SCENARIO_METRICS = {
   latencyP50: {
     unit: "s",
     subjects: ["service", "serviceFromCentre"],
-    label: "Network latency, median",
+    label: "Network latency (median)",
     description:
       "The median time that a successful request spends in the network. Requires `metrics.latency` or an objective on this metric.",
     better: "lower",
@@ -97,7 +97,7 @@ export const SCENARIO_METRICS = {
   latencyP99: {
     unit: "s",
     subjects: ["service", "serviceFromCentre"],
-    label: "Network latency, p99",
+    label: "Network latency (p99)",
     description:
       "The 99th percentile of the time that a successful request spends in the network. Requires `metrics.latency` or an objective on this metric.",
     better: "lower",
@@ -117,7 +117,7 @@ export const SCENARIO_METRICS = {
   // Data
   rpo: {
     unit: "s",
-    subjects: ["workload", "etcd", "etcdObjects"],
+    subjects: ["data", "etcdObjects"],
     label: "Data loss (RPO)",
     description:
       "The period of acknowledged writes that no surviving copy had when the primary was lost. With several losses, the longest counts; it is censored if no copy survived. Each item of `spec.data` has it, and `etcd/objects` has it after etcd was restored from a backup or from one member.",
@@ -126,7 +126,7 @@ export const SCENARIO_METRICS = {
   },
   writesLost: {
     unit: "writes",
-    subjects: ["workload", "etcd", "etcdObjects"],
+    subjects: ["data", "etcdObjects"],
     label: "Lost writes",
     description:
       "The number of acknowledged writes that no surviving copy had when the primary was lost. Each item of `spec.data` has it, and `etcd/objects` has it after etcd was restored from a backup or from one member.",
@@ -135,7 +135,7 @@ export const SCENARIO_METRICS = {
   },
   writesStopped: {
     unit: "s",
-    subjects: ["workload", "etcd"],
+    subjects: ["data"],
     label: "Time without writes",
     description: "The total time during which an item of `spec.data` could not accept writes.",
     better: "lower",
@@ -162,7 +162,7 @@ export const SCENARIO_METRICS = {
   podsPending: {
     unit: "pods",
     subjects: ["cluster"],
-    label: "Pending pods, mean",
+    label: "Pending pods (mean)",
     description: "The number of pods that wait for a node, averaged over time.",
     better: "lower",
     show: { details: "always" },
@@ -170,7 +170,7 @@ export const SCENARIO_METRICS = {
   podsPendingMax: {
     unit: "pods",
     subjects: ["cluster"],
-    label: "Pending pods, peak",
+    label: "Pending pods (peak)",
     description: "The highest number of pods that waited for a node at the same time.",
     better: "lower",
   },
@@ -185,21 +185,21 @@ export const SCENARIO_METRICS = {
   podsReady: {
     unit: "pods",
     subjects: ["cluster"],
-    label: "Ready pods, mean",
+    label: "Ready pods (mean)",
     description: "The number of Ready pods, averaged over time.",
     better: "higher",
   },
   schedulingWaitMean: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Scheduling wait, mean",
+    label: "Scheduling wait (mean)",
     description: "The mean time from a pod's creation until it is bound to a node.",
     better: "lower",
   },
   schedulingWaitP99: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Scheduling wait, p99",
+    label: "Scheduling wait (p99)",
     description: "The 99th percentile of the time from a pod's creation until it is bound to a node.",
     better: "lower",
     show: { details: "always", report: "always" },
@@ -207,14 +207,14 @@ export const SCENARIO_METRICS = {
   schedulingWaitMax: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Scheduling wait, longest",
+    label: "Scheduling wait (longest)",
     description: "The longest time from a pod's creation until it is bound to a node.",
     better: "lower",
   },
   startupP99: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Pod startup time, p99",
+    label: "Pod startup time (p99)",
     description: "The 99th percentile of the time from a pod's creation until it is first Ready.",
     better: "lower",
   },
@@ -245,14 +245,14 @@ export const SCENARIO_METRICS = {
   nodesReady: {
     unit: "nodes",
     subjects: ["cluster"],
-    label: "Ready nodes, mean",
+    label: "Ready nodes (mean)",
     description: "The number of Ready nodes, averaged over time.",
     better: "higher",
   },
   utilisation: {
     unit: "share",
     subjects: ["resource"],
-    label: "Requested, mean",
+    label: "Requested (mean)",
     description:
       "The requests of all bound pods as a fraction of the nodes' allocatable amount of the resource, averaged over time.",
     better: "neither",
@@ -261,7 +261,7 @@ export const SCENARIO_METRICS = {
   utilisationMax: {
     unit: "share",
     subjects: ["resource"],
-    label: "Requested, peak",
+    label: "Requested (peak)",
     description:
       "The highest fraction of the nodes' allocatable amount of the resource that bound pods requested at one time.",
     better: "neither",
@@ -337,7 +337,7 @@ export const SCENARIO_METRICS = {
   replicas: {
     unit: "pods",
     subjects: ["scalableWorkload"],
-    label: "Replicas, mean",
+    label: "Replicas (mean)",
     description:
       "The workload's desired number of replicas, averaged over time. Requires a HorizontalPodAutoscaler.",
     better: "neither",
@@ -345,7 +345,7 @@ export const SCENARIO_METRICS = {
   replicasMax: {
     unit: "pods",
     subjects: ["scalableWorkload"],
-    label: "Replicas, peak",
+    label: "Replicas (peak)",
     description: "The workload's highest desired number of replicas. Requires a HorizontalPodAutoscaler.",
     better: "neither",
   },
@@ -375,7 +375,7 @@ export const SCENARIO_METRICS = {
   cpuRecommendedLow: {
     unit: "cores",
     subjects: ["workload"],
-    label: "Recommended CPU request, lower bound",
+    label: "Recommended CPU request (lower bound)",
     description:
       "The lower bound of the VerticalPodAutoscaler's CPU recommendation. Requires `autoscaling.vertical`.",
     better: "neither",
@@ -383,7 +383,7 @@ export const SCENARIO_METRICS = {
   cpuRecommendedHigh: {
     unit: "cores",
     subjects: ["workload"],
-    label: "Recommended CPU request, upper bound",
+    label: "Recommended CPU request (upper bound)",
     description:
       "The upper bound of the VerticalPodAutoscaler's CPU recommendation. It is absent while the usage history is too short. Requires `autoscaling.vertical`.",
     better: "neither",
@@ -399,7 +399,7 @@ export const SCENARIO_METRICS = {
   memoryRecommendedLow: {
     unit: "bytes",
     subjects: ["workload"],
-    label: "Recommended memory request, lower bound",
+    label: "Recommended memory request (lower bound)",
     description:
       "The lower bound of the VerticalPodAutoscaler's memory recommendation. Requires `autoscaling.vertical`.",
     better: "neither",
@@ -407,7 +407,7 @@ export const SCENARIO_METRICS = {
   memoryRecommendedHigh: {
     unit: "bytes",
     subjects: ["workload"],
-    label: "Recommended memory request, upper bound",
+    label: "Recommended memory request (upper bound)",
     description:
       "The upper bound of the VerticalPodAutoscaler's memory recommendation. It is absent while the usage history is too short. Requires `autoscaling.vertical`.",
     better: "neither",
@@ -423,7 +423,7 @@ export const SCENARIO_METRICS = {
   nodesMax: {
     unit: "nodes",
     subjects: ["pool"],
-    label: "Pool size, peak",
+    label: "Pool size (peak)",
     description:
       "The highest number of nodes in the pool. Requires a node pool with a price or with autoscaling.",
     better: "neither",
@@ -467,7 +467,7 @@ export const SCENARIO_METRICS = {
   violationWorst: {
     unit: "pods",
     subjects: ["isolation"],
-    label: "Pods in violation, peak",
+    label: "Pods in violation (peak)",
     description:
       "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time: misplaced pods, or pods that one failure would have taken beyond what the rule allows.",
     better: "lower",
@@ -493,7 +493,7 @@ export const SCENARIO_METRICS = {
   nodesUsed: {
     unit: "nodes",
     subjects: ["cluster"],
-    label: "Nodes in use, mean",
+    label: "Nodes in use (mean)",
     description:
       "The number of nodes that run a pod other than DaemonSet pods, averaged over time. Requires `spec.isolation` or an objective on this metric.",
     better: "neither",

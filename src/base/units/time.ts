@@ -47,7 +47,10 @@ export function parseDuration(text: string): Micros | undefined {
   return negative ? -micros : micros;
 }
 
-/** A span in the largest fitting units, for people: `1h30m`, `47.3s`, `250ms`, `0s`. From a second on to the millisecond. */
+/**
+ * Writes a duration in the syntax that {@link parseDuration} reads: `1h30m`, `47.3s`, `250ms`, `0s`. From one second on
+ * it is rounded to milliseconds. This is for files, flags and messages that quote them; results use `durationText`.
+ */
 export function formatDuration(span: Micros): string {
   if (span === 0) return "0s";
   if (span < 0) return `-${formatDuration(-span)}`;

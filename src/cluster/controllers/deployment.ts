@@ -219,6 +219,7 @@ export class DeploymentController implements Controller {
             amount: progress.counts.updated,
             unit: "pods",
             detail: String(progressDeadlineUs / SECOND),
+            facts: { durationUs: progressDeadlineUs },
           }
         : undefined,
     );

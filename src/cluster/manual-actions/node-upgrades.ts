@@ -51,6 +51,7 @@ export class NodeUpgrades {
         amount: upgraded,
         unit: "nodes",
         detail: String(nodes.length),
+        facts: { total: nodes.length },
       };
       observer.condition(key, fact);
       if (upgraded === nodes.length) observer.condition(key, undefined);

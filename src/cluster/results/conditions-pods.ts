@@ -18,6 +18,7 @@ export function waitingPodRows(
   store: ClusterStore,
   recovery: RecoveryTracker,
   isUncontrolled: boolean,
+  filterMessages: ReadonlyMap<string, string>,
 ): ConditionRow[] {
   const groups = new Map<string, { readonly reason: Reason; readonly pods: PodRecord[] }>();
   const reasons = reasonsOfNodes(model, store, recovery, isUncontrolled);
@@ -31,6 +32,9 @@ export function waitingPodRows(
   }
   return [...groups.values()].map(({ reason: { cause, detail }, pods }): ConditionRow => {
     const since = pods.map((pod) => (pod.deletingUs >= 0 ? pod.deletingUs : waitsSince(pod)));
+    const schedulerMessage =
+      cause === "message" ? mostFrequent(pods.map(({ message }) => message)) : undefined;
+    const filterMessage = filterMessages.get(schedulerMessage ?? "");
     return {
       of: pods[0]?.workload ?? "",
       condition: cause === "message" ? "unscheduled" : "notReplaced",
@@ -39,10 +43,8 @@ export function waitingPodRows(
       unit: "pods",
       fromUs: Math.min(...since),
       untilUs: null,
-      detail:
-        cause === "message"
-          ? mostFrequent(pods.map(({ message }) => message))
-          : detail || nodesOfPods(model, pods),
+      detail: schedulerMessage ?? (detail || nodesOfPods(model, pods)),
+      ...(filterMessage === undefined ? {} : { facts: { filterMessage } }),
     };
   });
 }

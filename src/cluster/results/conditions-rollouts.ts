@@ -79,10 +79,15 @@ function rolloutRow(
   );
   const updated = all.filter((pod) => pod.revision === revision && isActive(pod) && pod.ready).length;
   const progress = `${updated} of ${old.length}`;
-  if (record.revision < revision) return [row("undone", updated, null, progress)];
-  if ("paused" in record && record.paused) return [row("paused", updated, null, progress)];
-  if (lost.length === 0) return [row("underWay", updated, null, progress)];
-  return [row("lostPods", updated, null, `${progress}; ${nodesOfPods(model, lost)}`)];
+  const facts = { total: old.length };
+  const unfinished = (cause: CauseName): ConditionRow[] => [
+    { ...row(cause, updated, null, progress), facts },
+  ];
+  if (record.revision < revision) return unfinished("undone");
+  if ("paused" in record && record.paused) return unfinished("paused");
+  if (lost.length === 0) return unfinished("underWay");
+  const nodes = nodesOfPods(model, lost);
+  return [{ ...row("lostPods", updated, null, `${progress}; ${nodes}`), facts: { ...facts, nodes } }];
 }
 
 /** How many newer versions of the same workload the run has seen. */

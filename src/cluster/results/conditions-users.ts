@@ -38,9 +38,16 @@ export function unansweredRows(
       .filter((one) => one.atUs > warmUpUs && one.atUs <= startedUs)
       .sort((a, b) => a.atUs - b.atUs)
       .at(-1);
-    const how = made?.by === "environment" ? " by environment" : "";
-    const detail = made === undefined ? "" : `${made.name} at ${formatDuration(made.atUs)}${how}`;
-    rows.push({ ...row("notStarted", warmUpUs, startedUs, 0), detail });
+    const notStarted = row("notStarted", warmUpUs, startedUs, 0);
+    if (made === undefined) rows.push(notStarted);
+    else {
+      const isFoundByEnvironment = made.by === "environment";
+      rows.push({
+        ...notStarted,
+        detail: `${made.name} at ${formatDuration(made.atUs)}${isFoundByEnvironment ? " by environment" : ""}`,
+        facts: { awaitedService: { name: made.name, createdUs: made.atUs, isFoundByEnvironment } },
+      });
+    }
   }
   const last = shares.at(-1);
   if (last === undefined || isFine(last) || horizonUs === 0) return rows;

@@ -28,6 +28,8 @@ const ALWAYS_TOLD: ReadonlySet<ConditionRow["condition"]> = new Set(["drain", "t
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
 interface Unheard {
+  /** The names of the failures that were in effect. */
+  readonly failures: readonly string[];
   readonly nodes: Set<number>;
   readonly fromUs: Micros;
   /** Pods that were evicted from them. */
@@ -56,6 +58,8 @@ export class Conditions {
   readonly #gaps = new LeaderGaps();
   /** What parts of the cluster said and have not taken back. */
   readonly #told = new Map<string, ConditionRow>();
+  /** For each message of the scheduler, the part that comes from the Filter plugins. */
+  readonly #filterMessages = new Map<string, string>();
 
   constructor(model: Model, store: ClusterStore, recovery: RecoveryTracker) {
     this.#model = model;
@@ -117,10 +121,12 @@ export class Conditions {
       return;
     }
     if (this.#maintained.has(node) || this.#recovery.isLost(node, now)) return;
-    const detail = this.#recovery.present.map(({ model }) => model.name).join(", ");
+    const failures = this.#recovery.present.map(({ model }) => model.name);
+    const detail = failures.join(", ");
     let group = this.#unheard.get(detail);
     if (group === undefined) {
       group = {
+        failures,
         nodes: new Set(),
         fromUs: now,
         out: new Set(),
@@ -137,6 +143,10 @@ export class Conditions {
     group.all ||= this.#store.nodes.every((one) => !one.exists || one.ready !== "True");
   }
 
+  unschedulable(message: string, filterMessage: string): void {
+    this.#filterMessages.set(message, filterMessage);
+  }
+
   /** A pod is evicted from a tainted node. */
   evicted(node: number): void {
     for (const group of this.#unheard.values()) if (group.out.has(node)) group.evicted++;
@@ -147,7 +157,7 @@ export class Conditions {
     const { horizonUs } = this.#model;
     const quorum = this.#leaderless;
     const unheard = [...this.#unheard].map(
-      ([during, { nodes, fromUs, out, evicted, all, isByClock, untilUs }]): ConditionRow => ({
+      ([during, { failures, nodes, fromUs, out, evicted, all, isByClock, untilUs }]): ConditionRow => ({
         of: "nodes",
         condition: "notReady",
         amount: nodes.size,
@@ -156,6 +166,7 @@ export class Conditions {
         fromUs,
         untilUs: out.size > 0 ? null : untilUs,
         detail: evicted === 0 ? during : `${during}; ${evicted} ${evicted === 1 ? "pod" : "pods"} evicted`,
+        facts: { failures, evictedPods: evicted },
       }),
     );
     const isLeaderless = ({ of, condition }: ConditionRow): boolean =>
@@ -179,7 +190,7 @@ export class Conditions {
       ...missedRunRows(this.#model, this.#store, wasIdle),
       ...preemptionRows(this.#store),
       ...unheard,
-      ...waitingPodRows(this.#model, this.#store, this.#recovery, isUncontrolled),
+      ...waitingPodRows(this.#model, this.#store, this.#recovery, isUncontrolled, this.#filterMessages),
       ...endedWaits(this.#model, this.#store),
       ...doneJobs(this.#model, this.#store),
       ...this.#ofRollouts(),

@@ -24,7 +24,7 @@ export class EtcdLosses {
     if (this.#losses.length === 0) return [];
     const writes = this.#losses.reduce((sum, loss) => sum + loss.writes, 0);
     return [
-      measurement("rpo", "etcd/objects", Math.max(...this.#losses.map(lostSeconds))),
+      measurement("rpo", "etcd/objects", Math.max(...this.#losses.map(lostUs)) / SECOND),
       measurement("writesLost", "etcd/objects", writes),
     ];
   }
@@ -38,11 +38,12 @@ export class EtcdLosses {
       unit: "writes",
       fromUs: loss.atUs,
       untilUs: loss.atUs,
-      detail: String(lostSeconds(loss)),
+      detail: String(lostUs(loss) / SECOND),
+      facts: { durationUs: lostUs(loss) },
     }));
   }
 }
 
-function lostSeconds({ sinceUs, untilUs, writes }: EtcdLoss): number {
-  return writes === 0 ? 0 : (untilUs - sinceUs) / SECOND;
+function lostUs({ sinceUs, untilUs, writes }: EtcdLoss): Micros {
+  return writes === 0 ? 0 : untilUs - sinceUs;
 }

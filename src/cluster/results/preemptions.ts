@@ -24,6 +24,7 @@ export function preemptionRows({ pods }: Pick<ClusterStore, "pods">): ConditionR
       fromUs: times[0] ?? 0,
       untilUs: times.at(-1) ?? null,
       detail: [...whose].join(" "),
+      facts: { preemptors: [...whose] },
     };
   });
 }

@@ -1,5 +1,7 @@
 /** The run's transitions in their order: as numbers in its digest, and in words in its table of events where one is wanted. */
+
 import { assert } from "../../base/assert.js";
+import type { EventKind } from "../../base/metrics/event-kinds.js";
 import type { EventRow } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { RunDigest } from "../../engine/digest.js";
@@ -174,7 +176,7 @@ export class TransitionLog {
   }
 }
 
-function eventRow(atUs: Micros, kind: string, subject: string, detail: string): EventRow {
+function eventRow(atUs: Micros, kind: EventKind, subject: string, detail: string): EventRow {
   return { atUs, kind, subject, detail };
 }
 

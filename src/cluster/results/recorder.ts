@@ -339,7 +339,8 @@ export class ClusterRecorder implements Observer {
     this.#pods.attempt(pod);
   }
 
-  unschedulable(pod: PodRecord, message: string): void {
+  unschedulable(pod: PodRecord, message: string, filterMessage = message): void {
+    if (message !== pod.message) this.#conditions.unschedulable(message, filterMessage);
     this.#count("unschedulableAttempts");
     this.#log.unschedulable(pod, message, this.#now());
   }

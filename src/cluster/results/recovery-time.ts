@@ -1,6 +1,8 @@
 /** How long users were without service after a fault, from the share of their requests that was answered. */
+
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type FailureRow, STAGES } from "../../base/metrics/replication.js";
+import { subjectOf } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model.js";
 
@@ -138,7 +140,7 @@ function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Me
   const longest = new Map<string, { readonly us: Micros; readonly censored: boolean }>();
   for (const { workload, atUs, capacity } of failures) {
     // Nobody makes the bare pods of a stream of arrivals again.
-    if (capacity === undefined || capacity.lostPods === 0 || workload.startsWith("arrival/")) continue;
+    if (capacity === undefined || capacity.lostPods === 0 || subjectOf(workload).kind === "arrival") continue;
     const us = capacity.fullUs ?? horizonUs - atUs;
     const before = longest.get(workload);
     const censored = capacity.fullUs === null || before?.censored === true;

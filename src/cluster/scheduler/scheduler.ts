@@ -297,7 +297,7 @@ export class Scheduler {
     const { observer, sim } = this.#core;
     const { record, pod } = waiting;
     const { nominator, queue } = this.#leader;
-    observer.unschedulable(record, decision.message);
+    observer.unschedulable(record, decision.message, decision.filterMessage);
     if (waiting.place === "gone") {
       // Deleted, or bound by an earlier attempt, while this one was under way: nothing is nominated or evicted for it.
       this.#next();

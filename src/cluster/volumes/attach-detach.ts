@@ -186,13 +186,15 @@ export class AttachDetachController implements Controller {
     const { observer, model } = this.#core;
     const [first] = waiting;
     if (first === undefined) return;
+    const nodeName = model.topology.nodes[node]?.name ?? "";
     observer.condition(`volume/${claim}`, {
       of: first.workload,
       condition: "volume",
       cause: "silentNode",
       amount: waiting.length,
       unit: "pods",
-      detail: `${claim} on ${model.topology.nodes[node]?.name}`,
+      detail: `${claim} on ${nodeName}`,
+      facts: { claim, nodes: nodeName },
     });
   }
 

@@ -100,15 +100,16 @@ export class PostFilterRunner {
     evaluated: number,
   ): Decision {
     const nodes = this.#context.cache.nodeOrder.length;
-    let message =
+    const filterMessage =
       preFilter.kind === "rejected"
         ? preFilterText(nodes, preFilter.rejection.reasons.join(", "))
         : failureText(nodes, RejectionMap.tallyOf(rejections));
     const { preemption, messages } = this.#postFilter(pod, preFilter, rejections);
-    if (messages.length > 0) message += ` ${messages.join(", ")}`;
+    const message = messages.length === 0 ? filterMessage : `${filterMessage} ${messages.join(", ")}`;
     return {
       kind: "unschedulable",
       message,
+      filterMessage,
       plugins,
       rejections,
       evaluated,

@@ -668,6 +668,8 @@ export type Decision =
        * preemption part.
        */
       readonly message: string;
+      /** `message` without what the PostFilter plugins added. Undefined if no PostFilter plugin was asked. */
+      readonly filterMessage?: string;
       /** The plugins that rejected a node or the pod, for queueing hints. */
       readonly plugins: ReadonlySet<string>;
       /**

@@ -1,5 +1,7 @@
 /** Policies side by side: of each figure a dot for the mean and a line for its 95 % interval. */
+
 import * as Plot from "@observablehq/plot";
+import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
 import type { PageData } from "../page-data.js";
 import { colourOf, element, TRANSPARENT } from "./colours.js";
 
@@ -28,19 +30,21 @@ export function drawComparison(root: HTMLElement, { policies, comparison }: Page
     ];
     // Where all are the same, the axis has a unit to either side.
     const domain = high - low > 1e-6 * Math.max(1, high) ? {} : { domain: [low - 1, high + 1] };
+    const tickFormat =
+      timeUnitUs(unit) === undefined ? {} : { tickFormat: (value: number) => preciseValueText(value, unit) };
     const cell = element("div");
     cell.append(
-      element("h3", "", unit === "share" ? `${title}, %` : unit === "s" ? `${title}, s` : title),
+      element("h3", "", unit === "share" ? `${title}, %` : title),
       Plot.plot({
         width: Math.floor(width / columns) - 16,
         height: 34 + policies.length * 26,
         marginLeft: 110,
-        marginRight: 16,
+        marginRight: 24,
         marginTop: 6,
         marginBottom: 26,
         style: TRANSPARENT,
         ariaLabel: title,
-        x: { label: null, grid: true, nice: true, ticks: 4, ...domain },
+        x: { label: null, grid: true, nice: true, ticks: 4, ...domain, ...tickFormat },
         y: {
           domain: policies,
           label: null,

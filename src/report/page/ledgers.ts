@@ -1,6 +1,9 @@
 /** Each recovery as a waterfall: a bar a stage, beginning where the one before ended. */
+
 import * as Plot from "@observablehq/plot";
 import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/ledgers.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
 import type { LedgerPicture, PageData } from "../page-data.js";
 import { colourOf, element, TRANSPARENT } from "./colours.js";
 import { timeText, timeTicks } from "./time.js";
@@ -50,7 +53,7 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
   // Two lines of text have room where one line is too short for the longest stage.
   const textHeight = isNarrow ? 34 : 20;
   const unseen = censored === 0 ? "" : `; not seen in ${censored} more`;
-  const title = element("h3", "", `${TITLES[ledger]}: ${secondsText(totalSeconds)}${unseen}`);
+  const title = element("h3", "", `${TITLES[ledger]}: ${durationText(totalSeconds * SECOND)}${unseen}`);
   // The text of a bar stands above it, so that long names have room on a phone.
   const plot = Plot.plot({
     width,
@@ -91,7 +94,7 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
         dy: textHeight / 2 - 14,
         lineWidth: width / 13.5,
         text: (bar: { seconds: number; meaning: string }) =>
-          `${secondsText(bar.seconds)} until ${bar.meaning}`,
+          `${durationText(bar.seconds * SECOND)} until ${bar.meaning}`,
       }),
     ],
   });
@@ -101,10 +104,6 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
 function meaningOf(ledger: LedgerPicture["ledger"], stage: string): string {
   const meanings: Readonly<Record<string, string>> = MEANINGS[ledger];
   return meanings[stage] ?? stage;
-}
-
-function secondsText(seconds: number): string {
-  return seconds < 10 ? `${Number(seconds.toPrecision(2))} s` : `${Math.round(seconds)} s`;
 }
 
 function choice(name: string, values: readonly string[]): HTMLSelectElement {

@@ -1,10 +1,9 @@
-/** Seconds as a short text on an axis or beside the slider: `45s`, `12m`, `1h05m`. */
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+
+/** A time on an axis or beside a slider, in whole seconds. */
 export function timeText(seconds: number): string {
-  const whole = Math.round(seconds);
-  if (whole < 60) return `${whole}s`;
-  const [hours, minutes, rest] = [Math.floor(whole / 3600), Math.floor(whole / 60) % 60, whole % 60];
-  if (hours > 0) return `${hours}h${String(minutes).padStart(2, "0")}m`;
-  return rest === 0 ? `${minutes}m` : `${minutes}m${String(rest).padStart(2, "0")}s`;
+  return durationText(Math.round(seconds) * SECOND);
 }
 
 /** Round steps, some five to eight on the axis. */

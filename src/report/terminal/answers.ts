@@ -1,16 +1,9 @@
 /** The first table: what users and pods got, by policy; then how policies differ from the first one. */
 
-import { type TextTable, tableBlocks } from "../../base/text-table.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
+import { fittedTableLines, type TextTable } from "../../base/text-table.js";
+import { type MetricLine, metricLine, shownMetrics } from "../shown-metrics.js";
 import { differenceText, figureText, NONE, neverText, SIGNIFICANT } from "./figures.js";
 import type { ResultView } from "./result-view.js";
-
-/** One line of the table. */
-interface Line {
-  readonly label: string;
-  readonly metric: string;
-  readonly of: string;
-}
 
 /** Figures by policy, mean ± half the 95 % interval, with what its marks mean. */
 export function answerLines(view: ResultView, width: number): string[] {
@@ -25,7 +18,7 @@ export function answerLines(view: ResultView, width: number): string[] {
       }),
     ]),
   };
-  return [...joined(tableBlocks(table, width)), ...footnotes(view, lines)];
+  return [...fittedTableLines(table, width), ...footnotes(view, lines)];
 }
 
 /** Paired differences of every other policy to the first; none where there is one policy only. */
@@ -41,44 +34,20 @@ export function differenceLines(view: ResultView, width: number): string[] {
   });
   if (rows.length === 0) return [];
   return [
-    ...joined(tableBlocks({ header: [`difference to ${baseline}, paired`, ...others], rows }, width)),
+    ...fittedTableLines({ header: [`difference to ${baseline}, paired`, ...others], rows }, width),
     `${SIGNIFICANT} the 95 % interval of the difference leaves out 0; pp: percentage points`,
   ];
 }
 
-function linesOf(view: ResultView): Line[] {
-  const services = view.subjects("availability").filter((of) => of !== "cluster");
-  const availability = services.length > 1 ? ["cluster", ...services] : services;
-  const resources = view.subjects("utilisation");
-  const spans = services.length > 0 ? ["utilisation"] : ["utilisation", "utilisationAtEnd"];
-  const cluster = (label: string, metric: string): Line => ({ label, metric, of: "cluster" });
-  const seldom = [cluster("Evictions", "evictions"), cluster("Preemptions", "preemptions")];
-  return [
-    ...availability.map((of) => ({ label: `Availability, ${named(of)}`, metric: "availability", of })),
-    ...view.subjects("rto").map((of) => ({ label: `RTO, ${named(of)}`, metric: "rto", of })),
-    cluster("Pods pending, mean", "podsPending"),
-    cluster("Pods pending, at the end", "podsPendingAtEnd"),
-    cluster("Pods placed", "podsPlaced"),
-    cluster("Wait for a node, 99th percentile", "schedulingWaitP99"),
-    ...spans.flatMap((metric) =>
-      resources.map((of) => ({
-        label: `Utilisation, ${named(of)}${metric === "utilisation" ? "" : ", at the end"}`,
-        metric,
-        of,
-      })),
-    ),
-    ...seldom.filter(({ metric, of }) => view.happened(metric, of)),
-  ].filter(({ metric, of }) => view.policies.some((policy) => view.row(policy, metric, of) !== undefined));
+/** One line for each subject. The cluster's line is left out if it would only repeat that of a single subject. */
+function linesOf(view: ResultView): MetricLine[] {
+  return shownMetrics("details", view.result.summary).flatMap((metric) => {
+    const parts = metric.measured.filter((of) => of !== "cluster");
+    return (parts.length === 1 ? parts : metric.measured).map((of) => metricLine(metric, of));
+  });
 }
 
-/** Without its kind, where that is plain: `service/shop/frontend` is shop/frontend. */
-function named(of: string): string {
-  if (of === "cluster") return "all services";
-  const isPlain = workloadKindOfSubject(of) !== undefined || /^(?:service|resource)\//.test(of);
-  return isPlain ? of.slice(of.indexOf("/") + 1) : of;
-}
-
-function footnotes(view: ResultView, lines: readonly Line[]): string[] {
+function footnotes(view: ResultView, lines: readonly MetricLine[]): string[] {
   const bounds = view.policies.flatMap((policy) =>
     lines.flatMap(({ metric, of }) => {
       const row = view.row(policy, metric, of);
@@ -94,8 +63,4 @@ function footnotes(view: ResultView, lines: readonly Line[]): string[] {
     ...(widest === undefined ? [] : [neverText(widest.n, widest.upper)]),
     ...(censored ? ["> not recovered when the run ended, in so many of the replications; no mean then"] : []),
   ];
-}
-
-function joined(blocks: readonly (readonly string[])[]): string[] {
-  return blocks.flatMap((block, index) => (index === 0 ? block : ["", ...block]));
 }

@@ -1,7 +1,8 @@
 /** A node as each part of the cluster sees it, over time, as a table. */
 
 import { listLines } from "../../base/text-table.js";
-import { formatDuration } from "../../base/units/time.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { MILLISECOND } from "../../base/units/time.js";
 import type { NodeSight } from "../../cluster/node-views/node-sights.js";
 import { BELIEVERS, beliefCells } from "../../cluster/node-views/sight-words.js";
 
@@ -11,7 +12,7 @@ export function beliefLines(rows: readonly NodeSight[]): string[] {
   const told = rows.flatMap(({ fromUs }, nth) =>
     cells[nth]?.join("\n") === cells[nth - 1]?.join("\n")
       ? []
-      : [[formatDuration(fromUs), ...(cells[nth] ?? [])]],
+      : [[durationText(fromUs, MILLISECOND), ...(cells[nth] ?? [])]],
   );
   return listLines([["from", ...BELIEVERS], ...told]);
 }

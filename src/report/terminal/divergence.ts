@@ -1,7 +1,9 @@
 /** The first decision that two policies take differently, with the scores behind each. */
+
 import type { Divergence, NodeScore, Side } from "../../analysis/search/divergence.js";
 import { counted, tableLines } from "../../base/text-table.js";
-import { formatDuration, MILLISECOND } from "../../base/units/time.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { MILLISECOND } from "../../base/units/time.js";
 
 /** Best nodes of each policy that are shown. */
 const NODES_SHOWN = 3;
@@ -23,7 +25,7 @@ export function divergenceLines(found: Divergence | undefined, policies: readonl
 
 function outcomeText({ node, atUs, nodes }: Side): string {
   if (node === undefined) return "finds no node for it";
-  const at = atUs === undefined ? "" : ` at ${formatDuration(Math.round(atUs / MILLISECOND) * MILLISECOND)}`;
+  const at = atUs === undefined ? "" : ` at ${durationText(atUs, MILLISECOND)}`;
   const [best] = nodes;
   const equal = nodes.filter(({ total }) => total === best?.total).length;
   return `${node}${at}${equal > 1 ? `, drawn among ${equal} equally good ones` : ""}`;

@@ -1,9 +1,12 @@
 /** What `etcd` prints about a study: the question, then its cells side by side, and outage against false elections. */
 import type { EtcdExperimentResult } from "../../analysis/experiments/etcd.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
+import type { EtcdMetricName } from "../../base/metrics/metric-table.js";
+import { valueText } from "../../base/metrics/metric-text.js";
 import { counted, type TextTable, tableBlocks, tableLines } from "../../base/text-table.js";
-import { formatDuration, HOUR, SECOND } from "../../base/units/time.js";
-import { figureText, NEVER, NONE, neverText, shortest } from "./figures.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { HOUR, SECOND } from "../../base/units/time.js";
+import { figureText, NEVER, NONE, neverText } from "./figures.js";
 import { type PlotPoint, plotLines } from "./plot.js";
 
 export interface EtcdReportParts {
@@ -43,7 +46,7 @@ function headLines({ study, runs, jobs, complete }: EtcdExperimentResult): strin
   const measured =
     first === undefined || spans.size > 1
       ? ""
-      : `, ${formatDuration(first.horizonUs - first.warmUpUs)} after ${formatDuration(first.warmUpUs)} of warm-up`;
+      : `, ${durationText(first.horizonUs - first.warmUpUs)} after ${durationText(first.warmUpUs)} of warm-up`;
   const what = cells.length === 1 ? "" : `${counted(cells.length, "cell")}, `;
   return [
     ...(question === "" ? [] : question.split("\n").map((line) => line.trim())),
@@ -55,7 +58,7 @@ function headLines({ study, runs, jobs, complete }: EtcdExperimentResult): strin
 /** A column of the main table. */
 interface Column {
   readonly title: string;
-  readonly metric: string;
+  readonly metric: EtcdMetricName;
   readonly of: string;
 }
 
@@ -72,7 +75,7 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** What a narrow terminal does without, in this order; the files have it. */
-const DISPENSABLE: readonly string[] = ["serializableReadOutage", "leaderless", "writeOutageLongest"];
+const DISPENSABLE: readonly EtcdMetricName[] = ["serializableReadOutage", "leaderless", "writeOutageLongest"];
 
 /** Every cell in a line, with a bar for the time without writes. */
 function cellLines(view: View, width: number): string[] {
@@ -136,7 +139,7 @@ function eventLines(view: View, width: number): string[] {
   return blocks("Until a write is acknowledged after", events, texts, width);
 }
 
-const CLIENT_COLUMNS: readonly (readonly [title: string, metric: string])[] = [
+const CLIENT_COLUMNS: readonly (readonly [title: string, metric: EtcdMetricName])[] = [
   ["answered", "answered"],
   ["median", "latencyP50"],
   ["p99", "latencyP99"],
@@ -164,13 +167,13 @@ function clientLines(view: View, width: number): string[] {
   if (clients.length > CLIENTS_MAX) return ["Each client's own figures are in summary.csv."];
   const latency = (cell: string, of: string): string => {
     const figures = ["latencyP50", "latencyP99"].map((metric) => view.row(cell, metric, of)?.mean);
-    return figures.map((ms) => (ms == null ? NONE : shortest(Number(ms.toPrecision(3))))).join(" / ");
+    return figures.map((ms) => (ms == null ? NONE : valueText(ms, "ms"))).join(" / ");
   };
   const latencies = matrix(view, view.cells, clients, latency);
   const outages = clients.length === 1 ? [] : clients.filter((of) => view.happened("outage", of));
   const ages = clients.filter((of) => view.happened("staleAgeMax", of));
   return [
-    blocks("Answers take, median / p99, ms", clients, latencies, width),
+    blocks("Answers take, median / p99", clients, latencies, width),
     blocks(
       "Without service",
       outages,
@@ -235,7 +238,7 @@ function slowLines(view: View): string[] {
     return longest > 0 && longest * SECOND < 2 * gapUs && sum > 3 * longest;
   };
   if (!cells.some(isSlow)) return [];
-  const gaps = [...new Set(result.study.cells.map(({ outageGapUs }) => formatDuration(outageGapUs)))];
+  const gaps = [...new Set(result.study.cells.map(({ outageGapUs }) => durationText(outageGapUs)))];
   return [
     `“no writes” adds up gaps between two answers of more than ${gaps.join(" or ")}; where the longest is hardly longer, writes were slow, not gone`,
   ];

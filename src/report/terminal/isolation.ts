@@ -1,8 +1,10 @@
 /** How policies keep the rules of isolation, and what that costs: pods that wait, and nodes in use. */
 
-import { tableBlocks } from "../../base/text-table.js";
+import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
+import { fittedTableLines } from "../../base/text-table.js";
+import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { figureText, NONE, shortest } from "./figures.js";
+import { figureText, NONE } from "./figures.js";
 import type { ResultView } from "./result-view.js";
 
 const RULE = "isolation/";
@@ -15,7 +17,7 @@ export function isolationLines(view: ResultView, width: number, details: boolean
   const isDeclared = required.length + preferred.length > 0;
   if (!isDeclared && (!details || own === undefined)) return [];
   const cells = (text: (policy: string) => string): string[] => view.policies.map(text);
-  const figure = (metric: string, of: string) => (policy: string) => {
+  const figure = (metric: MetricName, of: string) => (policy: string) => {
     const row = view.row(policy, metric, of);
     return row === undefined ? NONE : figureText({ ...row, zeroFailureUpper95: null }, undefined);
   };
@@ -39,11 +41,10 @@ export function isolationLines(view: ResultView, width: number, details: boolean
       ...cells(figure("preferenceKept", of)),
     ]),
     ...(own === undefined ? [] : [own]),
-    ["Pods pending, mean", ...cells(figure("podsPending", "cluster"))],
-    ...(isDeclared ? [["Nodes used, mean", ...cells(figure("nodesUsed", "cluster"))]] : []),
+    [scenarioMetric("podsPending").label, ...cells(figure("podsPending", "cluster"))],
+    ...(isDeclared ? [[scenarioMetric("nodesUsed").label, ...cells(figure("nodesUsed", "cluster"))]] : []),
   ];
-  const blocks = tableBlocks({ header: ["Isolation", ...view.policies], rows }, width);
-  return blocks.flatMap((block, index) => (index === 0 ? block : ["", ...block]));
+  return fittedTableLines({ header: ["Isolation", ...view.policies], rows }, width);
 }
 
 /** How long constraints that manifests insist on were broken, summed over them, mean over the replications. */
@@ -59,7 +60,7 @@ function manifestRow(view: ResultView): string[] | undefined {
     const seconds = runs.filter((run) => run.policy === policy).map((run) => run.seconds);
     if (seconds.length === 0) return NONE;
     const sum = seconds.reduce((all, one) => all + one, 0);
-    return sum === 0 ? "kept" : `${shortest(sum / seconds.length)} s`;
+    return sum === 0 ? "kept" : durationText((sum / seconds.length) * SECOND);
   });
   return ["required by manifests, broken for", ...cells];
 }

@@ -3,7 +3,7 @@
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
 import type { Verdict } from "../../analysis/runner/objectives.js";
 import { counted } from "../../base/text-table.js";
-import { formatDuration } from "../../base/units/time.js";
+import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model.js";
 import { REPORT_FILE } from "../html.js";
 import type { StudyResult } from "../result.js";
@@ -51,8 +51,8 @@ export function reportLines(parts: ReportParts): string[] {
 function headLines({ study, replications, complete, outcomes }: ResultFigures): string[] {
   const { name, seed, policies, warmUpUs, horizonUs } = study;
   const who = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
-  const measured = formatDuration(horizonUs - warmUpUs);
-  const warmUp = warmUpUs === 0 ? "" : ` after ${formatDuration(warmUpUs)} of warm-up`;
+  const measured = durationText(horizonUs - warmUpUs);
+  const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
   const head = `${name}: ${who}, ${counted(study.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"`;
   return [
     head,

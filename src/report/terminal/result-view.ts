@@ -1,6 +1,8 @@
 /** A result as the texts ask for it: by policy, metric and thing. */
+
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
 import type { ComparisonRow, SummaryRow } from "../../analysis/statistics/summary.js";
+import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
 
 export class ResultView {
   readonly result: ResultFigures;
@@ -26,15 +28,15 @@ export class ResultView {
     return this.result.study.policies;
   }
 
-  row(policy: string, metric: string, of: string): SummaryRow | undefined {
+  row(policy: string, metric: MetricName, of: string): SummaryRow | undefined {
     return this.#rows.get(keyOf(policy, metric, of));
   }
 
-  bound(policy: string, metric: string, of: string): number | undefined {
+  bound(policy: string, metric: MetricName, of: string): number | undefined {
     return this.#bounds.get(keyOf(policy, metric, of));
   }
 
-  difference(policy: string, metric: string, of: string): ComparisonRow | undefined {
+  difference(policy: string, metric: MetricName, of: string): ComparisonRow | undefined {
     return this.#differences.get(keyOf(policy, metric, of));
   }
 
@@ -44,29 +46,31 @@ export class ResultView {
   }
 
   /** What the metric was measured of, under any policy, in order of first appearance. */
-  subjects(metric: string): string[] {
+  subjects(metric: MetricName): string[] {
     return [...new Set(this.result.summary.filter((row) => row.metric === metric).map(({ of }) => of))];
   }
 
-  /** What the metric was measured of, by the longest mean under any policy; one that was never seen is the longest. */
-  slowestFirst(metric: string): string[] {
-    const longest = (of: string): number =>
-      Math.max(
-        ...this.policies.map((policy) => {
-          const row = this.row(policy, metric, of);
-          if (row === undefined || row.n + row.censored === 0) return -1;
-          return row.mean ?? Number.POSITIVE_INFINITY;
-        }),
-      );
+  /**
+   * The metric's subjects, ordered by their worst mean under any policy. A censored value is the worst of all. Subjects
+   * that no failure affected are left out.
+   */
+  worstFirst(metric: MetricName): string[] {
+    const sign = scenarioMetric(metric).better === "higher" ? -1 : 1;
     return this.subjects(metric)
-      .map((of) => ({ of, time: longest(of) }))
-      .filter(({ time }) => time >= 0)
-      .sort((a, b) => (a.time === b.time ? 0 : b.time - a.time))
+      .flatMap((of) => {
+        const scores = this.policies.flatMap((policy) => {
+          const row = this.row(policy, metric, of);
+          if (row === undefined || row.n + row.censored === 0) return [];
+          return [row.mean === null ? Number.POSITIVE_INFINITY : sign * row.mean];
+        });
+        return scores.length === 0 ? [] : [{ of, score: Math.max(...scores) }];
+      })
+      .sort((a, b) => (a.score === b.score ? 0 : b.score - a.score))
       .map(({ of }) => of);
   }
 
   /** Whether the metric differs from 0 anywhere. */
-  happened(metric: string, of: string): boolean {
+  happened(metric: MetricName, of: string): boolean {
     return this.policies.some((policy) => {
       const row = this.row(policy, metric, of);
       return row !== undefined && (row.mean !== 0 || row.censored > 0);

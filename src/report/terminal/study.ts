@@ -90,13 +90,13 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   );
   const hasVariants = labels.length > 1;
   const hasPolicies = plan.policies.length > 1;
-  const widths = plan.axes.map(({ name, values }) =>
-    Math.max(name.length, ...values.map((text) => text.length)),
-  );
-  const padded = (cells: readonly string[]): string =>
-    cells.map((cell, index) => cell.padEnd(widths[index] ?? 0)).join("  ");
+  const labelHeader = [
+    ...plan.axes.map(({ name }) => name),
+    ...(hasPolicies || !hasVariants ? ["policy"] : []),
+  ];
   const rows = own.slice(0, ROWS_MAX).map((row) => [
-    padded([...(labels[row.variant] ?? []), ...(hasPolicies || !hasVariants ? [row.policy] : [])]),
+    ...(labels[row.variant] ?? []),
+    ...(hasPolicies || !hasVariants ? [row.policy] : []),
     String(row.n + row.censored),
     figureText(row, undefined),
     ...(hasVariants ? [difference(row, true)] : []),
@@ -107,14 +107,14 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
     }),
   ]);
   const header = [
-    padded([...plan.axes.map(({ name }) => name), ...(hasPolicies || !hasVariants ? ["policy"] : [])]),
+    ...labelHeader,
     "runs",
     `${primary.metric} of ${primary.of}`,
     ...(hasVariants ? ["to the first variant"] : []),
     ...(hasPolicies ? [`to ${baseline}`] : []),
     ...also.map(({ metric, of }) => `${metric} of ${of}`),
   ];
-  const lines = tableBlocks({ header, rows }, width).flat();
+  const lines = tableBlocks({ header, rows, labelColumns: labelHeader.length }, width).flat();
   if (own.length > ROWS_MAX) lines.push(`… ${own.length - ROWS_MAX} more in summary.csv`);
   const compared = summary.primary.length;
   if (compared > 0) {

@@ -1,9 +1,13 @@
 /** The run in pictures: levels over time as one line a policy, and where the faults lie. */
 
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
+import { scenarioMetric } from "../../base/metrics/metric-table.js";
 import type { RunFigures } from "../../base/metrics/replication.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
+import { subjectOf } from "../../base/metrics/subject.js";
+import { durationText } from "../../base/units/duration-text.js";
+import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model.js";
+import { metricLine } from "../shown-metrics.js";
 import { shortest } from "./figures.js";
 import { binned, sparkline } from "./sparkline.js";
 
@@ -38,7 +42,7 @@ function picturesOf(columns: readonly string[], result: ResultFigures): Picture[
   if (services.length > 0) {
     return services.slice(0, SHOWN_MAX).map((column) => ({
       column,
-      title: `Availability, ${column.slice("availability/".length)}`,
+      title: metricLine(scenarioMetric("availability"), column).label,
       pick: (bin) => Math.min(...bin),
       scale: (values) => {
         const least = Math.min(1, ...values);
@@ -54,12 +58,12 @@ function picturesOf(columns: readonly string[], result: ResultFigures): Picture[
   const last = (bin: readonly number[]): number => bin[bin.length - 1] ?? 0;
   const pictures: Picture[] = [];
   if (scarce !== undefined) {
-    const title = `Utilisation, ${scarce.column.slice("utilisation/".length)}`;
+    const title = `Requested ${subjectOf(scarce.column).name}`;
     pictures.push({ column: scarce.column, title, pick: last, scale: () => [0, 1], percent: true });
   }
   if (columns.includes("podsPending")) {
     const scale = (values: readonly number[]): readonly [number, number] => [0, Math.max(1, ...values)];
-    pictures.push({ column: "podsPending", title: "Pods pending", pick: last, scale, percent: false });
+    pictures.push({ column: "podsPending", title: "Pending pods", pick: last, scale, percent: false });
   }
   return pictures;
 }
@@ -111,8 +115,8 @@ function axisLines(model: Model, replications: readonly RunFigures[], label: num
   const columns = Math.ceil(rows / size);
   const startUs = skipped * series.intervalUs;
   const binOf = (atUs: Micros): number => Math.floor((atUs - startUs) / (series.intervalUs * size));
-  const start = formatDuration(startUs);
-  const end = formatDuration(model.horizonUs);
+  const start = durationText(startUs);
+  const end = durationText(model.horizonUs);
   const axis = `${" ".repeat(label)}${start}${end.padStart(Math.max(columns - start.length, end.length + 1))}`;
   return [axis, ...scheduledFaults(model).flatMap((fault) => faultLine(fault, binOf, columns, label))];
 }
@@ -150,6 +154,6 @@ function faultLine(
   for (let bin = strike; bin <= until; bin++) line[bin] = "-";
   if (repair !== undefined && repair < columns) line[repair] = "o";
   line[strike] = "x";
-  const repaired = repairedUs === undefined ? "" : `, repaired at ${formatDuration(repairedUs)}`;
-  return [`${" ".repeat(label)}${line.join("")}  ${name} at ${formatDuration(atUs)}${repaired}`];
+  const repaired = repairedUs === undefined ? "" : `, repaired at ${durationText(repairedUs)}`;
+  return [`${" ".repeat(label)}${line.join("")}  ${name} at ${durationText(atUs)}${repaired}`];
 }

@@ -1,5 +1,6 @@
 /** What can be judged of a scenario only when it has been compiled: schedulers asked for, subjects of objectives. */
 
+import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
@@ -99,8 +100,11 @@ export function checkObjectives(
       const message = "expected a node pool with a price, without which nothing costs anything";
       addProblem(place, ["objectives", index, "metric"], { message }, problems);
     }
-    if (of === "cluster" || METRICS.Scenario.find(metric) === undefined) continue;
-    const [known, what] = subjectsOf(of, scenario, model);
+    const subjects = METRICS.Scenario.find(metric)?.subjects;
+    if (of === "cluster" || subjects === undefined) continue;
+    const [known, what] = subjects.includes("data")
+      ? dataSubjects(subjects, model)
+      : subjectsOf(of, scenario, model);
     const shape = namePattern(of);
     // Nothing is known where a manifest cannot be read, which is said elsewhere.
     if (known.some((name) => shape.test(name)) || (known.length === 0 && problems.hasErrors)) continue;
@@ -136,10 +140,6 @@ function subjectsOf(
   }
   if (kind === "arrival")
     return [model.arrivals.map(({ name }) => `arrival/${name}`), "a stream of arrivals"];
-  if (kind === "etcd") {
-    const isInData = model.data?.some((item) => item.of === "etcd") === true;
-    return [[...(isInData ? ["etcd"] : []), "etcd/objects"], "an item of spec.data, or etcd/objects"];
-  }
   if (kind === "isolation") {
     const rules = model.isolation?.rules ?? [];
     return [rules.map(({ name }) => `isolation/${name}`), "a rule of spec.isolation"];
@@ -152,6 +152,14 @@ function subjectsOf(
     ({ kind: own, metadata }) => `${own.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
   );
   return [names.filter((name) => name.startsWith(`${kind}/`)), `a ${kind} of the manifests`];
+}
+
+function dataSubjects(
+  subjects: readonly SubjectKind[],
+  { data = [] }: Model,
+): readonly [names: readonly string[], what: string] {
+  const etcdObjects = subjects.includes("etcdObjects") ? [SUBJECT_FORMS.etcdObjects] : [];
+  return [[...data.map(({ of }) => of), ...etcdObjects], "an item of spec.data"];
 }
 
 export function checkPool({ scenario }: ScenarioFile, pool: string, place: Place, problems: Problems): void {

@@ -539,7 +539,7 @@ describe("objectives", () => {
     );
     expect(first).toMatchObject({ policy: "default", met: true });
     expect(second).toMatchObject({ policy: "never-ran", met: false, judged: false });
-    expect(second?.detail).toBe(`availability of ${FRONTEND}: not judged, no run was finished`);
+    expect(second?.detail).toBe(`availability of ${FRONTEND}: not evaluated, no run finished`);
   });
 
   it("hold the mean to the bound, for every policy and everything that the pattern fits", () => {
@@ -549,7 +549,7 @@ describe("objectives", () => {
       ["spread", FRONTEND, true, 0.875],
     ]);
     expect(verdicts[0]?.detail).toBe(
-      "availability of service/shop/frontend: mean 0.625 (95 % interval -0.963276 to 2.21328), promised at least 0.7",
+      "availability of service/shop/frontend: mean 62.5 % (95 % interval -96.32756 % to 221.3276 %), expected at least 70 %",
     );
     expect(judge({ metric: "availability", of: FRONTEND, atLeast: 0.625 })[0]?.met).toBe(true);
   });
@@ -560,14 +560,14 @@ describe("objectives", () => {
     expect(verdicts[1]).toMatchObject({
       value: null,
       detail:
-        "rto of deployment/shop/web: 1 of 2 replications ended before it came about, promised at most 90 s",
+        "rto of deployment/shop/web: 1 of 2 replications ended before it could be measured, expected at most 1m 30s",
     });
   });
 
   it("are missed where there is nothing to hold them against", () => {
     const verdicts = judge({ metric: "rto", of: "statefulset/*", atMost: 90 });
     expect(verdicts.map((verdict) => verdict.met)).toEqual([false, false]);
-    expect(verdicts[0]?.detail).toBe("rto of statefulset/*: no such metric in the results");
+    expect(verdicts[0]?.detail).toBe("rto of statefulset/*: no run produced this metric");
   });
 
   it("need exactly one bound", () => {

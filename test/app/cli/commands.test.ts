@@ -37,7 +37,7 @@ describe("run", () => {
     expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli"$/m);
     expect(stdout).toMatch(/^5 of 5 pods got a node; none waits at the end\.$/m);
     expect(stdout).toMatch(/^The objective is met\.$/m);
-    expect(stdout).toMatch(/^Pods placed +5 ± 0$/m);
+    expect(stdout).toMatch(/^Pods scheduled +5 ± 0$/m);
     expect(stdout).toMatch(/^To look at: results\/placement\/report\.html$/m);
     expect(stdout.split("\n").length).toBeLessThan(20);
     expect(workshop.list("results/placement")).toEqual(TABLES);
@@ -48,7 +48,7 @@ describe("run", () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^1 pod of Deployment web has no node at the end: 0\/3 nodes are available/m);
     expect(stdout).toMatch(
-      /^MISSED: podsPendingAtEnd of the cluster is 1, promised at most 0: missed by 1\.$/m,
+      /^MISSED: podsPendingAtEnd of the cluster is 1, expected at most 0: missed by 1\.$/m,
     );
     expect(workshop.list("missed")).toEqual(TABLES);
   });
@@ -119,7 +119,7 @@ profiles:
     // Nothing is drawn in this placement: its two replications are one.
     expect(stderr).toMatch(/^warning: the policies differ by the same amount in every replication [^\n]*\n$/);
     expect(stdout).toMatch(/^mean ± half of the 95 % interval +WorstFit +LeastMemory +most-allocated$/m);
-    expect(stdout).toMatch(/^Pods pending, at the end( +0 ± 0 †){3}$/m);
+    expect(stdout).toMatch(/^Pending pods at the end( +0 ± 0 †){3}$/m);
     expect(stdout).toMatch(
       /^† the same in all 2 replications: with 95 % confidence .* fewer than 77\.639 % of runs$/m,
     );

@@ -65,7 +65,7 @@ describe("plan of several pools", () => {
     ]);
     const again = await shop.printed(`${failing[0]?.replay} --workers 0 --out again`);
     expect(again.code).toBe(1);
-    expect(again.stdout).toMatch(/podsPendingAtEnd .* is 3, promised at most 0/);
+    expect(again.stdout).toMatch(/podsPendingAtEnd .* is 3, expected at most 0/);
   });
 
   it("answers questions about growth, room and sizes by placement alone", async () => {

@@ -1,13 +1,16 @@
-/** docs/reference/output-files.md lists every metric and every kind of event that a run can write, and no other. */
+/** The manual and the tables that it is generated from list what a run writes. */
+
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { CAUSES, CONDITIONS } from "../../../src/base/metrics/conditions.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../../../src/base/metrics/ledgers.js";
-import { STAGES } from "../../../src/base/metrics/replication.js";
+import { METRICS } from "../../../src/base/metrics/metric-table.js";
+import { subjectOf } from "../../../src/base/metrics/subject.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { subjectPrefixes } from "../../../src/scenario/objectives.js";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const page = readFileSync(`${root}docs/reference/output-files.md`, "utf8");
@@ -33,19 +36,12 @@ function richRun() {
 describe("docs/reference/output-files.md", () => {
   const { metrics, events } = richRun();
 
-  it("lists the metrics, each with its unit", () => {
-    const listed = names("| metric | of | unit | meaning |").flatMap((name) =>
-      name === "rto.STAGE"
-        ? STAGES.filter((stage) => stage !== "recovered").map((stage) => `rto.${stage}`)
-        : [name],
-    );
-    // Its batch jobs are bare pods, and it does not ask for its data.
-    const others = ["completion", "rpo", "writesLost", "writesStopped"];
-    const seen = new Set([...metrics.map(({ metric }) => metric), ...others]);
-    expect([...seen].sort()).toEqual(listed.sort());
-    for (const { metric, unit } of metrics) {
-      const row = metric.startsWith("rto.") ? "rto.STAGE" : metric;
-      expect(page).toMatch(new RegExp(`^\\| \`${row}\` \\| [^|]+ \\| ${unit} \\|`, "m"));
+  it("rests on a metric table that has the unit and the kind of subject of every value", () => {
+    expect(metrics.length).toBeGreaterThan(30);
+    for (const { metric, of, unit } of metrics) {
+      const definition = METRICS.Scenario.find(metric);
+      expect(definition?.unit, metric).toBe(unit);
+      expect(definition && subjectPrefixes(definition), metric).toContain(subjectOf(of).kind);
     }
   });
 
@@ -63,8 +59,9 @@ describe("docs/reference/output-files.md", () => {
   });
 
   it("lists the kinds of event", () => {
-    // Nobody changes the members of its etcd.
-    const kinds = [...new Set([...events.map(({ kind }) => kind), "Members"])].sort();
-    expect(kinds).toEqual(names("| kind | subject | detail |").sort());
+    // This run has no entry points or manual actions, and it keeps its nodes and etcd members.
+    const others = ["Actor", "Door", "Members", "Node/removed"];
+    const kinds = [...new Set([...events.map(({ kind }) => kind), ...others])].sort();
+    expect(kinds).toEqual(names("| Kind | What happened | Subject | Detail |").sort());
   });
 });

@@ -4,9 +4,11 @@
  *
  * Exit codes: 0 all within tolerance, 1 something is not, 2 a file cannot be compared.
  */
+
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { listLines } from "../../../src/base/text-table.js";
 import { parseDuration } from "../../../src/base/units/time.js";
 import { centreLossFigures } from "./centre-losses.js";
 import { readCentres, rebuildCentres, simulateCentres } from "./centres-run.js";
@@ -222,15 +224,7 @@ function table(checks: readonly Check[]): string {
     ...checks.map((check) => ({ ...check, verdict: check.pass ? "ok" : "MISSED" })),
   ];
   const columns = ["verdict", "quantity", "tolerance", "measured", "simulated", "off"] as const;
-  const widths = columns.map((column) => Math.max(...rows.map((row) => row[column].length)));
-  return rows
-    .map((row) =>
-      columns
-        .map((column, i) => row[column].padEnd(widths[i] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n");
+  return listLines(rows.map((row) => columns.map((column) => row[column]))).join("\n");
 }
 
 function print(text: string): void {

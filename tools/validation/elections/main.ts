@@ -4,9 +4,11 @@
  *
  * Exit codes: 0 all within tolerance, 1 something is not, 2 the arguments make no sense.
  */
+
 import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { EXIT } from "../../../src/app/cli/exit.js";
+import { listLines } from "../../../src/base/text-table.js";
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { checkRow, checkSplit, type FigureCheck, type RowResult, type SplitResult } from "./checks.js";
 import { BROADCAST_US, FIGURE_16, type PublishedRow, SPLIT_VOTES, WAN } from "./published.js";
@@ -83,7 +85,7 @@ function rowTable(rows: readonly RowResult[]): string {
     ]),
   );
   const head = ["", "row", "trials", "statistic", "published ms", "simulated ms", "off", "tolerance"];
-  return aligned([head, ...lines]);
+  return listLines([head, ...lines]).join("\n");
 }
 
 function splitTable(splits: readonly SplitResult[]): string {
@@ -95,7 +97,7 @@ function splitTable(splits: readonly SplitResult[]): string {
     percent(split.formula),
     percent(split.split / split.trials),
   ]);
-  return aligned([["", "case", "trials", "published", "formula", "simulated"], ...lines]);
+  return listLines([["", "case", "trials", "published", "formula", "simulated"], ...lines]).join("\n");
 }
 
 function verdict(pass: boolean): string {
@@ -114,18 +116,6 @@ function off(check: FigureCheck): string {
 
 function percent(share: number): string {
   return `${(share * 100).toFixed(2)} %`;
-}
-
-function aligned(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n");
 }
 
 function print(text: string): void {

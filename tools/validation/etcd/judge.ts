@@ -4,6 +4,7 @@
  * together by Holm's method (Scandinavian Journal of Statistics 6, 1979), so that a true model fails a file once in a hundred.
  */
 
+import { holmCorrected } from "../../../src/analysis/statistics/statistics.js";
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
 import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import type { Columns, Law, Rule, Statistic, Value } from "./statistic.js";
@@ -58,7 +59,7 @@ export function judge(statistics: readonly Statistic[], simulated: Columns, addr
     const checks = checksOf(statistic, values, chance);
     return { statistic, values, checks };
   });
-  const passes = holm(judged.flatMap(({ checks }) => checks));
+  const passes = withinBand(judged.flatMap(({ checks }) => checks));
   return judged.map(({ statistic, values, checks }) => ({
     name: statistic.name,
     rule: typeof statistic.rule === "string" ? statistic.rule : "law",
@@ -215,12 +216,11 @@ function withAllowance(check: Draft, simulated: readonly number[]): Draft {
   return { ...check, allowed, ...(allowed ? { note: "within 10 % or 1 ms" } : {}) };
 }
 
-/** Those that pass: all but the smallest p-values that fall below alpha over the number of those still in question. */
-function holm(drafts: readonly Draft[]): ReadonlySet<Draft> {
+/** The checks whose p-value, corrected for the whole family by Holm's method, is above alpha. */
+function withinBand(drafts: readonly Draft[]): ReadonlySet<Draft> {
   const family = drafts.filter((draft) => draft.figure !== "law" && !draft.refused);
-  const ascending = [...family].sort((a, b) => a.p - b.p);
-  const firstKept = ascending.findIndex((draft, index) => draft.p > ALPHA / (family.length - index));
-  return new Set(firstKept < 0 ? [] : ascending.slice(firstKept));
+  const corrected = holmCorrected(family.map(({ p }) => p));
+  return new Set(family.filter((_, index) => (corrected[index] ?? 0) > ALPHA));
 }
 
 function settled(draft: Draft, passes: ReadonlySet<Draft>): Check {

@@ -1,4 +1,5 @@
 /** What the command prints and what goes into the documentation. */
+import { tableLines } from "../../../src/base/text-table.js";
 import type { Check, Judgement, Summary } from "./judge.js";
 
 /** A file compared. */
@@ -34,7 +35,8 @@ const HEAD = [
 
 /** One file's table for the terminal. */
 export function tableOf({ judgements }: FileReport): string {
-  return aligned([HEAD, ...judgements.map((one) => rowOf(one))]);
+  const rows = judgements.map((one) => rowOf(one));
+  return tableLines({ header: HEAD, rows, labelColumns: 2, endsWithText: true }).join("\n");
 }
 
 /** One file's table for the documentation. */
@@ -82,20 +84,4 @@ export function number(value: number): string {
   const size = Math.abs(value);
   if (size >= 100 || Number.isInteger(value)) return value.toFixed(0);
   return size >= 10 ? value.toFixed(1) : value.toFixed(2);
-}
-
-function aligned(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows
-    .map((row) =>
-      row
-        .map((cell, column) =>
-          column < 2 || column === row.length - 1
-            ? cell.padEnd(widths[column] ?? 0)
-            : cell.padStart(widths[column] ?? 0),
-        )
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n");
 }

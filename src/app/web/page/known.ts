@@ -1,7 +1,8 @@
 /** What happened and was believed up to the moment shown: in the whole cluster, and of the thing that was clicked. */
+import { percentText } from "../../../base/metrics/metric-text.js";
 import { element } from "../../../report/page/colours.js";
 import { timeText } from "../../../report/page/time.js";
-import { percentText, subjectText } from "../../../report/words.js";
+import { subjectText } from "../../../report/words.js";
 import { type Lane, lanesOf } from "../beliefs.js";
 import { NODE, type Playback, type PlayedEvent, POD, type Stage, type Thing } from "../playback.js";
 import { BeliefRows } from "./belief-rows.js";

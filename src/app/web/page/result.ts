@@ -35,7 +35,7 @@ function answerPanel({ ran, changes }: ShownRun, title: string): HTMLElement {
   const panel = element("section", "answer");
   if (title !== "") panel.append(element("h2", "", title));
   if (changes.length > 0) panel.append(listOf(changes.map(changeText)));
-  const { main, policies, conditions, objectives } = ran.answer;
+  const { main, policies, conditions, objectives, hasMissedObjective } = ran.answer;
   panel.append(...[...main, ...policies].map((text) => element("p", "", text)));
   if (conditions.length > 0) panel.append(listOf(conditions.slice(0, CONDITIONS_SHOWN)));
   if (conditions.length > CONDITIONS_SHOWN) {
@@ -44,8 +44,7 @@ function answerPanel({ ran, changes }: ShownRun, title: string): HTMLElement {
     more.append(element("summary", "", `${rest.length} more`), listOf(rest));
     panel.append(more);
   }
-  const isMissed = objectives.some((text) => text.startsWith("MISSED"));
-  panel.append(...objectives.map((text) => element("p", isMissed ? "missed" : "met", text)));
+  panel.append(...objectives.map((text) => element("p", hasMissedObjective ? "missed" : "met", text)));
   return panel;
 }
 

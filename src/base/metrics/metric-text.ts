@@ -1,0 +1,42 @@
+/** Formats a metric's values for people. */
+import { durationText } from "../units/duration-text.js";
+import { MILLISECOND, type Micros, SECOND } from "../units/time.js";
+
+/** The length of one unit of a metric that measures time. Undefined for all other units. */
+export function timeUnitUs(unit: string): Micros | undefined {
+  if (unit === "s") return SECOND;
+  return unit === "ms" ? MILLISECOND : undefined;
+}
+
+/** `99.5 %`, `6m 27s`, `512Mi`, or a bare number for counts, whose label says what is counted. */
+export function valueText(value: number, unit: string): string {
+  const unitUs = timeUnitUs(unit);
+  if (unitUs !== undefined) return durationText(value * unitUs);
+  if (unit === "share") return percentText(value);
+  if (unit === "bytes") return `${Number((value / 2 ** 20).toPrecision(4))}Mi`;
+  return String(Number(value.toPrecision(4)));
+}
+
+/** The bound of an objective, unrounded: `at least 99.95 %`, `at most 1m 30s`. */
+export function boundText(
+  { atLeast, atMost = 0 }: { readonly atLeast?: number; readonly atMost?: number },
+  unit: string,
+): string {
+  return `${atLeast === undefined ? "at most" : "at least"} ${preciseValueText(atLeast ?? atMost, unit)}`;
+}
+
+/** Like {@link valueText} with more digits, so that a value near a bound can be distinguished from it. */
+export function preciseValueText(value: number, unit: string): string {
+  const unitUs = timeUnitUs(unit);
+  if (unitUs !== undefined) return durationText(value * unitUs, MILLISECOND);
+  if (unit === "share") return `${Number((100 * value).toPrecision(7))} %`;
+  return unit === "bytes" ? valueText(value, unit) : String(Number(value.toPrecision(6)));
+}
+
+/** A fraction as a percentage, with enough digits to distinguish it from 0 % and from 100 %. */
+export function percentText(fraction: number): string {
+  const percent = 100 * fraction;
+  const rest = Math.min(percent, 100 - percent);
+  const decimals = rest === 0 || rest >= 10 ? 0 : rest >= 1 ? 1 : rest >= 0.1 ? 2 : 3;
+  return `${Number(percent.toFixed(decimals))} %`;
+}

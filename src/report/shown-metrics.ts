@@ -1,0 +1,43 @@
+/** Chooses the metrics that a view shows, as the metric table says. */
+import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
+import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
+import type { SummaryFigures } from "./result.js";
+import { nameText } from "./words.js";
+
+export interface ShownMetric extends Metric<MetricName> {
+  /** The subjects that the runs measured, in the order of the summary. Never empty. */
+  readonly measured: readonly string[];
+}
+
+/** A row of a table, or a chart: one metric of one subject. */
+export interface MetricLine {
+  readonly label: string;
+  readonly metric: MetricName;
+  readonly of: string;
+}
+
+export function shownMetrics(view: MetricView, summary: readonly SummaryFigures[]): ShownMetric[] {
+  const withTraffic = hasTraffic(summary);
+  return METRICS.Scenario.all.flatMap((metric) => {
+    const condition = metric.show?.[view];
+    if (condition === undefined) return [];
+    const rows = summary.filter((row) => row.metric === metric.name);
+    const holds: Record<ShowCondition, boolean> = {
+      always: true,
+      withTraffic,
+      withoutTraffic: !withTraffic,
+      ifNonZero: rows.some(({ mean }) => mean !== 0),
+    };
+    if (rows.length === 0 || !holds[condition]) return [];
+    return [{ ...metric, measured: [...new Set(rows.map(({ of }) => of))] }];
+  });
+}
+
+export function metricLine({ name, label }: Metric<MetricName>, of: string): MetricLine {
+  return { label: of === "cluster" ? label : `${label}, ${nameText(of)}`, metric: name, of };
+}
+
+/** Whether any requests were sent to a Service. */
+export function hasTraffic(summary: readonly SummaryFigures[]): boolean {
+  return summary.some(({ metric }) => metric === "availability");
+}

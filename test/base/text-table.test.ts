@@ -1,0 +1,32 @@
+import { describe, expect, it } from "vitest";
+import { fittedTableLines, listLines, tableLines } from "../../src/base/text-table.js";
+
+const TABLE = {
+  header: ["zone", "pool", "nodes", "pods", "note"],
+  rows: [["a", "web", "3", "120", "ok"]],
+  labelColumns: 2,
+  endsWithText: true,
+};
+
+describe("a text table", () => {
+  it("aligns labels and a final text to the left, and values to the right", () => {
+    expect(tableLines(TABLE)).toEqual([
+      "zone   pool   nodes   pods   note",
+      "a      web        3    120   ok",
+    ]);
+  });
+
+  it("repeats the label columns in each block when it is too wide", () => {
+    expect(fittedTableLines(TABLE, 26)).toEqual([
+      "zone   pool   nodes   pods",
+      "a      web        3    120",
+      "",
+      "zone   pool   note",
+      "a      web    ok",
+    ]);
+  });
+
+  it("aligns a list to the left, whatever the length of its rows", () => {
+    expect(listLines([["a", "bb", "c"], ["ddd"], ["e", "f"]])).toEqual(["a     bb   c", "ddd", "e     f"]);
+  });
+});

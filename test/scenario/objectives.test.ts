@@ -1,0 +1,98 @@
+import { describe, expect, it } from "vitest";
+import { evaluateObjectives, isUntried } from "../../src/analysis/runner/objectives.js";
+import { summarise } from "../../src/analysis/statistics/summary.js";
+import type { MetricUnit } from "../../src/base/metrics/metric-definition.js";
+import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { simulate } from "../../src/cluster/simulate.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { checkObjectiveFields, compileObjectives, subjectPrefixes } from "../../src/scenario/objectives.js";
+import { edited } from "./support.js";
+
+const DATA = `  data:
+    - { of: deployment/web, copies: { from: production, to: local-dr, mode: async, lag: 2s }, writes: 100/s }
+`;
+
+/** The small scenario with these objectives before its own, and with replicated data. */
+function load(...objectives: readonly string[]) {
+  return edited(
+    "  objectives:\n",
+    `${DATA}  objectives:\n${objectives.map((one) => `    - ${one}\n`).join("")}`,
+  );
+}
+
+function run(...written: readonly string[]) {
+  const { study, objectives, problems } = load(...written);
+  const policy = study?.policies[0];
+  if (study === undefined || policy === undefined)
+    throw new Error(problems.list().map(formatProblem).join("\n"));
+  const { rows } = summarise([policy.name], [simulate(study.model, policy, 0)]);
+  const own = objectives.slice(0, written.length);
+  return { objectives: own, rows, verdicts: evaluateObjectives(own, [policy.name], rows) };
+}
+
+/** A bound as it is written, and its value in the metric's unit. Counts are plain numbers. */
+const BOUNDS: Partial<Record<MetricUnit, readonly [string, number]>> = {
+  share: ["50%", 0.5],
+  s: ["1m30s", 90],
+  ms: ["1.5s", 1_500],
+  cores: ["250m", 0.25],
+  bytes: ["2Ki", 2_048],
+};
+
+describe("an objective", () => {
+  it.each(Object.entries(METRICS))("can bound every metric of a %s, in the metric's unit", (_, table) => {
+    for (const metric of table.all) {
+      const [atMost, value] = BOUNDS[metric.unit] ?? [3, 3];
+      for (const of of subjectPrefixes(metric)) {
+        const written = [{ metric: metric.name, of, atMost }];
+        checkObjectiveFields(written, (_path, message) => expect.fail(`${metric.name}: ${message}`), table);
+        expect(compileObjectives(written, table)).toEqual([{ metric: metric.name, of, atMost: value }]);
+      }
+    }
+  });
+
+  it("on rpo or evictions is evaluated against what the run measured", () => {
+    const { verdicts } = run(
+      "{ metric: rpo, of: deployment/default/web, atMost: 5s }",
+      "{ metric: rpo, of: deployment/*, atMost: 1s }",
+      "{ metric: evictions, atMost: 0 }",
+    );
+    expect(verdicts.map(({ met, value }) => [met, value])).toEqual([
+      [true, 2],
+      [false, 2],
+      [true, 0],
+    ]);
+  });
+
+  it("is missed if no run produced its metric", () => {
+    const { objectives, rows, verdicts } = run(
+      "{ metric: descheduled, atMost: 10 }",
+      "{ metric: rpo, of: etcd/objects, atMost: 1h }",
+    );
+    expect(verdicts).toMatchObject([
+      { met: false, detail: "descheduled of cluster: no run produced this metric" },
+      { met: false, detail: "rpo of etcd/objects: no run produced this metric" },
+    ]);
+    // Another failure could produce the second one, so the worst-case search goes on.
+    expect(objectives.map((objective) => isUntried(objective, rows))).toEqual([false, true]);
+  });
+
+  it("turns on the measurement that its metric needs", () => {
+    const { verdicts } = run(
+      "{ metric: nodesUsed, atMost: 5 }",
+      "{ metric: latencyP50, of: service/default/web, atMost: 1s }",
+    );
+    expect(verdicts.map(({ met }) => met)).toEqual([true, true]);
+  });
+
+  it.each([
+    ["{ metric: rpo, atMost: 5s }", /expected rpo of one of deployment, .*etcd/],
+    ["{ metric: rpo, of: etcd, atMost: 5s }", /expected an item of spec\.data/],
+    ["{ metric: rpo, of: deployment/default/web, atMost: 5 }", /expected a duration/],
+    ["{ metric: nodeHours, of: pool/*, atMost: 5 }", /expected a node pool with a price/],
+    ["{ metric: memoryRecommended, of: deployment/*, atMost: much }", /expected a quantity/],
+    ["{ metric: elections, atMost: 1 }", /expected a metric/],
+  ])("%s is a validation error", (objective, message) => {
+    expect(load(objective).problems.list().map(formatProblem)).toEqual([expect.stringMatching(message)]);
+  });
+});
