@@ -90,7 +90,7 @@ export class TcpNetwork implements Network {
   ): Socket {
     assert(this.#isPowered[from] === true, "dialled from a host without power");
     const [path, reversePath] = [this.#path(from, to), this.#path(to, from)];
-    return this.#handshakes.dial({ path, reversePath: reversePath, purpose, timeoutUs, owner }, heartbeatId);
+    return this.#handshakes.dial({ path, reversePath, purpose, timeoutUs, owner }, heartbeatId);
   }
 
   redial(
@@ -105,7 +105,7 @@ export class TcpNetwork implements Network {
     const [path, reversePath] = [this.#path(from, to), this.#path(to, from)];
     return this.#refused.begin({
       path,
-      reversePath: reversePath,
+      reversePath,
       purpose,
       timeoutUs,
       owner,

@@ -37,7 +37,7 @@ export class Recorder implements SocketOwner {
 
   received(socket: Socket, item: NonNullable<unknown>): void {
     this.socket = socket;
-    this.arrivals.push({ at: this.#clock.now / MS, item: item });
+    this.arrivals.push({ at: this.#clock.now / MS, item });
     this.onItem?.(socket, item);
   }
 
