@@ -33,7 +33,7 @@ export interface SearchPlugins extends SearchFilters {
    * Returns how much lower nodes score than their group's representative, apart from resources. Call it after
    * {@link score}.
    */
-  less(): Penalty | undefined;
+  penalty(): Penalty | undefined;
 }
 
 export interface SearchResult {
@@ -91,14 +91,14 @@ export class BestNodeSearch {
     if (!finder.find(query, plugins, windowRequest)) return undefined;
     if (finder.count === 0) return "none";
     const found = finder.feasible();
-    const { nodes, unnamed } = found;
-    unnamed.mayOverrate =
-      finder.window === undefined && nodes.length === unnamed.samples && !this.#tieCache.isCached(query);
+    const { nodes, unnamed: represented } = found;
+    represented.mayOverrate =
+      finder.window === undefined && nodes.length === represented.samples && !this.#tieCache.isCached(query);
     let ties: TiedNodes | undefined;
     // This loop runs at most twice: first with approximate totals, then with exact ones.
     while (ties === undefined) {
-      ties = this.#search(query, nodes, plugins.score(found), unnamed.samples, plugins.less());
-      unnamed.mayOverrate = false;
+      ties = this.#search(query, nodes, plugins.score(found), represented.samples, plugins.penalty());
+      represented.mayOverrate = false;
     }
     return {
       ties,

@@ -125,11 +125,11 @@ export class FastScan {
     dropFirst(activeFilters, activeFilters.length);
     this.#areAllFiltersGrouped = true;
     for (const { plugin, ruleStep, preFilter } of this.#candidateFilters) {
-      const asked = preFilter?.(this.#cache, pod);
-      if (asked?.kind === "skip") continue;
-      if (asked?.kind === "reject" || asked?.nodeNames !== undefined) return false;
+      const result = preFilter?.(this.#cache, pod);
+      if (result?.kind === "skip") continue;
+      if (result?.kind === "reject" || result?.nodeNames !== undefined) return false;
       if (ruleStep === undefined) this.#areAllFiltersGrouped = false;
-      activeFilters.push(ruleStep ?? { plugin, state: asked?.state });
+      activeFilters.push(ruleStep ?? { plugin, state: result?.state });
     }
     return true;
   }
@@ -245,9 +245,9 @@ export class FastScan {
         kept = keepPassing(rule, nodes, from, kept);
         continue;
       }
-      const asked = kept;
+      const inputEnd = kept;
       kept = from;
-      for (let i = from; i < asked; i++) {
+      for (let i = from; i < inputEnd; i++) {
         const node = nodes[i] as number;
         if (plugin.filter?.(cache, pod, node, state) === undefined) nodes[kept++] = node;
       }

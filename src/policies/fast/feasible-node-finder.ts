@@ -38,7 +38,7 @@ export interface SearchFilters {
    * Reports the lists of exception nodes. `areRejected` is true if all nodes of a list are known to be
    * infeasible.
    */
-  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void;
+  reportExceptions(visit: (nodes: NodeCounts, areRejected: boolean) => void): void;
 }
 
 /** Fall back to a linear scan if more than one node in this many needs an individual check. */
@@ -127,7 +127,7 @@ export class FeasibleNodeFinder {
         : Math.max(ALWAYS_ALLOWED_WINDOW_POOLS, windowRequest.wanted / MIN_WINDOW_NODES_PER_POOL);
     if (Math.max(groups, pools.all.length) > maxPools) return false;
     exceptionNodes.clear(nodeIdsEnd);
-    filters.apart(exceptionNodes.add);
+    filters.reportExceptions(exceptionNodes.add);
     if (windowRequest !== undefined && exceptionNodes.listed > windowRequest.wanted) return false;
     pools.refresh();
     if (pools.hasUnsearchableNode) return false;

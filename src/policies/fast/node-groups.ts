@@ -181,8 +181,8 @@ export class GroupDomains {
 
   /** Returns the domain of a label value, and assigns an id if the value is new. */
   ofValue(value: string): number {
-    const known = this.#ids.get(value);
-    if (known !== undefined) return known;
+    const existing = this.#ids.get(value);
+    if (existing !== undefined) return existing;
     const id = this.#ids.size;
     this.#ids.set(value, id);
     return id;

@@ -147,7 +147,7 @@ export class ProfileSearch implements SearchPlugins {
     return this.#scorer.score(pod, this.#groups, feasible);
   }
 
-  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
+  reportExceptions(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
     for (const rule of this.#filterRules) rule.apart?.(visit, this.#isGroupRejected);
     visit(this.#nominated.reserved, false);
     // A plugin that is enabled only for scoring rejects no node.
@@ -155,7 +155,7 @@ export class ProfileSearch implements SearchPlugins {
       rule.apart?.((nodes, areRejected) => areRejected || visit(nodes, false), this.#isGroupRejected);
   }
 
-  less(): Penalty | undefined {
+  penalty(): Penalty | undefined {
     let penalty: Penalty | undefined;
     for (const rule of this.#scoreRules) {
       const next = rule.less?.();

@@ -180,8 +180,8 @@ export class Overlay implements OverlayView, BaseView {
   }
 
   #shadow(node: number): Shadow {
-    const known = this.#shadowOf(node);
-    if (known !== undefined) return known;
+    const existing = this.#shadowOf(node);
+    if (existing !== undefined) return existing;
     const requested: number[] = [];
     for (let r = 0; r < this.#base.resources.count; r++) requested.push(this.#base.requested(node, r));
     const shadow: Shadow = {

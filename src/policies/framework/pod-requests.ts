@@ -122,7 +122,7 @@ function addAll(to: Map<string, Quantity>, amounts: Iterable<readonly [string, Q
 
 function keepGreatest(of: Map<string, Quantity>, amounts: Iterable<readonly [string, Quantity]>): void {
   for (const [name, amount] of amounts) {
-    const known = of.get(name);
-    if (known === undefined || amount > known) of.set(name, amount);
+    const existing = of.get(name);
+    if (existing === undefined || amount > existing) of.set(name, amount);
   }
 }

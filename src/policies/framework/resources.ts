@@ -32,8 +32,8 @@ export class ResourceTable implements ResourceIds {
 
   /** Returns the id of the name, and assigns one on first use. */
   intern(name: string): number {
-    const known = this.#ids.get(name);
-    if (known !== undefined) return known;
+    const existing = this.#ids.get(name);
+    if (existing !== undefined) return existing;
     const id = this.#names.length;
     this.#names.push(name);
     this.#ids.set(name, id);

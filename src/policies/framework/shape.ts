@@ -97,8 +97,8 @@ function affinityKeyOf({ podAffinity, podAntiAffinity }: NonNullable<PodSpec["af
 
 /** See {@link PodShape.nodeLabelsAsked}. */
 function nodeLabelsAsked({ nodeSelector, affinity }: PodSpec): readonly string[] | undefined {
-  const asked = labelKeysReadBy(affinity?.nodeAffinity);
-  return asked && [...new Set([...Object.keys(nodeSelector), ...asked])];
+  const affinityKeys = labelKeysReadBy(affinity?.nodeAffinity);
+  return affinityKeys && [...new Set([...Object.keys(nodeSelector), ...affinityKeys])];
 }
 
 /** Appends `:latest` unless the last ":" comes after the last "/" (imagelocality.normalizedImageName). */

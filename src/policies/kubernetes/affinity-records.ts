@@ -18,8 +18,8 @@ export class ExistingTerm {
   }
 
   matches(incoming: AffinityRecord): boolean {
-    const known = this.#verdicts[incoming.labelSet] ?? 0;
-    if (known !== 0) return known === 2;
+    const cached = this.#verdicts[incoming.labelSet] ?? 0;
+    if (cached !== 0) return cached === 2;
     const verdict = this.term.matches(incoming.shape, incoming.namespaceLabels);
     for (let labelSet = this.#verdicts.length; labelSet < incoming.labelSet; labelSet++)
       this.#verdicts[labelSet] = 0;
@@ -72,9 +72,9 @@ export class PodRecords {
 
   of(shape: PodShape, view: SchedulerView): AffinityRecord {
     const namespaceLabels = view.namespaceLabels(shape.namespace);
-    const known = this.#records[shape.id];
-    if (known !== undefined && known.shape === shape && known.namespaceLabels === namespaceLabels)
-      return known;
+    const cached = this.#records[shape.id];
+    if (cached !== undefined && cached.shape === shape && cached.namespaceLabels === namespaceLabels)
+      return cached;
     const record = {
       shape,
       namespaceLabels,

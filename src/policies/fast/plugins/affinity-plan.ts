@@ -80,11 +80,11 @@ export class AffinityPlans {
 
   #planOf(groups: ClusterGroups, shape: PodShape): AffinityPlan {
     const labels = groups.pods.of(shape, false);
-    const own = groups.pods.withTermsOf(shape, false) ?? labels;
-    let plan = this.#plans.get(own);
+    const planClass = groups.pods.withTermsOf(shape, false) ?? labels;
+    let plan = this.#plans.get(planClass);
     if (plan?.namespacesVersion !== groups.namespacesVersion) {
       plan = planFor(groups, shape, this.#existingTermsOf(groups, labels));
-      this.#plans.set(own, plan);
+      this.#plans.set(planClass, plan);
     }
     this.#collectNewTerms(groups, shape, this.#existingTermsOf(groups, labels));
     return plan;

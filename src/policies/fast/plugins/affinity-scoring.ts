@@ -29,14 +29,14 @@ export class AffinityScoring {
     weight: number,
   ): Penalty | undefined {
     const { nodes, groupOf, unnamed: represented } = feasible;
-    const samples = represented?.samples ?? 0;
+    const representativeCount = represented?.samples ?? 0;
     const marks = this.#marks;
     marks.clear(groups.cache.nodeIdsEnd);
     const groupScores = rawScoresByGroup(
       groups,
       matches,
       feasible.groups,
-      nodes.length > samples ? marks : undefined,
+      nodes.length > representativeCount ? marks : undefined,
     );
     if (this.#raw.length < nodes.length) this.#raw = new Float64Array(2 * nodes.length);
     const raw = this.#raw;
@@ -46,7 +46,7 @@ export class AffinityScoring {
     for (let i = 0; i < nodes.length; i++) {
       const group = groupOf[i] as number;
       let score = groupScores[group] as number;
-      if (i >= samples) score += marks.values[nodes[i] as number] as number;
+      if (i >= representativeCount) score += marks.values[nodes[i] as number] as number;
       else if (avoided !== undefined && represented !== undefined) {
         floor = Math.min(floor, score);
         score += avoided.highestIn(group, represented);
@@ -63,9 +63,9 @@ export class AffinityScoring {
     if (!(range > 0)) return undefined;
     for (let i = 0; i < nodes.length; i++)
       totals[i] = (totals[i] as number) + weight * normalizedAffinity(raw[i] as number, lowest, range);
-    if (avoided === undefined || samples === 0) return undefined;
+    if (avoided === undefined || representativeCount === 0) return undefined;
     const highest = groupScores.slice();
-    for (let i = 0; i < samples; i++) highest[groupOf[i] as number] = raw[i] as number;
+    for (let i = 0; i < representativeCount; i++) highest[groupOf[i] as number] = raw[i] as number;
     return createPenalty(groups, avoided, (node, group) => {
       const onHost = avoided.on(node, group);
       if (onHost === 0) return 0;

@@ -40,8 +40,8 @@ export class GpuDemands {
   }
 
   of(shape: PodShape): InternedDemand {
-    const known = this.#byShape[shape.id];
-    if (known !== undefined) return known;
+    const cached = this.#byShape[shape.id];
+    if (cached !== undefined) return cached;
     const gpu = this.#resources.idOf(GPU_MILLI);
     const demand = gpuDemandOf(shape.requestOf(CPU), gpu < 0 ? 0 : shape.requestOf(gpu));
     const key = `${demand.cpuMilli}/${demand.gpus}/${demand.gpuMilli}`;
