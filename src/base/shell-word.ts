@@ -1,6 +1,4 @@
-/** Words of commands that are printed for a user to run. */
-
-/** As a POSIX shell reads it. */
+/** Quotes a word for a POSIX shell, for commands that are printed for the user to run. */
 export function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

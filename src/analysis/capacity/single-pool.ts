@@ -14,7 +14,7 @@ import {
 } from "../input/open-scenario.js";
 import { studyInputs } from "../input/provenance.js";
 import { writeResult } from "../results/csv.js";
-import { makeFolder, writeKept } from "../results/results-folder.js";
+import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
 import type { BindingConstraint } from "../snapshot/binding.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type Evaluation, findCapacity, type Judgement } from "./bisection.js";
@@ -127,8 +127,10 @@ async function evaluateCount(
   const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
   const inputs = studyInputs(asRun, study, { nodes });
   const own = join(folder, `nodes-${count}`);
-  const { complaints } = writeKept(own, () => writeResult(own, result, { version: VERSION, inputs }));
-  for (const line of complaints) execution.onWriteError?.(line);
+  const { writeErrors } = writeCollectingErrors(own, () =>
+    writeResult(own, result, { version: VERSION, inputs }),
+  );
+  for (const line of writeErrors) execution.onWriteError?.(line);
   if (result.failed.length > 0) throw new PlanStopped(folder);
   const missed = verdicts.filter(({ met }) => !met);
   const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];

@@ -3,7 +3,12 @@ import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
 import { isSystemError } from "../results/csv.js";
-import { completeReplications, folderFor, makeFolder, writeKept } from "../results/results-folder.js";
+import {
+  completeReplications,
+  folderFor,
+  makeFolder,
+  writeCollectingErrors,
+} from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { FileJournal, journalFolder, journalHead, removeJournal } from "../runner/journal.js";
 import { type Journal, type RunnerOptions, type RunProgress, runPlan } from "../runner/runner.js";
@@ -109,8 +114,8 @@ export function finishExperiment<Details, Setup, Result>(
     canResume: false,
   };
   const written = (target: string, write: (folder: string) => readonly string[]) => {
-    const { files, complaints } = writeKept(target, () => write(target));
-    return { folder: target, files, writeErrors: complaints };
+    const { files, writeErrors } = writeCollectingErrors(target, () => write(target));
+    return { folder: target, files, writeErrors: writeErrors };
   };
   // `merge` and `resume` read these results back, so they are written only when every run has ended.
   const isReadBack = kind.tables !== undefined || head.shard !== undefined;

@@ -1,4 +1,4 @@
-/** What a file is, by its first document's own words. */
+/** Determines the kind of a file from the `apiVersion` and `kind` of its first document. */
 
 import type { FileSource } from "../../kube/read/file-source.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
@@ -10,9 +10,9 @@ export type FileKind = "Scenario" | "Study" | "EtcdStudy" | "KubeSchedulerConfig
 
 const KINDS = ["Scenario", "Study", "EtcdStudy", "KubeSchedulerConfiguration"] as const;
 
-/** What cannot be read is left to the reader of manifests to complain about. */
+/** A file that cannot be read counts as manifests, so that the manifest reader reports the error. */
 export function kindOfFile(file: string, from: FileSource): FileKind {
-  const { kind, isOurs } = wordsOf(file, from);
+  const { kind, isOurs } = typeFieldsOf(file, from);
   const known = KINDS.find((each) => each === kind);
   if (known !== undefined) return known;
   if (!isOurs) return "manifests";
@@ -20,12 +20,12 @@ export function kindOfFile(file: string, from: FileSource): FileKind {
   return KINDS.find((each) => each === meant) ?? "Scenario";
 }
 
-/** A file's first lines, as far as each is a comment, empty, or a word with a plain value. */
+/** Matches the leading comments and blank lines of a file, and the simple `key: value` lines after them. */
 const FIRST_LINES = /^(?:#.*\n|---[ \t]*\n|[ \t]*\n)*(?:[A-Za-z]+:[ \t]+[\w./-]+[ \t]*\r?\n)+/;
 
-function wordsOf(file: string, from: FileSource): { readonly kind?: unknown; readonly isOurs: boolean } {
+function typeFieldsOf(file: string, from: FileSource): { readonly kind?: unknown; readonly isOurs: boolean } {
   const text = from.readFile(file) ?? "";
-  // Most files begin with these words: then the rest, which may be long, is read once, by whoever needs it.
+  // Most files start with `apiVersion` and `kind`. Parsing only those lines avoids parsing a long file twice.
   const first = FIRST_LINES.exec(text)?.[0] ?? "";
   const isKnown = /^apiVersion:/m.test(first) && /^kind:/m.test(first);
   const data = readYaml(isKnown ? first : text, file, new Problems())[0]?.data;
@@ -35,10 +35,10 @@ function wordsOf(file: string, from: FileSource): { readonly kind?: unknown; rea
   return { kind, isOurs: String(apiVersion).startsWith(group) };
 }
 
-/** Stops where the file is something else that Seatrial reads, and says which command takes it. */
+/** Throws if the file is of another kind that Seatrial reads, and names the command that takes it. */
 export function refuseOtherKind(file: string, from: FileSource, wanted: "Scenario" | "EtcdStudy"): void {
-  const { kind, isOurs } = wordsOf(file, from);
-  // A slip of the pen is told by the reader of what is wanted, with its place.
+  const { kind, isOurs } = typeFieldsOf(file, from);
+  // A misspelled kind is left to the reader of the wanted kind, which reports its position.
   if (kind === wanted || typeof kind !== "string") return;
   const command = COMMANDS.get(kind);
   if (command !== undefined) {

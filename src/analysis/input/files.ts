@@ -1,4 +1,4 @@
-/** Files that commands read, the standard input among them, and those that they write besides results. */
+/** Reads the files that the user names, including the standard input, and writes files other than results. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
@@ -8,10 +8,9 @@ import { BadInput } from "./bad-input.js";
 
 export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
 
-/** The standard input, as most tools name it. */
 const STDIN = "-";
 
-/** The files that a command's user names: those of the file system, and `-` for the standard input. */
+/** Reads from the file system, and from the standard input for the path `-`. */
 export function userFiles(): FileSource {
   const from = fileSource();
   let text: string | undefined;
@@ -35,7 +34,7 @@ export function userFiles(): FileSource {
   };
 }
 
-/** Undefined where there is none. */
+/** Returns undefined if there is no standard input. */
 function readStdin(): string | undefined {
   try {
     return decodeText(readFileSync(0));
@@ -44,13 +43,16 @@ function readStdin(): string | undefined {
   }
 }
 
-/** Writes the files into `folder` and returns their paths. Throws {@link BadInput} where the folder cannot be written. */
+/**
+ * Writes the files into `folder` and returns their paths. Throws {@link BadInput} if the folder cannot be
+ * written.
+ */
 export function writeFiles(folder: string, files: readonly TextFile[]): string[] {
   try {
     return files.map(({ path, text }) => {
       const target = join(folder, path);
       mkdirSync(dirname(target), { recursive: true });
-      writeWhole(target, text);
+      writeAtomically(target, text);
       return target;
     });
   } catch (error) {
@@ -59,7 +61,7 @@ export function writeFiles(folder: string, files: readonly TextFile[]): string[]
   }
 }
 
-/** Stops where one of the files is there already, unless overwriting was asked for. */
+/** Throws {@link BadInput} if one of the files exists and `force` is false. */
 export function refuseToOverwrite(folder: string, files: readonly TextFile[], force: boolean): void {
   if (force) return;
   const there = files.map(({ path }) => join(folder, path)).filter((path) => existsSync(path));
@@ -67,7 +69,7 @@ export function refuseToOverwrite(folder: string, files: readonly TextFile[], fo
   throw new BadInput(there.map((path) => `${path}: is there already; --force overwrites it`));
 }
 
-function writeWhole(target: string, text: string): void {
+function writeAtomically(target: string, text: string): void {
   const partial = `${target}.partial`;
   try {
     writeFileSync(partial, text);

@@ -1,4 +1,7 @@
-/** From a scenario file and a command's options to a study that can run; every mistake stops it before it does. */
+/**
+ * Reads a scenario, applies a command's options and compiles it. Validation errors are thrown before anything
+ * runs.
+ */
 
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
@@ -18,19 +21,19 @@ import { scenarioFile } from "./shipped.js";
 
 /** A scenario that was opened with a command's options. */
 export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOptions> {
-  /** As the user named it. */
+  /** The file as the user named it. */
   readonly file: string;
   readonly parsed: ScenarioFile;
-  /** What its first comment asks; "": nothing. */
+  /** The question in the file's first comment, or "" if there is none. */
   readonly question: string;
   readonly policies: readonly ChosenPolicy[];
   readonly options: Options;
   readonly from: FileSource;
   /** Paths of the files read so far. */
   readonly read: ReadonlySet<string>;
-  /** SHA-256 of those that were hashed, by path; filled by study-inputs.ts. */
+  /** A cache of SHA-256 hashes by path, which provenance.ts fills. */
   readonly hashes: Map<string, string | null>;
-  /** Where this is a variant of a study: the study's file, and which. */
+  /** Set if the scenario is a variant of a study. */
   readonly variantOf?: { readonly file: string; readonly variant: number };
 }
 
@@ -38,13 +41,13 @@ export interface CompiledStudy {
   readonly study: StudyModel;
   readonly objectives: CompiledScenario["objectives"];
   readonly plan: CompiledScenario["plan"];
-  /** Warnings as lines. */
+  /** Formatted for the user. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Reads the scenario and chooses its policies: those asked for, else all of them or the `first`. Throws
- * {@link BadInput} with every mistake.
+ * Reads the scenario and selects its policies: those in `options`, or else all of them or the first. Throws
+ * {@link BadInput} with every validation error.
  */
 export async function openScenario<Options extends ScenarioOptions>(
   file: string,
@@ -56,7 +59,7 @@ export async function openScenario<Options extends ScenarioOptions>(
   refuseOtherKind(path, from, "Scenario");
   const { scenario } = parseScenario(path, from);
   if (scenario === undefined) {
-    // Once more, with the manifests that it names: all mistakes of one pass.
+    // Loads it again with its manifests, so that their errors are reported at the same time.
     stopOnErrors(loadScenario(path, from).problems);
     throw new BadInput([`${file}: expected a scenario`]);
   }
@@ -72,7 +75,9 @@ export async function openScenario<Options extends ScenarioOptions>(
   return { file, parsed: scenario, question, policies, options, from, read, hashes: new Map() };
 }
 
-/** Compiles an opened scenario, with another node count of a pool where one is given. */
+/**
+ * Compiles an opened scenario and checks its policy files. `nodePoolCounts` replaces the sizes of node pools.
+ */
 export async function compileStudy(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
@@ -86,7 +91,10 @@ export async function compileStudy(
   return { ...compiled, warnings: problems.list().map(formatProblem) };
 }
 
-/** The same without a look into the policies' files; errors and warnings go to `problems`. */
+/**
+ * Like {@link compileStudy}, but it does not load the policy files, and it adds errors and warnings to
+ * `problems`.
+ */
 export function compileOpened(
   { parsed, policies, options, from }: Pick<OpenedScenario, "parsed" | "policies" | "options" | "from">,
   nodePoolCounts: readonly NodePoolCount[],
@@ -95,7 +103,7 @@ export function compileOpened(
   const { scenario } = parsed;
   const own = scenario.spec.policies ?? ["default"];
   const added = policies.flatMap(({ written }) => (written === undefined ? [] : [written]));
-  // Appended, so that the scenario's own keep their places in messages.
+  // Added policies go last, so that the indices in messages about the scenario's own policies stay correct.
   const widened = { ...parsed, scenario: withPolicies(scenario, [...own, ...added]) };
   const overrides = overridesOf(options);
   const compiled = compile(
@@ -138,7 +146,7 @@ function overridesOf(options: ScenarioOptions) {
   };
 }
 
-/** Whether the topology has the pool, `centre/pool`; `option` is who asked. */
+/** Reports an error for the flag `option` if the topology has no such `centre/pool`. */
 export function checkPool(parsed: ScenarioFile, pool: string, option: string, problems: Problems): void {
   const pools = (parsed.scenario.spec.topology?.sites ?? []).flatMap((site) =>
     site.centres.flatMap((centre) => (centre.nodePools ?? []).map(({ name }) => `${centre.name}/${name}`)),
@@ -150,7 +158,7 @@ export function checkPool(parsed: ScenarioFile, pool: string, option: string, pr
   problems.addFileError(option, `expected "centre/pool" of ${parsed.file} (${known}), got "${pool}"${hint}`);
 }
 
-/** What the options have made of the spans. */
+/** Checks the horizon against the warm-up after the options have been applied. */
 function checkTimes({ model }: StudyModel, problems: Problems): void {
   if (model.warmUpUs < model.horizonUs) return;
   const message = `expected more than the warm-up of ${formatDuration(model.warmUpUs)} (--warm-up makes it shorter), got ${formatDuration(model.horizonUs)}`;
@@ -210,7 +218,7 @@ export function repeatCommand(
   return words.map(quoted).join(" ");
 }
 
-/** Folder of the results where none is named. */
+/** Returns `out`, or else the default results folder. */
 export function resultsFolder({ out }: { readonly out?: string }, name: string, suffix = ""): string {
   return out ?? `results/${name}${suffix}`;
 }

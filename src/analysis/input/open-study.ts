@@ -1,4 +1,7 @@
-/** From the file of a study to its plan and its compiled variants; every mistake of every variant stops it first. */
+/**
+ * Reads a Study and compiles its variants. The validation errors of all variants are thrown before anything
+ * runs.
+ */
 import { extname } from "node:path";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import type { StudyModel } from "../../cluster/model.js";
@@ -21,14 +24,14 @@ import { scenarioFile } from "./shipped.js";
 export interface OpenedStudy {
   readonly study: StudyFile;
   readonly plan: StudyPlan;
-  /** A variant, compiled anew unless it was the last one asked for. */
+  /** Compiles a variant. Only the most recent one is cached. */
   readonly studyOf: (variant: number) => StudyModel;
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
   readonly warnings: readonly string[];
 }
 
-/** Reads a study with everything that it names, and compiles every variant once. */
+/** Reads a study with every file that it refers to, and validates each variant by compiling it. */
 export async function openStudyFile(written: string, options: ScenarioOptions): Promise<OpenedStudy> {
   const files = recorded(userFiles());
   const { from } = files;
@@ -44,10 +47,10 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     plan: planOf(study, first, options, questionOf(from.readFile(study.file) ?? "")),
     studyOf: (variant) => {
       if (last.variant === variant) return last.model;
-      const wrong = new Problems();
-      const model = compileVariant(study, variant, policies, own, from, wrong);
-      stopOnErrors(wrong);
-      // It compiled a moment ago: a file has changed since.
+      const found = new Problems();
+      const model = compileVariant(study, variant, policies, own, from, found);
+      stopOnErrors(found);
+      // The variant compiled during validation, so a file has changed since then.
       if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
       last = { variant, model };
       return model;
@@ -58,7 +61,9 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   };
 }
 
-/** Everything that can be wrong with a study before it runs; `first` is its first variant. */
+/**
+ * Collects every error that can be found without running the study. `first` is its first variant, compiled.
+ */
 export async function checkStudy(
   file: string,
   options: ScenarioOptions,
@@ -71,17 +76,17 @@ export async function checkStudy(
   const once = new Once(problems);
   let first: StudyModel | undefined;
   for (const variant of study.variants.keys()) {
-    const wrong = new Problems();
-    const compiled = compileVariant(study, variant, policies, own, from, wrong);
+    const found = new Problems();
+    const compiled = compileVariant(study, variant, policies, own, from, found);
     if (variant === 0) first = compiled;
-    for (const problem of wrong.list()) once.add(problem);
+    for (const problem of found.list()) once.add(problem);
   }
   if (first === undefined) return read;
   await checkPolicyFiles(first, problems);
   return { ...read, first };
 }
 
-/** One variant as a scenario of its own, for a closer look at it. */
+/** Opens one variant as a scenario of its own. */
 export async function openVariant(
   written: string,
   variant: number,
@@ -97,7 +102,7 @@ export async function openVariant(
   const varied = variantScenario(study, settings, problems);
   stopOnErrors(problems);
   if (varied === undefined) throw new BadInput([`${written}: expected a variant that compiles`]);
-  // Its results are not the study's, nor those of the base.
+  // A name of its own keeps its results apart from those of the study and of the base.
   const metadata = { name: `${study.written.metadata.name}-variant-${variant}` };
   const parsed = { ...varied, scenario: { ...varied.scenario, metadata } };
   const chosen = options.policy?.map((name) => {
@@ -137,16 +142,16 @@ async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
   for (const [index, name] of (written.spec.policies ?? own).entries()) {
     // A path is relative to the study.
     const isPath = !own.includes(name) && extname(name) !== "";
-    const wrong = new Problems();
-    const [policy] = await choosePolicies([isPath ? pathBeside(file, name) : name], base, from, wrong);
+    const found = new Problems();
+    const [policy] = await choosePolicies([isPath ? pathBeside(file, name) : name], base, from, found);
     const place = { document, at: ["spec", "policies", index] };
-    for (const { message } of wrong.list()) addProblem(place, [], { message }, problems);
+    for (const { message } of found.list()) addProblem(place, [], { message }, problems);
     if (policy === undefined) continue;
     if (policies.some((each) => each.name === policy.name)) {
       addProblem(place, [], { message: "expected each policy once", value: policy.name }, problems);
     } else policies.push(policy);
   }
-  // Variants have mistakes of their own, which are shown with these.
+  // The study is returned despite errors, so that those of its variants can be reported at the same time.
   return { problems, study, policies };
 }
 
@@ -162,13 +167,13 @@ function compileVariant(
   if (settings === undefined) return undefined;
   const parsed = variantScenario(study, settings, problems);
   if (parsed === undefined) return undefined;
-  const wrong = new Problems();
-  const compiled = compileOpened({ parsed, policies, options, from }, [], wrong);
-  for (const problem of wrong.list()) problems.add(atStudy(study, settings.settings, problem));
-  return wrong.hasErrors ? undefined : compiled?.study;
+  const found = new Problems();
+  const compiled = compileOpened({ parsed, policies, options, from }, [], found);
+  for (const problem of found.list()) problems.add(atStudy(study, settings.settings, problem));
+  return found.hasErrors ? undefined : compiled?.study;
 }
 
-/** What the study says in place of its scenario, and the command in place of both. */
+/** The study's settings replace the scenario's, and the command's options replace both. */
 function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOptions {
   const { seed, warmUp } = written.spec;
   const warmUpUs = typeof warmUp === "string" ? parseDuration(warmUp) : undefined;
@@ -205,27 +210,32 @@ function planOf(
   };
 }
 
-/** `5%` of the mean, `2s`, or a number in the metric's unit. */
+/** Parses a percentage of the mean, a duration, or a number in the metric's unit. */
 function parseStoppingRule(written: string | number): StoppingRule {
   if (typeof written === "number") return { halfWidth: written, unit: "metric" };
   if (written.endsWith("%")) return { halfWidth: Number(written.slice(0, -1)) / 100, unit: "mean" };
   return { halfWidth: (parseDuration(written) ?? 0) / SECOND, unit: "metric" };
 }
 
-/** More are read by nobody. */
+/** The largest number of names that a message lists. */
 const NAMES_SHOWN = 12;
 
-/** The names, of many those of the same metric, or the metrics alone. */
+/**
+ * Lists the known names. If there are too many, it lists those of the same metric, or else only the metrics.
+ */
 function namesLike(name: string, known: readonly string[]): string {
   const metricOf = (one: string): string => one.split(" of ")[0] ?? one;
   const alike = known.filter((one) => metricOf(one) === metricOf(name));
   const many = alike.length > 0 ? alike : [...new Set(known.map(metricOf))];
-  const told = known.length <= NAMES_SHOWN ? known : many;
-  const more = told.length - NAMES_SHOWN;
-  return `${told.slice(0, NAMES_SHOWN).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  const listed = known.length <= NAMES_SHOWN ? known : many;
+  const more = listed.length - NAMES_SHOWN;
+  return `${listed.slice(0, NAMES_SHOWN).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** The study's mistake that only a run can show: a name that its results don't have. */
+/**
+ * The validation error for a metric or column that the results do not have. It can be detected only after a
+ * run.
+ */
 export function unknownName(
   { study }: OpenedStudy,
   at: readonly string[],

@@ -1,4 +1,7 @@
-/** `--policy`: a name of the scenario or of the shelf, a policy file of the user's, or a scheduler configuration. */
+/**
+ * Resolves `--policy`: a policy of the scenario, a built-in policy, a policy file or a scheduler
+ * configuration.
+ */
 import { basename, dirname, extname, isAbsolute, relative } from "node:path";
 import type { PolicyModel, StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -9,19 +12,18 @@ import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { PolicyWritten } from "../../scenario/schema/scenario.js";
 
-/** One policy that was asked for. */
 export interface ChosenPolicy {
   readonly name: string;
   /** What the user wrote, for the command that repeats a run. */
   readonly argument: string;
-  /** What the scenario would have to say; undefined where it says it already. */
+  /** The entry to add to the scenario's policies. It is undefined if the scenario already has the policy. */
   readonly written?: PolicyWritten;
 }
 
 const CODE = [".ts", ".mts", ".js", ".mjs"];
 const CONFIGURATION = [".yaml", ".yml", ".json"];
 
-/** The policies that the arguments mean, in their order; mistakes go to `problems`. */
+/** Resolves the arguments in order. Errors are added to `problems`. */
 export async function choosePolicies(
   choices: readonly string[],
   parsed: ScenarioFile,
@@ -61,9 +63,9 @@ async function choosePolicy(
     const name = basename(argument, extension);
     return { name, argument, written: { name, configuration: besideScenario(parsed, argument) } };
   }
-  const shelf = [DEFAULT_POLICY, ...POLICY_REGISTRY.map(({ name }) => name)];
-  if (shelf.includes(argument)) return { name: argument, argument, written: argument };
-  const suggestion = closestOf(argument, [...own, ...shelf]);
+  const builtIn = [DEFAULT_POLICY, ...POLICY_REGISTRY.map(({ name }) => name)];
+  if (builtIn.includes(argument)) return { name: argument, argument, written: argument };
+  const suggestion = closestOf(argument, [...own, ...builtIn]);
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   problems.addFileError(
     "--policy",
@@ -78,7 +80,7 @@ export function policyNames({ scenario }: ScenarioFile): string[] {
   return written.map((policy) => (typeof policy === "string" ? policy : policy.name));
 }
 
-/** Paths in a scenario are relative to it; one of the command line is relative to the working folder. */
+/** Converts a path that is relative to the working folder into one that is relative to the scenario. */
 function besideScenario({ file }: ScenarioFile, path: string): string {
   return isAbsolute(path) ? path : relative(dirname(file), path);
 }
@@ -95,8 +97,7 @@ async function nameInFile(file: string, problems: Problems): Promise<string | un
 }
 
 /**
- * Loads the policy files that a study names, as its workers will: what is wrong with them is known before anything
- * runs.
+ * Loads the scenario's policy files as the workers will, so that their errors are found before anything runs.
  */
 export async function checkPolicyFiles(study: StudyModel, problems: Problems): Promise<void> {
   for (const policy of study.policies) {

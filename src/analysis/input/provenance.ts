@@ -1,4 +1,6 @@
-/** With what a study can be repeated: its command, the files that it read, what each policy is. For the manifest. */
+/**
+ * Records in the manifest how to repeat an experiment: its command, the files that it read, and its policies.
+ */
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { dirname, isAbsolute, relative } from "node:path";
@@ -13,57 +15,60 @@ import type { recorded } from "./files.js";
 import type { OpenedScenario } from "./open-scenario.js";
 import type { ExperimentInputOptions } from "./options.js";
 
-/** What was asked for beside the scenario's own words. */
-export type AskedFor = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
+export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
 
-/** The inputs of a compiled study. Reads its files once more, for their hashes. */
-export function studyInputs(opened: OpenedScenario, study: StudyModel, asked: AskedFor): StudyInputs {
+/** The inputs of a compiled scenario. Its files are read again to hash them. */
+export function studyInputs(opened: OpenedScenario, study: StudyModel, selection: RunSelection): StudyInputs {
   const { parsed, read, from, hashes } = opened;
-  const near = (path: string): string => pathFrom(dirname(opened.variantOf?.file ?? parsed.file), path);
+  const relativePath = (path: string): string =>
+    pathFrom(dirname(opened.variantOf?.file ?? parsed.file), path);
   const code = policyFiles(study);
-  const overrides = overridesOf(opened, asked, near);
+  const overrides = overridesOf(opened, selection, relativePath);
   return {
-    command: commandOf(opened, overrides, near),
-    files: hashedFiles([...read, ...code], near, (path) => {
-      // `plan` asks again for every node count, and traces can be large.
+    command: commandOf(opened, overrides, relativePath),
+    files: hashedFiles([...read, ...code], relativePath, (path) => {
+      // The hashes are cached, because `plan` calls this for every node count and traces can be large.
       const hash = hashes.get(path) ?? hashOf(path, from);
       hashes.set(path, hash);
       return hash;
     }),
     overrides,
-    policies: study.policies.map((policy) => definitionOf(policy, near)),
+    policies: study.policies.map((policy) => definitionOf(policy, relativePath)),
   };
 }
 
-/** The inputs of a study of etcd: `options` by name, as the command line takes them. */
+/** The inputs of an EtcdStudy. `options` maps the name of each flag to its value as text. */
 export function etcdInputs(
   file: string,
   options: Readonly<Record<string, string | undefined>>,
   { from, read }: ReturnType<typeof recorded>,
 ): Omit<StudyInputs, "policies"> {
-  const near = (path: string): string => pathFrom(dirname(file), path);
+  const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
-  const words = ["npx", "seatrial", "etcd", near(file), ...optionWords(overrides)];
-  const files = hashedFiles([...read], near, (path) => hashOf(path, from));
+  const words = ["npx", "seatrial", "etcd", relativePath(file), ...optionWords(overrides)];
+  const files = hashedFiles([...read], relativePath, (path) => hashOf(path, from));
   return { command: words.map(quoted).join(" "), files, overrides };
 }
 
-/** The inputs of a study of variants: `options` as above, `model` its first variant. */
+/**
+ * The inputs of a Study. `options` maps the name of each flag to its value as text, and `model` is the first
+ * variant.
+ */
 export function variantInputs(
   file: string,
   options: Readonly<Record<string, string | undefined>>,
   { from, read }: ReturnType<typeof recorded>,
   model: StudyModel,
 ): StudyInputs {
-  const near = (path: string): string => pathFrom(dirname(file), path);
+  const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
-  const words = ["npx", "seatrial", "run", near(file), ...optionWords(overrides)];
+  const words = ["npx", "seatrial", "run", relativePath(file), ...optionWords(overrides)];
   const code = policyFiles(model);
   return {
     command: words.map(quoted).join(" "),
-    files: hashedFiles([...read, ...code], near, (path) => hashOf(path, from)),
+    files: hashedFiles([...read, ...code], relativePath, (path) => hashOf(path, from)),
     overrides,
-    policies: model.policies.map((policy) => definitionOf(policy, near)),
+    policies: model.policies.map((policy) => definitionOf(policy, relativePath)),
   };
 }
 
@@ -74,10 +79,10 @@ export function policyFiles({ policies }: StudyModel): string[] {
 
 function hashedFiles(
   paths: readonly string[],
-  near: (path: string) => string,
+  relativePath: (path: string) => string,
   hash: (path: string) => string | null,
 ): StudyInputs["files"] {
-  return [...new Map(paths.map((path) => [near(path), path]))]
+  return [...new Map(paths.map((path) => [relativePath(path), path]))]
     .map(([file, path]) => ({ file, sha256: hash(path) }))
     .sort((a, b) => (a.file < b.file ? -1 : 1));
 }
@@ -94,11 +99,11 @@ function optionWords(overrides: Overrides): string[] {
   );
 }
 
-/** By the options' names, each as the command line takes it. */
+/** Maps the name of each flag that was given to its value as text. */
 function overridesOf(
   { options, variantOf }: OpenedScenario,
-  { nodes = [], replication, events }: AskedFor,
-  near: (path: string) => string,
+  { nodes = [], replication, events }: RunSelection,
+  relativePath: (path: string) => string,
 ): Overrides {
   const { seed, replications, horizon, warmUp, traces } = options;
   return givenOf([
@@ -108,7 +113,7 @@ function overridesOf(
     ["replication", replication?.toString()],
     ["horizon", horizon === undefined ? undefined : formatDuration(horizon)],
     ["warm-up", warmUp === undefined ? undefined : formatDuration(warmUp)],
-    ["traces", traces === undefined ? undefined : near(traces)],
+    ["traces", traces === undefined ? undefined : relativePath(traces)],
     [
       "nodes",
       nodes.length === 0 ? undefined : nodes.map(({ pool, count }: NodePoolCount) => `${pool}=${count}`),
@@ -120,31 +125,34 @@ function overridesOf(
 function commandOf(
   { parsed, policies, variantOf }: OpenedScenario,
   overrides: Overrides,
-  near: (path: string) => string,
+  relativePath: (path: string) => string,
 ): string {
   const words = [
     "npx",
     "seatrial",
     policies.length === 1 ? "run" : "compare",
-    near(variantOf?.file ?? parsed.file),
-    // A file is written beside its policy; all others are known by name.
+    relativePath(variantOf?.file ?? parsed.file),
+    // A policy that comes from a file is given by its path, and any other by its name.
     ...policies.flatMap(({ argument, name, written }) => [
       "--policy",
-      typeof written === "object" && argument !== name ? near(argument) : argument,
+      typeof written === "object" && argument !== name ? relativePath(argument) : argument,
     ]),
     ...optionWords(overrides),
   ];
   return words.map(quoted).join(" ");
 }
 
-/** A path as seen from the scenario's folder, with slashes, so that the same study in another folder reads the same. */
+/**
+ * Makes a path relative to the scenario's folder, with forward slashes, so that the manifest does not depend
+ * on the location.
+ */
 function pathFrom(folder: string, path: string): string {
   if (path === "-") return path;
   const inside = relative(folder, path);
   return (isAbsolute(inside) ? path : inside || ".").replaceAll("\\", "/");
 }
 
-/** SHA-256 of the file's bytes, as `sha256sum` prints it; null for what is no plain file. */
+/** The SHA-256 of the file as `sha256sum` prints it, or null if it is not a regular file. */
 function hashOf(path: string, from: FileSource): string | null {
   const text = path === "-" ? from.readFile(path) : undefined;
   if (text !== undefined) return createHash("sha256").update(text).digest("hex");
@@ -159,11 +167,11 @@ function hashOf(path: string, from: FileSource): string | null {
 
 function definitionOf(
   { name, file, without, profiles }: PolicyModel,
-  near: (path: string) => string,
+  relativePath: (path: string) => string,
 ): object {
   return {
     name,
-    ...(file === undefined ? {} : { file: near(file) }),
+    ...(file === undefined ? {} : { file: relativePath(file) }),
     ...(without === undefined ? {} : { without }),
     profiles: profiles.map(profileEntry),
   };
@@ -181,7 +189,8 @@ function profileEntry({ schedulerName, plugins, args, ...how }: ProfileSpec): ob
     scores: Object.fromEntries(
       plugins.flatMap(({ name, scoreWeight }) => (scoreWeight === 0 ? [] : [[name, scoreWeight]])),
     ),
-    // The pods that usually come are worked out from the listed files, and can be thousands.
+    // `typicalPods` is left out, because it is derived from the listed files and can have thousands of
+    // entries.
     args: JSON.parse(JSON.stringify(args, (key, value) => (key === "typicalPods" ? undefined : value))),
     ...how,
   };

@@ -1,4 +1,4 @@
-/** The scenarios that come with the package, found by name from wherever a command runs. */
+/** Finds the scenarios that ship with the package by name, from any working folder. */
 import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../../base/package-files.js";
@@ -18,7 +18,9 @@ export function shippedScenarios(): string[] {
     .sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** The files that a user means: a folder without a scenario.yaml stands for all the files in it, a shipped one by its name. */
+/**
+ * Expands each folder without a scenario.yaml into its YAML files. A shipped folder can be given by its name.
+ */
 export function layoutFiles(written: readonly string[], from: FileSource): string[] {
   return written.flatMap((name) => {
     const folder = [name, `${FOLDER}/${name}`].find((path) => from.list(path) !== undefined);
@@ -30,8 +32,9 @@ export function layoutFiles(written: readonly string[], from: FileSource): strin
 }
 
 /**
- * The file that a user means: a file; a folder with a scenario.yaml; else a shipped scenario, by its name or as the pages
- * write it (`scenarios/NAME/scenario.yaml`). What looks like a path stays as it is, for its reader to complain about.
+ * Resolves a name to a file: the file itself, the scenario.yaml in a folder, or a shipped scenario given as
+ * `NAME` or `scenarios/NAME/scenario.yaml`. An unknown path is returned unchanged, so that its reader reports
+ * the error.
  */
 export function scenarioFile(written: string, from: FileSource): string {
   if (from.list(written) !== undefined) {

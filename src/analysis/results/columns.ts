@@ -1,15 +1,15 @@
-/** What tables are made of, and the columns that every kind of study writes alike: metrics, their summary, comparisons. */
+/** The table type, and the columns that all kinds of experiment share: metrics, summaries and comparisons. */
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import type { ComparisonRow, SummaryRow } from "../statistics/summary.js";
 
-/** A cell of a table; null is written as nothing. */
+/** Null is written as an empty field. */
 export type TableCell = string | number | boolean | null;
 
 export interface Table {
   readonly file: string;
   readonly header: readonly string[];
-  /** A text stands for whole rows that are CSV already. */
+  /** A string stands for whole rows that are already formatted as CSV. */
   readonly rows: Iterable<readonly TableCell[] | string>;
 }
 
@@ -54,7 +54,7 @@ export function summaryCells(row: SummaryRow): TableCell[] {
   ];
 }
 
-/** `compared`: what is compared with the baseline, a policy or a cell. */
+/** `compared` names the column for what is compared with the baseline: a policy or a variant. */
 export function comparisonColumns(compared: string): string[] {
   return [
     "metric",
@@ -96,18 +96,17 @@ export function comparisonCells(row: ComparisonRow): TableCell[] {
   ];
 }
 
-/** Why such a row is not called significant. */
+/** The note that explains why a constant difference is not reported as significant. */
 const CONSTANT = "the same difference in every replication: no evidence beyond these inputs";
 
-/** µs as seconds: exact to the µs. */
 export function seconds(us: number | null): number | null {
   return us === null ? null : us / SECOND;
 }
 
-/** A computed figure, to nine significant digits: what lies beyond them is rounding, not knowledge. */
+/** Rounds a computed value to nine significant digits. Further digits are only floating-point error. */
 export function derived(value: number | null): number | null {
   if (value === null) return null;
   const isShort = Number.isInteger(value) && Math.abs(value) < 1e9;
-  // The sum makes 0 of -0, as the text does.
+  // Adding 0 turns -0 into 0, as formatting does.
   return isShort ? value + 0 : Number(value.toPrecision(9));
 }

@@ -1,4 +1,4 @@
-/** Writes a result's files: manifest.json and CSV tables, each whole or not at all. */
+/** Writes manifest.json and CSV tables. Each file is written atomically. */
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
@@ -10,39 +10,42 @@ import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { ISOLATION_FILES, tablesOf, type WritableRun } from "./scenario-tables.js";
 
-/** Rows written at once: enough to be quick, few enough to stay small in memory. */
+/** The number of rows per write, which balances speed against memory. */
 const BATCH = 500;
 
 const MANIFEST = "manifest.json";
 
 export interface WriteOptions {
-  /** Seatrial's version: with scenario and seed it says how to get the same files again. */
+  /** The version of Seatrial, which is needed to reproduce the files. */
   readonly version: string;
   /** Write events.csv (the replications must hold events). */
   readonly events?: boolean;
-  /** With what the study can be repeated: the manifest's `inputs`. */
+  /** How to repeat the experiment. It becomes `inputs` in the manifest. */
   readonly inputs?: StudyInputs;
 }
 
-/** What a stranger needs to repeat a study, and to see that it is the same. Paths are relative to the scenario's folder. */
+/**
+ * What is needed to repeat an experiment and to verify its inputs. Paths are relative to the scenario's
+ * folder.
+ */
 export interface StudyInputs {
-  /** To be given in the scenario's folder. */
+  /** The command to run in the scenario's folder. */
   readonly command: string;
-  /** Every file read. `sha256` is of its bytes; null for what can be read but once, such as the standard input. */
+  /** Every file that was read. `sha256` is null if the file cannot be read a second time, like a pipe. */
   readonly files: readonly { readonly file: string; readonly sha256: string | null }[];
-  /** What the command's options put in place of the scenario's own, by option. */
+  /** The options that replaced settings of the scenario, by the name of the flag. */
   readonly overrides: Readonly<Record<string, unknown>>;
-  /** What each policy is, as plain data. */
+  /** The definition of each policy. */
   readonly policies: readonly object[];
 }
 
-/** A file that the system did not let us write, with its words. */
+/** A file that could not be written, with the operating system's error message. */
 export interface UnwrittenFile {
   readonly file: string;
   readonly reason: string;
 }
 
-/** Thrown when all that could be written is written, and something could not. */
+/** Thrown after all other files have been written. */
 export class UnwrittenFilesError extends Error {
   override readonly name = "UnwrittenFilesError";
   /** Names of the written files, the manifest first if it is one of them. */
@@ -56,16 +59,17 @@ export class UnwrittenFilesError extends Error {
   }
 }
 
-/** A file besides the tables, in pieces of text. */
+/** A file that is not a table. */
 export interface ExtraFile {
   readonly file: string;
   readonly chunks: Iterable<string | Uint8Array>;
 }
 
 /**
- * Writes all files of a result into `directory` (made if missing) and returns their names, the manifest first. Each
- * file is written under another name and renamed when whole; the manifest comes last. Equal results give equal bytes.
- * A file that cannot be written costs none of the others: {@link UnwrittenFilesError} names it at the end.
+ * Writes all files of a result into `directory`, which is created if needed, and returns their names, the
+ * manifest first. Each file is written under a temporary name and then renamed, and the manifest is written
+ * last. Equal results give equal bytes. If a file cannot be written, the others still are, and {@link
+ * UnwrittenFilesError} is thrown at the end.
  */
 export function writeResult(
   directory: string,
@@ -74,15 +78,15 @@ export function writeResult(
   extra: readonly ExtraFile[] = [],
 ): string[] {
   const tables = tablesOf(result, options.events === true);
-  // An earlier run's timeline would pass for this one's.
+  // Optional files from an earlier experiment are removed, because they would look like part of this one.
   const written = new Set(tables.map(({ file }) => file));
   const stale = ["events.csv", ...ISOLATION_FILES].filter((file) => !written.has(file));
   return writeTables(directory, tables, (files) => manifestOf(result, options, files), extra, stale);
 }
 
 /**
- * Writes tables, each whole or not at all, then the manifest that `manifestFor` makes; returns their names, its own first.
- * `stale`: files of earlier results to remove. Throws {@link UnwrittenFilesError} after the last file.
+ * Writes the tables and then the manifest, and returns their names, the manifest first. `stale` lists files
+ * of earlier results to remove. Throws {@link UnwrittenFilesError} after the last file.
  */
 export function writeTables(
   directory: string,
@@ -108,30 +112,33 @@ export function writeTables(
   for (const file of stale) attempt(file, () => rmSync(join(directory, file), { force: true }));
   const all = [...tables.map((table) => ({ file: table.file, chunks: csvChunks(table) })), ...extra];
   const files = all
-    .filter(({ file, chunks }) => attempt(file, () => writeWhole(join(directory, file), chunks)))
+    .filter(({ file, chunks }) => attempt(file, () => writeAtomically(join(directory, file), chunks)))
     .map(({ file }) => file);
   const missing = unwritten.length === 0 ? {} : { notWritten: unwritten.map(({ file }) => file) };
   const manifest = `${JSON.stringify({ ...manifestFor(files), ...missing }, undefined, 2)}\n`;
-  const hasManifest = attempt(MANIFEST, () => writeWhole(join(directory, MANIFEST), [manifest]));
+  const hasManifest = attempt(MANIFEST, () => writeAtomically(join(directory, MANIFEST), [manifest]));
   const names = hasManifest ? [MANIFEST, ...files] : files;
   if (unwritten.length > 0) throw new UnwrittenFilesError(names, unwritten);
   return names;
 }
 
-/** The disk is full, the file is another user's or open elsewhere: what the system refuses, not a bug of ours. */
+/**
+ * Whether the operating system refused an operation, for example because the disk is full. Any other error is
+ * a bug.
+ */
 export function isSystemError(error: unknown): error is Error {
   return error instanceof Error && "code" in error && typeof error.code === "string" && "syscall" in error;
 }
 
-/** A table as CSV (RFC 4180, but with a plain line feed), in pieces. */
+/** Formats a table as CSV in chunks. It follows RFC 4180, except that lines end in a line feed alone. */
 export function* csvChunks(table: Table): Iterable<string> {
   yield stringify([table.header]);
   yield* rowChunks(table);
 }
 
-/** The same without the header. */
+/** Like {@link csvChunks}, without the header. */
 export function* rowChunks({ file, header, rows }: Table): Iterable<string> {
-  // Joined, not added up: a sum of texts keeps each of them, for as long as it is kept itself.
+  // The rows are joined instead of concatenated, because V8 keeps every part of a concatenated string alive.
   let batch: string[] = [];
   const place = (column: number): string => `${file}, column ${header[column]}`;
   for (const row of rows) {
@@ -144,12 +151,12 @@ export function* rowChunks({ file, header, rows }: Table): Iterable<string> {
   if (batch.length > 0) yield batch.join("");
 }
 
-/** Anything that may have to be quoted, and more. */
+/** Matches every character that may need quoting, and some that do not. */
 const SPECIAL = /[^\w .:/+-]/;
 
 /**
- * Most rows are words and numbers, of which there is nothing to quote; the library knows what to do with the others. Numbers have their
- * shortest form that reads back as the same number, with a point, in no locale.
+ * Most rows hold only words and numbers, so they take a fast path, and the CSV library quotes the others. A
+ * number is written in the shortest form that reads back as the same number, independent of the locale.
  */
 function rowText(row: readonly TableCell[], place: (column: number) => string): string {
   let isPlain = row.length > 1;
@@ -162,7 +169,9 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
   return isPlain ? `${row.join()}\n` : stringify([row.map((cell) => String(cell ?? ""))]);
 }
 
-/** What the run was and what became of each cell. No clock, no machine: the same run gives the same manifest. */
+/**
+ * Describes the experiment and the outcome of each run. It holds no time or host name, so it is reproducible.
+ */
 function manifestOf(
   result: ResultFigures,
   { version, inputs }: WriteOptions,
@@ -183,19 +192,19 @@ function manifestOf(
       ...new Set([...replications.flatMap((run) => run.warnings), ...constantWarnings(result.comparison)]),
     ],
     failed: failed.map(({ policyFile: _, ...cell }) => ({ ...cell, error: cell.error.split("\n", 1)[0] })),
-    cells: outcomes.map((outcome) => cellEntry(study.policies, outcome)),
+    cells: outcomes.map((outcome) => runEntry(study.policies, outcome)),
     ...(inputs === undefined ? {} : { inputs }),
   };
 }
 
-function cellEntry(policies: readonly string[], outcome: ScenarioOutcome<RunFigures>): object {
+function runEntry(policies: readonly string[], outcome: ScenarioOutcome<RunFigures>): object {
   const { policyIndex, replication } = outcome.cell;
   const head = { policy: policies[policyIndex], replication, status: outcome.status };
   if (outcome.status !== "done") return head;
   return { ...head, digest: outcome.replication.digest, steps: outcome.replication.steps };
 }
 
-function writeWhole(path: string, chunks: Iterable<string | Uint8Array>): void {
+function writeAtomically(path: string, chunks: Iterable<string | Uint8Array>): void {
   const partial = `${path}.partial`;
   try {
     const file = openSync(partial, "w");
@@ -209,7 +218,7 @@ function writeWhole(path: string, chunks: Iterable<string | Uint8Array>): void {
     try {
       rmSync(partial, { force: true });
     } catch {
-      // The reason that counts is the first one.
+      // The original error is the one to report.
     }
     throw error;
   }

@@ -1,4 +1,4 @@
-/** A study of etcd as files: manifest.json and CSV tables; docs/reference/output-files.md explains every column. */
+/** The result files of an EtcdStudy. docs/reference/output-files.md explains every column. */
 import { present } from "../../base/assert.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { EtcdExperimentResult, EtcdJob } from "../experiments/etcd.js";
@@ -47,16 +47,16 @@ export function etcdTablesOf(result: EtcdExperimentResult): Table[] {
 function replicationsTable(result: EtcdExperimentResult): Table {
   return {
     file: "replications.csv",
-    header: [...headOf(result), "replication", ...METRIC_COLUMNS],
+    header: [...variantColumns(result), "replication", ...METRIC_COLUMNS],
     rows: rowsOf(result, ({ metrics }) => metrics.map(metricCells)),
   };
 }
 
 function summaryTable(result: EtcdExperimentResult): Table {
-  const cells = placesOf(result);
+  const cells = variantFields(result);
   return {
     file: "summary.csv",
-    header: [...headOf(result), ...SUMMARY_COLUMNS],
+    header: [...variantColumns(result), ...SUMMARY_COLUMNS],
     rows: result.summary.map((row) => [
       ...present(cells.get(row.policy), "a summary is of a cell"),
       ...summaryCells(row),
@@ -76,7 +76,7 @@ function electionsTable(result: EtcdExperimentResult): Table {
   return {
     file: "elections.csv",
     header: [
-      ...headOf(result),
+      ...variantColumns(result),
 
       "replication",
       "atSeconds",
@@ -107,7 +107,7 @@ function occurrencesTable(result: EtcdExperimentResult): Table {
   return {
     file: "occurrences.csv",
     header: [
-      ...headOf(result),
+      ...variantColumns(result),
       "replication",
       "event",
       "kind",
@@ -131,28 +131,28 @@ function occurrencesTable(result: EtcdExperimentResult): Table {
   };
 }
 
-/** The cell's name and its value on each axis. */
-function headOf({ study }: EtcdExperimentResult): string[] {
+/** The columns for the variant's name and for its value on each axis. */
+function variantColumns({ study }: EtcdExperimentResult): string[] {
   return ["cell", ...study.axes.map(({ name }) => name)];
 }
 
-function placesOf({ study }: EtcdExperimentResult): Map<string, readonly string[]> {
+function variantFields({ study }: EtcdExperimentResult): Map<string, readonly string[]> {
   return new Map(study.cells.map(({ name, labels }) => [name, [name, ...labels]]));
 }
 
-/** One run's rows at a time, each led by its cell and replication. */
+/** Yields the rows of one run at a time, each prefixed with its variant and replication. */
 function* rowsOf(
   result: EtcdExperimentResult,
   rows: (run: EtcdReplication) => readonly (readonly TableCell[])[],
 ): Iterable<readonly TableCell[]> {
-  const cells = placesOf(result);
+  const cells = variantFields(result);
   for (const run of result.runs) {
     const head = present(cells.get(run.cell), "a run is of a cell");
     for (const row of rows(run)) yield [...head, run.replication, ...row];
   }
 }
 
-/** What the run was and what became of each cell's replications. No clock, no machine. */
+/** Describes the study and the outcome of each run. It holds no time or host name, so it is reproducible. */
 function manifestOf(result: EtcdExperimentResult, version: string, files: readonly string[]): object {
   const { study, jobs, outcomes, failed, complete } = result;
   const nameOf = ({ cell }: EtcdJob): string => study.cells[cell]?.name ?? `cell ${cell}`;

@@ -1,6 +1,7 @@
 /**
- * Runs that become CSV as they end, while the workers go on with others. Little is then left to do after the last one, when all cores
- * but one stand still. Pods and events are kept as text alone, in less memory than their objects take; the short tables are kept both ways.
+ * Formats each run as CSV as soon as it ends, while the workers continue with other runs. That leaves little
+ * work after the last run, when all cores but one are idle. Pods and events are kept only as text, which
+ * takes less memory than their objects. The short tables are kept in both forms.
  */
 import type { Replication } from "../../base/metrics/replication.js";
 import type { RunIndex } from "../runner/runs.js";
@@ -8,8 +9,9 @@ import { rowChunks } from "./csv.js";
 import { type RenderedRun, runTablesOf } from "./scenario-tables.js";
 
 /**
- * For the cells of one study, in any order. Pods stay objects, too, where the report may draw them: in the first policy's first run,
- * of those that have ended. Throws where a figure is none.
+ * Returns a function for the runs of one scenario, which may arrive in any order. It keeps the pods as
+ * objects only for the earliest replication so far of the first policy, because the report draws that run. It
+ * throws if a value is not finite.
  */
 export function runRenderer(): (run: Replication, cell: RunIndex) => RenderedRun {
   let first = Number.POSITIVE_INFINITY;

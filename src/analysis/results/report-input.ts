@@ -1,4 +1,4 @@
-/** A finished experiment as the report takes it. */
+/** Converts the result of an experiment into the input of the reports. */
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { NodePlace } from "../../report/node-place.js";
 import type { StudyResult } from "../../report/result.js";
@@ -7,8 +7,8 @@ import type { ResultFigures } from "../runner/experiment.js";
 import type { Verdict } from "../runner/objectives.js";
 
 /**
- * For the sentences, a difference that is the same in every replication is one: so it was in these runs. That it says
- * nothing of others is said beside them.
+ * The summary treats a difference that is the same in every replication as significant, because it held in
+ * these runs. A separate warning says that it may not hold for other inputs.
  */
 export function studyResultOf(
   result: ResultFigures,
@@ -24,7 +24,7 @@ export function studyResultOf(
   return { ...study, question, terms, runs: replications, summary, comparison, objectives: verdicts };
 }
 
-/** Each node with the names of where it stands. */
+/** Lists each node with the names of its site, centre and rack. */
 export function nodePlaces({ sites, centres, racks, nodes }: Topology): NodePlace[] {
   return nodes.map(({ name, centre, rack }) => ({
     name,

@@ -1,4 +1,4 @@
-/** `report.html`: from a study's result to the page that lies beside its tables. */
+/** Builds report.html, which is written next to the tables. */
 import { readFileSync } from "node:fs";
 import type { Replication } from "../../base/metrics/replication.js";
 import { builtFile } from "../../base/package-files.js";

@@ -1,10 +1,13 @@
-/** Results on disk: complete ones stay where partial ones come, and what cannot be written costs nothing else. */
+/**
+ * Manages the results folder. Partial results never replace complete ones, and one unwritable file does not
+ * affect the others.
+ */
 import { accessSync, constants, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { UnwrittenFilesError } from "./csv.js";
 
-/** Before anything runs: a folder that cannot be made is the user's mistake, and a late one would cost the run. */
+/** Creates the folder. Call it before anything runs, so that an invalid path does not waste the runs. */
 export function makeFolder(folder: string, warn?: (line: string) => void): void {
   try {
     mkdirSync(folder, { recursive: true });
@@ -14,20 +17,20 @@ export function makeFolder(folder: string, warn?: (line: string) => void): void 
   try {
     accessSync(folder, constants.W_OK);
   } catch (error) {
-    // The answer is printed all the same.
+    // This is only a warning, because the summary is still printed.
     warn?.(`warning: ${folder} cannot be written (${textOf(error)}): no files will be left there`);
   }
 }
 
 /**
- * Where results go: `folder`, or a folder `beside` inside it where complete results of an earlier study lie there and
- * these would be less.
+ * Returns the sub-folder `beside` if `folder` holds complete results, which partial ones must not replace.
+ * Otherwise returns `folder`.
  */
 export function folderFor(folder: string, beside: string | undefined): string {
   return beside !== undefined && completeReplications(folder) !== undefined ? join(folder, beside) : folder;
 }
 
-/** How many replications of each policy the complete results of a folder have; undefined where it holds none. */
+/** The number of replications of the complete results in a folder, or undefined if it holds none. */
 export function completeReplications(folder: string): number | undefined {
   const file = join(folder, "manifest.json");
   if (!existsSync(file)) return undefined;
@@ -37,28 +40,27 @@ export function completeReplications(folder: string): number | undefined {
     const { complete, replications } = manifest as Readonly<Record<string, unknown>>;
     return complete === true && typeof replications === "number" ? replications : undefined;
   } catch {
-    return undefined; // no manifest of ours, or cut short: nothing to keep
+    return undefined; // The file is truncated, or it is not a manifest of Seatrial.
   }
 }
 
-/** What {@link writeKept} achieved. */
 export interface Written {
   readonly files: readonly string[];
   /** A line for each file that could not be written. */
-  readonly complaints: readonly string[];
+  readonly writeErrors: readonly string[];
 }
 
-/** Calls `write`, which returns the names of its files; what the system refused becomes lines to print. */
-export function writeKept(folder: string, write: () => readonly string[]): Written {
+/** Calls `write`, which returns the names of its files, and turns write errors into lines for the user. */
+export function writeCollectingErrors(folder: string, write: () => readonly string[]): Written {
   try {
-    return { files: write(), complaints: [] };
+    return { files: write(), writeErrors: [] };
   } catch (error) {
     if (!(error instanceof UnwrittenFilesError)) throw error;
-    const complaints = error.unwritten.map(({ file, reason }) => {
+    const writeErrors = error.unwritten.map(({ file, reason }) => {
       const older = file !== folder && existsSync(join(folder, file)) ? "; what stands there is older" : "";
       return `${file === folder ? folder : join(folder, file)} could not be written: ${reason}${older}`;
     });
-    return { files: error.written, complaints };
+    return { files: error.written, writeErrors };
   }
 }
 

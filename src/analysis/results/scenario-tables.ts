@@ -1,4 +1,4 @@
-/** The result's tables as rows of plain cells; docs/reference/output-files.md explains every column. */
+/** The result tables of a scenario. docs/reference/output-files.md explains every column. */
 import type { LedgerSpan } from "../../base/metrics/ledgers.js";
 import type { PodRow, Replication, RunFigures } from "../../base/metrics/replication.js";
 import { STAGES } from "../../base/metrics/replication.js";
@@ -16,18 +16,17 @@ import {
   type TableCell,
 } from "./columns.js";
 
-/** Files that are there only where isolation was audited. */
+/** These files are written only if isolation was audited. */
 export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;
 
-/** A run whose rows are text already (rendered-runs.ts). */
+/** A run whose rows are already formatted as CSV (rendered-runs.ts). */
 export interface RenderedRun extends RunFigures {
-  /** By file: its rows as CSV, in pieces. */
+  /** The chunks of CSV for each file. */
   readonly csv: ReadonlyMap<string, readonly string[]>;
-  /** Where they may be drawn. */
+  /** Present if the report may draw this run. */
   readonly pods?: readonly PodRow[];
 }
 
-/** A run whose files can be written. */
 export type WritableRun = Replication | RenderedRun;
 
 /** Every CSV file of a result; `events.csv` only on request. */
@@ -120,7 +119,7 @@ function failuresTable(replications: readonly WritableRun[]): Table {
   });
 }
 
-/** One row for each stage on the way of causes; equal for every ledger, so that new stages are new rows. */
+/** One row for each stage of a recovery breakdown. A new stage adds rows, not columns. */
 function ledgersTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "ledgers.csv",
@@ -215,7 +214,7 @@ function podsTable(replications: readonly WritableRun[]): Table {
   });
 }
 
-/** None where nothing was audited. */
+/** Returns no tables if isolation was not audited. */
 function isolationTables(replications: readonly WritableRun[]): Table[] {
   if (!replications.some(({ isolation }) => isolation !== undefined)) return [];
   const rules = byRuns(replications, {
@@ -279,7 +278,7 @@ function isolationTables(replications: readonly WritableRun[]): Table[] {
   return [rules, blastRadius];
 }
 
-/** Columns of all replications, in the order in which they first occur; what a replication has not stays empty. */
+/** Has the columns of all runs in order of first appearance. A column that a run lacks stays empty. */
 function timeseriesTable(replications: readonly WritableRun[]): Table {
   const file = "timeseries.csv";
   const columns = [...new Set(replications.flatMap((run) => run.series.columns))];
@@ -287,7 +286,7 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
     for (const run of replications) {
       const { series } = run;
       const places = columns.map((column) => series.columns.indexOf(column));
-      // Its text knows its own columns alone.
+      // The formatted rows can be used only if the run has the same columns as the table.
       if ("csv" in run && places.every((place, at) => place === at)) yield* run.csv.get(file) ?? [];
       else {
         yield* series.rows.map((row, index) => [
@@ -315,7 +314,7 @@ interface RunTable extends Omit<Table, "rows"> {
   rowsOf(run: Replication): readonly (readonly TableCell[])[];
 }
 
-/** One replication's rows at a time, each led by its policy and replication. */
+/** Yields the rows of one run at a time, each prefixed with its policy and replication. */
 function byRuns(replications: readonly WritableRun[], { file, header, rowsOf }: RunTable): Table {
   function* rows(): Table["rows"] {
     for (const run of replications) {

@@ -1,6 +1,6 @@
 /**
- * What a layout costs while all is well: how long a write to etcd takes, asked at the member of each centre by a client
- * beside it. Played on the model that is held to a real etcd.
+ * Measures the cost of a layout while nothing has failed: the latency of an etcd write from a client next to
+ * the member in each centre. It uses the etcd model that is validated against a real etcd.
  */
 
 import { quantileSorted } from "../../base/metrics/quantiles.js";
@@ -16,7 +16,7 @@ import { linkBetween } from "../../topology/topology.js";
 const WRITES = 200;
 const PAUSE_US = 10 * MILLISECOND;
 const TIMEOUT_US = 5 * SECOND;
-/** A first leader is there, and its followers are up to date. */
+/** By this time a leader has been elected and its followers have caught up. */
 const SETTLED_US = 10 * SECOND;
 
 export interface CommitLatency {
@@ -24,10 +24,13 @@ export interface CommitLatency {
   readonly medianUs: Micros;
 }
 
-/** One for each centre with a member, in the members' order; the first one leads. */
+/**
+ * Returns one latency for each centre that has a voting member, in the order of the members. The first member
+ * is the leader.
+ */
 export function commitLatencies({ topology, controlPlane, seed }: Model): CommitLatency[] {
   const { members, heartbeatIntervalUs, electionTimeoutUs, preVote } = controlPlane.etcd;
-  // Nobody asks a learner.
+  // Clients do not send requests to learners.
   const voters = members.filter(({ isLearner }) => isLearner !== true);
   const centres = [...new Set(voters.map(({ centre }) => centre))];
   const places = [...members.map(({ centre }) => centre), ...centres];

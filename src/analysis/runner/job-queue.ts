@@ -1,30 +1,37 @@
 /**
- * Which waiting job a worker gets next. A thread compiles the code that it runs, and compiles it anew when other plugins pass
- * through it: the fewer policies a worker meets, the sooner it is fast. No result depends on who ran it.
+ * Chooses the next job for a worker. V8 optimises code separately in each thread, and must optimise it again
+ * when other plugins pass through it. A worker that sees fewer policies therefore reaches full speed sooner.
+ * Results do not depend on which worker runs a job.
  */
 
-/** Jobs of one kind run the same code: the cells of a policy. */
+/** Jobs of the same kind run the same code, like the runs of one policy. */
 export interface JobKinds {
   readonly count: number;
-  /** From 0 and below `count`, by the job's index. */
+  /** Returns the kind of a job, from 0 to `count` - 1. */
   of(index: number): number;
 }
 
-/** How far a lane may get ahead of the first job that waits, in rounds: a job of each kind, or one for each lane where these are more. */
+/**
+ * How many rounds a lane may run ahead of the first waiting job. A round is as many jobs as there are kinds
+ * or lanes, whichever is larger.
+ */
 const LEAD_ROUNDS = 2;
 
 const ONE_KIND: JobKinds = { count: 1, of: () => 0 };
 
-/** The jobs that wait. Each lane has a stretch of the kinds for its own, and does those of others rather than stand still. */
+/** The waiting jobs. Each lane prefers its own range of kinds, but takes any job rather than stay idle. */
 export class JobQueue {
-  /** Indices of jobs; undefined: handed out. */
+  /** The indices of the jobs. An entry is undefined once its job has been taken. */
   readonly #order: (number | undefined)[];
   readonly #lanes: number;
   readonly #kinds: JobKinds;
-  /** Place of the first job that waits. */
+  /** The position of the first waiting job. */
   #first = 0;
 
-  /** `order`: indices of the jobs. It is kept to within {@link LEAD_ROUNDS}, so a study that is stopped has few replications in part. */
+  /**
+   * `order` lists the indices of the jobs. It is followed to within {@link LEAD_ROUNDS}, so a stopped
+   * experiment has few incomplete replications.
+   */
   constructor(order: readonly number[], lanes: number, kinds: JobKinds = ONE_KIND) {
     this.#order = [...order];
     this.#lanes = lanes;
@@ -35,7 +42,7 @@ export class JobQueue {
     return this.#first === this.#order.length;
   }
 
-  /** The index of the next job for a lane (from 0); undefined only where none waits. */
+  /** Returns the index of the lane's next job, or undefined if none is waiting. */
   take(lane: number): number | undefined {
     if (this.isEmpty) return undefined;
     const place = this.#ownPlace(lane) ?? this.#first;
@@ -47,7 +54,7 @@ export class JobQueue {
 
   #ownPlace(lane: number): number | undefined {
     const { count } = this.#kinds;
-    // Rounded outwards: a kind that lies across two lanes' stretches is both lanes'.
+    // The range is rounded outwards, so a kind on the boundary belongs to both lanes.
     const from = Math.floor((lane * count) / this.#lanes);
     const to = Math.ceil(((lane + 1) * count) / this.#lanes);
     const end = Math.min(this.#order.length, this.#first + LEAD_ROUNDS * Math.max(count, this.#lanes));

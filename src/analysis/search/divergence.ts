@@ -1,4 +1,7 @@
-/** Where two policies first part: the same pods on the same nodes up to one decision, and how each came to its own. */
+/**
+ * Finds the first scheduling decision in which two policies differ, and shows how each of them scored the
+ * nodes.
+ */
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { Cluster } from "../../cluster/cluster.js";
@@ -20,31 +23,31 @@ export interface NodeScore {
 /** One policy's side of the decision. */
 export interface Side {
   readonly policy: string;
-  /** undefined: the pod found none, in the whole run. */
+  /** Undefined if the pod was never scheduled. */
   readonly node: string | undefined;
   readonly atUs: Micros | undefined;
-  /** Nodes that would take the pod, best first, those that are equal in node order. */
+  /** The feasible nodes, best first. Ties are in node order. */
   readonly nodes: readonly NodeScore[];
-  /** The others, with the plugin that refuses them. */
+  /** The infeasible nodes, each with the plugin that rejected it. */
   readonly refused: Readonly<Record<string, string>>;
 }
 
 export interface Divergence {
   /** `namespace/name` */
   readonly pod: string;
-  /** Decisions before it, all the same. */
+  /** The number of identical decisions before this one. */
   readonly same: number;
   readonly sides: readonly [Side, Side];
 }
 
-/** Plays one replication under the study's first two policies; undefined: they never part. */
+/** Simulates one replication under the first two policies. Returns undefined if they never differ. */
 export async function firstDivergence(
   study: StudyModel,
   replication: number,
 ): Promise<Divergence | undefined> {
   const policies = study.policies.slice(0, 2);
   const runs = await Promise.all(
-    policies.map(async (policy) => new PolicyRun(study, policy, replication, await shelfOf(policy))),
+    policies.map(async (policy) => new PolicyRun(study, policy, replication, await registryFor(policy))),
   );
   const [first, second] = [present(runs[0], "two policies"), present(runs[1], "two policies")];
   const [before, after] = [first.placements(), second.placements()];
@@ -57,39 +60,38 @@ export async function firstDivergence(
   const sideOf = (run: PolicyRun, placements: readonly Placement[]): Side => {
     const own = placements.findIndex((placement, index) => index >= same && placement.pod === pod);
     const { node, atUs } = placements[own] ?? {};
-    return { policy: run.policy.name, node, atUs, ...run.look(pod, atUs) };
+    return { policy: run.policy.name, node, atUs, ...run.diagnose(pod, atUs) };
   };
   return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
 }
 
-async function shelfOf({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
+async function registryFor({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
   return registryWith(file === undefined ? [] : [await loadPolicy(file)]);
 }
 
-/** A pod that found a node. */
 interface Placement {
   readonly pod: string;
   readonly node: string;
   readonly atUs: Micros;
 }
 
-/** One replication under one policy, played as often as it is looked at. */
+/** One replication under one policy. Each method simulates it again from the start. */
 class PolicyRun {
   readonly policy: PolicyModel;
   readonly #model: Model;
   readonly #replication: number;
-  readonly #shelf: ReturnType<typeof registryWith>;
+  readonly #registry: ReturnType<typeof registryWith>;
 
   constructor(
     { model }: StudyModel,
     policy: PolicyModel,
     replication: number,
-    shelf: ReturnType<typeof registryWith>,
+    registry: ReturnType<typeof registryWith>,
   ) {
     this.policy = policy;
     this.#model = modelUnder(model, policy);
     this.#replication = replication;
-    this.#shelf = shelf;
+    this.#registry = registry;
   }
 
   /** In the order in which the scheduler decided. */
@@ -104,8 +106,10 @@ class PolicyRun {
     return placements;
   }
 
-  /** What the scheduler saw at the pod's last attempt up to a moment (undefined: the horizon). */
-  look(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
+  /**
+   * The scheduler's view of the nodes at the pod's last attempt until the given time, or until the horizon.
+   */
+  diagnose(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
     const cluster = this.#cluster();
     let seen: Diagnosis | undefined;
     cluster.scheduler.onAttempt = (pod, diagnose) => {
@@ -125,7 +129,7 @@ class PolicyRun {
 
   #cluster(): Cluster {
     const streams = new RandomStreams(`${this.#model.seed}/${this.#replication}`);
-    return new Cluster(this.#model, this.policy, this.#shelf, streams, {});
+    return new Cluster(this.#model, this.policy, this.#registry, streams, {});
   }
 
   #nameOf(node: number): string {

@@ -1,23 +1,24 @@
 /**
- * The shortest schedule of failures that breaks a promise: random schedules of one failure, then of two, and so on; the first
- * that breaks it is cut down as long as it still does. Nothing here knows how a schedule is judged.
+ * Searches for the shortest schedule of failures that breaks an objective. It tries random schedules of one
+ * failure, then of two, and so on, and shrinks the first one that breaks it. The caller evaluates the
+ * schedules.
  */
 
 import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { RandomStream } from "../../engine/random.js";
 import { RandomStreams } from "../../engine/random.js";
 
-/** As a scenario has it. */
+/** A failure as it is written in a scenario. */
 export interface ScheduledFailure {
   readonly kind: "power" | "isolate" | "crash" | "cut";
   readonly scope: Readonly<Record<string, string | readonly string[]>>;
   readonly at: string;
-  /** Absent: for good. */
+  /** Absent for a permanent failure. */
   readonly for?: string;
 }
 
-/** What can fail, by name. */
-export interface Places {
+/** The names of everything that can fail. */
+export interface FailureTargets {
   readonly nodes: readonly { readonly name: string; readonly rack: string; readonly centre: string }[];
   readonly racks: readonly { readonly name: string; readonly centre: string }[];
   readonly centres: readonly string[];
@@ -27,73 +28,73 @@ export interface Places {
 
 export interface WorstOptions {
   readonly seed: string;
-  /** When failures may begin. */
+  /** The period in which failures may start. */
   readonly fromUs: Micros;
   readonly toUs: Micros;
-  /** Schedules of each length, and the longest length. */
+  /** The number of schedules of each length. `most` is the greatest length. */
   readonly tries: number;
   readonly most: number;
-  /** Schedules that are judged side by side. */
+  /** The number of schedules that are evaluated together. */
   readonly batch: number;
 }
 
 export interface Worst {
   readonly failures: readonly ScheduledFailure[];
-  /** Schedules judged. */
+  /** The number of schedules evaluated. */
   readonly tried: number;
 }
 
 const LENGTHS: readonly (Micros | undefined)[] = [MINUTE, 5 * MINUTE, undefined];
 
-/** `breaks` judges several schedules; the answers are in their order. Undefined: nothing was found. */
+/** `breaks` returns for each schedule whether it breaks an objective. `worst` is undefined if none did. */
 export async function findWorst(
-  places: Places,
+  targets: FailureTargets,
   options: WorstOptions,
   breaks: (schedules: readonly (readonly ScheduledFailure[])[]) => Promise<readonly boolean[]>,
 ): Promise<{ readonly worst: Worst | undefined; readonly tried: number }> {
   let tried = 0;
-  const judge = async (schedules: readonly (readonly ScheduledFailure[])[]): Promise<number> => {
+  const firstBreaking = async (schedules: readonly (readonly ScheduledFailure[])[]): Promise<number> => {
     tried += schedules.length;
     return (await breaks(schedules)).indexOf(true);
   };
-  const draws = new RandomStreams(options.seed).stream("worst");
+  const random = new RandomStreams(options.seed).stream("worst");
   for (let size = 1; size <= options.most; size++) {
     for (let begun = 0; begun < options.tries; begun += options.batch) {
       const count = Math.min(options.batch, options.tries - begun);
       const schedules = Array.from({ length: count }, () =>
-        Array.from({ length: size }, () => randomFailure(places, options, draws)),
+        Array.from({ length: size }, () => randomFailure(targets, options, random)),
       );
-      const found = schedules[await judge(schedules)];
+      const found = schedules[await firstBreaking(schedules)];
       if (found === undefined) continue;
-      const failures = await cutDown(found, places, judge);
+      const failures = await shrink(found, targets, firstBreaking);
       return { worst: { failures, tried }, tried };
     }
   }
   return { worst: undefined, tried };
 }
 
-/** Takes the first smaller schedule that still breaks the promise, until there is none. */
-async function cutDown(
+/** Repeatedly takes the first smaller schedule that still breaks an objective. */
+async function shrink(
   found: readonly ScheduledFailure[],
-  places: Places,
-  judge: (schedules: readonly (readonly ScheduledFailure[])[]) => Promise<number>,
+  targets: FailureTargets,
+  firstBreaking: (schedules: readonly (readonly ScheduledFailure[])[]) => Promise<number>,
 ): Promise<readonly ScheduledFailure[]> {
   let best = found;
   for (;;) {
     const smaller = [
       ...best.map((_, gone) => best.filter((__, index) => index !== gone)).filter(({ length }) => length > 0),
       ...best.flatMap((failure, index) =>
-        milder(failure, places).map((other) => best.map((one, nth) => (nth === index ? other : one))),
+        milder(failure, targets).map((other) => best.map((one, nth) => (nth === index ? other : one))),
       ),
     ];
-    const next = smaller.length === 0 ? undefined : smaller[await judge(smaller)];
+    const next = smaller.length === 0 ? undefined : smaller[await firstBreaking(smaller)];
     if (next === undefined) return best;
     best = next;
   }
 }
 
-/** The same failure of something smaller, or for a shorter time. */
-function milder(failure: ScheduledFailure, { nodes, racks }: Places): ScheduledFailure[] {
+/** Returns variations of the failure with a smaller scope or a shorter duration. */
+function milder(failure: ScheduledFailure, { nodes, racks }: FailureTargets): ScheduledFailure[] {
   const { scope, kind, at } = failure;
   const ofRack = typeof scope.rack === "string" ? nodes.find(({ rack }) => rack === scope.rack) : undefined;
   const ofCentre =
@@ -113,12 +114,12 @@ function lengthOf(written: string): number {
 }
 
 function randomFailure(
-  places: Places,
+  targets: FailureTargets,
   { fromUs, toUs }: WorstOptions,
-  draws: RandomStream,
+  random: RandomStream,
 ): ScheduledFailure {
-  const pick = <T>(things: readonly T[]): T => things[draws.below(things.length)] as T;
-  const { nodes, racks, centres, etcdMembers, apiServers } = places;
+  const pick = <T>(things: readonly T[]): T => things[random.below(things.length)] as T;
+  const { nodes, racks, centres, etcdMembers, apiServers } = targets;
   const two = centres.length > 1;
   const first = pick(centres);
   const kinds: readonly Pick<ScheduledFailure, "kind" | "scope">[] = [
@@ -134,7 +135,7 @@ function randomFailure(
   ];
   const length = pick(LENGTHS);
   const seconds =
-    Math.floor(fromUs / SECOND) + draws.below(Math.max(1, Math.floor((toUs - fromUs) / SECOND)));
+    Math.floor(fromUs / SECOND) + random.below(Math.max(1, Math.floor((toUs - fromUs) / SECOND)));
   const at = formatDuration(seconds * SECOND);
   return { ...pick(kinds), at, ...(length === undefined ? {} : { for: formatDuration(length) }) };
 }

@@ -17,7 +17,7 @@ import type { PoolOptions } from "../runner/pool.js";
 import { runPlan } from "../runner/runner.js";
 import { planRuns } from "../runner/runs.js";
 import { type SummaryRow, summarise } from "../statistics/summary.js";
-import { findWorst, type Places, type ScheduledFailure } from "./failure-schedules.js";
+import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
 
 export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
   /** The number of random schedules of each length. */
@@ -138,7 +138,7 @@ function withFailures(opened: OpenedScenario, failures: Schedule): StudyModel {
   return compiled.study;
 }
 
-function targetsOf({ topology, controlPlane }: StudyModel["model"]): Places {
+function targetsOf({ topology, controlPlane }: StudyModel["model"]): FailureTargets {
   const { centres, racks, nodes } = topology;
   const centreOf = (id: number): string => centres[id]?.name ?? "";
   return {

@@ -1,11 +1,15 @@
-/** Where the warm-up ends: MSER-5 (White, Simulation 69, 1997; White, Cobb and Spratt, Winter Simulation Conference 2000). */
+/**
+ * Finds the end of the warm-up with MSER-5 (White, Simulation 69, 1997; White, Cobb and Spratt, Winter
+ * Simulation Conference 2000).
+ */
 import { assert } from "../../base/assert.js";
 
 const BATCH = 5;
 
 /**
- * Values to leave out at the start of a series, so that the standard error of the rest's mean, by means of five, is least.
- * Undefined where that would be more than half: the series does not settle.
+ * Returns how many values to drop from the start of a series to minimise the standard error of the mean of
+ * the rest, computed over batches of five. Returns undefined if that is half the series or more, which means
+ * that it does not settle.
  */
 export function mser5(series: readonly number[]): number | undefined {
   const batches = Math.floor(series.length / BATCH);
@@ -16,7 +20,7 @@ export function mser5(series: readonly number[]): number | undefined {
     return sum / BATCH;
   });
   let best = { left: 0, error: Number.POSITIVE_INFINITY };
-  // From the end, with the sum of squares about the mean kept up (Welford).
+  // Works backwards and updates the sum of squared deviations with Welford's method.
   let [count, mean, squares] = [0, 0, 0];
   for (let left = batches - 1; left >= 0; left--) {
     const value = means[left] ?? 0;
@@ -25,7 +29,7 @@ export function mser5(series: readonly number[]): number | undefined {
     mean += off / count;
     squares += off * (value - mean);
     const error = squares / (count * count);
-    // The last few alone are equal by chance too often (White 1997: the second half is no candidate).
+    // The last few batches are too often equal by chance, so the second half is not a candidate (White 1997).
     if (left <= batches / 2 && error <= best.error) best = { left, error };
   }
   return best.left >= Math.floor(batches / 2) ? undefined : best.left * BATCH;

@@ -1,22 +1,27 @@
 /**
- * The probability of a mean difference by flipping signs (Fisher, The Design of Experiments, 1935, section 21): were two
- * policies equal, each pair's difference would as likely have had the other sign. Right whatever the distribution, where
- * Student's t finds too little in differences that are mostly small and now and then large, as those of queues are.
+ * The sign-flip permutation test for paired differences (Fisher, The Design of Experiments, 1935, section
+ * 21). If two policies were equal, each difference would be as likely to have the opposite sign. The test
+ * holds for any distribution. Student's t misses effects when differences are mostly small and occasionally
+ * large, as in queues.
  */
 import { RandomStreams } from "../../engine/random.js";
 
-/** All flips are tried for so many pairs (32,768 flips), a sample of them for more. */
+/**
+ * Up to this many pairs, all 32,768 or fewer sign patterns are enumerated. With more pairs they are sampled.
+ */
 const ALL_PAIRS_MAX = 16;
 const SAMPLE = 9_999;
-/** With fewer pairs no outcome has a probability below 0.05: 2 of 2⁵ flips are 0.0625. */
+/** With fewer pairs the p-value cannot be below 0.05: 2 of 2⁵ patterns give 0.0625. */
 const PAIRS_MIN = 6;
 
-/** Below this share of the sum of all differences two sums are equal but for rounding. */
+/**
+ * Two sums count as equal if they differ by less than this fraction of the sum of the absolute differences.
+ */
 const ROUNDING = 1e-9;
 
 /**
- * Two-sided probability of a mean at least as far from 0; `byStudent` is the same by Student's t. That one counts where
- * there are too few pairs, and where no flip is as far out: how much farther out it is, flips can't say.
+ * Returns the two-sided p-value of the mean difference. `byStudent` is the p-value from Student's t. It is
+ * used if there are too few pairs, or if it is smaller and the permutation test has reached its resolution.
  */
 export function differenceProbability(differences: readonly number[], byStudent: number): number {
   if (differences.length < PAIRS_MIN) return byStudent;
@@ -29,7 +34,7 @@ export function differenceProbability(differences: readonly number[], byStudent:
   return probability <= resolution ? Math.min(probability, byStudent) : probability;
 }
 
-/** The first sign stays: the others' flips have a mirror image each. */
+/** The first sign is fixed, because every pattern has a mirror image with the same absolute sum. */
 function ofAll([first = 0, ...others]: readonly number[], least: number): number {
   const flips = 2 ** others.length;
   let total = others.reduce((sum, one) => sum + one, first);
@@ -38,7 +43,7 @@ function ofAll([first = 0, ...others]: readonly number[], least: number): number
   for (let flip = 1; ; flip++) {
     if (Math.abs(total) >= least) far += 1;
     if (flip === flips) return far / flips;
-    // Gray's code: one sign changes from each flip to the next.
+    // A Gray code changes one sign from each pattern to the next.
     const index = 31 - Math.clz32(flip & -flip);
     const sign = -(signs[index] ?? 1);
     signs[index] = sign;
@@ -63,7 +68,9 @@ function ofSample(differences: readonly number[], least: number): number {
   return far / (SAMPLE + 1);
 }
 
-/** Signs of 32 pairs in each sample; the same for every comparison, so drawn once. */
+/**
+ * The signs of 32 pairs in every sample. They are the same for all comparisons, so they are generated once.
+ */
 function signsOf(word: number): Uint32Array {
   let signs = SIGNS[word];
   if (signs === undefined) {

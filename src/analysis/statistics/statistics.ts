@@ -1,13 +1,14 @@
 /**
- * Statistics over replications. A censored value (the run ended before the thing happened) is a lower bound; it is
- * never averaged: where there is one, there is no mean, and quantiles take it as larger than every observed value.
+ * Statistics over replications. A value is censored if the run ended before the measured event, so it is only
+ * a lower bound. If any value is censored there is no mean, and quantiles treat it as larger than every
+ * observed value.
  */
 import { deviation, max, mean, min } from "d3-array";
 import { assert } from "../../base/assert.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
 import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
 
-/** Level of all intervals. */
+/** The confidence level of all intervals. */
 export const CONFIDENCE = 0.95;
 
 /** One replication's value. */
@@ -16,14 +17,14 @@ export interface Observation {
   readonly censored: boolean;
 }
 
-/** Figures of one metric over replications; null where a figure is not defined. */
+/** The statistics of one metric over replications. A statistic that is not defined is null. */
 export interface Figures {
-  /** Observed values. */
+  /** The number of observed values. */
   readonly n: number;
-  /** Censored values, not among `n`. */
+  /** The number of censored values, which `n` does not include. */
   readonly censored: number;
   readonly mean: number | null;
-  /** Of the sample (n − 1 below). */
+  /** The sample standard deviation, with n − 1 in the denominator. */
   readonly sd: number | null;
   readonly ci95Low: number | null;
   readonly ci95High: number | null;
@@ -31,7 +32,7 @@ export interface Figures {
   readonly p50: number | null;
   readonly p95: number | null;
   readonly max: number | null;
-  /** 95 % intervals of the two quantiles; an end is null where so few values cannot say it. */
+  /** The 95 % intervals of the two quantiles. An end is null if there are too few values to determine it. */
   readonly p50Interval: QuantileInterval;
   readonly p95Interval: QuantileInterval;
 }
@@ -41,7 +42,7 @@ export interface QuantileInterval {
   readonly high: number | null;
 }
 
-/** Figures of a metric's values. With censored ones, only quantiles that lie among the observed are defined. */
+/** If some values are censored, only the quantiles that fall among the observed values are defined. */
 export function figuresOf(observations: readonly Observation[]): Figures {
   const observed = observations.filter((one) => !one.censored).map((one) => one.value);
   const censored = observations.length - observed.length;
@@ -67,15 +68,15 @@ export function figuresOf(observations: readonly Observation[]): Figures {
 }
 
 /**
- * Interval of a quantile by two of the ordered values, whatever their distribution (David and Nagaraja, Order Statistics,
- * section 7.1). With fewer than six values there is none for the median, with fewer than 72 no upper end for the 95th percentile.
+ * The distribution-free interval of a quantile from two order statistics (David and Nagaraja, Order
+ * Statistics, section 7.1). The median needs six values, and the upper end for the 95th percentile needs 72.
  */
 function quantileInterval(sorted: Float64Array, p: number): QuantileInterval {
   const n = sorted.length;
   const sure = (1 + CONFIDENCE) / 2;
-  /** Probability that at least so many of the values lie below the quantile. */
+  /** The probability that at least `count` values lie below the quantile. */
   const below = (count: number): number => (count === 0 ? 1 : incompleteBeta(count, n - count + 1, p));
-  // The last rank that is surely below, and the first that is surely above.
+  // The last rank that is below the quantile with enough confidence, and the first that is above it.
   const low = lastWhere(n, (rank) => below(rank) >= sure);
   const high = lastWhere(n, (rank) => 1 - below(rank) < sure) + 1;
   const finite = (value: number | undefined): number | null =>
@@ -83,7 +84,7 @@ function quantileInterval(sorted: Float64Array, p: number): QuantileInterval {
   return { low: low === 0 ? null : finite(sorted[low - 1]), high: finite(sorted[high - 1]) };
 }
 
-/** The last of 1 to `last` for which `holds`, if it holds up to some number and not beyond; 0: none. */
+/** Binary search for the last rank from 1 to `last` for which `holds` is true. Returns 0 if there is none. */
 function lastWhere(last: number, holds: (rank: number) => boolean): number {
   let [low, high] = [0, last + 1];
   while (high - low > 1) {
@@ -94,7 +95,7 @@ function lastWhere(last: number, holds: (rank: number) => boolean): number {
   return low;
 }
 
-/** Null where a censored value has a say in it. */
+/** Returns null if the quantile depends on a censored value. */
 function finiteQuantile(sorted: Float64Array, p: number): number | null {
   const value = quantileSorted(sorted, p);
   return value !== undefined && Number.isFinite(value) ? value : null;
@@ -121,26 +122,34 @@ export interface Difference {
   readonly n: number;
   /** Pairs in which either value is censored. */
   readonly censored: number;
-  /** Other minus baseline; null where a pair is censored, or there is none. */
+  /** The other policy minus the baseline. It is null if a pair is censored or there are no pairs. */
   readonly mean: number | null;
   readonly ci95Low: number | null;
   readonly ci95High: number | null;
-  /** Whether the interval leaves out 0; null without an interval, and where the difference is {@link constant}. */
+  /**
+   * Whether the interval excludes 0. It is null without an interval, and if the difference is {@link
+   * constant}.
+   */
   readonly significant: boolean | null;
   /**
-   * Whether all pairs differ by the same amount, not 0: true of these inputs, but without a spread there is nothing to
-   * judge by whether others would differ.
+   * Whether all pairs differ by the same non-zero amount. Without variance, nothing can be inferred about
+   * other inputs.
    */
   readonly constant: boolean;
-  /** Mean difference in standard deviations of the two policies' values (root of the mean variance); null without any. */
+  /**
+   * Cohen's d: the mean difference in units of the pooled standard deviation. It is null without variance.
+   */
   readonly effectSize: number | null;
-  /** Probability of a difference at least as large if there were none (paired t, two-sided); null where untested. */
+  /** The two-sided p-value of the paired t-test, or null if no test was possible. */
   readonly pValue: number | null;
-  /** The smallest difference that so many pairs find in four of five studies; null without a spread. */
+  /**
+   * The smallest difference that this number of pairs detects with a power of 0.8. It is null without
+   * variance.
+   */
   readonly detectable: number | null;
 }
 
-/** Differences below this share of the values compared are rounding. */
+/** A difference below this fraction of the compared values is rounding error. */
 const ROUNDING = 1e-12;
 
 /** The paired-t comparison (Law, ch. 10.2.1) of two policies' values by replication; unpaired values are left out. */
@@ -184,9 +193,10 @@ export function pairedDifference(
 }
 
 /**
- * The smallest true difference that a paired comparison of `n` values finds with a probability of 0.8, from half the width of
- * its interval; null with fewer than two. The quantiles of Student's t stand for those of the noncentral one; the
- * probability is then within five points of 0.8 from four values on (test/tools/validation/statistics.test.ts).
+ * The smallest true difference that a paired test of `n` values detects with a power of 0.8, computed from
+ * the half-width of its interval. It is null for fewer than two values. The central t distribution
+ * approximates the noncentral one, which keeps the power within 0.05 of 0.8 from four values on
+ * (test/tools/validation/statistics.test.ts).
  */
 export function powerOf(n: number, halfWidth: number): number | null {
   if (n < 2 || halfWidth === 0) return null;
@@ -204,7 +214,7 @@ function effectSize(before: readonly number[], after: readonly number[]): number
   return spread > rounding ? difference / spread : null;
 }
 
-/** Two-sided probability of Student's t for a mean of 0; the differences are not all equal. */
+/** The two-sided p-value of Student's t for a mean of 0. The differences must not all be equal. */
 function pairedProbability(differences: readonly number[]): number {
   const n = differences.length;
   const t = ((mean(differences) ?? 0) * Math.sqrt(n)) / (deviation(differences) ?? 1);
@@ -212,8 +222,9 @@ function pairedProbability(differences: readonly number[]): number {
 }
 
 /**
- * Holm's correction (Scandinavian Journal of Statistics 6, 1979) of probabilities tested together: with those below 0.05
- * called different, all of them are right in 95 of 100 studies, whatever their dependence. Null, untested, stays null.
+ * Holm's correction for multiple tests (Scandinavian Journal of Statistics 6, 1979). It limits the
+ * family-wise error rate under any dependence between the tests. A null, which marks an untested row, stays
+ * null.
  */
 export function holmCorrected(probabilities: readonly (number | null)[]): (number | null)[] {
   const tested = probabilities.flatMap((p, index) => (p === null ? [] : [{ p, index }]));
@@ -228,8 +239,8 @@ export function holmCorrected(probabilities: readonly (number | null)[]): (numbe
 }
 
 /**
- * Upper end of the one-sided 95 % interval for the probability of what did not happen in n independent trials: the p
- * with (1 − p)^n = 0.05 (Clopper and Pearson, Biometrika 26, 1934). About 3/n: the rule of three.
+ * The one-sided 95 % upper bound for the probability of an event that did not occur in n independent trials:
+ * the p with (1 − p)^n = 0.05 (Clopper and Pearson, Biometrika 26, 1934). It is about 3/n, the rule of three.
  */
 export function zeroFailureUpper95(n: number): number {
   assert(Number.isInteger(n) && n > 0, "the zero-failure bound needs at least one trial");
@@ -256,7 +267,10 @@ export function studentQuantile(degrees: number, p: number): number {
   return quantile;
 }
 
-/** The rows of a summary ask for the same few, after the last run, while all other cores wait. */
+/**
+ * A cache. The rows of a summary need the same few quantiles, and they are computed while all other cores are
+ * idle.
+ */
 const knownQuantiles = new Map<string, number>();
 
 function bisectedQuantile(degrees: number, p: number): number {

@@ -1,6 +1,6 @@
 /**
- * The figures of a study of variants: of each variant and policy, and against two neighbours: the same variant under the
- * first policy, and the first variant under the same policy.
+ * Summarises a study by variant and policy. Each combination is compared with the same variant under the
+ * first policy, and with the first variant under the same policy.
  */
 import type { MetricValue } from "../../base/metrics/replication.js";
 import type { MetricName, StudyPlan } from "../experiments/study-plan.js";
@@ -23,11 +23,11 @@ export interface VariantRow extends SummaryRow {
 
 export interface VariantComparison extends ComparisonRow {
   readonly variant: number;
-  /** Of the other side; `baseline` is its policy. */
+  /** The variant that this row is compared with. `baseline` is the policy that it is compared with. */
   readonly baselineVariant: number;
 }
 
-/** One value of one axis against the first, all else as in the first variant. */
+/** The effect of changing one axis from its first value while all other axes keep theirs. */
 export interface TornadoRow {
   readonly policy: string;
   readonly axis: number;
@@ -37,11 +37,14 @@ export interface TornadoRow {
 
 export interface StudySummary {
   readonly rows: readonly VariantRow[];
-  /** All metrics, corrected for the number of rows. */
+  /** Every metric, with p-values corrected for the number of rows. */
   readonly comparison: readonly VariantComparison[];
-  /** The primary metric alone, tested by flipping signs and corrected for its own rows. */
+  /** Only the primary metric, with the sign-flip test, corrected for the number of these rows. */
   readonly primary: readonly VariantComparison[];
-  /** Of the primary metric and those asked for beside it: by policy, the axis first that moves the primary most. */
+  /**
+   * Covers the primary metric and those in `also`. Within each policy, the axis with the largest effect on
+   * the primary metric comes first.
+   */
   readonly tornado: readonly TornadoRow[];
 }
 
@@ -51,12 +54,12 @@ export interface VariantRun {
   readonly metrics: readonly MetricValue[];
 }
 
-/** Takes the variants one after the other, so that no more than two are in memory. */
+/** Takes one variant at a time, so that the runs of at most two variants are in memory. */
 export class StudySummariser {
   readonly #plan: StudyPlan;
   readonly #rows: VariantRow[] = [];
   readonly #compared: Omit<VariantComparison, "pCorrected" | "significantCorrected">[] = [];
-  /** By place among the compared rows. */
+  /** Keyed by the index in `#compared`. */
   readonly #primaryProbabilities = new Map<number, number>();
   #first: readonly Column[] = [];
 
@@ -64,7 +67,7 @@ export class StudySummariser {
     this.#plan = plan;
   }
 
-  /** All runs of one variant; variants in order. */
+  /** Adds all runs of one variant. Variants must be added in order. */
   add(variant: number, runs: readonly VariantRun[]): void {
     const columns = collect(runs satisfies readonly MeasuredRun[]);
     if (variant === 0) this.#first = columns;
@@ -127,7 +130,7 @@ export class StudySummariser {
   }
 }
 
-/** Policy minus baseline, pair by pair. */
+/** The policy's value minus the baseline's, for each replication that both have. */
 function differencesOf({ byPolicy }: Column, baseline: string, policy: string): number[] {
   const before = byPolicy.get(baseline);
   return [...(byPolicy.get(policy) ?? [])].flatMap(([replication, { value }]) => {
@@ -140,7 +143,7 @@ export function isOf({ metric, of }: MetricName, row: MetricName): boolean {
   return row.metric === metric && row.of === of;
 }
 
-/** Who looks through a table for a difference looks at each of its rows. */
+/** Corrects over all rows, because a reader who looks for a difference considers every row. */
 function corrected(
   rows: readonly Omit<VariantComparison, "pCorrected" | "significantCorrected">[],
 ): VariantComparison[] {
@@ -184,7 +187,7 @@ function tornadoOf(
     swings.sort((a, b) => b.swing - a.swing || a.axis - b.axis);
     return swings.flatMap(({ axis }) => {
       const own = rows.filter((row) => row.policy === policy && row.axis === axis);
-      // Stable: within a value the primary metric first.
+      // The sort is stable, so the primary metric stays first within each value.
       return own.sort((a, b) => a.value - b.value);
     });
   });

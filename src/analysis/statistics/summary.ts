@@ -1,4 +1,4 @@
-/** Replications → figures by policy and metric, and differences to the first policy. */
+/** Summarises replications by policy and metric, and compares each policy with the first. */
 import { assert } from "../../base/assert.js";
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
 import {
@@ -19,8 +19,8 @@ export interface SummaryRow extends Figures {
   readonly of: string;
   readonly unit: string;
   /**
-   * Where nothing happened in any replication (every value 0, or every share 1): upper 95 % bound for the
-   * probability that something does in one replication. Null otherwise.
+   * Set if nothing happened in any replication, meaning that every value is 0 or every fraction is 1. It is
+   * the 95 % upper bound for the probability that something happens in a replication.
    */
   readonly zeroFailureUpper95: number | null;
 }
@@ -33,9 +33,12 @@ export interface ComparisonRow {
   readonly baseline: string;
   readonly policy: string;
   readonly difference: Difference;
-  /** The difference's probability, corrected for all rows of the comparison (Holm); null where untested. */
+  /** The p-value with Holm's correction over all rows of the comparison, or null if no test was possible. */
   readonly pCorrected: number | null;
-  /** Whether the metric differs even so; null where there is no evidence either way. */
+  /**
+   * Whether the difference is significant after the correction. It is null if there is no evidence either
+   * way.
+   */
   readonly significantCorrected: boolean | null;
 }
 
@@ -44,10 +47,12 @@ export interface Summary {
   readonly comparison: readonly ComparisonRow[];
 }
 
-/** A run as far as figures go: of a policy, or of whatever else a study compares. */
+/**
+ * The part of a run that the statistics need. `policy` can name anything that is compared, such as a variant.
+ */
 export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics">;
 
-/** The figures of all replications. `policies` in the study's order, the baseline first. */
+/** The first of `policies` is the baseline. */
 export function summarise(policies: readonly string[], replications: readonly MeasuredRun[]): Summary {
   const columns = collect(replications);
   const rows: SummaryRow[] = [];
@@ -66,12 +71,12 @@ export function summarise(policies: readonly string[], replications: readonly Me
 
 type UncorrectedRow = Omit<ComparisonRow, "pCorrected" | "significantCorrected">;
 
-/** All rows are one family: who looks through the table for a difference looks at each. */
+/** Corrects over all rows, because a reader who looks for a difference considers every row. */
 function corrected(rows: readonly UncorrectedRow[]): ComparisonRow[] {
   const probabilities = holmCorrected(rows.map(({ difference }) => difference.pValue));
   return rows.map((row, index) => {
     const pCorrected = probabilities[index] ?? null;
-    // Without a probability: equal throughout, or nothing to judge by.
+    // There is no p-value if all differences are equal or there are too few pairs.
     const significantCorrected =
       pCorrected === null ? row.difference.significant : pCorrected < 1 - CONFIDENCE;
     return { ...row, pCorrected, significantCorrected };
@@ -79,8 +84,9 @@ function corrected(rows: readonly UncorrectedRow[]): ComparisonRow[] {
 }
 
 /**
- * What to say where policies differ by the same amount in every replication, as they do where all replications play the
- * same trace: little or nothing was drawn, so the other differences hold for these inputs alone, too.
+ * Warns if policies differ by the same amount in every replication, which happens when all replications
+ * replay the same trace. Little or nothing is random then, so the other differences also hold only for these
+ * inputs.
  */
 export function constantWarnings(comparison: readonly ComparisonRow[]): string[] {
   const constant = comparison.filter(({ difference }) => difference.constant);
@@ -91,7 +97,7 @@ export function constantWarnings(comparison: readonly ComparisonRow[]): string[]
   ];
 }
 
-/** One metric of one thing: its values by policy and replication. */
+/** The values of one metric of one subject, by policy and replication. */
 export interface Column {
   readonly metric: string;
   readonly of: string;
@@ -111,7 +117,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
         !values.has(replication),
         `metric ${value.metric} of ${value.of} occurs twice in replication ${replication} of ${policy}`,
       );
-      // A run that the failure passed by says nothing of how long a recovery takes.
+      // A run that the failure did not affect says nothing about the recovery time.
       if (value.untouched !== true)
         values.set(replication, { value: value.value, censored: value.censored === true });
     }
@@ -130,7 +136,7 @@ function columnOf(columns: Map<string, Column>, { metric, of, unit }: MetricValu
   return column;
 }
 
-/** The figures of a column's values, those of one policy. */
+/** The statistics of one policy's values in a column. */
 export function summaryRow(
   policy: string,
   { metric, of, unit }: Column,
@@ -150,7 +156,7 @@ export function summaryRow(
   };
 }
 
-/** One row, or none where either has no values. */
+/** Returns no row if either policy has no values. */
 export function comparisonRow(
   { metric, of, unit, byPolicy }: Column,
   baseline: string,

@@ -1,11 +1,11 @@
-/** Ctrl-C: the first asks the work to stop, the second ends the process. */
+/** Handles Ctrl-C and SIGTERM. The first signal asks the work to stop, and the second ends the process. */
 
 /** By convention 128 + the signal's number. */
 const EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 export interface Interruptible {
   readonly signal: AbortSignal;
-  /** Exit code of the signal that came, if one did. */
+  /** The exit code for the signal that was received, if any. */
   exitCode(): number | undefined;
 }
 

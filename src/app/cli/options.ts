@@ -1,4 +1,4 @@
-/** Options that several commands share, read strictly. */
+/** The options that several commands share, with their parsers. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { ExperimentInputOptions, ScenarioOptions } from "../../analysis/input/options.js";
@@ -47,7 +47,7 @@ export function addStudyOptions(command: Command): Command {
     .option("--quiet", "no progress, no table, no warnings; only errors");
 }
 
-/** Adds what belongs to every command that runs in worker threads. */
+/** Adds the options of every command that uses worker threads. */
 export function addWorkerOptions(command: Command): Command {
   return command
     .addOption(
@@ -86,7 +86,7 @@ export function addRunOptions(command: Command): Command {
     );
 }
 
-/** A repeatable option's values in order. */
+/** Collects the values of a repeatable option in order. */
 export function collect(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }

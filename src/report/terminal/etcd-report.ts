@@ -1,4 +1,7 @@
-/** What `etcd` prints about a study: the question, then its cells side by side, and outage against false elections. */
+/**
+ * The terminal report of an EtcdStudy: its question, its variants side by side, and a plot of outage against
+ * false elections.
+ */
 import type { EtcdExperimentResult } from "../../analysis/experiments/etcd.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import type { EtcdMetricName } from "../../base/metrics/metric-table.js";
@@ -16,7 +19,7 @@ export interface EtcdReportParts {
   readonly width: number;
 }
 
-/** More clients would hide the answer; the files have them. */
+/** With more clients than this, their tables are left to the files. */
 const CLIENTS_MAX = 12;
 const BAR_WIDTH_MAX = 24;
 const BAR_WIDTH_MIN = 8;
@@ -27,7 +30,7 @@ export function etcdReportLines({ result, folder, files, width }: EtcdReportPart
     result.runs.length === 0
       ? []
       : [
-          cellLines(view, width),
+          variantLines(view, width),
           eventLines(view, width),
           clientLines(view, width),
           tradeLines(view, width),
@@ -74,33 +77,33 @@ const COLUMNS: readonly Column[] = [
   { title: "no writes", metric: "writeOutage", of: "clients" },
 ];
 
-/** What a narrow terminal does without, in this order; the files have it. */
+/** The columns that are dropped, in this order, if the terminal is too narrow. */
 const DISPENSABLE: readonly EtcdMetricName[] = ["serializableReadOutage", "leaderless", "writeOutageLongest"];
 
-/** Every cell in a line, with a bar for the time without writes. */
-function cellLines(view: View, width: number): string[] {
+/** One line for each variant, with a bar for the write outage. */
+function variantLines(view: View, width: number): string[] {
   const general = COLUMNS.filter(({ metric, of }) => view.happened(metric, of));
   if (general.length === 0) return ["Nothing happened: no election, and no client was without service."];
   let columns = [...soleEvent(view), ...general];
-  let table = cellTable(view, columns);
+  let table = variantTable(view, columns);
   for (const metric of DISPENSABLE) {
     if (tableBlocks(table, width).length === 1) break;
     columns = columns.filter((column) => column.metric !== metric);
-    table = cellTable(view, columns);
+    table = variantTable(view, columns);
   }
   const outages = view.cells.map((cell) => view.row(cell, "writeOutage", "clients")?.mean ?? 0);
   const most = Math.max(...outages);
   const lines = tableLines(table);
   const widest = Math.max(...lines.map((line) => line.length));
-  const room = Math.min(BAR_WIDTH_MAX, width - widest - 2);
-  if (most === 0 || room < BAR_WIDTH_MIN) return tableBlocks(table, width).flatMap(spaced);
+  const barWidth = Math.min(BAR_WIDTH_MAX, width - widest - 2);
+  if (most === 0 || barWidth < BAR_WIDTH_MIN) return tableBlocks(table, width).flatMap(spaced);
   return lines.map((line, index) => {
     const outage = outages[index - 1];
-    return outage === undefined ? line : `${line.padEnd(widest)}  ${bar(outage / most, room)}`.trimEnd();
+    return outage === undefined ? line : `${line.padEnd(widest)}  ${bar(outage / most, barWidth)}`.trimEnd();
   });
 }
 
-function cellTable(view: View, columns: readonly Column[]): TextTable {
+function variantTable(view: View, columns: readonly Column[]): TextTable {
   const rows = view.cells.map((cell, index) => [
     view.label(index),
     ...columns.map(({ metric, of }) => view.text(cell, metric, of)),
@@ -110,22 +113,22 @@ function cellTable(view: View, columns: readonly Column[]): TextTable {
 
 const EIGHTHS = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"] as const;
 
-function bar(share: number, width: number): string {
-  const eighths = Math.round(share * width * EIGHTHS.length);
+function bar(fraction: number, width: number): string {
+  const eighths = Math.round(fraction * width * EIGHTHS.length);
   return "█".repeat(Math.floor(eighths / 8)) + (EIGHTHS[eighths % 8] ?? "");
 }
 
-/** What nothing is lost by: how long after it a write is acknowledged says nothing. */
+/** These events cause no outage, so the time to the next write after them is not shown. */
 const HARMLESS: readonly string[] = ["backup", "moveLeader", "start", "addMember", "removeMember"];
 
-function strikes(view: View): string[] {
+function disruptiveEvents(view: View): string[] {
   const harmless = view.eventsOf(HARMLESS);
   return view.subjects("timeToWrite").filter((of) => !harmless.has(of));
 }
 
-/** The only event has its column among the cells' figures. */
+/** A single event gets a column in the main table instead of a table of its own. */
 function soleEvent(view: View): Column[] {
-  const events = strikes(view);
+  const events = disruptiveEvents(view);
   return events.length !== 1
     ? []
     : events.map((of) => ({ title: `write after ${nameOf(of)}`, metric: "timeToWrite", of }));
@@ -133,7 +136,7 @@ function soleEvent(view: View): Column[] {
 
 /** How long after each event a client could write again. */
 function eventLines(view: View, width: number): string[] {
-  const events = strikes(view);
+  const events = disruptiveEvents(view);
   if (events.length < 2) return [];
   const texts = matrix(view, view.cells, events, (cell, of) => view.text(cell, "timeToWrite", of));
   return blocks("Until a write is acknowledged after", events, texts, width);
@@ -149,7 +152,9 @@ const CLIENT_COLUMNS: readonly (readonly [title: string, metric: EtcdMetricName]
   ["oldest data", "staleAgeMax"],
 ];
 
-/** Of one cell all that clients saw; of several, a table for each figure. */
+/**
+ * A single variant gets one table with all client metrics. Several variants get one table for each metric.
+ */
 function clientLines(view: View, width: number): string[] {
   const clients = view.subjects("operations");
   const [only, second] = view.cells;
@@ -202,23 +207,23 @@ function matrix(
   return cells.map((cell, index) => [`  ${view.label(index)}`, ...columns.map((of) => text(cell, of))]);
 }
 
-/** A table with a title, in as many blocks as the width asks for; nothing without columns. */
+/** A titled table, split into blocks that fit the width. It is empty if there are no subjects. */
 function blocks(title: string, subjects: readonly string[], rows: Matrix, width: number): string[] {
   if (subjects.length === 0) return [];
   return tableBlocks({ header: [title, ...subjects.map(nameOf)], rows }, width).flatMap(spaced);
 }
 
-/** A line between this and what stands before. */
+/** Adds an empty line before every block but the first. */
 function spaced(lines: readonly string[], index: number): string[] {
   return index === 0 ? [...lines] : ["", ...lines];
 }
 
-/** `client/writer`: writer. */
+/** Returns `writer` for `client/writer`. */
 function nameOf(of: string): string {
   return of.slice(of.indexOf("/") + 1);
 }
 
-/** Outage against false elections, where a sweep makes them differ. */
+/** Plots outage against false elections if the variants differ in both. */
 function tradeLines(view: View, width: number): string[] {
   const points = view.trade();
   if (points === undefined) return [];
@@ -228,7 +233,10 @@ function tradeLines(view: View, width: number): string[] {
   ];
 }
 
-/** Gaps just above the limit add up to much where every answer is slow: then writes were slow, not gone. */
+/**
+ * If every response is slow, gaps just above the threshold add up to a long outage. This note says that
+ * writes were only slow.
+ */
 function slowLines(view: View): string[] {
   const { cells, result } = view;
   const isSlow = (cell: string, index: number): boolean => {
@@ -251,14 +259,14 @@ function noteLines(view: View): string[] {
   return [neverText(n, zeroFailureUpper95 ?? 0)];
 }
 
-/** Letters for cells, so that a plot can point at them. */
+/** Letters that identify the variants in the plot. */
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/** The result as the texts ask for it. */
+/** Indexes the result for the functions above. */
 class View {
   readonly result: EtcdExperimentResult;
   readonly cells: readonly string[];
-  /** Whether the mark of what never happened was shown. */
+  /** Whether the mark for "never happened" was printed, and so needs its footnote. */
   usedNever = false;
   readonly #rows = new Map<string, SummaryRow>();
   /** Smallest lower bound among censored values. */
@@ -279,7 +287,7 @@ class View {
     this.#hasPlot = this.trade() !== undefined;
   }
 
-  /** The cell's name, led by its letter where there is a plot. */
+  /** The variant's name, after its letter if there is a plot. */
   label(index: number): string {
     const name = this.cells[index] ?? "";
     return this.#hasPlot ? `${LETTERS[index]} ${name}` : name;
@@ -297,7 +305,7 @@ class View {
     return text;
   }
 
-  /** Whether the metric differs from 0 in any cell. */
+  /** Whether the metric differs from 0 in any variant. */
   happened(metric: string, of: string): boolean {
     return this.cells.some((cell) => {
       const row = this.row(cell, metric, of);
@@ -305,7 +313,7 @@ class View {
     });
   }
 
-  /** What the metric was measured of, in order of first appearance. */
+  /** The subjects of the metric, in order of first appearance. */
   subjects(metric: string): string[] {
     return [...new Set(this.result.summary.filter((row) => row.metric === metric).map(({ of }) => of))];
   }
@@ -318,7 +326,10 @@ class View {
     );
   }
 
-  /** Undefined where there are too few cells or too many, or one of the two is always 0. */
+  /**
+   * The points of the plot. Undefined if there are too few or too many variants, or if one of the two metrics
+   * is always 0.
+   */
   trade(): PlotPoint[] | undefined {
     const { cells } = this.result.study;
     if (cells.length < 3 || cells.length > LETTERS.length) return undefined;

@@ -1,4 +1,7 @@
-/** What `run` prints about a study: the declared metric by variant and policy, and what moves it most. */
+/**
+ * The terminal report of a Study: the primary metric by variant and policy, and the axes with the largest
+ * effect on it.
+ */
 
 import type { StudyDetails } from "../../analysis/experiments/study.js";
 import type { StudyPlan } from "../../analysis/experiments/study-plan.js";
@@ -8,7 +11,7 @@ import { counted, tableBlocks } from "../../base/text-table.js";
 import { listText } from "../words.js";
 import { differenceText, figureText, NONE, SIGNIFICANT, shortest } from "./figures.js";
 
-/** More rows are for the files. */
+/** Further rows are only in the files. */
 const ROWS_MAX = 40;
 
 export function studyLines(
@@ -41,7 +44,10 @@ function headLines(plan: StudyPlan, { runs }: StudyDetails): string[] {
   return [...(plan.question === "" ? [] : [plan.question]), `${plan.name}: ${counts.join(", ")}`];
 }
 
-/** Where the declared metric is lowest and where highest; those that look alike are named together. */
+/**
+ * Names the variants with the lowest and the highest primary metric. Those that print the same value are
+ * named together.
+ */
 function extremesLines(plan: StudyPlan, { summary }: StudyDetails): string[] {
   const rows = summary.rows.filter((row) => isOf(plan.primary, row));
   const labels = labelsOf(plan);
@@ -124,7 +130,9 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   return lines;
 }
 
-/** The star is for what differs even when all comparisons of the primary metric are looked at together. */
+/**
+ * The star marks a difference that is significant after correcting for all comparisons of the primary metric.
+ */
 function correctedText({ difference, significantCorrected, unit }: VariantComparison): string {
   return differenceText({ ...difference, significant: significantCorrected }, unit).trimEnd();
 }

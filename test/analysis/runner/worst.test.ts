@@ -1,13 +1,13 @@
 /** The search for the shortest schedule of failures, with a judge whose rule is known. */
 import { describe, expect, it } from "vitest";
 import {
+  type FailureTargets,
   findWorst,
-  type Places,
   type ScheduledFailure,
 } from "../../../src/analysis/search/failure-schedules.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 
-const PLACES: Places = {
+const PLACES: FailureTargets = {
   nodes: ["a", "b"].flatMap((centre) =>
     [0, 1].map((node) => ({ name: `${centre}-w-${node}`, rack: `${centre}-r1`, centre })),
   ),
