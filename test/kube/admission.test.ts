@@ -46,7 +46,7 @@ describe("Priority admission", () => {
     );
     expect(objects).toMatchObject([{ spec: { priority: 42 } }]);
     expect(messages).toEqual([
-      "scenario.yaml: warning: Pod default/p: spec.priority: expected a priorityClassName instead: the API server refuses a priority of one's own, got 42",
+      "scenario.yaml: warning: Pod default/p: spec.priority: expected a priorityClassName instead: the API server rejects an explicit priority, got 42",
     ]);
   });
 
@@ -57,7 +57,7 @@ describe("Priority admission", () => {
       'scenario.yaml: Pod default/p: spec.priorityClassName: expected the name of a PriorityClass, got "hihg"; did you mean "high"?',
     ]);
     expect(admit(pod("priorityClassName: high, priority: 5")).messages).toEqual([
-      "scenario.yaml: Pod default/p: spec.priority: expected no priority, or 1000 as its class high says, got 5",
+      "scenario.yaml: Pod default/p: spec.priority: expected no priority, or 1000 to match the PriorityClass high, got 5",
     ]);
   });
 });

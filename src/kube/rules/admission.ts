@@ -82,7 +82,7 @@ export function admitObjects(
         problems.add({
           file: options.file,
           path: `${object.kind} ${namespace}/${object.metadata.name}: ${path}`,
-          message: `a cluster makes no such pod in this namespace, which enforces the Pod Security level ${level}: ${violation}`,
+          message: `the API server would reject this pod, because its namespace enforces the Pod Security level ${level}: ${violation}`,
           severity: "warning",
         });
       }
@@ -104,7 +104,7 @@ export function admitObjects(
           file: options.file,
           path: `${object.kind} ${namespace}/${object.metadata.name}: ${path}.priority`,
           value: withRequests.priority,
-          message: "expected a priorityClassName instead: the API server refuses a priority of one's own",
+          message: "expected a priorityClassName instead: the API server rejects an explicit priority",
           severity: "warning",
         });
       }
@@ -221,7 +221,7 @@ export class PriorityClasses {
       return { ...spec, priority: spec.priority ?? 0 };
     }
     if (spec.priority !== undefined && spec.priority !== found.value) {
-      const message = `expected no priority, or ${found.value} as its class ${name} says`;
+      const message = `expected no priority, or ${found.value} to match the PriorityClass ${name}`;
       problems.add({ file, path: `${path}.priority`, value: spec.priority, message, severity: "error" });
     }
     return { ...spec, ...resolved(found, spec) };

@@ -42,7 +42,7 @@ export class RuntimeClasses {
       // A pod that a cluster has admitted already has its class's overhead.
       if (Object.keys(spec.overhead).length === 0) {
         report(
-          "this RuntimeClass is not among the manifests: its overhead and nodes are not added",
+          "this RuntimeClass is not in the manifests, so its overhead and scheduling constraints are not applied",
           "warning",
         );
       }
@@ -50,7 +50,10 @@ export class RuntimeClasses {
     }
     for (const [key, value] of Object.entries(found.nodeSelector)) {
       if (nodeSelector[key] === undefined || nodeSelector[key] === value) continue;
-      report(`expected a nodeSelector that goes with its class, which wants ${key}: ${value}`, "error");
+      report(
+        `expected a nodeSelector that is compatible with the RuntimeClass, which requires ${key}: ${value}`,
+        "error",
+      );
     }
     return withRuntimeClass(spec, found);
   }
