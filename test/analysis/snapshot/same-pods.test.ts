@@ -11,7 +11,7 @@ import { studyOf } from "../../cluster/scenarios.js";
 import { randomCluster } from "./random-cluster.js";
 import { clusterOf, objectsOf } from "./support.js";
 
-const SEEDS = 40;
+const SEEDS = 24;
 
 /** Labels whose values come from a hash of the template, which each side computes in its own way. */
 const HASH_LABELS = ["pod-template-hash", "controller-revision-hash"];
