@@ -5,7 +5,6 @@ import { isTerminating } from "../../../src/cluster/controllers/pods.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { KubernetesObject, LabelSelector } from "../../../src/kube/api/objects.js";
-import { isTerminal } from "../../../src/kube/api/pods.js";
 import { compileLabelSelector } from "../../../src/kube/api/selectors.js";
 import { deployment, Harness, metadata, statefulSet } from "../workload-harness.js";
 
@@ -57,7 +56,7 @@ it.each([0, 1, 2])("life %i: whenever somebody asks, the counts are what a walk 
       );
       expect(budget).toMatchObject({
         healthy: pods.filter((one) => one.ready && !isTerminating(one)).length,
-        unended: pods.filter((one) => !isTerminal(one)).length,
+        ofUnscalable: pods.filter(({ owner }) => owner.kind === "Job" || owner.kind === "DaemonSet").length,
       });
       expect(budget.ofReplicaSets).toEqual(byOwner(pods, "ReplicaSet"));
       expect(budget.ofStatefulSets).toEqual(byOwner(pods, "StatefulSet"));
