@@ -35,7 +35,7 @@ spec:
       - { service: shop/web, from: { metro: 90/s } }
 
   failures:
-    - { name: fibre, kind: cut, scope: { between: [a, b] }, at: 4m, for: 10m }
+    - { name: fibre, kind: linkDown, scope: { between: [a, b] }, at: 4m, for: 10m }
 
   objectives:
     - { metric: availability, of: service/shop/web, atLeast: 80% }

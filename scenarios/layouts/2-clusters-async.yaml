@@ -27,4 +27,4 @@ spec:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }
     - { name: other-centre-lost, kind: power, scope: { centre: second-cluster }, at: 4m }
-    - { name: line-cut, kind: cut, scope: { between: [production, second-cluster] }, at: 4m, for: 5m }
+    - { name: line-cut, kind: linkDown, scope: { between: [production, second-cluster] }, at: 4m, for: 5m }

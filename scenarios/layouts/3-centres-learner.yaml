@@ -32,7 +32,7 @@ spec:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }
     - { name: other-centre-lost, kind: power, scope: { centre: local-dr }, at: 4m }
-    - { name: line-cut, kind: cut, scope: { between: [production, local-dr] }, at: 4m, for: 5m }
+    - { name: line-cut, kind: linkDown, scope: { between: [production, local-dr] }, at: 4m, for: 5m }
     - { name: metro-lost, kind: power, scope: { site: metro }, at: 4m }
   # Whoever is on call puts the learner in the place of a member that stays away, so that the next loss is borne, too.
   actors:

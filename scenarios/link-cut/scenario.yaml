@@ -42,9 +42,9 @@ spec:
       - { service: web/front, from: { production: 60/s, local-dr: 60/s } }
 
   failures:
-    - { name: fibre-cut, kind: cut, scope: { between: [production, local-dr] }, at: 4m, for: 4m }
+    - { name: fibre-cut, kind: linkDown, scope: { between: [production, local-dr] }, at: 4m, for: 4m }
     - name: one-way-cut
-      kind: cut
+      kind: linkDown
       scope: { link: { from: local-dr, to: production } }
       at: 12m
       for: { uniform: { min: 30s, max: 90s } }

@@ -37,6 +37,6 @@ spec:
     - default
     - { name: nodes-stay, without: [nodes] }
   failures:
-    - { name: line-cut, kind: cut, scope: { between: [production, gateway] }, at: 8m, for: 25m }
+    - { name: line-cut, kind: linkDown, scope: { between: [production, gateway] }, at: 8m, for: 25m }
   objectives:
     - { metric: responseTimeP99, of: service/shop/stays, atMost: 1s }

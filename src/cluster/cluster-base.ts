@@ -22,6 +22,8 @@ export abstract class ClusterBase {
   readonly store = new ClusterStore();
   readonly core: ClusterCore;
   protected readonly components = new ComponentList();
+  /** Whether components use their reference implementations instead of their fast paths. */
+  protected readonly isReference: boolean;
   readonly #services: Services = {
     network: null,
     api: null,
@@ -39,6 +41,7 @@ export abstract class ClusterBase {
     protected readonly options: RunOptions,
   ) {
     const { stepsMax } = options;
+    this.isReference = options.reference ?? options.literal ?? false;
     this.sim = new Simulation<EventName>(EVENT_NAMES, stepsMax === undefined ? {} : { stepsMax });
     applyInitialObjects(this.store, model);
     this.core = new Core(model, this.sim, streams, this.store, this.#services);

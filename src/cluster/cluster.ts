@@ -54,7 +54,7 @@ export class Cluster extends ClusterBase {
   readonly network = this.provide("network", new NetworkState(this.core));
   readonly api = this.add(this.provide("api", new ApiServers(this.core)));
   readonly etcd = this.add(
-    this.provide("etcd", new EtcdMembers(this.core, this.network, () => this.api, this.options.literal)),
+    this.provide("etcd", new EtcdMembers(this.core, this.network, () => this.api, this.isReference)),
   );
 
   // Nodes and request traffic
@@ -67,8 +67,7 @@ export class Cluster extends ClusterBase {
 
   // Load and autoscaling
   readonly load = this.add(
-    this.model.load &&
-      new Load(this.core, this.model.load, this.kubelets, this.traffic, this.options.literal),
+    this.model.load && new Load(this.core, this.model.load, this.kubelets, this.traffic, this.isReference),
   );
   readonly loadProbes = this.load && new LoadProbes(this.core, this.load, this.kubelets);
   readonly loadResults = this.add(
@@ -92,7 +91,7 @@ export class Cluster extends ClusterBase {
     this.nodeGroups && new NodeResults(this.model, this.nodeGroups, () => this.sim.now),
   );
   readonly nodeAutoscaler = this.add(
-    this.nodeGroups && createNodeAutoscaler(this.core, this.nodeGroups, this.options.literal),
+    this.nodeGroups && createNodeAutoscaler(this.core, this.nodeGroups, this.isReference),
   );
 
   // Recording and admission
@@ -117,7 +116,7 @@ export class Cluster extends ClusterBase {
       leases: this.leases,
       volumes: this.volumes,
       optional: [this.horizontal, this.cronJobs],
-      isReference: this.options.literal === true,
+      isReference: this.isReference,
     }),
   );
   readonly scheduler = this.add(

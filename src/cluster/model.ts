@@ -441,6 +441,8 @@ export interface RunOptions {
   readonly pendingReasons?: boolean;
   readonly stepsMax?: number;
   /** Quiet time is played event by event, each autoscaler's pass is made and each response time computed: the twin of the fast ways. */
+  readonly reference?: boolean;
+  /** @deprecated Use `reference`. */
   readonly literal?: boolean;
   /** Each scheduling attempt asks each plugin about each node, as a twin that the scan by groups is held to. */
   readonly referenceScan?: boolean;

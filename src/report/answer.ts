@@ -44,7 +44,7 @@ export function answerOf(result: StudyResult): Answer {
       hasMissedObjective: result.objectives.some(isMissed),
     };
   }
-  const incident = incidentSentence(incidentsOf(result));
+  const incident = incidentSentence(incidentsOf(result), result.terms);
   return {
     main: [
       ...(incident === "" ? [] : [sentence(incident)]),

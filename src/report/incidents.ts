@@ -3,6 +3,7 @@
 import type { FailureSubject } from "../base/failures/failure-kind.js";
 import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../base/failures/targets.js";
+import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import type { Micros } from "../base/units/time.js";
 import { at } from "./condition-sentences.js";
@@ -41,7 +42,7 @@ export function incidentsOf({ runs }: Pick<StudyResult, "runs">): Incident[] {
 }
 
 /** Returns "" if nothing failed. */
-export function incidentSentence(incidents: readonly Incident[]): string {
+export function incidentSentence(incidents: readonly Incident[], terms?: TopologyTerms): string {
   const [first] = incidents;
   if (first === undefined) return "";
   const areAlike = incidents.every(
@@ -51,21 +52,21 @@ export function incidentSentence(incidents: readonly Incident[]): string {
       one.endedUs === first.endedUs &&
       one.repairDueUs === first.repairDueUs,
   );
-  if (areAlike) return `${clauseOf(first, incidents)}.`;
+  if (areAlike) return `${clauseOf(first, incidents, terms)}.`;
   if (incidents.length > DESCRIBED_MAX) {
     const names = new Set(incidents.map(({ name }) => name.replace(/#\d+$/, "")));
     return `${incidents.length} failures occurred (${listText([...names])}), the first at ${at(first.atUs)}.`;
   }
-  return `${incidents.map((one) => clauseOf(one, [one])).join("; ")}.`;
+  return `${incidents.map((one) => clauseOf(one, [one], terms)).join("; ")}.`;
 }
 
 /** Describes incidents that have the kind and the times of `first`. */
-function clauseOf(first: Incident, incidents: readonly Incident[]): string {
+function clauseOf(first: Incident, incidents: readonly Incident[], terms: TopologyTerms | undefined): string {
   const all = incidents.flatMap(({ scope }) => targetsOf(scope));
   const targets = [...new Map(all.map((target) => [`${target.noun} ${target.name}`, target])).values()];
   // The scope `nodeOf` resolves to nothing while the workload has no pod on a node.
   if (targets.length === 0) return `failure ${first.name} found no node to affect at ${at(first.atUs)}`;
-  const subject = subjectOf(targets);
+  const subject = subjectOf(targets.map((target) => ({ ...target, noun: termFor(target.noun, terms) })));
   return `${FAILURE_KINDS[first.kind].summary(subject)} ${timeOf(first, subject)}`;
 }
 

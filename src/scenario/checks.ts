@@ -14,6 +14,7 @@ import { durationUs } from "./scalars.js";
 import type { FailureWritten, ScopeWritten } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
+import { documentedKey, documentedValue } from "./spellings.js";
 
 type Report = (
   path: YamlPath,
@@ -200,7 +201,7 @@ function checkFailure(failure: FailureWritten, index: number, spec: ScenarioSpec
     const [scope] = keysGiven(one);
     if (scope === undefined || able.some((key) => key === scope)) continue;
     const path = ["failures", index, "scope", ...(failure.scope.all === undefined ? [] : ["all", nth])];
-    const message = `expected a scope that ${kind} can affect: one of ${able.join(", ")}`;
+    const message = `expected a scope that ${documentedValue(kind)} can affect: one of ${able.map(documentedKey).join(", ")}`;
     report(path, message, { value: scope });
   }
   const last =

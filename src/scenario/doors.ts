@@ -1,4 +1,5 @@
 /** `spec.network.doors`: how users get in, as written, checked and compiled. */
+
 import { z } from "zod";
 import { MILLISECOND } from "../base/units/time.js";
 import type { DoorHost, DoorModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
@@ -22,6 +23,7 @@ import {
   wholeNumber,
 } from "./scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
+import { documentedValue } from "./spellings.js";
 
 const check = z.strictObject({
   every: optional(positiveDuration, "From one check to the next.", "dns 10s, loadBalancer and others 2s"),
@@ -146,8 +148,8 @@ export function compileDoors(
     for (const key of keysGiven(one) as (keyof DoorWritten)[]) {
       if (key === "name" || key === "kind" || FIELDS[one.kind].includes(key)) continue;
       const kinds = Object.entries(FIELDS).filter(([, keys]) => keys.includes(key));
-      const owners = kinds.map(([kind]) => kind).join(", ");
-      report([key], `a door of kind ${one.kind} has no ${key} (${owners})`);
+      const owners = kinds.map(([kind]) => documentedValue(kind)).join(", ");
+      report([key], `an entry point of kind ${documentedValue(one.kind)} has no ${key} (${owners})`);
     }
     if (one.in !== undefined && one.nodes !== undefined)
       report(["nodes"], "expected at most one of in and nodes");

@@ -27,7 +27,9 @@ export const RENAMED_KEYS: ReadonlyMap<string, string> = new Map([
 /** The same for enumerated values. */
 export const RENAMED_VALUES: ReadonlyMap<string, string> = new Map([
   ["balancer", "loadBalancer"],
+  ["cut", "linkDown"],
   ["drawn", "random"],
+  ["loseApi", "apiUnreachable"],
   ["nobody", "never"],
   ["seen", "observed"],
   ["together", "synchronized"],

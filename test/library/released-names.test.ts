@@ -1,6 +1,8 @@
 /** Every name that release 0.1.0 exported is still exported. Never remove a name from these lists. */
+
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import * as library from "../../src/index.js";
 import * as authoring from "../../src/policies/authoring.js";
 
@@ -54,6 +56,20 @@ describe("the released names of the library", () => {
     expect(library.playCell).toBe(library.runEtcdVariant);
     expect(authoring.freeShareOf).toBe(authoring.freeFractionOf);
     expect(authoring.freeShareAfter).toBe(authoring.freeFractionAfter);
+  });
+
+  it("include the run options literal and literalScan", () => {
+    const file = "scenarios/node-failure-defaults/scenario.yaml";
+    const { study } = library.loadScenario(file, library.fileSource(), {
+      horizonUs: 60_000_000,
+      warmUpUs: 0,
+    });
+    const { model, policies } = present(study, "the scenario compiles");
+    const run = (options: library.RunOptions) =>
+      library.simulate(model, present(policies[0], "it has a policy"), 0, options);
+    const released = run({ literal: true, literalScan: true });
+    expect(released).toEqual(run({ reference: true, referenceScan: true }));
+    expect(released.steps).toBeGreaterThan(run({}).steps);
   });
 
   it.each(["shelf", "registry"])("include the option %s of a PlacementCluster", (option) => {

@@ -1,9 +1,11 @@
 /** docs/how-to/study-etcd.md is true: its example compiles, its table of fields is the schema's, its table of studies is whole. */
+
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { EVENT_KINDS } from "../../src/scenario/etcd-study/schema.js";
+import { documentedValue } from "../../src/scenario/spellings.js";
 import { shippedStudies } from "../../tools/digests/cases.mjs";
 import { etcdStudyReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
@@ -32,8 +34,8 @@ describe("docs/how-to/study-etcd.md", () => {
 
   it("names every shipped study and every kind of event", () => {
     for (const name of shippedStudies("./"))
-      expect(text).toContain(`[${name}](../scenarios/${name}/scenario.yaml)`);
+      expect(text).toContain(`[${name}](../../scenarios/${name}/scenario.yaml)`);
     const table = text.slice(text.indexOf("| kind | strikes |"), text.indexOf("A time is `at`"));
-    for (const kind of EVENT_KINDS) expect(table).toContain(`\`${kind}\``);
+    for (const kind of EVENT_KINDS) expect(table).toContain(`\`${documentedValue(kind)}\``);
   });
 });

@@ -229,7 +229,7 @@ spec:
     ],
     [
       "{ kind: cut, scope: { leader: true }, at: 20s }",
-      'scope: expected a scope that cut can have: one of between, link, got "leader"',
+      'scope: expected a scope that linkDown can have: one of between, link, got "leader"',
     ],
     [
       "{ kind: cut, scope: { between: [here, here] }, at: 20s }",

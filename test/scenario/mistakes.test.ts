@@ -175,7 +175,7 @@ const MISTAKES: readonly Mistake[] = [
     "kind: power",
     "kind: cut",
     [
-      'scenario.yaml:30:7: spec.failures[0].scope: expected a scope that cut can affect: one of link, between, eachLink, got "centre"',
+      'scenario.yaml:30:7: spec.failures[0].scope: expected a scope that linkDown can affect: one of link, between, eachLink, got "centre"',
     ],
   ],
   [

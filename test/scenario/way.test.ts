@@ -62,7 +62,7 @@ describe("front doors", () => {
 `,
     });
     expect(messages).toEqual([
-      "spec.network.doors[0].ttl: a door of kind vrrp has no ttl (dns)",
+      "spec.network.doors[0].ttl: an entry point of kind vrrp has no ttl (dns)",
       'spec.network.doors[1].name: expected each door to have a name of its own, got "vip"',
       'spec.network.doors[1].in[0]: expected a centre (production, local-dr), got "prodution"; did you mean "production"?',
       'spec.network.doors[2].nodes[0]: expected a node (production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1), got "production-web-9"; did you mean "production-web-0"?',

@@ -1,5 +1,7 @@
 /** Generates the manual's table of failure kinds. */
+
 import { FAILURE_KINDS } from "../../src/base/failures/failure-kinds.js";
+import { documentedKey, documentedValue } from "../../src/scenario/spellings.js";
 
 export const FAILURE_KINDS_HEADER = "| Kind | Scopes | Effect |\n|---|---|---|\n";
 
@@ -7,7 +9,7 @@ export const FAILURE_KINDS_HEADER = "| Kind | Scopes | Effect |\n|---|---|---|\n
 export function failureKindsReference(): string {
   const rows = Object.entries(FAILURE_KINDS).map(([name, { scopes, description, details }]) => {
     const effect = details === undefined ? description : `${description} ${details}`;
-    return `| \`${name}\` | ${scopes.map((scope) => `\`${scope}\``).join(", ")} | ${effect} |\n`;
+    return `| \`${documentedValue(name)}\` | ${scopes.map((scope) => `\`${documentedKey(scope)}\``).join(", ")} | ${effect} |\n`;
   });
   return FAILURE_KINDS_HEADER + rows.join("");
 }

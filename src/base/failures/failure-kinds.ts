@@ -170,7 +170,7 @@ const KINDS = {
     description:
       "A certificate expires, and is renewed at the repair: the client certificate of a kubelet, controller manager or scheduler, the serving certificate of an API server, or the peer certificate of an etcd member.",
     details:
-      "For kubelets, the effect is that of `loseApi`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), and has none after its own restart. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
+      "For kubelets, the effect is that of `apiUnreachable`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), and has none after its own restart. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
   },
 } satisfies Record<string, FailureKind>;
 

@@ -1,10 +1,12 @@
 /** What a cell of a study must hold beyond its shape and names: times, timers, and what events can do. */
+
 import { SECOND } from "../../base/units/time.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { keysGiven } from "../fields.js";
 import { durationUs } from "../scalars.js";
 import { addProblem, type Place } from "../shape.js";
+import { documentedValue } from "../spellings.js";
 import { ETCD_CLIENT_DEFAULTS, ETCD_FLAG_DEFAULTS, ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import type { EtcdCellWritten, EtcdEventWritten } from "./schema.js";
 
@@ -102,7 +104,7 @@ const SCOPES: Readonly<Record<EtcdEventWritten["kind"], readonly string[]>> = {
 function checkScope({ kind, scope }: EtcdEventWritten, path: YamlPath, report: Report): void {
   const [given] = keysGiven(scope);
   if (given === undefined || SCOPES[kind].includes(given)) return;
-  const message = `expected a scope that ${kind} can have: one of ${SCOPES[kind].join(", ")}`;
+  const message = `expected a scope that ${documentedValue(kind)} can have: one of ${SCOPES[kind].join(", ")}`;
   report([...path, "scope"], message, { value: given });
 }
 

@@ -156,7 +156,7 @@ const event = withExactlyOneOf(
   z.strictObject({
     name: optional(name, "Unique; default: its kind and whom it strikes."),
     kind: oneOf(EVENT_KINDS).describe(
-      "What happens: kill (kill -9), powerOff, isolate (a member from the other members, a centre from the rest), cut (a link), degrade (a link), slowDisk, start (a process that is down), moveLeader (to the member), addMember, promote, removeMember, forceNewCluster (of the member's copy), backup (of its database), restore (into a new group of the members).",
+      "What happens: kill (kill -9), powerOff, isolate (a member from the other members, a centre from the rest), linkDown (a link), degrade (a link), slowDisk, start (a process that is down), moveLeader (to the member), addMember, promote, removeMember, forceNewCluster (of the member's copy), backup (of its database), restore (into a new group of the members).",
     ),
     scope: scope.describe("Whom or what it strikes."),
     at: optional(

@@ -1,4 +1,5 @@
 /** Failures as they are written: what is struck, how, and when. */
+
 import { z } from "zod";
 import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { exactlyOne, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
@@ -12,6 +13,7 @@ import {
   wholeNumber,
   workloadReference,
 } from "../scalars.js";
+import { documentedValue } from "../spellings.js";
 import { linkEnds } from "./topology.js";
 
 /** Things that a scope names one by one. */
@@ -64,7 +66,9 @@ export const failure = withExactlyOneOf(
   z.strictObject({
     name: optional(name, "Unique; default: <kind>-<target>."),
     kind: oneOf(FAILURE_KIND_NAMES).describe(
-      FAILURE_KIND_NAMES.map((kind) => `${kind}: ${FAILURE_KINDS[kind].description}`).join(" "),
+      FAILURE_KIND_NAMES.map((kind) => `${documentedValue(kind)}: ${FAILURE_KINDS[kind].description}`).join(
+        " ",
+      ),
     ),
     scope: scope.describe("What is struck."),
     at: optional(

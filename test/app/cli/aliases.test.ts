@@ -28,6 +28,16 @@ spec:
 
 const run = (line: string) => shop.inProcess(...line.split(" "));
 
+describe("a scenario that says zone", () => {
+  it("is summarised in its own words, while the CSV files keep theirs", async () => {
+    const { stdout } = await run("run scenario.yaml --workers 0 --out zones");
+    expect(stdout).toMatch(/\bzone a lost/i);
+    expect(stdout).not.toMatch(/centre/i);
+    expect(shop.read("zones/report.html")).toMatch(/\bzone a lost/i);
+    expect(shop.read("zones/failures.csv")).toContain("centre/a");
+  });
+});
+
 describe("an alias", () => {
   it.each([
     ["views scenario.yaml a-web-0", "views", "believe"],
