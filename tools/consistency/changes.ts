@@ -1,6 +1,6 @@
 /**
- * All committed changes of a store by revision: what stale reads, watches and what is left after a failure are held
- * against. They come from whoever knows them (a member's own log) or, by {@link replayChanges}, from the order that the
+ * The committed changes of a store by revision, against which stale reads and watches are checked. The
+ * changes come from the members' logs, or from {@link replayChanges} applied to the order that the
  * linearizability check found.
  */
 import { assert } from "../../src/base/assert.js";
@@ -11,30 +11,35 @@ import { keysOf } from "./store-model.js";
 
 export interface ChangeEvent {
   readonly type: "put" | "delete";
-  /** Of a delete: key and modRevision (the delete's own) count, the rest does not. */
+  /** For a delete, only `key` and `modRevision` (the revision of the delete) are meaningful. */
   readonly kv: KeyValue;
 }
 
-/** All that happened at one revision, in the order in which a watcher is told. */
+/** The events of one revision, in the order in which a watcher receives them. */
 export interface RevisionChanges {
   readonly revision: number;
   readonly events: readonly ChangeEvent[];
-  /** When the request that made it was called; before it nobody can know. Absent: not known. */
+  /**
+   * When the request that made this change was issued, if known. No client can observe the change earlier.
+   */
   readonly calledUs?: Micros;
 }
 
-/** The store through all its revisions. */
+/** The contents of the store at every revision. */
 export class StoreHistory {
   readonly changes: readonly RevisionChanges[];
   readonly firstRevision: number;
   readonly lastRevision: number;
-  /** By key, ascending by revision: what is there from then on. */
+  /** The versions of each key in ascending order of revision. An undefined `kv` is a deletion. */
   readonly #versions = new Map<string, { readonly revision: number; readonly kv: KeyValue | undefined }[]>();
   readonly #keys: readonly string[];
-  /** By change: the latest call among it and those before it. */
+  /** For each change, the latest call time of that change and all earlier ones. */
   readonly #calledUs: number[] = [];
 
-  /** `changes` ascend by one revision each, the first being `initial.revision` + 1 (by default 2, of an empty store at 1). */
+  /**
+   * `changes` must have consecutive revisions starting at `initial.revision` + 1. The default initial state
+   * is an empty store at revision 1.
+   */
   constructor(
     changes: readonly RevisionChanges[],
     initial: { readonly revision: number; readonly kvs: readonly KeyValue[] } = { revision: 1, kvs: [] },
@@ -42,19 +47,22 @@ export class StoreHistory {
     this.changes = changes;
     this.firstRevision = initial.revision;
     this.lastRevision = initial.revision + changes.length;
-    for (const kv of initial.kvs) this.#note(kv.key, initial.revision, kv);
+    for (const kv of initial.kvs) this.#addVersion(kv.key, initial.revision, kv);
     let calledUs = Number.NEGATIVE_INFINITY;
     for (const [at, change] of changes.entries()) {
       assert(change.revision === initial.revision + 1 + at, "changes come one revision after the other");
       for (const { type, kv } of change.events)
-        this.#note(kv.key, change.revision, type === "put" ? kv : undefined);
+        this.#addVersion(kv.key, change.revision, type === "put" ? kv : undefined);
       calledUs = Math.max(calledUs, change.calledUs ?? calledUs);
       this.#calledUs.push(calledUs);
     }
     this.#keys = [...this.#versions.keys()].sort((a, b) => (a < b ? -1 : 1));
   }
 
-  /** What a read of the range finds at a revision, in the order of keys. `revision` lies in first to last. */
+  /**
+   * Returns the keys in the range at a revision, sorted by key. `revision` must be between `firstRevision`
+   * and `lastRevision`.
+   */
   at(range: KeyRange, revision: number): KeyValue[] {
     assert(revision >= this.firstRevision && revision <= this.lastRevision, "the revision is in the history");
     const found: KeyValue[] = [];
@@ -66,17 +74,20 @@ export class StoreHistory {
     return found;
   }
 
-  /** The change that made the revision; undefined before the first and after the last. */
+  /** Returns the change that created the revision, or undefined if it is outside the history. */
   change(revision: number): RevisionChanges | undefined {
     return this.changes[revision - this.firstRevision - 1];
   }
 
-  /** The earliest moment at which the store can have been at the revision: all its writes had been called. */
+  /**
+   * The earliest time at which the store can have reached the revision, which is when all writes up to it had
+   * been issued.
+   */
   notBeforeUs(revision: number): Micros {
     return this.#calledUs[revision - this.firstRevision - 1] ?? Number.NEGATIVE_INFINITY;
   }
 
-  #note(key: string, revision: number, kv: KeyValue | undefined): void {
+  #addVersion(key: string, revision: number, kv: KeyValue | undefined): void {
     const versions = this.#versions.get(key);
     if (versions === undefined) this.#versions.set(key, [{ revision, kv }]);
     else versions.push({ revision, kv });
@@ -96,8 +107,8 @@ export class StoreHistory {
 }
 
 /**
- * The changes that operations make, one after the other: for the `order` of a linearization. What an operation of unknown
- * outcome wrote without anybody seeing the value is taken from its request.
+ * Applies the operations in sequence, usually the `order` of a linearization, and returns their changes. If
+ * no read returned the value of a write with unknown outcome, the value is taken from its request.
  */
 export function replayChanges(
   order: readonly Operation[],
@@ -123,7 +134,7 @@ export function replayChanges(
   return new StoreHistory(changes, initial);
 }
 
-/** What a watcher is told of a deleted key: etcd fills in key and modRevision only. */
+/** The key-value that a watcher receives for a deleted key. etcd sets only `key` and `modRevision`. */
 export function tombstone(key: string, revision: number): KeyValue {
   return { key, value: "", createRevision: 0, modRevision: revision, version: 0, lease: 0 };
 }

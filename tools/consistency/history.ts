@@ -1,11 +1,11 @@
 /**
- * What clients of a key-value store with etcd's API asked and were told, as plain data, and how it is put into words. A
- * {@link Operation}'s request and answer have the shapes of etcd's own, so that a recorded request and response can be
- * handed over as they are.
+ * Types and text formatting for a history, which is the list of requests that clients sent to a key-value
+ * store and the responses that they received. The request and response of an {@link Operation} have the same
+ * shape as etcd's, so recorded values can be passed in unchanged.
  *
- * Who records decides what an error meant. A refusal that certainly had no effect (known before anything was proposed)
- * is left out; an error after which the request may or may not take effect, at any time later (a timeout, a broken
- * connection), is an operation without `returnUs` and `answer`.
+ * The recorder must classify errors. It omits a request that certainly had no effect because it was rejected
+ * before being proposed. If the request may still take effect at any later time, as after a timeout or a
+ * broken connection, it records an operation without `returnUs` and `answer`.
  */
 import type { Micros } from "../../src/base/units/time.js";
 
@@ -15,11 +15,14 @@ export interface KeyValue {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  /** 0: none. */
+  /** The lease ID, or 0 for no lease. */
   readonly lease: number;
 }
 
-/** Keys from `key` to before `rangeEnd`; without an end `key` alone; "\0" as the end: every key from `key` on. */
+/**
+ * The keys from `key` up to but excluding `rangeEnd`. Without `rangeEnd` the range is the single key. A
+ * `rangeEnd` of "\0" means all keys from `key` on.
+ */
 export interface KeyRange {
   readonly key: string;
   readonly rangeEnd?: string;
@@ -34,7 +37,7 @@ export interface Put {
 
 export interface Range extends KeyRange {
   readonly type: "range";
-  /** 0 or absent: the latest. */
+  /** 0 or undefined means the latest revision. */
   readonly revision?: number;
   readonly limit?: number;
   readonly serializable?: boolean;
@@ -44,7 +47,7 @@ export interface DeleteRange extends KeyRange {
   readonly type: "deleteRange";
 }
 
-/** A missing key has revisions and version 0, no lease, and no value that could be equal or compared. */
+/** For a missing key, the revisions, version and lease are 0, and every comparison of its value fails. */
 export interface Compare {
   readonly key: string;
   readonly target: "value" | "version" | "createRevision" | "modRevision" | "lease";
@@ -62,8 +65,9 @@ export interface Txn {
 }
 
 /**
- * Deletes the keys attached to the lease, in one revision. The end of a lease by expiry is such an operation too: of a
- * client that stands for the server, without an answer, called when the lease was granted.
+ * Deletes the keys attached to the lease in one revision. A lease expiry is also recorded as this request. It
+ * is attributed to a pseudo-client for the server, has no response, and its call time is the time of the
+ * grant.
  */
 export interface LeaseRevoke {
   readonly type: "leaseRevoke";
@@ -86,43 +90,46 @@ export type TxnPartOutcome =
 export type KvOutcome =
   | TxnPartOutcome
   | { readonly type: "txn"; readonly succeeded: boolean; readonly results: readonly TxnPartOutcome[] }
-  /** Of a {@link LeaseRevoke}. */
+  /** The outcome of a {@link LeaseRevoke}. */
   | { readonly type: "lease" };
 
 export interface KvAnswer {
-  /** The store's revision when the request had been applied, or when it was read. */
+  /** The store's revision after the request was applied, or at the time of the read. */
   readonly header: { readonly revision: number };
   readonly outcome: KvOutcome;
 }
 
-/** One request of one client. Invariant: `answer` and `returnUs` are both there or both not. */
+/** One request of one client. `answer` and `returnUs` are either both set or both undefined. */
 export interface Operation {
   readonly client: string | number;
-  /** The client's own count; with `client` it names the operation. */
+  /** The client's sequence number. Together with `client` it identifies the operation. */
   readonly number: number;
   readonly callUs: Micros;
-  /** Absent: unknown whether it took effect, or will. */
+  /** Undefined if the outcome is unknown: the request may have taken effect or may still do so. */
   readonly returnUs?: Micros | undefined;
   readonly request: KvRequest;
   readonly answer?: KvAnswer | undefined;
 }
 
-/** Something that must not be, in words: who, when, what was expected. */
+/** A violated consistency guarantee. */
 export interface Violation {
-  /** The broken rule's short name, e.g. "watch-ordered". */
+  /** The short name of the violated rule, such as "watch-ordered". */
   readonly rule: string;
-  /** When it showed. */
+  /** When the violation became observable. */
   readonly atUs: Micros;
   readonly text: string;
 }
 
-/** Whether the range holds the key; keys are ordered by UTF-16 code unit. */
+/** Whether the range contains the key. Keys are ordered by UTF-16 code unit. */
 export function covers(range: KeyRange, key: string): boolean {
   if (range.rangeEnd === undefined) return key === range.key;
   return key >= range.key && (range.rangeEnd === "\0" || key < range.rangeEnd);
 }
 
-/** Whether an answer says that the store changed. False for a lease's end, which does not say so. */
+/**
+ * Whether the outcome shows that the store changed. False for a lease revocation, whose response does not
+ * reveal this.
+ */
 export function hasWritten(outcome: KvOutcome): boolean {
   switch (outcome.type) {
     case "put":
@@ -137,29 +144,29 @@ export function hasWritten(outcome: KvOutcome): boolean {
   }
 }
 
-/** The key-values that an answer shows. */
-export function shownKvs(outcome: KvOutcome): readonly KeyValue[] {
+/** The key-values that a response returned. */
+export function returnedKvs(outcome: KvOutcome): readonly KeyValue[] {
   if (outcome.type === "range") return outcome.kvs;
-  if (outcome.type === "txn") return outcome.results.flatMap(shownKvs);
+  if (outcome.type === "txn") return outcome.results.flatMap(returnedKvs);
   return [];
 }
 
-/** Milliseconds to the µs, e.g. "at 1234.567 ms". */
+/** Formats a time in milliseconds with microsecond precision, such as "at 1234.567 ms". */
 export function atText(us: Micros): string {
   return `at ${(us / 1000).toFixed(3)} ms`;
 }
 
-/** An operation in one line. */
+/** Describes an operation in one line. */
 export function describeOperation(operation: Operation): string {
   const { callUs, returnUs, request, answer } = operation;
-  const who = `${nameOf(operation)} ${describeRequest(request)}`;
+  const subject = `${nameOf(operation)} ${describeRequest(request)}`;
   const called = `called ${atText(callUs)}`;
-  if (answer === undefined || returnUs === undefined) return `${who} (${called}, outcome unknown)`;
-  const told = describeOutcome(answer.outcome);
-  return `${who} -> ${told} (${called}, answered ${atText(returnUs)}, revision ${answer.header.revision})`;
+  if (answer === undefined || returnUs === undefined) return `${subject} (${called}, outcome unknown)`;
+  const result = describeOutcome(answer.outcome);
+  return `${subject} -> ${result} (${called}, answered ${atText(returnUs)}, revision ${answer.header.revision})`;
 }
 
-/** Who and which, e.g. "client P->m1 #12". */
+/** Identifies an operation, such as "client P->m1 #12". */
 export function nameOf(operation: { readonly client: string | number; readonly number: number }): string {
   return `client ${operation.client} #${operation.number}`;
 }
@@ -220,14 +227,14 @@ function compareText(compare: Compare): string {
 const REQUEST_TYPES: ReadonlySet<string> = new Set(["put", "range", "deleteRange", "txn", "leaseRevoke"]);
 const OUTCOME_TYPES: ReadonlySet<string> = new Set(["put", "range", "deleteRange", "txn", "lease"]);
 
-/** Whether a request is one of those that histories are made of. */
+/** Whether the request is of a type that histories record. */
 export function isKvRequest<Request extends { readonly type: string }>(
   request: Request,
 ): request is Request & KvRequest {
   return REQUEST_TYPES.has(request.type);
 }
 
-/** Whether an outcome belongs to one of those requests; errors do not. */
+/** Whether the outcome is of a type that histories record. Errors are not. */
 export function isKvOutcome<Outcome extends { readonly type: string }>(
   outcome: Outcome,
 ): outcome is Outcome & KvOutcome {

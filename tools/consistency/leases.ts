@@ -1,40 +1,43 @@
 /**
- * What a lease promises. Safety: it does not expire before its whole time to live has passed since the last renewal that a
- * server took; whoever holds it may rely on that. Liveness: once nobody renews it and no fault is about, it is gone within
- * its time to live and a bound (a new leader gives every lease its whole time again, so there may be a second one from
- * each change of leader on). And with a lease its keys are gone.
+ * Checks the guarantees of etcd leases.
  *
- * All times are of one clock; drift is for the caller to allow for.
+ * - Safety: a lease does not expire until its full TTL has passed since the last renewal that a server
+ *   accepted.
+ * - Liveness: once renewals and faults have stopped, the lease ends within its TTL plus a bound. A new leader
+ *   resets every lease to its full TTL, so each leader change can add another TTL.
+ * - The keys attached to a lease are deleted with it.
+ *
+ * All times are on one clock. The caller must allow for clock drift.
  */
 import { assert } from "../../src/base/assert.js";
 import { formatDuration, type Micros } from "../../src/base/units/time.js";
 import { atText, type Violation } from "./history.js";
 
-/** A request that sets a lease's time anew: its grant, or a keep-alive. */
+/** A request that resets a lease's TTL: the grant or a keep-alive. */
 export interface LeaseRenewal {
   readonly sentUs: Micros;
-  /** When a server took it; absent: not known, or never. */
+  /** When a server accepted the request. Undefined if that is unknown or never happened. */
   readonly receivedUs?: Micros | undefined;
-  /** When its sender was told that it succeeded; absent: never. */
+  /** When the client received a successful response. Undefined if it never did. */
   readonly answeredUs?: Micros | undefined;
 }
 
 export interface LeaseRecord {
   readonly id: number;
   readonly holder: string | number;
-  /** As granted, which can be more than was asked for. */
+  /** The granted TTL, which can exceed the requested one. */
   readonly ttlUs: Micros;
   readonly grant: LeaseRenewal;
   readonly keepAlives: readonly LeaseRenewal[];
-  /** When clients asked for its end; afterwards it may end at any time. */
+  /** When clients sent revocations. The lease may end at any time after one of them. */
   readonly revokesSentUs: readonly Micros[];
-  /** When its end was committed; absent: not within what was observed. */
+  /** When the end of the lease was committed. Undefined if that did not happen during the observation. */
   readonly goneUs?: Micros | undefined;
-  /** Linearizable reads that showed a key attached to it. */
-  readonly sightings: readonly LeaseSighting[];
+  /** Linearizable reads that returned a key attached to the lease. */
+  readonly sightings: readonly LeasedKeyRead[];
 }
 
-export interface LeaseSighting {
+export interface LeasedKeyRead {
   readonly client: string | number;
   readonly key: string;
   readonly callUs: Micros;
@@ -42,21 +45,23 @@ export interface LeaseSighting {
 }
 
 export interface LeaseCheckOptions {
-  /** From then on no fault was about. */
+  /** The time after which no fault was active. */
   readonly faultsStoppedUs: Micros;
-  /** The end of what was observed. */
   readonly observedUntilUs: Micros;
-  /** How long beyond its time to live a lease may stay, then (finding it expired, electing a leader, committing its end). */
+  /**
+   * How long a lease may outlive its TTL once the faults have stopped. This covers detecting the expiry,
+   * electing a leader and committing the revocation.
+   */
   readonly boundUs: Micros;
 }
 
-/** What is wrong with the leases, lease by lease in the order given. */
+/** Returns the violations in the order of the leases. */
 export function checkLeases(leases: readonly LeaseRecord[], options: LeaseCheckOptions): Violation[] {
   assert(options.boundUs >= 0, "the bound is a span");
   return leases.flatMap((lease) => [
     ...checkSafety(lease),
     ...checkLiveness(lease, options),
-    ...checkSightings(lease),
+    ...checkKeyReads(lease),
   ]);
 }
 
@@ -65,14 +70,14 @@ function checkSafety(lease: LeaseRecord): Violation[] {
   if (goneUs === undefined || lease.revokesSentUs.some((sentUs) => sentUs <= goneUs)) return [];
   const violations: Violation[] = [];
   const early = [lease.grant, ...lease.keepAlives].filter(
-    (renewal) => renewal.answeredUs !== undefined && takenUs(renewal) + ttlUs > goneUs,
+    (renewal) => renewal.answeredUs !== undefined && earliestUs(renewal) + ttlUs > goneUs,
   );
   for (const renewal of early) {
-    const taken = takenUs(renewal);
+    const acceptedUs = earliestUs(renewal);
     const what =
-      taken > goneUs
-        ? `renewed ${atText(taken)}, after it was gone`
-        : `gone ${formatDuration(goneUs - taken)} after it was renewed (${atText(taken)}); expected to live on for ${formatDuration(ttlUs)}`;
+      acceptedUs > goneUs
+        ? `renewed ${atText(acceptedUs)}, after it was gone`
+        : `gone ${formatDuration(goneUs - acceptedUs)} after it was renewed (${atText(acceptedUs)}); expected to live on for ${formatDuration(ttlUs)}`;
     violations.push({
       rule: "lease-safety",
       atUs: goneUs,
@@ -95,26 +100,26 @@ function checkLiveness(lease: LeaseRecord, options: LeaseCheckOptions): Violatio
   return [{ rule: "lease-liveness", atUs: goneUs ?? options.observedUntilUs, text }];
 }
 
-function checkSightings(lease: LeaseRecord): Violation[] {
+function checkKeyReads(lease: LeaseRecord): Violation[] {
   const { goneUs } = lease;
   if (goneUs === undefined) return [];
   return lease.sightings
-    .filter((sighting) => sighting.callUs > goneUs)
-    .map((sighting) => ({
+    .filter((read) => read.callUs > goneUs)
+    .map((read) => ({
       rule: "lease-keys",
-      atUs: sighting.returnUs,
+      atUs: read.returnUs,
       text:
-        `${nameOf(lease)}, gone ${atText(goneUs)}: client ${sighting.client} saw its key ${sighting.key} ` +
-        `in a read called ${atText(sighting.callUs)}; expected to go with it`,
+        `${nameOf(lease)}, gone ${atText(goneUs)}: client ${read.client} saw its key ${read.key} ` +
+        `in a read called ${atText(read.callUs)}; expected to go with it`,
     }));
 }
 
-/** The earliest a server can have taken an answered renewal: nothing earlier may be concluded. */
-function takenUs(renewal: LeaseRenewal): Micros {
+/** The earliest time at which a server can have accepted an acknowledged renewal. */
+function earliestUs(renewal: LeaseRenewal): Micros {
   return renewal.receivedUs ?? renewal.sentUs;
 }
 
-/** The latest a server may have taken it, as far as is known. */
+/** The latest known time at which a server may have accepted the renewal. */
 function latestUs(renewal: LeaseRenewal): Micros {
   return renewal.receivedUs ?? renewal.answeredUs ?? renewal.sentUs;
 }

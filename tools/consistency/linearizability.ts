@@ -1,58 +1,71 @@
 /**
- * Whether a recorded history of a key-value store could have come from one store that does one request after the other,
- * each at some moment between its call and its return (linearizability, Herlihy & Wing 1990), and if not, where it first
- * goes wrong.
+ * Checks whether a history of a key-value store is linearizable (Herlihy & Wing 1990), which means that a
+ * sequential store could have produced it by executing each request at one instant between its call and its
+ * return. If it is not, the checker finds the first response that cannot be explained.
  *
- * With revisions (the default) the whole store is checked at once, every answer's revision included. Without them each key
- * is checked by itself, since a history is linearizable if and only if it is so object by object (their locality theorem;
- * Horn & Kroening 2015 and Lowe 2017 use it to cut the search); keys that one request touches together stay together.
+ * By default the whole store is checked at once, including the revision of every response. When revisions are
+ * ignored, each key is checked separately, because a history is linearizable if and only if the history of
+ * each object is. This is the locality theorem, which Horn & Kroening 2015 and Lowe 2017 also use to reduce
+ * the search. If any request can touch several keys, all keys are checked together.
  */
 import { assert } from "../../src/base/assert.js";
 import { atText, describeKv, describeOperation, type KeyValue, nameOf, type Operation } from "./history.js";
-import { findContradiction } from "./revision-laws.js";
+import { findContradiction } from "./revision-checks.js";
 import { searchLinearization } from "./search.js";
 import { KeyTable, type StoreState } from "./store.js";
 import { keysOf, onlyKeyOf, StoreModel } from "./store-model.js";
-import { findValueContradiction } from "./value-laws.js";
+import { findValueContradiction } from "./value-checks.js";
 
 export interface LinearizabilityOptions {
-  /** Whether answers' revisions and versions count; default true. */
+  /** Whether to check the revisions and versions in responses. Defaults to true. */
   readonly revisions?: boolean;
-  /** The store before the first operation; default: empty, at revision 1. */
+  /** The store before the first operation. Defaults to an empty store at revision 1. */
   readonly initial?: { readonly revision: number; readonly kvs: readonly KeyValue[] };
-  /** Steps of the store that are tried before giving up; default {@link DEFAULT_MAX_STEPS}. */
+  /** How many model steps to try before giving up. Defaults to {@link DEFAULT_MAX_STEPS}. */
   readonly maxSteps?: number;
 }
 
-/** About two seconds. With revisions a history of 2,000 operations, 20 of them unknown, takes some 10,000. */
+/**
+ * This takes about two seconds. With revisions, a history of 2,000 operations with 20 unknown outcomes needs
+ * about 10,000 steps.
+ */
 export const DEFAULT_MAX_STEPS = 1_000_000;
 
 export type LinearizabilityResult =
-  /** `order`: the operations that took effect, one after the other; without revisions key by key. */
+  /**
+   * `order` lists the operations that took effect, in sequence. When revisions are ignored, it is grouped by
+   * key.
+   */
   | { readonly verdict: "linearizable"; readonly order: readonly Operation[]; readonly steps: number }
   | { readonly verdict: "violation"; readonly counterexample: Counterexample; readonly steps: number }
-  /** The budget was used up. */
+  /** The step budget was exhausted. */
   | { readonly verdict: "undecided"; readonly steps: number };
 
-/** The first answer that cannot be explained, and what stands around it. */
+/** The first response that cannot be explained, with its context. */
 export interface Counterexample {
-  /** Up to before its return the history is linearizable; with it, it is not. */
+  /** The history is linearizable until just before this operation returns, and not afterwards. */
   readonly culprit: Operation;
-  /** A linearization of what was answered before. */
+  /** A linearization of the operations that returned before the culprit. */
   readonly prefix: readonly Operation[];
-  /** After the longest order that could be found none of these could come next: the culprit or what it rules out, and what ran beside it. */
+  /**
+   * The operations that could have followed the longest order found, none of which fits. They are the culprit
+   * or an operation that it rules out, and the operations concurrent with it.
+   */
   readonly unplaced: readonly Operation[];
-  /** For people: several lines. */
+  /** A human-readable explanation of several lines. */
   readonly text: string;
 }
 
-/** Operations in any order; a client's operations need not be one at a time. Serializable reads and reads of the past are not for this. */
+/**
+ * The operations may be in any order, and those of one client may overlap. The history must not contain
+ * serializable reads or reads of past revisions.
+ */
 export function checkLinearizability(
   history: readonly Operation[],
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
   const check = new Check(options);
-  const operations = history.filter(isOfConsequence).sort(byCall);
+  const operations = history.filter(isRelevant).sort(byCall);
   for (const operation of operations) checkShape(operation);
   const order: Operation[] = [];
   let isUndecided = false;
@@ -70,8 +83,8 @@ export function checkLinearizability(
   return { verdict: "linearizable", order, steps: check.steps };
 }
 
-/** A read without an answer tells nothing and does nothing. */
-function isOfConsequence({ request, answer }: Operation): boolean {
+/** A read without a response has no effect and gives no information. */
+function isRelevant({ request, answer }: Operation): boolean {
   return answer !== undefined || request.type !== "range";
 }
 
@@ -89,13 +102,18 @@ function byCall(a: Operation, b: Operation): number {
   return a.callUs - b.callUs;
 }
 
-/** Operations to be checked together, and the keys they need to know of besides those they name. */
+/**
+ * Operations that are checked together, and the keys to track in addition to those that the operations name.
+ */
 interface Part {
   readonly operations: readonly Operation[];
   readonly keys: readonly string[];
 }
 
-/** Operations by key, keys ascending; all together as soon as one of them may touch more than one key. */
+/**
+ * Groups the operations by key in ascending order. Returns a single group if any operation may touch more
+ * than one key.
+ */
 function partition(whole: Part): readonly Part[] {
   const parts = new Map<string, Operation[]>();
   for (const operation of whole.operations) {
@@ -114,7 +132,7 @@ interface Decision {
   readonly verdict: "found" | "none" | "undecided";
   readonly order: readonly Operation[];
   readonly state: StoreState;
-  /** Why not, where revisions or values alone say so. */
+  /** The reason for the verdict "none", if the revision or value checks found it without a search. */
   readonly contradiction?: string;
 }
 
@@ -124,7 +142,7 @@ class Check {
   steps = 0;
   readonly #initialKvs: readonly KeyValue[];
   readonly #initialRevision: number;
-  /** Of each decision; while explaining, of all together. */
+  /** The budget of each decision. While a violation is being explained, all decisions share it. */
   #stepsLeft: number;
   #isExplaining = false;
 
@@ -136,7 +154,7 @@ class Check {
     this.#stepsLeft = options.maxSteps ?? DEFAULT_MAX_STEPS;
   }
 
-  /** `operations` ascend by call. */
+  /** `operations` must be sorted by call time. */
   decide(operations: readonly Operation[], keys: readonly string[]): Decision {
     const table = new KeyTable([...keys, ...keysOf(operations)]);
     const initial = table.state(this.#initialRevision, this.#initialKvs);
@@ -155,8 +173,9 @@ class Check {
   }
 
   /**
-   * Of a history that is not linearizable: the first return that makes it so. What was still under way then counts as of
-   * unknown outcome; a prefix of a linearizable history is linearizable, so the place can be found by halving.
+   * Finds the first return that makes the history non-linearizable. Operations still in flight at that time
+   * are treated as having an unknown outcome. Every prefix of a linearizable history is linearizable, so a
+   * binary search finds the position.
    */
   explain(operations: readonly Operation[], keys: readonly string[]): Counterexample {
     this.#isExplaining = true;
@@ -165,11 +184,11 @@ class Check {
     let bad = answered.length;
     while (bad - good > 1) {
       const middle = (good + bad) >>> 1;
-      if (this.decide(until(operations, answered, middle), keys).verdict === "none") bad = middle;
+      if (this.decide(prefixThrough(operations, answered, middle), keys).verdict === "none") bad = middle;
       else good = middle;
     }
-    const before = this.decide(until(operations, answered, good), keys);
-    const window = until(operations, answered, bad);
+    const before = this.decide(prefixThrough(operations, answered, good), keys);
+    const window = prefixThrough(operations, answered, bad);
     const failed = this.decide(window, keys);
     const culprit = answered[bad - 1] as AnsweredOperation;
     const unplaced = failed.contradiction === undefined ? candidates(window, failed.order) : [culprit];
@@ -183,8 +202,8 @@ function isAnswered(operation: Operation): operation is AnsweredOperation {
   return operation.answer !== undefined && operation.returnUs !== undefined;
 }
 
-/** The history up to the count-th return, that one included. */
-function until(
+/** Returns the history up to and including the return number `count`. */
+function prefixThrough(
   operations: readonly Operation[],
   answered: readonly AnsweredOperation[],
   count: number,
@@ -199,10 +218,12 @@ function until(
       const { client, number, callUs, request } = operation;
       return { client, number, callUs, request };
     })
-    .filter(isOfConsequence);
+    .filter(isRelevant);
 }
 
-/** The operations that could have come next after `order`: called before the first return of those that are left. */
+/**
+ * Returns the operations that could follow `order`, which are those called before the first remaining return.
+ */
 function candidates(window: readonly Operation[], order: readonly Operation[]): Operation[] {
   const placed = new Set(order);
   const left = window.filter((operation) => !placed.has(operation));
@@ -211,7 +232,7 @@ function candidates(window: readonly Operation[], order: readonly Operation[]): 
   return [...next.filter(isAnswered), ...next.filter((operation) => !isAnswered(operation))];
 }
 
-/** Operations of a linearization that are shown before the place where it ends. */
+/** The maximum number of operations in each list of an explanation. */
 const SHOWN = 6;
 
 function explanation(

@@ -1,68 +1,79 @@
 /**
- * The search for a linearization: an order of all operations, each between its call and its return, in which a sequential
- * specification gives every answer that was given (Herlihy & Wing 1990). It goes forward over calls and returns and undoes
- * what led nowhere (Wing & Gong 1993), with a memory of (operations placed, state) met before (Lowe 2017, who also gave
- * the linked list of calls and returns).
+ * Searches for a linearization: an order of the operations that respects their calls and returns, and in
+ * which a sequential specification gives every recorded response (Herlihy & Wing 1990). The search walks
+ * forward through a linked list of calls and returns and backtracks at dead ends (Wing & Gong 1993). It
+ * remembers each visited point, which is a set of placed operations and a state (Lowe 2017, also the source
+ * of the linked list).
  *
- * Operations of unknown outcome may be placed anywhere after their call, or never. They are what makes the search dear, so:
- * - an operation that is known to change nothing is placed as soon as it fits; that never closes a way;
- * - an unknown one is placed only if the model says it may matter ({@link SearchModel.mayMatter}), and unknown ones of
- *   equal effect only in the order of their calls;
- * - a step after which something left can never be placed is not taken ({@link SearchModel.isDeadEnd});
- * - a point is given up also if an earlier, failed one had placed the same known operations, was in the same state and had
- *   used up no unknown one that is still to be had here.
+ * An operation is "known" if it has a response and "unknown" otherwise. Unknown operations can be placed
+ * anywhere after their call or not at all, which makes the search expensive. Four rules prune it:
+ * - An operation that is known to change nothing is placed as soon as it fits. This never excludes a
+ *   solution.
+ * - An unknown operation is placed only if it can make a difference ({@link SearchModel.mayMatter}). Unknown
+ *   operations with the same effect are placed only in call order.
+ * - A step is skipped if a remaining operation could never be placed after it ({@link
+ *   SearchModel.isDeadEnd}).
+ * - A point is skipped if an earlier point failed with the same known operations placed, the same state, and
+ *   a subset of its unknown operations placed.
  */
 
-/** The sequential specification as the search sees it. Operations are numbers from 0, in the order of their calls. */
+/** The sequential specification. Operations are numbered from 0 in call order. */
 export interface SearchModel<State> {
   readonly initial: State;
   /**
-   * The state after the operation, or undefined if it cannot come next with the answer it got. The same object: nothing
-   * changed. An unknown operation for which `variants` is 2 is asked for both of its ways.
+   * Returns the state after the operation, or undefined if the operation's response rules it out as the next
+   * one. Returns the same object if nothing changed. An unknown operation with two `variants` is tried with
+   * each.
    */
   step(state: State, operation: number, variant: number): State | undefined;
   variants(operation: number): number;
-  /** Whether the answer alone shows that the operation changes nothing. */
+  /** Whether the response alone shows that the operation changes nothing. */
   isPure(operation: number): boolean;
   /**
-   * Whether the unknown operation, just placed and leading to `after`, can make a difference if `next` comes right after
-   * it; asked for the operations that could.
+   * Whether the unknown operation, which was just placed and led to `after`, can make a difference if `next`
+   * follows it immediately. The search calls this for each operation that could come next.
    */
   mayMatter(unknown: number, after: State, next: number): boolean;
-  /** Whether mayMatter has anything to say; it costs a look at all operations that could come next. */
-  readonly asksWhatMatters: boolean;
+  /** Whether to call `mayMatter`, which costs a scan of all operations that could come next. */
+  readonly prunesUnknown: boolean;
   /**
-   * Whether going from one state to the other by the operation makes it certain that some operation which is left can never
-   * be placed. May always say no; {@link SearchModel.placed} tells what is left.
+   * Whether this step makes it certain that some remaining operation can never be placed. Returning false is
+   * always safe. The model can track the remaining operations through {@link SearchModel.placed}.
    */
   isDeadEnd(before: State, after: State, operation: number): boolean;
-  /** The operation was placed, or taken back. */
+  /** Called when the operation is placed, and again when backtracking removes it. */
   placed(operation: number, isPlaced: boolean): void;
-  /** Whether of two known operations that fit, either may have to be tried. */
-  readonly knownBranch: boolean;
+  /** Whether the search may have to try both of two known operations that fit. */
+  readonly branchesOnKnown: boolean;
   hash(state: State): number;
   equal(a: State, b: State): boolean;
 }
 
-/** An operation's span; without `returnUs` its outcome is unknown. */
+/** The call and return times of an operation. Without `returnUs` its outcome is unknown. */
 export interface Span {
   readonly callUs: number;
   readonly returnUs?: number | undefined;
-  /** Unknown operations of one class (≥ 0) have the same effect wherever they are placed; -1: in a class of its own. */
+  /**
+   * Unknown operations of the same class (≥ 0) have the same effect wherever they are placed. -1 means that
+   * the operation shares no class.
+   */
   readonly effectClass: number;
 }
 
 export interface SearchResult<State> {
   readonly verdict: "found" | "none" | "undecided";
-  /** Operations in order: a linearization, or the longest that was reached. Unknown ones left out had no effect. */
+  /**
+   * The linearization, or the longest order reached if none was found. Unknown operations that it omits had
+   * no effect.
+   */
   readonly order: readonly number[];
-  /** After the last of them. */
+  /** The state after the last operation of `order`. */
   readonly state: State;
-  /** Steps of the model that were tried. */
+  /** The number of model steps tried. */
   readonly steps: number;
 }
 
-/** `spans` ascend by call. Gives up ("undecided") after `maxSteps` steps. */
+/** `spans` must be sorted by call time. Returns "undecided" after `maxSteps` steps. */
 export function searchLinearization<State>(
   spans: readonly Span[],
   model: SearchModel<State>,
@@ -71,15 +82,15 @@ export function searchLinearization<State>(
   return new Search(spans, model, maxSteps).run();
 }
 
-/** Points of the memory that are compared in about the time of a step. */
+/** The number of visited points that can be compared in about the time of one model step. */
 const COMPARED_PER_STEP = 4;
 
-/** A choice that can be undone. */
+/** A choice to which the search can backtrack. */
 interface Frame<State> {
   readonly state: State;
-  /** How many operations were placed before it. */
+  /** The number of operations placed before this choice. */
   readonly placed: number;
-  /** The call that was placed, and in which of its ways. */
+  /** The call entry that was placed, and the variant that was used. */
   readonly entry: number;
   readonly variant: number;
 }
@@ -88,7 +99,7 @@ class Search<State> {
   readonly #model: SearchModel<State>;
   readonly #maxSteps: number;
   readonly #timeline: Timeline;
-  readonly #memory: Memory<State>;
+  readonly #visited: VisitedPoints<State>;
   readonly #frames: Frame<State>[] = [];
   readonly #trail: number[] = [];
   #state: State;
@@ -101,37 +112,37 @@ class Search<State> {
     this.#model = model;
     this.#maxSteps = maxSteps;
     this.#timeline = new Timeline(spans);
-    this.#memory = new Memory(spans, model);
+    this.#visited = new VisitedPoints(spans, model);
     this.#state = model.initial;
     this.#bestState = model.initial;
   }
 
   run(): SearchResult<State> {
-    this.#settle();
+    this.#placePure();
     let entry = this.#timeline.first;
     let variant = 0;
     while (this.#timeline.knownLeft > 0) {
-      if (this.#steps + this.#memory.compared / COMPARED_PER_STEP > this.#maxSteps)
+      if (this.#steps + this.#visited.compared / COMPARED_PER_STEP > this.#maxSteps)
         return this.#result("undecided");
       if (this.#choose(entry, variant)) {
-        this.#settle();
+        this.#placePure();
         entry = this.#timeline.first;
         variant = 0;
         continue;
       }
-      this.#remember();
+      this.#recordBest();
       const frame = this.#frames.pop();
       if (frame === undefined) return this.#result("none");
       this.#undo(frame);
       entry = frame.entry;
       variant = frame.variant + 1;
     }
-    this.#remember();
+    this.#recordBest();
     return this.#result("found");
   }
 
-  /** Places all that fits and changes nothing. */
-  #settle(): void {
+  /** Places every operation that fits and changes nothing. */
+  #placePure(): void {
     const timeline = this.#timeline;
     for (let entry = timeline.first; timeline.isCall(entry); ) {
       const operation = timeline.operationOf(entry);
@@ -147,20 +158,26 @@ class Search<State> {
     }
   }
 
-  /** Places the first operation from `entry` (in its `variant`-th way) on that fits and leads to a new point. */
+  /**
+   * Places the first operation that fits and leads to a new point, starting at the given entry and variant.
+   */
   #choose(entry: number, variant: number): boolean {
     const timeline = this.#timeline;
-    for (let at = entry, way = variant; timeline.isCall(at); at = timeline.after(at), way = 0) {
+    for (
+      let at = entry, variantIndex = variant;
+      timeline.isCall(at);
+      at = timeline.after(at), variantIndex = 0
+    ) {
       const operation = timeline.operationOf(at);
       const isUnknown = timeline.isUnknown(operation);
       if (isUnknown && !timeline.isFirstOfClass(operation)) continue;
-      for (; way < this.#model.variants(operation); way += 1) {
-        const after = this.#step(this.#state, operation, way);
+      for (; variantIndex < this.#model.variants(operation); variantIndex += 1) {
+        const after = this.#step(this.#state, operation, variantIndex);
         if (after === undefined) continue;
-        // An unknown operation without effect might as well never be placed.
+        // Placing an unknown operation that has no effect is the same as never placing it.
         if (isUnknown && (after === this.#state || !this.#canMatter(operation, after))) continue;
         if (this.#model.isDeadEnd(this.#state, after, operation)) continue;
-        if (this.#tryPoint(at, way, after, isUnknown)) return true;
+        if (this.#tryPoint(at, variantIndex, after, isUnknown)) return true;
       }
     }
     return false;
@@ -168,7 +185,7 @@ class Search<State> {
 
   #tryPoint(entry: number, variant: number, after: State, isUnknown: boolean): boolean {
     const operation = this.#timeline.operationOf(entry);
-    if ((isUnknown || this.#model.knownBranch) && !this.#memory.isNew(operation, after)) return false;
+    if ((isUnknown || this.#model.branchesOnKnown) && !this.#visited.isNew(operation, after)) return false;
     this.#frames.push({ state: this.#state, placed: this.#trail.length, entry, variant });
     this.#place(entry);
     this.#state = after;
@@ -176,13 +193,13 @@ class Search<State> {
   }
 
   #canMatter(unknown: number, after: State): boolean {
-    if (!this.#model.asksWhatMatters) return true;
+    if (!this.#model.prunesUnknown) return true;
     const timeline = this.#timeline;
     for (let at = timeline.first; timeline.isCall(at); at = timeline.after(at)) {
       const next = timeline.operationOf(at);
       if (next !== unknown && this.#model.mayMatter(unknown, after, next)) {
-        for (let way = 0; way < this.#model.variants(next); way += 1) {
-          if (this.#step(after, next, way) !== undefined) return true;
+        for (let variantIndex = 0; variantIndex < this.#model.variants(next); variantIndex += 1) {
+          if (this.#step(after, next, variantIndex) !== undefined) return true;
         }
       }
     }
@@ -194,11 +211,11 @@ class Search<State> {
     return this.#model.step(state, operation, variant);
   }
 
-  /** The entry that follows what was taken out. */
+  /** Places the operation and returns the entry that followed its call. */
   #place(entry: number): number {
     const operation = this.#timeline.operationOf(entry);
     this.#trail.push(operation);
-    this.#memory.toggle(operation);
+    this.#visited.toggle(operation);
     this.#model.placed(operation, true);
     return this.#timeline.takeOut(operation);
   }
@@ -206,15 +223,15 @@ class Search<State> {
   #undo(frame: Frame<State>): void {
     while (this.#trail.length > frame.placed) {
       const operation = this.#trail.pop() as number;
-      this.#memory.toggle(operation);
+      this.#visited.toggle(operation);
       this.#model.placed(operation, false);
       this.#timeline.putBack(operation);
     }
     this.#state = frame.state;
   }
 
-  /** Keeps the longest order that was reached, counted in known operations. */
-  #remember(): void {
+  /** Records the current order if it has the most known operations so far. */
+  #recordBest(): void {
     const known = this.#timeline.knownCount - this.#timeline.knownLeft;
     if (known <= this.#bestKnown) return;
     this.#bestKnown = known;
@@ -223,27 +240,30 @@ class Search<State> {
   }
 
   #result(verdict: SearchResult<State>["verdict"]): SearchResult<State> {
-    if (verdict === "undecided") this.#remember();
+    if (verdict === "undecided") this.#recordBest();
     return { verdict, order: this.#best, state: this.#bestState, steps: this.#steps };
   }
 }
 
-/** The end of the list of entries, which has no call and no return. */
+/** The sentinel entry at the end of the list, which is neither a call nor a return. */
 const END = 0;
 
-/** Calls and returns not yet taken out, in the order of time, as a doubly linked list over entry numbers from 1. */
+/**
+ * The calls and returns of the unplaced operations in time order, as a doubly linked list. Entries are
+ * numbered from 1.
+ */
 class Timeline {
   readonly knownCount: number;
   #knownLeft: number;
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** By entry: the operation for its call, ~operation for its return. */
+  /** For each entry, the operation number if it is a call, or ~operation if it is a return. */
   readonly #entries: Int32Array;
   readonly #callOf: Int32Array;
-  /** END: it has none. */
+  /** END if the operation has no return. */
   readonly #returnOf: Int32Array;
-  /** By unknown operation: the one of its class called before it, or -1. */
-  readonly #classmate: Int32Array;
+  /** For each unknown operation, the previously called operation of the same effect class, or -1. */
+  readonly #previousOfClass: Int32Array;
   readonly #isOut: Uint8Array;
 
   constructor(spans: readonly Span[]) {
@@ -252,7 +272,8 @@ class Timeline {
       moments.push({ us: span.callUs, code: operation });
       if (span.returnUs !== undefined) moments.push({ us: span.returnUs, code: ~operation });
     }
-    // At one moment calls come before returns: what ends when another begins may have overlapped it.
+    // Calls sort before returns at the same time, because an operation that ends when another begins may have
+    // overlapped it.
     moments.sort(
       (a, b) => a.us - b.us || Math.sign(b.code + 0.5) - Math.sign(a.code + 0.5) || a.code - b.code,
     );
@@ -274,14 +295,14 @@ class Timeline {
     }
     this.knownCount = spans.filter((span) => span.returnUs !== undefined).length;
     this.#knownLeft = this.knownCount;
-    this.#classmate = classmates(spans);
+    this.#previousOfClass = previousOfClass(spans);
   }
 
   get knownLeft(): number {
     return this.#knownLeft;
   }
 
-  /** The first entry; not a call where nothing is left. */
+  /** The first entry, or END if the list is empty. */
   get first(): number {
     return this.#next[END] as number;
   }
@@ -290,7 +311,10 @@ class Timeline {
     return this.#next[entry] as number;
   }
 
-  /** Whether the entry is a call. Up to the first entry that is not, any operation may come next. */
+  /**
+   * Whether the entry is a call. Any operation whose call precedes the first return in the list may be placed
+   * next.
+   */
   isCall(entry: number): boolean {
     return entry !== END && (this.#entries[entry] as number) >= 0;
   }
@@ -304,11 +328,11 @@ class Timeline {
   }
 
   isFirstOfClass(unknown: number): boolean {
-    const before = this.#classmate[unknown] as number;
+    const before = this.#previousOfClass[unknown] as number;
     return before < 0 || this.#isOut[before] === 1;
   }
 
-  /** Returns the entry after the operation's call. */
+  /** Unlinks the operation and returns the entry after its call. */
   takeOut(operation: number): number {
     const call = this.#callOf[operation] as number;
     const before = this.#previous[call] as number;
@@ -321,7 +345,7 @@ class Timeline {
     return this.#next[before] as number;
   }
 
-  /** Undoes takeOut; the last taken out comes back first. */
+  /** Undoes `takeOut`. Operations must be put back in reverse order. */
   putBack(operation: number): void {
     if (!this.isUnknown(operation)) {
       this.#relink(this.#returnOf[operation] as number);
@@ -344,7 +368,7 @@ class Timeline {
   }
 }
 
-function classmates(spans: readonly Span[]): Int32Array {
+function previousOfClass(spans: readonly Span[]): Int32Array {
   const last = new Map<number, number>();
   const found = new Int32Array(spans.length).fill(-1);
   for (const [operation, span] of spans.entries()) {
@@ -355,22 +379,25 @@ function classmates(spans: readonly Span[]): Int32Array {
   return found;
 }
 
-/** A point of the search: what was placed, and the state. */
+/** A point of the search: the set of placed operations and the state. */
 interface Point<State> {
   readonly state: State;
-  /** The known operations that were placed, as words of bits, and the number of the first word kept (all before are full). */
+  /** A bit set of the placed known operations, starting at word `knownFrom`. All earlier words are full. */
   readonly known: Uint32Array;
   readonly knownFrom: number;
   readonly unknown: Uint32Array;
 }
 
-/** Points met before. Compared in full: a hash that two points share costs time and never a wrong answer. */
-class Memory<State> {
-  /** How many points were held against each other. */
+/**
+ * The points already visited. They are compared in full, so a hash collision costs time but never gives a
+ * wrong result.
+ */
+class VisitedPoints<State> {
+  /** The number of point comparisons so far. */
   compared = 0;
   readonly #model: SearchModel<State>;
   readonly #isUnknown: Uint8Array;
-  /** By operation: its place among the known, or among the unknown. */
+  /** For each operation, its index among the known or among the unknown operations. */
   readonly #place: Int32Array;
   readonly #known: Uint32Array;
   readonly #unknown: Uint32Array;
@@ -396,13 +423,15 @@ class Memory<State> {
     const place = this.#place[operation] as number;
     const words = this.#isUnknown[operation] === 1 ? this.#unknown : this.#known;
     words[place >>> 5] = (words[place >>> 5] as number) ^ (1 << (place & 31));
-    if (words === this.#known) this.#hash ^= scatter(place);
+    if (words === this.#known) this.#hash ^= mixBits(place);
   }
 
-  /** Whether the point that placing the operation leads to was neither met nor made hopeless before; keeps it if so. */
+  /**
+   * Whether placing the operation leads to a point that no visited point covers. If so, records that point.
+   */
   isNew(operation: number, state: State): boolean {
     this.toggle(operation);
-    const hash = (this.#hash ^ scatter(this.#model.hash(state))) >>> 0;
+    const hash = (this.#hash ^ mixBits(this.#model.hash(state))) >>> 0;
     const isNew = this.#keep(hash, state);
     this.toggle(operation);
     return isNew;
@@ -426,7 +455,7 @@ class Memory<State> {
     return true;
   }
 
-  /** Whether from the earlier point all could be done that can be done from here. */
+  /** Whether everything reachable from the current point was also reachable from the visited point. */
   #covers(point: Point<State>, state: State): boolean {
     this.compared += 1;
     for (let word = 0; word < this.#unknown.length; word += 1) {
@@ -442,8 +471,8 @@ class Memory<State> {
   }
 }
 
-/** Bits spread over 32 (the finaliser of MurmurHash3). */
-function scatter(value: number): number {
+/** Mixes the bits of a 32-bit value (the MurmurHash3 finaliser). */
+function mixBits(value: number): number {
   let bits = Math.imul((value + 0x9e3779b9) ^ ((value + 0x9e3779b9) >>> 16), 0x85ebca6b);
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
   return bits ^ (bits >>> 16);

@@ -1,8 +1,10 @@
 /**
- * Serializable reads: a member answers from its own state, so it may be behind; but what it says was true at the revision
- * it names, it never knows what nobody had yet asked for, and it never goes back while its process lives.
+ * Checks serializable reads. A member serves them from its local state, so they may be stale. However, a
+ * response must match the store at its revision, must not reflect a write that had not been issued yet, and
+ * must not go back in revision within one server process.
  *
- * (etcd's API guarantees; its robustness tests compare such reads with a replay in the same way, tests/robustness/validate.)
+ * These are etcd's API guarantees. Its robustness tests also compare such reads with a replay
+ * (tests/robustness/validate).
  */
 import type { Micros } from "../../src/base/units/time.js";
 import type { StoreHistory } from "./changes.js";
@@ -18,21 +20,21 @@ import {
 } from "./history.js";
 import { sameKv } from "./store-model.js";
 
-/** An answered read of a member's own state. */
+/** A completed read that a member served from its local state. */
 export interface SerializableRead {
   readonly client: string | number;
   readonly number: number;
   readonly callUs: Micros;
   readonly returnUs: Micros;
-  /** The process that answered: member and incarnation, e.g. "m1/3". */
+  /** The member and incarnation of the process that responded, such as "m1/3". */
   readonly process: string;
   readonly request: Range;
   readonly answer: { readonly header: { readonly revision: number }; readonly outcome: RangeOutcome };
 }
 
 /**
- * What is wrong with the reads, by time; nothing: an empty list. `store` holds all that was ever committed. Reads of an old
- * revision (`request.revision`) are checked at that revision.
+ * Returns the violations in time order. `store` must contain every committed change. A read of a past
+ * revision (`request.revision`) is checked at that revision.
  */
 export function checkSerializableReads(reads: readonly SerializableRead[], store: StoreHistory): Violation[] {
   const violations: Violation[] = [];
@@ -46,33 +48,33 @@ export function checkSerializableReads(reads: readonly SerializableRead[], store
 
 function checkOne(read: SerializableRead, store: StoreHistory): Violation | undefined {
   const { header, outcome } = read.answer;
-  const wrong = (rule: string, what: string): Violation => ({
+  const violationOf = (rule: string, what: string): Violation => ({
     rule,
     atUs: read.returnUs,
     text: `${describeRead(read)}: ${what}`,
   });
   if (header.revision > store.lastRevision) {
-    return wrong("serializable-future", `no revision above ${store.lastRevision} was ever committed`);
+    return violationOf("serializable-future", `no revision above ${store.lastRevision} was ever committed`);
   }
   const knownUs = store.notBeforeUs(header.revision);
   if (knownUs > read.returnUs) {
     const late = `a write up to revision ${header.revision} was only called ${atText(knownUs)}`;
-    return wrong("serializable-future", late);
+    return violationOf("serializable-future", late);
   }
-  const asked = read.request.revision ?? 0;
-  const revision = asked > 0 ? asked : header.revision;
+  const requested = read.request.revision ?? 0;
+  const revision = requested > 0 ? requested : header.revision;
   if (revision > header.revision) {
-    return wrong("serializable-future", `revision ${asked} was still to come at the member`);
+    return violationOf("serializable-future", `revision ${requested} was still to come at the member`);
   }
   if (revision < store.firstRevision) return undefined;
   const expected = store.at(read.request, revision);
   const limit = read.request.limit ?? 0;
   const shown = limit > 0 ? expected.slice(0, limit) : expected;
   if (outcome.count === expected.length && sameKvs(shown, outcome.kvs)) return undefined;
-  return wrong("serializable-state", `at revision ${revision} there was ${describeKvs(shown)}`);
+  return violationOf("serializable-state", `at revision ${revision} there was ${describeKvs(shown)}`);
 }
 
-/** Each process' revisions, from a read's answer to a later read's call. */
+/** Checks that each process never serves a lower revision than it returned before the read was called. */
 function checkProcesses(reads: readonly SerializableRead[]): Violation[] {
   const byProcess = new Map<string, SerializableRead[]>();
   for (const read of reads) {

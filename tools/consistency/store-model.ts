@@ -1,9 +1,9 @@
 /**
- * The store of store.ts as the search's model, with revisions or without.
+ * Adapts the store of store.ts to the linearization search, with or without revisions.
  *
- * With revisions each answer says at which revision of the whole store it was given, so known operations have hardly a
- * choice: a revision that no known answer claims must be an unknown operation's, and what later reads show of that
- * revision says whose. Without revisions only keys, values and counts are compared.
+ * With revisions, each response states the revision of the whole store, which almost fixes the order of the
+ * known operations. A revision that no response claims must belong to an unknown operation, and later reads
+ * of that revision reveal which one. Without revisions, only keys, values and counts are compared.
  */
 import {
   covers,
@@ -13,40 +13,46 @@ import {
   type KvRequest,
   type Operation,
   type Put,
-  shownKvs,
+  returnedKvs,
   type TxnPart,
 } from "./history.js";
 import type { SearchModel, Span } from "./search.js";
 import { applyRequest, decideTxn, type KeyTable, type StoreState } from "./store.js";
 import { ValueSupply } from "./value-supply.js";
 
-/** What is known of a revision from what answers show of it: keys that it put, with the value where it was shown. */
+/**
+ * For each revision, the keys that responses prove were written at it, with the value if a response returned
+ * it.
+ */
 export type Evidence = ReadonlyMap<number, ReadonlyMap<string, string | undefined>>;
 
-/** In place of a value that no answer shows: such puts cannot be told apart. */
+/** Replaces a value that no response returns, because puts of such values are indistinguishable. */
 const UNSEEN = "\0unseen";
 
 export class StoreModel implements SearchModel<StoreState> {
   readonly initial: StoreState;
   readonly spans: readonly Span[];
-  readonly asksWhatMatters: boolean;
-  readonly knownBranch: boolean;
+  readonly prunesUnknown: boolean;
+  readonly branchesOnKnown: boolean;
   readonly #table: KeyTable;
   readonly #usesRevisions: boolean;
   readonly #operations: readonly Operation[];
   readonly #requests: readonly KvRequest[];
   readonly #pure: readonly boolean[];
-  /** By operation: two ways are possible for a transaction of unknown outcome. */
+  /**
+   * The number of variants of each operation. It is 2 for a transaction of unknown outcome when revisions are
+   * ignored.
+   */
   readonly #variants: readonly number[];
-  /** The revisions that a known answer claims to have made. */
+  /** The revisions that belong to writes with a response. */
   readonly #claimed = new Set<number>();
   readonly #evidence: Evidence;
-  /** Without revisions only: with them a wrong turn shows at once. */
+  /** Used only when revisions are ignored. With revisions, a wrong step is detected immediately. */
   readonly #supply: ValueSupply | undefined;
   #lastRevision: number;
   readonly #valueHashes = new Map<string, number>();
 
-  /** `operations` ascend by call. */
+  /** `operations` must be sorted by call time. */
   constructor(
     operations: readonly Operation[],
     table: KeyTable,
@@ -57,8 +63,8 @@ export class StoreModel implements SearchModel<StoreState> {
     this.#table = table;
     this.#usesRevisions = usesRevisions;
     this.initial = initial;
-    this.asksWhatMatters = !usesRevisions;
-    this.knownBranch = !usesRevisions;
+    this.prunesUnknown = !usesRevisions;
+    this.branchesOnKnown = !usesRevisions;
     this.#requests = canonicalRequests(operations);
     this.#pure = operations.map((operation) => isPure(operation, usesRevisions));
     this.#variants = operations.map((operation) =>
@@ -93,25 +99,26 @@ export class StoreModel implements SearchModel<StoreState> {
       const after = applyRequest(this.#table, state, request).state;
       return after !== state && this.#fitsEvidence(after) ? after : undefined;
     }
-    const told = answer.header.revision;
-    if (told !== (hasWritten(answer.outcome) ? next : state.revision)) {
-      if (request.type !== "leaseRevoke" || told !== next) return undefined;
+    const actual = answer.header.revision;
+    if (actual !== (hasWritten(answer.outcome) ? next : state.revision)) {
+      if (request.type !== "leaseRevoke" || actual !== next) return undefined;
     }
     const applied = applyRequest(this.#table, state, request);
-    if (applied.state.revision !== told) return undefined;
+    if (applied.state.revision !== actual) return undefined;
     return sameOutcome(applied.outcome, answer.outcome, sameKv) ? applied.state : undefined;
   }
 
   mayMatter(unknown: number, _after: StoreState, next: number): boolean {
     const request = this.#requests[next] as KvRequest;
     if (request.type !== "put") return true;
-    // A put right after it hides all that it did, where it did nothing to other keys.
+    // A put that follows immediately hides the unknown operation's effect, unless that operation also wrote
+    // other keys.
     const written = this.#requests[unknown] as KvRequest;
-    return writesBeyond(written, request.key);
+    return writesOtherKeys(written, request.key);
   }
 
   isDeadEnd(before: StoreState, after: StoreState, operation: number): boolean {
-    return this.#supply?.losesShown(before, after, operation) ?? false;
+    return this.#supply?.losesNeededValue(before, after, operation) ?? false;
   }
 
   placed(operation: number, isPlaced: boolean): void {
@@ -129,7 +136,8 @@ export class StoreModel implements SearchModel<StoreState> {
   equal(a: StoreState, b: StoreState): boolean {
     if (a === b) return true;
     if (this.#usesRevisions && a.revision !== b.revision) return false;
-    // A lease is no part of what is compared without revisions, but its end takes the key away.
+    // Responses are compared without leases when revisions are ignored. States must still include them,
+    // because the end of a lease deletes its keys.
     const same = this.#usesRevisions
       ? sameKv
       : (one: KeyValue, other: KeyValue) => sameValue(one, other) && one.lease === other.lease;
@@ -142,17 +150,17 @@ export class StoreModel implements SearchModel<StoreState> {
   #stepByValue(
     state: StoreState,
     request: KvRequest,
-    told: KvOutcome | undefined,
+    actual: KvOutcome | undefined,
     variant: number,
   ): StoreState | undefined {
     let branch: boolean | undefined;
     if (request.type === "txn") {
       const decided = decideTxn(this.#table, state, request.compare);
-      branch = told?.type === "txn" ? told.succeeded : variant === 0;
+      branch = actual?.type === "txn" ? actual.succeeded : variant === 0;
       if (decided !== undefined && decided !== branch) return undefined;
     }
     const applied = applyRequest(this.#table, state, request, branch);
-    if (told !== undefined && !sameOutcome(applied.outcome, told, sameValue)) return undefined;
+    if (actual !== undefined && !sameOutcome(applied.outcome, actual, sameValue)) return undefined;
     return applied.state;
   }
 
@@ -181,12 +189,12 @@ export class StoreModel implements SearchModel<StoreState> {
   }
 }
 
-/** The keys that the operations speak of. */
+/** Returns the keys that the operations' requests and responses name. */
 export function keysOf(operations: readonly Operation[]): Set<string> {
   const keys = new Set<string>();
   for (const { request, answer } of operations) {
     for (const key of keysOfRequest(request)) keys.add(key);
-    if (answer !== undefined) for (const kv of shownKvs(answer.outcome)) keys.add(kv.key);
+    if (answer !== undefined) for (const kv of returnedKvs(answer.outcome)) keys.add(kv.key);
   }
   return keys;
 }
@@ -209,7 +217,7 @@ function keysOfRequest(request: KvRequest): readonly string[] {
   }
 }
 
-/** The one key that a request is about, or undefined if it may touch several. */
+/** Returns the single key of a request, or undefined if it may touch several. */
 export function onlyKeyOf(request: KvRequest): string | undefined {
   if (request.type === "leaseRevoke") return undefined;
   if (request.type !== "txn") {
@@ -222,11 +230,10 @@ export function onlyKeyOf(request: KvRequest): string | undefined {
 
 function isPure({ request, answer }: Operation, usesRevisions: boolean): boolean {
   if (answer === undefined || hasWritten(answer.outcome)) return false;
-  // Without revisions the answer to a lease's end does not say whether a key went with it.
+  // Without revisions, the response to a lease revocation does not reveal whether it deleted a key.
   return usesRevisions || request.type !== "leaseRevoke";
 }
 
-/** What answers show of each revision. */
 export function gatherEvidence(operations: readonly Operation[]): Evidence {
   const evidence = new Map<number, Map<string, string | undefined>>();
   const note = (revision: number, key: string, value: string | undefined) => {
@@ -236,7 +243,7 @@ export function gatherEvidence(operations: readonly Operation[]): Evidence {
   };
   for (const { answer } of operations) {
     if (answer === undefined) continue;
-    for (const kv of shownKvs(answer.outcome)) {
+    for (const kv of returnedKvs(answer.outcome)) {
       note(kv.createRevision, kv.key, undefined);
       note(kv.modRevision, kv.key, kv.value);
     }
@@ -245,8 +252,9 @@ export function gatherEvidence(operations: readonly Operation[]): Evidence {
 }
 
 /**
- * Requests of unknown outcome with one mark for all values that nobody was ever shown, so that puts which differ in
- * nothing else are alike. Not where a transaction compares values: the store has been shown them.
+ * Returns the requests, replacing every value that no response returns with UNSEEN in those of unknown
+ * outcome. Puts that differ only in such values then share an effect class. Nothing is replaced if any
+ * transaction compares values, because the comparison could distinguish them.
  */
 function canonicalRequests(operations: readonly Operation[]): KvRequest[] {
   const comparesValues = operations.some(
@@ -255,7 +263,8 @@ function canonicalRequests(operations: readonly Operation[]): KvRequest[] {
   if (comparesValues) return operations.map(({ request }) => request);
   const seen = new Set<string>();
   for (const { answer } of operations) {
-    if (answer !== undefined) for (const kv of shownKvs(answer.outcome)) seen.add(`${kv.key}\0${kv.value}`);
+    if (answer !== undefined)
+      for (const kv of returnedKvs(answer.outcome)) seen.add(`${kv.key}\0${kv.value}`);
   }
   const put = (part: Put): Put =>
     seen.has(`${part.key}\0${part.value}`) ? part : { ...part, value: UNSEEN };
@@ -279,7 +288,7 @@ function spansOf(operations: readonly Operation[], requests: readonly KvRequest[
   });
 }
 
-function writesBeyond(request: KvRequest, key: string): boolean {
+function writesOtherKeys(request: KvRequest, key: string): boolean {
   switch (request.type) {
     case "put":
       return request.key !== key;
@@ -290,35 +299,35 @@ function writesBeyond(request: KvRequest, key: string): boolean {
     case "leaseRevoke":
       return true;
     case "txn":
-      return [...request.success, ...request.failure].some((part) => writesBeyond(part, key));
+      return [...request.success, ...request.failure].some((part) => writesOtherKeys(part, key));
   }
 }
 
 function sameOutcome(
   expected: KvOutcome,
-  told: KvOutcome,
+  actual: KvOutcome,
   same: (a: KeyValue, b: KeyValue) => boolean,
 ): boolean {
   switch (expected.type) {
     case "put":
     case "lease":
-      return told.type === expected.type;
+      return actual.type === expected.type;
     case "deleteRange":
-      return told.type === "deleteRange" && told.deleted === expected.deleted;
+      return actual.type === "deleteRange" && actual.deleted === expected.deleted;
     case "range":
       return (
-        told.type === "range" &&
-        told.count === expected.count &&
-        told.kvs.length === expected.kvs.length &&
-        expected.kvs.every((kv, number) => same(kv, told.kvs[number] as KeyValue))
+        actual.type === "range" &&
+        actual.count === expected.count &&
+        actual.kvs.length === expected.kvs.length &&
+        expected.kvs.every((kv, number) => same(kv, actual.kvs[number] as KeyValue))
       );
     case "txn":
       return (
-        told.type === "txn" &&
-        told.succeeded === expected.succeeded &&
-        told.results.length === expected.results.length &&
+        actual.type === "txn" &&
+        actual.succeeded === expected.succeeded &&
+        actual.results.length === expected.results.length &&
         expected.results.every((result, number) =>
-          sameOutcome(result, told.results[number] as KvOutcome, same),
+          sameOutcome(result, actual.results[number] as KvOutcome, same),
         )
       );
   }

@@ -1,10 +1,10 @@
 /**
- * etcd's key-value store as a sequential specification: what each request does to it, one after the other. States are
- * immutable; a request that changes nothing gives back the very state it was given.
+ * A sequential specification of etcd's key-value store. States are immutable, and a request that changes
+ * nothing returns the same state object.
  *
- * Revisions as in etcd: an empty store stands at 1; each request that changes anything makes the next revision, however
- * many keys it changes; a put keeps the key's createRevision and raises its version; deleting what is not there changes
- * nothing. Reads inside a transaction see what it has written before them.
+ * Revisions follow etcd. An empty store is at revision 1, and each request that changes anything creates one
+ * new revision, however many keys it changes. A put keeps the key's createRevision and increments its
+ * version. Deleting a missing key changes nothing. Reads inside a transaction see its earlier writes.
  */
 import {
   type Compare,
@@ -19,11 +19,11 @@ import {
 
 export interface StoreState {
   readonly revision: number;
-  /** By key, in the order of {@link KeyTable.keys}. */
+  /** Indexed like {@link KeyTable.keys}. */
   readonly kvs: readonly (KeyValue | undefined)[];
 }
 
-/** The keys that a history speaks of, in order, so that a state is a short array. */
+/** The sorted keys of a history. Numbering them lets a state be a short array. */
 export class KeyTable {
   readonly keys: readonly string[];
   readonly #numbers = new Map<string, number>();
@@ -33,12 +33,12 @@ export class KeyTable {
     for (const [number, key] of this.keys.entries()) this.#numbers.set(key, number);
   }
 
-  /** The key's place, or undefined where nobody ever spoke of it. */
+  /** Returns the key's index, or undefined if the history does not mention the key. */
   numberOf(key: string): number | undefined {
     return this.#numbers.get(key);
   }
 
-  /** The places that a range covers, ascending. */
+  /** Returns the indexes of the keys in the range, in ascending order. */
   within(range: KeyRange): readonly number[] {
     if (range.rangeEnd === undefined) {
       const number = this.#numbers.get(range.key);
@@ -65,8 +65,8 @@ export interface Applied {
 }
 
 /**
- * Applies one request. `branch` says which way a transaction goes and overrides its comparisons (for stores whose
- * revisions are not known, see {@link decideTxn}).
+ * Applies one request. `branch` overrides the result of a transaction's comparisons, for use when revisions
+ * are not known (see {@link decideTxn}).
  */
 export function applyRequest(
   table: KeyTable,
@@ -95,8 +95,9 @@ export function applyRequest(
 }
 
 /**
- * Which way a transaction goes where only keys and values are known and no revision, version or lease is: true, false,
- * or undefined where that cannot be told. A key's absence decides comparisons, since all its numbers are then 0.
+ * Evaluates a transaction's comparisons when only keys and values are known, without revisions, versions or
+ * leases. Returns undefined if that is not enough. Comparisons on a missing key can always be evaluated,
+ * because all its numbers are 0.
  */
 export function decideTxn(
   table: KeyTable,
@@ -109,7 +110,7 @@ export function decideTxn(
     if (kv === undefined || compare.target === "value") {
       if (!holds(compare, kv)) return false;
     } else if (compare.target !== "lease" && Number(compare.operand) <= 0) {
-      // Every revision and version of a key that exists is above 0.
+      // The revisions and version of an existing key are always above 0.
       if (!holds(compare, { ...kv, createRevision: 1, modRevision: 1, version: 1 })) return false;
     } else {
       isSure = false;
@@ -124,7 +125,7 @@ function kvOf(table: KeyTable, state: StoreState, key: string): KeyValue | undef
 }
 
 function holds(compare: Compare, kv: KeyValue | undefined): boolean {
-  // etcd: a comparison of values fails on a missing key, whatever the relation.
+  // In etcd, a value comparison on a missing key fails for every operator.
   if (compare.target === "value" && kv === undefined) return false;
   const actual = kv === undefined ? 0 : kv[compare.target];
   const { operand } = compare;
@@ -140,7 +141,7 @@ function holds(compare: Compare, kv: KeyValue | undefined): boolean {
   }
 }
 
-/** A state that is being changed; all changes belong to one revision. */
+/** A state that is being modified. All its changes belong to one revision. */
 class Draft {
   readonly #table: KeyTable;
   readonly #from: StoreState;

@@ -1,50 +1,52 @@
 /**
- * Counts, while the search goes on, of the answers left that show a value and of the requests left that may put it: a value
- * that is still to be shown must not be overwritten if nobody is left to put it again.
+ * Prunes the search by counting, for each value, the unplaced responses that return it and the unplaced
+ * requests that may put it. A value that must still be read cannot be overwritten unless a remaining request
+ * can put it again.
  */
-import { type KvRequest, type Operation, shownKvs } from "./history.js";
+import { type KvRequest, type Operation, returnedKvs } from "./history.js";
 import type { StoreState } from "./store.js";
 
-/** What an operation shows or may put: slots of key and value. */
+/** The slots that an operation returns or may put. A slot numbers a pair of key and value. */
 interface Stake {
   readonly shows: readonly number[];
   readonly puts: readonly number[];
 }
 
 export class ValueSupply {
-  readonly #stakes: readonly Stake[];
-  /** By key and value: the slot. */
+  readonly #uses: readonly Stake[];
+  /** The slot of each key and value. */
   readonly #slots = new Map<string, Map<string, number>>();
-  /** By slot. */
-  readonly #showsLeft: number[] = [];
+  /** Indexed by slot. */
+  readonly #readsLeft: number[] = [];
   readonly #putsLeft: number[] = [];
 
-  /** `requests` are what the search applies for the operations. */
+  /** `requests` are the requests that the search applies, one for each operation. */
   constructor(operations: readonly Operation[], requests: readonly KvRequest[]) {
-    this.#stakes = operations.map(({ answer }, number) => ({
-      shows: answer === undefined ? [] : shownKvs(answer.outcome).map((kv) => this.#slot(kv.key, kv.value)),
+    this.#uses = operations.map(({ answer }, number) => ({
+      shows:
+        answer === undefined ? [] : returnedKvs(answer.outcome).map((kv) => this.#slot(kv.key, kv.value)),
       puts: this.#putsOf(requests[number] as KvRequest),
     }));
     for (const number of operations.keys()) this.placed(number, 1);
   }
 
-  /** The operation was placed (-1) or is left (again) (+1). */
+  /** `by` is -1 when the operation is placed and +1 when it becomes unplaced. */
   placed(operation: number, by: -1 | 1): void {
-    const { shows, puts } = this.#stakes[operation] as Stake;
-    for (const slot of shows) this.#showsLeft[slot] = (this.#showsLeft[slot] as number) + by;
+    const { shows, puts } = this.#uses[operation] as Stake;
+    for (const slot of shows) this.#readsLeft[slot] = (this.#readsLeft[slot] as number) + by;
     for (const slot of puts) this.#putsLeft[slot] = (this.#putsLeft[slot] as number) + by;
   }
 
-  /** Whether the operation, not yet placed, takes away a value for good that others still show. */
-  losesShown(before: StoreState, after: StoreState, operation: number): boolean {
+  /** Whether placing the operation permanently removes a value that another unplaced operation returns. */
+  losesNeededValue(before: StoreState, after: StoreState, operation: number): boolean {
     for (const [number, kv] of before.kvs.entries()) {
       const next = after.kvs[number];
       if (kv === undefined || next === kv || next?.value === kv.value) continue;
       const slot = this.#slots.get(kv.key)?.get(kv.value);
       if (slot === undefined) continue;
-      const { shows, puts } = this.#stakes[operation] as Stake;
+      const { shows, puts } = this.#uses[operation] as Stake;
       const own = (slots: readonly number[]) => slots.filter((one) => one === slot).length;
-      if ((this.#showsLeft[slot] as number) > own(shows) && this.#putsLeft[slot] === own(puts)) return true;
+      if ((this.#readsLeft[slot] as number) > own(shows) && this.#putsLeft[slot] === own(puts)) return true;
     }
     return false;
   }
@@ -60,9 +62,9 @@ export class ValueSupply {
     this.#slots.set(key, values);
     let slot = values.get(value);
     if (slot === undefined) {
-      slot = this.#showsLeft.length;
+      slot = this.#readsLeft.length;
       values.set(value, slot);
-      this.#showsLeft.push(0);
+      this.#readsLeft.push(0);
       this.#putsLeft.push(0);
     }
     return slot;

@@ -1,40 +1,46 @@
 /**
- * What a watch promises (etcd's API guarantees, as its robustness tests take them apart): its events are of the asked range
- * ("filter"), never fall in revision ("ordered"), never come twice ("unique"), all those of one revision come in one
- * response ("atomic"), none is left out between the first and the last that the watcher knows of ("reliable"), a watch from
- * a revision begins with the first change there ("resumable"), and a progress notification at a revision says that all up
- * to it has been told ("bookmarkable"). Besides: each event is the change that was committed ("content"), and nothing is
- * told before it was asked for ("future").
+ * Checks etcd's watch guarantees, using the categories of its robustness tests:
+ *
+ * - filter: events are in the requested range.
+ * - ordered: revisions never decrease.
+ * - unique: no event is delivered twice.
+ * - atomic: all events of a revision arrive in one response.
+ * - reliable: no event is missing between the first and the last revision that the watcher has seen.
+ * - resumable: a watch with a start revision begins with the first change at or after it.
+ * - bookmarkable: a progress notification means that all events up to its revision have been delivered.
+ *
+ * Two further rules check that each event equals the committed change (content) and that no event arrives
+ * before its write was issued (future).
  */
 import type { Micros } from "../../src/base/units/time.js";
 import type { ChangeEvent, StoreHistory } from "./changes.js";
 import { atText, covers, describeKv, type KeyRange, rangeText, type Violation } from "./history.js";
 import { sameKv } from "./store-model.js";
 
-/** One watch of one client on one member, as the client saw it. */
+/** One watch on one member, as the client observed it. */
 export interface WatchRecord {
   readonly client: string | number;
-  /** The client's own count. */
+  /** The client's sequence number. */
   readonly number: number;
-  /** `startRevision` 0: from the moment of creation on. */
+  /** A `startRevision` of 0 means that the watch starts when it is created. */
   readonly request: KeyRange & { readonly startRevision: number };
-  /** The store's revision in the answer that the watch stands; absent if the client does not know. */
+  /** The store's revision in the response that confirmed the watch, if the client knows it. */
   readonly createdRevision?: number | undefined;
-  /** In the order of arrival. */
+  /** In order of arrival. */
   readonly responses: readonly WatchRecordResponse[];
-  /** It was refused or ended because what it asked for next is compacted away. */
+  /** Set if the watch was rejected or cancelled because its next revision had been compacted. */
   readonly compacted?: { readonly atUs: Micros; readonly revision: number } | undefined;
 }
 
 export interface WatchRecordResponse {
   readonly atUs: Micros;
-  /** The member's revision when it sent. */
+  /** The member's revision when it sent the response. */
   readonly header: { readonly revision: number };
-  /** None: a progress notification. */
+  /** Empty in a progress notification. */
   readonly events: readonly ChangeEvent[];
 }
 
-/** What is wrong with the watches, watch by watch in the order given. `store` holds all that was ever committed. */
+/** Returns the violations in the order of the watches. `store` must contain every committed change. */
 export function checkWatches(watches: readonly WatchRecord[], store: StoreHistory): Violation[] {
   return watches.flatMap((watch) => new WatchCheck(watch, store).run());
 }
@@ -43,14 +49,14 @@ class WatchCheck {
   readonly #watch: WatchRecord;
   readonly #store: StoreHistory;
   readonly #violations: Violation[] = [];
-  /** Of the last event, and of the last progress notification. */
+  /** The revisions of the last event and of the last progress notification. */
   #eventRevision = 0;
   #progressRevision = 0;
-  /** The next revision that the watcher has to be told of; undefined until it is known. */
+  /** The next revision that the watcher must receive, or undefined while it is unknown. */
   #nextRevision: number | undefined;
-  /** Revision and key of the events so far. */
-  readonly #told = new Set<string>();
-  /** A response with events came before the present one. */
+  /** The revision and key of each event delivered so far. */
+  readonly #delivered = new Set<string>();
+  /** Whether an earlier response contained events. */
   #hasBegun = false;
 
   constructor(watch: WatchRecord, store: StoreHistory) {
@@ -62,18 +68,18 @@ class WatchCheck {
 
   run(): Violation[] {
     for (const response of this.#watch.responses) {
-      if (response.events.length === 0) this.#progress(response);
-      else this.#events(response);
+      if (response.events.length === 0) this.#checkProgress(response);
+      else this.#checkEvents(response);
     }
-    this.#compacted();
+    this.#checkCompaction();
     return this.#violations;
   }
 
-  #progress(response: WatchRecordResponse): void {
+  #checkProgress(response: WatchRecordResponse): void {
     const { revision } = response.header;
     const lowest = Math.max(this.#progressRevision, this.#eventRevision);
     if (revision < lowest) {
-      this.#wrong(
+      this.#report(
         "watch-bookmarkable",
         response,
         `a notification of progress at revision ${revision} after ${lowest}`,
@@ -84,10 +90,10 @@ class WatchCheck {
     this.#nextRevision = Math.max(this.#nextRevision ?? 0, revision + 1);
   }
 
-  #events(response: WatchRecordResponse): void {
+  #checkEvents(response: WatchRecordResponse): void {
     const first = response.events[0]?.kv.modRevision ?? 0;
     if (first === this.#eventRevision) {
-      this.#wrong(
+      this.#report(
         "watch-atomic",
         response,
         `more of revision ${first}, of which the response before told already`,
@@ -95,49 +101,52 @@ class WatchCheck {
     }
     const byRevision = new Map<number, ChangeEvent[]>();
     for (const event of response.events) {
-      this.#event(event, response);
+      this.#checkEvent(event, response);
       const revision = event.kv.modRevision;
       byRevision.set(revision, [...(byRevision.get(revision) ?? []), event]);
     }
-    for (const [revision, events] of byRevision) this.#revision(revision, events, response);
+    for (const [revision, events] of byRevision) this.#checkRevision(revision, events, response);
     if (this.#eventRevision > response.header.revision) {
       const what = `events up to revision ${this.#eventRevision} from a member at revision ${response.header.revision}`;
-      this.#wrong("watch-future", response, what);
+      this.#report("watch-future", response, what);
     }
     this.#hasBegun = true;
   }
 
-  /** What can be said of one event by itself. */
-  #event(event: ChangeEvent, response: WatchRecordResponse): void {
+  /** Checks the rules that apply to a single event. */
+  #checkEvent(event: ChangeEvent, response: WatchRecordResponse): void {
     const { key, modRevision } = event.kv;
     const { request } = this.#watch;
     if (!covers(request, key))
-      this.#wrong("watch-filter", response, `${eventText(event)} is not of the range`);
+      this.#report("watch-filter", response, `${eventText(event)} is not of the range`);
     if (modRevision < this.#eventRevision) {
-      this.#wrong("watch-ordered", response, `${eventText(event)} after revision ${this.#eventRevision}`);
+      this.#report("watch-ordered", response, `${eventText(event)} after revision ${this.#eventRevision}`);
     }
     const name = `${modRevision}\0${key}`;
-    if (this.#told.has(name))
-      this.#wrong("watch-unique", response, `${eventText(event)} for the second time`);
-    this.#told.add(name);
+    if (this.#delivered.has(name))
+      this.#report("watch-unique", response, `${eventText(event)} for the second time`);
+    this.#delivered.add(name);
     if (modRevision <= this.#progressRevision) {
       const what = `${eventText(event)} after a notification of progress at revision ${this.#progressRevision}`;
-      this.#wrong("watch-bookmarkable", response, what);
+      this.#report("watch-bookmarkable", response, what);
     }
     if (request.startRevision > 0 && modRevision < request.startRevision) {
-      this.#wrong("watch-resumable", response, `${eventText(event)}, before the revision asked for`);
+      this.#report("watch-resumable", response, `${eventText(event)}, before the revision asked for`);
     }
     this.#eventRevision = Math.max(this.#eventRevision, modRevision);
   }
 
-  /** A response's events of one revision against what was committed there, and the gap before it. */
-  #revision(revision: number, events: readonly ChangeEvent[], response: WatchRecordResponse): void {
+  /**
+   * Compares a response's events of one revision with the committed change, and checks for a gap before that
+   * revision.
+   */
+  #checkRevision(revision: number, events: readonly ChangeEvent[], response: WatchRecordResponse): void {
     if (this.#nextRevision !== undefined && revision < this.#nextRevision) return;
     this.#expectThrough(revision - 1, response);
     this.#nextRevision = revision + 1;
     const change = this.#store.change(revision);
     if (change === undefined) {
-      this.#wrong(
+      this.#report(
         "watch-content",
         response,
         `${events.map(eventText).join(", ")}: there was no change at this revision`,
@@ -150,14 +159,14 @@ class WatchCheck {
       expected.length !== got.length ||
       !expected.every((event) => got.some((other) => sameEvent(event, other)))
     ) {
-      // Some of a revision and not all of it is what atomicity rules out; anything else is simply not what happened.
+      // Delivering only part of a revision violates atomicity. Any other mismatch is wrong content.
       const isPart = got.every((event) => expected.some((other) => sameEvent(event, other)));
       const what = `told ${got.map(eventText).join(", ")}; committed was ${expected.map(eventText).join(", ")}`;
-      this.#wrong(isPart ? "watch-atomic" : "watch-content", response, what);
+      this.#report(isPart ? "watch-atomic" : "watch-content", response, what);
     }
     const knownUs = change.calledUs ?? Number.NEGATIVE_INFINITY;
     if (knownUs > response.atUs) {
-      this.#wrong(
+      this.#report(
         "watch-future",
         response,
         `revision ${revision}, whose write was only called ${atText(knownUs)}`,
@@ -165,7 +174,7 @@ class WatchCheck {
     }
   }
 
-  /** All changes of the range up to the revision should have been told by now. */
+  /** Reports any undelivered change in the watched range up to and including the revision. */
   #expectThrough(revision: number, response: WatchRecordResponse): void {
     const from = this.#nextRevision;
     if (from === undefined) return;
@@ -174,7 +183,7 @@ class WatchCheck {
         .change(at)
         ?.events.filter((event) => covers(this.#watch.request, event.kv.key));
       if (missed === undefined || missed.length === 0) continue;
-      this.#wrong(
+      this.#report(
         !this.#hasBegun && this.#watch.request.startRevision > 0 ? "watch-resumable" : "watch-reliable",
         response,
         `${missed.map(eventText).join(", ")} left out before revision ${revision + 1}`,
@@ -183,10 +192,11 @@ class WatchCheck {
     this.#nextRevision = Math.max(from, revision + 1);
   }
 
-  #compacted(): void {
+  #checkCompaction(): void {
     const { compacted } = this.#watch;
     if (compacted === undefined || this.#nextRevision === undefined) return;
-    // A watcher that waits for the compact revision itself can still have it: the latest versions are kept.
+    // A watch can still start at the compaction revision itself, because compaction keeps the latest
+    // versions.
     if (this.#nextRevision < compacted.revision) return;
     const text =
       `${this.#name()}: ended ${atText(compacted.atUs)} as compacted through ${compacted.revision}, ` +
@@ -194,7 +204,7 @@ class WatchCheck {
     this.#violations.push({ rule: "watch-resumable", atUs: compacted.atUs, text });
   }
 
-  #wrong(rule: string, response: WatchRecordResponse, what: string): void {
+  #report(rule: string, response: WatchRecordResponse, what: string): void {
     this.#violations.push({
       rule,
       atUs: response.atUs,

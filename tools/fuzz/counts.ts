@@ -1,7 +1,10 @@
-/** What a run of lives has been through: every kind of fault, every turn of the protocol, and how often. */
+/**
+ * Coverage counters of the fuzzer: how often each kind of fault and each protocol transition occurred. The
+ * names are keys of the --json output and must not change.
+ */
 import type { TcpCounters } from "../../src/etcd/tcp/endpoint.js";
 
-/** Kinds of faults, as they are counted: only where they took hold. */
+/** A fault is counted only if it took effect. */
 export const FAULT_KINDS = [
   "kill -9",
   "power off",
@@ -27,8 +30,8 @@ export const FAULT_KINDS = [
   "quota filled",
 ] as const;
 
-/** Turns of the protocol and of the server around it. */
-export const TURNS = [
+/** The transitions and notable code paths of Raft and of the etcd server. */
+export const TRANSITIONS = [
   "pre-vote round",
   "pre-vote granted",
   "pre-vote refused by lease",
@@ -95,9 +98,9 @@ export const TURNS = [
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
-export type Turn = (typeof TURNS)[number];
+export type Transition = (typeof TRANSITIONS)[number];
 
-const TCP_TURNS: Readonly<Record<keyof TcpCounters, string>> = {
+const TCP_TRANSITIONS: Readonly<Record<keyof TcpCounters, string>> = {
   retransmissions: "TCP retransmission",
   fastRetransmissions: "TCP fast retransmission",
   resets: "TCP reset",
@@ -107,41 +110,41 @@ const TCP_TURNS: Readonly<Record<keyof TcpCounters, string>> = {
   timeouts: "TCP connection given up",
 };
 
-/** By kind; every kind is there. Plain data. */
+/** The count of every kind, including zeros, as serialisable data. `turns` holds the transitions. */
 export interface Counts {
   readonly faults: Record<string, number>;
   readonly turns: Record<string, number>;
 }
 
-export function noCounts(): Counts {
+export function zeroCounts(): Counts {
   const zeros = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 0]));
-  return { faults: zeros(FAULT_KINDS), turns: zeros([...TURNS, ...Object.values(TCP_TURNS)]) };
+  return { faults: zeros(FAULT_KINDS), turns: zeros([...TRANSITIONS, ...Object.values(TCP_TRANSITIONS)]) };
 }
 
 export class Counter {
-  readonly counts = noCounts();
+  readonly counts = zeroCounts();
 
   fault(kind: FaultKind): void {
     this.counts.faults[kind] = (this.counts.faults[kind] ?? 0) + 1;
   }
 
-  turn(turn: Turn): void {
-    this.counts.turns[turn] = (this.counts.turns[turn] ?? 0) + 1;
+  transition(transition: Transition): void {
+    this.counts.turns[transition] = (this.counts.turns[transition] ?? 0) + 1;
   }
 
   tcp(tally: TcpCounters): void {
-    for (const [name, turn] of Object.entries(TCP_TURNS))
-      this.counts.turns[turn] = (this.counts.turns[turn] ?? 0) + tally[name as keyof TcpCounters];
+    for (const [name, transition] of Object.entries(TCP_TRANSITIONS))
+      this.counts.turns[transition] = (this.counts.turns[transition] ?? 0) + tally[name as keyof TcpCounters];
   }
 }
 
-/** Adds `more` to `sum`. */
+/** Adds `more` to `sum` in place. */
 export function addCounts(sum: Counts, more: Counts): void {
   for (const part of ["faults", "turns"] as const)
     for (const [name, count] of Object.entries(more[part])) sum[part][name] = (sum[part][name] ?? 0) + count;
 }
 
-/** Kinds that never occurred. */
+/** Returns the faults and transitions that never occurred. */
 export function missingOf({ faults, turns }: Counts): string[] {
   return [...Object.entries(faults), ...Object.entries(turns)]
     .filter(([, count]) => count === 0)

@@ -1,4 +1,7 @@
-/** Does to a group what a plan says, and undoes it: each fault at its own end, all that are left when everything is healed. */
+/**
+ * Injects the faults of a plan into an etcd cluster. Each fault is reverted when its duration ends, or when
+ * `heal` reverts all that remain.
+ */
 import { unreachable } from "../../src/base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { RecordSink } from "../../src/etcd/clients/client-record.js";
@@ -9,44 +12,49 @@ import type { Outcome, Request } from "../../src/etcd/requests.js";
 import type { EtcdSimulation } from "../../src/etcd/simulation.js";
 import { membersOf } from "../../src/raft/configuration.js";
 import type { Counter, FaultKind } from "./counts.js";
-import type { LifeObserver } from "./observer.js";
-import type { Fault, LifePlan, Who } from "./plan.js";
+import type { FuzzObserver } from "./observer.js";
+import type { Fault, FuzzPlan, MemberSelector } from "./plan.js";
 import { Administrator, type Script, type Step } from "./script.js";
 
-/** An administrator tries so often, with rests, until everything is healed. */
+/**
+ * How many times the administrator tries a request, pausing between attempts. Retries stop once the faults
+ * are healed.
+ */
 const TRIES = 6;
-const REST_US: Micros = 700 * MILLISECOND;
-/** Value of one large put, bytes. */
+const RETRY_PAUSE_US: Micros = 700 * MILLISECOND;
+/** The value size of one large put. */
 const LARGE_BYTES = 1_000_000;
 const LARGE_PUTS = 8;
-/** A power failure that is to come in the middle of a write waits for one: how long, and how often it looks. */
+/**
+ * A mid-write power failure polls for an unsynced write. These are its maximum wait and its polling interval.
+ */
 const MID_WRITE_WAIT_US: Micros = SECOND;
-const MID_WRITE_LOOK_US: Micros = 97;
-const NOBODY: MemberNumber = -1;
+const MID_WRITE_POLL_US: Micros = 97;
+const NO_MEMBER: MemberNumber = -1;
 
-export class Faults {
-  readonly #plan: LifePlan;
+export class FaultInjector {
+  readonly #plan: FuzzPlan;
   readonly #world: EtcdSimulation;
-  readonly #observer: LifeObserver;
+  readonly #observer: FuzzObserver;
   readonly #counter: Counter;
   readonly #sink: RecordSink;
   readonly admin: Administrator;
-  /** What undoes the faults that last. */
+  /** The functions that revert the active faults. */
   readonly #undo = new Set<() => void>();
-  /** Members that were started once. */
+  /** Members that have been started at least once. */
   readonly #started = new Set<MemberNumber>();
-  /** Their disks are gone: they must not come back. */
+  /** Members that have lost their disk and must not restart. */
   readonly #lost = new Set<MemberNumber>();
-  /** Asked to be removed, once: their identity is used up. */
+  /** Members whose removal has been requested. Their IDs cannot be reused. */
   readonly #removed = new Set<MemberNumber>();
   readonly #bursts: OpenLoopWriter[] = [];
   #isHealed = false;
   #isOver = false;
 
   constructor(
-    plan: LifePlan,
+    plan: FuzzPlan,
     world: EtcdSimulation,
-    observer: LifeObserver,
+    observer: FuzzObserver,
     counter: Counter,
     sink: RecordSink,
   ) {
@@ -58,42 +66,42 @@ export class Faults {
     this.admin = new Administrator(world.clientHost(plan.adminHost), plan.model, sink);
     for (const [member, one] of plan.model.members.entries())
       if (one.joinsLater !== true) this.#started.add(member);
-    for (const fault of plan.faults) world.at(fault.atUs, () => this.#begin(fault));
+    for (const fault of plan.faults) world.at(fault.atUs, () => this.#inject(fault));
   }
 
-  /** Everything that lasts is undone; disks that were lost are replaced by then or never. */
+  /** Reverts all active faults. A member that lost its disk and has not been replaced yet is only removed. */
   heal(): void {
     this.#isHealed = true;
     for (const undo of [...this.#undo]) undo();
     for (const burst of this.#bursts) burst.stop();
-    this.keepUp();
+    this.reconcileMembers();
     if (this.#lost.size > 0) this.admin.run(this.#removeLost());
-    this.admin.run(this.#relieve());
+    this.admin.run(this.#clearSpaceAlarms());
   }
 
-  /** All is well: the administrator goes home. */
+  /** Stops the administrator's alarm handling once the cluster has recovered. */
   end(): void {
     this.#isOver = true;
   }
 
-  /** Members that take part run, others do not: what an operator would see to. */
-  keepUp(): void {
+  /** Starts the members of the current configuration and stops all others, as an operator would. */
+  reconcileMembers(): void {
     const { group } = this.#world;
     const members = membersOf(this.#observer.configuration);
     for (const [member] of this.#plan.model.members.entries()) {
       if (!members.includes(raftId(member))) group.kill(member);
-      else if (!this.#lost.has(member)) this.#revive(member, true);
+      else if (!this.#lost.has(member)) this.#start(member, true);
     }
   }
 
-  /** Members whose progress is to be expected: those that take part. */
-  get living(): readonly MemberNumber[] {
+  /** The members that must make progress: those in the configuration that still have their disk. */
+  get activeMembers(): readonly MemberNumber[] {
     return membersOf(this.#observer.configuration)
       .map((id) => id - 1)
       .filter((member) => !this.#lost.has(member));
   }
 
-  #begin(fault: Fault): void {
+  #inject(fault: Fault): void {
     if (this.#isHealed) return;
     switch (fault.type) {
       case "kill":
@@ -104,7 +112,7 @@ export class Faults {
         return;
       case "cut":
         this.#count("cut of one direction");
-        this.#cutFor([[fault.from, fault.to]], fault.forUs);
+        this.#partitionFor([[fault.from, fault.to]], fault.forUs);
         return;
       case "isolate": {
         const member = this.#resolve(fault.member);
@@ -112,7 +120,7 @@ export class Faults {
         const { members, hosts } = this.#plan.model;
         const far = fault.fromClients ? hosts.map((_, host) => host) : members.map(({ host }) => host);
         this.#count(fault.fromClients ? "isolated member, from clients too" : "isolated member");
-        this.#cutFor(bothWays([this.#hostOf(member)], far), fault.forUs);
+        this.#partitionFor(linksBetween([this.#hostOf(member)], far), fault.forUs);
         return;
       }
       case "isolate-centre": {
@@ -121,7 +129,7 @@ export class Faults {
         const outside = hosts.flatMap(({ centre }, host) => (centre === fault.centre ? [] : [host]));
         if (outside.length === 0) return;
         this.#count("isolated centre");
-        this.#cutFor(bothWays(inside, outside), fault.forUs);
+        this.#partitionFor(linksBetween(inside, outside), fault.forUs);
         return;
       }
       case "flap":
@@ -132,7 +140,7 @@ export class Faults {
         this.#count(
           fault.what === "loss" ? "lossy line" : fault.what === "jitter" ? "line with jitter" : "slow line",
         );
-        this.#line(fault);
+        this.#degradeLink(fault);
         return;
       case "slow-disk": {
         const { group } = this.#world;
@@ -140,7 +148,7 @@ export class Faults {
         if (member === undefined) return;
         this.#count("slow disk");
         group.setFsync(member, fault.fsyncUs);
-        this.#later(fault.forUs, () => group.setFsync(member, undefined));
+        this.#undoAfter(fault.forUs, () => group.setFsync(member, undefined));
         return;
       }
       case "add":
@@ -172,7 +180,7 @@ export class Faults {
       case "fill":
         if (this.#plan.model.quotaBytes > LARGE_PUTS * LARGE_BYTES) return;
         this.#count("quota filled");
-        this.#later(fault.forUs, () => this.admin.run(this.#relieve()));
+        this.#undoAfter(fault.forUs, () => this.admin.run(this.#clearSpaceAlarms()));
         this.admin.run(this.#fill());
         return;
       case "wipe":
@@ -187,16 +195,16 @@ export class Faults {
     this.#counter.fault(kind);
   }
 
-  #resolve(who: Who): MemberNumber | undefined {
-    return who === "leader" ? this.#world.group.leader() : who;
+  #resolve(selector: MemberSelector): MemberNumber | undefined {
+    return selector === "leader" ? this.#world.group.leader() : selector;
   }
 
   #hostOf(member: MemberNumber): HostId {
     return targetOf(this.#plan.model, member).host;
   }
 
-  /** Undoes something after a while, or when everything is healed. */
-  #later(forUs: Micros, undo: () => void): void {
+  /** Calls `undo` after `forUs`, or when the faults are healed if that is earlier. */
+  #undoAfter(forUs: Micros, undo: () => void): void {
     const once = (): void => {
       if (this.#undo.delete(once)) undo();
     };
@@ -204,40 +212,40 @@ export class Faults {
     this.#world.at(this.#world.now + forUs, once);
   }
 
-  // Processes and disks.
+  // Process and disk faults.
 
-  #kill(who: Who, forUs: Micros): void {
+  #kill(selector: MemberSelector, forUs: Micros): void {
     const { group } = this.#world;
-    const member = this.#resolve(who);
+    const member = this.#resolve(selector);
     if (member === undefined || !group.member(member).isUp) return;
     this.#count("kill -9");
     group.kill(member);
-    this.#later(forUs, () => this.#revive(member, false));
+    this.#undoAfter(forUs, () => this.#start(member, false));
   }
 
   #powerOff({ members, isMidWrite, forUs }: Extract<Fault, { type: "power-off" }>): void {
     const { group } = this.#world;
-    const chosen = new Set(members.map((who) => this.#resolve(who) ?? NOBODY));
-    const up = [...chosen].filter((member) => member !== NOBODY && group.member(member).isUp);
+    const chosen = new Set(members.map((selector) => this.#resolve(selector) ?? NO_MEMBER));
+    const up = [...chosen].filter((member) => member !== NO_MEMBER && group.member(member).isUp);
     if (up.length === 0) return;
     this.#count(up.length > 1 ? "power off of several at once" : "power off");
     const startUs = isMidWrite ? this.#world.now + MID_WRITE_WAIT_US : this.#world.now;
     for (const member of up) this.#cutPowerBy(member, startUs);
-    this.#later(forUs + (startUs - this.#world.now), () => {
-      for (const member of up) this.#revive(member, false);
+    this.#undoAfter(forUs + (startUs - this.#world.now), () => {
+      for (const member of up) this.#start(member, false);
     });
   }
 
-  /** As soon as the member has something unsynced, at the latest at the time given. */
+  /** Powers the member off as soon as it has unsynced entries, or at `latestUs` at the latest. */
   #cutPowerBy(member: MemberNumber, latestUs: Micros): void {
     if (this.#isHealed) return;
     const log = this.#world.group.member(member).server?.loop.node.log;
     if (this.#world.now >= latestUs || (log !== undefined && log.stableIndex < log.lastIndex))
       this.#cutPower(member);
-    else this.#world.at(this.#world.now + MID_WRITE_LOOK_US, () => this.#cutPowerBy(member, latestUs));
+    else this.#world.at(this.#world.now + MID_WRITE_POLL_US, () => this.#cutPowerBy(member, latestUs));
   }
 
-  /** Counts what the disk did not have. */
+  /** Powers the member off and counts lost entries and torn writes. */
   #cutPower(member: MemberNumber): void {
     const { group } = this.#world;
     const log = group.member(member).server?.loop.node.log;
@@ -245,14 +253,16 @@ export class Faults {
     const stable = log?.stableIndex ?? 0;
     group.powerOff(member);
     const left = group.member(member).lastLogIndex;
-    if (left < written) this.#counter.turn("restart with unsynced entries lost");
-    if (left > stable) this.#counter.turn("restart with a torn write");
+    if (left < written) this.#counter.transition("restart with unsynced entries lost");
+    if (left > stable) this.#counter.transition("restart with a torn write");
   }
 
-  /** `isWanted`: it may be one that was never started. */
-  #revive(member: MemberNumber, isWanted: boolean): void {
+  /**
+   * Starts the member if it is down. A member that has never run is started only if `allowFirstStart` is set.
+   */
+  #start(member: MemberNumber, allowFirstStart: boolean): void {
     const { group } = this.#world;
-    if (this.#lost.has(member) || !(isWanted || this.#started.has(member))) return;
+    if (this.#lost.has(member) || !(allowFirstStart || this.#started.has(member))) return;
     if (!group.member(member).hasPower) group.powerOn(member);
     if (group.member(member).isUp) return;
     if (this.#started.has(member)) this.#count("restart");
@@ -265,20 +275,20 @@ export class Faults {
     if (!group.member(member).isUp || !membersOf(this.#observer.configuration).includes(raftId(member)))
       return;
     group.powerOff(member);
-    this.#later(forUs, () => {
+    this.#undoAfter(forUs, () => {
       if (group.member(member).isUp) return;
       if (!group.member(member).hasPower) group.powerOn(member);
       group.startMember(member, { wiped: true });
     });
   }
 
-  // Lines.
+  // Network faults.
 
-  #cutFor(lines: readonly (readonly [HostId, HostId])[], forUs: Micros): void {
+  #partitionFor(links: readonly (readonly [HostId, HostId])[], forUs: Micros): void {
     const { network } = this.#world;
-    for (const [from, to] of lines) network.partition(from, to);
-    this.#later(forUs, () => {
-      for (const [from, to] of lines) network.heal(from, to);
+    for (const [from, to] of links) network.partition(from, to);
+    this.#undoAfter(forUs, () => {
+      for (const [from, to] of links) network.heal(from, to);
     });
   }
 
@@ -286,7 +296,7 @@ export class Faults {
     const untilUs = this.#world.now + forUs;
     const again = (): void => {
       if (this.#isHealed || this.#world.now >= untilUs) return;
-      this.#cutFor(
+      this.#partitionFor(
         [
           [a, b],
           [b, a],
@@ -298,18 +308,22 @@ export class Faults {
     again();
   }
 
-  #line({ from, to, oneWayUs, loss, forUs }: Extract<Fault, { type: "line" }>): void {
+  #degradeLink({ from, to, oneWayUs, loss, forUs }: Extract<Fault, { type: "line" }>): void {
     const { network } = this.#world;
     const before = this.#plan.model.paths[from]?.[to];
     if (before === undefined) return;
     network.setPath(from, to, { oneWayUs, loss });
-    this.#later(forUs, () => network.setPath(from, to, before));
+    this.#undoAfter(forUs, () => network.setPath(from, to, before));
   }
 
-  // What an administrator does.
+  // Administrator actions.
 
-  /** Asks one member after the other until one says something final, beginning with the one given. */
-  *#ask(request: Request, first: MemberNumber, isFinal: (outcome: Outcome) => boolean): Asking {
+  /** Sends the request to each member in turn, starting with `first`, until one returns a final outcome. */
+  *#sendWithRetries(
+    request: Request,
+    first: MemberNumber,
+    isFinal: (outcome: Outcome) => boolean,
+  ): RequestScript {
     const members = this.#plan.model.members
       .map((_, member) => member)
       .filter((member) => this.#started.has(member));
@@ -317,45 +331,46 @@ export class Faults {
     for (let tries = 0; tries < TRIES && !this.#isHealed; tries++) {
       const member = members[(at + tries) % members.length] ?? first;
       const outcome = yield { type: "ask", member, request };
-      this.#noteRefusal(outcome);
+      this.#countRejection(outcome);
       if (outcome !== undefined && isFinal(outcome)) return outcome;
-      yield { type: "rest", forUs: REST_US };
+      yield { type: "rest", forUs: RETRY_PAUSE_US };
     }
     return undefined;
   }
 
-  #noteRefusal(outcome: Outcome | undefined): void {
+  #countRejection(outcome: Outcome | undefined): void {
     if (outcome?.type !== "error") return;
     const { message } = outcome;
-    if (message.includes("in sync with leader")) this.#counter.turn("promotion refused, not in sync");
-    else if (message.includes("not enough started")) this.#counter.turn("change refused, too few started");
-    else if (message.includes("unhealthy")) this.#counter.turn("change refused, unhealthy");
-    else if (message.includes("took too long")) this.#counter.turn("transfer of the lead given up");
+    if (message.includes("in sync with leader")) this.#counter.transition("promotion refused, not in sync");
+    else if (message.includes("not enough started"))
+      this.#counter.transition("change refused, too few started");
+    else if (message.includes("unhealthy")) this.#counter.transition("change refused, unhealthy");
+    else if (message.includes("took too long")) this.#counter.transition("transfer of the lead given up");
     else if (message.includes("not leader") || message.includes("bad leader"))
-      this.#counter.turn("transfer of the lead refused");
+      this.#counter.transition("transfer of the lead refused");
   }
 
-  get #someone(): MemberNumber {
+  get #leaderOrFirst(): MemberNumber {
     return this.#world.group.leader() ?? 0;
   }
 
   *#add(member: MemberNumber, isLearner: boolean, startAfterUs: Micros): Script {
     const request: Request = { type: "memberAdd", member, isLearner };
-    const outcome = yield* this.#ask(
+    const outcome = yield* this.#sendWithRetries(
       request,
-      this.#someone,
+      this.#leaderOrFirst,
       (answer) => answer.type === "members" || isError(answer, "already exist"),
     );
     if (outcome === undefined) return;
     yield { type: "rest", forUs: startAfterUs };
     if (!this.#isHealed && membersOf(this.#observer.configuration).includes(raftId(member)))
-      this.#revive(member, true);
+      this.#start(member, true);
   }
 
   *#promote(member: MemberNumber): Script {
-    yield* this.#ask(
+    yield* this.#sendWithRetries(
       { type: "memberPromote", member },
-      this.#someone,
+      this.#leaderOrFirst,
       (answer) =>
         answer.type === "members" ||
         isError(answer, "not found") ||
@@ -363,19 +378,20 @@ export class Faults {
     );
   }
 
-  #remove(who: Who): void {
-    const member = this.#resolve(who);
-    if (member === undefined || !this.#maySpare(member)) return;
+  #remove(selector: MemberSelector): void {
+    const member = this.#resolve(selector);
+    if (member === undefined || !this.#canRemove(member)) return;
     this.#count("member to be removed");
     this.#removed.add(member);
     this.admin.run(this.#removal(member, false));
   }
 
   /**
-   * No disk is missing among the voters, and without the member there are two of them, or it is none. Of two voters the
-   * one who knows that the other's removal is committed may be the one who goes: then nobody leads for ever, in etcd too.
+   * Whether the member can be removed safely: no member has lost its disk, and either the member is not a
+   * voter or two voters would remain. With only two voters, the removed one may be the only one that knows
+   * that the removal is committed. The other can then never be elected, in real etcd as well.
    */
-  #maySpare(member: MemberNumber): boolean {
+  #canRemove(member: MemberNumber): boolean {
     const { voters } = this.#observer.configuration;
     const id = raftId(member);
     const left = voters.filter((voter) => voter !== id && !this.#removed.has(voter - 1));
@@ -385,21 +401,21 @@ export class Faults {
   *#removal(member: MemberNumber, isUntilDone: boolean): Script {
     const request: Request = { type: "memberRemove", member };
     const isFinal = (answer: Outcome): boolean => answer.type === "members" || isError(answer, "not found");
-    const outcome = yield* this.#ask(request, this.#someone, isFinal);
+    const outcome = yield* this.#sendWithRetries(request, this.#leaderOrFirst, isFinal);
     if (outcome === undefined && isUntilDone && !this.#isHealed) yield* this.#removal(member, true);
   }
 
-  #loseDisk(who: Who, replacement: MemberNumber): void {
+  #loseDisk(selector: MemberSelector, replacement: MemberNumber): void {
     const { voters } = this.#observer.configuration;
-    const member = this.#resolve(who);
+    const member = this.#resolve(selector);
     if (
       member === undefined ||
-      !this.#maySpare(member) ||
+      !this.#canRemove(member) ||
       voters.length < 3 ||
       !voters.includes(raftId(member))
     )
       return;
-    // Others of them may be on their way out, which leaves fewer for a majority.
+    // Another voter may be in the process of being removed, which would leave too few for a quorum.
     if (voters.some((id) => this.#removed.has(id - 1))) return;
     this.#count("disk lost");
     this.#lost.add(member);
@@ -414,14 +430,14 @@ export class Faults {
     if (!this.#removed.has(replacement)) yield* this.#add(replacement, false, SECOND);
   }
 
-  /** After all is healed: a member without a disk is to be removed yet. */
+  /** After healing, removes any member without a disk that is still in the configuration. */
   *#removeLost(): Script {
     for (const member of this.#lost) {
       while (membersOf(this.#observer.configuration).includes(raftId(member))) {
-        const others = this.living;
+        const others = this.activeMembers;
         const asked = others[this.#world.now % others.length] ?? 0;
         yield { type: "ask", member: asked, request: { type: "memberRemove", member } };
-        yield { type: "rest", forUs: REST_US };
+        yield { type: "rest", forUs: RETRY_PAUSE_US };
       }
     }
   }
@@ -430,47 +446,48 @@ export class Faults {
     const leader = this.#world.group.leader();
     if (leader === undefined) return;
     const outcome = yield { type: "ask", member: leader, request: { type: "moveLeader", target } };
-    this.#noteRefusal(outcome);
-    if (outcome?.type === "moved") this.#counter.turn("transfer of the lead done");
+    this.#countRejection(outcome);
+    if (outcome?.type === "moved") this.#counter.transition("transfer of the lead done");
   }
 
   *#compact(keep: number): Script {
-    const revision = Math.max(1, (this.#world.group.member(this.#someone).store?.revision ?? 1) - keep);
-    yield { type: "ask", member: this.#someone, request: { type: "compact", revision } };
+    const revision = Math.max(1, (this.#world.group.member(this.#leaderOrFirst).store?.revision ?? 1) - keep);
+    yield { type: "ask", member: this.#leaderOrFirst, request: { type: "compact", revision } };
   }
 
   *#fill(): Script {
     for (let i = 0; i < LARGE_PUTS && !this.#isHealed; i++) {
       const value = `large:${i}`;
       const request: Request = { type: "put", key: "large", value, bytes: LARGE_BYTES };
-      const outcome = yield { type: "ask", member: this.#someone, request };
+      const outcome = yield { type: "ask", member: this.#leaderOrFirst, request };
       if (outcome !== undefined && isError(outcome, "space exceeded")) return;
     }
   }
 
   /**
-   * Room is made, and the alarm taken back; after all is healed again and again: a member that had not applied the
-   * compaction when it gave its free pages back is over its quota still, and raises the alarm once more.
+   * Frees space and disarms the NOSPACE alarm. After healing this repeats until the run ends, because a
+   * member that was defragmented before it applied the compaction is still over its quota and raises the
+   * alarm again.
    */
-  *#relieve(): Script {
+  *#clearSpaceAlarms(): Script {
     while (!this.#isOver) {
-      const someone = this.#someone;
-      const alarms = yield { type: "ask", member: someone, request: alarm("get", 0) };
+      const contact = this.#leaderOrFirst;
+      const alarms = yield { type: "ask", member: contact, request: alarm("get", 0) };
       const members = alarms?.type === "alarm" ? alarms.members : [];
-      if (members.length > 0) yield* this.#makeRoom(someone, members);
+      if (members.length > 0) yield* this.#freeSpace(contact, members);
       else if (alarms?.type === "alarm" && !this.#isHealed) return;
-      yield { type: "rest", forUs: REST_US };
+      yield { type: "rest", forUs: RETRY_PAUSE_US };
     }
   }
 
-  *#makeRoom(someone: MemberNumber, raisedBy: readonly MemberNumber[]): Script {
-    yield { type: "ask", member: someone, request: { type: "deleteRange", key: "large" } };
-    const revision = this.#world.group.member(someone).store?.revision ?? 1;
-    yield { type: "ask", member: someone, request: { type: "compact", revision } };
-    yield { type: "rest", forUs: REST_US };
-    for (const member of this.living) yield { type: "ask", member, request: { type: "defragment" } };
+  *#freeSpace(contact: MemberNumber, raisedBy: readonly MemberNumber[]): Script {
+    yield { type: "ask", member: contact, request: { type: "deleteRange", key: "large" } };
+    const revision = this.#world.group.member(contact).store?.revision ?? 1;
+    yield { type: "ask", member: contact, request: { type: "compact", revision } };
+    yield { type: "rest", forUs: RETRY_PAUSE_US };
+    for (const member of this.activeMembers) yield { type: "ask", member, request: { type: "defragment" } };
     for (const member of raisedBy)
-      yield { type: "ask", member: someone, request: alarm("deactivate", member) };
+      yield { type: "ask", member: contact, request: alarm("deactivate", member) };
   }
 
   #burst({ host, member, puts, intervalUs, atUs }: Extract<Fault, { type: "burst" }>): void {
@@ -486,17 +503,17 @@ export class Faults {
   }
 }
 
-type Asking = Generator<Step, Outcome | undefined, Outcome | undefined>;
+type RequestScript = Generator<Step, Outcome | undefined, Outcome | undefined>;
 
-function isError(outcome: Outcome, words: string): boolean {
-  return outcome.type === "error" && outcome.message.includes(words);
+function isError(outcome: Outcome, text: string): boolean {
+  return outcome.type === "error" && outcome.message.includes(text);
 }
 
 function alarm(action: "get" | "deactivate", member: MemberNumber): Request {
   return { type: "alarm", action, alarm: "nospace", member };
 }
 
-function bothWays(inside: readonly HostId[], outside: readonly HostId[]): (readonly [HostId, HostId])[] {
+function linksBetween(inside: readonly HostId[], outside: readonly HostId[]): (readonly [HostId, HostId])[] {
   return inside.flatMap((a) =>
     outside.flatMap((b): (readonly [HostId, HostId])[] =>
       a === b

@@ -1,24 +1,24 @@
-/** What befalls a random life. */
+/** Generates the random faults of a fuzz run. */
 import { unreachable } from "../../src/base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
 import type { EtcdModel, HostId, MemberNumber } from "../../src/etcd/model.js";
-import type { Draws } from "./draws.js";
-import type { Fault, FaultType, PlantName, Who } from "./plan.js";
+import type { BugName, Fault, FaultType, MemberSelector } from "./plan.js";
+import type { Sampler } from "./sampler.js";
 
-const FAULTS_LEAST = 5;
-const FAULTS_MOST = 11;
-/** The first comes when the group has had time to begin, the last so that it still tells. */
+const MIN_FAULTS = 5;
+const MAX_FAULTS = 11;
+/** The first fault waits for the cluster to start, and the last one is early enough to have an effect. */
 const FIRST_US: Micros = 3 * SECOND;
 const LAST_BEFORE_END_US: Micros = 4 * SECOND;
 
-/** Lives longer than that are for what takes TCP minutes to notice. */
+/** Runs longer than this get a long partition, because TCP needs minutes to detect some failures. */
 const LONG_US: Micros = 120 * SECOND;
 
-type DrawnFault = Exclude<FaultType, "wipe">;
+type RandomFaultType = Exclude<FaultType, "wipe">;
 
-/** How often each type is drawn, in proportion. */
-const WEIGHTS: Readonly<Record<DrawnFault, number>> = {
+/** The relative frequency of each fault type. */
+const WEIGHTS: Readonly<Record<RandomFaultType, number>> = {
   kill: 14,
   "power-off": 12,
   cut: 10,
@@ -37,137 +37,155 @@ const WEIGHTS: Readonly<Record<DrawnFault, number>> = {
   fill: 3,
 };
 
-/** At least five, in order of time. */
+/** Returns at least five faults in time order. */
 export function randomFaults(
-  draws: Draws,
+  random: Sampler,
   model: EtcdModel,
   faultsEndUs: Micros,
-  plant: PlantName | undefined,
+  bug: BugName | undefined,
 ): Fault[] {
-  const maker = new FaultMaker(draws, model, faultsEndUs);
-  const count = draws.between(FAULTS_LEAST, FAULTS_MOST);
-  const types = (Object.keys(WEIGHTS) as DrawnFault[]).map((type) => [type, WEIGHTS[type]] as const);
+  const maker = new FaultGenerator(random, model, faultsEndUs);
+  const count = random.between(MIN_FAULTS, MAX_FAULTS);
+  const types = (Object.keys(WEIGHTS) as RandomFaultType[]).map((type) => [type, WEIGHTS[type]] as const);
   const faults: Fault[] = [];
-  for (let i = 0; i < count; i++) faults.push(...maker.make(draws.weighted(types)));
+  for (let i = 0; i < count; i++) faults.push(...maker.make(random.weighted(types)));
   if (model.applyGapMax !== undefined) faults.push(...maker.make("burst"));
-  if (faultsEndUs > LONG_US) faults.push(maker.longCut());
-  if (plant === "wiped-member") faults.push(maker.wipe(), maker.wipe());
+  if (faultsEndUs > LONG_US) faults.push(maker.longPartition());
+  if (bug === "wiped-member") faults.push(maker.wipe(), maker.wipe());
   return faults.sort((a, b) => a.atUs - b.atUs);
 }
 
-class FaultMaker {
-  readonly #draws: Draws;
+class FaultGenerator {
+  readonly #random: Sampler;
   readonly #model: EtcdModel;
   readonly #endUs: Micros;
-  readonly #founders: readonly MemberNumber[];
+  readonly #initialMembers: readonly MemberNumber[];
   readonly #spares: readonly MemberNumber[];
 
-  constructor(draws: Draws, model: EtcdModel, endUs: Micros) {
-    this.#draws = draws;
+  constructor(random: Sampler, model: EtcdModel, endUs: Micros) {
+    this.#random = random;
     this.#model = model;
     this.#endUs = endUs;
     const members = model.members.map((_, member) => member);
-    this.#founders = members.filter((member) => model.members[member]?.joinsLater !== true);
+    this.#initialMembers = members.filter((member) => model.members[member]?.joinsLater !== true);
     this.#spares = members.filter((member) => model.members[member]?.joinsLater === true);
   }
 
-  /** One fault, or some that belong together. */
-  make(type: DrawnFault): readonly Fault[] {
+  /** Returns one fault, or a sequence of related faults. */
+  make(type: RandomFaultType): readonly Fault[] {
     const fault = this.#one(type);
-    // Who was away needs a snapshot when it is back, and may be gone before it has it.
-    if (fault.type === "isolate" && fault.member !== "leader" && this.#draws.chance(0.25)) {
-      const atUs = fault.atUs + fault.forUs + this.#draws.between(10, 800) * MILLISECOND;
-      return [fault, { type: "kill", atUs, member: fault.member, forUs: this.#spanUs() }];
+    // An isolated member needs a snapshot when it reconnects. Kill it while the snapshot may be in transit.
+    if (fault.type === "isolate" && fault.member !== "leader" && this.#random.withProbability(0.25)) {
+      const atUs = fault.atUs + fault.forUs + this.#random.between(10, 800) * MILLISECOND;
+      return [fault, { type: "kill", atUs, member: fault.member, forUs: this.#durationUs() }];
     }
-    // A voter that has not started weighs on the next change.
-    if (fault.type === "add" && !fault.isLearner && this.#draws.chance(0.4)) {
+    // A voter that has been added but not started affects the quorum check of the next membership change.
+    if (fault.type === "add" && !fault.isLearner && this.#random.withProbability(0.4)) {
       const other = this.#spares.find((spare) => spare !== fault.member);
       if (other !== undefined) return [fault, { ...fault, atUs: fault.atUs + SECOND, member: other }];
     }
-    // Who adds a learner mostly means to promote it, perhaps too early.
-    if (fault.type !== "add" || !fault.isLearner || this.#draws.chance(0.3)) return [fault];
+    // A new learner is usually promoted later, sometimes before it has caught up.
+    if (fault.type !== "add" || !fault.isLearner || this.#random.withProbability(0.3)) return [fault];
     const { member, atUs } = fault;
-    const laterUs = this.#draws.pick([0.2, 3, 10, 20]) * SECOND;
+    const laterUs = this.#random.pick([0.2, 3, 10, 20]) * SECOND;
     return [fault, { type: "promote", atUs: Math.min(atUs + laterUs, this.#endUs - SECOND), member }];
   }
 
-  #one(type: DrawnFault): Fault {
-    const draws = this.#draws;
+  #one(type: RandomFaultType): Fault {
+    const random = this.#random;
     const atUs = this.#atUs();
     switch (type) {
       case "kill":
-        return { type, atUs, member: this.#who(), forUs: this.#spanUs() };
+        return { type, atUs, member: this.#memberOrLeader(), forUs: this.#durationUs() };
       case "power-off":
         return {
           type,
           atUs,
           members: this.#membersAtOnce(),
-          isMidWrite: draws.chance(0.7),
-          forUs: this.#spanUs(),
+          isMidWrite: random.withProbability(0.7),
+          forUs: this.#durationUs(),
         };
       case "cut": {
         const [from, to] = this.#hosts();
-        return { type, atUs, from, to, forUs: this.#spanUs() };
+        return { type, atUs, from, to, forUs: this.#durationUs() };
       }
       case "isolate":
-        return { type, atUs, member: this.#who(), fromClients: draws.chance(0.4), forUs: this.#spanUs() };
+        return {
+          type,
+          atUs,
+          member: this.#memberOrLeader(),
+          fromClients: random.withProbability(0.4),
+          forUs: this.#durationUs(),
+        };
       case "isolate-centre":
-        return { type, atUs, centre: draws.pick(this.#model.hosts).centre, forUs: this.#spanUs() };
+        return { type, atUs, centre: random.pick(this.#model.hosts).centre, forUs: this.#durationUs() };
       case "flap":
         return {
           type,
           atUs,
           between: this.#hosts(),
-          downUs: draws.between(50, 2500) * MILLISECOND,
-          upUs: draws.between(50, 2500) * MILLISECOND,
-          forUs: draws.between(4, 15) * SECOND,
+          downUs: random.between(50, 2500) * MILLISECOND,
+          upUs: random.between(50, 2500) * MILLISECOND,
+          forUs: random.between(4, 15) * SECOND,
         };
       case "line":
-        return this.#line(atUs);
+        return this.#linkFault(atUs);
       case "slow-disk":
-        return { type, atUs, member: this.#who(), fsyncUs: this.#slowDisk(), forUs: this.#spanUs() };
+        return {
+          type,
+          atUs,
+          member: this.#memberOrLeader(),
+          fsyncUs: this.#slowDisk(),
+          forUs: this.#durationUs(),
+        };
       case "add":
         return {
           type,
           atUs,
-          member: draws.pick(this.#spares),
-          isLearner: draws.chance(0.6),
-          startAfterUs: draws.pick([100 * MILLISECOND, 2 * SECOND, 8 * SECOND]),
+          member: random.pick(this.#spares),
+          isLearner: random.withProbability(0.6),
+          startAfterUs: random.pick([100 * MILLISECOND, 2 * SECOND, 8 * SECOND]),
         };
       case "promote":
-        return { type, atUs, member: draws.pick([...this.#spares, ...this.#spares, ...this.#founders]) };
+        return {
+          type,
+          atUs,
+          member: random.pick([...this.#spares, ...this.#spares, ...this.#initialMembers]),
+        };
       case "remove":
         return {
           type,
           atUs,
-          member: draws.chance(0.3) ? "leader" : this.#member(),
+          member: random.withProbability(0.3) ? "leader" : this.#member(),
         };
       case "lose-disk":
-        return { type, atUs, member: this.#who(), replacement: draws.pick(this.#spares) };
+        return { type, atUs, member: this.#memberOrLeader(), replacement: random.pick(this.#spares) };
       case "move-leader":
         return { type, atUs, target: this.#member() };
       case "compact":
-        return { type, atUs, keep: draws.pick([0, 5, 30]) };
+        return { type, atUs, keep: random.pick([0, 5, 30]) };
       case "burst":
         return {
           type,
           atUs,
           host: this.#model.members.length,
-          member: draws.pick(this.#founders),
+          member: random.pick(this.#initialMembers),
           puts: 60,
           intervalUs: 2 * MILLISECOND,
         };
       case "fill":
-        return { type, atUs, forUs: draws.between(2, 6) * SECOND };
+        return { type, atUs, forUs: random.between(2, 6) * SECOND };
       default:
         return unreachable(type);
     }
   }
 
-  /** Long enough for TCP to give connections up. */
-  longCut(): Fault {
-    const isToClient = this.#draws.chance(0.5);
-    const [from, to] = isToClient ? [this.#founders[0] ?? 0, this.#model.members.length] : this.#hosts();
+  /** A partition that lasts long enough for TCP connections to time out. */
+  longPartition(): Fault {
+    const isToClient = this.#random.withProbability(0.5);
+    const [from, to] = isToClient
+      ? [this.#initialMembers[0] ?? 0, this.#model.members.length]
+      : this.#hosts();
     return { type: "cut", atUs: FIRST_US, from, to, forUs: this.#endUs - 2 * FIRST_US };
   }
 
@@ -175,51 +193,58 @@ class FaultMaker {
     return {
       type: "wipe",
       atUs: this.#atUs(),
-      member: this.#draws.pick(this.#founders),
+      member: this.#random.pick(this.#initialMembers),
       forUs: 500 * MILLISECOND,
     };
   }
 
   #atUs(): Micros {
     const most = Math.floor((this.#endUs - FIRST_US - LAST_BEFORE_END_US) / MILLISECOND);
-    return FIRST_US + this.#draws.upTo(most) * MILLISECOND + this.#draws.below(1000);
+    return FIRST_US + this.#random.upTo(most) * MILLISECOND + this.#random.below(1000);
   }
 
-  /** Mostly some seconds; sometimes too short for an election, sometimes long enough for a snapshot. */
-  #spanUs(): Micros {
-    return this.#draws.weighted([
-      [this.#draws.between(20, 900) * MILLISECOND, 2],
-      [this.#draws.between(1, 8) * SECOND, 6],
-      [this.#draws.between(9, 25) * SECOND, 2],
+  /**
+   * A fault duration. Most are a few seconds, some are too short for an election, and some are long enough to
+   * require a snapshot.
+   */
+  #durationUs(): Micros {
+    return this.#random.weighted([
+      [this.#random.between(20, 900) * MILLISECOND, 2],
+      [this.#random.between(1, 8) * SECOND, 6],
+      [this.#random.between(9, 25) * SECOND, 2],
     ]);
   }
 
   #member(): MemberNumber {
-    return this.#draws.chance(0.85) ? this.#draws.pick(this.#founders) : this.#draws.pick(this.#spares);
+    return this.#random.withProbability(0.85)
+      ? this.#random.pick(this.#initialMembers)
+      : this.#random.pick(this.#spares);
   }
 
-  #who(): Who {
-    return this.#draws.chance(0.35) ? "leader" : this.#member();
+  #memberOrLeader(): MemberSelector {
+    return this.#random.withProbability(0.35) ? "leader" : this.#member();
   }
 
-  #membersAtOnce(): Who[] {
-    if (this.#draws.chance(0.75)) return [this.#who()];
-    // A centre without power, or nearly everybody.
-    return this.#draws.shuffled(this.#founders).slice(0, 1 + this.#draws.upTo(this.#founders.length - 1));
+  #membersAtOnce(): MemberSelector[] {
+    if (this.#random.withProbability(0.75)) return [this.#memberOrLeader()];
+    // Power off a random subset of the initial members, up to all of them, as when a centre loses power.
+    return this.#random
+      .shuffled(this.#initialMembers)
+      .slice(0, 1 + this.#random.upTo(this.#initialMembers.length - 1));
   }
 
   #hosts(): [HostId, HostId] {
-    const draws = this.#draws;
+    const random = this.#random;
     const { hosts } = this.#model;
-    const from = draws.chance(0.8) ? this.#member() : draws.below(hosts.length);
+    const from = random.withProbability(0.8) ? this.#member() : random.below(hosts.length);
     const others = hosts.map((_, host) => host).filter((host) => host !== from);
     const peers = others.filter((host) => host < this.#model.members.length);
-    return [from, draws.pick(peers.length > 0 && draws.chance(0.8) ? peers : others)];
+    return [from, random.pick(peers.length > 0 && random.withProbability(0.8) ? peers : others)];
   }
 
-  #line(atUs: Micros): Fault {
-    const draws = this.#draws;
-    const what = draws.pick(["loss", "jitter", "slow"] as const);
+  #linkFault(atUs: Micros): Fault {
+    const random = this.#random;
+    const what = random.pick(["loss", "jitter", "slow"] as const);
     const [from, to] = this.#hosts();
     const path = this.#model.paths[from]?.[to];
     const before: Variate = path?.oneWayUs ?? { kind: "constant", value: 0 };
@@ -227,14 +252,16 @@ class FaultMaker {
       what === "loss"
         ? before
         : what === "jitter"
-          ? { kind: "uniform", min: 100, max: draws.pick([5, 50, 400]) * MILLISECOND }
-          : { kind: "constant", value: draws.pick([60, 300, 900]) * MILLISECOND };
-    const loss = what === "loss" ? draws.pick([0.02, 0.1, 0.3]) : 0;
-    return { type: "line", what, atUs, from, to, oneWayUs, loss, forUs: draws.between(3, 15) * SECOND };
+          ? { kind: "uniform", min: 100, max: random.pick([5, 50, 400]) * MILLISECOND }
+          : { kind: "constant", value: random.pick([60, 300, 900]) * MILLISECOND };
+    const loss = what === "loss" ? random.pick([0.02, 0.1, 0.3]) : 0;
+    return { type: "line", what, atUs, from, to, oneWayUs, loss, forUs: random.between(3, 15) * SECOND };
   }
 
   #slowDisk(): Variate {
-    const value = this.#draws.pick([50, 300, 1200]) * MILLISECOND;
-    return this.#draws.chance(0.5) ? { kind: "constant", value } : { kind: "exponential", mean: value };
+    const value = this.#random.pick([50, 300, 1200]) * MILLISECOND;
+    return this.#random.withProbability(0.5)
+      ? { kind: "constant", value }
+      : { kind: "exponential", mean: value };
   }
 }

@@ -1,4 +1,4 @@
-/** The clients' records put into the words of the consistency checks, and those checks. */
+/** Converts the clients' records to the input of the consistency checkers and runs the checkers. */
 
 import type { Micros } from "../../src/base/units/time.js";
 import { type ClientRecord, outcomeClass } from "../../src/etcd/clients/client-record.js";
@@ -8,32 +8,34 @@ import { checkLinearizability } from "../consistency/linearizability.js";
 import { checkSerializableReads, type SerializableRead } from "../consistency/serializable.js";
 import { checkWatches, type WatchRecord } from "../consistency/watches.js";
 import type { Watcher } from "./clients/watcher.js";
-import type { Truth } from "./truth.js";
-import { LifeViolation } from "./violation.js";
+import type { CommittedChanges } from "./committed-changes.js";
+import { FuzzViolation } from "./violation.js";
 
 export interface Histories {
   readonly records: readonly ClientRecord[];
   readonly watchers: readonly { readonly name: string; readonly watcher: Watcher }[];
-  readonly truth: Truth;
-  /** The process of a member at a time: its incarnation. */
+  readonly committed: CommittedChanges;
+  /** Identifies the incarnation of a member's process at a given time. */
   readonly processAt: (member: number, atUs: Micros) => number;
-  /** The highest term of any leader by then. */
+  /** The highest term of any leader up to a given time. */
   readonly leaderTermAt: (atUs: Micros) => number;
   readonly endUs: Micros;
   readonly faultsEndUs: Micros;
 }
 
-/** Steps of the search before a history is left undecided. */
-const STEPS_MOST = 300_000;
+/** The linearizability search gives up on a history after this many steps. */
+const MAX_STEPS = 300_000;
 
-/** Throws what is wrong; returns how many histories were too hard to decide. */
+/**
+ * Throws the first violation. Returns the number of undecided histories (0 or 1) and the search steps used.
+ */
 export function checkHistories(histories: Histories): { readonly undecided: number; readonly steps: number } {
   const operations = operationsOf(histories);
-  const linearizable = checkLinearizability(operations, { maxSteps: STEPS_MOST });
+  const linearizable = checkLinearizability(operations, { maxSteps: MAX_STEPS });
   if (linearizable.verdict === "violation")
-    throw new LifeViolation("linearizability", linearizable.counterexample.text);
+    throw new FuzzViolation("linearizability", linearizable.counterexample.text);
   const called = new Map(histories.records.map(({ request, startUs }) => [request as object, startUs]));
-  const store = histories.truth.history((request) => called.get(request));
+  const store = histories.committed.history((request) => called.get(request));
   throwFirst(checkSerializableReads(serializableReads(histories), store));
   throwFirst(checkWatches(histories.watchers.flatMap(watchesOf), store));
   throwFirst(
@@ -46,19 +48,23 @@ export function checkHistories(histories: Histories): { readonly undecided: numb
   return { undecided: linearizable.verdict === "undecided" ? 1 : 0, steps: linearizable.steps };
 }
 
-/** From the end of a lease's time: no leader for long, its check every 500 ms, the log. */
+/**
+ * How long a lease may outlive its TTL. This allows for a long period without a leader, the expiry check
+ * every 500 ms, and the commit.
+ */
 const LEASE_BOUND_US: Micros = 60_000_000;
 
 function throwFirst(violations: readonly Violation[]): void {
   const first = violations[0];
-  if (first !== undefined) throw new LifeViolation(first.rule, first.text);
+  if (first !== undefined) throw new FuzzViolation(first.rule, first.text);
 }
 
 /**
- * What is not known to have taken effect counts as of unknown outcome, unless it is known from the logs that it had none:
- * whatever it might have done, nothing came of it, and the search is spared it.
+ * Builds the history for the linearizability check. A request without a definite response is included with an
+ * unknown outcome only if the members' logs show that it changed the store. Omitting the others keeps the
+ * search small.
  */
-function operationsOf({ records, truth }: Histories): Operation[] {
+function operationsOf({ records, committed }: Histories): Operation[] {
   const operations: Operation[] = [];
   const revoked = new Set<number>();
   for (const record of records) {
@@ -80,30 +86,33 @@ function operationsOf({ records, truth }: Histories): Operation[] {
         });
         break;
       case "unknown":
-        if (request.type !== "range" && truth.effective.has(request)) operations.push(base);
+        if (request.type !== "range" && committed.effective.has(request)) operations.push(base);
         break;
       case "failed":
-        if (request.type !== "range" && truth.effective.has(request))
-          throw new LifeViolation(
+        if (request.type !== "range" && committed.effective.has(request))
+          throw new FuzzViolation(
             "refused-write",
             `${record.error} was said of ${JSON.stringify(request)}, which took effect`,
           );
         break;
     }
   }
-  return operations.concat(expiriesOf(records, truth));
+  return operations.concat(expiriesOf(records, committed));
 }
 
-/** Ends of leases by the members themselves, of which only the changes tell: a client that stands for the members. */
-function expiriesOf(records: readonly ClientRecord[], truth: Truth): Operation[] {
-  const ofClients = new Set<object>(records.map(({ request }) => request));
+/**
+ * Returns the lease expiries, which appear only in the members' logs, as operations of a pseudo-client named
+ * "members".
+ */
+function expiriesOf(records: readonly ClientRecord[], committed: CommittedChanges): Operation[] {
+  const clientRequests = new Set<object>(records.map(({ request }) => request));
   const grantedUs = new Map<number, Micros>();
   for (const { response, startUs, op } of records)
     if (op === "leaseGrant" && response?.outcome.type === "lease")
       grantedUs.set(response.outcome.id, startUs);
   const operations: Operation[] = [];
-  for (const request of truth.effective) {
-    if (request.type !== "leaseRevoke" || ofClients.has(request)) continue;
+  for (const request of committed.effective) {
+    if (request.type !== "leaseRevoke" || clientRequests.has(request)) continue;
     const callUs = grantedUs.get(request.id) ?? 0;
     operations.push({ client: "members", number: operations.length, callUs, request });
   }
@@ -116,7 +125,8 @@ function serializableReads({ records, processAt }: Histories): SerializableRead[
     const outcome = response?.outcome;
     if (op !== "ser" || request.type !== "range" || outcome?.type !== "range" || endUs === undefined)
       continue;
-    // A process that ended while the answer was on its way is not told apart from the next: leave such reads out of order checks.
+    // If the process ended during the read, it is unclear which incarnation responded. Including both in the
+    // name keeps the read from being compared with the reads of either.
     const process = `${member}/${processAt(member, startUs)}-${processAt(member, endUs)}`;
     const header = { revision: response?.header.revision ?? 0 };
     reads.push({
@@ -132,7 +142,10 @@ function serializableReads({ records, processAt }: Histories): SerializableRead[
   return reads;
 }
 
-/** One record a watch: the batches by the watch's number, each beginning where the watcher went on. */
+/**
+ * Returns one record for each watch of the watcher. Each starts at the revision from which the watcher
+ * resumed.
+ */
 function watchesOf({ name, watcher }: { readonly name: string; readonly watcher: Watcher }): WatchRecord[] {
   const records: { number: number; startRevision: number; responses: WatchRecord["responses"][number][] }[] =
     [];
@@ -155,8 +168,8 @@ function watchesOf({ name, watcher }: { readonly name: string; readonly watcher:
   }));
 }
 
-function leasesOf({ records, truth, leaderTermAt }: Histories): LeaseRecord[] {
-  const leases = new Map<number, LeaseInMaking>();
+function leasesOf({ records, committed, leaderTermAt }: Histories): LeaseRecord[] {
+  const leases = new Map<number, MutableLeaseRecord>();
   for (const record of records) {
     const outcome = record.response?.outcome;
     if (record.op !== "leaseGrant" || outcome?.type !== "lease") continue;
@@ -167,19 +180,21 @@ function leasesOf({ records, truth, leaderTermAt }: Histories): LeaseRecord[] {
       grant: { sentUs: record.startUs, answeredUs: record.endUs },
       keepAlives: [],
       revokesSentUs: [],
-      goneUs: truth.leaseEndsUs.get(outcome.id),
+      goneUs: committed.leaseEndsUs.get(outcome.id),
       sightings: [],
     });
   }
   for (const { request, response, startUs, endUs, client, key, op } of records) {
     if (request.type === "leaseRevoke") leases.get(request.id)?.revokesSentUs.push(startUs);
     else if (request.type === "leaseKeepAlive") {
-      // etcd's leader renews without asking its quorum, so one that others have left behind may say yes in vain.
-      const isOfLeader = endUs !== undefined && (response?.header.term ?? 0) >= leaderTermAt(endUs);
-      const isYes = response?.outcome.type === "lease" && response.outcome.ttl > 0;
-      leases
-        .get(request.id)
-        ?.keepAlives.push({ sentUs: startUs, answeredUs: isYes && isOfLeader ? endUs : undefined });
+      // etcd's leader renews a lease without consulting the quorum, so a successful response from a deposed
+      // leader guarantees nothing.
+      const isFromCurrentLeader = endUs !== undefined && (response?.header.term ?? 0) >= leaderTermAt(endUs);
+      const isRenewed = response?.outcome.type === "lease" && response.outcome.ttl > 0;
+      leases.get(request.id)?.keepAlives.push({
+        sentUs: startUs,
+        answeredUs: isRenewed && isFromCurrentLeader ? endUs : undefined,
+      });
     } else if (op === "lin" && endUs !== undefined && response?.outcome.type === "range") {
       for (const kv of response.outcome.kvs)
         if (kv.lease > 0)
@@ -189,7 +204,7 @@ function leasesOf({ records, truth, leaderTermAt }: Histories): LeaseRecord[] {
   return [...leases.values()];
 }
 
-interface LeaseInMaking extends LeaseRecord {
+interface MutableLeaseRecord extends LeaseRecord {
   readonly keepAlives: LeaseRenewal[];
   readonly revokesSentUs: Micros[];
   readonly sightings: LeaseRecord["sightings"][number][];

@@ -1,9 +1,10 @@
 /**
- * `npm run swarm:etcd`: random lives of etcd groups under faults, every one checked after each event and at its end. Prints
- * how often each kind of fault and each turn of the protocol occurred; what goes wrong is shrunk to a short plan.
+ * `npm run fuzz:etcd` simulates random etcd clusters under random faults, and checks each run after every
+ * event and at its end. It prints how often each kind of fault and each protocol transition occurred, and
+ * shrinks the first failing run to a short plan.
  *
- * Exit codes: 0 all is well, 1 something went wrong or (in a full run) something never occurred, 2 the arguments make no
- * sense, 3 a worker failed.
+ * Exit codes: 0 no violation, 1 a violation or (in a full campaign) a fault or transition that never
+ * occurred, 2 invalid arguments, 3 a worker failed.
  */
 import { mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -16,22 +17,22 @@ import { interruptible } from "../../src/app/cli/interrupt.js";
 import { processTerminal, type Terminal } from "../../src/app/cli/terminal.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { missingOf } from "./counts.js";
-import { randomLife } from "./generate.js";
-import { playLife } from "./life.js";
-import { type LifePlan, PLANT_NAMES, type PlantName } from "./plan.js";
+import { randomPlan } from "./generate.js";
+import { BUG_NAMES, type BugName, type FuzzPlan } from "./plan.js";
+import { executePlan } from "./run.js";
 import { shrink } from "./shrink.js";
-import { addResults, NO_LIVES, type SwarmBatch, type SwarmOptions, type SwarmResult } from "./task.js";
+import { addResults, EMPTY_RESULT, type FuzzBatch, type FuzzOptions, type FuzzResult } from "./task.js";
 
-const LIVES = 10_000;
-/** From so many lives on every kind of fault and every turn has to occur. */
-const FULL_RUN_LIVES = 5_000;
+const DEFAULT_RUNS = 10_000;
+/** With at least this many runs, every kind of fault and every transition must occur. */
+const FULL_COVERAGE_RUNS = 5_000;
 const BATCH = 20;
 
 interface Arguments {
   readonly lives?: number;
   readonly seed?: number;
   readonly workers: number;
-  readonly plant?: PlantName;
+  readonly plant?: BugName;
   readonly replay?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -45,10 +46,10 @@ const program = new Command("npm run swarm:etcd --")
     "after",
     "\nExit codes: 0 all is well, 1 something went wrong, 2 bad arguments, 3 a worker failed.",
   )
-  .option("--lives <n>", `how many (default ${LIVES}; with --seed one)`, wholeNumber)
+  .option("--lives <n>", `how many (default ${DEFAULT_RUNS}; with --seed one)`, wholeNumber)
   .option("--seed <n>", "the first life's seed; the others follow (default 1)", wholeNumber)
   .option("--workers <n>", "worker threads; 0: none", wholeNumber, availableParallelism())
-  .addOption(new Option("--plant <name>", "builds a defect in, which is to be found").choices(PLANT_NAMES))
+  .addOption(new Option("--plant <name>", "builds a defect in, which is to be found").choices(BUG_NAMES))
   .option("--replay <file>", "plays the life of a plan written before")
   .option("--no-shrink", "does not look for a shorter plan of what went wrong")
   .option("--save <file>", "where that plan goes (default results/swarm-etcd-SEED.json)")
@@ -67,35 +68,35 @@ async function main(args: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   if (options.replay !== undefined) return replay(options.replay, terminal);
   const startedMs = Date.now();
-  const { result, error, interrupted } = await play(options, terminal);
+  const { result, error, interrupted } = await runCampaign(options, terminal);
   if (options.json === true) terminal.out(JSON.stringify(result, null, 2));
   else if (options.quiet !== true) showResult(result, (Date.now() - startedMs) / 1000, terminal);
   if (error !== undefined) {
     terminal.err(error);
     return EXIT.internal;
   }
-  const isSound = judge(result, options, terminal);
-  return interrupted ?? (isSound ? EXIT.fine : EXIT.missed);
+  const passed = reportProblems(result, options, terminal);
+  return interrupted ?? (passed ? EXIT.fine : EXIT.missed);
 }
 
-interface Played {
-  readonly result: SwarmResult;
+interface Campaign {
+  readonly result: FuzzResult;
   readonly error: string | undefined;
   readonly interrupted: number | undefined;
 }
 
-/** All lives, in batches over the workers. */
-function play(options: Arguments, terminal: Terminal): Promise<Played> {
+/** Executes all runs in batches on the workers. */
+function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> {
   const first = options.seed ?? 1;
-  const lives = options.lives ?? (options.seed === undefined ? LIVES : 1);
-  const jobs: SwarmBatch[] = [];
+  const lives = options.lives ?? (options.seed === undefined ? DEFAULT_RUNS : 1);
+  const jobs: FuzzBatch[] = [];
   for (let from = first; from < first + lives; from += BATCH)
     jobs.push({ from, to: Math.min(from + BATCH, first + lives) });
-  const common: SwarmOptions = options.plant === undefined ? {} : { plant: options.plant };
-  let result = NO_LIVES;
+  const common: FuzzOptions = options.plant === undefined ? {} : { plant: options.plant };
+  let result = EMPTY_RESULT;
   let error: string | undefined;
   return interruptible(async ({ signal, exitCode }) => {
-    await runJobs<SwarmOptions, SwarmBatch, SwarmResult>(
+    await runJobs<FuzzOptions, FuzzBatch, FuzzResult>(
       {
         common,
         jobs,
@@ -104,9 +105,9 @@ function play(options: Arguments, terminal: Terminal): Promise<Played> {
         onOutcome: (_, outcome) => {
           if (outcome.status === "done") result = addResults(result, outcome.result);
           else if (outcome.status === "failed") error ??= outcome.error;
-          const wrong = result.findings.length;
+          const failed = result.findings.length;
           if (options.quiet !== true)
-            terminal.status(`${result.lives} of ${lives} lives, ${wrong} went wrong`);
+            terminal.status(`${result.lives} of ${lives} lives, ${failed} went wrong`);
         },
       },
       { workers: options.workers, signal },
@@ -116,25 +117,25 @@ function play(options: Arguments, terminal: Terminal): Promise<Played> {
   });
 }
 
-/** Tells what is wrong; returns whether nothing is. */
-function judge(result: SwarmResult, options: Arguments, terminal: Terminal): boolean {
-  const missing = result.lives >= FULL_RUN_LIVES ? missingOf(result.counts) : [];
+/** Prints the violations and coverage gaps, and returns true if there are none. */
+function reportProblems(result: FuzzResult, options: Arguments, terminal: Terminal): boolean {
+  const missing = result.lives >= FULL_COVERAGE_RUNS ? missingOf(result.counts) : [];
   if (missing.length > 0) terminal.err(`Never occurred: ${missing.join(", ")}`);
   const first = result.findings[0];
   if (first === undefined) return missing.length === 0;
   for (const { seed, rule, text } of result.findings.slice(0, 10))
     terminal.err(`life ${seed}: ${rule}\n${indented(text)}`);
   if (result.findings.length > 10) terminal.err(`... and ${result.findings.length - 10} more`);
-  const plan = randomLife(String(first.seed), options.plant);
+  const plan = randomPlan(String(first.seed), options.plant);
   const plant = options.plant === undefined ? "" : ` --plant ${options.plant}`;
   terminal.err(`To play it again: npm run swarm:etcd -- --seed ${first.seed}${plant} --no-shrink`);
   if (options.shrink) showShrunk(plan, first.rule, options.save, terminal);
   return false;
 }
 
-function showShrunk(plan: LifePlan, rule: string, save: string | undefined, terminal: Terminal): void {
+function showShrunk(plan: FuzzPlan, rule: string, save: string | undefined, terminal: Terminal): void {
   terminal.status("looking for a shorter plan …");
-  const { plan: short, tries } = shrink(plan, (candidate) => playLife(candidate).finding?.rule === rule);
+  const { plan: short, tries } = shrink(plan, (candidate) => executePlan(candidate).finding?.rule === rule);
   const file = save ?? `results/swarm-etcd-${plan.seed}.json`;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(short, null, 2)}\n`);
@@ -144,20 +145,20 @@ function showShrunk(plan: LifePlan, rule: string, save: string | undefined, term
       `${plan.model.members.length} members to ${faults.length}, ${clients.length} and ${model.members.length}:`,
   );
   for (const fault of faults) terminal.err(`  ${JSON.stringify(fault)}`);
-  const finding = playLife(short).finding;
+  const finding = executePlan(short).finding;
   if (finding !== undefined) terminal.err(indented(finding.text));
   terminal.err(`To play it: npm run swarm:etcd -- --replay ${file}`);
 }
 
 function replay(file: string, terminal: Terminal): number {
-  let plan: LifePlan;
+  let plan: FuzzPlan;
   try {
-    plan = JSON.parse(readFileSync(file, "utf8")) as LifePlan;
+    plan = JSON.parse(readFileSync(file, "utf8")) as FuzzPlan;
   } catch (error) {
     terminal.err(`${file}: ${error instanceof Error ? error.message : String(error)}`);
     return EXIT.badInput;
   }
-  const { finding, operations, events, lastedUs } = playLife(plan);
+  const { finding, operations, events, lastedUs } = executePlan(plan);
   terminal.out(`${operations} operations, ${events} events in ${(lastedUs / SECOND).toFixed(3)} s`);
   if (finding === undefined) {
     terminal.out("nothing went wrong");
@@ -167,7 +168,7 @@ function replay(file: string, terminal: Terminal): number {
   return EXIT.missed;
 }
 
-function showResult(result: SwarmResult, seconds: number, terminal: Terminal): void {
+function showResult(result: FuzzResult, seconds: number, terminal: Terminal): void {
   const { lives, counts, operations, operationsFewest, events, simulatedUs, healedAfterMostUs, undecided } =
     result;
   const part = (title: string, rows: Readonly<Record<string, number>>): void => {

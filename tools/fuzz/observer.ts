@@ -1,4 +1,7 @@
-/** Looks at a group after every event: the properties of Raft, equal state machines, and what turns it takes. */
+/**
+ * Inspects the cluster after every event. It checks Raft's safety properties and that the state machines
+ * agree, and counts protocol transitions.
+ */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { EtcdEvent } from "../../src/etcd/events.js";
@@ -11,14 +14,14 @@ import { changeConfiguration, simpleConfiguration } from "../../src/raft/configu
 import type { RaftNode } from "../../src/raft/node.js";
 import type { Configuration, ConfigurationChange, Message, Role } from "../../src/raft/types.js";
 import { NONE } from "../../src/raft/types.js";
-import type { Counter, Turn } from "./counts.js";
-import type { Truth } from "./truth.js";
-import { LifeViolation } from "./violation.js";
+import type { CommittedChanges } from "./committed-changes.js";
+import type { Counter, Transition } from "./counts.js";
+import { FuzzViolation } from "./violation.js";
 
-/** State machines are compared at every so manieth index. */
+/** State machines are compared at every log index that is a multiple of this. */
 const COMPARED_EVERY = 64;
 
-const HAPPENINGS: Readonly<Record<InternalEvent, Turn>> = {
+const INTERNAL_TRANSITIONS: Readonly<Record<InternalEvent, Transition>> = {
   proposalHeld: "proposal held without a leader",
   proposalRefused: "proposal refused in a transfer",
   tooManyRequests: "too many requests",
@@ -31,48 +34,48 @@ const HAPPENINGS: Readonly<Record<InternalEvent, Turn>> = {
   watchCompacted: "watch compacted",
 };
 
-/** What was last seen of one process' log. */
+/** The last observed end of one process's log. */
 interface LogSeen {
   node: RaftNode | undefined;
   lastIndex: number;
   lastTerm: number;
 }
 
-export class LifeObserver {
+export class FuzzObserver {
   readonly invariants = new RaftInvariants();
   readonly #model: EtcdModel;
   readonly #counter: Counter;
-  readonly #truth: Truth;
+  readonly #committed: CommittedChanges;
   readonly #logs: LogSeen[];
-  /** Members that a message reached in the event under way. */
+  /** The members that received a message during the current event. */
   readonly #reached: MemberNumber[] = [];
   readonly #digests = new Map<number, number>();
-  /** By member: when its processes began and ended. */
+  /** For each member, the times at which its processes started and ended. */
   readonly #processesUs: Micros[][];
   readonly #leaderTerms: { readonly atUs: Micros; readonly term: number }[] = [];
-  /** The term in which a member became leader. */
+  /** For each member, the term in which it last became leader. */
   readonly #leadTerms: number[] = [];
   readonly #lastContexts: number[] = [];
   #configuration: Configuration;
   #configuredIndex = 0;
   #world: EtcdSimulation | undefined;
 
-  constructor(model: EtcdModel, counter: Counter, truth: Truth) {
+  constructor(model: EtcdModel, counter: Counter, committed: CommittedChanges) {
     this.#model = model;
     this.#counter = counter;
-    this.#truth = truth;
+    this.#committed = committed;
     this.#logs = model.members.map(() => ({ node: undefined, lastIndex: 0, lastTerm: 0 }));
     this.#processesUs = model.members.map(() => []);
-    const founders = model.members.flatMap((one, m) =>
+    const initialMembers = model.members.flatMap((one, m) =>
       one.joinsLater === true ? [] : [{ one, id: raftId(m) }],
     );
     this.#configuration = simpleConfiguration(
-      founders.filter(({ one }) => one.isLearner !== true).map(({ id }) => id),
-      founders.filter(({ one }) => one.isLearner === true).map(({ id }) => id),
+      initialMembers.filter(({ one }) => one.isLearner !== true).map(({ id }) => id),
+      initialMembers.filter(({ one }) => one.isLearner === true).map(({ id }) => id),
     );
   }
 
-  /** Looks on from now on. */
+  /** Starts observing the simulation. */
   attach(world: EtcdSimulation): void {
     this.#world = world;
     world.simulation.observe((kind, subject) => this.#afterEvent(kind, subject));
@@ -81,7 +84,8 @@ export class LifeObserver {
   readonly callbacks: EtcdObserver = {
     process: (member) => {
       this.#processesUs[member]?.push(this.#now);
-      // A new process is looked at once it has booted; what it had in memory is gone either way.
+      // Whether a process started or ended, the member's volatile state is gone. A new process is inspected
+      // once it has booted.
       this.invariants.crashed(raftId(member));
       const log = this.#logs[member];
       if (log !== undefined) log.node = undefined;
@@ -90,27 +94,27 @@ export class LifeObserver {
     applied: (member, index, request) => this.#applied(member, index, request),
     sent: (member, message) => this.#sent(member, message),
     received: (member, message) => this.#received(member, message),
-    wrote: (_, request, events) => this.#truth.wrote(request, events),
+    wrote: (_, request, events) => this.#committed.wrote(request, events),
     internalEvent: (member, what) => {
-      // Before the log forgets entries, what is committed of them is noted.
-      if (what === "snapshotTaken") this.#look(member);
-      this.#counter.turn(HAPPENINGS[what]);
+      // Record the committed entries before the log is compacted.
+      if (what === "snapshotTaken") this.#inspect(member);
+      this.#counter.transition(INTERNAL_TRANSITIONS[what]);
     },
   };
 
-  /** Who takes part, as far as it is committed anywhere. */
+  /** The latest configuration that any member has committed. */
   get configuration(): Configuration {
     for (; this.#configuredIndex < this.invariants.committedIndex; this.#configuredIndex++) {
       const change = this.invariants.committedEntry(this.#configuredIndex + 1)?.change;
       if (change === undefined) continue;
-      this.#configured(change);
+      this.#countChange(change);
       this.#configuration =
         changeConfiguration(this.#configuration, change).configuration ?? this.#configuration;
     }
     return this.#configuration;
   }
 
-  /** Counts a member's starts and ends up to a time. */
+  /** The number of times that the member's process has started or ended up to the given time. */
   processAt(member: MemberNumber, atUs: Micros): number {
     return (this.#processesUs[member] ?? []).filter((us) => us <= atUs).length;
   }
@@ -122,7 +126,7 @@ export class LifeObserver {
     return highest;
   }
 
-  /** All members at one index hold the same; throws where not. */
+  /** Throws if the member's store differs from that of another member at the same applied index. */
   compare(member: MemberNumber): void {
     const store = this.#world?.group.member(member).store;
     if (store === undefined) return;
@@ -143,17 +147,17 @@ export class LifeObserver {
       case "member-saved":
       case "member-timer":
       case "peer-timer":
-        this.#look(subject);
+        this.#inspect(subject);
         break;
       case "etcd-planned":
-        for (let m = 0; m < this.#logs.length; m++) this.#look(m);
+        for (let m = 0; m < this.#logs.length; m++) this.#inspect(m);
         break;
     }
     for (let member = this.#reached.pop(); member !== undefined; member = this.#reached.pop())
-      this.#look(member);
+      this.#inspect(member);
   }
 
-  #look(member: MemberNumber): void {
+  #inspect(member: MemberNumber): void {
     const node = this.#node(member);
     if (node === undefined) return;
     this.invariants.observe(node);
@@ -161,7 +165,7 @@ export class LifeObserver {
     const { lastIndex } = node.log;
     if (seen.node === node && seen.lastIndex > 0 && seen.lastIndex >= node.log.firstIndex) {
       if (lastIndex < seen.lastIndex || node.log.termAt(seen.lastIndex) !== seen.lastTerm)
-        this.#counter.turn("log truncated");
+        this.#counter.transition("log truncated");
     }
     seen.node = node;
     seen.lastIndex = lastIndex;
@@ -172,20 +176,20 @@ export class LifeObserver {
     const counter = this.#counter;
     switch (role) {
       case "pre-candidate":
-        counter.turn("pre-vote round");
+        counter.transition("pre-vote round");
         break;
       case "candidate":
-        counter.turn("candidacy");
+        counter.transition("candidacy");
         break;
       case "leader":
-        counter.turn("leader elected");
+        counter.transition("leader elected");
         this.#leadTerms[member] = term;
         this.#leaderTerms.push({ atUs: this.#now, term });
         break;
       case "follower":
-        if (before === "candidate") counter.turn("candidate gave way");
+        if (before === "candidate") counter.transition("candidate gave way");
         else if (before === "leader")
-          counter.turn(
+          counter.transition(
             term > (this.#leadTerms[member] ?? 0)
               ? "leader stepped down for a higher term"
               : "leader stepped down by check quorum",
@@ -196,34 +200,35 @@ export class LifeObserver {
 
   #applied(member: MemberNumber, index: number, request: LoggedRequest | undefined): void {
     if ((index - 1) % COMPARED_EVERY === 0) this.#compareAt(member, index - 1);
-    if (!this.#truth.applied(index)) return;
-    // Who leads now is asked while it still does.
+    if (!this.#committed.applied(index)) return;
+    // Process configuration changes here, while a leader that is being removed is still the leader.
     void this.configuration;
     const counter = this.#counter;
     switch (request?.type) {
       case "leaseRevoke":
-        if (!this.#truth.leaseEndsUs.has(request.id)) this.#truth.leaseEndsUs.set(request.id, this.#now);
+        if (!this.#committed.leaseEndsUs.has(request.id))
+          this.#committed.leaseEndsUs.set(request.id, this.#now);
         break;
       case "alarm":
-        counter.turn(request.action === "activate" ? "quota alarm raised" : "quota alarm taken back");
+        counter.transition(request.action === "activate" ? "quota alarm raised" : "quota alarm taken back");
         break;
       case "compact":
-        counter.turn("store compacted");
+        counter.transition("store compacted");
         break;
     }
   }
 
-  #configured(change: ConfigurationChange): void {
+  #countChange(change: ConfigurationChange): void {
     const leader = this.#world?.group.leader();
     for (const { type, member } of change.changes) {
-      if (type === "add-learner") this.#counter.turn("learner added");
+      if (type === "add-learner") this.#counter.transition("learner added");
       else if (type === "add-voter")
-        this.#counter.turn(
+        this.#counter.transition(
           this.#configuration.learners.includes(member) ? "learner promoted" : "voter added",
         );
       else if (type === "remove") {
-        this.#counter.turn("member removed");
-        if (member - 1 === leader) this.#counter.turn("leader removed");
+        this.#counter.transition("member removed");
+        if (member - 1 === leader) this.#counter.transition("leader removed");
       }
     }
   }
@@ -234,7 +239,7 @@ export class LifeObserver {
     const other = this.#digests.get(index);
     if (other === undefined) this.#digests.set(index, digest);
     else if (other !== digest)
-      throw new LifeViolation("state-machines", `member ${member} differs from another at index ${index}`);
+      throw new FuzzViolation("state-machines", `member ${member} differs from another at index ${index}`);
   }
 
   #sent(member: MemberNumber, message: Message): void {
@@ -242,20 +247,20 @@ export class LifeObserver {
     switch (message.type) {
       case "AppendEntries": {
         const state = this.#node(member)?.progress(message.to)?.state;
-        if (state === "probe") counter.turn("append while probing");
-        else if (state === "replicate") counter.turn("append while replicating");
+        if (state === "probe") counter.transition("append while probing");
+        else if (state === "replicate") counter.transition("append while replicating");
         break;
       }
       case "AppendEntriesResponse":
         if (message.success) break;
-        counter.turn("append refused");
-        if (message.hintTerm > 0) counter.turn("append refused with a term as hint");
+        counter.transition("append refused");
+        if (message.hintTerm > 0) counter.transition("append refused with a term as hint");
         break;
       case "InstallSnapshot":
-        counter.turn("snapshot sent");
+        counter.transition("snapshot sent");
         break;
       case "ReadIndex":
-        counter.turn(
+        counter.transition(
           this.#lastContexts[member] === message.context
             ? "read asked again"
             : "read index asked of the leader",
@@ -263,12 +268,12 @@ export class LifeObserver {
         this.#lastContexts[member] = message.context;
         break;
       case "Propose":
-        counter.turn("proposal handed on");
+        counter.transition("proposal handed on");
         break;
     }
   }
 
-  /** Before the member steps the message. */
+  /** Called before the member processes the message. */
   #received(member: MemberNumber, message: Message): void {
     this.#reached.push(member);
     const node = this.#node(member);
@@ -284,20 +289,20 @@ export class LifeObserver {
           (message.lastLogTerm === node.log.termAt(node.log.lastIndex) &&
             message.lastLogIndex >= node.log.lastIndex);
         const isTransfer = message.type === "RequestVote" && message.isTransfer;
-        const isBound =
+        const isInLeaderLease =
           this.#model.checkQuorum && node.leader !== NONE && node.electionElapsed < this.#electionTicks;
-        if (message.term > node.term && isBound && !isTransfer)
-          counter.turn(isPre ? "pre-vote refused by lease" : "vote request unheard by lease");
-        else if (!isUpToDate) counter.turn(isPre ? "pre-vote refused by log" : "vote refused by log");
-        else if (isPre) counter.turn("pre-vote granted");
+        if (message.term > node.term && isInLeaderLease && !isTransfer)
+          counter.transition(isPre ? "pre-vote refused by lease" : "vote request unheard by lease");
+        else if (!isUpToDate) counter.transition(isPre ? "pre-vote refused by log" : "vote refused by log");
+        else if (isPre) counter.transition("pre-vote granted");
         else if (message.term > node.term || node.votedFor === message.from || node.votedFor === NONE)
-          counter.turn("vote granted");
-        else counter.turn("vote refused, given to another");
+          counter.transition("vote granted");
+        else counter.transition("vote refused, given to another");
         break;
       }
       case "ReadIndex":
         if (node.role === "leader" && node.log.termAt(node.commitIndex) !== node.term)
-          counter.turn("read held before the term's first commit");
+          counter.transition("read held before the term's first commit");
         break;
     }
   }

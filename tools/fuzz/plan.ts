@@ -1,6 +1,7 @@
 /**
- * A life of an etcd group as plain data: who there is, what clients do, what befalls them and when. Written to a file it
- * can be replayed; taken apart it can be made smaller (shrink.ts). What it does not say is drawn from `seed`.
+ * A fuzz run as serialisable data: the cluster, the clients and the faults. A plan can be saved, replayed and
+ * shrunk (shrink.ts). All remaining randomness derives from `seed`. Saved plans use these field names, so
+ * they must not change.
  */
 
 import type { Micros } from "../../src/base/units/time.js";
@@ -8,25 +9,28 @@ import type { Variate } from "../../src/base/units/variate.js";
 import type { EtcdModel, HostId, MemberNumber } from "../../src/etcd/model.js";
 import type { MixedOperation } from "./clients/mixed-client.js";
 
-export interface LifePlan {
-  /** Names the draws of network, disks and clients. */
+export interface FuzzPlan {
+  /** Seeds the random streams of the network, the disks and the clients. */
   readonly seed: string;
   readonly model: EtcdModel;
-  /** The host from which members are added, removed and so on. */
+  /** The host that sends administrative requests such as membership changes. */
   readonly adminHost: HostId;
   readonly clients: readonly ClientPlan[];
-  /** In order of time. */
+  /** In time order. */
   readonly faults: readonly Fault[];
-  /** Everything is healed and started then; clients go on until there are `operationsLeast`. */
+  /**
+   * At this time all faults are healed and all members started. Clients continue until they have issued at
+   * least `operationsLeast` operations.
+   */
   readonly faultsEndUs: Micros;
   readonly operationsLeast: number;
-  /** The time from then on within which all members have to lead a normal life again. */
+  /** The maximum time after `faultsEndUs` that the cluster may take to recover. */
   readonly healingMostUs: Micros;
-  /** A defect built in on purpose (plants.ts). */
-  readonly plant?: PlantName;
+  /** The bug to inject, if any (injected-bugs.ts). */
+  readonly plant?: BugName;
 }
 
-export const PLANT_NAMES = [
+export const BUG_NAMES = [
   "read-without-index",
   "commit-without-majority",
   "lost-fsync",
@@ -36,12 +40,12 @@ export const PLANT_NAMES = [
   "watch-skips-after-snapshot",
 ] as const;
 
-export type PlantName = (typeof PLANT_NAMES)[number];
+export type BugName = (typeof BUG_NAMES)[number];
 
 interface ClientBase {
   readonly name: string;
   readonly host: HostId;
-  /** Members it may ask, the first one first. */
+  /** The members that the client may contact. It starts with the first. */
   readonly targets: readonly MemberNumber[];
   readonly timeoutUs: Micros;
   readonly startUs: Micros;
@@ -53,48 +57,59 @@ export type ClientPlan =
       readonly keys: readonly string[];
       readonly pauseUs: Variate;
       readonly leaseTtl: number;
-      /** What it does how often; absent: a bit of everything. */
+      /** Relative weights of the operations. By default the client issues all kinds. */
       readonly weights?: Partial<Readonly<Record<MixedOperation, number>>>;
-      /** Absent: until it is stopped. */
+      /** The maximum number of operations. By default the client runs until it is stopped. */
       readonly operationsMost?: number;
     })
   | (ClientBase & {
       readonly type: "watcher";
       readonly progressNotify: boolean;
-      readonly silenceUs?: Micros /** Absent: it waits on for ever. */;
+      readonly silenceUs?: Micros /** If undefined, the watcher never times out. */;
     })
   | (ClientBase & { readonly type: "lease-holder"; readonly ttl: number });
 
-/** "leader": whoever leads when the fault comes; nobody then: nothing happens. */
-export type Who = MemberNumber | "leader";
+/** "leader" selects the leader at the time of the fault. If there is none, the fault is skipped. */
+export type MemberSelector = MemberNumber | "leader";
 
 interface FaultBase {
   readonly atUs: Micros;
 }
 
-interface Lasting extends FaultBase {
+interface TemporaryFault extends FaultBase {
   readonly forUs: Micros;
 }
 
-/** What befalls a group. Where a member is killed or loses power and is up again meanwhile, the end of the fault does nothing. */
+/**
+ * A fault or administrator action. The end of a kill or power-off has no effect if the member is already
+ * running again.
+ */
 export type Fault =
-  | (Lasting & { readonly type: "kill"; readonly member: Who })
-  /** `isMidWrite`: each one not before it has written what it has not synced, if that comes within a second. */
-  | (Lasting & { readonly type: "power-off"; readonly members: readonly Who[]; readonly isMidWrite: boolean })
-  /** One direction. */
-  | (Lasting & { readonly type: "cut"; readonly from: HostId; readonly to: HostId })
-  /** From the other members' hosts, or from all hosts. */
-  | (Lasting & { readonly type: "isolate"; readonly member: Who; readonly fromClients: boolean })
-  | (Lasting & { readonly type: "isolate-centre"; readonly centre: string })
-  /** Both directions go and come. */
-  | (Lasting & {
+  | (TemporaryFault & { readonly type: "kill"; readonly member: MemberSelector })
+  /** With `isMidWrite`, each member's power failure waits up to a second for an unsynced write. */
+  | (TemporaryFault & {
+      readonly type: "power-off";
+      readonly members: readonly MemberSelector[];
+      readonly isMidWrite: boolean;
+    })
+  /** Takes a link down in one direction. */
+  | (TemporaryFault & { readonly type: "cut"; readonly from: HostId; readonly to: HostId })
+  /** Partitions the member from the other members, or from all hosts if `fromClients` is set. */
+  | (TemporaryFault & {
+      readonly type: "isolate";
+      readonly member: MemberSelector;
+      readonly fromClients: boolean;
+    })
+  | (TemporaryFault & { readonly type: "isolate-centre"; readonly centre: string })
+  /** Takes a link down and up repeatedly in both directions. */
+  | (TemporaryFault & {
       readonly type: "flap";
       readonly between: readonly [HostId, HostId];
       readonly downUs: Micros;
       readonly upUs: Micros;
     })
-  /** One direction is another one for a while: `what` says in which respect. */
-  | (Lasting & {
+  /** Degrades one direction of a link temporarily. */
+  | (TemporaryFault & {
       readonly type: "line";
       readonly what: "loss" | "jitter" | "slow";
       readonly from: HostId;
@@ -102,8 +117,12 @@ export type Fault =
       readonly oneWayUs: Variate;
       readonly loss: number;
     })
-  | (Lasting & { readonly type: "slow-disk"; readonly member: Who; readonly fsyncUs: Variate })
-  /** The member is added and, once that is answered, started `startAfterUs` later. */
+  | (TemporaryFault & {
+      readonly type: "slow-disk";
+      readonly member: MemberSelector;
+      readonly fsyncUs: Variate;
+    })
+  /** Adds the member and starts it `startAfterUs` after the response. */
   | (FaultBase & {
       readonly type: "add";
       readonly member: MemberNumber;
@@ -111,16 +130,16 @@ export type Fault =
       readonly startAfterUs: Micros;
     })
   | (FaultBase & { readonly type: "promote"; readonly member: MemberNumber })
-  | (FaultBase & { readonly type: "remove"; readonly member: Who })
-  /** The member loses power and its disk: it is removed, and another, empty one takes its place. */
+  | (FaultBase & { readonly type: "remove"; readonly member: MemberSelector })
+  /** The member loses power and its disk. It is then removed and replaced by an empty member. */
   | (FaultBase & {
       readonly type: "lose-disk";
-      readonly member: Who;
+      readonly member: MemberSelector;
       readonly replacement: MemberNumber;
     })
   | (FaultBase & { readonly type: "move-leader"; readonly target: MemberNumber })
   | (FaultBase & { readonly type: "compact"; readonly keep: number })
-  /** So many puts at one member, faster than it may apply them. */
+  /** Sends a burst of puts to one member, possibly faster than it can apply them. */
   | (FaultBase & {
       readonly type: "burst";
       readonly host: HostId;
@@ -128,9 +147,14 @@ export type Fault =
       readonly puts: number;
       readonly intervalUs: Micros;
     })
-  /** Large puts until the space is out; after `forUs` there is room again and the alarm is taken back. */
-  | (Lasting & { readonly type: "fill" })
-  /** A member loses its disk and comes back under its old name: never drawn, but for the plant. */
-  | (Lasting & { readonly type: "wipe"; readonly member: MemberNumber });
+  /**
+   * Sends large puts until the quota is exceeded. After `forUs` the space is freed and the alarm disarmed.
+   */
+  | (TemporaryFault & { readonly type: "fill" })
+  /**
+   * The member loses its disk and rejoins with its old ID. Generated only for the injected bug
+   * "wiped-member".
+   */
+  | (TemporaryFault & { readonly type: "wipe"; readonly member: MemberNumber });
 
 export type FaultType = Fault["type"];

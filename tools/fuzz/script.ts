@@ -1,4 +1,4 @@
-/** What an administrator does, step by step, written as one function: each step waits for its answer. */
+/** Runs administrator procedures written as generators. Each step waits for its response. */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
@@ -11,16 +11,16 @@ import {
 import type { EtcdModel, MemberNumber } from "../../src/etcd/model.js";
 import type { Outcome, Request } from "../../src/etcd/requests.js";
 
-/** A request to a member, or a rest. */
+/** A request to a member, or a pause. */
 export type Step =
   | { readonly type: "ask"; readonly member: MemberNumber; readonly request: Request }
   | { readonly type: "rest"; readonly forUs: Micros };
 
-/** Resumed with what became of an "ask"; undefined: no answer came. */
+/** After an "ask" step the generator receives the outcome, or undefined if there was no response. */
 export type Script = Generator<Step, void, Outcome | undefined>;
 
 const TIMEOUT_US: Micros = 4_000_000;
-/** The leader itself waits longer than that for its successor. */
+/** The leader's own timeout for a leadership transfer is longer than TIMEOUT_US. */
 const TRANSFER_TIMEOUT_US: Micros = 15_000_000;
 
 export class Administrator {
@@ -35,7 +35,7 @@ export class Administrator {
     this.#sink = sink;
   }
 
-  /** Runs beside whatever else is under way. */
+  /** Starts the script concurrently with any others. */
   run(script: Script): void {
     this.#step(script, undefined);
   }
@@ -60,7 +60,7 @@ export class Administrator {
     });
   }
 
-  /** Of what changes keys: it belongs to the history. */
+  /** Records requests that change keys, because they belong in the history. */
   #record(member: MemberNumber, request: Request): OperationRecord | undefined {
     const op: ClientOperation | undefined =
       request.type === "put" ? "put" : request.type === "deleteRange" ? "delete" : undefined;

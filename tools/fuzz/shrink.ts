@@ -1,31 +1,31 @@
 /**
- * Makes a plan that goes wrong smaller while it goes wrong in the same way: fewer faults (delta debugging, Zeller and
- * Hildebrandt 2002), clients, operations and members, a shorter life, plainer lines and disks. The same plan gives the same
- * result, as each try is a life of its own.
+ * Shrinks a failing plan while it still fails in the same way. It removes faults (delta debugging, Zeller and
+ * Hildebrandt 2002), clients, operations and members, shortens the run, and simplifies links and disks. Each
+ * attempt is an independent deterministic run, so the result is reproducible.
  */
 
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type HostId, type MemberNumber } from "../../src/etcd/model.js";
-import type { ClientPlan, Fault, LifePlan, Who } from "./plan.js";
+import type { ClientPlan, Fault, FuzzPlan, MemberSelector } from "./plan.js";
 
 export interface Shrunk {
-  readonly plan: LifePlan;
-  /** Lives that were tried. */
+  readonly plan: FuzzPlan;
+  /** The number of candidate plans that were run. */
   readonly tries: number;
 }
 
-/** `isWrong` says whether a plan still goes wrong in the way that is of interest; it does for `plan`. */
-export function shrink(plan: LifePlan, isWrong: (plan: LifePlan) => boolean, triesMost = 600): Shrunk {
+/** `stillFails` returns whether a candidate fails in the way of interest. It must be true for `plan`. */
+export function shrink(plan: FuzzPlan, stillFails: (plan: FuzzPlan) => boolean, maxTries = 600): Shrunk {
   let best = plan;
   let tries = 0;
-  const accept = (candidate: LifePlan | undefined): boolean => {
-    if (candidate === undefined || tries >= triesMost) return false;
+  const accept = (candidate: FuzzPlan | undefined): boolean => {
+    if (candidate === undefined || tries >= maxTries) return false;
     tries++;
-    if (!isWrong(candidate)) return false;
+    if (!stillFails(candidate)) return false;
     best = candidate;
     return true;
   };
-  for (let isSmaller = true; isSmaller && tries < triesMost; ) {
+  for (let isSmaller = true; isSmaller && tries < maxTries; ) {
     const before = best;
     removeFaults(() => best, accept);
     removeClients(() => best, accept);
@@ -38,10 +38,10 @@ export function shrink(plan: LifePlan, isWrong: (plan: LifePlan) => boolean, tri
   return { plan: best, tries };
 }
 
-type Best = () => LifePlan;
-type Accept = (candidate: LifePlan | undefined) => boolean;
+type Best = () => FuzzPlan;
+type Accept = (candidate: FuzzPlan | undefined) => boolean;
 
-/** All but a run of faults, the runs ever shorter. */
+/** Tries to remove contiguous chunks of faults, halving the chunk size each time. */
 function removeFaults(best: Best, accept: Accept): void {
   for (let size = best().faults.length; size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < best().faults.length; ) {
@@ -57,11 +57,11 @@ function removeClients(best: Best, accept: Accept): void {
     const clients = best().clients.filter((_, i) => i !== at);
     accept({ ...best(), clients, operationsLeast: 0 });
   }
-  for (const most of [5, 10, 20, 50, 100]) {
+  for (const limit of [5, 10, 20, 50, 100]) {
     const clients = best().clients.map((client): ClientPlan => {
-      if (client.type !== "mixed" || (client.operationsMost ?? Number.POSITIVE_INFINITY) <= most)
+      if (client.type !== "mixed" || (client.operationsMost ?? Number.POSITIVE_INFINITY) <= limit)
         return client;
-      return { ...client, operationsMost: most };
+      return { ...client, operationsMost: limit };
     });
     if (clients.some((client, i) => client !== best().clients[i])) {
       if (accept({ ...best(), clients, operationsLeast: 0 })) break;
@@ -69,10 +69,10 @@ function removeClients(best: Best, accept: Accept): void {
   }
 }
 
-/** Ends sooner, without what would come after, and begins later faults sooner. */
+/** Tries to end the fault phase earlier, dropping later faults, and to move all faults earlier. */
 function shorten(best: Best, accept: Accept): void {
-  for (const share of [0.1, 0.25, 0.5, 0.75, 0.9]) {
-    const endUs = Math.max(5 * SECOND, Math.floor(best().faultsEndUs * share));
+  for (const fraction of [0.1, 0.25, 0.5, 0.75, 0.9]) {
+    const endUs = Math.max(5 * SECOND, Math.floor(best().faultsEndUs * fraction));
     if (endUs >= best().faultsEndUs) continue;
     const faults = best().faults.filter(({ atUs }) => atUs < endUs);
     if (accept({ ...best(), faults, faultsEndUs: endUs, operationsLeast: 0 })) break;
@@ -88,20 +88,20 @@ function shorten(best: Best, accept: Accept): void {
 
 function shortenFaults(best: Best, accept: Accept): void {
   for (let at = 0; at < best().faults.length; at++) {
-    for (const share of [0.25, 0.5]) {
+    for (const fraction of [0.25, 0.5]) {
       const fault = best().faults[at];
       if (fault === undefined || !("forUs" in fault) || fault.forUs < 500 * MILLISECOND) break;
-      const forUs = Math.floor(fault.forUs * share);
+      const forUs = Math.floor(fault.forUs * fraction);
       if (accept(withFault(best(), at, { ...fault, forUs }))) break;
     }
   }
 }
 
-function withFault(plan: LifePlan, at: number, fault: Fault): LifePlan {
+function withFault(plan: FuzzPlan, at: number, fault: Fault): FuzzPlan {
   return { ...plan, faults: plan.faults.map((one, i) => (i === at ? fault : one)) };
 }
 
-/** Round numbers, lines without chance, etcd's own settings. */
+/** Tries etcd's default settings, constant latencies and round fault times. */
 function simplify(best: Best, accept: Accept): void {
   const { heartbeatUs, electionUs, preVote, checkQuorum, snapshotCount, quotaBytes } = ETCD_MODEL_DEFAULTS;
   const { strictReconfigCheck } = ETCD_MODEL_DEFAULTS;
@@ -134,16 +134,16 @@ function removeMembers(best: Best, accept: Accept): void {
     accept(withoutMember(best(), member));
 }
 
-/** Member and host are gone, all behind them move up; what befell it alone does not happen. */
-function withoutMember(plan: LifePlan, gone: MemberNumber): LifePlan | undefined {
+/** Removes a member and its host, renumbers those after them, and drops the faults that involved them. */
+function withoutMember(plan: FuzzPlan, removed: MemberNumber): FuzzPlan | undefined {
   const { model } = plan;
-  const host = model.members[gone]?.host;
-  const founders = model.members.filter(
-    (one, m) => m !== gone && one.joinsLater !== true && one.isLearner !== true,
+  const host = model.members[removed]?.host;
+  const initialVoters = model.members.filter(
+    (one, m) => m !== removed && one.joinsLater !== true && one.isLearner !== true,
   );
-  if (host === undefined || founders.length === 0) return undefined;
+  if (host === undefined || initialVoters.length === 0) return undefined;
   const hostOf = (old: HostId): HostId => (old > host ? old - 1 : old);
-  const memberOf = (old: MemberNumber): MemberNumber => (old > gone ? old - 1 : old);
+  const memberOf = (old: MemberNumber): MemberNumber => (old > removed ? old - 1 : old);
   const isKept = (_: unknown, i: number): boolean => i !== host;
   return {
     ...plan,
@@ -153,48 +153,51 @@ function withoutMember(plan: LifePlan, gone: MemberNumber): LifePlan | undefined
       hosts: model.hosts.filter(isKept),
       paths: model.paths.filter(isKept).map((row) => row.filter(isKept)),
       members: model.members
-        .filter((_, m) => m !== gone)
+        .filter((_, m) => m !== removed)
         .map((member) => ({ ...member, host: hostOf(member.host) })),
     },
     clients: plan.clients.map((client) => ({
       ...client,
       host: hostOf(client.host),
-      targets: client.targets.filter((member) => member !== gone).map(memberOf),
+      targets: client.targets.filter((member) => member !== removed).map(memberOf),
     })),
-    faults: plan.faults.flatMap((fault) => renumbered(fault, gone, host, memberOf, hostOf)),
+    faults: plan.faults.flatMap((fault) => renumbered(fault, removed, host, memberOf, hostOf)),
   };
 }
 
-/** The fault without the member: nothing, if it was about that one only. */
+/**
+ * Returns the fault renumbered for the plan without the member, or an empty list if it depended on that
+ * member.
+ */
 function renumbered(
   fault: Fault,
-  gone: MemberNumber,
+  removed: MemberNumber,
   host: HostId,
   memberOf: (member: MemberNumber) => MemberNumber,
   hostOf: (host: HostId) => HostId,
 ): readonly Fault[] {
-  const who = (one: Who): Who => (one === "leader" ? one : memberOf(one));
+  const selectorOf = (one: MemberSelector): MemberSelector => (one === "leader" ? one : memberOf(one));
   switch (fault.type) {
     case "kill":
     case "isolate":
     case "slow-disk":
     case "remove":
-      return fault.member === gone ? [] : [{ ...fault, member: who(fault.member) }];
+      return fault.member === removed ? [] : [{ ...fault, member: selectorOf(fault.member) }];
     case "lose-disk":
-      if (fault.member === gone || fault.replacement === gone) return [];
-      return [{ ...fault, member: who(fault.member), replacement: memberOf(fault.replacement) }];
+      if (fault.member === removed || fault.replacement === removed) return [];
+      return [{ ...fault, member: selectorOf(fault.member), replacement: memberOf(fault.replacement) }];
     case "add":
     case "promote":
     case "wipe":
-      return fault.member === gone ? [] : [{ ...fault, member: memberOf(fault.member) }];
+      return fault.member === removed ? [] : [{ ...fault, member: memberOf(fault.member) }];
     case "burst":
-      return fault.member === gone
+      return fault.member === removed
         ? []
         : [{ ...fault, member: memberOf(fault.member), host: hostOf(fault.host) }];
     case "move-leader":
-      return fault.target === gone ? [] : [{ ...fault, target: memberOf(fault.target) }];
+      return fault.target === removed ? [] : [{ ...fault, target: memberOf(fault.target) }];
     case "power-off": {
-      const members = fault.members.filter((one) => one !== gone).map(who);
+      const members = fault.members.filter((one) => one !== removed).map(selectorOf);
       return members.length === 0 ? [] : [{ ...fault, members }];
     }
     case "cut":

@@ -1,30 +1,33 @@
-/** Lives in batches, for worker threads: a pool loads this module and hands it jobs. */
-import { addCounts, type Counts, noCounts } from "./counts.js";
-import { randomLife } from "./generate.js";
-import { type Finding, playLife } from "./life.js";
-import type { PlantName } from "./plan.js";
+/** Executes batches of fuzz runs. The worker pool loads this module and passes it jobs. */
+import { addCounts, type Counts, zeroCounts } from "./counts.js";
+import { randomPlan } from "./generate.js";
+import type { BugName } from "./plan.js";
+import { executePlan, type Finding } from "./run.js";
 
-/** What all batches have in common. */
-export interface SwarmOptions {
-  readonly plant?: PlantName;
+/** The options shared by all batches. */
+export interface FuzzOptions {
+  readonly plant?: BugName;
 }
 
-/** Lives with the seeds `from` to `to` - 1. */
-export interface SwarmBatch {
+/** The runs with seeds `from` to `to` - 1. */
+export interface FuzzBatch {
   readonly from: number;
   readonly to: number;
 }
 
-export interface SwarmFinding extends Finding {
+export interface FuzzFinding extends Finding {
   readonly seed: number;
 }
 
-/** What became of some lives; of several batches the sum is the same in whatever order they end. */
-export interface SwarmResult {
+/**
+ * The combined result of some runs, which does not depend on the order in which batches finish. It is printed
+ * by --json, so the field names must not change. `lives` is the number of runs.
+ */
+export interface FuzzResult {
   readonly lives: number;
   readonly counts: Counts;
-  /** By seed. */
-  readonly findings: readonly SwarmFinding[];
+  /** Sorted by seed. */
+  readonly findings: readonly FuzzFinding[];
   readonly operations: number;
   readonly operationsFewest: number;
   readonly events: number;
@@ -33,9 +36,9 @@ export interface SwarmResult {
   readonly undecided: number;
 }
 
-export const NO_LIVES: SwarmResult = {
+export const EMPTY_RESULT: FuzzResult = {
   lives: 0,
-  counts: noCounts(),
+  counts: zeroCounts(),
   findings: [],
   operations: 0,
   operationsFewest: Number.POSITIVE_INFINITY,
@@ -45,28 +48,28 @@ export const NO_LIVES: SwarmResult = {
   undecided: 0,
 };
 
-export function playBatch({ plant }: SwarmOptions, { from, to }: SwarmBatch): SwarmResult {
-  let sum = NO_LIVES;
+export function runBatch({ plant }: FuzzOptions, { from, to }: FuzzBatch): FuzzResult {
+  let sum = EMPTY_RESULT;
   for (let seed = from; seed < to; seed++) {
-    const life = playLife(randomLife(String(seed), plant));
+    const run = executePlan(randomPlan(String(seed), plant));
     sum = addResults(sum, {
       lives: 1,
-      counts: life.counts,
-      findings: life.finding === undefined ? [] : [{ ...life.finding, seed }],
-      operations: life.operations,
-      // A life that ended early had no time for them.
-      operationsFewest: life.finding === undefined ? life.operations : Number.POSITIVE_INFINITY,
-      events: life.events,
-      simulatedUs: life.lastedUs,
-      healedAfterMostUs: life.healedAfterUs,
-      undecided: life.undecided,
+      counts: run.counts,
+      findings: run.finding === undefined ? [] : [{ ...run.finding, seed }],
+      operations: run.operations,
+      // A failed run may have ended before it reached the minimum number of operations.
+      operationsFewest: run.finding === undefined ? run.operations : Number.POSITIVE_INFINITY,
+      events: run.events,
+      simulatedUs: run.lastedUs,
+      healedAfterMostUs: run.healedAfterUs,
+      undecided: run.undecided,
     });
   }
   return sum;
 }
 
-export function addResults(a: SwarmResult, b: SwarmResult): SwarmResult {
-  const counts = noCounts();
+export function addResults(a: FuzzResult, b: FuzzResult): FuzzResult {
+  const counts = zeroCounts();
   addCounts(counts, a.counts);
   addCounts(counts, b.counts);
   return {
@@ -82,7 +85,7 @@ export function addResults(a: SwarmResult, b: SwarmResult): SwarmResult {
   };
 }
 
-/** The pool's name for it. */
-export function runJob(options: SwarmOptions, batch: SwarmBatch): Promise<SwarmResult> {
-  return Promise.resolve(playBatch(options, batch));
+/** The entry point that the worker pool calls. */
+export function runJob(options: FuzzOptions, batch: FuzzBatch): Promise<FuzzResult> {
+  return Promise.resolve(runBatch(options, batch));
 }

@@ -1,8 +1,8 @@
-/** Something that must not be, found in a life. */
+/** A violated guarantee that a fuzz run detected. */
 import { AssertionError } from "../../src/base/assert.js";
 
-export class LifeViolation extends AssertionError {
-  /** The broken rule's short name; shrinking keeps to it. */
+export class FuzzViolation extends AssertionError {
+  /** The short name of the violated rule. Shrinking accepts only plans that violate the same rule. */
   readonly rule: string;
 
   constructor(rule: string, text: string) {

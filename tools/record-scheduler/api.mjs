@@ -1,6 +1,6 @@
-/** Kubernetes objects by their paths, and how the API's answers are made short. */
+/** Builds the API paths of Kubernetes objects and trims API responses for recording. */
 
-/** In the order in which objects are made; deleted the other way round. */
+/** The kinds in creation order. Objects are deleted in reverse order. */
 export const KINDS = [
   ["Node", "/api/v1", "nodes", false],
   ["StorageClass", "/apis/storage.k8s.io/v1", "storageclasses", false],
@@ -22,14 +22,14 @@ export function keyOf({ kind, metadata: { namespace, name } }) {
   return namespace === undefined ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
 }
 
-/** The collection's path, or with a name the object's. */
+/** Returns the path of the collection, or of the object if a name is given. */
 export function pathOf({ kind, metadata: { namespace = "default" } }, name) {
   const { group, plural, namespaced } = KINDS.find((known) => known.kind === kind);
   const collection = namespaced ? `${group}/namespaces/${namespace}/${plural}` : `${group}/${plural}`;
   return name === undefined ? collection : `${collection}/${name}`;
 }
 
-/** Fields that no scheduler looks at, at any depth. */
+/** Fields that the scheduler ignores. They are removed at any depth. */
 const NOISE = new Set([
   "managedFields",
   "resourceVersion",
@@ -51,7 +51,10 @@ const NOISE = new Set([
   "lastPhaseTransitionTime",
 ]);
 
-/** A copy without what no scheduler looks at; uids become short and stay the same in one case. */
+/**
+ * Returns a copy without the fields that the scheduler ignores. UIDs are replaced by short IDs that are
+ * stable within a case.
+ */
 export function shortened(object, uids) {
   const hasCapacity = object.kind === "PersistentVolume" || object.kind === "CSIStorageCapacity";
   const text = JSON.stringify(object, (key, value) =>

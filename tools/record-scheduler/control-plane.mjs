@@ -1,6 +1,7 @@
 /**
- * A control plane of one's own for recording: etcd, kube-apiserver, kube-controller-manager and kube-scheduler from the PATH, on free
- * ports of 127.0.0.1, with all they write in one temporary folder. No kubelet runs: nodes are objects.
+ * A private control plane for recording. It runs etcd, kube-apiserver, kube-controller-manager and
+ * kube-scheduler from the PATH on free ports of 127.0.0.1, with all their files in one temporary directory.
+ * There is no kubelet, so nodes exist only as API objects.
  */
 import { spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
@@ -13,10 +14,10 @@ import { createInterface } from "node:readline";
 
 const TOKEN = "recorder";
 
-/** How long a process may take to be ready, ms. */
+/** How long a process may take to become ready. */
 const READY_MS = 90_000;
 
-/** Plugins that would change what a case says, or need objects that no case has. */
+/** Admission plugins that would modify a case's objects or require objects that the cases do not create. */
 const NO_ADMISSION =
   "ServiceAccount,TaintNodesByCondition,StorageObjectInUseProtection,Priority,RuntimeClass,DefaultTolerationSeconds";
 
@@ -26,7 +27,7 @@ export class ControlPlane {
   #agent;
   #port = 0;
 
-  /** Starts etcd, the API server and the controllers that volumes need. */
+  /** Starts etcd, the API server and the volume controllers. */
   static async start() {
     const plane = new ControlPlane();
     try {
@@ -109,8 +110,8 @@ export class ControlPlane {
   }
 
   /**
-   * Starts the scheduler anew with this KubeSchedulerConfiguration. Returns the lines of its log, which grow: they tell the scores of
-   * each node, and which events moved which pod.
+   * Restarts the scheduler with this KubeSchedulerConfiguration. Returns a growing array of its log lines,
+   * which contain the scores of each node and the events that requeued each pod.
    */
   async schedule(configuration) {
     await this.#end("kube-scheduler");
@@ -132,7 +133,10 @@ export class ControlPlane {
     return log;
   }
 
-  /** The answer's JSON; an error with the server's words and `code` where it refuses. */
+  /**
+   * Resolves with the response body. If the server rejects the request, the error has its message and the
+   * HTTP status as `code`.
+   */
   call(method, path, body, type = "application/json") {
     const data = body === undefined ? undefined : JSON.stringify(body);
     const length = data === undefined ? {} : { "content-length": Buffer.byteLength(data) };
@@ -155,7 +159,7 @@ export class ControlPlane {
     });
   }
 
-  /** Ends all processes and removes all files. */
+  /** Stops all processes and removes their files. */
   async stop() {
     for (const name of [...this.#processes.keys()].reverse()) await this.#end(name);
     this.#agent?.destroy();
@@ -214,7 +218,10 @@ export function sleep(ms) {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Resolves with the first answer that is neither undefined nor false; errors count as not yet. */
+/**
+ * Polls until the result is neither undefined nor false, and resolves with it. Errors are retried until the
+ * timeout.
+ */
 export async function until(what, ask, patienceMs = READY_MS, pauseMs = 100) {
   let last;
   for (const end = Date.now() + patienceMs; Date.now() < end; await sleep(pauseMs)) {

@@ -1,6 +1,6 @@
 /**
- * What is recorded: by family a scheduler configuration, and from chance the objects of a small cluster and the pods that arrive one
- * after the other. A step is a pod to be decided, or objects that change.
+ * The families of recorded cases. Each has a scheduler configuration and a generator for the objects of a
+ * small random cluster and a list of steps. A step is either a pod to schedule or a change to objects.
  */
 import { ownersCase } from "./owners.mjs";
 import {
@@ -35,7 +35,7 @@ function anyPod(random, name, more = {}) {
   return withResources(random, pod(random, name, { namespace, labels, spec }));
 }
 
-/** Everything that a pod can ask for without volumes. */
+/** Covers all scheduling constraints of a pod except volumes. */
 function podsCase(random) {
   if (random.chance(0.04)) return { objects: [], steps: [{ pod: anyPod(random, "p0") }] };
   const nodes = random.times(2, 6, (i) => node(random, i));
@@ -49,7 +49,7 @@ function podsCase(random) {
   return { objects: [...nodes, ...running], steps };
 }
 
-/** Full nodes, pods of all priorities, budgets, and victims that take their time to end. */
+/** Covers full nodes, mixed priorities, PodDisruptionBudgets and victims with a long grace period. */
 function preemptionCase(random) {
   const nodes = random.times(2, 5, (i) => node(random, i, { taints: 0.05 }));
   const some = (name, priorities) => {
@@ -90,7 +90,7 @@ function preemptionCase(random) {
   return { objects: [...nodes, ...budgets, ...running], steps };
 }
 
-/** Three profiles that weigh and filter differently, and a scheduler that looks at all nodes in each of them. */
+/** Three profiles with different scoring and filtering, each of which evaluates all nodes. */
 const PROFILES = {
   ...CONFIGURATION,
   percentageOfNodesToScore: 100,
@@ -184,7 +184,7 @@ function profilesCase(random) {
   return { objects, steps };
 }
 
-/** By name: the configuration of the scheduler, and what makes a case. */
+/** The scheduler configuration and case generator of each family. */
 export const FAMILIES = {
   pods: { configuration: CONFIGURATION, make: podsCase },
   preemption: { configuration: CONFIGURATION, make: preemptionCase },

@@ -1,10 +1,11 @@
 /**
- * Records what the real kube-scheduler decides about random small clusters. etcd, kube-apiserver, kube-controller-manager and
- * kube-scheduler must be on the PATH.
+ * Records the decisions of a real kube-scheduler on small random clusters. etcd, kube-apiserver,
+ * kube-controller-manager and kube-scheduler must be on the PATH.
  *
  *   npm run record:scheduler -- FAMILY… [--cases 20] [--seed 1] [--out FOLDER]
  *
- * Writes FOLDER/FAMILY.json.gz; `npm run conformance -- FOLDER` compares.
+ * It writes FOLDER/FAMILY.json.gz. `npm run conformance -- FOLDER` compares the simulator with the
+ * recordings.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -60,7 +61,7 @@ async function makeNamespaces() {
   }
 }
 
-/** Writes the file anew after each case, so that an interrupted recording is a short one. */
+/** Rewrites the file after each case, so that an interrupted recording is still valid. */
 async function record(name, { configuration, make }) {
   const recorder = new Recorder(plane, await plane.schedule(configuration));
   const { items } = await plane.call("GET", "/api/v1/namespaces");

@@ -1,4 +1,7 @@
-/** Pods of Services and controllers, which are spread without asking for it. */
+/**
+ * Generates pods that belong to Services and controllers, to which the default topology spread constraints
+ * apply.
+ */
 import { APPS, node, placed, pod, spreadConstraints } from "./pods.mjs";
 
 const OWNERS = [

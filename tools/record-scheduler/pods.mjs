@@ -1,4 +1,7 @@
-/** Random nodes and pods: small numbers and few names, so that rules meet. */
+/**
+ * Generates random nodes and pods. Small numbers and few distinct names make the scheduling rules interact
+ * often.
+ */
 
 export const ZONES = ["za", "zb", "zc"];
 export const NAMESPACES = [
@@ -14,7 +17,7 @@ const TAINTS = [
   { key: "drain", value: "now", effect: "NoExecute" },
 ];
 
-/** `taints`: how likely each of the taints is. */
+/** `taints` is the probability of each taint. */
 export function node(random, index, { zones = true, taints = 0.1 } = {}) {
   const name = `n${index + 1}`;
   const labels = { "kubernetes.io/hostname": name };
@@ -42,7 +45,7 @@ export function node(random, index, { zones = true, taints = 0.1 } = {}) {
   };
 }
 
-/** A pod that asks for room and nothing else; the other parts are laid over it. */
+/** A pod with resource requests and no constraints. Callers add the other fields. */
 export function pod(random, name, { namespace = "default", labels = {}, spec = {}, most = 2000 } = {}) {
   const cpu = random.chance(0.9) ? { cpu: `${random.between(1, most / 100) * 100}m` } : {};
   const memory = random.chance(0.8) ? { memory: `${random.between(1, 24) * 128}Mi` } : {};
@@ -58,7 +61,7 @@ export function pod(random, name, { namespace = "default", labels = {}, spec = {
   };
 }
 
-/** Some pods that are on a node have ended, are on their way out, or were resized where they are. */
+/** Randomly makes a bound pod completed, terminating or resized in place. */
 export function anyPhase(random, placed) {
   const { spec, status } = placed;
   if (random.chance(0.1)) return { ...placed, status: { phase: random.pick(["Succeeded", "Failed"]) } };

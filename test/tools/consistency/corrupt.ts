@@ -1,9 +1,12 @@
-/** One lie in a history: a single answer is changed. */
+/** Corrupts a valid history, to test that the checkers detect it. */
 
 import type { RandomStream } from "../../../src/engine/random.js";
 import type { KeyValue, KvOutcome, Operation, RangeOutcome } from "../../../tools/consistency/history.js";
 
-/** The history with one answer changed in one respect, where there is an answer. */
+/**
+ * Returns the history with one field of one response changed. A history without responses is returned
+ * unchanged.
+ */
 export function corrupt(history: readonly Operation[], random: RandomStream): readonly Operation[] {
   const answered = [...history.keys()].filter((at) => history[at]?.answer !== undefined);
   const at = answered[random.below(Math.max(1, answered.length))];
@@ -13,11 +16,11 @@ export function corrupt(history: readonly Operation[], random: RandomStream): re
   const changed =
     random.below(3) === 0 || outcome.type === "put"
       ? { header: { revision: Math.max(1, header.revision + random.below(5) - 2) }, outcome }
-      : { header, outcome: lie(outcome, history, random) };
+      : { header, outcome: corruptOutcome(outcome, history, random) };
   return history.with(at, { ...operation, answer: changed });
 }
 
-function lie(outcome: KvOutcome, history: readonly Operation[], random: RandomStream): KvOutcome {
+function corruptOutcome(outcome: KvOutcome, history: readonly Operation[], random: RandomStream): KvOutcome {
   switch (outcome.type) {
     case "put":
     case "lease":
@@ -25,17 +28,17 @@ function lie(outcome: KvOutcome, history: readonly Operation[], random: RandomSt
     case "deleteRange":
       return { type: "deleteRange", deleted: outcome.deleted === 0 ? 1 : outcome.deleted - 1 };
     case "range":
-      return lieOfRange(outcome, history, random);
+      return corruptRange(outcome, history, random);
     case "txn": {
-      const results = outcome.results.map((result) => lie(result, history, random));
+      const results = outcome.results.map((result) => corruptOutcome(result, history, random));
       if (random.below(2) === 0) return { ...outcome, succeeded: !outcome.succeeded };
       return { ...outcome, results: results as typeof outcome.results };
     }
   }
 }
 
-/** Another sight of the store from the same history, or one number off. */
-function lieOfRange(
+/** Substitutes another read result from the same history, or alters one field of the first key. */
+function corruptRange(
   outcome: RangeOutcome,
   history: readonly Operation[],
   random: RandomStream,
@@ -48,12 +51,12 @@ function lieOfRange(
     const other = sights[random.below(Math.max(1, sights.length))];
     return other ?? { type: "range", kvs: [], count: 0 };
   }
-  const lies: readonly Partial<KeyValue>[] = [
+  const corruptions: readonly Partial<KeyValue>[] = [
     { value: `${kv.value}?` },
     { version: kv.version + 1 },
     { modRevision: kv.modRevision - 1 },
     { createRevision: kv.createRevision + 1 },
   ];
-  const wrong = { ...kv, ...lies[random.below(lies.length)] };
+  const wrong = { ...kv, ...corruptions[random.below(corruptions.length)] };
   return { ...outcome, kvs: outcome.kvs.with(0, wrong) };
 }

@@ -1,4 +1,3 @@
-/** Operations as data and in words; etcd's own requests and responses fit as they are. */
 import { describe, expect, it } from "vitest";
 import type { Request, Response, WatchResponse } from "../../../src/etcd/requests.js";
 import {
@@ -10,7 +9,7 @@ import {
 } from "../../../tools/consistency/history.js";
 import type { WatchRecordResponse } from "../../../tools/consistency/watches.js";
 
-/** What a recorder does with an exchange that was answered. */
+/** Converts a request and its response to an operation, as a history recorder does. */
 function operationOf(request: Request, response: Response): Operation | undefined {
   const { header, outcome } = response;
   if (!isKvRequest(request) || !isKvOutcome(outcome)) return undefined;
@@ -26,8 +25,8 @@ function operationOf(request: Request, response: Response): Operation | undefine
 
 const header = { member: 0, term: 3, revision: 9 };
 
-describe("histories", () => {
-  it("take etcd's requests and responses as they are, and leave out what is not about keys", () => {
+describe("operation histories", () => {
+  it("accept etcd's requests and responses unchanged and omit those that do not concern keys", () => {
     const put: Request = { type: "put", key: "a", value: "1", bytes: 4096, lease: 7 };
     expect(operationOf(put, { header, outcome: { type: "put" } })?.request).toBe(put);
     expect(
@@ -36,12 +35,12 @@ describe("histories", () => {
     expect(operationOf({ type: "status" }, { header, outcome: { type: "moved" } })).toBeUndefined();
     const revoke: Request = { type: "leaseRevoke", id: 7 };
     expect(operationOf(revoke, { header, outcome: { type: "lease", id: 7, ttl: 0 } })).toBeDefined();
-    const told: WatchResponse = { header, watch: 1, events: [] };
-    const response: WatchRecordResponse = { atUs: 5, ...told };
+    const watchResponse: WatchResponse = { header, watch: 1, events: [] };
+    const response: WatchRecordResponse = { atUs: 5, ...watchResponse };
     expect(response.header.revision).toBe(9);
   });
 
-  it("can be read", () => {
+  it("describe each operation in one readable line", () => {
     const txn: Request = {
       type: "txn",
       compare: [{ key: "a", target: "modRevision", result: "equal", operand: 4 }],
@@ -70,7 +69,7 @@ describe("histories", () => {
     );
   });
 
-  it("know etcd's ranges: one key, half open, and from a key on", () => {
+  it("support etcd's key ranges: a single key, a half-open range and an open-ended range", () => {
     expect(["a", "b", "c"].filter((key) => covers({ key: "b" }, key))).toEqual(["b"]);
     expect(["a", "b", "c", "d"].filter((key) => covers({ key: "b", rangeEnd: "d" }, key))).toEqual([
       "b",

@@ -1,4 +1,3 @@
-/** Leases: never gone early, gone in the end, and their keys with them. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { checkLeases, type LeaseRecord } from "../../../tools/consistency/leases.js";
@@ -19,13 +18,13 @@ const options = { faultsStoppedUs: 0, observedUntilUs: 60 * SECOND, boundUs: 2 *
 const check = (change: Partial<LeaseRecord>, other: Partial<typeof options> = {}) =>
   checkLeases([{ ...lease, ...change }], { ...options, ...other });
 
-describe("leases", () => {
-  it("live on for their time from the last renewal that was answered, and end soon after", () => {
+describe("the lease checker", () => {
+  it("accepts a lease that ends shortly after the TTL of its last acknowledged renewal", () => {
     expect(check({ goneUs: 13 * SECOND + 1000 })).toEqual([]);
     expect(check({ goneUs: 18 * SECOND })).toEqual([]);
   });
 
-  it("are not gone before, unless somebody asked for it", () => {
+  it("rejects a lease that ends early, unless a client revoked it", () => {
     const [violation] = check({ goneUs: 12 * SECOND });
     expect(violation).toEqual({
       rule: "lease-safety",
@@ -36,18 +35,18 @@ describe("leases", () => {
     expect(check({ goneUs: 12 * SECOND, revokesSentUs: [13 * SECOND] })).toHaveLength(1);
   });
 
-  it("owe nothing to a renewal that was not answered", () => {
+  it("does not require an unacknowledged renewal to extend the lease", () => {
     expect(check({ goneUs: 15 * SECOND })).toEqual([]);
   });
 
-  it("cannot be renewed once they are gone", () => {
+  it("rejects a successful renewal after the lease has ended", () => {
     const late = { sentUs: 16 * SECOND, receivedUs: 16 * SECOND + 1, answeredUs: 17 * SECOND };
     const found = check({ goneUs: 15 * SECOND, keepAlives: [late] });
     expect(found.map((one) => one.rule)).toEqual(["lease-safety"]);
     expect(found[0]?.text).toContain("renewed at 16000.001 ms, after it was gone");
   });
 
-  it("must be gone within their time and the bound, counted from the end of the faults", () => {
+  it("requires a lease to end within its TTL plus the bound, counted from the end of the faults", () => {
     expect(check({ goneUs: 18 * SECOND + 1 }).map((one) => one.rule)).toEqual(["lease-liveness"]);
     expect(check({ goneUs: 18 * SECOND + 1 }, { faultsStoppedUs: 7 * SECOND })).toEqual([]);
     expect(check({}).map((one) => one.rule)).toEqual(["lease-liveness"]);
@@ -55,7 +54,7 @@ describe("leases", () => {
     expect(check({})[0]?.text).toContain("expected to be gone at 18000.000 ms, still there at 60000.000 ms");
   });
 
-  it("take their keys with them", () => {
+  it("rejects a read that returns a key after its lease has ended", () => {
     const sighting = { client: "r", key: "k", callUs: 15 * SECOND, returnUs: 15 * SECOND + 5 };
     expect(check({ goneUs: 15 * SECOND, sightings: [sighting] })).toEqual([]);
     const late = { ...sighting, callUs: 15 * SECOND + 1 };

@@ -1,12 +1,15 @@
-/** Linearizability: small histories by hand, random ones from an atomic store, and a second judge that tries every order. */
+/**
+ * Tests the linearizability checker with small explicit histories, with random histories of an atomic store,
+ * and against a brute-force reference implementation.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { KeyValue, KvAnswer, KvRequest, Operation, Put } from "../../../tools/consistency/history.js";
 import { checkLinearizability } from "../../../tools/consistency/linearizability.js";
+import { isLinearizableByBruteForce } from "./brute-force.js";
 import { corrupt } from "./corrupt.js";
 import { randomHistory } from "./random-history.js";
-import { isLinearizableByTrying } from "./twin.js";
 
 const put = (key: string, value: string): Put => ({ type: "put", key, value });
 const get = (key: string): KvRequest => ({ type: "range", key });
@@ -47,7 +50,7 @@ function verdict(history: readonly Operation[], revisions = true): string {
 }
 
 describe("linearizability", () => {
-  it("accepts nothing at all, and a store that does one thing after the other", () => {
+  it("accepts an empty history and a sequential history", () => {
     expect(verdict([])).toBe("linearizable");
     const history = [
       op("a", 0, 10, put("x", "1"), done(2)),
@@ -68,19 +71,19 @@ describe("linearizability", () => {
   it.each([
     true,
     false,
-  ])("refuses a read of what was overwritten before the read was called (revisions: %s)", (revisions) => {
+  ])("rejects a read of a value that was overwritten before the read began (revisions: %s)", (revisions) => {
     const history = [
       op("a", 0, 10, put("x", "1"), done(2)),
       op("a", 20, 30, put("x", "2"), done(3)),
       op("b", 31, 40, get("x"), saw(2, kv("x", "1", 2))),
     ];
     expect(verdict(history, revisions)).toBe("violation");
-    // At the very moment of the answer the two may have overlapped.
+    // A call at the same time as another operation's return counts as concurrent with it.
     const overlapping = history.with(2, { ...(history[2] as Operation), callUs: 30 });
     expect(verdict(overlapping, revisions)).toBe("linearizable");
   });
 
-  it("refuses two reads beside a write that see it come and go", () => {
+  it("rejects two successive reads of which only the first sees a concurrent write", () => {
     const history = [
       op("w", 0, 100, put("x", "1"), done(2)),
       op("a", 10, 20, get("x"), saw(2, kv("x", "1", 2))),
@@ -90,7 +93,7 @@ describe("linearizability", () => {
     expect(verdict(history, false)).toBe("violation");
   });
 
-  it("lets a write without an answer take effect later, or never, but not before its call", () => {
+  it("lets a write without a response take effect later or never, but not before its call", () => {
     const lost = op("w", 50, undefined, put("x", "1"));
     const before = op("a", 10, 20, get("x"), saw(1));
     const early = op("a", 10, 20, get("x"), saw(2, kv("x", "1", 2)));
@@ -105,14 +108,14 @@ describe("linearizability", () => {
     }
   });
 
-  it("wants somebody for every revision: an unknown write that fills a gap, but not twice", () => {
+  it("requires a write for every revision, and lets a write of unknown outcome fill only one gap", () => {
     const history = [op("w", 0, undefined, put("y", "?")), op("a", 10, 20, put("x", "1"), done(3))];
     expect(verdict(history)).toBe("linearizable");
     expect(verdict(history.slice(1))).toBe("violation");
     expect(verdict([...history, op("a", 30, 40, put("x", "1"), done(5))])).toBe("violation");
   });
 
-  it("explains, with the culprit, what goes before it, and what does not fit", () => {
+  it("reports the offending operation, the valid prefix and the operations that do not fit", () => {
     const history = [
       op("a", 0, 10_000, put("x", "1"), done(2)),
       op("b", 11_000, 20_000, get("x"), saw(2, kv("x", "1", 2))),
@@ -132,7 +135,7 @@ describe("linearizability", () => {
     expect(text).toContain("leads to revision 2 with x=1 (created at 2, modified at 2, version 1)");
   });
 
-  it("says of revisions that fall which two answers contradict each other", () => {
+  it("names the two conflicting responses when the revision decreases", () => {
     const history = [op("a", 0, 10, put("x", "1"), done(2)), op("b", 20, 30, get("x"), saw(1))];
     const result = checkLinearizability(history);
     if (result.verdict !== "violation") throw new Error("expected a violation");
@@ -141,12 +144,12 @@ describe("linearizability", () => {
     );
   });
 
-  it("says without revisions which write a stale read has missed, and which value nobody put", () => {
+  it("without revisions, names the write that a stale read missed and a value that was never written", () => {
     const text = (history: readonly Operation[]) => {
       const result = checkLinearizability(history, { revisions: false });
       return result.verdict === "violation" ? result.counterexample.text : result.verdict;
     };
-    // The first write has no answer, but somebody saw its value before the second was called.
+    // The first write has no response, but a read returned its value before the second write began.
     const lost = op("v", 0, undefined, put("x", "1"));
     const seen = op("a", 5, 10, get("x"), saw(2, kv("x", "1", 2)));
     const over = op("w", 20, 30, put("x", "2"), done(3));
@@ -161,7 +164,7 @@ describe("linearizability", () => {
     );
   });
 
-  it("begins where it is told to", () => {
+  it("starts from the given initial state", () => {
     const initial = { revision: 7, kvs: [kv("x", "old", 5)] };
     const history = [
       op("a", 0, 10, get("x"), saw(7, kv("x", "old", 5))),
@@ -172,7 +175,7 @@ describe("linearizability", () => {
     expect(checkLinearizability(history).verdict).toBe("violation");
   });
 
-  it("ends a lease at one revision, as an operation that nobody answers", () => {
+  it("treats a lease expiry as one operation without a response that deletes its keys in one revision", () => {
     const history = [
       op("a", 0, 10, { type: "put", key: "x", value: "1", lease: 9 }, done(2)),
       op("a", 20, 30, { type: "put", key: "y", value: "1", lease: 9 }, done(3)),
@@ -192,7 +195,7 @@ describe("linearizability", () => {
     { operations: 2000, clients: 10, keys: 1, unknown: 20, steps: 20_000 },
     { operations: 2000, clients: 10, keys: 5, unknown: 20, steps: 20_000 },
     { operations: 2000, clients: 10, keys: 5, unknown: 100, steps: 100_000 },
-  ])("takes few steps: $operations operations of $clients clients on $keys keys, $unknown unknown: at most $steps", ({
+  ])("needs at most $steps steps for $operations operations, $clients clients, $keys keys and $unknown unknown outcomes", ({
     steps,
     ...shape
   }) => {
@@ -203,7 +206,7 @@ describe("linearizability", () => {
     }
   });
 
-  it("tells states apart by leases even where only values count: a put of the same value can save a key", () => {
+  it("distinguishes states by lease even without revisions, because a put of the same value can detach a key", () => {
     const again: KvRequest = {
       type: "txn",
       compare: [{ key: "x", target: "modRevision", result: "equal", operand: 2 }],
@@ -227,7 +230,7 @@ describe("linearizability", () => {
     expect(verdict(history.toSpliced(1, 1), false)).toBe("violation");
   });
 
-  it("says that it cannot decide when its budget is used up", () => {
+  it("returns undecided when the step budget is exhausted", () => {
     const history = randomHistory({ seed: 1, clients: 5, operations: 200, keys: 1 });
     expect(checkLinearizability(history, { maxSteps: 50 }).verdict).toBe("undecided");
   });
@@ -243,7 +246,7 @@ const shapes = fc.record({
 });
 
 describe("linearizability of random histories", () => {
-  it("accepts whatever an atomic store answered, with and without revisions", () => {
+  it("accepts every history of an atomic store, with and without revisions", () => {
     fc.assert(
       fc.property(shapes, fc.integer({ min: 1, max: 120 }), fc.boolean(), (shape, operations, revisions) => {
         const history = randomHistory({ ...shape, operations });
@@ -255,7 +258,7 @@ describe("linearizability of random histories", () => {
     );
   });
 
-  it("gives an order that is a linearization: in time, and replayed by the store with the same answers", () => {
+  it("returns an order that respects real time and reproduces every response", () => {
     fc.assert(
       fc.property(shapes, fc.integer({ min: 1, max: 60 }), (shape, operations) => {
         const history = randomHistory({ ...shape, operations });
@@ -265,7 +268,7 @@ describe("linearizability of random histories", () => {
         expect(order.filter((one) => one.answer !== undefined)).toHaveLength(
           history.filter((one) => one.answer !== undefined).length,
         );
-        // One after the other at moments of their own, the order is its own and only linearization.
+        // Without overlapping operations, this order is the only possible linearization.
         const oneByOne = order.map((one, at) => ({
           ...one,
           callUs: 2 * at,
@@ -285,16 +288,16 @@ describe("linearizability of random histories", () => {
   it.each([
     true,
     false,
-  ])("judges as a judge that tries every order, truths and single lies (revisions: %s)", (revisions) => {
+  ])("agrees with the brute-force checker on valid and corrupted histories (revisions: %s)", (revisions) => {
     let refused = 0;
     let accepted = 0;
     fc.assert(
-      fc.property(shapes, fc.integer({ min: 1, max: 7 }), fc.nat(4), (shape, operations, truthful) => {
+      fc.property(shapes, fc.integer({ min: 1, max: 7 }), fc.nat(4), (shape, operations, corruption) => {
         const unknown = Math.min(4, shape.unknown);
-        const truth = randomHistory({ ...shape, operations, unknown, values: 2 + (shape.seed % 6) });
+        const valid = randomHistory({ ...shape, operations, unknown, values: 2 + (shape.seed % 6) });
         const random = new RandomStreams(`lie/${shape.seed}`).stream("all");
-        const history = truthful === 0 ? truth : corrupt(truth, random);
-        const expected = isLinearizableByTrying(history, revisions);
+        const history = corruption === 0 ? valid : corrupt(valid, random);
+        const expected = isLinearizableByBruteForce(history, revisions);
         if (expected) accepted += 1;
         else refused += 1;
         expect(verdict(history, revisions)).toBe(expected ? "linearizable" : "violation");

@@ -1,4 +1,4 @@
-/** A second, plain implementation of the store for the tests: mutable, over a map, without the cleverness of tools/consistency. */
+/** A simple, mutable reference implementation of the store in tools/consistency/store.ts. */
 import type {
   Compare,
   KeyValue,

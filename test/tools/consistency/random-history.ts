@@ -1,4 +1,7 @@
-/** Histories of a store that is atomic by construction: each request takes effect at one moment between call and return. */
+/**
+ * Generates histories that are linearizable by construction: each request takes effect at one instant between
+ * its call and its return.
+ */
 
 import { type RandomStream, RandomStreams } from "../../../src/engine/random.js";
 import type { KvAnswer, KvRequest, Operation } from "../../../tools/consistency/history.js";
@@ -9,13 +12,17 @@ export interface HistoryShape {
   readonly clients: number;
   readonly operations: number;
   readonly keys: number;
-  /** So many operations have no answer; half of them take effect, some much later. */
+  /** The number of operations without a response. Half of them take effect, some much later. */
   readonly unknown?: number;
-  /** Shares of the requests, out of their sum; default put 4, get 4, delete 1, compare and put 2. */
+  /**
+   * Relative weights of the request types. The defaults are put 4, get 4, delete 1 and compare-and-swap 2.
+   */
   readonly mix?: Partial<Mix>;
-  /** So many different values; default as many as operations. */
+  /** The number of distinct values. By default each operation has its own. */
   readonly values?: number;
-  /** Spans are 1 to this many µs, pauses as well. */
+  /**
+   * The upper bound of each random delay: from call to effect, from effect to return, and between operations.
+   */
   readonly spanUs?: number;
 }
 
@@ -66,7 +73,7 @@ export function randomHistory(shape: HistoryShape): Operation[] {
   const store = new NaiveStore();
   for (const draft of drafts.slice().sort((a, b) => a.effectUs - b.effectUs || a.number - b.number)) {
     if (!draft.hasEffect) continue;
-    draft.request = guessed(draft.request, store, random);
+    draft.request = withCurrentRevision(draft.request, store, random);
     draft.answer = store.apply(draft.request);
   }
   return drafts.map(({ client, number, callUs, returnUs, isUnknown, request, answer }) =>
@@ -76,8 +83,11 @@ export function randomHistory(shape: HistoryShape): Operation[] {
   );
 }
 
-/** A comparison of modRevision gets the right revision half of the time, as if the client had just read. */
-function guessed(request: KvRequest, store: NaiveStore, random: RandomStream): KvRequest {
+/**
+ * Gives a modRevision comparison the current revision half of the time, as if the client had just read the
+ * key.
+ */
+function withCurrentRevision(request: KvRequest, store: NaiveStore, random: RandomStream): KvRequest {
   if (request.type !== "txn" || random.below(2) === 0) return request;
   return {
     ...request,
@@ -127,10 +137,10 @@ function randomRequest(random: RandomStream, shape: HistoryShape, number: number
     ],
     [mix.revoke, () => ({ type: "leaseRevoke", id: 1 + random.below(2) })],
   ];
-  let at = random.below(kinds.reduce((sum, [share]) => sum + share, 0));
-  for (const [share, make] of kinds) {
-    if (at < share) return make();
-    at -= share;
+  let at = random.below(kinds.reduce((sum, [weight]) => sum + weight, 0));
+  for (const [weight, make] of kinds) {
+    if (at < weight) return make();
+    at -= weight;
   }
   throw new Error("unreachable");
 }

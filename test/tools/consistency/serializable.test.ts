@@ -1,4 +1,3 @@
-/** Stale reads: true at the revision they name, never from the future, never backwards within a process. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -38,13 +37,13 @@ const rules = (reads: readonly SerializableRead[]) =>
   checkSerializableReads(reads, store).map((one) => one.rule);
 
 describe("serializable reads", () => {
-  it("may be old", () => {
+  it("may be stale", () => {
     expect(rules([read(1000, 1, []), read(1020, 2, [one]), read(1040, 3, [two]), read(1060, 4, [])])).toEqual(
       [],
     );
   });
 
-  it("must show what there was at their revision, and say what was expected", () => {
+  it("must return the state at their revision, and a violation reports the expected state", () => {
     const [violation] = checkSerializableReads([read(1000, 3, [one])], store);
     expect(violation?.rule).toBe("serializable-state");
     expect(violation?.text).toMatch(
@@ -54,21 +53,21 @@ describe("serializable reads", () => {
     expect(rules([read(1000, 2, [{ ...one, version: 2 }])])).toEqual(["serializable-state"]);
   });
 
-  it("know nothing of what nobody had asked for yet", () => {
+  it("must not reflect a write that has not been issued yet", () => {
     expect(rules([read(195, 3, [two])])).toEqual([]);
     expect(rules([read(180, 3, [two])])).toEqual(["serializable-future"]);
     expect(rules([read(1000, 5, [])])).toEqual(["serializable-future"]);
   });
 
-  it("never go back within a process, but may at another member or after a restart", () => {
+  it("never go back in revision within a process, but may on another member or after a restart", () => {
     const later = read(1000, 3, [two]);
     expect(rules([later, read(1020, 2, [one])])).toEqual(["serializable-monotonic"]);
     expect(rules([later, read(1020, 2, [one], "m2/1"), read(1030, 2, [one], "m1/2")])).toEqual([]);
-    // Two at a time: either may have been answered first.
+    // Two concurrent reads may have been served in either order.
     expect(rules([later, read(1005, 2, [one])])).toEqual([]);
   });
 
-  it("at an old revision are held against that revision", () => {
+  it("of a past revision are checked against that revision", () => {
     const old = (revision: number, kvs: readonly KeyValue[]): SerializableRead => {
       const now = read(1000, 3, kvs);
       return { ...now, request: { ...now.request, revision } };
@@ -78,18 +77,21 @@ describe("serializable reads", () => {
     expect(rules([old(4, [])])).toEqual(["serializable-future"]);
   });
 
-  it("of a member that is behind are accepted, and refused once one of them lies", () => {
+  it("from a lagging member are accepted, and rejected if one of them is corrupted", () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), fc.nat(29), fc.integer({ min: 1, max: 3 }), (seed, at, by) => {
         const { store } = randomStore(seed);
         const reads = staleReads(store, new RandomStreams(`reads/${seed}`).stream("all"), 30);
         expect(checkSerializableReads(reads, store)).toEqual([]);
-        const liar = reads[at] as SerializableRead;
-        const [kv] = liar.answer.outcome.kvs;
+        const original = reads[at] as SerializableRead;
+        const [kv] = original.answer.outcome.kvs;
         if (kv !== undefined) {
-          const kvs = liar.answer.outcome.kvs.with(0, { ...kv, modRevision: kv.modRevision + by });
-          const lie = { ...liar, answer: { ...liar.answer, outcome: { ...liar.answer.outcome, kvs } } };
-          expect(checkSerializableReads(reads.with(at, lie), store)).toHaveLength(1);
+          const kvs = original.answer.outcome.kvs.with(0, { ...kv, modRevision: kv.modRevision + by });
+          const corrupted = {
+            ...original,
+            answer: { ...original.answer, outcome: { ...original.answer.outcome, kvs } },
+          };
+          expect(checkSerializableReads(reads.with(at, corrupted), store)).toHaveLength(1);
         }
       }),
       { numRuns: 60 },

@@ -1,4 +1,4 @@
-/** What members that are behind and watchers see of a store, for the tests: correct by construction. */
+/** Generates valid stale reads and watch streams for a store. */
 
 import type { RandomStream } from "../../../src/engine/random.js";
 import {
@@ -12,7 +12,7 @@ import type { SerializableRead } from "../../../tools/consistency/serializable.j
 import type { WatchRecord, WatchRecordResponse } from "../../../tools/consistency/watches.js";
 import { randomHistory } from "./random-history.js";
 
-/** All changes of a random life of a store in which every write was answered. */
+/** Returns a random history in which every write has a response, and the changes that it made. */
 export function randomStore(seed: number, operations = 80): { history: Operation[]; store: StoreHistory } {
   const history = randomHistory({
     seed,
@@ -26,7 +26,7 @@ export function randomStore(seed: number, operations = 80): { history: Operation
   return { history, store: replayChanges(result.order) };
 }
 
-/** Reads at a member that follows some revisions behind, one read after the other. */
+/** Returns sequential reads from a member that lags a few revisions behind. */
 export function staleReads(store: StoreHistory, random: RandomStream, count: number): SerializableRead[] {
   const reads: SerializableRead[] = [];
   let revision = store.firstRevision;
@@ -49,24 +49,26 @@ export function staleReads(store: StoreHistory, random: RandomStream, count: num
   return reads;
 }
 
-/** A watch that is told in portions of drawn size, with notifications of progress in between. */
+/**
+ * Returns a watch that receives its events in batches of random size, with progress notifications in between.
+ */
 export function randomWatch(store: StoreHistory, random: RandomStream, number: number): WatchRecord {
   const range = randomRange(random);
   const createdRevision = store.firstRevision + random.below(store.lastRevision);
   const isFromCreation = random.below(3) === 0;
   const startRevision = isFromCreation ? 0 : 1 + random.below(store.lastRevision);
   const responses: WatchRecordResponse[] = [];
-  let portion: RevisionChanges[] = [];
+  let batch: RevisionChanges[] = [];
   let atUs = 0;
   for (const change of store.changes) {
     if (change.revision < (isFromCreation ? createdRevision + 1 : startRevision)) continue;
     atUs = Math.max(atUs, change.calledUs ?? 0) + 1;
-    portion.push(change);
+    batch.push(change);
     if (random.below(3) === 0) continue;
-    const events = portion.flatMap((one) => one.events.filter((event) => covers(range, event.kv.key)));
+    const events = batch.flatMap((one) => one.events.filter((event) => covers(range, event.kv.key)));
     if (events.length > 0) responses.push({ atUs, header: { revision: change.revision }, events });
     if (random.below(4) === 0) responses.push({ atUs, header: { revision: change.revision }, events: [] });
-    portion = [];
+    batch = [];
   }
   const created = isFromCreation && random.below(2) === 0 ? { createdRevision } : {};
   return { client: "w", number, request: { ...range, startRevision }, ...created, responses };

@@ -1,4 +1,4 @@
-/** Watches: each promise broken once by hand; random watches of random stores, with one response spoilt. */
+/** Violates each watch guarantee once, and corrupts one response in random watches of random stores. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -30,7 +30,7 @@ const store = new StoreHistory([
   { revision: 6, events: [z6], calledUs: 500 },
 ]);
 
-/** A response is its events, or the revision of a notification of progress. */
+/** Each response is given as its events or, for a progress notification, as its revision. */
 function watch(
   startRevision: number,
   ...responses: readonly (readonly ChangeEvent[] | number)[]
@@ -50,7 +50,7 @@ function watch(
 const rules = (record: WatchRecord) => [...new Set(checkWatches([record], store).map((one) => one.rule))];
 
 describe("watches", () => {
-  it("may tell in portions of any size, with progress in between", () => {
+  it("may deliver events in batches of any size, with progress notifications in between", () => {
     expect(rules(watch(1, [a2, b3, a4, b4, a5], 6))).toEqual([]);
     expect(rules(watch(2, [a2], 2, [b3], [a4, b4], 4, 4, [a5]))).toEqual([]);
     expect(rules(watch(5, [a5], 6))).toEqual([]);
@@ -58,22 +58,22 @@ describe("watches", () => {
     expect(rules(watch(3))).toEqual([]);
   });
 
-  it("tell only of what was asked for", () => {
+  it("deliver only events in the requested range", () => {
     expect(rules(watch(5, [a5, z6]))).toContain("watch-filter");
   });
 
-  it("never fall in revision and never repeat", () => {
+  it("never go back in revision and never repeat an event", () => {
     expect(rules(watch(2, [a2], [a4, b4], [b3]))).toEqual(["watch-reliable", "watch-ordered"]);
     expect(rules(watch(2, [a2], [b3], [b3]))).toEqual(["watch-atomic", "watch-unique"]);
     expect(rules(watch(2, [a2, a2]))).toContain("watch-unique");
   });
 
-  it("tell all of a revision in one response", () => {
+  it("deliver all events of a revision in one response", () => {
     expect(rules(watch(4, [a4], [b4]))).toEqual(["watch-atomic"]);
     expect(rules(watch(4, [a4], [a5]))).toEqual(["watch-atomic"]);
   });
 
-  it("leave nothing out between the first and the last that the watcher knows of", () => {
+  it("skip no event between the first and the last revision that the watcher has seen", () => {
     expect(rules(watch(2, [a2], [a4, b4]))).toEqual(["watch-reliable"]);
     expect(rules(watch(2, [a2], 3))).toEqual(["watch-reliable"]);
     expect(rules({ ...watch(0, [a4, b4]), createdRevision: 2 })).toEqual(["watch-reliable"]);
@@ -85,19 +85,19 @@ describe("watches", () => {
     );
   });
 
-  it("begin at the revision asked for", () => {
+  it("start at the requested revision", () => {
     expect(rules(watch(2, [b3]))).toEqual(["watch-resumable"]);
     expect(rules(watch(3, [a2], [b3]))).toEqual(["watch-resumable"]);
     expect(rules({ ...watch(3), compacted: { atUs: 1000, revision: 4 } })).toEqual([]);
     expect(rules({ ...watch(4), compacted: { atUs: 1000, revision: 4 } })).toEqual(["watch-resumable"]);
   });
 
-  it("keep to what they notified as progress", () => {
+  it("deliver no event at or below the revision of an earlier progress notification", () => {
     expect(rules(watch(2, [a2], 3, [b3]))).toEqual(["watch-reliable", "watch-bookmarkable"]);
     expect(rules(watch(4, [a4, b4], 3))).toEqual(["watch-bookmarkable"]);
   });
 
-  it("tell what was committed, and not before it was asked for", () => {
+  it("deliver only committed changes, and not before the write was issued", () => {
     expect(rules(watch(2, [put("a", "7", 2)]))).toEqual(["watch-content"]);
     expect(rules(watch(5, [put("a", "3", 5, 3, 2)]))).toEqual(["watch-content"]);
     expect(rules(watch(7, [put("a", "3", 7)]))).toContain("watch-content");
@@ -110,8 +110,8 @@ describe("watches", () => {
     ).toEqual(["watch-future"]);
   });
 
-  it("of random stores are accepted, and refused when a response with events is lost, doubled or cut", () => {
-    let spoilt = 0;
+  it("of random stores are accepted, and rejected if a response is dropped, duplicated or truncated", () => {
+    let corrupted = 0;
     fc.assert(
       fc.property(fc.nat(1_000_000), fc.nat(100), fc.integer({ min: 0, max: 2 }), (seed, at, how) => {
         const { store } = randomStore(seed);
@@ -119,7 +119,8 @@ describe("watches", () => {
         const record = randomWatch(store, random, 1);
         expect(checkWatches([record], store)).toEqual([]);
         const full = [...record.responses.keys()].filter((place) => record.responses[place]?.events.length);
-        // What is lost at the very beginning or end nobody can know of where the beginning is not known.
+        // Corrupt a response in the middle. A missing last response is undetectable, and so is a missing
+        // first one if the start revision is unknown.
         const place = full[1 + (at % Math.max(1, full.length - 2))];
         const response = place === undefined ? undefined : record.responses[place];
         if (place === undefined || response === undefined || full.length < 3) return;
@@ -128,11 +129,11 @@ describe("watches", () => {
         else if (how === 1) responses.splice(place, 0, response);
         else responses[place] = { ...response, events: response.events.slice(1) };
         if (how === 2 && response.events.length === 1) return;
-        spoilt += 1;
+        corrupted += 1;
         expect(checkWatches([{ ...record, responses }], store)).not.toEqual([]);
       }),
       { numRuns: 120 },
     );
-    expect(spoilt).toBeGreaterThan(40);
+    expect(corrupted).toBeGreaterThan(40);
   });
 });

@@ -1,18 +1,20 @@
-/** Random lives of an etcd group: a sample of what `npm run swarm:etcd` plays, and what it must not overlook. */
+/** Runs a sample of `npm run fuzz:etcd` and checks that the fuzzer detects every injected bug. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { randomLife } from "../../../tools/fuzz/generate.js";
-import { playLife } from "../../../tools/fuzz/life.js";
-import { type LifePlan, PLANT_NAMES, type PlantName } from "../../../tools/fuzz/plan.js";
+import { randomPlan } from "../../../tools/fuzz/generate.js";
+import { BUG_NAMES, type BugName, type FuzzPlan } from "../../../tools/fuzz/plan.js";
+import { executePlan } from "../../../tools/fuzz/run.js";
 import { shrink } from "../../../tools/fuzz/shrink.js";
-import { addResults, NO_LIVES, playBatch } from "../../../tools/fuzz/task.js";
+import { addResults, EMPTY_RESULT, runBatch } from "../../../tools/fuzz/task.js";
 
-const LIVES = 60;
+const RUNS = 60;
 const SHRINK_TRIES = 60;
 
-/** Of each defect: the lives among which one must show it, and the rule that it breaks first. */
+/**
+ * For each injected bug, the seed range in which a run must expose it and the first rule that it violates.
+ */
 const CAUGHT: Readonly<
-  Record<PlantName, { readonly from: number; readonly to: number; readonly rule: string }>
+  Record<BugName, { readonly from: number; readonly to: number; readonly rule: string }>
 > = {
   "read-without-index": { from: 1, to: 3, rule: "linearizability" },
   "commit-without-majority": { from: 1, to: 3, rule: "Committed Is Durable" },
@@ -23,64 +25,64 @@ const CAUGHT: Readonly<
   "watch-skips-after-snapshot": { from: 86, to: 90, rule: "watch-resumable" },
 };
 
-function caughtBy(name: PlantName): LifePlan {
+function caughtBy(name: BugName): FuzzPlan {
   const { from, to, rule } = CAUGHT[name];
   for (let seed = from; seed < to; seed++) {
-    const plan = randomLife(String(seed), name);
-    if (playLife(plan).finding?.rule === rule) return plan;
+    const plan = randomPlan(String(seed), name);
+    if (executePlan(plan).finding?.rule === rule) return plan;
   }
   throw new Error(`${name} was not found in lives ${from} to ${to - 1}`);
 }
 
-describe("the swarm of etcd lives", () => {
-  it(`finds nothing wrong in ${LIVES} lives, each of a minute, five faults and 200 operations at least`, () => {
-    const result = playBatch({}, { from: 1, to: 1 + LIVES });
+describe("the etcd fuzzer", () => {
+  it(`finds no violation in ${RUNS} runs, each with at least one minute, five faults and 200 operations`, () => {
+    const result = runBatch({}, { from: 1, to: 1 + RUNS });
     expect(result.findings).toEqual([]);
     expect(result.undecided).toBe(0);
     expect(result.operationsFewest).toBeGreaterThanOrEqual(200);
-    expect(result.simulatedUs).toBeGreaterThanOrEqual(LIVES * 60 * SECOND);
-    for (let seed = 1; seed <= LIVES; seed++) {
-      const { faults, faultsEndUs } = randomLife(String(seed));
+    expect(result.simulatedUs).toBeGreaterThanOrEqual(RUNS * 60 * SECOND);
+    for (let seed = 1; seed <= RUNS; seed++) {
+      const { faults, faultsEndUs } = randomPlan(String(seed));
       expect(faults.length).toBeGreaterThanOrEqual(5);
       expect(faultsEndUs).toBeGreaterThanOrEqual(60 * SECOND);
     }
-    for (const turn of [
+    for (const transition of [
       "leader elected",
       "snapshot installed",
       "log truncated",
       "member removed",
       "lease expired",
     ])
-      expect(result.counts.turns[turn], turn).toBeGreaterThan(0);
+      expect(result.counts.turns[transition], transition).toBeGreaterThan(0);
   }, 60_000);
 
-  for (const name of PLANT_NAMES)
-    it(`finds the defect "${name}"`, () => {
+  for (const name of BUG_NAMES)
+    it(`finds the injected bug "${name}"`, () => {
       expect(caughtBy(name).plant).toBe(name);
     }, 30_000);
 
-  it("shrinks a life that goes wrong to a few faults, and the shorter plan goes wrong again when read from a file", () => {
+  it("shrinks a failing run to a few faults, and the shrunk plan still fails after a JSON round trip", () => {
     const plan = caughtBy("double-vote");
     const rule = CAUGHT["double-vote"].rule;
-    const isWrong = (candidate: LifePlan): boolean => playLife(candidate).finding?.rule === rule;
-    const { plan: short } = shrink(plan, isWrong, SHRINK_TRIES);
+    const fails = (candidate: FuzzPlan): boolean => executePlan(candidate).finding?.rule === rule;
+    const { plan: short } = shrink(plan, fails, SHRINK_TRIES);
     expect(short.faults.length).toBeLessThanOrEqual(2);
     expect(short.model.members.length).toBeLessThan(plan.model.members.length);
     expect(short.clients.length).toBe(0);
-    const read = JSON.parse(JSON.stringify(short)) as LifePlan;
-    expect(playLife(read).finding).toEqual(playLife(short).finding);
-    expect(shrink(plan, isWrong, SHRINK_TRIES).plan).toEqual(short);
+    const read = JSON.parse(JSON.stringify(short)) as FuzzPlan;
+    expect(executePlan(read).finding).toEqual(executePlan(short).finding);
+    expect(shrink(plan, fails, SHRINK_TRIES).plan).toEqual(short);
   }, 60_000);
 
-  it("finds nothing wrong with the same plan without the defect", () => {
-    const { plant, ...sound } = caughtBy("read-without-index");
+  it("finds no violation in the same plan without the injected bug", () => {
+    const { plant, ...withoutBug } = caughtBy("read-without-index");
     expect(plant).toBe("read-without-index");
-    expect(playLife(sound).finding).toBeUndefined();
+    expect(executePlan(withoutBug).finding).toBeUndefined();
   }, 30_000);
 
-  it("plays a life the same way twice, whichever batch it is in", () => {
-    const whole = playBatch({}, { from: 11, to: 15 });
-    const parts = [3, 0, 2, 1].map((i) => playBatch({}, { from: 11 + i, to: 12 + i }));
-    expect(parts.reduce(addResults, NO_LIVES)).toEqual(whole);
+  it("gives the same result for a run regardless of its batch", () => {
+    const whole = runBatch({}, { from: 11, to: 15 });
+    const parts = [3, 0, 2, 1].map((i) => runBatch({}, { from: 11 + i, to: 12 + i }));
+    expect(parts.reduce(addResults, EMPTY_RESULT)).toEqual(whole);
   }, 30_000);
 });

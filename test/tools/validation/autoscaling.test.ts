@@ -1,4 +1,4 @@
-/** The autoscalers' passes held against recorded ones of the real controllers of Kubernetes 1.36. */
+/** Compares the autoscalers' decisions with recordings of the real Kubernetes 1.36 controllers. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -19,21 +19,23 @@ const replay = (data: Json) => {
   return found.run();
 };
 
-/** The first timeline of each family, and all that show one rule; `npm run conformance` replays the others. */
+/**
+ * The first timeline of each family and all single-rule timelines. `npm run conformance` replays the rest.
+ */
 const seen = new Set<string>();
 const QUICK = HORIZONTAL.filter((name) => {
   const family = name.replace(/^r\d+-|\.json\.gz$/g, "");
   return name.startsWith("h-") || (!seen.has(family) && seen.add(family) !== undefined);
 });
 
-describe("as the HorizontalPodAutoscaler's controller decided", () => {
-  it.each(QUICK)("every pass of %s", (name) => {
+describe("conformance with the HorizontalPodAutoscaler controller", () => {
+  it.each(QUICK)("matches every reconcile pass of %s", (name) => {
     const differences = replay(read("hpa-1.36", name));
     expect(differences.all.map(formatDifference)).toEqual([]);
     expect(differences.compared).toBeGreaterThanOrEqual(6 * 12);
   });
 
-  it("notices a size that is not the recorded one", () => {
+  it("detects a replica count that differs from the recording", () => {
     const data = structuredClone(read("hpa-1.36", "h-scale-up-limit.json.gz")) as unknown as {
       steps: { out: { desired: number } }[];
     } & Json;
@@ -45,25 +47,25 @@ describe("as the HorizontalPodAutoscaler's controller decided", () => {
   });
 });
 
-describe("as the Cluster Autoscaler decided", () => {
-  it.each(CLUSTER.filter((name) => !name.startsWith("large")))("%s", (name) => {
+describe("conformance with the Cluster Autoscaler", () => {
+  it.each(CLUSTER.filter((name) => !name.startsWith("large")))("matches %s", (name) => {
     const differences = replay(read("cluster-autoscaler-1.36", name));
     expect(differences.all.map(formatDifference)).toEqual([]);
     expect(differences.compared).toBeGreaterThanOrEqual(8);
   });
 });
 
-describe("a file that is no such recording", () => {
+describe("an invalid autoscaler recording", () => {
   it.each([
     [{ hpaSpec: {}, formatVersion: 2 }, /expected formatVersion 1, got 2/],
     [{ hpaSpec: {}, formatVersion: 1 }, /name: expected a string; .*controllerFlags: expected an object/],
     [{ nodeGroups: [], kind: "sideways" }, /kind: expected "scale-up" or "scale-down", got "sideways"/],
-  ])("is refused with what was expected: %j", (data, message) => {
+  ])("is rejected with a message that says what was expected: %j", (data, message) => {
     expect(() => autoscalingReplayOf(data)).toThrow(UnreadableRecording);
     expect(() => autoscalingReplayOf(data)).toThrow(message);
   });
 
-  it("is left to others where it is about something else", () => {
+  it("is ignored if it is a recording of another component", () => {
     expect(autoscalingReplayOf({ schedulerConfig: {} })).toBeUndefined();
   });
 });

@@ -7,26 +7,26 @@ import { median, quantileOf, ranksApart, spread } from "../../../tools/validatio
 
 const FOLDER = "tools/recordings/control-plane-1.36";
 
-/** Enough for ranges to mean something; the command itself takes twenty. */
+/** Enough seeds for meaningful ranges. The command itself uses 20. */
 const SEEDS = 10;
 
 function recorded(name: string): string {
   return readFileSync(join(FOLDER, `${name}.json`), "utf8");
 }
 
-describe("recorded control planes", () => {
+describe("control plane recordings", () => {
   it.each([
     "single-default",
     "single-tuned",
     "zones-full",
     "zones-partial",
-  ])("%s comes out as recorded", (name) => {
+  ])("the simulation matches %s", (name) => {
     const { checks } = validate(recorded(name), SEEDS);
     expect(checks.length).toBeGreaterThan(10);
     expect(checks.filter((check) => !check.pass)).toEqual([]);
   });
 
-  it("a cluster with another grace period than the recorded one is found out", () => {
+  it("a changed node monitor grace period is detected", () => {
     const changed = {
       ...JSON.parse(recorded("single-default")),
       kcm_flags: ["--node-monitor-grace-period=40s"],
@@ -35,7 +35,7 @@ describe("recorded control planes", () => {
     expect(missed.map((check) => check.quantity)).toContain("crash → Unknown, mean");
   });
 
-  it("a cluster with another eviction rate than the recorded one is found out", () => {
+  it("a changed node eviction rate is detected", () => {
     const changed = { ...JSON.parse(recorded("zones-full")), kcm_flags: ["--node-eviction-rate=0.2"] };
     const missed = validate(JSON.stringify(changed), 1).checks.filter((check) => !check.pass);
     expect(missed.map((check) => check.quantity)).toContain("zone za: NoExecute taints");
@@ -49,27 +49,27 @@ describe("recorded control planes", () => {
     "apiserver-kill",
     "rollout",
     "workloads",
-  ])("%s comes out as recorded, with all that was done to it", (name) => {
+  ])("the simulation matches %s, including all its injected faults", (name) => {
     const { checks } = validate(recorded(name), 5);
     expect(checks.length).toBeGreaterThan(3);
     expect(checks.filter((check) => !check.pass)).toEqual([]);
   });
 
-  it("a centre that was cut off costs what it cost, and comes back as it did", () => {
+  it("the simulation matches the impact of a partitioned centre and its recovery", () => {
     const text = readFileSync("tools/recordings/three-centres-1.36/centre-loss.json", "utf8");
     const { checks } = validate(text, 3);
     expect(checks.length).toBeGreaterThan(10);
     expect(checks.filter((check) => !check.pass)).toEqual([]);
   });
 
-  it("a deed that nobody knows is named", () => {
+  it("an unknown injected action is reported by name", () => {
     const recording = JSON.parse(recorded("notready"));
     recording.timeline.push([300000, "inj", "za-00", "struck-by-lightning"]);
     expect(() => validate(JSON.stringify(recording), 1)).toThrow("not yet compared: struck-by-lightning");
   });
 });
 
-describe("files that are no recordings", () => {
+describe("invalid recordings are rejected", () => {
   it.each([
     ["no JSON", "{", "expected JSON"],
     ["a list", "[]", "expected the file to have fields"],
@@ -81,14 +81,14 @@ describe("files that are no recordings", () => {
 });
 
 describe("samples", () => {
-  it("have quantiles between their ranks", () => {
+  it("interpolate quantiles between ranks", () => {
     expect(quantileOf([0, 10, 20], 0.5)).toBe(10);
     expect(quantileOf([0, 10], 0.25)).toBe(2.5);
     expect(median([30, 10, 20, 40])).toBe(25);
     expect(spread([1000, 3000, 2000])).toBe("1.00 / 2.00 / 3.00 s (3)");
   });
 
-  it("lie as far apart as their most distant rank", () => {
+  it("are compared by the largest difference at any rank", () => {
     expect(ranksApart([1, 2, 3], [[3, 2, 1]], "every rank")).toBe(0);
     expect(ranksApart([1, 2, 9], [[1, 2, 3]], "every rank")).toBe(6);
     expect(ranksApart([1, 2, 9], [[1, 2, 3]], [0.5])).toBe(0);

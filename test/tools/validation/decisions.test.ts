@@ -1,4 +1,6 @@
-/** Decisions held against the recorded ones of kube-scheduler v1.34.1, and the command that does it. */
+/**
+ * Compares scheduling decisions with recordings of kube-scheduler v1.34.1, and tests the conformance command.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,7 +19,10 @@ import { replayOwn, replayStepwise } from "../../../tools/validation/decisions/r
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
 const present = readdirSync(RECORDINGS).filter((name) => name.endsWith(".json.gz"));
 
-/** One recording of each small family; their twins (`…b`) and the large ones are left to `npm run conformance`. */
+/**
+ * One recording of each small family. `npm run conformance` also replays the second recording of each (`…b`)
+ * and the large ones.
+ */
 const QUICK = present.filter((name) => /^[0-8][0-9]-/.test(name)).sort();
 const read = (name: string) => readRecording(readFileSync(join(RECORDINGS, name)));
 const plainJson = (name: string) =>
@@ -27,8 +32,10 @@ const plainJson = (name: string) =>
   };
 const bytesOf = (data: unknown) => new TextEncoder().encode(JSON.stringify(data));
 
-describe("as kube-scheduler v1.34.1 decided", () => {
-  it.each(QUICK)("every step of %s, from the recorded state and with our own choices", (name) => {
+describe("conformance with kube-scheduler v1.34.1", () => {
+  it.each(
+    QUICK,
+  )("matches every step of %s, both from the recorded state and with the simulator's own choices", (name) => {
     const recording = read(name);
     const stepwise = replayStepwise(recording);
     expect(stepwise.all.map(formatDifference)).toEqual([]);
@@ -38,12 +45,12 @@ describe("as kube-scheduler v1.34.1 decided", () => {
     expect(own.compared).toBeGreaterThanOrEqual(3 * recording.steps.length);
   });
 
-  it("in every family that the corpus has", () => {
+  it("covers every family of recordings", () => {
     expect(QUICK).toHaveLength(31);
     expect(new Set(QUICK.map((name) => read(name).family)).size).toBe(31);
   });
 
-  it("notices a score, a refusal, a choice and a victim that are not the recorded ones", () => {
+  it("detects a score and a preemption candidate that differ from the recording", () => {
     const data = plainJson("24-preemption.json.gz");
     const steps = data.steps as unknown as Record<string, never>[];
     const first = steps.find(({ outcome }) => outcome === "scheduled") as unknown as {
@@ -68,7 +75,7 @@ describe("as kube-scheduler v1.34.1 decided", () => {
     expect({ triples, differingSteps }).toEqual({ triples: 2, differingSteps: 2 });
   });
 
-  it("stops the replay of own choices where the recording goes another way", () => {
+  it("stops the replay with the simulator's own choices where the recording diverges", () => {
     const data = plainJson("24-preemption.json.gz");
     const at = data.steps.findIndex(({ outcome }) => outcome === "nominated");
     data.steps.splice(at + 1, 1);
@@ -77,7 +84,7 @@ describe("as kube-scheduler v1.34.1 decided", () => {
   });
 });
 
-describe("the recordings' format", () => {
+describe("a scheduler recording", () => {
   const small = {
     formatVersion: 1,
     kubernetesVersion: "v1.34.1",
@@ -115,7 +122,8 @@ describe("the recordings' format", () => {
       ],
     },
     nodeOrder: ["a"],
-    // By hand: half the cpu is left (50) and 824 of 1024 MiB (80), 65 on average; fractions 0.5 and 0 deviate by 0.25.
+    // 50% of the CPU and 824 of 1024 MiB (80%) remain free, which averages 65. The requested fractions 0.5
+    // and 0 have a standard deviation of 0.25.
     steps: [
       {
         index: 0,
@@ -138,7 +146,7 @@ describe("the recordings' format", () => {
       },
     ],
   };
-  it("is read plain or gzipped, with fields of later versions left alone", () => {
+  it("is read plain or gzipped, and unknown fields are ignored", () => {
     const recording = readRecording(
       bytesOf({ ...small, later: { unknown: true }, steps: [{ ...small.steps[0], surprise: 1 }] }),
     );
@@ -147,7 +155,7 @@ describe("the recordings' format", () => {
     expect(replayOwn(recording).all).toEqual([]);
   });
 
-  it("is compared in full: a total that is one off is found", () => {
+  it("is compared exactly, so a total that is off by one is detected", () => {
     const text = JSON.stringify(small).replace('"total":440', '"total":441');
     const { all } = replayStepwise(readRecording(new TextEncoder().encode(text)));
     expect(all.map(({ node, what, ours, recorded }) => [node, what, ours, recorded])).toEqual([
@@ -167,13 +175,13 @@ describe("the recordings' format", () => {
       { ...small, steps: [{ ...small.steps[0], outcome: "waiting" }] },
       'steps[0].outcome: expected scheduled, unschedulable, nominated, gated, got "waiting"',
     ],
-  ])("is refused by name: %s", (_, data, message) => {
+  ])("is rejected with a specific message: %s", (_, data, message) => {
     const bytes = typeof data === "string" ? new TextEncoder().encode(data) : bytesOf(data);
     expect(() => readRecording(bytes)).toThrow(UnreadableRecording);
     expect(() => readRecording(bytes)).toThrow(message);
   });
 
-  it("is refused where a step names a pod or a node that is not there, or an object cannot be read", () => {
+  it("is rejected if a step names an unknown pod or node, or if an object is invalid", () => {
     const replayed = (change: object) => () =>
       replayStepwise(readRecording(bytesOf({ ...small, ...change })));
     expect(replayed({ steps: [{ ...small.steps[0], pod: "default/q" }] })).toThrow("default/q");
@@ -183,7 +191,7 @@ describe("the recordings' format", () => {
     ).toThrow("expected a string");
   });
 
-  describe("by the command", () => {
+  describe("in the conformance command", () => {
     let folder = "";
     beforeAll(() => {
       folder = mkdtempSync(join(tmpdir(), "seatrial-conformance-"));
@@ -192,24 +200,24 @@ describe("the recordings' format", () => {
     afterAll(() => rmSync(folder, { recursive: true }));
     const run = (...paths: string[]) => {
       const lines: string[] = [];
-      const complaints: string[] = [];
+      const errors: string[] = [];
       const code = conformance(
         paths,
         (line) => lines.push(line),
-        (line) => complaints.push(line),
+        (line) => errors.push(line),
       );
-      return { code, text: lines.join("\n"), complaints };
+      return { code, text: lines.join("\n"), complaints: errors };
     };
 
-    it("ends with 0 where all agrees, both modes shown by family", () => {
-      const { code, text, complaints } = run(folder);
+    it("exits with 0 if everything matches, and reports both modes by family", () => {
+      const { code, text, complaints: errors } = run(folder);
       expect(code).toBe(0);
-      expect(complaints).toEqual([]);
+      expect(errors).toEqual([]);
       expect(text).toMatch(/^STEPWISE .*\ntiny +1 +1 +1 +0 /);
       expect(text).toMatch(/OWN CHOICES .*\ntiny +1 +1 +1 +0 /);
     });
 
-    it("ends with 1 and shows what differs, in full", () => {
+    it("exits with 1 and prints each difference", () => {
       const file = join(folder, "other.txt");
       writeFileSync(file, JSON.stringify({ ...small, steps: [{ ...small.steps[0], feasible: 2 }] }));
       const { code, text } = run(file);
@@ -218,14 +226,14 @@ describe("the recordings' format", () => {
       expect(text).toMatch(/STEPWISE .*\ntiny +1 +1 +0 +1 /);
     });
 
-    it("ends with 2 and names each file that cannot be read, and replays the others", () => {
+    it("exits with 2, names each unreadable file, and replays the others", () => {
       const empty = mkdtempSync(join(folder, "empty-"));
       const broken = join(folder, "broken.txt");
       writeFileSync(broken, "[]");
-      const { code, text, complaints } = run(folder, empty, broken, join(folder, "nowhere"));
+      const { code, text, complaints: errors } = run(folder, empty, broken, join(folder, "nowhere"));
       expect(code).toBe(2);
-      expect(complaints).toHaveLength(3);
-      expect(complaints.join("\n")).toContain(`${broken}: expected a JSON object`);
+      expect(errors).toHaveLength(3);
+      expect(errors.join("\n")).toContain(`${broken}: expected a JSON object`);
       expect(text).toContain("tiny");
     });
   });

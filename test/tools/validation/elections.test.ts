@@ -1,4 +1,4 @@
-/** The published election experiments of Raft, in a reduced sample; `npm run validate:raft-paper` plays all of it. */
+/** Reproduces Raft's published election experiments with fewer trials than `npm run validate:raft-paper`. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -18,7 +18,7 @@ import { splitVoteProbability } from "../../../tools/validation/elections/split-
 
 const PUBLISHED = "tools/recordings/etcd-3.5/raft-paper-figure16.json";
 
-/** Sampling error of a few hundred trials, on top of the tolerance of the full run. */
+/** The tolerance of the full run plus the sampling error of a few hundred trials. */
 const LOOSE = { mean: 0.12, tail: 0.25 };
 
 function row(rows: readonly PublishedRow[], name: string): PublishedRow {
@@ -27,8 +27,8 @@ function row(rows: readonly PublishedRow[], name: string): PublishedRow {
   return found;
 }
 
-/** No chance at all: timers of 10 ms, messages of 1 ms, writes of 2 ms. */
-const CERTAIN: ElectionSetting = {
+/** A setting without randomness: timers take 10 ms, messages 1 ms and writes 2 ms. */
+const DETERMINISTIC: ElectionSetting = {
   servers: 3,
   logLengths: [1, 1],
   electionTimeout: { fromUs: 10_000, toUs: 10_000 },
@@ -39,11 +39,11 @@ const CERTAIN: ElectionSetting = {
   limitUs: 1_000_000,
 };
 
-describe("one election", () => {
-  it("takes the candidate's write, two messages and the voter's two writes; being heard, the leader's two and a message", () => {
+describe("an election", () => {
+  it("takes one candidate write, two messages and two voter writes, and two more writes and a message to announce the leader", () => {
     const streams = new RandomStreams("test");
     const setting = {
-      ...CERTAIN,
+      ...DETERMINISTIC,
       servers: 3,
       logLengths: [1, 1],
       electionTimeout: { fromUs: 10_000, toUs: 60_000 },
@@ -57,21 +57,21 @@ describe("one election", () => {
     }
   });
 
-  it("never ends while equal timers fire together", () => {
-    expect(playElection(CERTAIN, new RandomStreams("test"), 0)).toMatchObject({
+  it("never ends if identical timers always fire together", () => {
+    expect(playElection(DETERMINISTIC, new RandomStreams("test"), 0)).toMatchObject({
       electedUs: Number.POSITIVE_INFINITY,
       heardUs: Number.POSITIVE_INFINITY,
     });
   });
 
-  it("does not depend on the trials before it", () => {
+  it("does not depend on earlier trials", () => {
     const { setting } = row(FIGURE_16, "150-155");
     const streams = new RandomStreams("test");
     playElection(setting, streams, 6);
     expect(playElection(setting, streams, 7)).toEqual(playElection(setting, new RandomStreams("test"), 7));
   });
 
-  it("counts a candidate's term and vote as one write, a voter's as two, a log's change as two", () => {
+  it("counts a candidate's term and vote as one write, a voter's as two, and a log change as two", () => {
     expect(writesOf({ role: "candidate" }, true, false)).toBe(1);
     expect(writesOf({ role: "follower" }, true, false)).toBe(1);
     expect(writesOf({ role: "follower" }, true, true)).toBe(2);
@@ -80,26 +80,31 @@ describe("one election", () => {
   });
 });
 
-describe("figure 16 of the paper", () => {
-  it.each(["150-155", "150-300", "12-24", "50-100"])("%s ms comes out as published, roughly", (name) => {
+describe("figure 16 of the Raft paper", () => {
+  it.each([
+    "150-155",
+    "150-300",
+    "12-24",
+    "50-100",
+  ])("%s ms approximately matches the published result", (name) => {
     const { checks } = checkRow(row(FIGURE_16, name), 600, LOOSE);
     expect(checks).toHaveLength(2);
     expect(checks.filter((check) => !check.pass)).toEqual([]);
   });
 
-  it("150-150 ms takes more than ten seconds in the median", () => {
+  it("150-150 ms has a median above ten seconds", () => {
     expect(checkRow(row(FIGURE_16, "150-150"), 10, LOOSE).checks).toMatchObject([
       { statistic: "median", pass: true },
     ]);
   });
 
-  it("a disk of twice the speed is found out", () => {
+  it("a disk that is twice as fast is detected", () => {
     const published = row(FIGURE_16, "150-155");
     const setting = { ...published.setting, diskWriteUs: published.setting.diskWriteUs / 2 };
     expect(checkRow({ ...published, setting }, 600, LOOSE).checks.filter((check) => check.pass)).toEqual([]);
   });
 
-  it("survivors that may all win, or whose timers do not start together, are another experiment", () => {
+  it("the result differs if all survivors can win or if the timers are not synchronised", () => {
     const published = row(FIGURE_16, "150-300");
     const fresh = { ...published.setting, heartbeatIntervalUs: undefined };
     expect(checkRow({ ...published, setting: fresh }, 600, LOOSE).checks[0]?.pass).toBe(false);
@@ -108,12 +113,12 @@ describe("figure 16 of the paper", () => {
   });
 });
 
-describe("the dissertation's WAN", () => {
+describe("the WAN experiment of the Raft dissertation", () => {
   it.each([
     "0 of 5 failed",
     "1 of 5 failed",
     "2 of 5 failed",
-  ])("%s: the mean comes out as published, roughly", (name) => {
+  ])("%s: the mean approximately matches the published result", (name) => {
     const [mean] = checkRow(row(WAN, name), 1000, { mean: 0.06, tail: 1 }).checks;
     expect(mean).toMatchObject({ statistic: "mean", pass: true });
   });
@@ -126,11 +131,11 @@ describe("split votes", () => {
 
   it.each(
     SPLIT_VOTES,
-  )("n=$servers s=$alive l=$latency: simulated terms split as the formula says", (split) => {
+  )("n=$servers s=$alive l=$latency: the simulated split-vote rate matches the formula", (split) => {
     expect(checkSplit(split, 1000)).toMatchObject({ pass: true });
   });
 
-  it("an interval holds what is likely and nothing else", () => {
+  it("the plausibility interval accepts likely counts and rejects unlikely ones", () => {
     expect(isPlausible(0, 100, 0.01)).toBe(true);
     expect(isPlausible(0, 1000, 0.01)).toBe(false);
     expect(isPlausible(500, 1000, 0.5)).toBe(true);
@@ -139,7 +144,7 @@ describe("split votes", () => {
   });
 });
 
-describe("the published figures in the code", () => {
+describe("the published values in the code", () => {
   interface Line {
     readonly mean: number;
     readonly p95: number;
@@ -151,7 +156,7 @@ describe("the published figures in the code", () => {
     wan_simulation_availsim: { digitised: Record<string, Line> };
   };
 
-  it("are those of figure 16, every row", () => {
+  it("match every row of figure 16", () => {
     const lines = { ...golden?.top_graph_randomness, ...golden?.bottom_graph_scale };
     expect(FIGURE_16.map(({ name }) => name).sort()).toEqual(Object.keys(lines).sort());
     for (const { name, meanMs, tail } of FIGURE_16) {
@@ -160,7 +165,7 @@ describe("the published figures in the code", () => {
     }
   });
 
-  it("are those of the WAN, as far as its curves are drawn whole", () => {
+  it("match the WAN curves that are plotted in full", () => {
     for (const failed of [0, 1]) {
       const line = golden?.wan_simulation_availsim.digitised[`${failed} failed`];
       const { meanMs, tail } = row(WAN, `${failed} of 5 failed`);

@@ -62,8 +62,8 @@ function linksOf(direction: string): unknown {
   return links.map(({ from, to }) => `m${from + 1}>m${to + 1}`);
 }
 
-describe("a file's fields", () => {
-  it("say what is cut, in one direction or both", () => {
+describe("reading an etcd recording", () => {
+  it("finds which links are down, in one or both directions", () => {
     expect(linksOf("both")).toEqual(["m1>m2", "m1>m3", "m2>m1", "m3>m1"]);
     expect(linksOf("out")).toEqual(["m1>m2", "m1>m3"]);
     expect(linksOf("followers to leader")).toEqual(["m2>m1", "m3>m1"]);
@@ -72,7 +72,7 @@ describe("a file's fields", () => {
     expect(linksOf("R->P")).toEqual(["m3>m1"]);
   });
 
-  it("say of one-way black holes which links each variant drops: a member, several, a centre, or all others", () => {
+  it("finds the links that each one-way black hole drops, given a member, several members, a centre or all others", () => {
     const trial = {
       clients: { "M->m2": { ok: 9, failed: 0, first_ok_ms: 20 } },
       leaders: 0,
@@ -99,7 +99,7 @@ describe("a file's fields", () => {
     );
   });
 
-  it("say with which flags the members ran: a follower so far behind gets the database", async () => {
+  it("applies the members' flags, which decide whether a lagging follower gets a snapshot", async () => {
     const run = { entries_behind: 60, bulk_ms: 0, api_up_ms: 400, caught_up_ms: 400, by_snapshot: true };
     const file = {
       ...GROUP,
@@ -108,16 +108,16 @@ describe("a file's fields", () => {
       value_bytes: 100,
       runs: [run],
     };
-    const shareOf = async (options: readonly string[]): Promise<number | undefined> => {
+    const snapshotFractionOf = async (options: readonly string[]): Promise<number | undefined> => {
       const report = await compared({ ...file, options }, 1);
       return report.judgements.find(({ name }) => name.endsWith("by snapshot"))?.simulated.mean;
     };
     const kept = "--experimental-snapshot-catchup-entries=10";
-    expect(await shareOf(["--snapshot-count=20", kept])).toBe(1);
-    expect(await shareOf(["--snapshot-count=20"])).toBe(0);
+    expect(await snapshotFractionOf(["--snapshot-count=20", kept])).toBe(1);
+    expect(await snapshotFractionOf(["--snapshot-count=20"])).toBe(0);
   });
 
-  it("say which case it is, not the file's name; what is not etcd is told from what is not known", () => {
+  it("takes the case from the contents, and distinguishes a file that is not about etcd from an unknown case", () => {
     expect(readFile('{"case": "disk-fdatasync", "raw_ms": [1]}')).toEqual({
       type: "other",
       about: "disk-fdatasync",
@@ -128,11 +128,11 @@ describe("a file's fields", () => {
     });
   });
 
-  it("that nobody knows are passed over", () => {
+  it("ignores unknown fields", () => {
     expect(readFile(JSON.stringify({ ...ISOLATED, weather: "fine" })).type).toBe("case");
   });
 
-  it("are all told when they are wrong, with their paths", () => {
+  it("reports every invalid field with its path", () => {
     const broken = {
       ...ISOLATED,
       members: [{ name: "m1" }, { name: "m2", dc: "M" }],
@@ -141,11 +141,11 @@ describe("a file's fields", () => {
       direction: "sideways",
       trials: [{ first_ok_ms: { "M->m9": 1 } }],
     };
-    let told = "";
+    let message = "";
     try {
       readFile(JSON.stringify(broken));
     } catch (error) {
-      told = String(error);
+      message = String(error);
     }
     for (const place of [
       "members[0].dc: expected a text, got nothing",
@@ -154,11 +154,11 @@ describe("a file's fields", () => {
       'direction: expected "both"',
       "trials[0].first_ok_ms: expected clients like",
     ]) {
-      expect(told).toContain(place);
+      expect(message).toContain(place);
     }
   });
 
-  it("of a file that is no JSON, or no object, are told with the file", () => {
+  it("names the file if it is not JSON or not an object", () => {
     const file = join(folder, "broken.json");
     writeFileSync(file, "{");
     expect(readCases([file]).mistakes.join()).toMatch(/broken\.json: expected JSON/);
@@ -168,27 +168,27 @@ describe("a file's fields", () => {
   });
 });
 
-describe("what a real etcd did", () => {
-  it("comes out of the simulation: kill -9 of the leader", async () => {
+describe("comparison with a real etcd", () => {
+  it("matches a kill -9 of the leader", async () => {
     const report = await compared(recorded("leader-kill-a-hb100-el1000"), 100);
     expect(missedNames(report)).toEqual([]);
     expect(report.simulatedTrials).toBe(100);
   }, 60_000);
 
-  it("comes out of the simulation: latencies beside and far from the leader", async () => {
+  it("matches the latencies near and far from the leader", async () => {
     expect(missedNames(await compared(recorded("latency-a-leader-m1"), 120))).toEqual([]);
   }, 60_000);
 
-  it("comes out of the simulation: acknowledged writes lost with the quorum", async () => {
+  it("matches the acknowledged writes that are lost with the quorum", async () => {
     expect(missedNames(await compared(recorded("quorum-loss-b-PM-force-new-cluster"), 60))).toEqual([]);
   }, 60_000);
 
-  it("is told from other timers", async () => {
+  it("detects a different election timeout", async () => {
     const report = await compared({ ...recorded("leader-kill-a-hb100-el1000"), election_ms: 1500 }, 75);
     expect(missedNames(report)).toContain("first pre-candidate");
   }, 60_000);
 
-  it("is told from another distance", async () => {
+  it("detects a different network latency", async () => {
     const report = await compared(
       { ...recorded("latency-a-leader-m1"), rtt_ms: undefined, one_way_ms: { PM: 4, PR: 15, MR: 15 } },
       120,
@@ -196,7 +196,7 @@ describe("what a real etcd did", () => {
     expect(missedNames(report)).toContain("M->m1 lin");
   }, 60_000);
 
-  it("is told from a law that was broken", async () => {
+  it("detects a violated invariant", async () => {
     const data = recorded("leader-isolated-a");
     const trials = (data.trials as Data[]).slice(0, 3);
     const report = await compared(
@@ -209,7 +209,7 @@ describe("what a real etcd did", () => {
     expect(markdownOf(report)).toContain("| MISSED | linearizable reads at the old leader |");
   }, 60_000);
 
-  it("is the same in two runs", async () => {
+  it("gives the same report twice", async () => {
     const data = recorded("move-leader-a");
     expect(await compared(data, 20)).toEqual(await compared(data, 20));
   }, 60_000);

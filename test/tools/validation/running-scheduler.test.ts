@@ -1,4 +1,7 @@
-/** Decisions held against those of a running kube-scheduler; `npm run record:scheduler` made the recordings. */
+/**
+ * Compares scheduling decisions with recordings of a running kube-scheduler, made by `npm run
+ * record:scheduler`.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatDifference } from "../../../tools/validation/decisions/differences.js";
@@ -15,8 +18,8 @@ const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34-running/",
 const FILES = readdirSync(FOLDER).sort();
 const read = (file: string) => readObject(readFileSync(new URL(file, FOLDER)));
 
-describe("as a running kube-scheduler v1.34.3 decided", () => {
-  it.each(FILES)("every pod and every event of %s", (file) => {
+describe("conformance with a running kube-scheduler v1.34.3", () => {
+  it.each(FILES)("matches every pod and every event of %s", (file) => {
     const recording = runningRecordingOf(read(file));
     const { all, compared } = replayRunning(recording);
     expect(all.map(formatDifference)).toEqual([]);
@@ -25,7 +28,7 @@ describe("as a running kube-scheduler v1.34.3 decided", () => {
     expect(compared).toBeGreaterThan(2 * steps);
   });
 
-  /** The first step for which it is true, changed, and what then differs. */
+  /** Changes the first step that satisfies `isWanted` and returns the differences that the replay finds. */
   function differencesWith<Step extends RecordedAttempt | RecordedEvent>(
     file: string,
     isWanted: (step: Step) => boolean,
@@ -42,7 +45,7 @@ describe("as a running kube-scheduler v1.34.3 decided", () => {
     throw new Error(`no such step in ${file}`);
   }
 
-  it("notices a node, a score, a word, a victim and a wake-up that are not the recorded ones", () => {
+  it("detects a node, a score, a message, a victim and a requeue that differ from the recording", () => {
     const attempt = (
       isWanted: (step: RecordedAttempt) => boolean,
       change: (step: RecordedAttempt) => Partial<RecordedAttempt>,
@@ -99,13 +102,13 @@ describe("a recording of a running scheduler", () => {
       "cases[0].steps[0]: expected a pod with its node or a message, or an event with who waited",
       { ...whole, cases: [{ seed: 1, steps: [{ pod: {} }] }] },
     ],
-  ])("is refused: %s", (message, data) => {
+  ])("is rejected: %s", (message, data) => {
     expect(() => runningRecordingOf(data)).toThrow(new UnreadableRecording(message));
   });
 });
 
-describe("the words of v1.34.2 and later", () => {
-  it("name no taint, and count nodes with different ones together", () => {
+describe("scheduler messages in the format of v1.34.2 and later", () => {
+  it("omit taint names and count nodes with different taints together", () => {
     const tail = "no new claims to deallocate, preemption: 0/5 nodes are available: 5 x.";
     const taint = (name: string) => `node(s) had untolerated taint {${name}: a.b}`;
     expect(

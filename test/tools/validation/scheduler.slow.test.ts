@@ -1,4 +1,7 @@
-/** Recordings of the scheduler, rebuilt and simulated: what the real one did comes out, and a change is found out. */
+/**
+ * Simulates recordings of scheduler timing, and checks that the results match and that changed settings are
+ * detected.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -19,30 +22,30 @@ function missedOf(file: Json, seeds = 1): string[] {
     .map((check) => check.quantity);
 }
 
-describe("recorded schedulers", () => {
+describe("scheduler timing recordings", () => {
   it.each([
     ["sched", 31],
     ["sched-stall", 2],
-  ])("%s comes out as recorded", (name, checks) => {
+  ])("the simulation matches %s", (name, checks) => {
     const found = validate(JSON.stringify(recorded(name)), 6).checks;
     expect(found).toHaveLength(checks);
     expect(found.filter((check) => !check.pass)).toEqual([]);
   });
 
-  it("a controller manager with another client limit is found out", () => {
+  it("a changed API client rate limit of the controller manager is detected", () => {
     const file = { ...recorded("sched"), kcm_flags: ["--kube-api-qps=40"], bursts: [] };
     expect(missedOf(file)).toContain("Deployment from nothing: created a second");
   });
 
-  it("a scheduler that waits in back-off while its queue is empty is found out", () => {
+  it("a scheduler that waits out the backoff while its active queue is empty is detected", () => {
     const file = recorded("sched");
     const attempts = file.attempts_ms as Record<string, number[]>;
-    // What 1 s doubling to 10 s would have left of them.
+    // Keep about as many attempts as a backoff that doubles from 1 s to 10 s would allow.
     const few = { ...attempts, "retry-0": (attempts["retry-0"] ?? []).filter((_, index) => index % 5 === 0) };
     expect(missedOf({ ...file, attempts_ms: few, bursts: [] })).toContain("useless nodes: attempts");
   });
 
-  it("other numbers of pods, nodes and rounds are taken from the file", () => {
+  it("the numbers of pods, nodes and rounds are read from the file", () => {
     const file = recorded("sched");
     const timeline = (file.timeline as [number, string, string][]).filter(
       ([, , name]) => !/^(big1-|bignode1)|^retry-|^useless/.test(name) && name !== "big0-4",
@@ -50,7 +53,7 @@ describe("recorded schedulers", () => {
     expect(missedOf({ ...file, timeline, bursts: [] }, 4)).toEqual([]);
   });
 
-  it("a scheduler flag that is not modelled is refused by name", () => {
+  it("a scheduler flag that is not modelled is rejected by name", () => {
     const file = { ...recorded("sched"), scheduler_flags: ["--kube-api-qps=5"] };
     expect(() => missedOf(file)).toThrow(UnusableRecording);
     expect(() => missedOf(file)).toThrow("scheduler flag --kube-api-qps is not modelled");

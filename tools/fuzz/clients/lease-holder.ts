@@ -1,6 +1,6 @@
 /**
- * A client that lives by a lease: grants one, puts a key with it, keeps it alive every third of its time, and starts over
- * when it has lost it. A failed attempt goes to the next member.
+ * A client that holds a lease. It requests a lease, attaches a key to it, renews it after each third of its
+ * TTL, and starts again when it loses the lease. After a failed request it tries the next member.
  */
 import { assert } from "../../../src/base/assert.js";
 import { type Micros, SECOND } from "../../../src/base/units/time.js";
@@ -15,37 +15,41 @@ import type { LeaseKeepAliveRequest, Outcome } from "../../../src/etcd/requests.
 
 export interface LeaseHolderOptions extends WorkloadOptions {
   readonly targets: readonly Target[];
-  /** Asked for, seconds; the member may give more. */
+  /** The requested TTL in seconds. The member may grant more. */
   readonly ttl: number;
-  /** Absent: the client's name. */
+  /** Defaults to the client's name. */
   readonly key?: string;
-  /** From a failure to the next attempt. */
+  /** The delay between a failure and the next attempt. */
   readonly retryPauseUs: Micros;
 }
 
-/** One lease from grant to loss, as its holder sees it. */
+/** The holder's view of one lease, from its grant to its loss. */
 export interface Tenure {
   readonly lease: number;
-  /** As given. */
+  /** The granted TTL. */
   readonly ttlUs: Micros;
   readonly grantedUs: Micros;
-  /** The key was put with it; undefined: not yet. */
+  /** When the key was attached to the lease, or undefined if it has not been yet. */
   readonly keyPutUs: Micros | undefined;
   readonly renewals: number;
   /**
-   * The holder counts on the lease up to here: the last renewal's (or the grant's) start and the time given. A member
-   * counts from a later moment, so a lease that is gone before this was taken too early.
+   * The time until which the holder assumes that the lease is valid: the start of the last renewal or grant
+   * plus the TTL. The member starts counting later, so a lease that ends before this time has expired too
+   * early.
    */
-  readonly believedUntilUs: Micros;
+  readonly validUntilUs: Micros;
   readonly lostUs: Micros | undefined;
-  /** "expired": not renewed in time, it may still be there. "notFound": a member said that it is gone. */
+  /**
+   * "expired" means that the lease was not renewed in time, although it may still exist. "notFound" means
+   * that a member reported it missing.
+   */
   readonly loss: "expired" | "notFound" | undefined;
 }
 
 interface OpenTenure extends Tenure {
   keyPutUs: Micros | undefined;
   renewals: number;
-  believedUntilUs: Micros;
+  validUntilUs: Micros;
   lostUs: Micros | undefined;
   loss: "expired" | "notFound" | undefined;
   readonly keepAlive: LeaseKeepAliveRequest;
@@ -60,7 +64,10 @@ export class LeaseHolder implements Sleeper {
   readonly #expiry: Sleeper = { wake: () => this.#expire() };
   #expiryAtUs: Micros = Number.POSITIVE_INFINITY;
   #tenure: OpenTenure | undefined;
-  /** The operation in flight and the tenure that it is for. Invariant: it, or a wake that is to come, but not both. */
+  /**
+   * The operation in flight and the tenure that it belongs to. Either an operation is in flight or a wake-up
+   * is pending, never both.
+   */
   #record: OperationRecord | undefined;
   #recordTenure: OpenTenure | undefined;
   #target = 0;
@@ -75,17 +82,17 @@ export class LeaseHolder implements Sleeper {
     host.wakeAt(options.startUs ?? host.now, this);
   }
 
-  /** All leases so far, in order. */
+  /** All leases so far, oldest first. */
   get tenures(): readonly Tenure[] {
     return this.#tenures;
   }
 
-  /** The one it counts on now. */
+  /** The lease that the holder currently assumes is valid. */
   get held(): Tenure | undefined {
     return this.#tenure;
   }
 
-  /** Asks for nothing more; what it holds runs out. */
+  /** Stops sending requests, so the current lease expires. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -124,18 +131,18 @@ export class LeaseHolder implements Sleeper {
     this.#recordTenure = undefined;
     record.end(this.#host.now, result);
     this.#options.sink.ended?.(record);
-    const nextUs = this.#learn(record, tenure);
+    const nextUs = this.#handleResult(record, tenure);
     if (!this.#isStopped) this.#host.wakeAt(Math.max(nextUs, this.#host.now), this);
   }
 
-  /** Returns when the next attempt is due. */
-  #learn(record: OperationRecord, tenure: OpenTenure | undefined): Micros {
+  /** Updates the tenure from the result and returns the time of the next attempt. */
+  #handleResult(record: OperationRecord, tenure: OpenTenure | undefined): Micros {
     const now = this.#host.now;
     const retryUs = now + this.#options.retryPauseUs;
     const outcome = record.response?.outcome;
-    // What it was for has run out meanwhile.
+    // The lease that this request was for expired in the meantime.
     if (tenure !== this.#tenure) return retryUs;
-    if (tenure !== undefined && outcome !== undefined && saysGone(outcome)) {
+    if (tenure !== undefined && outcome !== undefined && isLeaseNotFound(outcome)) {
       this.#lose("notFound");
       return retryUs;
     }
@@ -150,7 +157,7 @@ export class LeaseHolder implements Sleeper {
     }
     if (outcome.type === "lease") {
       tenure.renewals++;
-      tenure.believedUntilUs = record.startUs + outcome.ttl * SECOND;
+      tenure.validUntilUs = record.startUs + outcome.ttl * SECOND;
     } else tenure.keyPutUs = now;
     return tenure.keyPutUs === undefined ? now : renewalDueUs(tenure);
   }
@@ -163,14 +170,14 @@ export class LeaseHolder implements Sleeper {
       grantedUs: now,
       keyPutUs: undefined,
       renewals: 0,
-      believedUntilUs: startUs + ttl * SECOND,
+      validUntilUs: startUs + ttl * SECOND,
       lostUs: undefined,
       loss: undefined,
       keepAlive: { type: "leaseKeepAlive", id: lease },
     };
     this.#tenures.push(tenure);
     this.#tenure = tenure;
-    if (tenure.believedUntilUs < this.#expiryAtUs) this.#setExpiry(Math.max(now, tenure.believedUntilUs));
+    if (tenure.validUntilUs < this.#expiryAtUs) this.#setExpiry(Math.max(now, tenure.validUntilUs));
   }
 
   #setExpiry(atUs: Micros): void {
@@ -178,14 +185,14 @@ export class LeaseHolder implements Sleeper {
     this.#host.wakeAt(atUs, this.#expiry);
   }
 
-  /** One timer follows the lease: it is set again for what the renewals have made of it. */
+  /** Handles the single expiry timer, and sets it again if renewals have extended the lease. */
   #expire(): void {
     const now = this.#host.now;
     if (now < this.#expiryAtUs) return;
     this.#expiryAtUs = Number.POSITIVE_INFINITY;
     const tenure = this.#tenure;
     if (tenure === undefined) return;
-    if (tenure.believedUntilUs > now) this.#setExpiry(tenure.believedUntilUs);
+    if (tenure.validUntilUs > now) this.#setExpiry(tenure.validUntilUs);
     else this.#lose("expired");
   }
 
@@ -198,13 +205,16 @@ export class LeaseHolder implements Sleeper {
   }
 }
 
-/** A third of the lease's time after the last renewal. */
+/** The next renewal is due a third of the TTL after the last one. */
 function renewalDueUs(tenure: Tenure): Micros {
-  return tenure.believedUntilUs - Math.floor((2 * tenure.ttlUs) / 3);
+  return tenure.validUntilUs - Math.floor((2 * tenure.ttlUs) / 3);
 }
 
-/** There is no such lease (any more): a renewal is answered with a time of 0 or less, a put refused. */
-function saysGone(outcome: Outcome): boolean {
+/**
+ * Whether the outcome reports a missing lease: a renewal returns a TTL of 0 or less, and a put fails with
+ * NotFound.
+ */
+function isLeaseNotFound(outcome: Outcome): boolean {
   if (outcome.type === "error") return outcome.code === "NotFound";
   return outcome.type === "lease" && outcome.ttl <= 0;
 }

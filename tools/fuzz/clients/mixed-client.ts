@@ -1,7 +1,8 @@
 /**
- * A client that does a little of everything, drawn by its name and the operation's number: for random lives of a group,
- * whose histories are then checked. Its keys under {@link MixedOptions.keys} are touched by no lease, so that they change
- * by recorded operations only; what it attaches to its lease is a key of its own, `lease/NAME`.
+ * A client that issues a random mix of operations for the fuzzer's consistency checks. Its choices depend
+ * only on the seed, its name and the operation number. The keys in {@link MixedOptions.keys} never have a
+ * lease, so only recorded operations change them. The client attaches a separate key, `lease/NAME`, to its
+ * lease.
  */
 import { assert, unreachable } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
@@ -18,10 +19,13 @@ import {
 } from "../../../src/etcd/clients/workloads.js";
 import type { Compare, KeyValue } from "../../../src/etcd/requests.js";
 
-/** What it may do; "leasedPut" is a put of the client's own key with its lease. */
+/** "leasedPut" puts the client's own key with its lease attached. */
 export type MixedOperation = ClientOperation | "leasedPut";
 
-/** In proportion, in this order. What needs a lease grants one when there is none. */
+/**
+ * Relative weights, sampled in this order. An operation that needs a lease becomes a grant if the client has
+ * none.
+ */
 export const MIXED_WEIGHTS: Readonly<Record<MixedOperation, number>> = {
   put: 30,
   lin: 25,
@@ -36,39 +40,39 @@ export const MIXED_WEIGHTS: Readonly<Record<MixedOperation, number>> = {
 
 export interface MixedOptions extends WorkloadOptions {
   readonly streams: RandomStreams;
-  /** The members it may ask, the first one first. */
+  /** The members that the client may contact. It starts with the first. */
   readonly targets: readonly Target[];
   readonly keys: readonly string[];
-  /** Absent: {@link MIXED_WEIGHTS}; an operation that is left out is never drawn. */
+  /** Defaults to {@link MIXED_WEIGHTS}. An omitted operation is never chosen. */
   readonly weights?: Partial<Readonly<Record<MixedOperation, number>>>;
-  /** From an answer to the next operation, µs. */
+  /** The delay between a response and the next operation. */
   readonly pauseUs: Variate;
-  /** From a failure to the next operation, which goes to the next member. */
+  /** The delay between a failure and the next operation, which goes to the next member. */
   readonly pauseAfterFailureUs: Micros;
-  /** The chance that it goes to another member of its own accord before an operation. Default 0.05. */
-  readonly switchShare?: number;
-  /** Of its lease, seconds. Default 5. */
+  /** The probability of switching to another member before an operation. Defaults to 0.05. */
+  readonly switchProbability?: number;
+  /** The TTL of the client's lease in seconds. Defaults to 5. */
   readonly leaseTtl?: number;
   readonly count?: number;
 }
 
-/** The second counter of a draw: what it is for. */
-const DRAW = { operation: 0, key: 1, switch: 2, target: 3, pause: 4, compare: 5 } as const;
+/** The second counter of the random stream, which separates the choices made for one operation. */
+const CHOICE = { operation: 0, key: 1, switch: 2, target: 3, pause: 4, compare: 5 } as const;
 
-/** What the client last saw of a key. */
-interface Seen {
+/** The client's last observed state of a key. */
+interface ObservedKey {
   readonly value: string;
-  /** 0: the key was not there. */
+  /** 0 if the key did not exist. */
   readonly modRevision: number;
 }
 
-const ABSENT: Seen = { value: "", modRevision: 0 };
+const ABSENT: ObservedKey = { value: "", modRevision: 0 };
 
 export class MixedClient {
   readonly #client: SequentialClient;
 
   constructor(host: ClientHost, options: MixedOptions) {
-    this.#client = new SequentialClient(host, options, new MixedCourse(options));
+    this.#client = new SequentialClient(host, options, new MixedOperationSource(options));
   }
 
   get begun(): number {
@@ -84,21 +88,21 @@ export class MixedClient {
   }
 }
 
-class MixedCourse implements OperationSource {
+class MixedOperationSource implements OperationSource {
   readonly #options: MixedOptions;
-  readonly #draws: CounterBasedStream;
+  readonly #random: CounterBasedStream;
   readonly #kinds: readonly MixedOperation[];
-  /** Running sums of the kinds' weights. */
+  /** The cumulative weights of `#kinds`. */
   readonly #sums: readonly number[];
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, ObservedKey>();
   #target = 0;
-  /** 0: none. */
+  /** The lease ID, or 0 for no lease. */
   #lease = 0;
 
   constructor(options: MixedOptions) {
     assert(options.targets.length > 0 && options.keys.length > 0, "a client has members to ask, and keys");
     this.#options = options;
-    this.#draws = options.streams.counted(`etcd-client/${options.client}`);
+    this.#random = options.streams.counted(`etcd-client/${options.client}`);
     const weights = options.weights ?? MIXED_WEIGHTS;
     this.#kinds = KINDS.filter((kind) => (weights[kind] ?? 0) > 0);
     let sum = 0;
@@ -110,9 +114,9 @@ class MixedCourse implements OperationSource {
   }
 
   target(number: number): Target {
-    const { targets, switchShare = 0.05 } = this.#options;
-    if (targets.length > 1 && this.#draws.uniform(number, DRAW.switch) < switchShare) {
-      const steps = 1 + Math.floor(this.#draws.uniform(number, DRAW.target) * (targets.length - 1));
+    const { targets, switchProbability = 0.05 } = this.#options;
+    if (targets.length > 1 && this.#random.uniform(number, CHOICE.switch) < switchProbability) {
+      const steps = 1 + Math.floor(this.#random.uniform(number, CHOICE.target) * (targets.length - 1));
       this.#target = (this.#target + steps) % targets.length;
     }
     return targets[this.#target] as Target;
@@ -120,7 +124,7 @@ class MixedCourse implements OperationSource {
 
   operation(number: number): PlannedOperation {
     const { keys, client } = this.#options;
-    const key = keys[Math.floor(this.#draws.uniform(number, DRAW.key) * keys.length)] as string;
+    const key = keys[Math.floor(this.#random.uniform(number, CHOICE.key) * keys.length)] as string;
     const kind = this.#kind(number);
     switch (kind) {
       case "put": {
@@ -147,14 +151,14 @@ class MixedCourse implements OperationSource {
 
   ended(record: ClientRecord): Micros {
     if (record.ok) {
-      this.#learn(record);
+      this.#observeResponse(record);
       const { pauseUs } = this.#options;
       return Math.max(
         0,
         Math.round(
           pauseUs.kind === "constant"
             ? pauseUs.value
-            : quantile(pauseUs, this.#draws.uniform(record.number, DRAW.pause)),
+            : quantile(pauseUs, this.#random.uniform(record.number, CHOICE.pause)),
         ),
       );
     }
@@ -166,17 +170,19 @@ class MixedCourse implements OperationSource {
 
   #kind(number: number): MixedOperation {
     const sums = this.#sums;
-    const drawn = this.#draws.uniform(number, DRAW.operation) * (sums[sums.length - 1] as number);
+    const sample = this.#random.uniform(number, CHOICE.operation) * (sums[sums.length - 1] as number);
     let place = 0;
-    while ((sums[place] as number) <= drawn) place++;
+    while ((sums[place] as number) <= sample) place++;
     return this.#kinds[place] as MixedOperation;
   }
 
-  /** Writes if the key is as it was last seen, else reads it. */
+  /**
+   * A transaction that writes the key if it is unchanged since it was last observed, and otherwise reads it.
+   */
   #compareAndSwap(number: number, key: string): PlannedOperation {
     const seen = this.#seen.get(key) ?? ABSENT;
     const value = `${this.#options.client}:${number}`;
-    const byValue = seen.modRevision > 0 && this.#draws.uniform(number, DRAW.compare) < 0.5;
+    const byValue = seen.modRevision > 0 && this.#random.uniform(number, CHOICE.compare) < 0.5;
     const compare: Compare = byValue
       ? { key, target: "value", result: "equal", operand: seen.value }
       : { key, target: "modRevision", result: "equal", operand: seen.modRevision };
@@ -210,18 +216,19 @@ class MixedCourse implements OperationSource {
     return { op: kind, key, value: "", request: { type: kind, id: lease } };
   }
 
-  /** From an answer that is no error. */
-  #learn(record: ClientRecord): void {
+  /** Updates the client's view from a successful response. */
+  #observeResponse(record: ClientRecord): void {
     const response = record.response;
     if (response === undefined) return;
     const outcome = response.outcome;
     switch (outcome.type) {
       case "put":
-        // Its own revision, or a later one: then the next comparison fails and reads.
+        // The header has the put's revision or a later one. If it is later, the next comparison fails and
+        // reads the key.
         this.#seen.set(record.key, { value: record.value, modRevision: response.header.revision });
         return;
       case "range":
-        this.#saw(record.key, outcome.kvs[0]);
+        this.#observeKey(record.key, outcome.kvs[0]);
         return;
       case "deleteRange":
         this.#seen.set(record.key, ABSENT);
@@ -230,7 +237,7 @@ class MixedCourse implements OperationSource {
         const result = outcome.results[0];
         if (outcome.succeeded) {
           this.#seen.set(record.key, { value: record.value, modRevision: response.header.revision });
-        } else if (result?.type === "range") this.#saw(record.key, result.kvs[0]);
+        } else if (result?.type === "range") this.#observeKey(record.key, result.kvs[0]);
         return;
       }
       case "lease":
@@ -239,7 +246,7 @@ class MixedCourse implements OperationSource {
     }
   }
 
-  #saw(key: string, kv: KeyValue | undefined): void {
+  #observeKey(key: string, kv: KeyValue | undefined): void {
     this.#seen.set(key, kv ?? ABSENT);
   }
 }

@@ -1,4 +1,7 @@
-/** A client that follows a range by a watch and, when that breaks, goes on where it was at another member. */
+/**
+ * A client that watches a key range. When the watch breaks, it resumes from the same revision on the next
+ * member.
+ */
 import { assert } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
 import type {
@@ -14,40 +17,43 @@ import type { Key, Response, WatchRequest, WatchResponse } from "../../../src/et
 
 export interface WatcherOptions {
   readonly client: string;
-  /** The first one first, then in turn. */
+  /** The members to contact in round-robin order. */
   readonly targets: readonly Target[];
   readonly key: Key;
   readonly rangeEnd?: Key;
-  /** 0: from when the watch stands. */
+  /** 0 means that the watch starts when it is created. */
   readonly startRevision: number;
-  /** For a watch to be dialled and accepted. */
+  /** The timeout for connecting and creating the watch. */
   readonly openTimeoutUs: Micros;
-  /** From the end of a watch to the next attempt. */
+  /** The delay between the end of a watch and the next attempt. */
   readonly retryPauseUs: Micros;
-  /** A watch that has said nothing for this long is given up. Absent: never, as with an idle connection without keep-alives. */
+  /**
+   * The client closes a watch that has been silent for this long. If undefined, it waits indefinitely, like
+   * an idle connection without keep-alives.
+   */
   readonly silenceUs?: Micros;
   readonly progressNotify?: boolean;
-  /** The first attempt; absent: at once. */
+  /** The time of the first attempt. By default the client starts immediately. */
   readonly startUs?: Micros;
-  /** Called with each batch instead of keeping it. */
+  /** If set, receives each batch, and the batch is not stored. */
   readonly onBatch?: (batch: WatchedBatch) => void;
 }
 
-/** Some events as they came. */
+/** One watch response as it arrived. */
 export interface WatchedBatch {
   readonly atUs: Micros;
   readonly member: MemberNumber;
   readonly response: WatchResponse;
 }
 
-/** The end of one watch. */
+/** The end of one watch, with its cause. */
 export interface Interruption {
   readonly atUs: Micros;
   readonly member: MemberNumber;
   readonly end: WatchEnd;
 }
 
-/** Revisions that were compacted before the watcher could see them, both ends included. */
+/** An inclusive range of revisions that were compacted before the watcher received them. */
 export interface RevisionGap {
   readonly from: number;
   readonly to: number;
@@ -59,12 +65,12 @@ export class Watcher implements Sleeper, WatchListener {
   readonly #batches: WatchedBatch[] = [];
   readonly #interruptions: Interruption[] = [];
   readonly #gaps: RevisionGap[] = [];
-  readonly #silence: Sleeper = { wake: () => this.#listen() };
-  #isListening = false;
+  readonly #silence: Sleeper = { wake: () => this.#checkSilence() };
+  #isSilenceTimerSet = false;
   #watch: Watch | undefined;
   #target = 0;
   #nextRevision: number;
-  #heardUs: Micros = 0;
+  #lastActivityUs: Micros = 0;
   #isStopped = false;
 
   constructor(host: ClientHost, options: WatcherOptions) {
@@ -75,7 +81,7 @@ export class Watcher implements Sleeper, WatchListener {
     host.wakeAt(options.startUs ?? host.now, this);
   }
 
-  /** All batches in order, unless they went to `onBatch`. */
+  /** All batches in order of arrival. Empty if `onBatch` is set. */
   get batches(): readonly WatchedBatch[] {
     return this.#batches;
   }
@@ -88,7 +94,10 @@ export class Watcher implements Sleeper, WatchListener {
     return this.#gaps;
   }
 
-  /** Where it will go on; everything of the range before it was seen, or is in a gap. */
+  /**
+   * The revision from which the next watch resumes. Every earlier event in the range was received or lies in
+   * a gap.
+   */
   get nextRevision(): number {
     return this.#nextRevision;
   }
@@ -99,7 +108,7 @@ export class Watcher implements Sleeper, WatchListener {
     this.#watch = undefined;
   }
 
-  /** The next attempt. */
+  /** Opens the next watch. */
   wake(): void {
     if (this.#isStopped) return;
     const { key, rangeEnd, progressNotify, openTimeoutUs } = this.#options;
@@ -110,27 +119,27 @@ export class Watcher implements Sleeper, WatchListener {
       ...(rangeEnd === undefined ? {} : { rangeEnd }),
       ...(progressNotify === undefined ? {} : { progressNotify }),
     };
-    this.#heardUs = this.#host.now;
-    this.#watch = this.#host.watch(this.#asked.host, request, openTimeoutUs, this);
+    this.#lastActivityUs = this.#host.now;
+    this.#watch = this.#host.watch(this.#currentTarget.host, request, openTimeoutUs, this);
   }
 
   created(response: Response): void {
     if (this.#nextRevision === 0) this.#nextRevision = response.header.revision + 1;
-    this.#heardUs = this.#host.now;
+    this.#lastActivityUs = this.#host.now;
     const { silenceUs } = this.#options;
-    if (silenceUs !== undefined && !this.#isListening) {
-      this.#isListening = true;
-      this.#host.wakeAt(this.#heardUs + silenceUs, this.#silence);
+    if (silenceUs !== undefined && !this.#isSilenceTimerSet) {
+      this.#isSilenceTimerSet = true;
+      this.#host.wakeAt(this.#lastActivityUs + silenceUs, this.#silence);
     }
   }
 
   events(response: WatchResponse): void {
     const now = this.#host.now;
-    this.#heardUs = now;
-    // An empty response says that everything up to its revision was told.
+    this.#lastActivityUs = now;
+    // An empty response is a progress notification: all events up to its revision have been delivered.
     const last = response.events.at(-1)?.kv.modRevision ?? response.header.revision;
     this.#nextRevision = Math.max(this.#nextRevision, last + 1);
-    const batch: WatchedBatch = { atUs: now, member: this.#asked.member, response };
+    const batch: WatchedBatch = { atUs: now, member: this.#currentTarget.member, response };
     if (this.#options.onBatch === undefined) this.#batches.push(batch);
     else this.#options.onBatch(batch);
   }
@@ -139,7 +148,7 @@ export class Watcher implements Sleeper, WatchListener {
     const now = this.#host.now;
     const { targets, retryPauseUs } = this.#options;
     this.#watch = undefined;
-    this.#interruptions.push({ atUs: now, member: this.#asked.member, end });
+    this.#interruptions.push({ atUs: now, member: this.#currentTarget.member, end });
     if (end.type === "canceled" && end.compactRevision > this.#nextRevision) {
       this.#gaps.push({ from: this.#nextRevision, to: end.compactRevision - 1 });
       this.#nextRevision = end.compactRevision;
@@ -148,22 +157,22 @@ export class Watcher implements Sleeper, WatchListener {
     this.#host.wakeAt(now + retryPauseUs, this);
   }
 
-  get #asked(): Target {
+  get #currentTarget(): Target {
     return this.#options.targets[this.#target] as Target;
   }
 
-  /** Gives up a watch that stands and is silent; a timer outlives the watches. */
-  #listen(): void {
+  /** Closes an established watch that has been silent for too long. One timer serves successive watches. */
+  #checkSilence(): void {
     const { silenceUs } = this.#options;
     const watch = this.#watch;
-    this.#isListening = false;
+    this.#isSilenceTimerSet = false;
     if (this.#isStopped || watch === undefined || silenceUs === undefined) return;
-    if (this.#host.now >= this.#heardUs + silenceUs) {
+    if (this.#host.now >= this.#lastActivityUs + silenceUs) {
       watch.close();
       this.ended({ type: "timeout" });
       return;
     }
-    this.#isListening = true;
-    this.#host.wakeAt(this.#heardUs + silenceUs, this.#silence);
+    this.#isSilenceTimerSet = true;
+    this.#host.wakeAt(this.#lastActivityUs + silenceUs, this.#silence);
   }
 }

@@ -1,4 +1,4 @@
-/** The published GPU packing experiment, played again: one recorded run whole, the others in CI's own check. */
+/** Reproduces one run of the published GPU packing experiment. A separate CI step reproduces the others. */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -10,11 +10,11 @@ import { readPackingRecording } from "../../../../tools/validation/gpu-packing/r
 const shared = fileURLToPath(new URL("../../../../../shared", import.meta.url));
 const golden = `${shared}/golden/fgd-openb/default`;
 const traces = `${shared}/traces/openb-2023`;
-const there = existsSync(golden) && existsSync(traces);
-if (!there) console.log("skipped: recorded GPU packing runs, ../shared is not there");
+const hasData = existsSync(golden) && existsSync(traces);
+if (!hasData) console.log("skipped: recorded GPU packing runs, ../shared is not there");
 
 describe("recorded runs of the GPU packing experiment", () => {
-  it.skipIf(!there)("FGD puts every pod of the trace on the recorded node and card", () => {
+  it.skipIf(!hasData)("FGD places every pod of the trace on the recorded node and GPU", () => {
     const problems = new Problems();
     const text = (path: string) => readFileSync(path, "utf8");
     const trace = {
@@ -36,7 +36,7 @@ describe("recorded runs of the GPU packing experiment", () => {
     expect(equal).toBe(true);
   });
 
-  it("say which table lacks a column", () => {
+  it("a missing column is reported with its file", () => {
     const problems = new Problems();
     const checkpoints =
       "trace,policy,seed,scheduled,unscheduled,used_gpu_milli,sha256\ndefault,FGD,42,1,0,500,ab\n";

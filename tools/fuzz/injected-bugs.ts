@@ -1,6 +1,6 @@
 /**
- * Defects built into a group on purpose, to see that the swarm finds them. Nothing of the members' own code knows of them:
- * they are put over a process' methods as it boots.
+ * Bugs that can be injected to verify that the fuzzer finds them. They replace methods of each server process
+ * when it boots, so the etcd model contains no code for them.
  */
 import { unreachable } from "../../src/base/assert.js";
 import type { Member } from "../../src/etcd/member/member.js";
@@ -8,21 +8,21 @@ import type { Server } from "../../src/etcd/member/server.js";
 import type { EtcdSimulation } from "../../src/etcd/simulation.js";
 import type { WatchHistory } from "../../src/etcd/store/watch.js";
 import { type DurableImage, type Message, NONE } from "../../src/raft/types.js";
-import type { PlantName } from "./plan.js";
+import type { BugName } from "./plan.js";
 
-/** From now on all processes of the world have the defect. */
-export function plant(world: EtcdSimulation, name: PlantName): void {
+/** Injects the bug into every process that boots from this point on. */
+export function injectBug(world: EtcdSimulation, name: BugName): void {
   for (const member of world.group.members) {
     const boot: Member["boot"] = member.boot.bind(member);
     member.boot = (options) => {
       const server = boot(options);
-      spoil(server, name);
+      patchServer(server, name);
       return server;
     };
   }
 }
 
-function spoil(server: Server, name: PlantName): void {
+function patchServer(server: Server, name: BugName): void {
   switch (name) {
     case "read-without-index":
       readWithoutIndex(server);
@@ -37,7 +37,7 @@ function spoil(server: Server, name: PlantName): void {
       forgetVote(server);
       return;
     case "wiped-member":
-      // It is the plan that has it: a fault of the type "wipe".
+      // This bug is in the plan, as a fault of type "wipe".
       return;
     case "lease-not-extended":
       endLeasesAtOnce(server);
@@ -50,7 +50,9 @@ function spoil(server: Server, name: PlantName): void {
   }
 }
 
-/** A leader takes its own commit index for the present, without asking whether it still leads. */
+/**
+ * The leader serves linearizable reads at its commit index without confirming that it is still the leader.
+ */
 function readWithoutIndex(server: Server): void {
   const { loop } = server;
   const readIndex = loop.readIndex.bind(loop);
@@ -60,7 +62,7 @@ function readWithoutIndex(server: Server): void {
   };
 }
 
-/** A leader takes for saved what it has only sent. */
+/** The leader treats entries as replicated as soon as it has sent them. */
 function commitWithoutMajority(server: Server): void {
   const send = server.send.bind(server);
   server.send = (message, beat) => {
@@ -85,7 +87,7 @@ function commitWithoutMajority(server: Server): void {
   };
 }
 
-/** The disk says that it has the last write when it has only those before it. */
+/** The disk acknowledges the last write without persisting it. */
 function loseFsync(server: Server): void {
   const { loop } = server;
   const image = loop.image.bind(loop);
@@ -99,7 +101,7 @@ function loseFsync(server: Server): void {
     keepsWritten || before === undefined ? image(keepsWritten, tornEntries) : before;
 }
 
-/** The vote is not written, the term is. */
+/** The term is persisted, but the vote is not. */
 function forgetVote(server: Server): void {
   const { loop } = server;
   const image = loop.image.bind(loop);
@@ -109,14 +111,14 @@ function forgetVote(server: Server): void {
   };
 }
 
-/** A new leader takes all leases for ended that it did not renew itself. */
+/** A new leader expires all leases instead of extending them. */
 function endLeasesAtOnce(server: Server): void {
   const { leases } = server.store;
   const promote = leases.promote.bind(leases);
   leases.promote = (_, nowUs) => promote(-nowUs, nowUs);
 }
 
-/** Watches that look for what a snapshot brought begin one revision too late. */
+/** Watches that catch up after a snapshot start one revision too late. */
 function skipARevision(server: Server): void {
   const { watches } = server;
   const moveTo = watches.switchHistory.bind(watches);

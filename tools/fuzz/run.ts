@@ -1,4 +1,7 @@
-/** Plays one life: builds the group, has its clients and faults at it, heals it, demands progress, and checks what was seen. */
+/**
+ * Executes one fuzz run. It starts an etcd cluster, runs the clients and injects the faults, heals the
+ * cluster, waits for it to recover, and checks the recorded histories.
+ */
 import { AssertionError, unreachable } from "../../src/base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { ClientHost } from "../../src/etcd/clients/client.js";
@@ -9,64 +12,64 @@ import { RaftViolation } from "../../src/raft/checkers.js";
 import { LeaseHolder } from "./clients/lease-holder.js";
 import { MixedClient } from "./clients/mixed-client.js";
 import { Watcher } from "./clients/watcher.js";
+import { CommittedChanges } from "./committed-changes.js";
 import { Counter, type Counts } from "./counts.js";
-import { Faults } from "./faults.js";
+import { FaultInjector } from "./faults.js";
 import { checkHistories } from "./histories.js";
-import { LifeObserver } from "./observer.js";
-import type { ClientPlan, LifePlan } from "./plan.js";
-import { plant } from "./plants.js";
+import { injectBug } from "./injected-bugs.js";
+import { FuzzObserver } from "./observer.js";
+import type { ClientPlan, FuzzPlan } from "./plan.js";
 import type { Script } from "./script.js";
-import { Truth } from "./truth.js";
-import { LifeViolation } from "./violation.js";
+import { FuzzViolation } from "./violation.js";
 
-/** What went wrong in a life. */
+/** The violation that ended a run. */
 export interface Finding {
-  /** The broken rule's short name. */
+  /** The short name of the violated rule. */
   readonly rule: string;
   readonly text: string;
   readonly atUs: Micros;
 }
 
-export interface LifeResult {
+export interface FuzzRunResult {
   readonly finding: Finding | undefined;
   readonly counts: Counts;
   readonly operations: number;
-  /** Events handled. */
+  /** The number of simulation events processed. */
   readonly events: number;
   readonly lastedUs: Micros;
-  /** From the last fault's end until all was well. */
+  /** The time from the end of the fault phase until the cluster had recovered. */
   readonly healedAfterUs: Micros;
-  /** Histories that were too hard to decide. */
+  /** The number of histories on which the linearizability search ran out of steps. */
   readonly undecided: number;
 }
 
 const POLL_US: Micros = 500 * MILLISECOND;
-/** Whatever was in flight when the clients stopped has ended by then. */
+/** How long to wait for requests in flight after the clients stop. */
 const DRAIN_US: Micros = 4 * SECOND;
 
-/** The same plan gives the same result. Never throws because of the life. */
-export function playLife(plan: LifePlan): LifeResult {
-  const life = new Life(plan);
+/** The same plan always gives the same result. An error during the run is returned as a finding. */
+export function executePlan(plan: FuzzPlan): FuzzRunResult {
+  const fuzzRun = new FuzzRun(plan);
   let finding: Finding | undefined;
   try {
-    life.play();
+    fuzzRun.execute();
   } catch (error) {
-    finding = { ...findingOf(error), atUs: life.world.now };
+    finding = { ...findingOf(error), atUs: fuzzRun.world.now };
   }
-  life.counter.tcp(life.world.network.counters);
+  fuzzRun.counter.tcp(fuzzRun.world.network.counters);
   return {
     finding,
-    counts: life.counter.counts,
-    operations: life.history.records.length,
-    events: life.world.simulation.steps,
-    lastedUs: life.world.now,
-    healedAfterUs: life.healedAfterUs,
-    undecided: life.undecided,
+    counts: fuzzRun.counter.counts,
+    operations: fuzzRun.history.records.length,
+    events: fuzzRun.world.simulation.steps,
+    lastedUs: fuzzRun.world.now,
+    healedAfterUs: fuzzRun.healedAfterUs,
+    undecided: fuzzRun.undecided,
   };
 }
 
 function findingOf(error: unknown): { rule: string; text: string } {
-  if (error instanceof LifeViolation) return { rule: error.rule, text: error.message };
+  if (error instanceof FuzzViolation) return { rule: error.rule, text: error.message };
   if (error instanceof RaftViolation) return { rule: error.property, text: error.message };
   if (error instanceof Error) {
     const rule = error instanceof AssertionError ? "assertion" : "crash";
@@ -79,9 +82,12 @@ interface Stoppable {
   stop(): void;
 }
 
-/** Notes what was known when a read that may be stale began. */
-class LifeHistory extends History {
-  /** Such reads that were answered with an older revision than somebody had already seen. */
+/** A history that also counts stale serializable reads. */
+class FuzzHistory extends History {
+  /**
+   * The number of serializable reads that returned an older revision than some client had seen before they
+   * began.
+   */
   staleReads = 0;
   #knownRevision = 0;
   readonly #knownAt = new Map<ClientRecord, number>();
@@ -99,53 +105,53 @@ class LifeHistory extends History {
   }
 }
 
-class Life {
+class FuzzRun {
   readonly counter = new Counter();
-  readonly history = new LifeHistory();
+  readonly history = new FuzzHistory();
   readonly world: EtcdSimulation;
   healedAfterUs = 0;
   undecided = 0;
-  readonly #plan: LifePlan;
-  readonly #truth = new Truth();
-  readonly #observer: LifeObserver;
-  readonly #faults: Faults;
+  readonly #plan: FuzzPlan;
+  readonly #committed = new CommittedChanges();
+  readonly #observer: FuzzObserver;
+  readonly #faults: FaultInjector;
   readonly #hosts: ClientHost[] = [];
   readonly #mixed: MixedClient[] = [];
   readonly #watchers: { readonly name: string; readonly watcher: Watcher }[] = [];
   readonly #clients: Stoppable[] = [];
-  /** Voters through which a write succeeded after all was healed. */
-  readonly #proven = new Set<MemberNumber>();
+  /** The voters through which a write has succeeded since the faults were healed. */
+  readonly #writableVoters = new Set<MemberNumber>();
 
   #areClientsStopped = false;
 
-  constructor(plan: LifePlan) {
+  constructor(plan: FuzzPlan) {
     this.#plan = plan;
-    this.#observer = new LifeObserver(plan.model, this.counter, this.#truth);
+    this.#observer = new FuzzObserver(plan.model, this.counter, this.#committed);
     this.world = new EtcdSimulation(plan.model, plan.seed, this.#observer.callbacks);
     this.#observer.attach(this.world);
-    if (plan.plant !== undefined) plant(this.world, plan.plant);
-    this.#countUntold();
-    this.#faults = new Faults(plan, this.world, this.#observer, this.counter, this.history);
+    if (plan.plant !== undefined) injectBug(this.world, plan.plant);
+    this.#instrument();
+    this.#faults = new FaultInjector(plan, this.world, this.#observer, this.counter, this.history);
     for (const client of plan.clients) this.#addClient(client);
   }
 
-  play(): void {
+  execute(): void {
     const { faultsEndUs } = this.#plan;
     this.world.group.start();
     this.world.run(faultsEndUs);
     this.#faults.heal();
-    this.#faults.admin.run(this.#proveAll());
+    this.#faults.admin.run(this.#writeThroughVoters());
     this.#runUntil(
       "progress",
-      () => this.#isWell && this.history.records.length >= this.#plan.operationsLeast,
+      () => this.#hasRecovered && this.history.records.length >= this.#plan.operationsLeast,
     );
     this.healedAfterUs = this.world.now - faultsEndUs;
     this.#areClientsStopped = true;
     for (const client of this.#clients) client.stop();
     this.#faults.end();
     this.world.run(this.world.now + DRAIN_US);
-    this.#runUntil("agreement", () => this.#areEqual);
-    for (const member of this.#faults.living) this.#observer.compare(member);
+    this.#runUntil("agreement", () => this.#haveConverged);
+    for (const member of this.#faults.activeMembers) this.#observer.compare(member);
     this.#countOutcomes();
     this.#checkHistories();
   }
@@ -205,7 +211,7 @@ class Life {
     }
   }
 
-  /** One client process a host. */
+  /** Returns the host's client process, of which there is one per host. */
   #hostOf(host: HostId): ClientHost {
     let client = this.#hosts[host];
     if (client === undefined) {
@@ -218,38 +224,38 @@ class Life {
   #runUntil(what: string, isDone: () => boolean): void {
     const deadlineUs = this.#plan.faultsEndUs + this.#plan.healingMostUs;
     while (!isDone()) {
-      if (this.world.now >= deadlineUs) throw new LifeViolation(what, this.#describe());
+      if (this.world.now >= deadlineUs) throw new FuzzViolation(what, this.#describe());
       this.world.run(this.world.now + POLL_US);
-      this.#faults.keepUp();
+      this.#faults.reconcileMembers();
     }
   }
 
-  /** A write through each voter, whoever that is in the end. */
-  *#proveAll(): Script {
+  /** Writes through each current voter until every one has succeeded. */
+  *#writeThroughVoters(): Script {
     while (!this.#areClientsStopped) {
-      const next = this.#voters.find((member) => !this.#proven.has(member));
+      const next = this.#voters.find((member) => !this.#writableVoters.has(member));
       if (next === undefined) {
         yield { type: "rest", forUs: POLL_US };
         continue;
       }
       const request = { type: "put", key: `proof/${next}`, value: `proof:${this.world.now}` } as const;
       const outcome = yield { type: "ask", member: next, request };
-      if (outcome?.type === "put") this.#proven.add(next);
+      if (outcome?.type === "put") this.#writableVoters.add(next);
       else yield { type: "rest", forUs: POLL_US };
     }
   }
 
   get #voters(): readonly MemberNumber[] {
     const { voters } = this.#observer.configuration;
-    return this.#faults.living.filter((member) => voters.includes(member + 1));
+    return this.#faults.activeMembers.filter((member) => voters.includes(member + 1));
   }
 
-  get #isWell(): boolean {
-    return this.#voters.every((member) => this.#proven.has(member));
+  get #hasRecovered(): boolean {
+    return this.#voters.every((member) => this.#writableVoters.has(member));
   }
 
-  get #areEqual(): boolean {
-    const members = this.#faults.living.map((member) => this.world.group.member(member));
+  get #haveConverged(): boolean {
+    const members = this.#faults.activeMembers.map((member) => this.world.group.member(member));
     const index = members[0]?.appliedIndex;
     return (
       this.#faults.areBurstsOver &&
@@ -265,24 +271,28 @@ class Life {
       return `member ${number}: ${JSON.stringify({ isUp, isReady, role, term, leader, commitIndex, appliedIndex, lastLogIndex })}`;
     });
     const { voters, learners } = this.#observer.configuration;
-    const who = `voters ${voters.join(" ")}, learners ${learners.join(" ")}, proven ${[...this.#proven].join(" ")}`;
-    return `not within ${this.#plan.healingMostUs} µs after all was healed; ${who}\n${members.join("\n")}`;
+    const membership = `voters ${voters.join(" ")}, learners ${learners.join(" ")}, proven ${[...this.#writableVoters].join(" ")}`;
+    return `not within ${this.#plan.healingMostUs} µs after all was healed; ${membership}\n${members.join("\n")}`;
   }
 
-  /** What nobody tells: members' requests of their own, requests that are handed on, members that find themselves removed. */
-  #countUntold(): void {
+  /**
+   * Wraps methods to count transitions that have no observer callback: peer messages sent as separate
+   * requests, forwarded requests, and removed members that exit.
+   */
+  #instrument(): void {
     const { network, group } = this.world;
     const exitRemoved = group.exitRemoved.bind(group);
     group.exitRemoved = (member, incarnation) => {
-      if (group.member(member).incarnation === incarnation) this.counter.turn("removed member ended itself");
+      if (group.member(member).incarnation === incarnation)
+        this.counter.transition("removed member ended itself");
       exitRemoved(member, incarnation);
     };
     const dial = network.dial.bind(network);
     network.dial = (from, to, purpose, timeoutUs, owner) => {
       if ("channel" in purpose && purpose.channel === "post")
-        this.counter.turn("message by a request of its own");
+        this.counter.transition("message by a request of its own");
       else if (!("channel" in purpose) && from < this.#plan.model.members.length)
-        this.counter.turn("request handed on to the leader");
+        this.counter.transition("request handed on to the leader");
       return dial(from, to, purpose, timeoutUs, owner);
     };
   }
@@ -291,31 +301,31 @@ class Life {
     const { counter } = this;
     for (const record of this.history.records) {
       const { error, op, response } = record;
-      if (op === "leaseKeepAlive" && record.ok) counter.turn("lease renewed");
+      if (op === "leaseKeepAlive" && record.ok) counter.transition("lease renewed");
       if (error === undefined) continue;
-      if (error === "timeout") counter.turn("client timed out");
-      else if (error === "closed") counter.turn("client found a connection closed");
-      else if (error === "reset") counter.turn("client was reset");
-      else if (error === "refused") counter.turn("client was refused");
-      else if (error.includes("leader changed")) counter.turn("read given up for a new leader");
-      else if (error.includes("timed out")) counter.turn("request timed out at the member");
-      else if (error.includes("for learner")) counter.turn("learner refused a request");
+      if (error === "timeout") counter.transition("client timed out");
+      else if (error === "closed") counter.transition("client found a connection closed");
+      else if (error === "reset") counter.transition("client was reset");
+      else if (error === "refused") counter.transition("client was refused");
+      else if (error.includes("leader changed")) counter.transition("read given up for a new leader");
+      else if (error.includes("timed out")) counter.transition("request timed out at the member");
+      else if (error.includes("for learner")) counter.transition("learner refused a request");
       if (response?.outcome.type === "error" && outcomeClass(record) === "ok")
-        throw new LifeViolation("records", `${error} counts as a success`);
+        throw new FuzzViolation("records", `${error} counts as a success`);
     }
-    for (let i = 0; i < this.history.staleReads; i++) counter.turn("serializable read behind");
+    for (let i = 0; i < this.history.staleReads; i++) counter.transition("serializable read behind");
     for (const { watcher } of this.#watchers)
-      if (watcher.interruptions.length > 0 && watcher.batches.length > 0) counter.turn("watch resumed");
-    const ofClients = new Set<object>(this.history.records.map(({ request }) => request));
-    for (const request of this.#truth.effective)
-      if (request.type === "leaseRevoke" && !ofClients.has(request)) counter.turn("lease expired");
+      if (watcher.interruptions.length > 0 && watcher.batches.length > 0) counter.transition("watch resumed");
+    const clientRequests = new Set<object>(this.history.records.map(({ request }) => request));
+    for (const request of this.#committed.effective)
+      if (request.type === "leaseRevoke" && !clientRequests.has(request)) counter.transition("lease expired");
   }
 
   #checkHistories(): void {
     const { undecided } = checkHistories({
       records: this.history.records,
       watchers: this.#watchers,
-      truth: this.#truth,
+      committed: this.#committed,
       processAt: (member, atUs) => this.#observer.processAt(member, atUs),
       leaderTermAt: (atUs) => this.#observer.leaderTermAt(atUs),
       endUs: this.world.now,

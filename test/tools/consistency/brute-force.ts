@@ -1,9 +1,12 @@
-/** A second judge for small histories: tries every order of every subset that holds all answered operations. */
+/**
+ * A brute-force reference implementation of the linearizability check. It tries every order of every subset
+ * of the operations that includes all those with a response.
+ */
 import type { KeyValue, KvOutcome, KvRequest, Operation } from "../../../tools/consistency/history.js";
 import { NaiveStore } from "./naive-store.js";
 
-/** Whether the history is linearizable, by trying all there is. For up to about seven operations. */
-export function isLinearizableByTrying(history: readonly Operation[], usesRevisions = true): boolean {
+/** Practical for up to about seven operations. */
+export function isLinearizableByBruteForce(history: readonly Operation[], usesRevisions = true): boolean {
   const place = (store: NaiveStore, left: readonly Operation[]): boolean => {
     if (left.every((operation) => operation.answer === undefined)) return true;
     return left.some((operation) => {
@@ -12,13 +15,14 @@ export function isLinearizableByTrying(history: readonly Operation[], usesRevisi
       );
       if (isTooEarly) return false;
       const rest = left.filter((other) => other !== operation);
-      return waysOf(operation, usesRevisions).some((request) => {
+      return variantsOf(operation, usesRevisions).some((request) => {
         const next = store.copy();
         const answer = next.apply(request);
-        const told = operation.answer;
-        if (told !== undefined) {
-          if (usesRevisions && told.header.revision !== answer.header.revision) return false;
-          if (seen(told.outcome, usesRevisions) !== seen(answer.outcome, usesRevisions)) return false;
+        const recorded = operation.answer;
+        if (recorded !== undefined) {
+          if (usesRevisions && recorded.header.revision !== answer.header.revision) return false;
+          if (comparable(recorded.outcome, usesRevisions) !== comparable(answer.outcome, usesRevisions))
+            return false;
         }
         return place(next, rest);
       });
@@ -28,10 +32,11 @@ export function isLinearizableByTrying(history: readonly Operation[], usesRevisi
 }
 
 /**
- * Without revisions a comparison with a revision above 0 can go either way on a key that exists, and not on one that does
- * not: it is replaced by the question whether the key exists, or by nothing.
+ * Returns the requests to try for an operation. When revisions are ignored, a comparison with a revision
+ * above 0 may succeed or fail if the key exists, and always fails if it does not. It is therefore replaced by
+ * two variants: "the key exists" and "false".
  */
-function waysOf({ request }: Operation, usesRevisions: boolean): readonly KvRequest[] {
+function variantsOf({ request }: Operation, usesRevisions: boolean): readonly KvRequest[] {
   if (usesRevisions || request.type !== "txn") return [request];
   const [compare] = request.compare;
   if (compare === undefined || request.compare.length > 1) throw new Error("the twin knows one comparison");
@@ -46,7 +51,7 @@ function waysOf({ request }: Operation, usesRevisions: boolean): readonly KvRequ
   ];
 }
 
-function seen(outcome: KvOutcome, usesRevisions: boolean): string {
+function comparable(outcome: KvOutcome, usesRevisions: boolean): string {
   return JSON.stringify(outcome, (_, value: unknown) => {
     if (usesRevisions || typeof value !== "object" || value === null || !("modRevision" in value))
       return value;

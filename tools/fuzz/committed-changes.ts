@@ -1,36 +1,42 @@
-/** What really happened to the store, as the members' own logs tell: the changes by revision, and when leases ended. */
+/**
+ * The ground truth of a run, taken from the entries that the members apply: the store's changes by revision
+ * and the times at which leases ended.
+ */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { LoggedRequest, WatchEvent } from "../../src/etcd/requests.js";
 import { type RevisionChanges, StoreHistory } from "../consistency/changes.js";
-import { LifeViolation } from "./violation.js";
+import { FuzzViolation } from "./violation.js";
 
-export class Truth {
-  /** Requests that changed the store. */
+export class CommittedChanges {
+  /** The requests that changed the store. */
   readonly effective = new Set<LoggedRequest>();
-  /** When the end of a lease was first applied, by its identity. */
+  /** For each lease ID, when its revocation was first applied. */
   readonly leaseEndsUs = new Map<number, Micros>();
   readonly #changes: { readonly request: LoggedRequest; readonly events: readonly WatchEvent[] }[] = [];
   #appliedIndex = 0;
 
-  /** Whether this is the first member to apply the entry. */
+  /** Records that a member applied the entry, and returns whether it was the first to do so. */
   applied(index: number): boolean {
     if (index <= this.#appliedIndex) return false;
     this.#appliedIndex = index;
     return true;
   }
 
-  /** A member applied a request that changed its store. */
+  /**
+   * Records that a member applied a request that changed its store. Throws if members disagree about the
+   * revision.
+   */
   wrote(request: LoggedRequest, events: readonly WatchEvent[]): void {
     const revision = events[0]?.kv.modRevision ?? 0;
     const known = this.#changes[revision - 2];
     if (known === undefined) {
       if (revision !== this.#changes.length + 2)
-        throw new LifeViolation("state-machines", `revision ${revision} after ${this.#changes.length + 1}`);
+        throw new FuzzViolation("state-machines", `revision ${revision} after ${this.#changes.length + 1}`);
       this.#changes.push({ request, events });
       this.effective.add(request);
     } else if (known.request !== request) {
-      throw new LifeViolation(
+      throw new FuzzViolation(
         "state-machines",
         `revision ${revision} is made by ${JSON.stringify(request)}, elsewhere by ${JSON.stringify(known.request)}`,
       );
@@ -41,7 +47,7 @@ export class Truth {
     return this.#changes.length + 1;
   }
 
-  /** The last revision's events. */
+  /** Returns all changes so far. `calledUs` gives the time at which a request was issued, if known. */
   history(calledUs: (request: LoggedRequest) => Micros | undefined): StoreHistory {
     return new StoreHistory(
       this.#changes.map(({ request, events }, at): RevisionChanges => {

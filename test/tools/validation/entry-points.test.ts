@@ -1,4 +1,4 @@
-/** Recorded failures of front doors: read, rebuilt from their fields, judged. */
+/** Tests that recordings of entry point failures are parsed, simulated and compared correctly. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -13,7 +13,10 @@ const FOLDER = "tools/recordings/front-doors";
 
 const TRIALS = 100;
 
-/** A Service of two endpoints, one killed, whose rules follow after `rulesMs`; every other request failed until `untilMs`. */
+/**
+ * A recording of a Service with two endpoints, one of which is killed. The rules are updated after `rulesMs`,
+ * and every second request fails until `untilMs`.
+ */
 function recorded(rulesMs: number, untilMs: number): string {
   const failed = untilMs / 40;
   const client = {
@@ -35,8 +38,8 @@ function recorded(rulesMs: number, untilMs: number): string {
   });
 }
 
-describe("validation of front doors", () => {
-  it("passes a recording that follows the rule, and misses one that does not", () => {
+describe("entry point validation", () => {
+  it("passes a recording that matches the model and fails one that does not", () => {
     const missed = (text: string) => checkDoor(readDoorCase(text), TRIALS).filter(({ pass }) => !pass);
     expect(missed(recorded(2000, 1980))).toEqual([]);
     expect(missed(recorded(1000, 1980)).map(({ what }) => what)).toEqual([
@@ -45,7 +48,7 @@ describe("validation of front doors", () => {
     ]);
   });
 
-  it("names all mistakes of a file at once", () => {
+  it("reports all validation errors of a file at once", () => {
     const text =
       '{"case":"a","software":1,"event":"kill","settings":{},"trials":[{"new":{"requests":"many"}}]}';
     let lines: readonly string[] = [];
@@ -60,18 +63,18 @@ describe("validation of front doors", () => {
     ]);
   });
 
-  it("has what is due while the machine stands still happen afterwards", () => {
-    const draws = [0, 0.5];
-    const stalls = new Stalls(100, 1000, () => draws.shift() ?? 1 - 2 ** -32);
+  it("postpones an event that is due during a stall of the recording machine", () => {
+    const randomNumbers = [0, 0.5];
+    const stalls = new Stalls(100, 1000, () => randomNumbers.shift() ?? 1 - 2 ** -32);
     expect([99, 100, 194, 196].map((ms) => stalls.heldMs(ms))).toEqual([99, 195, 195, 196]);
   });
 
-  it("says what is not modelled instead of passing it", () => {
+  it("reports an event that is not modelled instead of passing it", () => {
     const unknown = { ...readDoorCase(recorded(0, 40)), event: "flood" };
     expect(checkDoor(unknown, 1)).toMatchObject([{ recorded: 'event "flood"', pass: false }]);
   });
 
-  it("reads the software's own configuration", () => {
+  it("parses HAProxy and nginx configuration", () => {
     const haproxy =
       "mode http\n timeout connect 400ms\n option redispatch 1\n default-server check inter 1s fall 2 rise 2\n";
     expect(readHaproxyConfig(haproxy)).toMatchObject({
@@ -97,7 +100,7 @@ describe("validation of front doors", () => {
     "l4-nftables-dnat-kill-1",
     "l7-haproxy-http-500-http-check",
     "l7-nginx-500",
-  ])("agrees with the recording %s", (name) => {
+  ])("matches the recording %s", (name) => {
     const checks = checkDoor(readDoorCase(readFileSync(join(FOLDER, `${name}.json`), "utf8")), TRIALS);
     expect(checks.filter(({ pass }) => !pass)).toEqual([]);
   });

@@ -1,7 +1,8 @@
 /**
- * What values alone must keep to, key by key and without any search: necessary for linearizability, and quick where the
- * search would have to try every order of concurrent writes. A value that is shown was put by somebody, who had called by
- * then; and if only one request can have put it, no other write may certainly lie between that and the sight of it.
+ * Fast per-key checks of values that need no search. They are necessary conditions for linearizability and
+ * avoid trying every order of concurrent writes. A value that a read returns must have been put by a request
+ * that was issued before the read returned. If only one request can have put it, no other write may lie
+ * strictly between that request and the read.
  */
 import {
   atText,
@@ -11,33 +12,39 @@ import {
   type KvOutcome,
   nameOf,
   type Operation,
-  shownKvs,
+  returnedKvs,
   type TxnPart,
 } from "./history.js";
-import type { Contradiction } from "./revision-laws.js";
+import type { Contradiction } from "./revision-checks.js";
 
-/** A request that put a value or may have, or deleted; it took effect from its call on and no later than `untilUs`. */
+/**
+ * A request that put a value, may have put one, or deleted the key. It took effect between its call and
+ * `untilUs`.
+ */
 interface Writer {
   readonly operation: Operation;
-  /** Infinity: perhaps never. Lowered to the answer of the first read that shows what it alone can have put. */
+  /**
+   * Infinity if it may never take effect. Lowered to the return time of the first read of a value that only
+   * this request can have put.
+   */
   untilUs: number;
 }
 
-interface Sight {
+interface ValueRead {
   readonly operation: Operation;
   readonly value: string;
 }
 
-/** All that is known of one key. */
+/** The writes and reads of one key. */
 class KeyFacts {
-  /** By value: who may have put it. */
+  /** For each value, the requests that may have put it. */
   readonly writers = new Map<string, Writer[]>();
-  /** The writers once each, and deletes that are known to have found the key. */
+  /** Every writer of the key, including deletes that are known to have removed it. */
   readonly all: Writer[] = [];
-  readonly sights: Sight[] = [];
+  readonly sights: ValueRead[] = [];
 }
 
-/** The first contradiction that is found, or undefined. `initial` was there before the first operation. */
+/** Returns the first contradiction found, if any. `initial` is the store before the first operation. */
 export function findValueContradiction(
   operations: readonly Operation[],
   initial: readonly KeyValue[],
@@ -59,7 +66,7 @@ function gather(operation: Operation, keys: Map<string, KeyFacts>): void {
     return facts;
   };
   const untilUs = operation.returnUs ?? Number.POSITIVE_INFINITY;
-  for (const part of writesThatCount(operation)) {
+  for (const part of singleKeyWrites(operation)) {
     const facts = factsOf(part.key);
     const writer = { operation, untilUs };
     facts.all.push(writer);
@@ -69,12 +76,15 @@ function gather(operation: Operation, keys: Map<string, KeyFacts>): void {
     else if (same.at(-1)?.operation !== operation) same.push(writer);
   }
   if (operation.answer === undefined) return;
-  for (const kv of shownKvs(operation.answer.outcome))
+  for (const kv of returnedKvs(operation.answer.outcome))
     factsOf(kv.key).sights.push({ operation, value: kv.value });
 }
 
-/** What the request wrote to single keys: of an answered one what it certainly did, of another what it may have put. */
-function writesThatCount({ request, answer }: Operation): readonly TxnPart[] {
+/**
+ * Returns the request's single-key writes. These are the writes that it certainly made if it has a response,
+ * and otherwise the puts that it may have made.
+ */
+function singleKeyWrites({ request, answer }: Operation): readonly TxnPart[] {
   const isPut = (part: TxnPart) => part.type === "put";
   const parts = request.type === "txn" ? undefined : request.type === "leaseRevoke" ? [] : [request];
   if (answer === undefined) {
@@ -104,7 +114,10 @@ function findUnwritten(key: string, facts: KeyFacts, before: string | undefined)
   return undefined;
 }
 
-/** A sight of a value whose only writer had been followed by another write that was over before the read was called. */
+/**
+ * Finds a read of a value whose only writer was followed by another write that completed before the read was
+ * called.
+ */
 function findStale(key: string, facts: KeyFacts, before: string | undefined): Contradiction | undefined {
   const onlyWriter = (value: string): Writer | undefined => {
     const writers = facts.writers.get(value) ?? [];

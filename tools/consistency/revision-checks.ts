@@ -1,7 +1,7 @@
 /**
- * What revisions alone must keep to, seen without any search: necessary for linearizability, quick, and with two
- * operations to show where it fails. The store's revision never falls from an answer to a later call, a change's revision
- * is its own, and what was written at a revision is the same for all who see it.
+ * Fast checks of revisions that need no search. They are necessary conditions for linearizability, and a
+ * failure points to at most two operations. The store's revision never decreases from a response to a later
+ * call, each change has its own revision, and all clients see the same data at a given revision.
  */
 import {
   describeKv,
@@ -10,16 +10,16 @@ import {
   type KeyValue,
   nameOf,
   type Operation,
-  shownKvs,
+  returnedKvs,
 } from "./history.js";
 
-/** Operations that cannot stand together, and why. */
+/** Operations that contradict each other, with an explanation. */
 export interface Contradiction {
   readonly operations: readonly Operation[];
   readonly text: string;
 }
 
-/** The first contradiction that is found, or undefined. `operations` in any order. */
+/** Returns the first contradiction found, if any. `operations` may be in any order. */
 export function findContradiction(
   operations: readonly Operation[],
   initialRevision: number,
@@ -29,11 +29,11 @@ export function findContradiction(
     findImpossible(known, initialRevision) ??
     findSharedRevision(known) ??
     findDisagreement(known) ??
-    findStep(known)
+    findRevisionDecrease(known)
   );
 }
 
-/** Answers that contradict themselves. */
+/** Finds a response that is impossible on its own. */
 function findImpossible(known: readonly Operation[], initialRevision: number): Contradiction | undefined {
   for (const operation of known) {
     const revision = revisionOf(operation);
@@ -41,7 +41,7 @@ function findImpossible(known: readonly Operation[], initialRevision: number): C
       const text = `${describeOperation(operation)}: the store began at revision ${initialRevision}`;
       return { operations: [operation], text };
     }
-    for (const kv of shownKvsOf(operation)) {
+    for (const kv of returnedKvsOf(operation)) {
       if (kv.modRevision <= revision && kv.createRevision <= kv.modRevision) continue;
       const text = `${describeOperation(operation)}: shows ${describeKv(kv)} at revision ${revision}`;
       return { operations: [operation], text };
@@ -53,7 +53,7 @@ function findImpossible(known: readonly Operation[], initialRevision: number): C
 function findSharedRevision(known: readonly Operation[]): Contradiction | undefined {
   const writers = new Map<number, Operation>();
   for (const operation of known) {
-    if (!hasWrittenBy(operation)) continue;
+    if (!isEffectiveWrite(operation)) continue;
     const other = writers.get(revisionOf(operation));
     if (other !== undefined) {
       const text = `Both made revision ${revisionOf(operation)}: ${describeOperation(other)}; ${describeOperation(operation)}`;
@@ -64,14 +64,17 @@ function findSharedRevision(known: readonly Operation[]): Contradiction | undefi
   return undefined;
 }
 
-/** Two answers that show one key at one revision differently, or another than the one put there. */
+/**
+ * Finds two responses that disagree about a key at one revision, or a response that differs from the put of
+ * that revision.
+ */
 function findDisagreement(known: readonly Operation[]): Contradiction | undefined {
   const shown = new Map<string, { readonly kv: KeyValue; readonly by: Operation }>();
   const puts = new Map<number, Operation>();
   for (const operation of known)
     if (operation.request.type === "put") puts.set(revisionOf(operation), operation);
   for (const operation of known) {
-    for (const kv of shownKvsOf(operation)) {
+    for (const kv of returnedKvsOf(operation)) {
       const put = puts.get(kv.modRevision);
       if (put?.request.type === "put" && (put.request.key !== kv.key || put.request.value !== kv.value)) {
         const text = `${describeOperation(operation)}: but revision ${kv.modRevision} is that of ${describeOperation(put)}`;
@@ -94,8 +97,11 @@ function findDisagreement(known: readonly Operation[]): Contradiction | undefine
   return undefined;
 }
 
-/** A revision below one that was answered before the call; for a change, not above it. */
-function findStep(known: readonly Operation[]): Contradiction | undefined {
+/**
+ * Finds a response whose revision is lower than one that was returned before its call. The revision of a
+ * write must be strictly higher.
+ */
+function findRevisionDecrease(known: readonly Operation[]): Contradiction | undefined {
   const byReturn = known.slice().sort((a, b) => returnOf(a) - returnOf(b));
   const byCall = known.slice().sort((a, b) => a.callUs - b.callUs);
   let highest: Operation | undefined;
@@ -107,7 +113,7 @@ function findStep(known: readonly Operation[]): Contradiction | undefined {
       if (highest === undefined || revisionOf(before) > revisionOf(highest)) highest = before;
     }
     if (highest === undefined) continue;
-    const floor = revisionOf(highest) + (hasWrittenBy(operation) ? 1 : 0);
+    const floor = revisionOf(highest) + (isEffectiveWrite(operation) ? 1 : 0);
     if (revisionOf(operation) >= floor) continue;
     const text =
       `${describeOperation(operation)}: called after revision ${revisionOf(highest)} had been answered, ` +
@@ -125,10 +131,10 @@ function returnOf(operation: Operation): number {
   return operation.returnUs ?? Number.POSITIVE_INFINITY;
 }
 
-function hasWrittenBy(operation: Operation): boolean {
+function isEffectiveWrite(operation: Operation): boolean {
   return operation.answer !== undefined && hasWritten(operation.answer.outcome);
 }
 
-function shownKvsOf(operation: Operation): readonly KeyValue[] {
-  return operation.answer === undefined ? [] : shownKvs(operation.answer.outcome);
+function returnedKvsOf(operation: Operation): readonly KeyValue[] {
+  return operation.answer === undefined ? [] : returnedKvs(operation.answer.outcome);
 }

@@ -10,14 +10,15 @@ function statistic(rule: Rule, measured: readonly (number | null)[], name = "it"
 }
 
 function verdicts(rule: Rule, measured: readonly (number | null)[], simulated: readonly (number | null)[]) {
-  const [judged] = judge([statistic(rule, measured)], { it: [...simulated] }, "test");
-  return judged?.checks.map(({ figure, pass }) => `${figure} ${pass ? "passes" : "fails"}`) ?? [];
+  const [evaluated] = judge([statistic(rule, measured)], { it: [...simulated] }, "test");
+  return evaluated?.checks.map(({ figure, pass }) => `${figure} ${pass ? "passes" : "fails"}`) ?? [];
 }
 
 describe("a measured statistic", () => {
-  it("lies in the band of resamples of its own size", () => {
-    // The mean of 25 draws from a uniform spread of 1000 has a deviation of 57.7: 99 % lie within 149 of 1499.5.
-    const [judged] = judge(
+  it("passes if it lies in the band of simulated resamples of the same size", () => {
+    // The mean of 25 samples from a uniform range of 1000 has a standard deviation of 57.7, so 99% of the
+    // means lie within 149 of 1499.5.
+    const [evaluated] = judge(
       [
         statistic(
           "time",
@@ -27,7 +28,7 @@ describe("a measured statistic", () => {
       { it: SPREAD },
       "test",
     );
-    const mean = judged?.checks.find(({ figure }) => figure === "mean");
+    const mean = evaluated?.checks.find(({ figure }) => figure === "mean");
     expect(mean?.measured).toBe(1540);
     expect(Math.abs((mean?.low ?? 0) - 1351)).toBeLessThan(12);
     expect(Math.abs((mean?.high ?? 0) - 1648)).toBeLessThan(12);
@@ -35,26 +36,26 @@ describe("a measured statistic", () => {
     expect(mean?.p).toBeGreaterThan(0.4);
   });
 
-  it("fails where the same few trials would hardly ever come out so", () => {
+  it("fails if a simulated sample of the same size would rarely give its value", () => {
     expect(verdicts("time", new Array(25).fill(1800), SPREAD)).toEqual(["mean fails", "median fails"]);
   });
 
-  it("of few trials may lie where one of many may not", () => {
+  it("has a wider band when it has fewer trials", () => {
     expect(verdicts("time", [1800], SPREAD)).toEqual(["mean passes", "median passes"]);
   });
 
-  it("is judged by the share of trials in which it happened, where it did not in some", () => {
+  it("is also compared by the fraction of trials in which the event occurred, if some had none", () => {
     const half = SPREAD.map((value, index) => (index % 2 === 0 ? value : null));
     expect(verdicts("time", [1400, 1500, null, 1600, null, 1500], half)).toContain("share passes");
     expect(verdicts("time", new Array(20).fill(null), half)).toEqual(["share fails"]);
     expect(verdicts("time", new Array(20).fill(null), [null, null])).toEqual(["share passes"]);
   });
 
-  it("that nothing was simulated for fails", () => {
+  it("fails if it has no simulated values", () => {
     expect(verdicts("time", [1, 2], [])).toEqual(["mean fails"]);
   });
 
-  it("gives the same verdict twice", () => {
+  it("gets the same verdict every time", () => {
     const one = judge([statistic("time", [1100, 1900])], { it: SPREAD }, "test");
     expect(judge([statistic("time", [1100, 1900])], { it: SPREAD }, "test")).toEqual(one);
   });
@@ -63,7 +64,7 @@ describe("a measured statistic", () => {
 describe("a latency", () => {
   const simulated = Array.from({ length: 200 }, (_, index) => 4 + index / 1000);
 
-  it("may be off by a millisecond or a tenth, and the table says so", () => {
+  it("may differ by 1 ms or 10%, which the report notes", () => {
     expect(verdicts("latency", new Array(60).fill(5.05), simulated)).toEqual(["median passes"]);
     expect(verdicts("latency", new Array(60).fill(5.3), simulated)).toEqual(["median fails"]);
     expect(
@@ -73,34 +74,37 @@ describe("a latency", () => {
         simulated.map((ms) => ms + 32),
       ),
     ).toEqual(["median passes"]);
-    const [judged] = judge([statistic("latency", new Array(60).fill(5.05))], { it: simulated }, "test");
-    expect(judged?.checks[0]?.note).toBe("within 10 % or 1 ms");
+    const [evaluated] = judge([statistic("latency", new Array(60).fill(5.05))], { it: simulated }, "test");
+    expect(evaluated?.checks[0]?.note).toBe("within 10 % or 1 ms");
   });
 });
 
 describe("a count", () => {
   const simulated = Array.from({ length: 100 }, (_, index) => 15 + (index % 3));
 
-  it("is held by its mean and by its extremes", () => {
+  it("is compared by its mean, minimum and maximum", () => {
     expect(verdicts("count", [15, 16, 17], simulated)).toEqual(["mean passes", "min passes", "max passes"]);
     expect(verdicts("count", [15, 16, 18], simulated)).toContain("max fails");
     expect(verdicts("count", [1, 1, 1], simulated)).toEqual(["mean fails", "min fails", "max fails"]);
   });
 });
 
-describe("a law", () => {
-  const law: Rule = { says: "never", min: 0, max: 0 };
+describe("an invariant", () => {
+  const invariant: Rule = { says: "never", min: 0, max: 0 };
 
-  it("holds for every trial, measured and simulated", () => {
-    expect(verdicts(law, [0, 0], [0, 0, 0])).toEqual(["law passes"]);
-    expect(verdicts(law, [0, 1], [0, 0, 0])).toEqual(["law fails"]);
-    expect(verdicts(law, [0, 0], [0, 2, 0])).toEqual(["law fails"]);
+  it("must hold in every measured and simulated trial", () => {
+    expect(verdicts(invariant, [0, 0], [0, 0, 0])).toEqual(["law passes"]);
+    expect(verdicts(invariant, [0, 1], [0, 0, 0])).toEqual(["law fails"]);
+    expect(verdicts(invariant, [0, 0], [0, 2, 0])).toEqual(["law fails"]);
   });
 });
 
-describe("many statistics of one file", () => {
-  /** Of so many figures of the model itself two or three lie outside their own bands; with the correction hardly one does. */
-  it("are judged together: a true model fails seldom", () => {
+describe("multiple statistics in one file", () => {
+  /**
+   * Without the correction for multiple comparisons, two or three of these correct values would lie outside
+   * their bands.
+   */
+  it("are evaluated together, so that a correct model rarely fails", () => {
     let failed = 0;
     const files = 20;
     for (let file = 0; file < files; file++) {
@@ -118,7 +122,7 @@ describe("many statistics of one file", () => {
     expect(failed).toBeLessThan(3);
   }, 60_000);
 
-  it("still show one that is wrong", () => {
+  it("still reveal a single wrong statistic", () => {
     const statistics = Array.from({ length: 20 }, (_, index) =>
       statistic(
         "time",

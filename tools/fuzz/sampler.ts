@@ -1,31 +1,34 @@
-/** Choices out of one stream of draws, in sequence: for making plans, whose order is fixed. */
+/**
+ * Makes random choices from one sequential stream. Plans are generated in a fixed order, so they are
+ * reproducible.
+ */
 import { assert } from "../../src/base/assert.js";
 import type { RandomStream } from "../../src/engine/random.js";
 
-export class Draws {
+export class Sampler {
   readonly #stream: RandomStream;
 
   constructor(stream: RandomStream) {
     this.#stream = stream;
   }
 
-  /** 0 to `bound` - 1. */
+  /** Returns an integer from 0 to `bound` - 1. */
   below(bound: number): number {
     return this.#stream.below(bound);
   }
 
-  /** 0 to `most`, both included. */
-  upTo(most: number): number {
-    return this.#stream.below(most + 1);
+  /** Returns an integer from 0 to `max` inclusive. */
+  upTo(max: number): number {
+    return this.#stream.below(max + 1);
   }
 
-  /** A whole number from `least` to `most`. */
-  between(least: number, most: number): number {
-    return least + this.upTo(most - least);
+  /** Returns an integer from `min` to `max` inclusive. */
+  between(min: number, max: number): number {
+    return min + this.upTo(max - min);
   }
 
-  chance(share: number): boolean {
-    return this.#stream.uniform() < share;
+  withProbability(probability: number): boolean {
+    return this.#stream.uniform() < probability;
   }
 
   pick<T>(values: readonly T[]): T {
@@ -33,7 +36,7 @@ export class Draws {
     return values[this.below(values.length)] as T;
   }
 
-  /** One of the values, in proportion to the weight beside it. */
+  /** Picks a value with a probability proportional to its weight. */
   weighted<T>(values: readonly (readonly [value: T, weight: number])[]): T {
     const sum = values.reduce((total, [, weight]) => total + weight, 0);
     let left = this.#stream.uniform() * sum;
