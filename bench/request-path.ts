@@ -26,8 +26,8 @@ for (const variant of study?.variants ?? []) {
   const scenario = study && variantScenario(study, variant, problems);
   const compiled = scenario && compile(scenario, from).study;
   const [policy] = compiled?.policies ?? [];
-  const [axis] = study?.axes ?? [];
-  const name = axis?.values[variant.values[0] ?? -1]?.text;
+
+  const [name] = variant.texts;
   if (compiled === undefined || policy === undefined || name === undefined) {
     throw new Error("request-path/study.yaml does not compile");
   }

@@ -29,9 +29,8 @@ spec:
     - { name: lead, kind: moveLeader, scope: { member: production-0 }, at: 5s }
     - { name: cut, kind: isolate, scope: { member: production-0 }, start: 10s, every: 4s, for: 2s, count: 15 }
 
-  sweep:
-    - name: flapping
-      variants:
-        - { name: fixed }
-        - { name: following, set: { "events[1].scope": { leader: true } } }
-    - { path: etcd.preVote, values: [true, false] }
+  vary:
+    flapping:
+      fixed: {}
+      following: { "spec.events[cut].scope": { leader: true } }
+    spec.etcd.preVote: [true, false]

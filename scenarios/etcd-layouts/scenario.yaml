@@ -27,15 +27,14 @@ spec:
   events:
     # The lead stands where the operator wants it, in production.
     - { name: lead, kind: moveLeader, scope: { member: production-0 }, at: 4s }
-    - { name: dark, kind: powerOff, scope: { centre: production }, at: 12s, spread: 1s, for: 15s }
+    - { name: dark, kind: power, scope: { centre: production }, at: 12s, spread: 1s, for: 15s }
 
-  sweep:
-    - name: layout
-      variants:
-        - { name: 1+1+1, set: { members: { production: 1, local-dr: 1, remote-dr: 1 } } }
-        - { name: 2+2+1, set: { members: { production: 2, local-dr: 2, remote-dr: 1 } } }
-        - { name: 3+1+1, set: { members: { production: 3, local-dr: 1, remote-dr: 1 } } }
-        - { name: 5+0+0, set: { members: { production: 5 } } }
-    - name: lost
-      path: events[1].scope.centre
+  vary:
+    layout:
+      1+1+1: { spec.members: { production: 1, local-dr: 1, remote-dr: 1 } }
+      2+2+1: { spec.members: { production: 2, local-dr: 2, remote-dr: 1 } }
+      3+1+1: { spec.members: { production: 3, local-dr: 1, remote-dr: 1 } }
+      5+0+0: { spec.members: { production: 5 } }
+    lost:
+      path: spec.events[dark].scope.centre
       values: [production, local-dr, remote-dr]

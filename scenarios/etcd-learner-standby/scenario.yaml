@@ -33,24 +33,21 @@ spec:
     - { name: backup, kind: backup, scope: { member: remote-dr-0 }, start: 6s, every: 4s, count: 3, spread: 2s }
     # The lines are dead first: what is on them is lost.
     - { name: lines-dead, kind: isolate, scope: { centre: remote-dr }, at: 17s, spread: 1s }
-    - { name: production-lost, kind: powerOff, scope: { centre: production }, after: { event: lines-dead } }
-    - { name: local-dr-lost, kind: powerOff, scope: { centre: local-dr }, after: { event: lines-dead } }
+    - { name: production-lost, kind: power, scope: { centre: production }, after: { event: lines-dead } }
+    - { name: local-dr-lost, kind: power, scope: { centre: local-dr }, after: { event: lines-dead } }
     - { name: way-out, kind: promote, scope: { member: remote-dr-0 }, after: { event: lines-dead, delay: 5s } }
 
-  sweep:
-    - name: remote
-      variants:
-        - name: learner
-          set:
-            members:
-              - { name: production-0, centre: production }
-              - { name: production-1, centre: production }
-              - { name: local-dr-0, centre: local-dr }
-              - { name: remote-dr-0, centre: remote-dr, learner: true }
-        - name: voter
-          set: { members: { production: 2, local-dr: 2, remote-dr: 1 } }
-    - name: way-out
-      variants:
-        - { name: promote }
-        - { name: force-new-cluster, set: { "events[5].kind": forceNewCluster } }
-        - { name: restore-backup, set: { "events[5].kind": restore, "events[5].from": backup } }
+  vary:
+    remote:
+      learner:
+        spec.members:
+          - { name: production-0, centre: production }
+          - { name: production-1, centre: production }
+          - { name: local-dr-0, centre: local-dr }
+          - { name: remote-dr-0, centre: remote-dr, learner: true }
+      voter:
+        spec.members: { production: 2, local-dr: 2, remote-dr: 1 }
+    way-out:
+      promote: {}
+      force-new-cluster: { "spec.events[way-out].kind": forceNewCluster }
+      restore-backup: { "spec.events[way-out].kind": restore, "spec.events[way-out].from": backup }

@@ -24,21 +24,19 @@ spec:
     - { name: writer, centre: east, every: 400ms, timeout: 1s }
 
   events:
-    - { name: crash, kind: kill, scope: { leader: true }, every: 25s, start: 20s, spread: 3s, for: 8s }
+    - { name: crash, kind: crash, scope: { leader: true }, every: 25s, start: 20s, spread: 3s, for: 8s }
 
   # Longer than the client's interval and the slowest write together.
   metrics: { outageGap: 1s }
 
-  sweep:
-    - name: line
-      variants:
-        - { name: 15ms, set: { network.betweenCentres.oneWay: 15ms, network.betweenCentres.jitter: 8ms } }
-        - { name: 40ms, set: { network.betweenCentres.oneWay: 40ms, network.betweenCentres.jitter: 20ms } }
-        - { name: 100ms, set: { network.betweenCentres.oneWay: 100ms, network.betweenCentres.jitter: 50ms } }
-    - { path: network.betweenCentres.loss, values: [0.1%, 1%] }
-    - name: timers
-      variants:
-        - { name: 10ms/100ms, set: { etcd.heartbeatInterval: 10ms, etcd.electionTimeout: 100ms } }
-        - { name: 30ms/300ms, set: { etcd.heartbeatInterval: 30ms, etcd.electionTimeout: 300ms } }
-        - { name: 100ms/1s, set: { etcd.heartbeatInterval: 100ms, etcd.electionTimeout: 1s } }
-        - { name: 300ms/3s, set: { etcd.heartbeatInterval: 300ms, etcd.electionTimeout: 3s } }
+  vary:
+    line:
+      15ms: { spec.network.betweenCentres.oneWay: 15ms, spec.network.betweenCentres.jitter: 8ms }
+      40ms: { spec.network.betweenCentres.oneWay: 40ms, spec.network.betweenCentres.jitter: 20ms }
+      100ms: { spec.network.betweenCentres.oneWay: 100ms, spec.network.betweenCentres.jitter: 50ms }
+    spec.network.betweenCentres.loss: [0.1%, 1%]
+    timers:
+      10ms/100ms: { spec.etcd.heartbeatInterval: 10ms, spec.etcd.electionTimeout: 100ms }
+      30ms/300ms: { spec.etcd.heartbeatInterval: 30ms, spec.etcd.electionTimeout: 300ms }
+      100ms/1s: { spec.etcd.heartbeatInterval: 100ms, spec.etcd.electionTimeout: 1s }
+      300ms/3s: { spec.etcd.heartbeatInterval: 300ms, spec.etcd.electionTimeout: 3s }

@@ -12,7 +12,7 @@ export const flag = z.boolean({ error: "expected true or false" });
 export const trueOnly = z.literal(true, { error: "expected true" });
 
 export function oneOf<const Words extends readonly [string, ...string[]]>(words: Words) {
-  return z.enum(words, { error: `expected ${orList(words.map(documentedValue))}` });
+  return z.enum(words, { error: `expected ${orList([...new Set(words.map(documentedValue))])}` });
 }
 
 function orList(words: readonly string[]): string {

@@ -7,12 +7,14 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 export function documentedSchema(schema: JsonSchema): JsonSchema {
   return mapSchemas(schema, (node) => {
     const { properties, required, enum: values } = node as Keywords;
-    const renamed = Object.entries(properties ?? {}).map(([key, field]) => [documentedKey(key), field]);
+    const renamed = Object.entries(properties ?? {})
+      .filter(([, field]) => field.deprecated !== true)
+      .map(([key, field]) => [documentedKey(key), field]);
     return {
       ...withDocumentedDefault(node),
       ...(properties === undefined ? {} : { properties: Object.fromEntries(renamed) }),
       ...(required === undefined ? {} : { required: required.map(documentedKey) }),
-      ...(values === undefined ? {} : { enum: values.map(documented) }),
+      ...(values === undefined ? {} : { enum: [...new Set(values.map(documented))] }),
       ...("const" in node ? { const: documented(node.const) } : {}),
     };
   });

@@ -28,10 +28,14 @@ export const RENAMED_KEYS: ReadonlyMap<string, string> = new Map([
 export const RENAMED_VALUES: ReadonlyMap<string, string> = new Map([
   ["balancer", "loadBalancer"],
   ["cut", "linkDown"],
+  ["degrade", "slow"],
   ["drawn", "random"],
+  ["kill", "crash"],
   ["loseApi", "apiUnreachable"],
   ["nobody", "never"],
+  ["powerOff", "power"],
   ["seen", "observed"],
+  ["slowDisk", "slow"],
   ["together", "synchronized"],
 ]);
 

@@ -16,7 +16,7 @@ const { metafile } = await build({
 
 /** Files and packages that come with a file of the command line, without those that it asks for later. */
 function loadedWith(name: string): string[] {
-  const loaded = new Set([`src/app/cli/${name}.ts`]);
+  const loaded = new Set([`src/${name}.ts`]);
   for (const file of loaded) {
     for (const { path, kind } of metafile.inputs[file]?.imports ?? []) {
       if (kind !== "dynamic-import") loaded.add(path);
@@ -27,9 +27,9 @@ function loadedWith(name: string): string[] {
 
 describe("a command's start", () => {
   it.each([
-    "main",
-    "run",
-    "compare",
+    "app/cli/main",
+    "app/cli/commands/run",
+    "app/cli/commands/compare",
   ])("%s comes without what reads a scenario: a worker starts first", (name) => {
     const loaded = loadedWith(name);
     expect(loaded).toContain("commander");
@@ -37,15 +37,14 @@ describe("a command's start", () => {
   });
 
   it.each([
-    "run-file",
-    "compare-files",
-    "validate",
+    "analysis/experiments/open",
+    "app/cli/commands/validate",
   ])("%s leaves the simulation to whoever runs it", (name) => {
     expect(loadedWith(name)).toContain("src/scenario/compile/compile.ts");
     expect(loadedWith(name)).not.toContain("src/cluster/cluster.ts");
   });
 
   it("would notice: who simulates in this thread loads it", () => {
-    expect(loadedWith("first-difference")).toContain("src/cluster/cluster.ts");
+    expect(loadedWith("app/cli/first-difference")).toContain("src/cluster/cluster.ts");
   });
 });

@@ -176,7 +176,7 @@ describe("the sweep", () => {
 `);
     expect(problemsOf(twice).map((line) => line.replace(/\(.*\)/, "(…)"))).toEqual([
       'study.yaml:14:7: spec.sweep[0]: expected a name that is no column of the results (…), got "metric"',
-      'study.yaml:14:58: spec.sweep[0].values[1]: expected each value to be another one, got "metric=true"',
+      'study.yaml:14:58: spec.sweep[0].values[1]: expected each value once, got "true"',
       'study.yaml:15:7: spec.sweep[1]: expected each axis to have a name of its own, got "metric"',
       'study.yaml:15:7: spec.sweep[1]: expected a name that is no column of the results (…), got "metric"',
     ]);
@@ -211,7 +211,7 @@ spec:
       'study.yaml:13:30: spec.etcd.heartbeatInterval: expected electionTimeout to be at least 5 × heartbeatInterval (300ms), as etcd does, got "1s"',
       'study.yaml:15:31: spec.clients[0].centre: expected a centre (here, there), got "elsewhere"',
       'study.yaml:15:48: spec.clients[0].asks: expected a member or nearest (nearest, a, a), got "neerest"; did you mean "nearest"?',
-      'study.yaml:15:64: spec.clients[0].pause: expected less than metrics.outageGap (500ms): a client that rests for longer would seem to be without service, got "1s"',
+      'study.yaml:15:64: spec.clients[0].pause: expected less than metrics.outageGap (500ms): a longer pause would count as an outage, got "1s"',
       'study.yaml:16:52: spec.clients[1].reads: expected a writer (writer), got "writr"; did you mean "writer"?',
     ]);
   });
@@ -237,17 +237,20 @@ spec:
     ],
     [
       "{ kind: promote, scope: { member: here-0 }, at: 20s, for: 1s }",
-      "for: expected for with a kind that ends: one of kill, powerOff, isolate, cut, degrade, slowDisk",
+      "for: expected for with a kind that ends: one of crash, power, isolate, linkDown, slow",
     ],
     [
       "{ kind: kill, scope: { leader: true }, at: 20s, loss: 1% }",
-      "loss: expected loss with kind: degrade only",
+      "loss: expected loss with kind: slow on a link only",
     ],
     [
       "{ kind: degrade, scope: { between: [here, there] }, at: 20s }",
-      "events[0]: expected oneWay, loss or both with kind: degrade",
+      "events[0]: expected latency, oneWay or loss with kind: slow on a link",
     ],
-    ["{ kind: slowDisk, scope: { leader: true }, at: 20s }", "events[0]: expected fsync with kind: slowDisk"],
+    [
+      "{ kind: slowDisk, scope: { leader: true }, at: 20s }",
+      "events[0]: expected latency or fsync with kind: slow on members",
+    ],
     [
       "{ kind: restore, scope: { member: here-0 }, at: 20s, from: x }",
       'from: expected the name of a backup further up, but there is none, got "x"',
@@ -259,7 +262,7 @@ spec:
     ["{ kind: kill, scope: { leader: true }, at: 20s, count: 2 }", "count: expected count with every only"],
     ["{ kind: kill, scope: { leader: true }, at: 5s }", "at: warning: within the warm-up"],
     ["{ kind: kill, scope: { leader: true }, at: 1h }", "at: warning: not before the horizon"],
-    ["{ kind: kil, scope: { leader: true }, at: 20s }", 'did you mean "kill"?'],
+    ["{ kind: crahs, scope: { leader: true }, at: 20s }", 'did you mean "crash"?'],
   ])("in events: %s", (event, expected) => {
     const lines = problemsOf(SMALL.replace(EVENT, event));
     expect(lines).toHaveLength(1);

@@ -1,7 +1,7 @@
 /** The design of a study: its variants, and how many replications each one gets. */
 import type { Objective } from "../../scenario/objectives.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
-import { type StudyDesign, variantPlaces } from "../../scenario/study.js";
+import { type StudyDesign, valueIndices } from "../../scenario/variants.js";
 import { meanInterval, type Observation } from "../statistics/statistics.js";
 
 export interface MetricName {
@@ -37,7 +37,7 @@ export interface StoppingRule {
 
 /** For each variant, the index of its value on each axis. */
 export function valueIndicesOf({ axes, design }: StudyPlan): number[][] {
-  return variantPlaces(
+  return valueIndices(
     axes.map(({ values }) => values.length),
     design,
   );

@@ -7,6 +7,7 @@ import { parseDuration, SECOND } from "../../base/units/time.js";
 import type { StudyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import { compileObjectives } from "../../scenario/objectives.js";
 import { Once } from "../../scenario/once.js";
 import { pathBeside } from "../../scenario/paths.js";
 import { questionOf } from "../../scenario/question.js";
@@ -190,7 +191,15 @@ function planOf(
   options: ScenarioOptions,
   question: string,
 ): StudyPlan {
-  const { primary, also = [], design = "factorial", replications, until, warmUp } = written.spec;
+  const {
+    primary,
+    also = [],
+    objectives = [],
+    design = "factorial",
+    replications,
+    until,
+    warmUp,
+  } = written.spec;
   const most = until === undefined ? replications : until.replications;
   const fallback =
     until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
@@ -207,6 +216,7 @@ function planOf(
     replications: options.replications ?? most ?? fallback,
     ...(until === undefined ? {} : { until: parseStoppingRule(until.halfWidth) }),
     ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
+    ...(objectives.length === 0 ? {} : { objectives: compileObjectives(objectives) }),
   };
 }
 

@@ -69,7 +69,7 @@ async function choosePolicy(
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   problems.addFileError(
     "--policy",
-    `expected a policy of the scenario or of the shelf (seatrial policies), or a .ts, .js or .yaml file, got "${argument}"${hint}`,
+    `expected a policy of the scenario, a built-in policy (seatrial policies), or a .ts, .js or .yaml file, got "${argument}"${hint}`,
   );
   return undefined;
 }

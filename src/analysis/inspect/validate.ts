@@ -103,7 +103,7 @@ function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
   if (study === undefined) return { file, what: "study of etcd", problems };
   const [first] = study.cells;
   const counts = [
-    counted(study.cells.length, "cell"),
+    counted(study.cells.length, "variant"),
     ...(study.cells.length > 1 || first === undefined
       ? []
       : [counted(first.etcd.members.length, "member"), counted(first.clients.length, "client")]),

@@ -35,28 +35,28 @@ export interface RunOptions extends ExperimentInputOptions, ExecutionOptions {}
 /** Adds the options of every command that simulates. */
 export function addStudyOptions(command: Command): Command {
   command
-    .option("--seed <text>", "root of all randomness, in place of the scenario's")
+    .option("--seed <text>", "random seed, in place of the scenario's")
     .addOption(wholeNumber("--replications <n>", "runs of each policy, in place of the scenario's", 1))
-    .option("--horizon <duration>", "end of each run, warm-up included, e.g. 20m", positiveDuration)
-    .option("--warm-up <duration>", "span at the beginning that results leave out, e.g. 2m", duration)
-    .option("--traces <dir>", "folder with the files that the scenario's traces name");
+    .option("--horizon <duration>", "length of each run including the warm-up, e.g. 20m", positiveDuration)
+    .option("--warm-up <duration>", "initial period that the results exclude, e.g. 2m", duration)
+    .option("--traces <dir>", "folder that holds the scenario's trace files");
   return addWorkerOptions(command)
     .option("--check", "check every invariant of the model after every event (slow)")
-    .option("--reference-scan", "ask every plugin about every node for each pod (slow, the same results)")
-    .option("--json", "the results as JSON on the standard output, in place of the table")
-    .option("--quiet", "no progress, no table, no warnings; only errors");
+    .option("--reference-scan", "run every plugin on every node for each pod (slow, same results)")
+    .option("--json", "print the results as JSON instead of a table")
+    .option("--quiet", "print only errors");
 }
 
 /** Adds the options of every command that uses worker threads. */
 export function addWorkerOptions(command: Command): Command {
   return command
     .addOption(
-      wholeNumber("--workers <n>", "worker threads; 0: none, all in this thread", 0).default(
+      wholeNumber("--workers <n>", "worker threads; 0 runs everything in the main thread", 0).default(
         availableParallelism(),
         "one for each core",
       ),
     )
-    .addOption(wholeNumber("--heap <MiB>", "memory of each worker thread", 16));
+    .addOption(wholeNumber("--heap <MiB>", "heap limit of each worker thread", 16));
 }
 
 /** Converts `--workers` and `--heap` to the options of the pool. */
@@ -77,10 +77,14 @@ export function addRunOptions(command: Command): Command {
   return addExecutionOptions(addStudyOptions(command))
     .option(
       "--details",
-      "print all figures by policy, their differences, the stages and the course of the run",
+      "also print all metrics by policy, their differences, the recovery stages and a timeline",
     )
-    .option("--nodes <centre/pool=n>", "another node count of a pool (repeatable)", nodePoolCounts)
-    .addOption(wholeNumber("--replication <n>", "only this replication, from 0", 0).conflicts("replications"))
+    .option("--nodes <centre/pool=n>", "override the node count of a pool (repeatable)", nodePoolCounts)
+    .addOption(
+      wholeNumber("--replication <n>", "run only this replication, counted from 0", 0).conflicts(
+        "replications",
+      ),
+    )
     .addOption(
       wholeNumber("--events [n]", "write events.csv, the timeline of one replication", 0).preset("0"),
     );

@@ -2,7 +2,9 @@
  * Applies a study's events to the group and reverts them. If two faults overlap, their target recovers when
  * both have ended.
  */
+
 import { unreachable } from "../../base/assert.js";
+import { scaled } from "../../engine/variates.js";
 import type { Backup, StartOptions } from "../group-types.js";
 import type { HostId, MemberNumber, PathModel } from "../model.js";
 import type { EtcdSimulation } from "../simulation.js";
@@ -202,11 +204,17 @@ export class Faults {
     };
   }
 
-  #degrade({ links, oneWayUs, loss }: Extract<StudyAction, { readonly kind: "degrade" }>): () => void {
+  #degrade({
+    links,
+    oneWayUs,
+    loss,
+    latencyFactor,
+  }: Extract<StudyAction, { readonly kind: "degrade" }>): () => void {
     const { network } = this.#world;
     for (const [from, to] of links) {
       const path = this.#path(from, to);
-      network.setPath(from, to, { oneWayUs: oneWayUs ?? path.oneWayUs, loss: loss ?? path.loss });
+      const delayUs = latencyFactor === undefined ? path.oneWayUs : scaled(path.oneWayUs, latencyFactor);
+      network.setPath(from, to, { oneWayUs: oneWayUs ?? delayUs, loss: loss ?? path.loss });
     }
     return () => {
       for (const [from, to] of links) network.setPath(from, to, this.#path(from, to));

@@ -94,6 +94,8 @@ export type StudyAction =
       readonly links: readonly StudyLink[];
       readonly oneWayUs: Variate | undefined;
       readonly loss: number | undefined;
+      /** Multiplies each link's own delay. It is never given together with `oneWayUs`. */
+      readonly latencyFactor?: number;
     }
   | { readonly kind: "slowDisk"; readonly scope: StudyScope; readonly fsyncUs: Variate }
   | { readonly kind: "start"; readonly scope: StudyScope }

@@ -50,7 +50,7 @@ function headLines({ study, runs, jobs, complete }: EtcdExperimentResult): strin
     first === undefined || spans.size > 1
       ? ""
       : `, ${durationText(first.horizonUs - first.warmUpUs)} after ${durationText(first.warmUpUs)} of warm-up`;
-  const what = cells.length === 1 ? "" : `${counted(cells.length, "cell")}, `;
+  const what = cells.length === 1 ? "" : `${counted(cells.length, "variant")}, `;
   return [
     ...(question === "" ? [] : question.split("\n").map((line) => line.trim())),
     `${name}: ${what}${counted(replications, "replication")}${measured}, seed "${seed}"`,

@@ -1,5 +1,4 @@
-/** What a cell of a study must hold beyond its shape and names: times, timers, and what events can do. */
-
+/** Validates the times, timers, clients and events of one variant of an EtcdStudy. */
 import { SECOND } from "../../base/units/time.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
@@ -8,12 +7,12 @@ import { durationUs } from "../scalars.js";
 import { addProblem, type Place } from "../shape.js";
 import { documentedValue } from "../spellings.js";
 import { ETCD_CLIENT_DEFAULTS, ETCD_FLAG_DEFAULTS, ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import type { EtcdCellWritten, EtcdEventWritten } from "./schema.js";
+import type { EtcdEventWritten, EtcdVariantWritten } from "./schema.js";
 
 type Report = (path: YamlPath, message: string, more?: { value?: unknown; severity?: "warning" }) => void;
 
-/** `place` is the cell's document at `spec`. */
-export function checkEtcdCell(spec: EtcdCellWritten, place: Place, problems: Problems): void {
+/** `place` is the variant's `spec`. */
+export function checkEtcdVariant(spec: EtcdVariantWritten, place: Place, problems: Problems): void {
   const report: Report = (path, message, more = {}) =>
     addProblem(place, path, { message, ...more }, problems);
   checkTimers(spec, report);
@@ -29,7 +28,7 @@ export function checkEtcdCell(spec: EtcdCellWritten, place: Place, problems: Pro
 const ELECTION_TICKS_MIN = 5;
 const ELECTION_TIMEOUT_MAX_US = 50 * SECOND;
 
-function checkTimers({ etcd = {} }: EtcdCellWritten, report: Report): void {
+function checkTimers({ etcd = {} }: EtcdVariantWritten, report: Report): void {
   const electionTimeout = etcd.electionTimeout ?? ETCD_FLAG_DEFAULTS.electionTimeout;
   const heartbeatInterval = etcd.heartbeatInterval ?? ETCD_FLAG_DEFAULTS.heartbeatInterval;
   const path = ["etcd", etcd.electionTimeout === undefined ? "heartbeatInterval" : "electionTimeout"];
@@ -41,7 +40,7 @@ function checkTimers({ etcd = {} }: EtcdCellWritten, report: Report): void {
   }
 }
 
-function checkTimes(spec: EtcdCellWritten, report: Report): void {
+function checkTimes(spec: EtcdVariantWritten, report: Report): void {
   const { horizon, warmUp = ETCD_STUDY_DEFAULTS.warmUp, events = [] } = spec;
   const [horizonUs, warmUpUs] = [durationUs(horizon), durationUs(warmUp)];
   if (warmUpUs >= horizonUs) {
@@ -65,13 +64,13 @@ function checkTimes(spec: EtcdCellWritten, report: Report): void {
   }
 }
 
-function checkClients({ clients = [], metrics = {} }: EtcdCellWritten, report: Report): void {
+function checkClients({ clients = [], metrics = {} }: EtcdVariantWritten, report: Report): void {
   const outageGap = metrics.outageGap ?? ETCD_STUDY_DEFAULTS.outageGap;
   for (const [index, client] of clients.entries()) {
     const key = client.every === undefined ? "pause" : "every";
     const written = client.every ?? client.pause ?? ETCD_CLIENT_DEFAULTS.pause;
     if (typeof written === "string" && durationUs(written) >= durationUs(outageGap)) {
-      const message = `expected less than metrics.outageGap (${outageGap}): a client that rests for longer would seem to be without service`;
+      const message = `expected less than metrics.outageGap (${outageGap}): a longer pause would count as an outage`;
       report(["clients", index, key], message, { value: written });
     }
     if (client.op === undefined || client.op === "put") continue;
@@ -83,7 +82,7 @@ function checkClients({ clients = [], metrics = {} }: EtcdCellWritten, report: R
 const ON_MEMBERS = ["member", "members", "centre", "leader", "leaderCentre", "eachMember", "eachCentre"];
 const ON_LINKS = ["between", "link"];
 
-/** Scopes that a kind of event can have. */
+/** The valid scopes of each kind of event. */
 const SCOPES: Readonly<Record<EtcdEventWritten["kind"], readonly string[]>> = {
   kill: ON_MEMBERS,
   powerOff: ON_MEMBERS,
@@ -108,7 +107,7 @@ function checkScope({ kind, scope }: EtcdEventWritten, path: YamlPath, report: R
   report([...path, "scope"], message, { value: given });
 }
 
-/** Kinds that end, and are undone then. */
+/** The kinds that can have a duration, after which they are undone. */
 const ENDING: readonly EtcdEventWritten["kind"][] = [
   "kill",
   "powerOff",
@@ -118,28 +117,42 @@ const ENDING: readonly EtcdEventWritten["kind"][] = [
   "slowDisk",
 ];
 
-/** Fields that only one kind has. */
-const OWN_FIELDS = {
-  direction: "isolate",
-  oneWay: "degrade",
-  loss: "degrade",
-  fsync: "slowDisk",
-  from: "restore",
-} as const;
+/** Fields that only some kinds have, with how a message describes those kinds. */
+const KIND_FIELDS: readonly (readonly [
+  keyof EtcdEventWritten,
+  readonly EtcdEventWritten["kind"][],
+  string,
+])[] = [
+  ["direction", ["isolate"], "isolate"],
+  ["latency", ["degrade", "slowDisk"], "slow"],
+  ["oneWay", ["degrade"], "slow on a link"],
+  ["loss", ["degrade"], "slow on a link"],
+  ["fsync", ["slowDisk"], "slow on members"],
+  ["from", ["restore"], "restore"],
+];
 
 function checkFields(event: EtcdEventWritten, path: YamlPath, report: Report): void {
-  const { kind } = event;
-  for (const [field, owner] of Object.entries(OWN_FIELDS)) {
-    if (event[field as keyof typeof OWN_FIELDS] === undefined || owner === kind) continue;
-    report([...path, field], `expected ${field} with kind: ${owner} only`);
+  const { kind, latency, oneWay, loss, fsync } = event;
+  for (const [field, kinds, described] of KIND_FIELDS) {
+    if (event[field] === undefined || kinds.includes(kind)) continue;
+    report([...path, field], `expected ${field} with kind: ${described} only`);
   }
   if (event.for !== undefined && !ENDING.includes(kind)) {
-    report([...path, "for"], `expected for with a kind that ends: one of ${ENDING.join(", ")}`);
+    const kinds = [...new Set(ENDING.map(documentedValue))];
+    report([...path, "for"], `expected for with a kind that ends: one of ${kinds.join(", ")}`);
   }
-  if (kind === "degrade" && event.oneWay === undefined && event.loss === undefined) {
-    report(path, "expected oneWay, loss or both with kind: degrade");
+  if (kind === "degrade" && (latency ?? oneWay ?? loss) === undefined) {
+    report(path, "expected latency, oneWay or loss with kind: slow on a link");
   }
-  if (kind === "slowDisk" && event.fsync === undefined) report(path, "expected fsync with kind: slowDisk");
+  if (kind === "slowDisk" && (latency ?? fsync) === undefined) {
+    report(path, "expected latency or fsync with kind: slow on members");
+  }
+  if (latency !== undefined && (oneWay ?? fsync) !== undefined) {
+    report(
+      [...path, "latency"],
+      `expected only one of latency and ${oneWay === undefined ? "fsync" : "oneWay"}`,
+    );
+  }
   if (kind === "restore" && event.from === undefined) report(path, "expected from with kind: restore");
   if (event.count !== undefined && event.every === undefined)
     report([...path, "count"], "expected count with every only");

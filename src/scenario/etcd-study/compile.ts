@@ -1,4 +1,4 @@
-/** From a checked cell of a study to what is run: hosts, lines, members and clients as dense numbers. */
+/** Compiles one validated variant of an EtcdStudy. Hosts, members and clients are numbered from 0. */
 
 import { wholeValue } from "../../base/units/quantity.js";
 import type { Micros } from "../../base/units/time.js";
@@ -26,12 +26,12 @@ import {
 } from "./defaults.js";
 import { compileEtcdEvents } from "./events.js";
 import { hostsNamed } from "./hosts.js";
-import type { EtcdCellWritten, EtcdClientWritten, EtcdMemberWritten } from "./schema.js";
+import type { EtcdClientWritten, EtcdMemberWritten, EtcdVariantWritten } from "./schema.js";
 
-/** `place` is the cell's document at `spec`. Undefined where something is unknown. */
-export function compileEtcdCell(
+/** `place` is the variant's `spec`. Returns undefined if a name is unknown or used twice. */
+export function compileEtcdVariant(
   head: { readonly name: string; readonly labels: readonly string[] },
-  written: EtcdCellWritten,
+  written: EtcdVariantWritten,
   horizonUs: Micros | undefined,
   place: Place,
   problems: Problems,
@@ -71,7 +71,7 @@ export function compileEtcdCell(
   };
 }
 
-function membersOf(written: EtcdCellWritten, place: Place, problems: Problems): EtcdMemberWritten[] {
+function membersOf(written: EtcdVariantWritten, place: Place, problems: Problems): EtcdMemberWritten[] {
   const { members, network } = written;
   const { centres } = network;
   const isList = Array.isArray(members);
@@ -122,8 +122,8 @@ function memberModel({ name, learner, joinsLater }: EtcdMemberWritten, host: num
 
 type PlacedClient = EtcdClientWritten & { readonly centre: string };
 
-/** One for each centre where the author names none. */
-function clientsOf(written: EtcdCellWritten, place: Place, problems: Problems): PlacedClient[] {
+/** A client without a centre becomes one client in each centre. */
+function clientsOf(written: EtcdVariantWritten, place: Place, problems: Problems): PlacedClient[] {
   const { clients = [], network } = written;
   const { centres } = network;
   const members = namesOf(written);
@@ -227,7 +227,7 @@ function clientPlan(
   };
 }
 
-/** Members by mean delay there, those with a vote before learners and late ones, then in the file's order. */
+/** Orders the members: initial voters first, then by mean delay from the host, then as in the file. */
 function nearestFirst(host: number, { members, paths }: EtcdModel): MemberNumber[] {
   const rank = (member: MemberNumber): number => {
     const { joinsLater, isLearner, host: to } = members[member] as MemberModel;
@@ -238,15 +238,15 @@ function nearestFirst(host: number, { members, paths }: EtcdModel): MemberNumber
   return [...members.keys()].sort((a, b) => rank(a) - rank(b) || a - b);
 }
 
-interface Line {
+interface LinkWritten {
   readonly oneWay?: DistributionSpec | undefined;
   readonly jitter?: string | undefined;
   readonly loss?: number | string | undefined;
 }
 
-/** By host from, host to. Later links win; the operator is beside everybody. */
+/** Indexed by source host, then destination host. Later links override earlier ones. The operator is local to every host. */
 function pathsOf(
-  { network }: EtcdCellWritten,
+  { network }: EtcdVariantWritten,
   hosts: readonly HostModel[],
   memberCount: number,
   place: Place,
@@ -284,27 +284,29 @@ function pathsOf(
 }
 
 function pathModel(
-  line: Line,
-  fallback: Line,
+  link: LinkWritten,
+  fallback: LinkWritten,
   at: readonly (string | number)[],
   place: Place,
   problems: Problems,
 ): PathModel {
-  const oneWay = line.oneWay ?? fallback.oneWay ?? ETCD_NETWORK_DEFAULTS.oneWay;
-  const jitterUs = durationUs(line.jitter ?? fallback.jitter ?? ETCD_NETWORK_DEFAULTS.jitter);
-  const loss = shareOf(line.loss ?? fallback.loss ?? ETCD_NETWORK_DEFAULTS.loss);
+  const oneWay = link.oneWay ?? fallback.oneWay ?? ETCD_NETWORK_DEFAULTS.oneWay;
+  const jitterUs = durationUs(link.jitter ?? fallback.jitter ?? ETCD_NETWORK_DEFAULTS.jitter);
+  const loss = shareOf(link.loss ?? fallback.loss ?? ETCD_NETWORK_DEFAULTS.loss);
   const base = variateUs(oneWay);
   if (jitterUs === 0) return { oneWayUs: base, loss };
   if (base.kind !== "constant") {
     const message = "expected no jitter beside a oneWay that is a distribution already";
-    addProblem(place, [...at, line.jitter === undefined ? "oneWay" : "jitter"], { message }, problems);
+    addProblem(place, [...at, link.jitter === undefined ? "oneWay" : "jitter"], { message }, problems);
     return { oneWayUs: base, loss };
   }
   const oneWayUs: Variate = { kind: "uniform", min: base.value, max: base.value + jitterUs };
   return { oneWayUs, loss };
 }
 
-function flagsOf({ etcd = {} }: EtcdCellWritten): Omit<EtcdModel, "hosts" | "paths" | "members" | "costs"> {
+function flagsOf({
+  etcd = {},
+}: EtcdVariantWritten): Omit<EtcdModel, "hosts" | "paths" | "members" | "costs"> {
   const flags = withDefaults(ETCD_FLAG_DEFAULTS, etcd);
   return {
     heartbeatUs: durationUs(flags.heartbeatInterval),
@@ -321,7 +323,7 @@ function flagsOf({ etcd = {} }: EtcdCellWritten): Omit<EtcdModel, "hosts" | "pat
   };
 }
 
-function costsOf({ costs = {} }: EtcdCellWritten): EtcdCosts {
+function costsOf({ costs = {} }: EtcdVariantWritten): EtcdCosts {
   const { request, fsync, apply, boot } = withDefaults(ETCD_COST_DEFAULTS, costs);
   return {
     requestUs: variateUs(request),
@@ -331,7 +333,7 @@ function costsOf({ costs = {} }: EtcdCellWritten): EtcdCosts {
   };
 }
 
-function namesOf({ members }: EtcdCellWritten): string[] {
+function namesOf({ members }: EtcdVariantWritten): string[] {
   if (Array.isArray(members)) return members.map(({ name }) => name);
   return Object.entries(members).flatMap(([centre, count]) =>
     numbered(centre, count).map(({ name }) => name),

@@ -1,4 +1,4 @@
-/** Every default of the EtcdStudy format, in the author's own spelling, each with its source. */
+/** The defaults of the EtcdStudy format, written as they would be in a file. */
 
 import { formatDuration, MILLISECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
@@ -16,9 +16,9 @@ export const ETCD_STUDY_DEFAULTS = {
 } as const;
 
 export const ETCD_NETWORK_DEFAULTS = {
-  /** Half of what connections inside a centre took to be made in the measurements. */
+  /** Half of the measured time to open a connection within a centre. */
   withinCentre: "170us",
-  /** As between a metro and a remote centre in the measurements. */
+  /** The delay between a metro centre and a remote centre in the measurements. */
   oneWay: "15ms",
   jitter: "0s",
   loss: 0,
@@ -38,7 +38,7 @@ export const ETCD_FLAG_DEFAULTS = {
   maxLearners: ETCD_MODEL_DEFAULTS.maxLearners,
 } as const;
 
-/** As measured (etcd/defaults.ts), spelled as an author would. */
+/** The measured costs from etcd/defaults.ts. */
 export const ETCD_COST_DEFAULTS = {
   request: written(MEASURED_COSTS.requestUs),
   fsync: written(MEASURED_COSTS.fsyncUs),
@@ -50,13 +50,13 @@ export const ETCD_CLIENT_DEFAULTS = {
   op: "put",
   asks: "nearest",
   failover: true,
-  /** As the clients of the measurements: 10 ms after an answer, 5 ms after a failure. */
+  /** The clients in the measurements waited 10 ms after a response and 5 ms after a failure. */
   pause: "10ms",
   retryPause: "5ms",
   timeout: "1s",
 } as const;
 
-/** The spelling of a distribution that reads back as the same one. */
+/** Formats a distribution so that it parses back to the same one. */
 function written(variate: Variate): DistributionSpec {
   switch (variate.kind) {
     case "constant":
@@ -72,7 +72,7 @@ function written(variate: Variate): DistributionSpec {
   }
 }
 
-/** Whole milliseconds where they are, else microseconds: all of them ASCII. */
+/** Formats in ASCII only, which is why microseconds are written as `us`. */
 function microseconds(us: number): string {
   return us % MILLISECOND === 0 ? formatDuration(us) : `${us}us`;
 }

@@ -1,25 +1,33 @@
 /**
- * From the file of a study of etcd to what can be run: its shape, its sweep, then every cell by itself, as the file would
- * be with that cell's values; all mistakes at once, each where the author wrote it.
+ * Reads an EtcdStudy. Each variant is validated and compiled separately, as if the file had been written with its values.
+ * All validation errors are reported together, each at the position where the author wrote the value.
  */
-
+import { z } from "zod";
+import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Micros } from "../../base/units/time.js";
 import type { EtcdStudyModel, EtcdVariant } from "../../etcd/standalone/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
-import type { Objective } from "../objectives.js";
+import { checkObjectiveFields, compileObjectives, type Objective, subjectPrefixes } from "../objectives.js";
 import { collect, Once } from "../once.js";
 import { withSettings, writtenAt } from "../settings.js";
-import { addProblem, checkShape, type Place } from "../shape.js";
-import { checkEtcdCell } from "./checks.js";
-import { compileEtcdCell } from "./compile.js";
+import { addProblem, checkShape, type Place, placeBelow } from "../shape.js";
+import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "../variants.js";
+import { checkEtcdVariant } from "./checks.js";
+import { compileEtcdVariant } from "./compile.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import { type EtcdStudyWritten, etcdCellSchema, etcdStudySchema, etcdSweepSchema } from "./schema.js";
-import { cellsOf, readAxes, type SweepAxis, type SweepCell } from "./sweep.js";
+import {
+  type EtcdStudyWritten,
+  etcdStudySchema,
+  etcdSweepSchema,
+  etcdVariantSchema,
+  withStoredKinds,
+} from "./schema.js";
+import { translateSweep } from "./sweep.js";
 
-/** What a command may say instead of the file. */
+/** Values that replace those of the file. */
 export interface EtcdStudyOverrides {
   readonly seed?: string;
   readonly replications?: number;
@@ -27,14 +35,19 @@ export interface EtcdStudyOverrides {
 }
 
 export interface LoadedEtcdStudy {
-  /** Undefined where a problem is an error. */
+  /** Undefined if `problems` has an error. */
   readonly study?: EtcdStudyModel;
   readonly objectives?: readonly Objective[];
   /** Errors and warnings. */
   readonly problems: Problems;
 }
 
-/** Reads, checks and compiles one file. */
+/** An axis with one of these names is an error. */
+const RESERVED_COLUMNS = ["cell", "replication", "metric", "of", "unit", "value", "censored", "mean"];
+/** A name that is derived from a path also avoids these columns of elections.csv and occurrences.csv. */
+const OTHER_COLUMNS = ["leader", "centre", "event", "kind"];
+
+/** Reads, validates and compiles one file. */
 export function loadEtcdStudy(
   file: string,
   from: FileSource,
@@ -56,69 +69,119 @@ export function loadEtcdStudy(
     problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
   }
   const once = new Once(problems);
-  const whole = collect(once, (own) => checkShape(etcdStudySchema, document.data, { document, at: [] }, own));
-  const axes = axesOf(document, once);
-  if (axes === undefined) return { problems };
-  const cells = cellsOf(axes).map((cell) => collect(once, (own) => readCell(document, cell, overrides, own)));
-  if (whole === undefined || problems.hasErrors) return { problems };
-  return {
-    study: studyOf(
-      whole,
-      axes,
-      cells.flatMap((cell) => cell ?? []),
-      overrides,
-    ),
-    problems,
-  };
-}
-
-function studyOf(
-  { metadata, spec }: EtcdStudyWritten,
-  axes: readonly SweepAxis[],
-  cells: readonly EtcdVariant[],
-  overrides: EtcdStudyOverrides,
-): EtcdStudyModel {
-  return {
+  const written = collect(once, (own) =>
+    checkShape(etcdStudySchema, document.data, { document, at: [] }, own),
+  );
+  const sweep = collect(once, (own) => readSweep(document, own));
+  if (sweep === undefined) return { problems };
+  const variants = sweep.variants.flatMap(
+    (variant) => collect(once, (own) => readVariant(document, variant, overrides, own)) ?? [],
+  );
+  if (written === undefined) return { problems };
+  const objectives = readObjectives(written, document, problems);
+  if (problems.hasErrors) return { problems };
+  const { metadata, spec } = written;
+  const study: EtcdStudyModel = {
     name: metadata.name,
     question: (spec.question ?? "").trim(),
     seed: overrides.seed ?? String(spec.seed ?? ETCD_STUDY_DEFAULTS.seed),
     replications: overrides.replications ?? spec.replications ?? ETCD_STUDY_DEFAULTS.replications,
-    axes: axes.map(({ name, values }) => ({ name, labels: values.map(({ text }) => text) })),
-    cells,
+    axes: sweep.axes.map(({ name, values }) => ({ name, labels: values.map((value) => value.text) })),
+    cells: variants,
   };
+  return { study, objectives, problems };
 }
 
-/** The sweep, also where something else in the file is wrong; undefined where it cannot be used. */
-function axesOf(document: YamlDocument, once: Once): SweepAxis[] | undefined {
-  const spec = fieldOf(document.data, "spec");
-  const written = fieldOf(spec, "sweep") ?? [];
-  // What is wrong with its shape is already known.
-  const shaped = checkShape(etcdSweepSchema, written, { document, at: ["spec", "sweep"] }, new Problems());
-  if (shaped === undefined || typeof spec !== "object") return undefined;
-  return collect(once, (own) => readAxes(shaped, { document, at: ["spec"] }, own));
-}
-
-function readCell(
+/** Lists the variants even if another part of the file is invalid. Returns undefined if the sweep itself is invalid. */
+function readSweep(
   document: YamlDocument,
-  { name, labels, settings }: SweepCell,
+  problems: Problems,
+): { readonly axes: readonly Axis[]; readonly variants: readonly Variant[] } | undefined {
+  const root: Place = { document, at: [] };
+  // Errors in the shape of these fields were reported with the rest of the file.
+  const fields = checkShape(
+    etcdSweepSchema,
+    childOf(document.data, "spec"),
+    placeBelow(root, "spec"),
+    new Problems(),
+  );
+  if (fields === undefined) return undefined;
+  const { vary, sweep, design = "factorial" } = fields;
+  if (vary !== undefined && sweep !== undefined) {
+    addProblem(root, ["spec", "sweep"], { message: "expected only vary, which replaces sweep" }, problems);
+    return undefined;
+  }
+  const varied: VariedDocument = {
+    schema: z.strictObject({ spec: etcdVariantSchema }),
+    data: document.data,
+    noun: "study",
+    examplePath: "spec.etcd.electionTimeout",
+    fixedFields: ["question", "seed", "replications", "objectives"],
+    columns: [...RESERVED_COLUMNS, ...OTHER_COLUMNS],
+  };
+  const axes =
+    sweep === undefined
+      ? readAxes(vary ?? {}, varied, root, problems)
+      : translateSweep(sweep, root, problems);
+  const place = placeBelow(root, "spec", sweep === undefined ? "vary" : "sweep");
+  for (const [index, { name }] of axes.entries()) {
+    const at = [Object.keys(vary ?? {})[index] ?? index];
+    if (axes.findIndex((axis) => axis.name === name) < index) {
+      addProblem(
+        place,
+        at,
+        { message: "expected each axis to have a name of its own", value: name },
+        problems,
+      );
+    }
+    if (RESERVED_COLUMNS.includes(name)) {
+      const message = `expected a name that is no column of the results (${RESERVED_COLUMNS.join(", ")})`;
+      addProblem(place, at, { message, value: name }, problems);
+    }
+  }
+  const variants = variantsOf(axes, design, place, problems);
+  return problems.hasErrors ? undefined : { axes, variants };
+}
+
+function readVariant(
+  document: YamlDocument,
+  variant: Variant,
   overrides: EtcdStudyOverrides,
   problems: Problems,
 ): EtcdVariant | undefined {
-  const { sweep: _, ...base } = fieldOf(document.data, "spec") as Readonly<Record<string, unknown>>;
+  const fields = Object.entries(childOf(document.data, "spec") as object);
+  const base = Object.fromEntries(fields.filter(([key]) => !Object.hasOwn(etcdSweepSchema.shape, key)));
+  const settings = variant.settings.map((setting) => ({ ...setting, path: setting.path.slice(1) }));
   const place: Place = { document, at: ["spec"], writtenAt: writtenAt(settings) };
-  const spec = withSettings(etcdCellSchema, base, settings, (setting) => {
+  const spec = withSettings(etcdVariantSchema, base, settings, (setting) => {
     const message = "expected the path of something that the file has";
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
-  const written = checkShape(etcdCellSchema, spec, place, problems);
-  if (written === undefined || problems.hasErrors) return undefined;
-  checkEtcdCell(written, place, problems);
-  const cell = compileEtcdCell({ name, labels }, written, overrides.horizonUs, place, problems);
-  return problems.hasErrors ? undefined : cell;
+  const shaped = checkShape(etcdVariantSchema, spec, place, problems);
+  if (shaped === undefined || problems.hasErrors) return undefined;
+  const written = withStoredKinds(shaped);
+  checkEtcdVariant(written, place, problems);
+  const identity = { name: variant.name, labels: variant.texts };
+  const compiled = compileEtcdVariant(identity, written, overrides.horizonUs, place, problems);
+  return problems.hasErrors ? undefined : compiled;
 }
 
-function fieldOf(data: unknown, key: string): unknown {
-  return typeof data === "object" && data !== null
-    ? (data as Readonly<Record<string, unknown>>)[key]
-    : undefined;
+function readObjectives({ spec }: EtcdStudyWritten, document: YamlDocument, problems: Problems): Objective[] {
+  const written = (spec.objectives ?? []).map((objective) => ({
+    ...objective,
+    of: objective.of ?? defaultSubject(objective.metric),
+  }));
+  checkObjectiveFields(
+    written,
+    (path, message, more) => addProblem({ document, at: ["spec"] }, path, { message, ...more }, problems),
+    METRICS.EtcdStudy,
+  );
+  return compileObjectives(written, METRICS.EtcdStudy);
+}
+
+/** The whole group or all clients if the metric is measured on them, and otherwise every client or event. */
+function defaultSubject(name: string): string {
+  const metric = METRICS.EtcdStudy.find(name);
+  const prefixes = metric === undefined ? [] : subjectPrefixes(metric);
+  return prefixes.find((prefix) => prefix === "group" || prefix === "clients") ?? `${prefixes[0]}/*`;
 }

@@ -1,6 +1,7 @@
-/** Events of a study: names turned into members and hosts, `each...` scopes into one event for each thing. */
+/** Compiles the events of an EtcdStudy. Names become member and host numbers, and an `each...` scope becomes several events. */
 
 import type { Variate } from "../../base/units/variate.js";
+import { scaled } from "../../engine/variates.js";
 import type { EtcdModel, MemberNumber } from "../../etcd/model.js";
 import type {
   EventPlan,
@@ -15,24 +16,23 @@ import { durationUs, shareOf, variateUs } from "../scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import { hostsNamed } from "./hosts.js";
-import type { EtcdCellWritten, EtcdEventWritten, EtcdScopeWritten } from "./schema.js";
+import type { EtcdEventWritten, EtcdScopeWritten, EtcdVariantWritten } from "./schema.js";
 
-/** What a compiled event is made with. */
 interface Context {
-  readonly spec: EtcdCellWritten;
+  readonly spec: EtcdVariantWritten;
   readonly etcd: EtcdModel;
   readonly problems: Problems;
 }
 
-/** Whom an event strikes, and what it is called if it strikes each of several. */
-interface Struck {
+/** What an event affects, with the name that tells it apart from the other targets of an `each...` scope. */
+interface Target {
   readonly name: string;
   readonly scope: StudyScope;
 }
 
-/** `place` is the cell's document at `spec`. */
+/** `place` is the variant's `spec`. */
 export function compileEtcdEvents(
-  spec: EtcdCellWritten,
+  spec: EtcdVariantWritten,
   etcd: EtcdModel,
   place: Place,
   problems: Problems,
@@ -45,8 +45,8 @@ export function compileEtcdEvents(
     const at = placeBelow(place, "events", index);
     const each = keysGiven(event.scope).some((key) => key.startsWith("each"));
     const occurrence = occurrenceOf(event, plans, at, context);
-    const struck = struckBy(event, placeBelow(at, "scope"), context);
-    for (const { name: target, action } of actionsOf(event, struck, plans, at, context)) {
+    const targets = targetsOf(event, placeBelow(at, "scope"), context);
+    for (const { name: target, action } of actionsOf(event, targets, plans, at, context)) {
       const whole = event.name ?? `${event.kind}-${target}`;
       const wanted = each && event.name !== undefined ? `${event.name}/${target}` : whole;
       if (plans.some(({ name }) => name === wanted) && event.name !== undefined) {
@@ -106,8 +106,8 @@ function occurrenceOf(
   return { kind: "after", event: index, delayUs: variateUs(after?.delay ?? "0s") };
 }
 
-/** Empty where it strikes links, or nobody that is known. */
-function struckBy({ scope }: EtcdEventWritten, place: Place, context: Context): Struck[] {
+/** Returns nothing if the scope is a link or names an unknown member or centre. */
+function targetsOf({ scope }: EtcdEventWritten, place: Place, context: Context): Target[] {
   const { etcd, spec, problems } = context;
   const { centres } = spec.network;
   const one = (name: string, below: readonly (string | number)[]): MemberNumber[] => {
@@ -159,7 +159,7 @@ interface NamedAction {
 
 function actionsOf(
   event: EtcdEventWritten,
-  struck: readonly Struck[],
+  targets: readonly Target[],
   plans: readonly EventPlan[],
   place: Place,
   context: Context,
@@ -171,22 +171,28 @@ function actionsOf(
       const { name, links } = linksOf(event.scope, placeBelow(place, "scope"), context);
       const oneWayUs: Variate | undefined = event.oneWay === undefined ? undefined : variateUs(event.oneWay);
       const loss = event.loss === undefined ? undefined : shareOf(event.loss);
-      return [{ name, action: kind === "cut" ? { kind, links } : { kind, links, oneWayUs, loss } }];
+      const factor = event.latency === undefined ? {} : { latencyFactor: event.latency };
+      return [
+        { name, action: kind === "cut" ? { kind, links } : { kind, links, oneWayUs, loss, ...factor } },
+      ];
     }
     case "kill":
     case "powerOff":
     case "start":
-      return struck.map(({ name, scope }) => ({ name, action: { kind, scope } }));
+      return targets.map(({ name, scope }) => ({ name, action: { kind, scope } }));
     case "isolate": {
       const direction = event.direction ?? "both";
-      return struck.map(({ name, scope }) => ({ name, action: { kind, scope, direction } }));
+      return targets.map(({ name, scope }) => ({ name, action: { kind, scope, direction } }));
     }
     case "slowDisk": {
-      const fsyncUs = variateUs(event.fsync ?? "0s");
-      return struck.map(({ name, scope }) => ({ name, action: { kind, scope, fsyncUs } }));
+      const fsyncUs =
+        event.fsync === undefined
+          ? scaled(context.etcd.costs.fsyncUs, event.latency ?? 1)
+          : variateUs(event.fsync);
+      return targets.map(({ name, scope }) => ({ name, action: { kind, scope, fsyncUs } }));
     }
     default:
-      return struck.flatMap(({ name, scope }) =>
+      return targets.flatMap(({ name, scope }) =>
         scope.kind === "members"
           ? [{ name, action: onMembers(event, scope.members, plans, place, context) }]
           : [],
@@ -194,7 +200,7 @@ function actionsOf(
   }
 }
 
-/** What is asked of, or done to, members that the author has named. */
+/** An operation on members that the file names explicitly. */
 function onMembers(
   event: EtcdEventWritten,
   members: readonly MemberNumber[],
@@ -234,7 +240,7 @@ function linksOf(
   { etcd, spec, problems }: Context,
 ): { readonly name: string; readonly links: StudyLink[] } {
   const isBoth = scope.between !== undefined;
-  // A scope that is none of a link is told of with the scopes that there are.
+  // checks.ts reports a scope that is not a link.
   if (!isBoth && scope.link === undefined) return { name: "", links: [] };
   const [from, to] = scope.between ?? [scope.link?.from ?? "", scope.link?.to ?? ""];
   const keys = isBoth ? (["between", 0, "between", 1] as const) : (["link", "from", "link", "to"] as const);

@@ -1,11 +1,21 @@
 /**
- * The file of a study of etcd, as it is written: only shapes are held here, the rest is in etcd-study-checks.ts and in
- * the compilation. Descriptions, units and defaults go into the JSON Schema and into docs/how-to/study-etcd.md.
+ * The schema of an EtcdStudy. It checks shapes only; the other checks are in checks.ts and compile.ts. The descriptions and
+ * defaults appear in the JSON Schema and in the manual.
  */
 import { z } from "zod";
 import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
-import { distribution, duration, name, positiveDuration, quantity, share, wholeNumber } from "../scalars.js";
-import { SCENARIO_API_VERSION } from "../schema/scenario.js";
+import {
+  distribution,
+  duration,
+  name,
+  positiveDuration,
+  positiveNumber,
+  quantity,
+  share,
+  wholeNumber,
+} from "../scalars.js";
+import { bound, SCENARIO_API_VERSION } from "../schema/scenario.js";
+import { varyFields } from "../schema/vary.js";
 import {
   ETCD_CLIENT_DEFAULTS as CLIENT,
   ETCD_COST_DEFAULTS as COST,
@@ -26,19 +36,19 @@ const line = {
   oneWay: optional(distribution, "One-way delay of a packet.", NETWORK.oneWay),
   jitter: optional(
     duration,
-    "Each packet takes up to this much longer, all equally likely; with a oneWay that is one duration.",
+    "Maximum extra delay of a packet, uniformly distributed. It requires a constant oneWay.",
     NETWORK.jitter,
   ),
-  loss: optional(share, "Share of packets lost.", NETWORK.loss),
+  loss: optional(share, "Fraction of packets that are lost.", NETWORK.loss),
 };
 
 const link = withExactlyOneOf(
   z.strictObject({
     between: ends.between.optional(),
     link: ends.link.optional(),
-    oneWay: optional(distribution, "As of betweenCentres, which also is the default."),
-    jitter: optional(duration, "The same."),
-    loss: optional(share, "The same."),
+    oneWay: optional(distribution, "One-way delay of a packet. The default is that of betweenCentres."),
+    jitter: optional(duration, "Maximum extra delay of a packet. The default is that of betweenCentres."),
+    loss: optional(share, "Fraction of packets that are lost. The default is that of betweenCentres."),
   }),
   ["between", "link"],
 );
@@ -52,9 +62,13 @@ const network = z.strictObject({
 
 const member = z.strictObject({
   name: name.describe("Unique."),
-  centre: name.describe("Where it stands."),
+  centre: name.describe("The centre of the member."),
   learner: optional(flag, "It has no vote; with joinsLater: it is added as a learner.", false),
-  joinsLater: optional(flag, "No founder: down and empty until an addMember event.", false),
+  joinsLater: optional(
+    flag,
+    "It is not an initial member: it stays down and empty until an addMember event.",
+    false,
+  ),
 });
 
 const members = z.union([z.record(name, wholeNumber(0, 100)), z.array(member).min(1)], {
@@ -100,8 +114,12 @@ const costs = z.strictObject({
 const client = z
   .strictObject({
     name: name.describe("Unique; its name in results and, of a writer, its key."),
-    centre: optional(name, "Where it stands; left out: one stands in each centre, called NAME-CENTRE."),
-    op: optional(oneOf(["put", "linearizableRead", "serializableRead"]), "What it asks for.", CLIENT.op),
+    centre: optional(name, "The centre of the client. By default each centre has one, named NAME-CENTRE."),
+    op: optional(
+      oneOf(["put", "linearizableRead", "serializableRead"]),
+      "The operation that it sends.",
+      CLIENT.op,
+    ),
     asks: optional(name, "A member, or `nearest`: by delay, then in the file's order.", CLIENT.asks),
     failover: optional(flag, "After a failure it asks the next nearest member.", CLIENT.failover),
     pause: optional(distribution, "One operation at a time: from an answer to the next.", CLIENT.pause),
@@ -127,14 +145,15 @@ const scope = exactlyOne({
   member: name.describe("A member.").optional(),
   members: z.array(name).min(1).describe("Several members at once.").optional(),
   centre: name.describe("All members of a centre.").optional(),
-  leader: trueOnly.describe("Whoever leads then; nobody does: as soon as somebody does.").optional(),
-  leaderCentre: trueOnly.describe("The centre of whoever leads then.").optional(),
+  leader: trueOnly.describe("The leader at that time. If there is none, the event waits for one.").optional(),
+  leaderCentre: trueOnly.describe("The centre of the leader at that time.").optional(),
   eachMember: trueOnly.describe("Each member by itself.").optional(),
   eachCentre: trueOnly.describe("Each centre by itself.").optional(),
   between: ends.between.optional(),
   link: ends.link.optional(),
 });
 
+/** The stored names, which appear in results. A file writes the first failures as `crash`, `power` and `slow` (spellings.ts). */
 export const EVENT_KINDS = [
   "kill",
   "powerOff",
@@ -154,19 +173,19 @@ export const EVENT_KINDS = [
 
 const event = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "Unique; default: its kind and whom it strikes."),
+    name: optional(name, "A unique name. The default is made of its kind and its target."),
     kind: oneOf(EVENT_KINDS).describe(
-      "What happens: kill (kill -9), powerOff, isolate (a member from the other members, a centre from the rest), linkDown (a link), degrade (a link), slowDisk, start (a process that is down), moveLeader (to the member), addMember, promote, removeMember, forceNewCluster (of the member's copy), backup (of its database), restore (into a new group of the members).",
+      "What happens. Failures: crash (kill -9), power (power loss), isolate (partitions a member from the other members, or a centre from the rest), linkDown (takes a link down), slow (a link, or the disks of members). Operations: start (a stopped process), moveLeader (to the member), addMember, promote, removeMember, forceNewCluster (from the member's data), backup (of its database), restore (into a new cluster of the members).",
     ),
-    scope: scope.describe("Whom or what it strikes."),
+    scope: scope.describe("What it affects."),
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
       "When, counted from the run's start.",
     ),
-    every: optional(positiveDuration, "Again and again, this far apart, until the horizon."),
+    every: optional(positiveDuration, "Repeats at this interval until the horizon."),
     timeToFailure: optional(
       distribution,
-      "Drawn time until it happens, counted from `start` and from each end.",
+      "Random time until it happens, counted from `start` and from each end.",
     ),
     after: optional(
       z.strictObject({
@@ -179,18 +198,25 @@ const event = withExactlyOneOf(
       duration,
       "With every: the first time (default: one interval after the warm-up). With timeToFailure: counted from then (default: the warm-up's end).",
     ),
-    count: optional(wholeNumber(1), "With every: at most so often."),
-    spread: optional(duration, "Each time comes up to this much later, all equally likely.", "0s"),
-    for: optional(distribution, "It ends after this; left out: never."),
+    count: optional(wholeNumber(1), "With every: the maximum number of occurrences."),
+    spread: optional(duration, "Maximum random delay of each occurrence, uniformly distributed.", "0s"),
+    for: optional(distribution, "How long it lasts. By default it is permanent."),
     direction: optional(
       oneOf(["both", "in", "out"]),
-      "Of isolate: what no longer passes, seen from inside.",
+      "With isolate: which traffic is blocked, seen from the isolated side.",
       "both",
     ),
-    oneWay: optional(distribution, "Of degrade: the delay meanwhile."),
-    loss: optional(share, "Of degrade: the share of packets lost meanwhile."),
-    fsync: optional(distribution, "Of slowDisk: an fsync meanwhile."),
-    from: optional(name, "Of restore: the event that took the backup."),
+    latency: optional(
+      positiveNumber(),
+      "With slow: the factor by which the link's delay or the fsync time is multiplied.",
+    ),
+    oneWay: optional(distribution, "With slow, on a link: the one-way delay, instead of `latency`."),
+    loss: optional(
+      share,
+      "With slow, on a link: the fraction of packets that are lost. It replaces the link's own loss.",
+    ),
+    fsync: optional(distribution, "With slow, on members: the duration of an fsync, instead of `latency`."),
+    from: optional(name, "With restore: the event that took the backup."),
   }),
   ["at", "every", "timeToFailure", "after"],
 );
@@ -227,31 +253,63 @@ const axis = withExactlyOneOf(
   })
   .meta({ dependentRequired: { path: ["values"], values: ["path"] } });
 
-export const etcdSweepSchema = z.array(axis);
+/** The fields of `spec` that list the variants. */
+export const etcdSweepSchema = z.object({
+  ...varyFields,
+  sweep: z.array(axis).meta({ description: "Deprecated: use vary.", deprecated: true }).optional(),
+});
+
+const objective = withExactlyOneOf(
+  z.strictObject({
+    metric: z
+      .string()
+      .min(1)
+      .describe("A metric of summary.csv, such as writeOutage, lostWrites or timeToWrite."),
+    of: optional(
+      z.string().min(1),
+      "The subject: group, clients, client/<name> or event/<name>, where * matches any characters. The default is group or clients if the metric has them, and otherwise every client or event.",
+    ),
+    atLeast: optional(bound, "The objective is missed if the mean is below this."),
+    atMost: optional(bound, "The objective is missed if the mean is above this."),
+  }),
+  ["atLeast", "atMost"],
+);
 
 const specFields = {
-  question: optional(z.string().min(1), "What is asked; printed above the answer."),
+  question: optional(
+    z.string().min(1),
+    "The question that the study answers. It is printed above the results.",
+  ),
   seed: optional(
     z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
-    "Root of all draws: the same file and seed give the same bytes.",
+    "The random seed. The same file and seed give identical results.",
     STUDY.seed,
   ),
-  replications: optional(wholeNumber(1, 100_000), "Runs of each cell.", STUDY.replications),
-  warmUp: optional(duration, "Left out of results: the group's start.", STUDY.warmUp),
+  replications: optional(wholeNumber(1, 100_000), "Runs of each variant.", STUDY.replications),
+  warmUp: optional(
+    duration,
+    "The initial period, in which the cluster starts. Results exclude it.",
+    STUDY.warmUp,
+  ),
   horizon: positiveDuration.describe("End of a run, warm-up included."),
-  network: network.describe("Centres and the lines between them."),
+  network: network.describe("Centres and the links between them."),
   members: members.describe(
     "etcd members: a list, or how many in each centre (called CENTRE-ORDINAL, from 0).",
   ),
   etcd: optional(etcd, "etcd's own settings."),
-  costs: optional(costs, "What takes time at a member."),
-  clients: optional(z.array(client), "Who asks.", []),
-  events: optional(z.array(event), "What happens.", []),
+  costs: optional(costs, "Processing times at a member."),
+  clients: optional(z.array(client), "The clients of etcd.", []),
+  events: optional(z.array(event), "Failures and operations.", []),
+  objectives: optional(
+    z.array(objective),
+    "Objectives that every variant must meet; the exit code is 1 otherwise.",
+    [],
+  ),
   metrics: optional(
     z.strictObject({
       outageGap: optional(
         positiveDuration,
-        "A client without an answer for longer is without service.",
+        "A client that gets no response for longer than this counts as having an outage.",
         STUDY.outageGap,
       ),
     }),
@@ -259,15 +317,15 @@ const specFields = {
   ),
 };
 
-/** One cell's spec, as it is after the sweep has been applied. */
-export const etcdCellSchema = z.strictObject(specFields);
+/** The spec of one variant, with its values applied. */
+export const etcdVariantSchema = z.strictObject(specFields);
 
 const spec = z.strictObject({
   ...specFields,
   horizon: specFields.horizon.optional(),
   network: specFields.network.optional(),
   members: specFields.members.optional(),
-  sweep: optional(etcdSweepSchema, "What is varied: every combination is a cell.", []),
+  ...etcdSweepSchema.shape,
 });
 
 export const etcdStudySchema = z
@@ -278,13 +336,23 @@ export const etcdStudySchema = z
     kind: z.literal("EtcdStudy", { error: "expected EtcdStudy" }).describe("EtcdStudy."),
     metadata: z
       .strictObject({ name: name.describe("Names the folder of results.") })
-      .describe("Who the study is."),
+      .describe("Identifies the study."),
     spec: spec.describe("What is simulated."),
   })
   .describe("A study of etcd.");
 
+/** `slow` has two stored names, and the scope decides between them: `degrade` for a link and `slowDisk` for members. */
+export function withStoredKinds(variant: EtcdVariantWritten): EtcdVariantWritten {
+  const events = variant.events?.map((written): EtcdEventWritten => {
+    if (written.kind !== "degrade" && written.kind !== "slowDisk") return written;
+    const isLink = written.scope.between !== undefined || written.scope.link !== undefined;
+    return { ...written, kind: isLink ? "degrade" : "slowDisk" };
+  });
+  return events === undefined ? variant : { ...variant, events };
+}
+
 export type EtcdStudyWritten = z.infer<typeof etcdStudySchema>;
-export type EtcdCellWritten = z.infer<typeof etcdCellSchema>;
+export type EtcdVariantWritten = z.infer<typeof etcdVariantSchema>;
 export type EtcdClientWritten = z.infer<typeof client>;
 export type EtcdEventWritten = z.infer<typeof event>;
 export type EtcdScopeWritten = z.infer<typeof scope>;

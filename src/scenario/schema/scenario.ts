@@ -66,11 +66,11 @@ const policy = z.union(
   { error: "expected a policy's name, or {name, configuration | plugin | file, ...}" },
 );
 
-const bound = z.union([z.number(), z.string().min(1)], {
+export const bound = z.union([z.number(), z.string().min(1)], {
   error: "expected a number, a percentage or a duration",
 });
 
-const objective = withExactlyOneOf(
+export const objective = withExactlyOneOf(
   z.strictObject({
     metric: z
       .string()

@@ -1,15 +1,13 @@
-/**
- * The file of a study, as it is written: a scenario, what is varied of it, and the figure that decides. Only shapes are
- * held here; paths and values are checked in study.ts, with every variant of the scenario.
- */
+/** The schema of a Study. It checks shapes only; study.ts checks paths and values against every variant. */
 import { z } from "zod";
-import { oneOf, optional } from "../fields.js";
+import { optional } from "../fields.js";
 import { duration, name, path, wholeNumber } from "../scalars.js";
-import { SCENARIO_API_VERSION } from "./scenario.js";
+import { objective, SCENARIO_API_VERSION } from "./scenario.js";
+import { varyFields } from "./vary.js";
 
 export const STUDY_FILE_DEFAULTS = {
   replications: 20,
-  /** Law, Simulation Modeling and Analysis, ch. 9.4.1: an interval from fewer runs is too often too narrow to stop at. */
+  /** Law, Simulation Modeling and Analysis, ch. 9.4.1: with fewer runs, an interval is too often narrow by chance. */
   replicationsMin: 10,
   replicationsMax: 200,
 } as const;
@@ -18,19 +16,12 @@ const metric = z.strictObject({
   metric: z.string().min(1).describe("A metric of summary.csv, such as rto, availability or podsPending."),
   of: optional(
     z.string().min(1),
-    "Of what: `cluster`, service/NAMESPACE/NAME, deployment/NAMESPACE/NAME, …",
+    "The subject: `cluster`, service/NAMESPACE/NAME, deployment/NAMESPACE/NAME, …",
     "cluster",
   ),
 });
 
-const value = z.unknown().meta({ title: "value of the field" });
-const settings = z.record(z.string().min(1), value);
-
-const axis = z.union([z.array(value).min(1), z.record(z.string().min(1), settings)], {
-  error: "expected a list of values, or a mapping of names to the fields that each sets",
-});
-
-const HALF_WIDTH_EXPECTED = 'expected a share of the mean such as "5%", a duration, or a number above 0';
+const HALF_WIDTH_EXPECTED = 'expected a fraction of the mean such as "5%", a duration, or a number above 0';
 
 const until = z.strictObject({
   halfWidth: z
@@ -38,11 +29,11 @@ const until = z.strictObject({
       error: HALF_WIDTH_EXPECTED,
     })
     .describe(
-      "Half of the primary metric's 95 % interval under every policy: a share of the mean, or in the metric's unit.",
+      "The half-width of the primary metric's 95 % confidence interval under every policy: a percentage of the mean, or a value in the metric's unit.",
     ),
   replications: optional(
     wholeNumber(2, 100_000),
-    "At most so many runs of each variant and policy.",
+    "The maximum number of runs of each variant and policy.",
     STUDY_FILE_DEFAULTS.replicationsMax,
   ),
 });
@@ -55,35 +46,34 @@ const warmUp = z.union(
 const spec = z
   .strictObject({
     base: path.describe("The scenario that is varied."),
-    vary: optional(
-      z.record(z.string().min(1), axis),
-      "By path of a field, such as spec.network.entryFailover, its values, the base's first; or by a name of your own, variants that set several fields.",
-      {},
-    ),
-    design: optional(
-      oneOf(["factorial", "oneAtATime"]),
-      "Every combination of values; or the first of each, and every other value alone.",
-      "factorial",
-    ),
+    ...varyFields,
     policies: optional(
       z.array(z.string().min(1)).min(1),
-      "Of the scenario or the shelf, or .ts, .js and .yaml files; default: the scenario's own.",
+      "Policies of the scenario, built-in policies, or .ts, .js and .yaml files. The default is the scenario's policies.",
     ),
-    primary: metric.describe("The figure that decides, declared before the first run."),
-    also: optional(z.array(metric), "Further figures beside it, such as what an improvement costs.", []),
+    primary: metric.describe("The metric that decides the study, declared before the first run."),
+    also: optional(z.array(metric), "Further metrics to show, such as the cost of an improvement.", []),
+    objectives: optional(
+      z.array(objective),
+      "Objectives that every variant must meet under every policy; the exit code is 1 otherwise. Those of the base are not evaluated.",
+      [],
+    ),
     seed: optional(
       z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
-      "In place of the scenario's.",
+      "Replaces the scenario's seed.",
     ),
     replications: optional(
       wholeNumber(1, 100_000),
       "Runs of each variant and policy.",
       STUDY_FILE_DEFAULTS.replications,
     ),
-    until: optional(until, "Runs until the interval is narrow enough, in place of `replications`."),
+    until: optional(
+      until,
+      "Adds runs until the confidence interval is narrow enough. Use it instead of `replications`.",
+    ),
     warmUp: optional(
       warmUp,
-      "In place of the scenario's; `mser5` finds it for each variant from five runs of each policy.",
+      "Replaces the scenario's warm-up. `mser5` determines it for each variant from five runs of each policy.",
     ),
   })
   .refine(({ replications, until }) => replications === undefined || until === undefined, {
@@ -98,10 +88,9 @@ export const studySchema = z
     kind: z.literal("Study", { error: "expected Study" }).describe("Study."),
     metadata: z
       .strictObject({ name: name.describe("Names the folder of results.") })
-      .describe("Who the study is."),
-    spec: spec.describe("What is varied, and what decides."),
+      .describe("Identifies the study."),
+    spec: spec.describe("What is varied and what is measured."),
   })
   .describe("A Seatrial study.");
 
 export type StudyWritten = z.infer<typeof studySchema>;
-export type AxisWritten = z.infer<typeof axis>;

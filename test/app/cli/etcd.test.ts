@@ -40,7 +40,7 @@ describe("seatrial etcd", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     const lines = stdout.split("\n");
     expect(lines[0]).toBe("What does a crash of the leader cost, by timers?");
-    expect(lines[1]).toBe('crash: 2 cells, 2 replications, 20s after 5s of warm-up, seed "cli"');
+    expect(lines[1]).toBe('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
     expect(lines[3]).toMatch(/^ +write after crash +elections +no leader +longest +no writes$/);
     expect(lines[4]).toMatch(/^electionTimeout=500ms .*█*$/);
     // The longer timer is the longer outage: its bar is the full one.
@@ -159,7 +159,7 @@ describe("the other commands", () => {
   it("validate knows a study of etcd, and shows every mistake in it", async () => {
     const fine = await workshop.inProcess("validate", "study.yaml");
     expect(fine.code).toBe(0);
-    expect(fine.stdout).toMatch(/study\.yaml: fine \(study of etcd crash: 2 cells, 2 replications\)/);
+    expect(fine.stdout).toMatch(/study\.yaml: fine \(study of etcd crash: 2 variants, 2 replications\)/);
     workshop.write(
       "wrong.yaml",
       STUDY.replace("[500ms, 2s]", "[400ms, 2s]").replace("centre: a", "centre: d"),

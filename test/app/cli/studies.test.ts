@@ -1,6 +1,6 @@
 /** Studies from the command line: killed, resumed, shared out and merged, the bytes are those of one undisturbed run. */
 import { spawn } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, statSync, truncateSync } from "node:fs";
+import { cpSync, readdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Problems } from "../../../src/kube/read/problems.js";
@@ -214,13 +214,14 @@ async function keepUnfinished(): Promise<{ readonly kept: string }> {
   const kept = join(workshop.folder, "half/unfinished");
   if (sizeOf(kept) > 0) return { kept };
   // The finished tables have the same lines as the unfinished ones, in another order.
-  cpSync(join(workshop.folder, "whole"), kept, { recursive: true });
+  for (const name of ["cells.csv", "replications.csv"])
+    cpSync(join(workshop.folder, "whole", name), join(kept, name));
   const {
     complete: _,
     files: _files,
     failed: _failed,
     ...head
-  } = JSON.parse(readFileSync(join(kept, "manifest.json"), "utf8")) as Record<string, unknown>;
+  } = JSON.parse(workshop.read("whole/manifest.json")) as Record<string, unknown>;
   workshop.write("half/unfinished/study.json", `${JSON.stringify(head, undefined, 2)}\n`);
   expect(readdirSync(kept)).toContain("cells.csv");
   return { kept };

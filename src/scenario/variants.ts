@@ -1,0 +1,229 @@
+/** Turns the `vary` field of a Study or an EtcdStudy into axes, and axes into variants. */
+import type { z } from "zod";
+import { formatPath } from "../kube/read/field.js";
+import { closestOf, type Problems, showValue } from "../kube/read/problems.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { AxisWritten } from "./schema/vary.js";
+import type { Setting } from "./settings.js";
+import { addProblem, findPlace, type Place } from "./shape.js";
+import { pathAsWritten } from "./spellings.js";
+
+/** More variants than this are almost certainly an error in the file. */
+const VARIANTS_MAX = 10_000;
+
+export type StudyDesign = "factorial" | "oneAtATime";
+
+export interface Axis {
+  /** The axis's column in the result tables. */
+  readonly name: string;
+  readonly values: readonly AxisValue[];
+}
+
+export interface AxisValue {
+  /** What the axis's column shows. */
+  readonly text: string;
+  /** How the value appears in a variant's name: `timeout=5s`, or the label that the author chose. */
+  readonly label: string;
+  /** Paths start at the root of the document. */
+  readonly settings: readonly Setting[];
+}
+
+/** One value of each axis. */
+export interface Variant {
+  /** The labels of its values, or "base" if there are no axes. */
+  readonly name: string;
+  readonly texts: readonly string[];
+  readonly settings: readonly Setting[];
+}
+
+/** The document whose fields are varied. */
+export interface VariedDocument {
+  readonly schema: z.ZodType;
+  readonly data: unknown;
+  /** What to call the document in messages. */
+  readonly noun: string;
+  readonly examplePath: string;
+  /** Fields of `spec` that apply to the whole study and cannot be varied. */
+  readonly fixedFields: readonly string[];
+  /** Columns of the result tables, which an axis must not be named after. */
+  readonly columns: readonly string[];
+}
+
+/** `place` is the root of the document that holds `vary`. Validation errors are added to `problems`. */
+export function readAxes(
+  vary: Readonly<Record<string, AxisWritten>>,
+  varied: VariedDocument,
+  place: Place,
+  problems: Problems,
+): Axis[] {
+  const names = columnNames(Object.keys(vary), varied.columns);
+  const resolve = (text: string, at: YamlPath): YamlPath | undefined =>
+    fieldPath(text, at, varied, place, problems);
+  return Object.entries(vary).map(([key, written], index) => {
+    const name = names[index] ?? key;
+    const at = ["spec", "vary", key];
+    if (Array.isArray(written)) return listAxis(name, resolve(key, at), written, at, place, problems);
+    if (hasPath(written)) {
+      const path = resolve(written.path, [...at, "path"]);
+      return listAxis(name, path, written.values, [...at, "values"], place, problems);
+    }
+    const values = Object.entries(written).map(([label, fields]) => ({
+      text: label,
+      label,
+      settings: Object.entries(fields).flatMap(([field, value]) => {
+        const writtenAt = [...at, label, field];
+        const path = resolve(field, writtenAt);
+        return path === undefined ? [] : [{ path, value, writtenAt }];
+      }),
+    }));
+    if (values.length === 0) addProblem(place, at, { message: "expected at least one value" }, problems);
+    return { name, values };
+  });
+}
+
+/** An axis that gives one field each of a list of values. `at` is where the list is written. */
+export function listAxis(
+  name: string,
+  path: YamlPath | undefined,
+  written: readonly unknown[],
+  at: YamlPath,
+  place: Place,
+  problems: Problems,
+): Axis {
+  const values = written.map((value, index) => {
+    const text = typeof value === "object" && value !== null ? showValue(value) : String(value);
+    const settings = path === undefined ? [] : [{ path, value, writtenAt: [...at, index] }];
+    return { text, label: `${name}=${text}`, settings };
+  });
+  checkDistinct(values, at, place, problems);
+  return { name, values };
+}
+
+export function checkDistinct(
+  values: readonly AxisValue[],
+  at: YamlPath,
+  place: Place,
+  problems: Problems,
+): void {
+  const seen = new Set<string>();
+  for (const [index, { text }] of values.entries()) {
+    if (seen.has(text))
+      addProblem(place, [...at, index], { message: "expected each value once", value: text }, problems);
+    seen.add(text);
+  }
+}
+
+/** The first variant has the first value of every axis. If there are too many, this reports an error at `place` and returns none. */
+export function variantsOf(
+  axes: readonly Axis[],
+  design: StudyDesign,
+  place: Place,
+  problems: Problems,
+): Variant[] {
+  const sizes = axes.map(({ values }) => values.length);
+  const count =
+    design === "oneAtATime"
+      ? sizes.reduce((sum, size) => sum + size - 1, 1)
+      : sizes.reduce((product, size) => product * size, 1);
+  if (count > VARIANTS_MAX) {
+    addProblem(place, [], { message: `expected at most ${VARIANTS_MAX} variants, got ${count}` }, problems);
+    return [];
+  }
+  return valueIndices(sizes, design).map((indices) => {
+    const values = indices.flatMap((index, axis) => axes[axis]?.values[index] ?? []);
+    return {
+      name: axes.length === 0 ? "base" : values.map(({ label }) => label).join(", "),
+      texts: values.map(({ text }) => text),
+      settings: values.flatMap(({ settings }) => settings),
+    };
+  });
+}
+
+/** For each variant, the index of its value on each axis. In a factorial design the last axis varies fastest. */
+export function valueIndices(sizes: readonly number[], design: StudyDesign): number[][] {
+  const first = sizes.map(() => 0);
+  const others = (axis: number): number[] => [...Array(sizes[axis]).keys()].slice(1);
+  if (design === "oneAtATime") {
+    return [first, ...sizes.flatMap((_, axis) => others(axis).map((value) => first.with(axis, value)))];
+  }
+  return sizes.reduce(
+    (variants, _, axis) =>
+      variants.flatMap((indices) => [indices, ...others(axis).map((value) => indices.with(axis, value))]),
+    [first],
+  );
+}
+
+function hasPath(axis: AxisWritten): axis is Extract<AxisWritten, { path: string }> {
+  return "path" in axis && typeof axis.path === "string";
+}
+
+/** Returns undefined and reports an error if the format has no such field. */
+function fieldPath(
+  text: string,
+  at: YamlPath,
+  { schema, data, noun, examplePath, fixedFields }: VariedDocument,
+  place: Place,
+  problems: Problems,
+): YamlPath | undefined {
+  const refuse = (message: string, suggestion?: string): undefined => {
+    addProblem(place, at, { message, value: text, suggestion }, problems);
+    return undefined;
+  };
+  const path = resolvePath(text, data, examplePath);
+  if (typeof path === "string") return refuse(path);
+  if (path[0] !== "spec" || path.length < 2) {
+    const { isThere } = findPlace(schema, ["spec", ...path]);
+    return refuse("expected the path of a field below spec", isThere ? `spec.${text}` : undefined);
+  }
+  if (path.length === 2 && fixedFields.includes(String(path[1]))) {
+    return refuse(`expected a field of the simulated system: the study has its own ${path[1]}`);
+  }
+  const { isThere, depth, known } = findPlace(schema, path);
+  if (isThere) return path;
+  const nearest = closestOf(String(path[depth]), known);
+  const meant = nearest === undefined ? undefined : formatPath(path.with(depth, nearest));
+  return refuse(`expected the path of a field of the ${noun}`, meant);
+}
+
+/**
+ * Splits a path such as `spec.topology.sites[0].centres[north].nodePools[web].count` into steps. A list item is selected
+ * by its index or its name. Returns an error message if the path is invalid.
+ */
+function resolvePath(text: string, data: unknown, example: string): YamlPath | string {
+  const step = /(?:^|\.)([A-Za-z_][\w-]*)|\[([0-9]+)\]|\["([^"]*)"\]|\[([\w./-]+)\]/y;
+  const path: (string | number)[] = [];
+  let here = data;
+  while (step.lastIndex < text.length) {
+    const found = step.exec(text);
+    if (found === null) return `expected the path of a field, such as "${example}"`;
+    let next: string | number = found[1] ?? found[3] ?? found[4] ?? Number(found[2]);
+    if (Array.isArray(here) && typeof next === "string") {
+      const names = here.map((item: unknown) => childOf(item, "name"));
+      const index = names.indexOf(next);
+      if (index < 0) return `expected ${formatPath(path)} to have "${next}", it has ${names.join(", ")}`;
+      next = index;
+    }
+    path.push(next);
+    here = childOf(here, pathAsWritten(here, [next])[0] ?? next);
+  }
+  return path;
+}
+
+export function childOf(data: unknown, step: string | number): unknown {
+  return typeof data === "object" && data !== null
+    ? (data as Readonly<Record<string | number, unknown>>)[step]
+    : undefined;
+}
+
+/** Names each column after the last step of its path, and adds earlier steps until the name is unique. */
+function columnNames(keys: readonly string[], reserved: readonly string[]): string[] {
+  const steps = keys.map((key) => key.split("."));
+  return steps.map((own, index) => {
+    for (let length = 1; length <= own.length; length++) {
+      const name = own.slice(-length).join(".");
+      const isTaken = steps.some((other, at) => at !== index && other.slice(-length).join(".") === name);
+      if (!isTaken && !reserved.includes(name)) return name;
+    }
+    return own.join(".");
+  });
+}

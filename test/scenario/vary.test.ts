@@ -1,0 +1,110 @@
+/** Study and EtcdStudy share one sweep syntax and one failure vocabulary. */
+import { describe, expect, it } from "vitest";
+import { runEtcdVariant } from "../../src/etcd/standalone/run.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
+import { parseStudy } from "../../src/scenario/study.js";
+import { memory } from "./support.js";
+
+const ETCD = `apiVersion: seatrial.dev/v1alpha1
+kind: EtcdStudy
+metadata: { name: small }
+spec:
+  horizon: 20s
+  network: { centres: [a, b], betweenCentres: { oneWay: 5ms } }
+  members: { a: 1, b: 1 }
+  costs: { fsync: 2ms }
+  clients: [{ name: writer, centre: a, pause: 200ms }]
+`;
+
+const load = (more: string) => loadEtcdStudy("etcd.yaml", memory({ "etcd.yaml": `${ETCD}${more}` }));
+const errorsOf = (more: string): string[] => load(more).problems.list().map(formatProblem);
+
+function studyOf(more: string) {
+  const { study, problems } = load(more);
+  expect(problems.list().map(formatProblem)).toEqual([]);
+  if (study === undefined) throw new Error("the study compiles");
+  return study;
+}
+
+describe("vary in an EtcdStudy", () => {
+  const EVENTS = "  events: [{ name: lost, kind: power, scope: { centre: a }, at: 12s }]\n";
+
+  it("compiles to the same study as the sweep of version 0.1", () => {
+    const vary = `  vary:
+    spec.etcd.preVote: [true, false]
+    where: { path: "spec.events[lost].scope.centre", values: [a, b] }
+    size: { two: {}, three: { spec.members.a: 2 } }`;
+    const sweep = `  sweep:
+    - { path: etcd.preVote, values: [true, false] }
+    - { name: where, path: "events[0].scope.centre", values: [a, b] }
+    - { name: size, variants: [{ name: two }, { name: three, set: { members.a: 2 } }] }`;
+    const study = studyOf(EVENTS + vary);
+    expect(study).toEqual(studyOf(EVENTS + sweep));
+    expect(study.cells.at(-1)?.name).toBe("preVote=false, where=b, three");
+  });
+
+  it("can change one axis at a time", () => {
+    const vary = "  design: oneAtATime\n  vary: { spec.etcd.preVote: [true, false], spec.members.a: [1, 2] }";
+    expect(studyOf(vary).cells.map(({ labels }) => labels.join())).toEqual(["true,1", "false,1", "true,2"]);
+  });
+
+  it.each([
+    ["vary: { etcd.preVote: [true] }", 'did you mean "spec.etcd.preVote"?'],
+    ["vary: { spec.etcd.preVot: [true] }", 'did you mean "spec.etcd.preVote"?'],
+    [
+      "vary: { spec.etcd.preVote: [true, maybe] }",
+      'spec.vary["spec.etcd.preVote"][1]: expected true or false',
+    ],
+    ["vary: { spec.seed: [a, b] }", "the study has its own seed"],
+    ["vary: { metric: { one: {} } }", "expected a name that is no column of the results"],
+    ["vary: { size: {} }", "expected at least one value"],
+    ["vary: {}\n  sweep: []", "expected only vary, which replaces sweep"],
+    ["objectives: [{ metric: writeOutag, atMost: 1s }]", 'did you mean "writeOutage"?'],
+  ])("refuses %s", (field, message) => {
+    expect(errorsOf(`  ${field}`)).toEqual([expect.stringContaining(message)]);
+  });
+});
+
+describe("the failure kinds of a Scenario in an EtcdStudy", () => {
+  const withEvent = (event: string) => studyOf(`  events: [{ ${event}, at: 12s, for: 3s }]`);
+
+  it.each([
+    ["kind: crash, scope: { leader: true }", "kind: kill, scope: { leader: true }"],
+    ["kind: power, scope: { centre: a }", "kind: powerOff, scope: { centre: a }"],
+    [
+      "kind: slow, scope: { between: [a, b] }, loss: 5%",
+      "kind: degrade, scope: { between: [a, b] }, loss: 5%",
+    ],
+    ["kind: slow, scope: { centre: a }, fsync: 20ms", "kind: slowDisk, scope: { centre: a }, fsync: 20ms"],
+    ["kind: slow, scope: { centre: a }, latency: 10", "kind: slowDisk, scope: { centre: a }, fsync: 20ms"],
+  ])("compiles %s like the spelling of version 0.1", (documented, released) => {
+    expect(withEvent(documented)).toEqual(withEvent(released));
+  });
+
+  it("multiplies the delay of a link by latency", () => {
+    const digestOf = (field: string): string =>
+      runEtcdVariant(withEvent(`kind: slow, scope: { between: [a, b] }, ${field}`), 0, 0).digest;
+    expect(digestOf("latency: 10")).toBe(digestOf("oneWay: 50ms"));
+    expect(digestOf("latency: 10")).not.toBe(digestOf("latency: 1"));
+  });
+
+  it("refuses latency together with an absolute duration", () => {
+    const event = "  events: [{ kind: slow, scope: { centre: a }, latency: 2, fsync: 1s, at: 12s }]";
+    expect(errorsOf(event)).toEqual([expect.stringContaining("expected only one of latency and fsync")]);
+  });
+});
+
+describe("a Study whose base is an EtcdStudy", () => {
+  it("says what to write instead", () => {
+    const study = `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: timers }
+spec: { base: etcd.yaml, vary: { spec.etcd.preVote: [true, false] }, primary: { metric: elections } }`;
+    const problems = new Problems();
+    parseStudy("study.yaml", memory({ "study.yaml": study, "etcd.yaml": ETCD }), problems);
+    expect(problems.list().map(formatProblem)).toEqual([
+      expect.stringMatching(/spec.base: .*etcd.yaml is an EtcdStudy.*move vary.*"seatrial etcd etcd.yaml"$/),
+    ]);
+  });
+});
