@@ -45,7 +45,7 @@ describe("seatrial etcd", () => {
     expect(lines[4]).toMatch(/^electionTimeout=500ms .*█*$/);
     // The longer timer is the longer outage: its bar is the full one.
     expect(lines[5]).toMatch(/^electionTimeout=2s .* {2}█{24}$/);
-    expect(stdout).toMatch(/\nAnswers take, median \/ p99, ms +writer\n {2}electionTimeout=500ms /);
+    expect(stdout).toMatch(/\nAnswers take, median \/ p99 +writer\n {2}electionTimeout=500ms /);
     expect(workshop.list("out")).toEqual([
       "comparison.csv",
       "elections.csv",
