@@ -1,7 +1,10 @@
-/** Where people and their tools talk to the API. */
+/** Finds the centre from which operators and their tools reach the API. */
 import type { ClusterCore } from "../core.js";
 
-/** The first lit centre where somebody who comes now finds an API server, in order of the API servers; -1: none. */
+/**
+ * Returns the first powered centre, in the order of the API server instances, from which a new client can
+ * connect to an API server, or -1 if there is none.
+ */
 export function firstCentreWithApi({ model, network, api }: ClusterCore): number {
   if (model.controlPlane.mode === "ideal") return 0;
   for (const { centre } of model.controlPlane.apiServers.instances) {

@@ -1,4 +1,4 @@
-/** Requests to the API, and the clients that send them at their own rate. */
+/** API requests and the rate-limited clients that send them. */
 
 import type { Micros } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
@@ -15,35 +15,35 @@ export interface Request {
   server: number;
   deadlineUs: Micros;
   outcome: ApplyOutcome | undefined;
-  /** A server has taken it. */
-  taken: boolean;
+  /** Whether an API server has accepted the request. */
+  accepted: boolean;
   settled: boolean;
-  /** How often an API server had no room for it. */
-  refusals: number;
-  /** Admission webhooks have been asked about it. */
+  /** How many times an API server has rejected the request with HTTP 429. */
+  rejections: number;
+  /** Set once the admission webhooks have been called for the request. */
   asked?: true;
 }
 
 export class Client implements ApiClient {
   readonly name: string;
-  readonly where: () => number;
+  readonly currentCentre: () => number;
   readonly bucket: TokenBucket;
   readonly #core: ClusterCore;
   readonly #enqueue: (request: Request) => void;
-  /** Requests of an earlier epoch belong to a process that died. */
+  /** Incremented when the client's process ends. Requests from an earlier epoch are dropped. */
   epoch = 0;
   readonly inbox = new Inbox();
 
   constructor(
     name: string,
-    where: () => number,
+    currentCentre: () => number,
     qps: number,
     burst: number,
     core: ClusterCore,
     enqueue: (request: Request) => void,
   ) {
     this.name = name;
-    this.where = where;
+    this.currentCentre = currentCentre;
     this.bucket = new TokenBucket(qps, burst);
     this.#core = core;
     this.#enqueue = enqueue;
@@ -59,9 +59,9 @@ export class Client implements ApiClient {
       server: -1,
       deadlineUs: Number.POSITIVE_INFINITY,
       outcome: undefined,
-      taken: false,
+      accepted: false,
       settled: false,
-      refusals: 0,
+      rejections: 0,
     });
   }
 

@@ -1,66 +1,69 @@
-/** One API server: its process, its connection to etcd, what it has in hand. */
+/** The state of one kube-apiserver: its process, its connections to etcd and its in-flight requests. */
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Client, Request } from "./api-requests.js";
 import { EtcdClients, RESOURCES } from "./etcd-clients.js";
 import { ListQueue, Writers } from "./in-flight.js";
-import { Refusals } from "./refusals.js";
+import { Rejections } from "./rejections.js";
 
-/** Draws of more servers than this would share addresses. */
-const SERVERS_MAX = 1_000;
+/** With more servers than this, two servers would sample the same random numbers. */
+const MAX_SERVERS = 1_000;
 
 export class Server {
   readonly id: number;
   readonly centre: number;
-  /** Of its process, for the results. */
+  /** The name of the process in the results. */
   readonly name: string;
   up = true;
-  /** Start of its process; negative: before the run. */
+  /** When the process started. Negative if it started before the run. */
   startedUs: Micros = -1;
-  /** Stale starts carry an older number. */
+  /** Incremented on each crash and restart, so that outdated `api-started` events are ignored. */
   generation = 0;
-  /** etcd member it talks to, or -1. */
+  /** The etcd member that the server uses, or -1. */
   member = -1;
-  /** Revision of the store that its watch cache has reached. */
+  /** The store revision that the watch cache has reached. */
   revision = 0;
-  /** Requests being handled. */
-  inHand = 0;
-  /** A signal has stopped its process: connections stay open, and nobody answers. */
+  /** The number of requests that the server is handling. */
+  activeRequests = 0;
+  /** The process is stopped by SIGSTOP. Its connections stay open, but it does not respond. */
   paused = false;
-  /** Stale looks at a paused one carry an older number. */
+  /** Incremented on each pause, so that timeouts from an earlier pause are ignored. */
   pauses = 0;
-  /** It has been silent for so long that its clients have given it up. */
-  givenUp = false;
-  /** How many failures let its serving certificate expire: clients don't connect to it any more. */
+  /** The server has been unresponsive for so long that its clients have closed their connections. */
+  abandoned = false;
+  /**
+   * The number of active failures that expire the serving certificate. While it is above 0, clients cannot
+   * open new connections.
+   */
   expired = 0;
   readonly etcd: EtcdClients;
-  /** What it works on at a time. */
+  /** The in-flight limits for reads (`lists`) and writes (`writers`). */
   readonly lists: ListQueue;
   readonly writers: Writers<Client>;
-  readonly refusals: Refusals;
-  /** Requests that wait for its connection to etcd. */
+  readonly rejections: Rejections;
+  /** Requests that wait for the connection to etcd, or for the paused process to resume. */
   waiting: Request[] = [];
-  /** Answers that it sends when it goes on. */
-  answers: Request[] = [];
+  /** Requests whose responses are sent when the paused process resumes. */
+  pendingResponses: Request[] = [];
 
   constructor(core: ClusterCore, id: number) {
     const { instances, maxRequestsInflight, maxMutatingRequestsInflight } =
       core.model.controlPlane.apiServers;
     const { name, centre } = present(instances[id], "the model has the API server");
-    const dials = core.streams.counted("api/etcd-dials");
+    const dialStream = core.streams.counted("api/etcd-dials");
     this.id = id;
     this.centre = centre;
     this.name = `kube-apiserver/${name}`;
     this.etcd = new EtcdClients((outage, resource, nth) =>
-      dials.uniform(outage, (nth * RESOURCES.length + resource) * SERVERS_MAX + id),
+      dialStream.uniform(outage, (nth * RESOURCES.length + resource) * MAX_SERVERS + id),
     );
     this.lists = new ListQueue(maxRequestsInflight);
     this.writers = new Writers(maxMutatingRequestsInflight);
-    this.refusals = new Refusals(core, this);
+    this.rejections = new Rejections(core, this);
   }
 
-  /** Its process has started: its connections to etcd are new, and no client waits. */
+  /** Records that the process has started, with new etcd connections and no queued lists. */
   started(now: Micros): void {
     this.up = true;
     this.startedUs = now;
@@ -69,17 +72,17 @@ export class Server {
     this.lists.clear();
   }
 
-  /** Its process was killed, and what it held back is gone. */
+  /** Records that the process was killed, which discards its queued requests and responses. */
   killed(): void {
     this.up = false;
-    this.woken();
+    this.resumed();
     this.waiting = [];
-    this.answers = [];
+    this.pendingResponses = [];
   }
 
-  /** No signal stops its process any more. */
-  woken(): void {
+  /** Records that the process is not paused any more. */
+  resumed(): void {
     this.paused = false;
-    this.givenUp = false;
+    this.abandoned = false;
   }
 }

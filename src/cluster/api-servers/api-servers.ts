@@ -1,6 +1,6 @@
 /**
- * The API servers as the rest of the cluster knows them: who is served by which, what failures do to their processes, and what
- * becomes of them when etcd goes on from an earlier state.
+ * The API servers as the rest of the cluster sees them: which server each centre uses, how failures affect
+ * their processes, and what happens when etcd is restored to an earlier state.
  */
 import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -14,22 +14,25 @@ import { CentreWatches } from "./centre-watches.js";
 import { EtcdEndpoints } from "./etcd-endpoints.js";
 import { RoundTrips } from "./round-trips.js";
 
-/** HTTP/2 clients ping a connection that was idle for 30 s, and give it up 15 s later. */
-const GIVEN_UP_US = 45 * SECOND;
+/**
+ * An HTTP/2 client pings a connection that has been idle for 30 s, and closes it if there is no reply within
+ * 15 s.
+ */
+const HTTP2_TIMEOUT_US = 45 * SECOND;
 
 export class ApiServers implements Api {
   readonly #core: ClusterCore;
   readonly #ideal: boolean;
   readonly #servers: readonly Server[];
   readonly #endpoints: EtcdEndpoints;
-  readonly #centres: CentreWatches;
+  readonly #watches: CentreWatches;
   readonly #log: AppliedLog;
-  readonly #trips: RoundTrips;
+  readonly #roundTrips: RoundTrips;
   readonly #availabilityListeners: (() => void)[] = [];
-  /** undefined: nobody will want an earlier state back. */
+  /** Undefined if the scenario never restores an earlier state. */
   readonly #history: StoreHistory | undefined;
-  /** etcd begins again with an earlier state. */
-  #goBack: (() => void) | undefined;
+  /** Set while an etcd restore is pending. It rolls the store back when etcd applies its next entry. */
+  #pendingRollback: (() => void) | undefined;
 
   constructor(core: ClusterCore) {
     const { model } = core;
@@ -38,80 +41,83 @@ export class ApiServers implements Api {
     this.#history = StoreHistory.isNeeded(model) ? new StoreHistory(model) : undefined;
     this.#servers = model.controlPlane.apiServers.instances.map((_, id) => new Server(core, id));
     this.#endpoints = new EtcdEndpoints(core);
-    this.#centres = new CentreWatches(core, this.#servers, () => this.#tellAvailability());
+    this.#watches = new CentreWatches(core, this.#servers, () => this.#notifyAvailability());
     this.#log = new AppliedLog(core, this.#history);
-    this.#trips = new RoundTrips(core, this.#servers, this.#centres, this.#log);
+    this.#roundTrips = new RoundTrips(core, this.#servers, this.#watches, this.#log);
   }
 
-  /** Before the run: members and attachments as they stand. */
+  /**
+   * Assigns the initial etcd member of each server and the initial server of each centre. Called before the
+   * run.
+   */
   start(): void {
     if (this.#ideal) return;
     this.#core.etcd.onApplied((member, index, data) => {
-      this.#goBack?.();
-      this.#trips.applied(member, index, data);
+      this.#pendingRollback?.();
+      this.#roundTrips.applied(member, index, data);
     });
     for (const server of this.#servers) server.member = this.#endpoints.memberFor(server);
-    this.#centres.start();
+    this.#watches.start();
   }
 
   get handlers() {
-    return { ...this.#processHandlers, ...this.#trips.handlers, ...this.#centres.handlers };
+    return { ...this.#processHandlers, ...this.#roundTrips.handlers, ...this.#watches.handlers };
   }
 
   readonly #processHandlers = {
     "api-started": (instance: number, generation: number) => this.#started(instance, generation),
-    "api-given-up": (instance: number, pause: number) => this.#givenUp(instance, pause),
-    "api-room": (instance: number) => this.#server(instance).refusals.lookForRoom(),
+    "api-given-up": (instance: number, pause: number) => this.#onPingTimeout(instance, pause),
+    "api-room": (instance: number) => this.#server(instance).rejections.checkOverload(),
     "api-dial": (instance: number) => {
       const server = this.#server(instance);
       if (!server.up) return;
-      this.#trips.goOn(server);
-      this.#tellAvailability();
+      this.#roundTrips.resume(server);
+      this.#notifyAvailability();
     },
   };
 
-  client(name: string, where: () => number, qps: number, burst: number): ApiClient {
-    return new Client(name, where, this.#ideal ? 0 : qps, burst, this.#core, (request) =>
-      this.#trips.enqueue(request),
+  client(name: string, currentCentre: () => number, qps: number, burst: number): ApiClient {
+    return new Client(name, currentCentre, this.#ideal ? 0 : qps, burst, this.#core, (request) =>
+      this.#roundTrips.enqueue(request),
     );
   }
 
   writable(centre: number): boolean {
     if (this.#ideal) return true;
-    const server = this.#servers[this.#centres.server(centre)];
+    const server = this.#servers[this.#watches.server(centre)];
     return (
       server !== undefined &&
       !server.paused &&
       server.member >= 0 &&
-      server.etcd.works("leases", this.#core.sim.now) &&
+      server.etcd.isConnected("leases", this.#core.sim.now) &&
       this.#core.etcd.writableAt(server.member)
     );
   }
 
   keepsWrites(centre: number): boolean {
-    const server = this.#servers[this.#centres.server(centre)];
+    const server = this.#servers[this.#watches.server(centre)];
     if (server === undefined) return false;
     return server.paused || (server.member >= 0 && this.#core.etcd.memberPaused(server.member));
   }
 
   attached(centre: number): number {
-    return this.#ideal ? 0 : this.#centres.server(centre);
+    return this.#ideal ? 0 : this.#watches.server(centre);
   }
 
   acceptsConnections(centre: number): boolean {
-    return this.#ideal || this.#centres.takesNew(centre);
+    return this.#ideal || this.#watches.acceptsConnections(centre);
   }
 
   unheardPods(component: string, centre: number): ReadonlySet<number> {
-    return this.#centres.unheardPods(component, centre);
+    return this.#watches.unheardPods(component, centre);
   }
 
   clientStarted(component: string, centre: number): void {
-    if (!this.#ideal) this.#centres.clientStarted(component, centre);
+    if (!this.#ideal) this.#watches.clientStarted(component, centre);
   }
 
   onDispatch(listener: (centre: number, change: ApiChange) => void, component = ""): void {
-    this.#centres.onDispatch(listener, component);
+    this.#watches.onDispatch(listener, component);
   }
 
   onAvailability(listener: () => void): void {
@@ -123,30 +129,30 @@ export class ApiServers implements Api {
     for (const server of this.#servers) {
       const before = server.member;
       server.member = this.#endpoints.memberFor(server);
-      if (server.member !== before) this.#centres.advance(server, this.#log.revisionOf(server.member));
-      if (server.up && this.#endpoints.look(server, before)) this.#trips.goOn(server);
+      if (server.member !== before) this.#watches.advance(server, this.#log.revisionOf(server.member));
+      if (server.up && this.#endpoints.updateConnections(server, before)) this.#roundTrips.resume(server);
     }
-    this.#centres.checkAll();
-    this.#tellAvailability();
+    this.#watches.checkAll();
+    this.#notifyAvailability();
   }
 
-  #tellAvailability(): void {
+  #notifyAvailability(): void {
     for (const listener of this.#availabilityListeners) listener();
   }
 
-  /** A failure killed the process. */
+  /** Kills the server's process. */
   crash(instance: number): void {
     const server = this.#server(instance);
-    // A start under way is stale too.
+    // This also cancels a start that is in progress.
     server.generation++;
     if (!server.up) return;
     server.killed();
-    this.#trips.resetConnections(server);
+    this.#roundTrips.resetConnections(server);
     this.#core.observer.process(server.name, "exit");
     this.availabilityMayHaveChanged();
   }
 
-  /** Power or process is back: it serves after its start-up time. */
+  /** Starts the process after a crash or a power loss. It serves requests after its start-up time. */
   restart(instance: number): void {
     const server = this.#server(instance);
     if (server.up) return;
@@ -163,73 +169,74 @@ export class ApiServers implements Api {
     this.availabilityMayHaveChanged();
   }
 
-  /** A signal stops the process where it stands (SIGSTOP). */
+  /** Pauses the process (SIGSTOP). */
   pause(instance: number): void {
     const server = this.#server(instance);
     if (!server.up || server.paused) return;
     const { sim } = this.#core;
     server.paused = true;
-    sim.after(GIVEN_UP_US, sim.kinds["api-given-up"], instance, ++server.pauses);
+    sim.after(HTTP2_TIMEOUT_US, sim.kinds["api-given-up"], instance, ++server.pauses);
     this.availabilityMayHaveChanged();
   }
 
-  #givenUp(instance: number, pause: number): void {
+  #onPingTimeout(instance: number, pause: number): void {
     const server = this.#server(instance);
     if (!server.paused || server.pauses !== pause) return;
-    server.givenUp = true;
+    server.abandoned = true;
     this.availabilityMayHaveChanged();
   }
 
-  /** It goes on, with all that has come meanwhile. */
+  /** Resumes the process, which then handles the requests that arrived while it was paused. */
   resume(instance: number): void {
     const server = this.#server(instance);
     if (!server.paused) return;
-    server.woken();
-    this.#trips.goOn(server);
+    server.resumed();
+    this.#roundTrips.resume(server);
     this.availabilityMayHaveChanged();
   }
 
-  /** Its serving certificate has expired: who has a connection keeps it, and nobody makes a new one. */
+  /** Expires the serving certificate. Open connections keep working, but clients cannot open new ones. */
   expire(instance: number): void {
     this.#server(instance).expired++;
   }
 
-  /** Undoes one {@link expire}. */
+  /** Undoes one call of {@link expire}. */
   renew(instance: number): void {
     this.#server(instance).expired--;
   }
 
-  /** Writes that had an effect so far, where somebody may want their state back. */
+  /** The number of successful writes so far, or 0 if the scenario keeps no history. */
   get written(): number {
     return this.#history?.length ?? 0;
   }
 
-  /** How many of them stand in etcd's log after this entry. */
+  /** Returns the number of successful writes that follow the entry at `index` in etcd's log. */
   writesAfter(index: number): number {
     return this.written - this.#log.writtenAfter(index);
   }
 
-  /** When the first of the writes after so many was done; undefined: there is none. */
+  /** Returns the time of the write that follows the first `after` writes, or undefined if there is none. */
   writtenUs(after: number): Micros | undefined {
     return this.#history?.atUs(after);
   }
 
   /**
-   * etcd's log ends with the entry `index` and goes on with others; with `isNew` it is another log, which begins with a snapshot up to
-   * there. The objects are those of after so many writes, as soon as somebody leads. Where any were lost, the servers are started again,
-   * and everybody lists everything.
+   * Continues from an earlier state of etcd, whose log is truncated after `index`. If `isNew` is true, the
+   * log is a new one that starts with a snapshot up to `index`. As soon as etcd applies an entry again, the
+   * store is rolled back to its state after `written` writes. If the log is new or writes were lost, the API
+   * servers are restarted, so that all clients relist.
    */
   continueFrom(index: number, written: number, isNew: boolean): void {
     if (!isNew && written === this.written) {
-      this.#log.endAt(index);
+      this.#log.truncateAfter(index);
       return;
     }
-    this.#goBack = () => {
-      this.#goBack = undefined;
+    this.#pendingRollback = () => {
+      this.#pendingRollback = undefined;
       this.#restoreObjects(written);
-      this.#log.goOnFrom(index, isNew);
+      this.#log.continueAfter(index, isNew);
     };
-    this.#log.forgetProposed();
+    this.#log.dropProposals();
     for (const { id } of this.#servers.filter(({ up }) => up)) {
       this.crash(id);
       this.restart(id);
@@ -238,10 +245,10 @@ export class ApiServers implements Api {
 
   #restoreObjects(written: number): void {
     const { sim, store, model, network, observer } = this.#core;
-    const lit = new Set(model.topology.nodes.flatMap(({ id }) => (network.nodeLit(id) ? [id] : [])));
+    const poweredNodes = new Set(model.topology.nodes.flatMap(({ id }) => (network.nodeLit(id) ? [id] : [])));
     const history = present(this.#history, "who goes back has a history");
     observer.goingBack(true);
-    if (written < this.written) history.goBack(store, written, lit, sim.now);
+    if (written < this.written) history.goBack(store, written, poweredNodes, sim.now);
     observer.goingBack(false);
   }
 

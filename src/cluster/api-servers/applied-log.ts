@@ -1,6 +1,7 @@
 /**
- * etcd's log as the API reads it: whose request each entry is, and how far the objects are after it. The first member that applies
- * an entry changes the objects; the others come to that state when they apply it too.
+ * The API servers' view of etcd's log: the request behind each entry, and the store revision after it. The
+ * first member to apply an entry changes the store. The other members reach that revision when they apply the
+ * same entry.
  */
 import { IdMap } from "../../engine/id-map.js";
 import type { ClusterCore } from "../core.js";
@@ -10,39 +11,41 @@ import type { Request } from "./api-requests.js";
 export class AppliedLog {
   readonly #core: ClusterCore;
   readonly #history: StoreHistory | undefined;
-  #nextData = 1;
-  /** By the number proposed to Raft; gone once applied. */
+  #nextProposalId = 1;
+  /** Requests that are proposed but not yet applied, by proposal id. */
   #proposed = new IdMap<Request>();
-  /** By index of the entry: who asked for it and has no answer yet. */
+  /** The request behind each entry, by log index, until its response is sent. */
   readonly #requestAt: (Request | undefined)[] = [undefined];
-  /** By index of the entry: the store's revision after it. */
+  /** The store revision after each entry, by log index. */
   readonly #revisionAfter: number[] = [0];
-  /** By index of the entry: length of the history after it, where there is one. */
+  /** The length of the history after each entry, by log index. Only filled if a history is kept. */
   readonly #writtenAfter: number[] = [0];
   readonly #memberRevision: number[] = [];
 
-  /** `history` hears of each write that had an effect. */
+  /** Each successful write is added to `history`. */
   constructor(core: ClusterCore, history: StoreHistory | undefined) {
     this.#core = core;
     this.#history = history;
   }
 
-  /** The number by which Raft knows the request. */
+  /** Returns the id under which the request is proposed to Raft. */
   register(request: Request): number {
-    const data = this.#nextData++;
+    const data = this.#nextProposalId++;
     this.#proposed.set(data, request);
     return data;
   }
 
-  /** A member has applied the entry. Returns who asked for it, if that has no answer yet. */
+  /**
+   * Records that a member has applied an entry. Returns the entry's request if it still awaits a response.
+   */
   apply(member: number, index: number, data: number): Request | undefined {
-    // Whoever is first to apply an entry has applied all before it.
-    if (index === this.#revisionAfter.length) this.#change(data);
+    // The first member to apply an entry has already applied all earlier entries.
+    if (index === this.#revisionAfter.length) this.#applyToStore(data);
     this.#memberRevision[member] = this.#revisionAfter[index] as number;
     return this.#requestAt[index];
   }
 
-  #change(data: number): void {
+  #applyToStore(data: number): void {
     const { sim, store } = this.#core;
     const request = this.#proposed.get(data);
     if (request !== undefined) {
@@ -55,42 +58,42 @@ export class AppliedLog {
     if (this.#history !== undefined) this.#writtenAfter.push(this.#history.length);
   }
 
-  /** Who asked for the entry is answered. */
-  answered(index: number): void {
+  /** Records that the response to the entry's request has been sent. */
+  markResponded(index: number): void {
     this.#requestAt[index] = undefined;
   }
 
-  /** The store's revision that the member has reached. */
+  /** Returns the store revision that the member has reached. */
   revisionOf(member: number): number {
     return this.#memberRevision[member] ?? 0;
   }
 
-  /** How many writes had had an effect when this entry was applied, where there is a history. */
+  /** Returns the number of successful writes up to and including the entry, or 0 if no history is kept. */
   writtenAfter(index: number): number {
     return this.#writtenAfter[index] ?? this.#history?.length ?? 0;
   }
 
-  /** Entries after this one are gone; they had changed nothing. */
-  endAt(index: number): void {
+  /** Drops the entries after `index`, none of which changed the store. */
+  truncateAfter(index: number): void {
     for (const list of [this.#requestAt, this.#revisionAfter, this.#writtenAfter]) {
       list.length = Math.min(list.length, index + 1);
     }
   }
 
-  /** What was proposed so far will not be applied. */
-  forgetProposed(): void {
+  /** Drops all pending proposals, which will never be applied. */
+  dropProposals(): void {
     this.#proposed = new IdMap();
   }
 
   /**
-   * The objects have gone back, and the next entry comes after this one. `isNew`: the entries up to there are another log's, which
-   * begins with the objects of now.
+   * Continues the log after `index` once the store has been rolled back. If `isNew` is true, the entries up
+   * to `index` belong to a new log that starts with the current state of the store.
    */
-  goOnFrom(index: number, isNew: boolean): void {
+  continueAfter(index: number, isNew: boolean): void {
     this.#requestAt.length = 0;
     this.#requestAt.length = index + 1;
     this.#revisionAfter.length = index + 1;
-    // Members that catch up along an old log come to the state of now with its last entry.
+    // A member that catches up on the old log reaches the current state when it applies the last entry.
     this.#revisionAfter.fill(this.#core.store.revision, isNew ? 0 : index);
     this.#writtenAfter.length = index + 1;
     this.#writtenAfter.fill(this.#history?.length ?? 0);

@@ -1,6 +1,7 @@
 /**
- * Which API server each centre uses, and what its watchers hear from it. All of a centre hear a change in one event; a
- * centre without a server hears nothing until it has found one again.
+ * Tracks which API server each centre uses, and delivers that server's watch events. All watchers in a centre
+ * receive a change in the same simulation event. A centre without a server receives nothing until it has
+ * connected to one again.
  */
 import { assert, fail } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -8,27 +9,30 @@ import { mean } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { ApiChange } from "../store/writes.js";
 import type { Server } from "./api-server.js";
-import { CACHED_READ_SHARE, listsOf } from "./in-flight.js";
+import { CACHED_READ_COST_RATIO, relistCost } from "./in-flight.js";
 import { FIRST_RELIST_SPREAD_US } from "./reconnection.js";
 import { WatchClients } from "./watch-clients.js";
 
 interface CentreWatch {
-  /** API server in use, or -1. */
+  /** The API server in use, or -1. */
   server: number;
-  /** The one in use before it stopped answering: requests go to it again as soon as it answers. */
+  /**
+   * The server that was in use until it stopped responding. Requests return to it if it recovers before the
+   * failover.
+   */
   last: number;
-  /** The one to which connections stand, whether they carry anything now or not; -1: none. */
+  /** The server to which connections are open, even if they carry no traffic at the moment, or -1. */
   open: number;
-  /** Looking for another one; until that is over its watches are in back-off too and show nothing. */
+  /** The centre is failing over to another server. Its watches back off and deliver nothing until then. */
   searching: boolean;
   /**
-   * When its server's process was killed, so that connections are refused and clients try again and again; -1: it fell
-   * silent, which they notice late, or nothing is wrong.
+   * When the server's process was killed, after which connections are refused and clients keep retrying. It
+   * is -1 if the server is healthy or merely unresponsive, which clients take longer to notice.
    */
   refusedUs: Micros;
-  /** Changes dispatched so far. */
+  /** The revision up to which changes have been dispatched. */
   revision: number;
-  /** Deliveries keep their order. */
+  /** The time of the last scheduled delivery, which keeps deliveries in order. */
   lastDeliveryUs: Micros;
 }
 
@@ -39,7 +43,7 @@ export class CentreWatches {
   readonly #clients: WatchClients;
   readonly #changed: () => void;
 
-  /** `changed` is called when a centre has found a server. */
+  /** `changed` is called when a centre has failed over to a server. */
   constructor(core: ClusterCore, servers: readonly Server[], changed: () => void) {
     this.#core = core;
     this.#servers = servers;
@@ -58,12 +62,12 @@ export class CentreWatches {
 
   readonly handlers = {
     "api-attach": (centre: number) => this.#attach(centre),
-    "watch-resumed": (component: number, number: number) =>
-      this.#clients.resumed(component, number, (centre) => this.#heard(centre)),
+    "watch-resumed": (component: number, gapId: number) =>
+      this.#clients.resumed(component, gapId, (centre) => this.#dispatchedRevision(centre)),
     "watch-deliver": (centre: number, revision: number) => this.#deliver(centre, revision),
   };
 
-  /** Before the run. */
+  /** Assigns each centre its initial server. Called before the run. */
   start(): void {
     this.#centres.forEach((watch, centre) => {
       watch.server = this.#serverFor(centre);
@@ -71,12 +75,12 @@ export class CentreWatches {
     });
   }
 
-  takesNew(centre: number): boolean {
-    const isFine = (server: Server): boolean => server.expired === 0 && this.#serves(server, centre);
-    return this.#servers[this.server(centre)]?.expired === 0 || this.#servers.some(isFine);
+  acceptsConnections(centre: number): boolean {
+    const accepts = (server: Server): boolean => server.expired === 0 && this.#canServe(server, centre);
+    return this.#servers[this.server(centre)]?.expired === 0 || this.#servers.some(accepts);
   }
 
-  /** The API server that the centre uses, or -1. */
+  /** Returns the API server that the centre uses, or -1. */
   server(centre: number): number {
     return this.#watch(centre).server;
   }
@@ -93,10 +97,13 @@ export class CentreWatches {
     this.#clients.add(component, listener);
   }
 
-  /** The server's etcd member has reached this revision: its watch cache follows, and its watchers hear of it. */
+  /**
+   * Advances the server's watch cache to the revision that its etcd member has reached, and schedules
+   * delivery to its watchers.
+   */
   advance(server: Server, revision: number): void {
     if (server.paused || revision <= server.revision) return;
-    if (!server.etcd.works("pods", this.#core.sim.now)) return;
+    if (!server.etcd.isConnected("pods", this.#core.sim.now)) return;
     server.revision = revision;
     for (let centre = 0; centre < this.#centres.length; centre++) {
       const watch = this.#watch(centre);
@@ -124,7 +131,7 @@ export class CentreWatches {
   #deliver(centre: number, revision: number): void {
     const watch = this.#watch(centre);
     const server = this.#servers[watch.server];
-    // A cut watch delivers nothing more; what is missing comes after the next attachment.
+    // A broken watch delivers nothing. The missed changes are delivered after the centre has reconnected.
     if (server === undefined || watch.searching) return;
     if (!this.#core.network.connected(centre, server.centre)) return;
     this.#dispatch(centre, Math.min(revision, server.revision));
@@ -135,109 +142,125 @@ export class CentreWatches {
     while (watch.revision < revision) {
       const change = this.#core.store.changes[watch.revision++];
       assert(change !== undefined, "a revision names a change");
-      this.#clients.tell(centre, change);
+      this.#clients.dispatch(centre, change);
     }
   }
 
-  /** Changes that this centre's watchers can have heard; -1: no server answers them. */
-  #heard(centre: number): number {
+  /** Returns the revision dispatched to the centre's watchers, or -1 if the centre has no server. */
+  #dispatchedRevision(centre: number): number {
     const { server, revision } = this.#watch(centre);
     return server < 0 ? -1 : revision;
   }
 
-  /** In ideal mode: everybody hears everything now. */
+  /** Delivers all changes to all centres immediately. Used in ideal mode. */
   deliverAll(): void {
     for (let centre = 0; centre < this.#centres.length; centre++)
       this.#dispatch(centre, this.#core.store.revision);
   }
 
-  /** To be called after the network or a server changed: is the centre's server still one that it can use? */
+  /**
+   * Checks that the centre can still use its server, and starts a failover if not. Call it after the network
+   * or a server has changed.
+   */
   check(centre: number): void {
     const { sim, noise, model } = this.#core;
     const watch = this.#watch(centre);
     const server = this.#servers[watch.server];
-    if (server !== undefined && this.#serves(server, centre)) return;
+    if (server !== undefined && this.#canServe(server, centre)) return;
     if (server !== undefined) {
       watch.last = server.id;
-      const isGone = !server.up || server.givenUp;
+      const isGone = !server.up || server.abandoned;
       if (isGone) watch.open = -1;
       const refused =
         isGone &&
         model.controlPlane.apiServers.hidesRefusals !== true &&
         this.#core.network.connected(centre, server.centre);
       watch.refusedUs = refused ? sim.now : -1;
-      if (refused) this.#clients.broken(centre, watch.revision);
+      if (refused) this.#clients.breakWatches(centre, watch.revision);
     }
     if (watch.refusedUs >= 0) {
-      this.#tryAgain(centre);
+      this.#reconnect(centre);
       return;
     }
-    // Back before anybody went elsewhere: clients retry where they were (measured: 5 s down, both leaders keep their lease).
+    // If the server recovers before the failover, clients keep using it (measured: after 5 s of downtime,
+    // both leaders keep their leases).
     const last = this.#servers[watch.last];
-    watch.server = last !== undefined && this.#serves(last, centre) ? last.id : -1;
+    watch.server = last !== undefined && this.#canServe(last, centre) ? last.id : -1;
     if (watch.searching) return;
     watch.searching = true;
     const delay = noise.us("api-failover", model.controlPlane.apiServers.failoverUs);
     sim.after(delay, sim.kinds["api-attach"], centre);
   }
 
-  /** Requests go through as soon as a server answers; watches follow, each when its client tries again. */
-  #tryAgain(centre: number): void {
+  /**
+   * Reconnects after refused connections. Requests succeed as soon as a server responds, but each watch
+   * resumes only at its client's next retry.
+   */
+  #reconnect(centre: number): void {
     const watch = this.#watch(centre);
     watch.server = this.#serverFor(centre);
     watch.open = watch.server;
-    if (watch.server < 0) return; // the next change of availability tries again
-    const anew = (this.#servers[watch.server]?.startedUs ?? -1) >= watch.refusedUs;
+    if (watch.server < 0) return; // The next availability change retries.
+    const serverRestarted = (this.#servers[watch.server]?.startedUs ?? -1) >= watch.refusedUs;
     watch.refusedUs = -1;
     watch.searching = false;
-    this.#clients.answered(centre, anew, anew ? this.#refusedForUs(centre, watch.server) : 0);
+    this.#clients.serverAvailable(
+      centre,
+      serverRestarted,
+      serverRestarted ? this.#relistDelayUs(centre, watch.server) : 0,
+    );
     this.#scheduleDelivery(centre);
   }
 
-  /** All kubelets and proxies of the centre list everything anew: so much longer because that is more than the server takes at a time. */
-  #refusedForUs(centre: number, id: number): Micros {
+  /**
+   * Queues the relists of all kubelets and proxies in the centre. Returns the extra delay that the server's
+   * in-flight limit causes.
+   */
+  #relistDelayUs(centre: number, id: number): Micros {
     const { sim, store, model, network } = this.#core;
     const server = this.#servers[id];
     assert(server !== undefined, "somebody answers the lists");
-    const lit = model.topology.nodes.filter((node) => node.centre === centre && network.nodeLit(node.id));
-    const pods = lit.reduce((sum, node) => sum + store.node(node.id).pods.size, 0);
-    const readUs = CACHED_READ_SHARE * mean(model.controlPlane.apiServers.requestUs);
-    const { requests, workUs } = listsOf(
-      { nodes: lit.length, pods, services: store.services.length },
+    const poweredNodes = model.topology.nodes.filter(
+      (node) => node.centre === centre && network.nodeLit(node.id),
+    );
+    const pods = poweredNodes.reduce((sum, node) => sum + store.node(node.id).pods.size, 0);
+    const readUs = CACHED_READ_COST_RATIO * mean(model.controlPlane.apiServers.requestUs);
+    const { requests, workUs } = relistCost(
+      { nodes: poweredNodes.length, pods, services: store.services.length },
       readUs,
     );
-    const { refused, lateUs } = server.lists.come(sim.now, FIRST_RELIST_SPREAD_US, workUs);
-    if (lateUs > 0) server.refusals.add(Math.ceil(refused * requests));
-    return lateUs;
+    const { refused, delayUs } = server.lists.add(sim.now, FIRST_RELIST_SPREAD_US, workUs);
+    if (delayUs > 0) server.rejections.add(Math.ceil(refused * requests));
+    return delayUs;
   }
 
   #attach(centre: number): void {
     const watch = this.#watch(centre);
-    if (watch.refusedUs >= 0) return; // nobody waits for a connection that is refused
+    if (watch.refusedUs >= 0) return; // Refused connections are retried without a failover delay.
     watch.searching = false;
     if (watch.server < 0) {
       watch.open = -1;
       watch.server = this.#serverFor(centre);
       watch.open = watch.server;
     }
-    if (watch.server < 0) return; // the next change of availability tries again
-    this.#clients.answered(centre, false);
+    if (watch.server < 0) return; // The next availability change retries.
+    this.#clients.serverAvailable(centre, false);
     this.#scheduleDelivery(centre);
     this.#changed();
   }
 
   #serverFor(centre: number): number {
-    const candidates = this.#servers.filter((server) => this.#serves(server, centre));
+    const candidates = this.#servers.filter((server) => this.#canServe(server, centre));
     return (candidates.find((server) => server.centre === centre) ?? candidates[0])?.id ?? -1;
   }
 
-  #serves(server: Server, centre: number): boolean {
+  #canServe(server: Server, centre: number): boolean {
     const { network, model } = this.#core;
-    if (!server.up || server.givenUp || !network.connected(centre, server.centre)) return false;
+    if (!server.up || server.abandoned || !network.connected(centre, server.centre)) return false;
     if (server.expired > 0 && this.#watch(centre).open !== server.id) return false;
     const { clients, etcdMembers } = model.controlPlane.apiServers;
     if (clients === "ownCentre") return server.centre === centre || !this.#hasServer(centre);
-    // Whoever has lost its own etcd is not ready, and leaves the load balancer.
+    // A server that has lost its local etcd member is not ready, so the load balancer removes it.
     return etcdMembers === "all" || server.member >= 0;
   }
 

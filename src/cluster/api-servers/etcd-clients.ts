@@ -1,42 +1,51 @@
 /**
- * An API server's connections to etcd: one for each kind of object, which break together and come back each by itself
- * (measured: after 120 s without etcd, leases could be written 55 s after its return, and pods after 61 s).
+ * An API server's connections to etcd. There is one for each resource type. They all break together, but each
+ * reconnects with its own back-off (measured: after 120 s without etcd, leases could be written 55 s after
+ * etcd returned, and pods after 61 s).
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ApiWrite } from "../store/writes.js";
-import { type Draw, reconnectedUs } from "./reconnection.js";
+import { reconnectedUs, type SampleWait } from "./reconnection.js";
 
-/** Kinds of object that are told apart. */
+/** The resource types that are modelled with separate connections. */
 export const RESOURCES = ["leases", "pods", "others"] as const;
 export type Resource = (typeof RESOURCES)[number];
 
-/** `gone`: no member's process answers; `silent`: it stands still, with its connections open. */
+/**
+ * `down` means that no member's process is running. `unresponsive` means that the member is paused and its
+ * connections are still open.
+ */
 export type EtcdState = "there" | "gone" | "silent";
 
 export class EtcdClients {
-  readonly #draw: (outage: number, resource: number, nth: number) => number;
+  readonly #sample: (outage: number, resource: number, nth: number) => number;
   #state: EtcdState = "there";
   #sinceUs: Micros = 0;
   #outages = 0;
-  readonly #fromUs: Micros[] = RESOURCES.map(() => 0);
+  readonly #connectedAtUs: Micros[] = RESOURCES.map(() => 0);
 
-  constructor(draw: (outage: number, resource: number, nth: number) => number) {
-    this.#draw = draw;
+  constructor(sample: (outage: number, resource: number, nth: number) => number) {
+    this.#sample = sample;
   }
 
-  works(resource: Resource, now: Micros): boolean {
-    return this.#state === "there" && now >= (this.#fromUs[RESOURCES.indexOf(resource)] as number);
+  isConnected(resource: Resource, now: Micros): boolean {
+    return this.#state === "there" && now >= (this.#connectedAtUs[RESOURCES.indexOf(resource)] as number);
   }
 
-  /** A new process: its first connections stand as soon as there is an etcd. */
+  /**
+   * Resets the connections for a new process, which connects without back-off as soon as etcd is available.
+   */
   restart(now: Micros): void {
     this.#state = "there";
     this.#sinceUs = now;
-    this.#fromUs.fill(now);
+    this.#connectedAtUs.fill(now);
   }
 
-  /** How etcd is now. Returns when each connection works again, where it came back just now. */
-  see(state: EtcdState, now: Micros): readonly Micros[] {
+  /**
+   * Records the current state of etcd. If etcd has just become available again, returns the time at which
+   * each connection works again.
+   */
+  update(state: EtcdState, now: Micros): readonly Micros[] {
     const before = this.#state;
     if (state === before) return [];
     this.#state = state;
@@ -47,14 +56,17 @@ export class EtcdClients {
     if (state !== "there") return [];
     const { length } = RESOURCES;
     for (let resource = 0; resource < length; resource++) {
-      const draw: Draw = (nth) => this.#draw(this.#outages, resource, nth);
-      this.#fromUs[resource] = reconnectedUs(this.#sinceUs, now, before === "silent", draw);
+      const sample: SampleWait = (nth) => this.#sample(this.#outages, resource, nth);
+      this.#connectedAtUs[resource] = reconnectedUs(this.#sinceUs, now, before === "silent", sample);
     }
-    return this.#fromUs;
+    return this.#connectedAtUs;
   }
 }
 
-/** Whose connection a write takes. Leases are not written one by one. */
+/**
+ * Returns the resource type whose connection a write uses. Lease renewals are not simulated as individual
+ * writes.
+ */
 export function resourceOf({ type }: ApiWrite): Resource {
   switch (type) {
     case "createPod":

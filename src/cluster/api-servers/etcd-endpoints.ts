@@ -1,4 +1,4 @@
-/** Which member of etcd each API server talks to, and when it notices that etcd is gone or back. */
+/** Chooses the etcd member that each API server uses, and detects when the server loses or regains etcd. */
 import type { ClusterCore } from "../core.js";
 import type { Server } from "./api-server.js";
 import type { EtcdState } from "./etcd-clients.js";
@@ -10,27 +10,31 @@ export class EtcdEndpoints {
     this.#core = core;
   }
 
-  /** The member that the server talks to from now on, or -1: its own, as long as that will do. */
+  /**
+   * Returns the member that the server should use, or -1. The server keeps its current member for as long as
+   * that is usable.
+   */
   memberFor(server: Server): number {
     if (!server.up) return -1;
-    return this.#fits(server) ? server.member : this.#choose(server);
+    return this.#canKeepMember(server) ? server.member : this.#choose(server);
   }
 
   /**
-   * The server sees how etcd is now; `before`: the member that it talked to. Connections break with the process at their other
-   * end; to one that is cut off or without power they wait. Returns whether a member answers.
+   * Updates the server's etcd connections and returns whether a member responds. `before` is the member that
+   * the server used until now. A connection breaks when the member's process dies, but only stalls if the
+   * member is partitioned away or has lost power.
    */
-  look(server: Server, before: number): boolean {
+  updateConnections(server: Server, before: number): boolean {
     const { sim } = this.#core;
     const state = this.#state(server, before);
     if (state === undefined) return false;
-    server.etcd.see(state, sim.now).forEach((at, resource) => {
+    server.etcd.update(state, sim.now).forEach((at, resource) => {
       if (at > sim.now) sim.schedule(at, sim.kinds["api-dial"], server.id, resource);
     });
     return state === "there";
   }
 
-  /** undefined: it can't tell, and believes what it did. */
+  /** Returns undefined if the server cannot detect a change, in which case it keeps its previous view. */
   #state({ member }: Server, before: number): EtcdState | undefined {
     const { etcd, model } = this.#core;
     if (member >= 0) return etcd.memberPaused(member) ? "silent" : "there";
@@ -38,29 +42,32 @@ export class EtcdEndpoints {
     return model.controlPlane.etcd.members.some((_, id) => etcd.memberUp(id)) ? undefined : "gone";
   }
 
-  #fits(server: Server): boolean {
+  #canKeepMember(server: Server): boolean {
     const { etcd } = this.#core;
     if (server.member < 0 || !this.#reaches(server, server.member)) return false;
     return !etcd.hasNoLeader(server.member) || !this.#reachable(server).some((member) => etcd.isLed(member));
   }
 
-  /** Its own centre's, or the first; rather one that knows who leads. */
+  /**
+   * Prefers members that have a leader. Among those, it picks the one in the server's centre, or else the
+   * first.
+   */
   #choose(server: Server): number {
     const { etcd } = this.#core;
     const reachable = this.#reachable(server);
-    const led = reachable.filter((member) => !etcd.hasNoLeader(member));
-    const members = led.length > 0 ? led : reachable;
+    const withLeader = reachable.filter((member) => !etcd.hasNoLeader(member));
+    const members = withLeader.length > 0 ? withLeader : reachable;
     return members.find((member) => etcd.memberCentre(member) === server.centre) ?? members[0] ?? -1;
   }
 
-  /** Members that it knows and reaches. */
+  /** Returns the members that the server is configured with and can reach. */
   #reachable(server: Server): number[] {
     const { etcd, model } = this.#core;
-    // A member without a vote answers none of their requests.
+    // Learners do not serve the API servers' requests.
     const members = etcd.voters();
-    const own = members.filter((member) => etcd.memberCentre(member) === server.centre);
-    const isStacked = model.controlPlane.apiServers.etcdMembers === "ownCentre" && own.length > 0;
-    return (isStacked ? own : members).filter((member) => this.#reaches(server, member));
+    const local = members.filter((member) => etcd.memberCentre(member) === server.centre);
+    const isStacked = model.controlPlane.apiServers.etcdMembers === "ownCentre" && local.length > 0;
+    return (isStacked ? local : members).filter((member) => this.#reaches(server, member));
   }
 
   #reaches({ centre }: Server, member: number): boolean {

@@ -1,66 +1,81 @@
 /**
- * How many requests an API server works on at a time. What comes beyond is refused (429, Retry-After: 1), and client-go tries
- * it again after that second. Reads and writes have limits of their own (--max-requests-inflight and
- * --max-mutating-requests-inflight).
+ * The limits on how many requests an API server handles concurrently. Requests above a limit are rejected
+ * (HTTP 429 with Retry-After: 1), and client-go retries them one second later. Reads and writes have separate
+ * limits (--max-requests-inflight and --max-mutating-requests-inflight).
  *
- * Priority and fairness, which shares the two out by who asks and keeps some waiting before it refuses, is left out.
+ * API Priority and Fairness, which divides the limits among clients and queues requests before rejecting
+ * them, is not modelled.
  */
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 
 /**
- * Cost of a read from the watch cache beside that of a write: a taint's read and patch together took no longer than one
- * write of a pod's status (measured: 23 ms and 25 ms in the median).
+ * The cost of a read from the watch cache, as a fraction of the cost of a write. Reading a Node and patching
+ * its taints together took no longer than one pod status write (measured medians: 23 ms and 25 ms).
  */
-export const CACHED_READ_SHARE = 0.2;
+export const CACHED_READ_COST_RATIO = 0.2;
 
-/** Retry-After of a refusal (apiserver/pkg/server/filters). */
+/** The Retry-After value of a 429 response (apiserver/pkg/server/filters). */
 export const RETRY_AFTER_US = SECOND;
-/** client-go gives a request up after so many refusals (rest/request.go). */
-export const REFUSALS_MAX = 10;
+/** The number of times client-go retries a request after a 429 response (rest/request.go). */
+export const MAX_RETRIES = 10;
 
-/** A kubelet's lists of one object or few: its Node, RuntimeClasses, CSIDrivers, CSINodes; a proxy's: its Node. */
+/**
+ * Lists per node that return few objects. The kubelet lists its Node, RuntimeClasses, CSIDrivers and
+ * CSINodes, and kube-proxy lists its Node.
+ */
 const SMALL_LISTS = 5;
-/** A kubelet's pods; Services, which it and the proxy know, and the proxy's EndpointSlices. */
+/**
+ * Lists per node that return many objects. The kubelet lists its pods and all Services, and kube-proxy lists
+ * all Services and EndpointSlices.
+ */
 const LONG_LISTS = 4;
 const SERVICE_LISTS = 3;
-/** ConfigMaps and Secrets that a pod mounts, each of which its kubelet lists by itself; assumed. */
-const LISTS_A_POD = 2;
-/** What an object of a long list costs to find, encode and send; assumed. */
+/**
+ * The kubelet lists each ConfigMap and Secret that a pod mounts separately. The number per pod is assumed.
+ */
+const LISTS_PER_POD = 2;
+/** The assumed time to find, encode and send one object of a long list. */
 const OBJECT_US = 0.05 * MILLISECOND;
 
-/** Clients on nodes that list everything anew, as all of them do after their API server was started again. */
+/** The nodes whose kubelets and proxies relist, as they all do after their API server has restarted. */
 export interface Relists {
   readonly nodes: number;
-  /** On these nodes. */
+  /** The number of pods on these nodes. */
   readonly pods: number;
-  /** Of the cluster, which kubelets and proxies know all; each has an EndpointSlice. */
+  /**
+   * The number of Services in the cluster. Every kubelet and proxy lists all of them, and each has one
+   * EndpointSlice.
+   */
   readonly services: number;
 }
 
-/** How many requests that makes, and how long they would take one after the other. `readUs`: a read of one object. */
-export function listsOf(
+/**
+ * Returns the number of requests that the relists cause, and their total handling time. `readUs` is the time
+ * to read one object.
+ */
+export function relistCost(
   { nodes, pods, services }: Relists,
   readUs: Micros,
 ): { readonly requests: number; readonly workUs: Micros } {
-  const requests = nodes * (SMALL_LISTS + LONG_LISTS) + pods * LISTS_A_POD;
+  const requests = nodes * (SMALL_LISTS + LONG_LISTS) + pods * LISTS_PER_POD;
   const objects = pods + nodes * SERVICE_LISTS * services;
   return { requests, workUs: requests * readUs + objects * OBJECT_US };
 }
 
 /**
- * The lists that come to one server, in rounds: those that are refused come again a second later, as close together as before, and
- * in between nobody comes.
+ * Models the list requests that reach one server as a series of rounds. Rejected requests return one second
+ * later, spread over the same interval as before, and no lists arrive between rounds.
  */
 export class ListQueue {
   readonly #limit: number;
-  /** From when on there is room for everybody. */
+  /** The time until which the server rejects reads. */
   #fullUntilUs: Micros = 0;
 
   constructor(limit: number) {
     this.#limit = limit;
   }
 
-  /** A server's process has started: nobody waits. */
+  /** Empties the queue. Called when the server's process starts. */
   clear(): void {
     this.#fullUntilUs = 0;
   }
@@ -70,28 +85,35 @@ export class ListQueue {
   }
 
   /**
-   * Lists that take `workUs` one after the other come evenly within `withinUs` from `fromUs` on, for 1 s at most. Returns which share of
-   * them is refused at first, and how much later than without a limit the last one is answered.
+   * Adds lists whose total handling time is `workUs` and which arrive evenly over `withinUs` (at most 1 s),
+   * starting at `fromUs`. Returns the fraction that is rejected on the first attempt, and how long the limit
+   * delays the last response.
    */
-  come(
+  add(
     fromUs: Micros,
     withinUs: Micros,
     workUs: Micros,
-  ): { readonly refused: number; readonly lateUs: Micros } {
+  ): { readonly refused: number; readonly delayUs: Micros } {
     const roundUs = this.#limit * withinUs;
-    const before = Math.max(0, Math.ceil((this.#fullUntilUs - fromUs) / RETRY_AFTER_US));
-    const rounds = Math.max(0, Math.ceil(before + workUs / roundUs) - 1);
-    if (rounds === 0) return { refused: 0, lateUs: 0 };
+    const queuedRounds = Math.max(0, Math.ceil((this.#fullUntilUs - fromUs) / RETRY_AFTER_US));
+    const rounds = Math.max(0, Math.ceil(queuedRounds + workUs / roundUs) - 1);
+    if (rounds === 0) return { refused: 0, delayUs: 0 };
     this.#fullUntilUs = fromUs + withinUs + rounds * RETRY_AFTER_US;
-    const refused = before > 0 ? 1 : 1 - roundUs / workUs;
-    return { refused, lateUs: rounds * RETRY_AFTER_US };
+    const rejectedFraction = queuedRounds > 0 ? 1 : 1 - roundUs / workUs;
+    return { refused: rejectedFraction, delayUs: rounds * RETRY_AFTER_US };
   }
 }
 
-/** Clients whose writes a server has in hand. One that has several counts once: kubelets send one after the other. */
+/**
+ * Counts the clients that have writes in flight at a server. A client with several writes counts once,
+ * because a kubelet sends its writes sequentially.
+ */
 export class Writers<Client> {
   readonly #limit: number;
-  /** Clients without any stay: a Map that fills and empties makes a new table each time. */
+  /**
+   * Clients without writes keep their entry, because a Map that repeatedly fills and empties reallocates its
+   * table each time.
+   */
   readonly #writes = new Map<Client, { count: number }>();
   #clients = 0;
 
@@ -99,20 +121,20 @@ export class Writers<Client> {
     this.#limit = limit;
   }
 
-  hasRoomFor(client: Client): boolean {
-    return this.#clients < this.#limit || this.#of(client).count > 0;
+  admits(client: Client): boolean {
+    return this.#clients < this.#limit || this.#writesOf(client).count > 0;
   }
 
   begin(client: Client): void {
-    if (this.#of(client).count++ === 0) this.#clients++;
+    if (this.#writesOf(client).count++ === 0) this.#clients++;
   }
 
   end(client: Client): void {
-    const writes = this.#of(client);
+    const writes = this.#writesOf(client);
     if (writes.count > 0 && --writes.count === 0) this.#clients--;
   }
 
-  #of(client: Client): { count: number } {
+  #writesOf(client: Client): { count: number } {
     let writes = this.#writes.get(client);
     if (writes === undefined) {
       writes = { count: 0 };

@@ -1,9 +1,10 @@
 /**
- * A request's way from its client through an API server into etcd, and back.
+ * The path of a request from its client through an API server to etcd, and back.
  *
- * It waits for its client's token, travels to the API server that its centre uses, is handled, proposed at that server's
- * etcd member, applied when Raft commits it, and answered once that member has applied it. A client that hears nothing for
- * its time limit gives up; what it asked for may still happen.
+ * A request waits for its client's rate limiter and travels to the API server that its centre uses. The
+ * server handles it and proposes it at its etcd member. The write is applied when Raft commits it, and the
+ * response is sent once that member has applied it. A client that gets no response within its timeout gives
+ * up, but the write may still take effect.
  */
 import { present } from "../../base/assert.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
@@ -15,29 +16,34 @@ import type { Server } from "./api-server.js";
 import type { AppliedLog } from "./applied-log.js";
 import type { CentreWatches } from "./centre-watches.js";
 import { resourceOf } from "./etcd-clients.js";
-import { CACHED_READ_SHARE, REFUSALS_MAX, RETRY_AFTER_US } from "./in-flight.js";
+import { CACHED_READ_COST_RATIO, MAX_RETRIES, RETRY_AFTER_US } from "./in-flight.js";
 
-/** How often clients' time limits are looked at; a limit is kept to this much. */
+/** The interval at which client timeouts are checked, and therefore their precision. */
 const SWEEP_US = SECOND;
-/** A client with no server to talk to hears so soon (connection refused, no route). */
+/**
+ * The time until a client without a reachable server gets an error (connection refused, or no route to host).
+ */
 const REFUSED_US = 5 * MILLISECOND;
 
 export class RoundTrips {
   readonly #core: ClusterCore;
   readonly #servers: readonly Server[];
-  readonly #centres: CentreWatches;
+  readonly #watches: CentreWatches;
   readonly #log: AppliedLog;
   readonly #ideal: boolean;
-  /** Those that an event will go on with. */
+  /** Requests that a scheduled event refers to. */
   readonly #requests = new SlotTable<Request>();
-  /** Those that a server has taken, in that order; settled ones go with the next sweep. */
+  /**
+   * Requests that a server has accepted, in order of acceptance. Settled requests are removed by the next
+   * sweep.
+   */
   #inFlight: Request[] = [];
   #sweeping = false;
 
-  constructor(core: ClusterCore, servers: readonly Server[], centres: CentreWatches, log: AppliedLog) {
+  constructor(core: ClusterCore, servers: readonly Server[], watches: CentreWatches, log: AppliedLog) {
     this.#core = core;
     this.#servers = servers;
-    this.#centres = centres;
+    this.#watches = watches;
     this.#log = log;
     this.#ideal = core.model.controlPlane.mode === "ideal";
   }
@@ -49,7 +55,7 @@ export class RoundTrips {
     "api-sweep": () => this.#sweep(),
   };
 
-  /** The client sends it as soon as it has a token. */
+  /** Sends the request as soon as its client's rate limiter allows. */
   enqueue(request: Request): void {
     const { sim } = this.#core;
     const at = request.client.bucket.reserve(sim.now);
@@ -67,63 +73,71 @@ export class RoundTrips {
       const outcome = store.apply(request.operation, sim.now);
       request.settled = true;
       request.done?.(outcome);
-      this.#centres.deliverAll();
+      this.#watches.deliverAll();
       return;
     }
-    request.centre = request.client.where();
+    request.centre = request.client.currentCentre();
     request.deadlineUs = sim.now + model.controlPlane.apiServers.clientTimeoutUs;
-    request.server = request.centre < 0 ? -1 : this.#centres.server(request.centre);
+    request.server = request.centre < 0 ? -1 : this.#watches.server(request.centre);
     if (request.server < 0) {
       sim.after(REFUSED_US, sim.kinds["api-result"], 0, this.#requests.put(request));
       return;
     }
     const server = this.#serverOf(request);
-    if (!this.#hasRoomFor(request, server)) {
-      this.#refuse(request, server);
+    if (!this.#admits(request, server)) {
+      this.#reject(request, server);
       return;
     }
-    request.taken = true;
+    request.accepted = true;
     this.#inFlight.push(request);
     if (isWrite(request)) server.writers.begin(request.client);
     this.#startSweep();
-    const travel = network.latencyUs(request.centre, server.centre);
-    const whole = noise.us("api-request", model.controlPlane.apiServers.requestUs);
-    const alone = isCachedRead(request.operation) ? Math.round(whole * CACHED_READ_SHARE) : whole;
-    const handling = Math.round(alone * this.#slowdown(server));
-    sim.after(travel + handling, sim.kinds["api-propose"], 0, this.#requests.put(request));
+    const latencyUs = network.latencyUs(request.centre, server.centre);
+    const writeUs = noise.us("api-request", model.controlPlane.apiServers.requestUs);
+    const unloadedUs = isCachedRead(request.operation)
+      ? Math.round(writeUs * CACHED_READ_COST_RATIO)
+      : writeUs;
+    const handlingUs = Math.round(unloadedUs * this.#slowdown(server));
+    sim.after(latencyUs + handlingUs, sim.kinds["api-propose"], 0, this.#requests.put(request));
   }
 
-  #hasRoomFor(request: Request, { lists, writers }: Server): boolean {
-    if (isWrite(request)) return writers.hasRoomFor(request.client);
+  #admits(request: Request, { lists, writers }: Server): boolean {
+    if (isWrite(request)) return writers.admits(request.client);
     return !isCachedRead(request.operation) || !lists.isFull(this.#core.sim.now);
   }
 
-  /** 429: its client tries it again, so often and no more. */
-  #refuse(request: Request, server: Server): void {
+  /** Rejects the request with HTTP 429. The client retries up to {@link MAX_RETRIES} times. */
+  #reject(request: Request, server: Server): void {
     const { sim } = this.#core;
-    server.refusals.add(1);
-    request.refusals++;
-    const kind = request.refusals > REFUSALS_MAX ? "api-result" : "api-send";
+    server.rejections.add(1);
+    request.rejections++;
+    const kind = request.rejections > MAX_RETRIES ? "api-result" : "api-send";
     sim.after(RETRY_AFTER_US, sim.kinds[kind], 0, this.#requests.put(request));
   }
 
-  /** A server with more requests in hand than it can work on side by side is slower for each; counts this one in. */
+  /**
+   * Counts one more active request and returns the factor by which handling is slowed when the server has
+   * more requests than it can process in parallel.
+   */
   #slowdown(server: Server): number {
-    server.inHand++;
+    server.activeRequests++;
     const { parallelRequests } = this.#core.model.controlPlane.apiServers;
-    return parallelRequests === undefined ? 1 : Math.max(1, server.inHand / parallelRequests);
+    return parallelRequests === undefined ? 1 : Math.max(1, server.activeRequests / parallelRequests);
   }
 
   #propose(request: Request): void {
     const server = this.#serverOf(request);
-    server.inHand--;
-    if (!server.up) return; // the client's time limit ends it
+    server.activeRequests--;
+    if (!server.up) return; // The request ends with the client's timeout.
     if (this.#waitsForWebhooks(request, server)) return;
-    if (request.outcome === undefined) this.#handOn(request, server);
-    else this.#answer(request, server);
+    if (request.outcome === undefined) this.#forwardToEtcd(request, server);
+    else this.#respond(request, server);
   }
 
-  /** A new pod has to pass its admission webhooks: true while those that are silent are waited for. */
+  /**
+   * Calls the admission webhooks for a new pod. Returns true if the request has to wait for an unresponsive
+   * webhook to time out.
+   */
   #waitsForWebhooks(request: Request, server: Server): boolean {
     const { webhooks, sim } = this.#core;
     const { operation, asked } = request;
@@ -132,78 +146,85 @@ export class RoundTrips {
     const { isRefused, afterUs } = webhooks.ask(operation.pod, server.centre);
     if (isRefused) request.outcome = "forbidden";
     if (afterUs === 0) return false;
-    server.inHand++;
+    server.activeRequests++;
     sim.after(afterUs, sim.kinds["api-propose"], 0, this.#requests.put(request));
     return true;
   }
 
-  #handOn(request: Request, server: Server): void {
+  #forwardToEtcd(request: Request, server: Server): void {
     if (request.settled) return;
     const { operation } = request;
-    const works = server.member >= 0 && server.etcd.works(resourceOf(operation), this.#core.sim.now);
-    if (server.paused || !(works || isCachedRead(operation))) {
+    const isConnected =
+      server.member >= 0 && server.etcd.isConnected(resourceOf(operation), this.#core.sim.now);
+    if (server.paused || !(isConnected || isCachedRead(operation))) {
       server.waiting.push(request);
       return;
     }
     if (operation.type === "noop") {
-      this.#answerNoop(request, server);
+      this.#handleNoop(request, server);
       return;
     }
     this.#core.etcd.propose(server.member, this.#log.register(request));
   }
 
   /**
-   * A read or an Event: it needs a leader with a quorum, but its entry would change nothing, so none is made. What the
-   * watch cache answers needs no etcd at all.
+   * Handles a read or an Event. It needs a leader with a quorum, but gets no log entry because the entry
+   * would change nothing. A read from the watch cache does not need etcd at all.
    */
-  #answerNoop(request: Request, server: Server): void {
+  #handleNoop(request: Request, server: Server): void {
     const { sim, store, etcd } = this.#core;
     if (!isCachedRead(request.operation) && !etcd.writableAt(server.member)) return;
     request.outcome = store.apply(request.operation, sim.now);
-    this.#answer(request, server);
+    this.#respond(request, server);
   }
 
-  /** A member of etcd has applied an entry: the watch caches of its servers follow, and whoever asked for it has an answer. */
+  /**
+   * Called when an etcd member has applied an entry. Responds to the entry's request and advances the watch
+   * caches of the servers that use this member.
+   */
   applied(member: number, index: number, data: number): void {
     const request = this.#log.apply(member, index, data);
     const revision = this.#log.revisionOf(member);
     for (const server of this.#servers) {
       if (server.member !== member || !server.up) continue;
       if (request !== undefined && request.server === server.id && !request.settled) {
-        this.#log.answered(index);
-        this.#answer(request, server);
+        this.#log.markResponded(index);
+        this.#respond(request, server);
       }
-      this.#centres.advance(server, revision);
+      this.#watches.advance(server, revision);
     }
   }
 
-  /** The outcome leaves the server once that goes on; a client that is cut off hears nothing. */
-  #answer(request: Request, server: Server): void {
+  /**
+   * Sends the response, or holds it while the server is paused. A client that is partitioned away receives
+   * nothing.
+   */
+  #respond(request: Request, server: Server): void {
     if (server.paused) {
-      server.answers.push(request);
+      server.pendingResponses.push(request);
       return;
     }
     const { sim, network } = this.#core;
     if (request.settled || !network.connected(server.centre, request.centre)) return;
-    const travel = network.latencyUs(server.centre, request.centre);
-    sim.after(travel, sim.kinds["api-result"], 0, this.#requests.put(request));
+    const latencyUs = network.latencyUs(server.centre, request.centre);
+    sim.after(latencyUs, sim.kinds["api-result"], 0, this.#requests.put(request));
   }
 
   #result(request: Request): void {
     if (request.settled) return;
     this.#settle(request);
-    this.#tellClient(request, request.outcome ?? "unavailable");
+    this.#notifyClient(request, request.outcome ?? "unavailable");
   }
 
   #settle(request: Request): void {
     request.settled = true;
-    if (request.taken && isWrite(request)) this.#serverOf(request).writers.end(request.client);
+    if (request.accepted && isWrite(request)) this.#serverOf(request).writers.end(request.client);
   }
 
-  #tellClient(request: Request, outcome: RequestOutcome): void {
+  #notifyClient(request: Request, outcome: RequestOutcome): void {
     const { client, epoch, done } = request;
     if (epoch !== client.epoch) return;
-    if (client.inbox.paused) client.inbox.runOrQueue(() => this.#tellClient(request, outcome));
+    if (client.inbox.paused) client.inbox.runOrQueue(() => this.#notifyClient(request, outcome));
     else done?.(outcome);
   }
 
@@ -213,30 +234,36 @@ export class RoundTrips {
     this.#core.sim.after(SWEEP_US, this.#core.sim.kinds["api-sweep"], 0);
   }
 
-  /** Whose time limit is over gives up. */
+  /** Fails the requests whose client timeout has expired. */
   #sweep(): void {
     this.#sweeping = false;
-    const late = this.#inFlight.filter(
+    const timedOut = this.#inFlight.filter(
       ({ settled, deadlineUs }) => !settled && deadlineUs <= this.#core.sim.now,
     );
-    for (const request of late) this.#settle(request);
-    for (const request of late) this.#tellClient(request, "timeout");
+    for (const request of timedOut) this.#settle(request);
+    for (const request of timedOut) this.#notifyClient(request, "timeout");
     this.#inFlight = this.#inFlight.filter(({ settled }) => !settled);
     if (this.#inFlight.length > 0) this.#startSweep();
   }
 
-  /** The server's process, or one of its connections to etcd, goes on, and with it what it held back. */
-  goOn(server: Server): void {
+  /**
+   * Processes the queued requests and responses after the server has resumed or one of its etcd connections
+   * has recovered.
+   */
+  resume(server: Server): void {
     if (server.paused) return;
-    const { answers, waiting } = server;
-    server.answers = [];
+    const { pendingResponses, waiting } = server;
+    server.pendingResponses = [];
     server.waiting = [];
-    for (const request of answers) this.#answer(request, server);
-    for (const request of waiting) this.#handOn(request, server);
-    this.#centres.advance(server, this.#log.revisionOf(server.member));
+    for (const request of pendingResponses) this.#respond(request, server);
+    for (const request of waiting) this.#forwardToEtcd(request, server);
+    this.#watches.advance(server, this.#log.revisionOf(server.member));
   }
 
-  /** A killed process' kernel says goodbye for it, so clients know at once; without power nobody does. */
+  /**
+   * Fails the in-flight requests of a killed server. The kernel resets its connections, so clients notice
+   * immediately, unless the machine has lost power.
+   */
   resetConnections(server: Server): void {
     const { sim, network } = this.#core;
     if (!network.isCentrePowered(server.centre)) return;

@@ -1,4 +1,7 @@
-/** client-go's flowcontrol token bucket as a reservation: who comes now may go when? */
+/**
+ * client-go's token bucket rate limiter (flowcontrol). Callers reserve a token and are told when they may use
+ * it.
+ */
 import type { Micros } from "../../base/units/time.js";
 import { SECOND } from "../../base/units/time.js";
 
@@ -8,14 +11,17 @@ export class TokenBucket {
   #tokens: number;
   #atUs: Micros = 0;
 
-  /** `perSecond` 0: no limit. */
+  /** A `perSecond` of 0 means no limit. */
   constructor(perSecond: number, burst: number) {
     this.#perSecond = perSecond;
     this.#burst = burst;
     this.#tokens = burst;
   }
 
-  /** Takes one token and returns the moment from which it may be used, in order of calls. */
+  /**
+   * Reserves one token and returns the time from which it may be used. Tokens are granted in the order of the
+   * calls.
+   */
   reserve(now: Micros): Micros {
     if (this.#perSecond === 0) return now;
     this.#refill(now);
@@ -23,7 +29,7 @@ export class TokenBucket {
     return this.#tokens >= 0 ? now : now + Math.ceil((-this.#tokens / this.#perSecond) * SECOND);
   }
 
-  /** Full again, as in a process just started. */
+  /** Refills the bucket, as for a newly started process. */
   reset(now: Micros): void {
     this.#tokens = this.#burst;
     this.#atUs = now;

@@ -1,6 +1,7 @@
 /**
- * Who watches the API, component by component and centre by centre. All hear a change in one event, until an API
- * server's process dies: then each tries again by itself, and hears what it missed when it gets through.
+ * The watchers of the API, by component and centre. Normally all watchers in a centre receive a change in the
+ * same event. After an API server's process has died, each one reconnects with its own back-off and then
+ * receives the changes that it missed.
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -11,38 +12,38 @@ import { RelistBackoff, relistedUs } from "./reconnection.js";
 
 type Listener = (centre: number, change: ApiChange) => void;
 
-/** A watch that is broken. */
+/** A broken watch. */
 interface Gap {
-  /** Changes heard before it broke. */
+  /** The revision that the watch had reached when it broke. */
   readonly revision: number;
-  /** Since when its client tries. */
+  /** When the client began to retry. */
   sinceUs: Micros;
-  /** The client has started since, and lists everything at its first success. */
-  fresh: boolean;
-  /** Stale resumptions carry an older number. */
-  number: number;
+  /** The client has restarted since the watch broke, so its first successful attempt is a full list. */
+  clientRestarted: boolean;
+  /** Identifies the gap in `watch-resumed` events, so that outdated events are ignored. */
+  gapId: number;
 }
 
 interface Component {
   readonly name: string;
   readonly listener: Listener;
-  /** By centre. */
+  /** The component's broken watches, by centre. */
   readonly gaps: Map<number, Gap>;
   readonly backoffs: Map<number, RelistBackoff>;
 }
 
 export class WatchClients {
   readonly #sim: Clock;
-  readonly #draws: CounterBasedStream;
+  readonly #stream: CounterBasedStream;
   readonly #changes: readonly ApiChange[];
   readonly #components: Component[] = [];
-  /** Some watch is broken. */
-  #gaps = 0;
-  #numbers = 0;
+  /** The number of broken watches over all components. */
+  #gapCount = 0;
+  #nextGapId = 0;
 
-  constructor(sim: Clock, draws: CounterBasedStream, changes: readonly ApiChange[]) {
+  constructor(sim: Clock, stream: CounterBasedStream, changes: readonly ApiChange[]) {
     this.#sim = sim;
-    this.#draws = draws;
+    this.#stream = stream;
     this.#changes = changes;
   }
 
@@ -50,61 +51,70 @@ export class WatchClients {
     this.#components.push({ name, listener, gaps: new Map(), backoffs: new Map() });
   }
 
-  tell(centre: number, change: ApiChange): void {
+  dispatch(centre: number, change: ApiChange): void {
     for (const { listener, gaps } of this.#components) {
-      if (this.#gaps === 0 || !gaps.has(centre)) listener(centre, change);
+      if (this.#gapCount === 0 || !gaps.has(centre)) listener(centre, change);
     }
   }
 
-  /** The centre's API server was killed; `revision`: what its watchers had heard. */
-  broken(centre: number, revision: number): void {
+  /**
+   * Breaks all watches in a centre whose API server was killed. `revision` is the last revision that they
+   * received.
+   */
+  breakWatches(centre: number, revision: number): void {
     for (const { gaps } of this.#components) {
       const before = gaps.get(centre);
-      if (before === undefined) this.#gaps++;
-      const number = this.#numbers++;
+      if (before === undefined) this.#gapCount++;
+      const gapId = this.#nextGapId++;
       gaps.set(centre, {
         revision: before?.revision ?? revision,
         sinceUs: this.#sim.now,
-        fresh: false,
-        number,
+        clientRestarted: false,
+        gapId,
       });
     }
   }
 
   /**
-   * An API server answers the centre; `anew`: its process started after the watches broke. `lateUs`: so much longer it takes, since
-   * it refuses some at first.
+   * Schedules the centre's broken watches to resume, now that an API server responds. `serverRestarted` means
+   * that its process started after the watches broke. `delayUs` is the extra delay from 429 responses.
    */
-  answered(centre: number, anew: boolean, lateUs: Micros = 0): void {
+  serverAvailable(centre: number, serverRestarted: boolean, delayUs: Micros = 0): void {
     this.#components.forEach((component, index) => {
       const gap = component.gaps.get(centre);
-      if (gap !== undefined) this.#resumeLater(index, centre, gap, anew, lateUs);
+      if (gap !== undefined) this.#resumeLater(index, centre, gap, serverRestarted, delayUs);
     });
   }
 
-  /** A component's process in this centre has started; `answers`: there is an API server. */
-  restarted(name: string, centre: number, answers: boolean): void {
+  /**
+   * Records that a component's process has started in the centre. `hasServer` says whether the centre has an
+   * API server.
+   */
+  restarted(name: string, centre: number, hasServer: boolean): void {
     this.#components.forEach((component, index) => {
       const gap = component.gaps.get(centre);
       if (component.name !== name || gap === undefined) return;
       gap.sinceUs = this.#sim.now;
-      gap.fresh = true;
+      gap.clientRestarted = true;
       component.backoffs.delete(centre);
-      gap.number = this.#numbers++;
-      if (answers) this.#resumeLater(index, centre, gap, false);
+      gap.gapId = this.#nextGapId++;
+      if (hasServer) this.#resumeLater(index, centre, gap, false);
     });
   }
 
-  /** Handler of `watch-resumed`: the client lists what it missed, unless `heard` is negative: nobody answers again. */
-  resumed(component: number, number: number, heard: (centre: number) => number): void {
+  /**
+   * Delivers the changes that a client missed, unless `dispatchedRevision` is negative because the centre has
+   * lost its server again. Handles the `watch-resumed` event.
+   */
+  resumed(component: number, gapId: number, dispatchedRevision: (centre: number) => number): void {
     const found = this.#components[component];
     assert(found !== undefined, "a watch has a component");
     for (const [centre, gap] of found.gaps) {
-      if (gap.number !== number) continue;
-      const until = heard(centre);
+      if (gap.gapId !== gapId) continue;
+      const until = dispatchedRevision(centre);
       if (until < 0) return;
       found.gaps.delete(centre);
-      this.#gaps--;
+      this.#gapCount--;
       for (let revision = gap.revision; revision < until; revision++) {
         const change = this.#changes[revision];
         if (change !== undefined) found.listener(centre, change);
@@ -112,10 +122,12 @@ export class WatchClients {
     }
   }
 
-  /** Pods that were made since the component's watch broke; none while it runs. */
+  /**
+   * Returns the pods created since the component's watch broke. The set is empty while the watch is healthy.
+   */
   unheardPods(name: string, centre: number): ReadonlySet<number> {
     const pods = new Set<number>();
-    if (this.#gaps === 0) return pods;
+    if (this.#gapCount === 0) return pods;
     const gap = this.#components.find((component) => component.name === name)?.gaps.get(centre);
     if (gap === undefined) return pods;
     for (let revision = gap.revision; revision < this.#changes.length; revision++) {
@@ -125,23 +137,36 @@ export class WatchClients {
     return pods;
   }
 
-  #resumeLater(component: number, centre: number, gap: Gap, anew: boolean, lateUs: Micros = 0): void {
-    const { number, sinceUs, fresh } = gap;
+  #resumeLater(
+    component: number,
+    centre: number,
+    gap: Gap,
+    serverRestarted: boolean,
+    delayUs: Micros = 0,
+  ): void {
+    const { gapId, sinceUs, clientRestarted } = gap;
     const { now, kinds } = this.#sim;
     this.#sim.schedule(
-      fresh && sinceUs === now ? now : this.#relistedUs(component, centre, gap, anew) + lateUs,
+      clientRestarted && sinceUs === now
+        ? now
+        : this.#relistedUs(component, centre, gap, serverRestarted) + delayUs,
       kinds["watch-resumed"],
       component,
-      number,
+      gapId,
     );
   }
 
-  #relistedUs(index: number, centre: number, { number, sinceUs, fresh }: Gap, anew: boolean): Micros {
+  #relistedUs(
+    index: number,
+    centre: number,
+    { gapId, sinceUs, clientRestarted }: Gap,
+    serverRestarted: boolean,
+  ): Micros {
     const component = this.#components[index];
     assert(component !== undefined, "a watch has a component");
     const backoff = component.backoffs.get(centre) ?? new RelistBackoff();
     component.backoffs.set(centre, backoff);
-    const draw = (nth: number): number => this.#draws.uniform(number, nth);
-    return relistedUs(sinceUs, this.#sim.now, anew && !fresh, backoff, draw);
+    const sample = (nth: number): number => this.#stream.uniform(gapId, nth);
+    return relistedUs(sinceUs, this.#sim.now, serverRestarted && !clientRestarted, backoff, sample);
   }
 }

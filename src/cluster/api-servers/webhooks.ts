@@ -1,9 +1,11 @@
 /**
- * Admission webhooks (apiserver/pkg/admission/plugin/webhook): before the API server makes a pod it asks a Service, whose
- * pods may be gone like any others. Then a webhook with failurePolicy Fail keeps every pod from being made that it is
- * asked about, its own among them where nobody has left those out.
+ * Admission webhooks (apiserver/pkg/admission/plugin/webhook). Before the API server creates a pod, it calls
+ * the webhook's Service, whose pods can fail like any others. While they are unavailable, a webhook with
+ * `failurePolicy: Fail` blocks the creation of every pod that it matches, including its own pods unless its
+ * selectors exclude them.
  *
- * Nobody registers a webhook before its first pod is Ready: until then, and where the manifests have none, all pods pass.
+ * A webhook counts as registered from the moment its first pod is Ready. Until then, or if the manifests
+ * contain no pods for it, it admits all pods.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -13,27 +15,29 @@ import type { ClusterCore, WebhookAnswer } from "../core.js";
 import type { NewPod } from "../store/writes.js";
 import type { Answers } from "../traffic/answers.js";
 
-/** Every namespace has a label with its name (NamespaceDefaultLabelName). */
+/** The label that holds a namespace's name (NamespaceDefaultLabelName). */
 const NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
-interface Asked {
+interface PodWebhook {
   readonly webhook: Webhook;
-  /** Mutating ones are asked one after the other, and first; the others all at once. */
+  /**
+   * Mutating webhooks are called first, one after another. Validating webhooks are then called in parallel.
+   */
   readonly isMutating: boolean;
-  /** -1: the manifests have no such Service. */
+  /** The id of the webhook's Service, or -1 if the manifests do not contain it. */
   readonly service: number;
-  readonly wants: (pod: NewPod) => boolean;
+  readonly appliesTo: (pod: NewPod) => boolean;
   isRegistered: boolean;
 }
 
 export class Webhooks {
   readonly #core: ClusterCore;
   readonly #answers: Answers;
-  readonly #asked: readonly Asked[];
-  /** By workload: tries that were refused since its last new pod. */
-  readonly #refused = new Map<string, number>();
+  readonly #webhooks: readonly PodWebhook[];
+  /** The number of rejected pod creations since the last successful one, by workload. */
+  readonly #rejectionCounts = new Map<string, number>();
 
-  /** undefined: nobody in the cluster is asked about pods. */
+  /** Returns undefined if no webhook in the cluster intercepts pod creation. */
   static of(core: ClusterCore, answers: Answers): Webhooks | undefined {
     const namespaces = new Map(
       core.model.objects.flatMap((object) =>
@@ -45,10 +49,10 @@ export class Webhooks {
       (object): object is WebhookConfiguration =>
         object.kind === "MutatingWebhookConfiguration" || object.kind === "ValidatingWebhookConfiguration",
     );
-    const asked = configurations.flatMap(({ kind, webhooks }) =>
-      webhooks.flatMap((webhook): Asked[] => {
+    const podWebhooks = configurations.flatMap(({ kind, webhooks }) =>
+      webhooks.flatMap((webhook): PodWebhook[] => {
         const { service, asksForNewPods, namespaceSelector, objectSelector } = webhook;
-        // One with an address of its own is outside, and answers.
+        // A webhook with a URL runs outside the cluster and is assumed to be available.
         if (!asksForNewPods || service === undefined) return [];
         const inNamespace = predicateOf(namespaceSelector);
         const matches = predicateOf(objectSelector);
@@ -59,74 +63,81 @@ export class Webhooks {
             service: core.store.services.findIndex(
               ({ namespace, name }) => namespace === service.namespace && name === service.name,
             ),
-            wants: ({ namespace, template }) => inNamespace(labelsOf(namespace)) && matches(template.labels),
+            appliesTo: ({ namespace, template }) =>
+              inNamespace(labelsOf(namespace)) && matches(template.labels),
             isRegistered: false,
           },
         ];
       }),
     );
-    return asked.length === 0 ? undefined : new Webhooks(core, answers, asked);
+    return podWebhooks.length === 0 ? undefined : new Webhooks(core, answers, podWebhooks);
   }
 
-  private constructor(core: ClusterCore, answers: Answers, asked: readonly Asked[]) {
+  private constructor(core: ClusterCore, answers: Answers, podWebhooks: readonly PodWebhook[]) {
     this.#core = core;
     this.#answers = answers;
-    this.#asked = asked;
+    this.#webhooks = podWebhooks;
   }
 
-  /** An API server in this centre is to make the pod: whether it may, and how long it waits for those that are silent. */
+  /**
+   * Calls the webhooks for a pod that an API server in `centre` is creating. Returns whether the pod is
+   * rejected, and how long the server waits for unresponsive webhooks.
+   */
   ask(pod: NewPod, centre: number): WebhookAnswer {
     let mutatingUs = 0;
     let validatingUs = 0;
-    let refusing: Webhook | undefined;
-    for (const asked of this.#asked) {
-      const { webhook, isMutating, service, wants } = asked;
-      if (!wants(pod) || (refusing !== undefined && isMutating)) continue;
-      asked.isRegistered ||= this.#wasReady(service);
-      if (!asked.isRegistered) continue;
-      const silentUs = this.#callUs(service, centre, webhook);
-      if (silentUs === undefined) continue;
-      if (isMutating) mutatingUs += silentUs;
-      else validatingUs = Math.max(validatingUs, silentUs);
-      if (webhook.failurePolicy === "Fail") refusing ??= webhook;
+    let rejecting: Webhook | undefined;
+    for (const podWebhooks of this.#webhooks) {
+      const { webhook, isMutating, service, appliesTo } = podWebhooks;
+      if (!appliesTo(pod) || (rejecting !== undefined && isMutating)) continue;
+      podWebhooks.isRegistered ||= this.#wasReady(service);
+      if (!podWebhooks.isRegistered) continue;
+      const failureUs = this.#callFailureUs(service, centre, webhook);
+      if (failureUs === undefined) continue;
+      if (isMutating) mutatingUs += failureUs;
+      else validatingUs = Math.max(validatingUs, failureUs);
+      if (webhook.failurePolicy === "Fail") rejecting ??= webhook;
     }
-    this.#tell(pod.workload, refusing);
-    return { isRefused: refusing !== undefined, afterUs: mutatingUs + validatingUs };
+    this.#report(pod.workload, rejecting);
+    return { isRefused: rejecting !== undefined, afterUs: mutatingUs + validatingUs };
   }
 
   #wasReady(service: number): boolean {
     return this.#core.store.pods.some(({ services, readyUs }) => readyUs >= 0 && services.includes(service));
   }
 
-  /** undefined: it answers. Else so long until the call has failed: at once, or when its time is over. */
-  #callUs(service: number, centre: number, { timeoutSeconds }: Webhook): Micros | undefined {
+  /**
+   * Returns undefined if the call succeeds. Otherwise returns the time until it fails, which is 0 or the
+   * webhook's timeout.
+   */
+  #callFailureUs(service: number, centre: number, { timeoutSeconds }: Webhook): Micros | undefined {
     const pods = this.#answers.endpointsFor(service, centre, false);
     const picked = pods[Math.floor(this.#core.noise.uniform("webhook") * pods.length)];
     if (picked === undefined) return 0;
     const pod = this.#core.store.pod(picked);
     if (this.#answers.reaches(centre, pod)) return undefined;
-    const isSilent = this.#answers.passesOn({ refused: false, silent: true, tries: 1 }, centre, pod);
-    return isSilent ? timeoutSeconds * SECOND : 0;
+    const timesOut = this.#answers.passesOn({ refused: false, silent: true, tries: 1 }, centre, pod);
+    return timesOut ? timeoutSeconds * SECOND : 0;
   }
 
-  /** For who reads the results. */
-  #tell(workload: string, refusing: Webhook | undefined): void {
-    const before = this.#refused.get(workload);
-    if (refusing === undefined) {
+  /** Updates the workload's `refused` condition in the results. */
+  #report(workload: string, rejecting: Webhook | undefined): void {
+    const before = this.#rejectionCounts.get(workload);
+    if (rejecting === undefined) {
       if (before === undefined) return;
-      this.#refused.delete(workload);
+      this.#rejectionCounts.delete(workload);
       this.#core.observer.condition(`webhook/${workload}`, undefined);
       return;
     }
     const amount = (before ?? 0) + 1;
-    this.#refused.set(workload, amount);
+    this.#rejectionCounts.set(workload, amount);
     this.#core.observer.condition(`webhook/${workload}`, {
       of: workload,
       condition: "refused",
       cause: null,
       amount,
       unit: "requests",
-      detail: refusing.name,
+      detail: rejecting.name,
     });
   }
 }

@@ -1,4 +1,7 @@
-/** Who belongs to the cluster's etcd, and how people change that: members added, promoted, removed, or one that goes on alone. */
+/**
+ * The membership of the cluster's etcd, and the operations that change it: adding, promoting and removing
+ * members, forcing a new cluster and restoring a backup.
+ */
 
 import type { Micros } from "../../base/units/time.js";
 import type { EtcdGroup } from "../../etcd/group.js";
@@ -11,18 +14,18 @@ import type { ClusterCore } from "../core.js";
 
 export type MemberChange = MemberAddRequest | MemberPromoteRequest | MemberRemoveRequest;
 
-/** What the API has made of the log. */
+/** The API servers' view of the log, which a restore has to roll back. */
 export type AppliedLog = Pick<ApiServers, "continueFrom" | "writesAfter" | "written" | "writtenUs">;
 
-/** What a group that goes on from an earlier state has lost. */
+/** The writes that are lost when etcd continues from an earlier state. */
 export interface LostWrites {
-  /** Writes that were acknowledged. */
+  /** The number of acknowledged writes that are lost. */
   readonly writes: number;
-  /** From the moment of that state on. */
+  /** The start of the period whose writes are lost. */
   readonly sinceUs: Micros;
 }
 
-/** A saved database, and how much had been written then. */
+/** A backup of the database, with the number of writes that it contains. */
 interface SavedState {
   readonly file: Backup;
   readonly takenUs: Micros;
@@ -35,15 +38,18 @@ export class EtcdMembership {
   readonly #log: () => AppliedLog;
   readonly #changed: () => void;
   #voters: readonly number[];
-  /** Not of the group any more: their processes end as soon as they hear of it, and are not started. */
-  readonly #out = new Set<number>();
-  /** Added, and not started since: they begin with an empty disk. */
-  readonly #blank = new Set<number>();
+  /**
+   * Members that were removed from the cluster. Their processes exit when they learn of the removal, and are
+   * not restarted.
+   */
+  readonly #removed = new Set<number>();
+  /** Members that were added but have not started yet. They start with an empty data directory. */
+  readonly #newlyAdded = new Set<number>();
   #backup: SavedState | undefined;
-  /** Failures keep them down. */
-  readonly #held = new Set<number>();
+  /** Members that a failure keeps down. */
+  readonly #failed = new Set<number>();
 
-  /** `changed` is called when the group has other voters. */
+  /** `changed` is called when the set of voting members changes. */
   constructor(core: ClusterCore, group: EtcdGroup, log: () => AppliedLog, changed: () => void) {
     this.#core = core;
     this.#log = log;
@@ -56,15 +62,18 @@ export class EtcdMembership {
     return this.#voters;
   }
 
-  /** A failure keeps the member down, or does so no more. */
-  held(member: number, isHeld: boolean): void {
-    if (isHeld) this.#held.add(member);
-    else this.#held.delete(member);
-    this.#startIfWell(member);
+  /** Sets whether a failure keeps the member down, and starts the member if nothing else prevents that. */
+  setFailed(member: number, isFailed: boolean): void {
+    if (isFailed) this.#failed.add(member);
+    else this.#failed.delete(member);
+    this.#startIfAllowed(member);
   }
 
-  /** Asks whoever leads. `done` is called once, with why not or undefined, unless the leader is lost meanwhile. */
-  change(request: MemberChange, done: (refusal: string | undefined) => void): void {
+  /**
+   * Sends a membership change to the leader. `done` is called once, with an error message or with undefined
+   * on success, unless the leader is lost meanwhile.
+   */
+  change(request: MemberChange, done: (error: string | undefined) => void): void {
     const leader = this.#group.leader();
     const member = leader === undefined ? undefined : this.#group.member(leader);
     const server = member?.inbox.paused === true ? undefined : member?.server;
@@ -72,7 +81,7 @@ export class EtcdMembership {
       done("etcd has no leader");
       return;
     }
-    if (isSo(request, server.configuration)) {
+    if (isInEffect(request, server.configuration)) {
       done(undefined);
       return;
     }
@@ -81,20 +90,20 @@ export class EtcdMembership {
         done(outcome.message);
         return;
       }
-      if (request.type === "memberRemove") this.#out.add(request.member);
+      if (request.type === "memberRemove") this.#removed.add(request.member);
       if (request.type === "memberAdd") {
-        this.#out.delete(request.member);
-        this.#blank.add(request.member);
-        this.#startIfWell(request.member);
+        this.#removed.delete(request.member);
+        this.#newlyAdded.add(request.member);
+        this.#startIfAllowed(request.member);
       }
-      this.#vote(server.configuration.voters.map((id) => id - 1));
+      this.#setVoters(server.configuration.voters.map((id) => id - 1));
       done(undefined);
     });
   }
 
   /**
-   * The member is started with --force-new-cluster, after all others that run were stopped. Returns why not, or what it has not
-   * heard to be committed, which is gone then.
+   * Stops all other members and restarts this one with --force-new-cluster. Returns an error message, or the
+   * lost writes, which are those that the member did not know to be committed.
    */
   forceNewCluster(id: number): string | LostWrites {
     const { etcd, network } = this.#core;
@@ -103,10 +112,11 @@ export class EtcdMembership {
     if (etcd.leader() >= 0) return "etcd has a leader";
     if (survivor.server === undefined || survivor.inbox.paused) return `${survivor.name} does not run`;
     const others = this.#group.members.filter((one) => one.number !== id);
-    const apart = others.find(
+    const unreachableMember = others.find(
       (one) => one.isUp && !network.connected(etcd.memberCentre(id), etcd.memberCentre(one.number)),
     );
-    if (apart !== undefined) return `${apart.name} runs out of reach, and could go on in a group of its own`;
+    if (unreachableMember !== undefined)
+      return `${unreachableMember.name} runs out of reach, and could go on in a group of its own`;
     this.#group.kill(id);
     const writes = log.writesAfter(survivor.appliedIndex);
     const written = log.written - writes;
@@ -114,11 +124,11 @@ export class EtcdMembership {
     this.#stop(others.map(({ number }) => number));
     log.continueFrom(survivor.appliedIndex, written, false);
     this.#group.startMember(id, { forceNewCluster: true });
-    this.#vote([id]);
+    this.#setVoters([id]);
     return { writes, sinceUs };
   }
 
-  /** etcdctl snapshot save: the database of a member as it is now. */
+  /** Saves the member's current database, as `etcdctl snapshot save` does. */
   backUp(id: number): void {
     const log = this.#log();
     const written = log.written - log.writesAfter(this.#group.member(id).appliedIndex);
@@ -126,49 +136,52 @@ export class EtcdMembership {
   }
 
   /**
-   * A new group of these members is made of the last backup (etcdutl snapshot restore); the others are stopped, and out until they
-   * are added. Returns why not, or what was written since.
+   * Creates a new cluster of `members` from the last backup, as `etcdutl snapshot restore` does. The other
+   * members are stopped and stay removed until they are added again. Returns an error message, or the writes
+   * made since the backup.
    */
   restore(members: readonly number[]): string | LostWrites {
     const saved = this.#backup;
     if (saved === undefined) return "no backup was taken";
-    const down = members.find((member) => this.#held.has(member));
+    const down = members.find((member) => this.#failed.has(member));
     if (down !== undefined) return `${this.#group.member(down).name} can't run`;
     const log = this.#log();
     const writes = log.written - saved.written;
     this.#stop(this.#group.members.map(({ number }) => number));
     log.continueFrom(members.length, saved.written, true);
     for (const member of members) {
-      this.#out.delete(member);
+      this.#removed.delete(member);
       this.#group.startMember(member, { restore: { backup: saved.file, members } });
     }
-    this.#vote(members);
+    this.#setVoters(members);
     return { writes, sinceUs: saved.takenUs };
   }
 
-  /** Their processes end, and are not started until somebody adds them. */
+  /** Kills the members' processes, which are not restarted until the members are added again. */
   #stop(members: readonly number[]): void {
     for (const member of members) {
       this.#group.kill(member);
-      this.#out.add(member);
-      this.#blank.delete(member);
+      this.#removed.add(member);
+      this.#newlyAdded.delete(member);
     }
   }
 
-  #vote(voters: readonly number[]): void {
+  #setVoters(voters: readonly number[]): void {
     this.#voters = voters;
     this.#core.observer.voters(voters);
     this.#changed();
   }
 
-  #startIfWell(member: number): void {
-    if (this.#held.has(member) || this.#out.has(member) || this.#group.member(member).isUp) return;
-    this.#group.startMember(member, this.#blank.delete(member) ? { wiped: true } : {});
+  #startIfAllowed(member: number): void {
+    if (this.#failed.has(member) || this.#removed.has(member) || this.#group.member(member).isUp) return;
+    this.#group.startMember(member, this.#newlyAdded.delete(member) ? { wiped: true } : {});
   }
 }
 
-/** An earlier request whose answer was lost has done it. */
-function isSo({ type, member }: MemberChange, configuration: Configuration): boolean {
+/**
+ * Returns whether the change is already in effect, as it is after an earlier request whose response was lost.
+ */
+function isInEffect({ type, member }: MemberChange, configuration: Configuration): boolean {
   const id = member + 1;
   if (type === "memberPromote") return configuration.voters.includes(id);
   return membersOf(configuration).includes(id) === (type === "memberAdd");

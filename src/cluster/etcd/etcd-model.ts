@@ -1,15 +1,21 @@
-/** The cluster's etcd in the words of the room that plays it: members on hosts of their own, the lines between them. */
+/**
+ * Translates the cluster's etcd settings into the model that `src/etcd` simulates, with one host per member
+ * and the links between the hosts.
+ */
 import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../etcd/model.js";
 import type { Model } from "../model.js";
 import type { NetworkState } from "../network/network.js";
 
-/** Nothing but the network and the disk takes time here: what a request costs is the API server's ({@link ApiServerModel}). */
+/**
+ * Only the network and the disk take time in this model. The cost of handling a request belongs to the API
+ * server ({@link ApiServerModel}).
+ */
 export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, skips: boolean): EtcdModel {
   const { topology } = model;
   const { etcd } = model.controlPlane;
   return {
     skips,
-    // Not first: see docs/internals/performance.md, "Compiling".
+    // The spread must not come first in the literal: see "Compiling" in docs/internals/performance.md.
     ...ETCD_MODEL_DEFAULTS,
     hosts: etcd.members.map(({ name, centre }) => ({
       name,

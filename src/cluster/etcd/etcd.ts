@@ -1,9 +1,12 @@
 /**
- * The cluster's etcd: the members of `etcd/`, which is held to the real one, hosted beside the cluster's own events.
+ * The cluster's etcd, which runs the member model of `src/etcd` (validated against real etcd) as a nested
+ * simulation.
  *
- * They have an event list of their own. While they are busy, their next event wakes the cluster, so that what they do is
- * heard at its moment. While all there is are ticks and heartbeats of a group that agrees, nobody is woken, and the members
- * stay behind; whoever touches them first brings them up to now, and the quiet time is computed (`etcd/idle-fast-forward.ts`).
+ * Simulating every Raft tick and heartbeat would dominate the run time, so the members have their own event
+ * list. While they are busy, the cluster simulation wakes them for each event, so that effects are observed
+ * at the right time. While a stable group only exchanges heartbeats, the members are not woken and their
+ * clock falls behind. The next access brings them up to the current time, and the idle period is computed
+ * instead of simulated (`etcd/idle-fast-forward.ts`).
  */
 import { present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
@@ -17,15 +20,18 @@ import type { RaftNode } from "../../raft/node.js";
 import { NONE } from "../../raft/types.js";
 import type { ClusterCore, Etcd } from "../core.js";
 import type { NetworkState } from "../network/network.js";
-import { RENEWALS, SlowDisks } from "./etcd-disks.js";
+import { FIRST_RENEWAL_ID, SlowDisks } from "./etcd-disks.js";
 import { type AppliedLog, EtcdMembership, type LostWrites, type MemberChange } from "./etcd-membership.js";
 import { etcdModelOf } from "./etcd-model.js";
 
-/** Members find each other and elect a leader before the study begins; looked at so often, and not for longer than this. */
-const SETTLING_LOOK_US = 100 * MILLISECOND;
-const SETTLING_MAX_US = 60 * SECOND;
+/**
+ * The members connect and elect a leader before the run begins. These are the polling interval and the time
+ * limit of that bootstrap phase.
+ */
+const BOOTSTRAP_POLL_US = 100 * MILLISECOND;
+const BOOTSTRAP_TIMEOUT_US = 60 * SECOND;
 
-const nothing = (): void => undefined;
+const noop = (): void => undefined;
 
 export class EtcdMembers implements Etcd, NestedSimulation {
   readonly #core: ClusterCore;
@@ -34,41 +40,47 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   readonly #tcp: TcpNetwork;
   readonly #group: EtcdGroup;
   readonly #appliedListeners: ((member: number, index: number, data: number) => void)[] = [];
-  readonly #literal: boolean;
-  /** The members' clock is ahead of the cluster's by so much: the time that they had before the study began. */
-  #aheadUs: Micros = 0;
-  /** When they want to go on, by the cluster's clock; Infinity: they rest. */
+  readonly #unoptimised: boolean;
+  /** How far the members' clock is ahead of the cluster's, which is the duration of the bootstrap phase. */
+  #clockOffsetUs: Micros = 0;
+  /** The time of the members' next event on the cluster's clock, or Infinity if there is none. */
   nextUs: Micros = Number.POSITIVE_INFINITY;
-  /** Somebody's role, leader or process is another one. */
+  /** A member's role, leader or process state has changed since the last notification. */
   #changed = false;
-  /** Members that were given a snapshot in place of entries, and whose watchers have not heard of it. */
+  /** Members that have installed a snapshot about which the apply listeners have not been notified yet. */
   #installed: number[] = [];
-  /** Before the study begins nobody is told anything. */
-  #isSettling = false;
-  /** The lines between members as they were last told, by from × members + to. */
-  readonly #lines: { isCut: boolean; path: PathModel }[];
+  /** True during the bootstrap phase, when process starts and per-member leader changes are not tracked. */
+  #isBootstrapping = false;
+  /** The state of each link as last passed to the TCP model, at index `from × members + to`. */
+  readonly #links: { isCut: boolean; path: PathModel }[];
   readonly #disks: SlowDisks;
   readonly #membership: EtcdMembership;
-  /** By member: how many failures let its peer certificate expire. */
+  /** For each member, the number of active failures that expire its peer certificate. */
   readonly #expired: number[];
-  /** By member: whether it knows who leads, and since when that is so; undefined: it does not run. */
-  readonly #leads: ({ readonly isLed: boolean; readonly sinceUs: Micros } | undefined)[] = [];
-  /** A member answers a request that nobody decides after so long, with a refusal (server/config ReqTimeout). */
-  readonly #requestLimitUs: Micros;
+  /** For each member, whether it has a leader and since when. Undefined while the member is not running. */
+  readonly #leaderStates: ({ readonly isLed: boolean; readonly sinceUs: Micros } | undefined)[] = [];
+  /**
+   * The time after which a member fails a request that has not been committed (ReqTimeout in etcd's
+   * server/config).
+   */
+  readonly #requestTimeoutUs: Micros;
   /** Members whose processes have booted. */
   readonly #running = new Set<number>();
   #leaderTerm = 0;
   #leaderMember = -1;
-  /** Since when nobody leads; undefined: somebody does. */
+  /** When the group lost its leader. Undefined while it has one. */
   #leaderlessUs: Micros | undefined;
 
-  /** `literal`: every tick and every heartbeat is an event at its time; slower, and equal. */
-  constructor(core: ClusterCore, network: NetworkState, log: () => AppliedLog, literal = false) {
+  /**
+   * If `unoptimised` is true, every tick and heartbeat is simulated as an event. That is slower and gives the
+   * same results.
+   */
+  constructor(core: ClusterCore, network: NetworkState, log: () => AppliedLog, unoptimised = false) {
     this.#core = core;
     this.#network = network;
-    this.#literal = literal;
-    const model = etcdModelOf(core.model, network, !literal);
-    this.#lines = model.paths.flatMap((paths) => paths.map((path) => ({ isCut: false, path })));
+    this.#unoptimised = unoptimised;
+    const model = etcdModelOf(core.model, network, !unoptimised);
+    this.#links = model.paths.flatMap((paths) => paths.map((path) => ({ isCut: false, path })));
     this.#tcp = new TcpNetwork(this.#sim, model, core.streams);
     this.#group = new EtcdGroup(this.#sim, this.#tcp, model, core.streams, {
       applied: (member, index) => this.#applied(member, index, 0),
@@ -83,7 +95,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
         this.#changed = true;
       },
       booted: (member) => {
-        if (!this.#isSettling) core.observer.process(this.#processOf(member), "start");
+        if (!this.#isBootstrapping) core.observer.process(this.#processOf(member), "start");
         this.#running.add(member);
         this.#changed = true;
       },
@@ -94,7 +106,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
       },
     });
     this.#expired = model.members.map(() => 0);
-    this.#requestLimitUs = 5 * SECOND + 2 * core.model.controlPlane.etcd.electionTimeoutUs;
+    this.#requestTimeoutUs = 5 * SECOND + 2 * core.model.controlPlane.etcd.electionTimeoutUs;
     const changed = (): void => {
       this.#changed = true;
     };
@@ -103,34 +115,37 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     this.#sim.handle({
       ...this.#tcp.handlers,
       ...this.#group.handlers,
-      "client-timer": nothing,
+      "client-timer": noop,
       "etcd-planned": () => this.#disks.renewLeases(),
     });
-    network.onChange(() => this.#followNetwork());
+    network.onChange(() => this.#syncNetwork());
   }
 
-  /** Before the run: the members have found each other, and the first listed leads. */
+  /**
+   * Bootstraps the group before the run, so that the members are connected and the first one is the leader.
+   */
   start(): void {
     if (this.#core.model.controlPlane.mode === "ideal") return;
     this.#group.start();
-    this.#settle();
-    this.#aheadUs = this.#sim.now;
-    this.#tellChange();
-    this.#plan();
+    this.#bootstrap();
+    this.#clockOffsetUs = this.#sim.now;
+    this.#notifyChange();
+    this.#scheduleWakeUp();
   }
 
   advance(): void {
-    // Asked only now that their next event is due: mostly a write has come before that.
-    const restUs = this.#literal ? undefined : this.#group.ticks.nextActivityUs();
-    if (restUs !== undefined && restUs - this.#aheadUs > this.#core.sim.now) {
-      this.nextUs = restUs - this.#aheadUs;
+    // The idle period is computed only once the next event is due, because a write usually arrives before
+    // that.
+    const idleUntilUs = this.#unoptimised ? undefined : this.#group.ticks.nextActivityUs();
+    if (idleUntilUs !== undefined && idleUntilUs - this.#clockOffsetUs > this.#core.sim.now) {
+      this.nextUs = idleUntilUs - this.#clockOffsetUs;
       return;
     }
     this.#catchUp();
-    this.#plan();
+    this.#scheduleWakeUp();
   }
 
-  /** Its process is there and takes part. */
+  /** Returns whether the member's process is running and has booted. */
   memberUp(member: number): boolean {
     return this.#group.member(member).server !== undefined;
   }
@@ -153,7 +168,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     const leader = this.#group.member(node.leader - 1);
     if (leader.role !== "leader" || leader.term !== node.term || this.memberPaused(leader.number))
       return false;
-    // One that waits for a slow disk does not tick, and so does not find that it has lost the others.
+    // A leader that waits for a slow disk does not tick, so it does not notice that it has lost its quorum.
     if (this.#disks.isAnySlow && leader.number !== this.leader()) return false;
     const centre = this.memberCentre(leader.number);
     if (!this.#network.connected(this.memberCentre(id), centre)) return false;
@@ -171,88 +186,91 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     if (server === undefined) return;
     this.#catchUp();
     server.hosted.propose(data);
-    this.#plan();
+    this.#scheduleWakeUp();
   }
 
   onApplied(listener: (member: number, index: number, data: number) => void): void {
     this.#appliedListeners.push(listener);
   }
 
-  /** A look after every event of the members' own, from their first one on; before the start. */
-  observe(look: () => void): void {
-    this.#sim.observe(look);
+  /** Registers a callback that runs after every event of the members. Call it before {@link start}. */
+  observe(callback: () => void): void {
+    this.#sim.observe(callback);
   }
 
-  /** The nodes that are up, for invariant checks. */
+  /** Returns the Raft nodes of the running members, for invariant checks. */
   nodes(): RaftNode[] {
     return this.#group.members.flatMap(({ server }) => (server === undefined ? [] : [server.loop.node]));
   }
 
   /**
-   * The process dies, or its machine. That a machine without power cannot say so to its peers makes no difference here: who
-   * leads follows from heartbeats alone, and whoever comes back dials the others itself.
+   * Kills the member's process, or powers off its machine. A machine without power cannot reset its
+   * connections, but that makes no difference here: leadership depends only on heartbeats, and a restarted
+   * member dials its peers itself.
    */
   crash(id: number): void {
     this.#catchUp();
     this.#group.kill(id);
-    this.#membership.held(id, true);
+    this.#membership.setFailed(id, true);
     this.#changed = true;
-    this.#tellChange();
-    this.#plan();
+    this.#notifyChange();
+    this.#scheduleWakeUp();
   }
 
-  /** A signal stops the process where it stands (SIGSTOP): what is sent to it waits in its connections. */
+  /** Pauses the process (SIGSTOP). Messages sent to it wait in its connections. */
   pause(id: number): void {
     this.#catchUp();
     this.#group.pause(id);
-    this.#tellChange();
-    this.#plan();
+    this.#notifyChange();
+    this.#scheduleWakeUp();
   }
 
-  /** It goes on, with all that has come meanwhile. */
+  /** Resumes the process, which then handles the messages that arrived while it was paused. */
   resume(id: number): void {
     this.#catchUp();
     this.#group.resume(id);
-    this.#tellChange();
-    this.#plan();
+    this.#notifyChange();
+    this.#scheduleWakeUp();
   }
 
-  /** Power or process is back: it takes part again after its start-up time. */
+  /** Starts the process after a crash or a power loss. The member rejoins after its start-up time. */
   restart(id: number): void {
     this.#catchUp();
-    this.#membership.held(id, false);
-    this.#plan();
+    this.#membership.setFailed(id, false);
+    this.#scheduleWakeUp();
   }
 
-  /** Its disk takes so many times as long for each sync; several such failures multiply. */
-  slow(id: number, times: number): void {
-    this.#touch(() => this.#disks.slow(id, times));
+  /** Multiplies the member's fsync time by `factor`. The factors of overlapping failures multiply. */
+  slow(id: number, factor: number): void {
+    this.#update(() => this.#disks.slow(id, factor));
   }
 
-  /** Undoes one {@link slow}. */
-  hasten(id: number, times: number): void {
-    this.#touch(() => this.#disks.hasten(id, times));
+  /** Undoes one call of {@link slow}. */
+  undoSlow(id: number, factor: number): void {
+    this.#update(() => this.#disks.undoSlow(id, factor));
   }
 
-  /** Its peer certificate has expired: what connects it to the others stands, until it breaks. */
+  /** Expires the member's peer certificate. Open peer connections keep working until they break. */
   expire(id: number): void {
     this.#expired[id] = (this.#expired[id] as number) + 1;
-    this.#touch(() => this.#tcp.blockDials(id));
+    this.#update(() => this.#tcp.blockDials(id));
   }
 
-  /** Undoes one {@link expire}. */
+  /** Undoes one call of {@link expire}. */
   renew(id: number): void {
     this.#expired[id] = (this.#expired[id] as number) - 1;
-    this.#touch(() => this.#tcp.unblockDials(id));
+    this.#update(() => this.#tcp.unblockDials(id));
   }
 
   readonly handlers = {
-    /** A member may have been without a leader for long enough that API servers turn to others. */
+    /**
+     * Fires when a member may have had, or lacked, a leader for long enough that API servers switch members.
+     */
     "etcd-unled": () => this.#core.api.availabilityMayHaveChanged(),
   };
 
   hasNoLeader(id: number): boolean {
-    return this.#hasBeen(id, false, this.#requestLimitUs);
+    return this.#hasBeen(id, false, this.#requestTimeoutUs);
   }
 
   isLed(id: number): boolean {
@@ -260,20 +278,20 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   }
 
   #hasBeen(id: number, isLed: boolean, forUs: Micros): boolean {
-    const known = this.#leads[id];
+    const known = this.#leaderStates[id];
     return known?.isLed === isLed && this.#core.sim.now - known.sinceUs >= forUs;
   }
 
-  /** From when on each member that runs knows who leads, or does not. */
-  #followLeaders(): void {
+  /** Records since when each running member has had, or lacked, a leader. */
+  #trackLeaders(): void {
     const { sim, model } = this.#core;
     for (const { number, server } of this.#group.members) {
       const isLed = server === undefined ? undefined : server.loop.node.leader !== NONE;
-      const before = this.#leads[number];
+      const before = this.#leaderStates[number];
       if (isLed === before?.isLed) continue;
-      this.#leads[number] = isLed === undefined ? undefined : { isLed, sinceUs: sim.now };
+      this.#leaderStates[number] = isLed === undefined ? undefined : { isLed, sinceUs: sim.now };
       if (isLed === undefined || before === undefined) continue;
-      const forUs = isLed ? model.controlPlane.etcd.electionTimeoutUs : this.#requestLimitUs;
+      const forUs = isLed ? model.controlPlane.etcd.electionTimeoutUs : this.#requestTimeoutUs;
       sim.after(forUs, sim.kinds["etcd-unled"], number);
     }
   }
@@ -286,83 +304,92 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     return this.#membership.voters;
   }
 
-  /** Asks whoever leads for another set of members; `done` hears why not, or undefined. */
-  change(request: MemberChange, done: (refusal: string | undefined) => void): void {
-    this.#touch(() => this.#membership.change(request, done));
+  /** Sends a membership change to the leader. `done` receives an error message, or undefined on success. */
+  change(request: MemberChange, done: (error: string | undefined) => void): void {
+    this.#update(() => this.#membership.change(request, done));
   }
 
-  /** Until when it took writes, as far as it is known: a leader without a majority notices that somewhat later. */
+  /**
+   * The time until which etcd accepted writes. It can be slightly late, because a leader takes some time to
+   * notice that it has lost its quorum.
+   */
   get writtenUntilUs(): Micros {
     return this.#leaderlessUs ?? this.#core.sim.now;
   }
 
-  /** One member goes on alone (--force-new-cluster). Returns why not, or what is lost. */
+  /**
+   * Restarts one member as a single-member cluster (--force-new-cluster). Returns an error message or the
+   * lost writes.
+   */
   forceNewCluster(id: number): string | LostWrites {
-    return this.#rescue(() => this.#membership.forceNewCluster(id));
+    return this.#recover(() => this.#membership.forceNewCluster(id));
   }
 
-  /** Saves the database of a member. */
+  /** Saves a backup of the member's database. */
   backUp(id: number): void {
-    this.#touch(() => this.#membership.backUp(id));
+    this.#update(() => this.#membership.backUp(id));
   }
 
-  /** These members begin anew with the last backup. Returns why not, or what is lost. */
+  /** Creates a new cluster of `members` from the last backup. Returns an error message or the lost writes. */
   restore(members: readonly number[]): string | LostWrites {
-    return this.#rescue(() => this.#membership.restore(members));
+    return this.#recover(() => this.#membership.restore(members));
   }
 
-  #rescue(deed: () => string | LostWrites): string | LostWrites {
+  #recover(action: () => string | LostWrites): string | LostWrites {
     let outcome: string | LostWrites = "";
-    this.#touch(() => {
-      outcome = deed();
+    this.#update(() => {
+      outcome = action();
     });
     return outcome;
   }
 
-  /** Does something to the members as they are now, and says what has come of it. */
-  #touch(deed: () => void): void {
+  /**
+   * Brings the members up to the current time, runs `action` and notifies the cluster of any resulting
+   * change.
+   */
+  #update(action: () => void): void {
     this.#catchUp();
-    deed();
-    if (this.#changed) this.#tellChange();
-    this.#plan();
+    action();
+    if (this.#changed) this.#notifyChange();
+    this.#scheduleWakeUp();
   }
 
   #applied(member: number, index: number, data: number): void {
-    if (data >= RENEWALS) this.#disks.renewed(data);
+    if (data >= FIRST_RENEWAL_ID) this.#disks.renewed(data);
     for (const listener of this.#appliedListeners) listener(member, index, data);
   }
 
-  /** Brings the members up to now. */
+  /** Runs the members' events up to the cluster's current time. */
   #catchUp(): void {
-    this.#sim.run(this.#core.sim.now + this.#aheadUs);
+    this.#sim.run(this.#core.sim.now + this.#clockOffsetUs);
     if (this.#installed.length > 0) {
       for (const member of this.#installed) this.#applied(member, this.#group.member(member).appliedIndex, 0);
       this.#installed = [];
     }
-    if (this.#changed) this.#tellChange();
+    if (this.#changed) this.#notifyChange();
   }
 
-  /** The cluster is to let them go on for their next event. */
-  #plan(): void {
-    this.nextUs = this.#sim.nextTime - this.#aheadUs;
+  /** Sets the time at which the cluster simulation wakes the members next. */
+  #scheduleWakeUp(): void {
+    this.nextUs = this.#sim.nextTime - this.#clockOffsetUs;
   }
 
-  #settle(): void {
-    this.#isSettling = true;
+  #bootstrap(): void {
+    this.#isBootstrapping = true;
     const { members } = this.#group;
-    while (this.#sim.now < SETTLING_MAX_US) {
-      this.#sim.run(this.#sim.now + SETTLING_LOOK_US);
+    while (this.#sim.now < BOOTSTRAP_TIMEOUT_US) {
+      this.#sim.run(this.#sim.now + BOOTSTRAP_POLL_US);
       const leader = this.#group.leader();
       if (leader === undefined || !members.every((one) => one.isReady && one.leader === leader)) continue;
       if (leader === 0) break;
       this.#group.member(leader).server?.loop.transferLeadership(raftId(0));
     }
-    this.#isSettling = false;
+    this.#isBootstrapping = false;
   }
 
-  #tellChange(): void {
+  #notifyChange(): void {
     this.#changed = false;
-    if (!this.#isSettling) this.#followLeaders();
+    if (!this.#isBootstrapping) this.#trackLeaders();
     const leader = this.leader();
     const term = leader < 0 ? this.#leaderTerm : this.#group.member(leader).term;
     if (leader >= 0) this.#leaderlessUs = undefined;
@@ -375,26 +402,28 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     this.#core.api.availabilityMayHaveChanged();
   }
 
-  /** The members' lines are cut, slow or well as the cluster's are. */
-  #followNetwork(): void {
+  /**
+   * Copies the partitions, latency and packet loss of the cluster's network to the links between the members.
+   */
+  #syncNetwork(): void {
     this.#catchUp();
     const { members } = this.#group;
     for (const { number: from } of members) {
       const centre = this.memberCentre(from);
       for (const { number: to } of members) {
-        const line = present(this.#lines[from * members.length + to], "a line between two members");
+        const link = present(this.#links[from * members.length + to], "a line between two members");
         const [a, b] = [centre, this.memberCentre(to)];
         const isCut = this.#network.isCut(a, b);
-        if (isCut && !line.isCut) this.#tcp.partition(from, to);
-        if (!isCut && line.isCut) this.#tcp.heal(from, to);
-        line.isCut = isCut;
+        if (isCut && !link.isCut) this.#tcp.partition(from, to);
+        if (!isCut && link.isCut) this.#tcp.heal(from, to);
+        link.isCut = isCut;
         const path = this.#network.path(a, b);
-        if (path.loss === line.path.loss && mean(path.oneWayUs) === mean(line.path.oneWayUs)) continue;
-        line.path = path;
+        if (path.loss === link.path.loss && mean(path.oneWayUs) === mean(link.path.oneWayUs)) continue;
+        link.path = path;
         this.#tcp.setPath(from, to, path);
       }
     }
-    this.#plan();
+    this.#scheduleWakeUp();
   }
 
   #processOf(member: number): string {

@@ -134,7 +134,7 @@ export class ClusterFaults implements FaultInjector {
   }
 
   removeSlowdown(target: FailureTarget, slowdown: Slowdown): void {
-    if (target.kind === "etcdMember") this.#parts.etcd.hasten(target.member, slowdown.latency);
+    if (target.kind === "etcdMember") this.#parts.etcd.undoSlow(target.member, slowdown.latency);
     else this.#parts.network.hasten(...endsOf(target), slowdown);
   }
 

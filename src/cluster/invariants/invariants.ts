@@ -1,6 +1,6 @@
 /**
- * What must hold after every event of every run, whatever fails (docs/concepts/control-plane.md). On in tests; a
- * violation is a bug in Seatrial.
+ * Invariants that must hold after every event of every run, whatever failures are injected
+ * (docs/concepts/control-plane.md). The checks are enabled in tests. A violation is a bug in Seatrial.
  */
 
 import { assert } from "../../base/assert.js";
@@ -13,55 +13,63 @@ import type { RaftNode } from "../../raft/node.js";
 import { checkPodNetwork } from "../container-network/network-invariants.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
-import { ControlRules } from "./invariants-control.js";
-import { ElasticityRules } from "./invariants-elasticity.js";
-import { PodRules, STALE_US } from "./invariants-pods.js";
-import { UserRules } from "./invariants-users.js";
-import type { Watched } from "./watched.js";
+import { AutoscalingInvariants } from "./autoscaling-invariants.js";
+import type { CheckedCluster } from "./checked-cluster.js";
+import { ControlPlaneInvariants } from "./control-plane-invariants.js";
+import { PodInvariants, STALE_US } from "./pod-invariants.js";
+import { TrafficInvariants } from "./traffic-invariants.js";
 
-/** One NoExecute taint is put on before the other is taken off (SwapNodeControllerTaint); with retries that is soon. */
+/**
+ * The controller adds one NoExecute taint before it removes the other (SwapNodeControllerTaint). Even with
+ * retries, a node has both for at most this long.
+ */
 const SWAP_MAX_US = 30 * SECOND;
 
 export class Invariants {
-  readonly #watched: Watched;
+  readonly #cluster: CheckedCluster;
   readonly #raft = new RaftInvariants();
-  readonly #pods: PodRules;
-  readonly #control: ControlRules;
-  readonly #users: UserRules;
-  /** Of the pods' addresses, when they were last looked at. */
-  #addresses = -1;
-  readonly #elasticity: ElasticityRules | undefined;
-  /** Of each member the node seen last: another one means that it crashed. */
+  readonly #pods: PodInvariants;
+  readonly #controlPlane: ControlPlaneInvariants;
+  readonly #traffic: TrafficInvariants;
+  /** The change count of the pod addresses at the last check. */
+  #addressChanges = -1;
+  readonly #autoscaling: AutoscalingInvariants | undefined;
+  /**
+   * The Raft node last seen for each member. A different object means that the member crashed and restarted.
+   */
   readonly #raftNodes = new Map<number, RaftNode>();
   readonly #dirtyNodes = new Set<number>();
   readonly #terminal = new Map<number, string>();
   readonly #boundTo = new Map<number, number>();
-  /** Pods that no scheduler placed: they were there from the start, or named their node. They may overcommit it. */
+  /**
+   * Pods that bypassed the scheduler, because they were bound from the start or set `nodeName`. They may
+   * overcommit their node.
+   */
   readonly #placedByName = new Set<number>();
   readonly #requests = new Map<object, Requests>();
-  /** Nodes with both of the controller's NoExecute taints, and since when. */
+  /** Nodes that have both of the controller's NoExecute taints, and the time at which that began. */
   readonly #swapping = new Map<number, Micros>();
   #revision: number;
-  /** Looks taken, for tests that want to know that there were any. */
+  /** The number of checks so far, so that tests can verify that checks ran. */
   checks = 0;
 
-  constructor(watched: Watched) {
-    this.#watched = watched;
-    this.#revision = watched.store.revision;
-    this.#pods = new PodRules(watched);
-    this.#control = new ControlRules(watched);
-    this.#users = new UserRules(watched);
-    this.#elasticity = watched.parts && new ElasticityRules(watched.parts);
-    for (const pod of watched.store.pods) this.#takeOver(pod);
-    watched.store.listen((change) => this.#onChange(change));
-    watched.etcd.observe(() => {
+  constructor(cluster: CheckedCluster) {
+    this.#cluster = cluster;
+    this.#revision = cluster.store.revision;
+    this.#pods = new PodInvariants(cluster);
+    this.#controlPlane = new ControlPlaneInvariants(cluster);
+    this.#traffic = new TrafficInvariants(cluster);
+    this.#autoscaling = cluster.parts && new AutoscalingInvariants(cluster.parts);
+    for (const pod of cluster.store.pods) this.#adopt(pod);
+    cluster.store.listen((change) => this.#onChange(change));
+    cluster.etcd.observe(() => {
       this.#checkRaft();
-      this.#control.checkQuorum();
+      this.#controlPlane.checkQuorum();
     });
   }
 
-  /** A pod of the objects that the run begins with. */
-  #takeOver(pod: PodRecord): void {
+  /** Records a pod that exists at the start of the run or is created already bound. */
+  #adopt(pod: PodRecord): void {
     if (pod.node >= 0) {
       this.#boundTo.set(pod.id, pod.node);
       this.#placedByName.add(pod.id);
@@ -70,39 +78,42 @@ export class Invariants {
   }
 
   #checkPodNetwork(): void {
-    const { pods, store, model } = this.#watched;
+    const { pods, store, model } = this.#cluster;
     if (pods === undefined || model.network.podAddresses === undefined) return;
     const { changes } = pods.addresses;
-    if (changes === this.#addresses && this.#dirtyNodes.size === 0) return;
-    this.#addresses = changes;
+    if (changes === this.#addressChanges && this.#dirtyNodes.size === 0) return;
+    this.#addressChanges = changes;
     checkPodNetwork(store.livePods, pods, model.topology);
   }
 
-  /** To be called after every event. Throws an AssertionError that names the broken rule. */
+  /**
+   * Checks all invariants and throws an AssertionError that names the violated one. Call it after every
+   * event.
+   */
   check(): void {
     this.checks++;
     this.#checkLeaders();
     this.#checkPodNetwork();
     this.#pods.check();
-    this.#control.check();
-    this.#users.check();
-    this.#elasticity?.check();
+    this.#controlPlane.check();
+    this.#traffic.check();
+    this.#autoscaling?.check();
     for (const node of this.#dirtyNodes) this.#checkNode(node);
     this.#dirtyNodes.clear();
     for (const [node, sinceUs] of this.#swapping) {
-      const name = this.#watched.model.topology.nodes[node]?.name;
+      const name = this.#cluster.model.topology.nodes[node]?.name;
       assert(
-        this.#watched.now() - sinceUs <= SWAP_MAX_US,
+        this.#cluster.now() - sinceUs <= SWAP_MAX_US,
         `${name}: NoExecute not-ready and unreachable exclude each other`,
       );
     }
   }
 
   #onChange(change: ApiChange): void {
-    const { store } = this.#watched;
+    const { store } = this.#cluster;
     assert(store.revision === this.#revision + 1, "revisions grow by one, change by change");
     this.#revision = store.revision;
-    this.#control.onChange(change);
+    this.#controlPlane.onChange(change);
     this.#pods.onChange(change);
     switch (change.type) {
       case "podBound":
@@ -133,9 +144,10 @@ export class Invariants {
   #podBound(pod: PodRecord): void {
     assert(!this.#boundTo.has(pod.id), `${pod.name}: spec.nodeName is set at most once`);
     this.#boundTo.set(pod.id, pod.node);
-    // What its scheduler could not know of its kubelet turns away (node-admission.ts).
-    const bound = this.#watched.now() - STALE_US;
-    this.#checkRoom(pod.node, (other) => other === pod || other.boundUs <= bound);
+    // The scheduler may not have seen recent bindings. The kubelet rejects pods that overcommit a node for
+    // that reason (node-admission.ts).
+    const bound = this.#cluster.now() - STALE_US;
+    this.#checkCapacity(pod.node, (other) => other === pod || other.boundUs <= bound);
     assert(pod.onlyNode < 0 || pod.onlyNode === pod.node, `${pod.name} is bound to the node it is made for`);
     this.#dirtyNodes.add(pod.node);
   }
@@ -150,30 +162,33 @@ export class Invariants {
 
   #podAdded(pod: PodRecord): void {
     if (pod.node >= 0) {
-      this.#takeOver(pod);
+      this.#adopt(pod);
       return;
     }
     if (pod.owner.kind !== "StatefulSet") return;
     let objects = 0;
-    for (const other of this.#watched.store.statefulSet(pod.owner.id).pods) {
+    for (const other of this.#cluster.store.statefulSet(pod.owner.id).pods) {
       if (other.ordinal === pod.ordinal) objects++;
     }
     assert(objects === 1, `${pod.name}: a StatefulSet has one object an ordinal`);
   }
 
-  /** What runs on a node fits there; no contradictory taints. */
+  /** Checks that the running pods fit on the node, and tracks whether it has both NoExecute taints. */
   #checkNode(id: number): void {
-    const { store, parts } = this.#watched;
-    if (parts !== undefined) this.#checkRoom(id, (pod) => parts.kubelets.isServing(pod));
+    const { store, parts } = this.#cluster;
+    if (parts !== undefined) this.#checkCapacity(id, (pod) => parts.kubelets.isServing(pod));
     const has = (key: string): boolean =>
       store.node(id).taints.some((taint) => taint.key === key && taint.effect === "NoExecute");
     if (!has(TAINT_NOT_READY) || !has(TAINT_UNREACHABLE)) this.#swapping.delete(id);
-    else if (!this.#swapping.has(id)) this.#swapping.set(id, this.#watched.now());
+    else if (!this.#swapping.has(id)) this.#swapping.set(id, this.#cluster.now());
   }
 
-  /** Requested ≤ allocatable, over those pods that `counts` names and a scheduler placed. */
-  #checkRoom(id: number, counts: (pod: PodRecord) => boolean): void {
-    const { store, model } = this.#watched;
+  /**
+   * Checks that requests do not exceed allocatable. Only pods that a scheduler placed and that satisfy
+   * `counts` are summed.
+   */
+  #checkCapacity(id: number, counts: (pod: PodRecord) => boolean): void {
+    const { store, model } = this.#cluster;
     const node = store.node(id);
     const machine = model.topology.nodes[id];
     assert(machine !== undefined, `node ${id} exists`);
@@ -191,9 +206,9 @@ export class Invariants {
     }
   }
 
-  /** After each event of etcd's own. */
+  /** Called after each of etcd's own events. */
   #checkRaft(): void {
-    for (const node of this.#watched.etcd.nodes()) {
+    for (const node of this.#cluster.etcd.nodes()) {
       const before = this.#raftNodes.get(node.id);
       if (before !== undefined && before !== node) this.#raft.crashed(node.id);
       this.#raftNodes.set(node.id, node);
@@ -202,7 +217,7 @@ export class Invariants {
   }
 
   #checkLeaders(): void {
-    for (const election of this.#watched.elections) {
+    for (const election of this.#cluster.elections) {
       assert(election.leaders().length <= 1, "at most one active leader a lease");
     }
   }

@@ -2,7 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Variate } from "../../../src/base/units/variate.js";
-import { ListQueue, listsOf, RETRY_AFTER_US, Writers } from "../../../src/cluster/api-servers/in-flight.js";
+import {
+  ListQueue,
+  RETRY_AFTER_US,
+  relistCost,
+  Writers,
+} from "../../../src/cluster/api-servers/in-flight.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
@@ -32,17 +37,17 @@ describe("lists of clients that lost their watches", () => {
   ])("at a server that takes %i at a time, %i lists of %i ms each, are answered when a literal server has answered them", (limit, count, ms) => {
     const withinUs = 0.8 * SECOND;
     const queue = new ListQueue(limit);
-    const { lateUs, refused } = queue.come(0, withinUs, count * ms * MILLISECOND);
+    const { delayUs, refused } = queue.add(0, withinUs, count * ms * MILLISECOND);
     const literalUs = literally(limit, count, withinUs, ms * MILLISECOND);
     expect(refused > 0).toBe(literalUs > withinUs + ms * MILLISECOND);
-    expect(Math.abs(withinUs + lateUs - literalUs)).toBeLessThanOrEqual(RETRY_AFTER_US);
+    expect(Math.abs(withinUs + delayUs - literalUs)).toBeLessThanOrEqual(RETRY_AFTER_US);
     expect(queue.isFull(withinUs)).toBe(refused > 0);
   });
 
   it("are no storm for the default limit in a cluster of some hundred nodes, and one in a cluster of thousands", () => {
     const lateUs = (nodes: number, services: number): number => {
-      const { workUs } = listsOf({ nodes, pods: 30 * nodes, services }, MILLISECOND);
-      return new ListQueue(400).come(0, 0.8 * SECOND, workUs).lateUs;
+      const { workUs } = relistCost({ nodes, pods: 30 * nodes, services }, MILLISECOND);
+      return new ListQueue(400).add(0, 0.8 * SECOND, workUs).delayUs;
     };
     expect(lateUs(300, 300)).toBe(0);
     expect(lateUs(5_000, 5_000)).toBeGreaterThan(5 * SECOND);
@@ -88,10 +93,10 @@ describe("clients that write", () => {
     writers.begin("a");
     writers.begin("a");
     writers.begin("b");
-    expect(["a", "b", "c"].map((client) => writers.hasRoomFor(client))).toEqual([true, true, false]);
+    expect(["a", "b", "c"].map((client) => writers.admits(client))).toEqual([true, true, false]);
     writers.end("a");
-    expect(writers.hasRoomFor("c")).toBe(false);
+    expect(writers.admits("c")).toBe(false);
     writers.end("a");
-    expect(writers.hasRoomFor("c")).toBe(true);
+    expect(writers.admits("c")).toBe(true);
   });
 });

@@ -8,18 +8,21 @@ import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { Traffic } from "../traffic/traffic.js";
-import type { WatchedElasticity } from "./invariants-elasticity.js";
+import type { CheckedAutoscaling } from "./autoscaling-invariants.js";
 
-export interface Watched {
+export interface CheckedCluster {
   readonly model: Model;
   readonly store: ClusterStore;
   readonly etcd: EtcdMembers;
   readonly elections: readonly LeaderElection[];
   readonly now: () => Micros;
-  /** undefined: nobody gives pods addresses. */
+  /** Undefined if pod addresses are not modelled. */
   readonly pods?: PodNetwork | undefined;
-  /** Who knows the truth behind the API; undefined: rules that need it are not held. */
-  readonly parts?: WatchedElasticity & {
+  /**
+   * The components that hold the actual state, as opposed to the state in the API. If undefined, the
+   * invariants that need them are skipped.
+   */
+  readonly parts?: CheckedAutoscaling & {
     readonly network: Network;
     readonly api: Api;
     readonly kubelets: { isServing(pod: PodRecord): boolean };

@@ -1,34 +1,37 @@
-/** What the results hear of an API server that refuses requests: how many, from the first one until it has had room for a while. */
+/**
+ * Reports an API server's 429 responses in the results. The condition counts rejected requests from the first
+ * one until the server has stopped rejecting for a while.
+ */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { ListQueue } from "./in-flight.js";
 
-/** Whether the server has room again is looked at so often. */
-const LOOK_US = 2 * SECOND;
+/** The interval at which to check whether the overload has ended. */
+const CHECK_PERIOD_US = 2 * SECOND;
 
-interface RefusingServer {
+interface OverloadedServer {
   readonly id: number;
   readonly name: string;
   readonly lists: ListQueue;
 }
 
-export class Refusals {
+export class Rejections {
   readonly #core: ClusterCore;
-  readonly #server: RefusingServer;
-  /** Since it last had room for all. */
+  readonly #server: OverloadedServer;
+  /** The number of requests rejected during the current overload. */
   #requests = 0;
   #lastUs: Micros = 0;
 
-  constructor(core: ClusterCore, server: RefusingServer) {
+  constructor(core: ClusterCore, server: OverloadedServer) {
     this.#core = core;
     this.#server = server;
   }
 
-  /** So many more were refused now. */
+  /** Records rejected requests. */
   add(requests: number): void {
     const { sim, observer } = this.#core;
     const { id, name } = this.#server;
-    if (this.#requests === 0) sim.after(LOOK_US, sim.kinds["api-room"], id);
+    if (this.#requests === 0) sim.after(CHECK_PERIOD_US, sim.kinds["api-room"], id);
     this.#requests += requests;
     this.#lastUs = sim.now;
     observer.condition(`in-flight/${id}`, {
@@ -41,12 +44,12 @@ export class Refusals {
     });
   }
 
-  /** Handler of `api-room`. */
-  lookForRoom(): void {
+  /** Clears the condition if the overload has ended. Handles the `api-room` event. */
+  checkOverload(): void {
     const { sim, observer } = this.#core;
     const { id, lists } = this.#server;
-    if (lists.isFull(sim.now) || sim.now - this.#lastUs < LOOK_US) {
-      sim.after(LOOK_US, sim.kinds["api-room"], id);
+    if (lists.isFull(sim.now) || sim.now - this.#lastUs < CHECK_PERIOD_US) {
+      sim.after(CHECK_PERIOD_US, sim.kinds["api-room"], id);
       return;
     }
     this.#requests = 0;

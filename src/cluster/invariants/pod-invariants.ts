@@ -1,4 +1,4 @@
-/** What must hold for pods after every event: where they are bound, when they may go, who may call them Ready. */
+/** Pod invariants: where pods may be bound, when they may be deleted, and when they may be reported Ready. */
 
 import { assert } from "../../base/assert.js";
 import { hasTrait } from "../../base/failures/failure-kinds.js";
@@ -13,65 +13,86 @@ import { isActive } from "../controllers/pods.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { AttachableVolumes } from "../volumes/attachable.js";
-import { isSomebodyWoken } from "./invariants-control.js";
-import type { Watched } from "./watched.js";
+import type { CheckedCluster } from "./checked-cluster.js";
+import { hasRecentlyResumedProcess } from "./control-plane-invariants.js";
 
-/** What a part of the control plane knows, and what it has asked for, may be so old: a request lives for 10 s, and waits. */
+/**
+ * How stale a control-plane component's view, or a request based on it, may be. A request can wait in a rate
+ * limiter and then be in flight for 10 s.
+ */
 export const STALE_US = 30 * SECOND;
-/** A kubelet's words arrive within its client's time limit, or with its next comparison. */
+/**
+ * The time within which a kubelet's status reaches the API: either within the client timeout, or with the
+ * next periodic status sync.
+ */
 const REPORT_US = 12 * SECOND;
-/** A request that was given up and took effect all the same makes one pod too many; a controller that leads takes it back. */
+/**
+ * A request that timed out but still took effect creates a surplus pod. A leading controller must delete that
+ * pod within this time.
+ */
 const SURPLUS_US = 2 * MINUTE;
-/** A taint that goes and comes back faster than its controller looks was never away. */
-const SEEN_US = SECOND;
+/** The controller may miss a taint that is removed and added again within this time. */
+const UNOBSERVED_US = SECOND;
 const BACKOFF_FIRST_US = 10 * SECOND;
 const BACKOFF_MAX_US = 5 * MINUTE;
-/** A run that makes the next wait the first one again. */
+/** A container that runs for this long resets its restart back-off. */
 const BACKOFF_RESET_US = 10 * MINUTE;
 
-export class PodRules {
-  readonly #watched: Watched;
+export class PodInvariants {
+  readonly #cluster: CheckedCluster;
   readonly #ids = new Set<number>();
-  /** By node: since when it has each taint. */
+  /** The taints of each node, with the time at which each was added. */
   readonly #taints = new Map<number, Map<string, { readonly taint: Taint; readonly sinceUs: Micros }>>();
-  /** By node: since when it is off the network; absent: it is on it. */
+  /** When each disconnected node lost the network. Connected nodes have no entry. */
   readonly #offSinceUs = new Map<number, Micros>();
-  /** Nodes that have been without power. */
-  readonly #wereDark = new Set<number>();
-  /** When a pod was last an endpoint that may be listed. */
-  readonly #fitUntilUs = new Map<number, Micros>();
-  /** By pod: restarts as last told, and from how many and when on its back-off is counted. */
+  /** Nodes that have been without power at some point. */
+  readonly #lostPower = new Set<number>();
+  /** The last time at which each pod was eligible as an endpoint. */
+  readonly #eligibleUntilUs = new Map<number, Micros>();
+  /**
+   * For each pod, the last reported restart count and its time, and the count and time from which the
+   * back-off is measured.
+   */
   readonly #restarts = new Map<
     number,
-    { readonly restarts: number; readonly toldUs: Micros; readonly from: number; readonly sinceUs: Micros }
+    {
+      readonly restarts: number;
+      readonly reportedUs: Micros;
+      readonly from: number;
+      readonly sinceUs: Micros;
+    }
   >();
   readonly #jobs = new Map<number, { readonly succeeded: number; readonly failed: number }>();
-  /** By node: since when it has had some NoExecute taint without a pause; what a toleration's time is counted from. */
+  /** Since when each node has continuously had a NoExecute taint. Toleration times are measured from then. */
   readonly #noExecuteUs = new Map<number, Micros>();
-  /** Deployments with more active pods than size and surge, and since when. */
+  /** Deployments with more active pods than replicas plus maxSurge, and the time at which that began. */
   readonly #surplus = new Map<number, Micros>();
 
   readonly #volumes: AttachableVolumes;
 
-  /** What a member forwards to its leader over a line that is cut arrives once the line has healed, up to so much later. */
-  readonly #heldUpUs: Micros;
+  /**
+   * The longest network partition. A proposal that a member forwards to its leader across a partition arrives
+   * when the partition heals, so it can be this late.
+   */
+  readonly #longestPartitionUs: Micros;
 
-  constructor(watched: Watched) {
-    this.#watched = watched;
-    const cuts = watched.model.failures.filter(({ kind }) => hasTrait(kind, "partitionsNetwork"));
-    this.#heldUpUs = Math.max(
+  constructor(cluster: CheckedCluster) {
+    this.#cluster = cluster;
+    const partitions = cluster.model.failures.filter(({ kind }) => hasTrait(kind, "partitionsNetwork"));
+    this.#longestPartitionUs = Math.max(
       0,
-      ...cuts.map(({ repairUs }) =>
+      ...partitions.map(({ repairUs }) =>
         repairUs?.kind === "constant" ? repairUs.value : Number.POSITIVE_INFINITY,
       ),
     );
-    this.#volumes = new AttachableVolumes(watched.model.objects);
-    for (const { id } of watched.store.pods) this.#ids.add(id);
-    for (const { id, taints } of watched.store.nodes) this.#noteTaints(id, taints, Number.NEGATIVE_INFINITY);
+    this.#volumes = new AttachableVolumes(cluster.model.objects);
+    for (const { id } of cluster.store.pods) this.#ids.add(id);
+    for (const { id, taints } of cluster.store.nodes)
+      this.#recordTaints(id, taints, Number.NEGATIVE_INFINITY);
   }
 
   onChange(change: ApiChange): void {
-    const { store } = this.#watched;
+    const { store } = this.#cluster;
     switch (change.type) {
       case "podAdded":
         assert(!this.#ids.has(change.pod.id), `${change.pod.name}: an identity is used once`);
@@ -92,11 +113,11 @@ export class PodRules {
         this.#checkRemoval(change.pod);
         break;
       case "nodeTaints":
-        this.#noteTaints(change.node, store.node(change.node).taints, this.#watched.now());
+        this.#recordTaints(change.node, store.node(change.node).taints, this.#cluster.now());
         break;
       case "endpoints": {
         const pods = change.pods.map((id) => store.pod(id));
-        // Where none is left that stays, proxies send to those that are told to go and still answer.
+        // If a Service has only terminating pods left, proxies route to those that are still serving.
         const isLastResort = pods.every(({ ready, deletingUs }) => ready && deletingUs >= 0);
         if (!isLastResort) for (const pod of pods) this.#checkEndpoint(pod);
         break;
@@ -106,16 +127,16 @@ export class PodRules {
     }
   }
 
-  /** After every event: who has lost the network. */
+  /** Checks for surplus pods and records which nodes are off the network. Called after every event. */
   check(): void {
-    const { parts, now, model } = this.#watched;
+    const { parts, now, model } = this.#cluster;
     for (const [id, sinceUs] of this.#surplus) {
-      if (this.#surplusOf(id) <= 0 || this.#watched.elections.some((one) => one.leaders().length === 0))
+      if (this.#surplusOf(id) <= 0 || this.#cluster.elections.some((one) => one.leaders().length === 0))
         this.#surplus.delete(id);
       else
         assert(
           now() - sinceUs <= SURPLUS_US,
-          `${this.#watched.store.deployment(id).workload} keeps more pods than its size and surge`,
+          `${this.#cluster.store.deployment(id).workload} keeps more pods than its size and surge`,
         );
     }
     if (parts === undefined) return;
@@ -123,12 +144,12 @@ export class PodRules {
       if (parts.network.nodeOnNetwork(id)) this.#offSinceUs.delete(id);
       else {
         if (!this.#offSinceUs.has(id)) this.#offSinceUs.set(id, now());
-        if (!parts.network.nodeLit(id)) this.#wereDark.add(id);
+        if (!parts.network.nodeLit(id)) this.#lostPower.add(id);
       }
     }
   }
 
-  #noteTaints(node: number, taints: readonly Taint[], now: Micros): void {
+  #recordTaints(node: number, taints: readonly Taint[], now: Micros): void {
     if (taints.every(({ effect }) => effect !== "NoExecute")) this.#noExecuteUs.delete(node);
     else if (!this.#noExecuteUs.has(node)) this.#noExecuteUs.set(node, now);
     const before = this.#taints.get(node);
@@ -144,7 +165,7 @@ export class PodRules {
   }
 
   #checkBinding(pod: PodRecord): void {
-    const { store, model, now } = this.#watched;
+    const { store, model, now } = this.#cluster;
     const { tolerations, containers } = pod.template.spec;
     const node = model.topology.nodes[pod.node]?.name;
     for (const { taint, sinceUs } of this.#taints.get(pod.node)?.values() ?? []) {
@@ -170,16 +191,16 @@ export class PodRules {
   }
 
   #checkDeployment({ owner }: PodRecord): void {
-    const { store, now } = this.#watched;
+    const { store, now } = this.#cluster;
     if (owner.kind !== "ReplicaSet") return;
     const { deployment } = store.replicaSet(owner.id);
     if (deployment >= 0 && this.#surplusOf(deployment) > 0 && !this.#surplus.has(deployment))
       this.#surplus.set(deployment, now());
   }
 
-  /** Active pods of a Deployment beyond its size and surge. */
+  /** Returns the number of the Deployment's active pods above replicas plus maxSurge. */
   #surplusOf(id: number): number {
-    const { store } = this.#watched;
+    const { store } = this.#cluster;
     const { replicaSets, recreate, replicas, maxSurge } = store.deployment(id);
     let active = 0;
     for (const replicaSet of replicaSets)
@@ -188,55 +209,59 @@ export class PodRules {
   }
 
   #checkStatus(pod: PodRecord): void {
-    const now = this.#watched.now();
+    const now = this.#cluster.now();
     const before = this.#restarts.get(pod.id);
     assert(pod.restarts >= (before?.restarts ?? 0), `${pod.name}: restarts are not taken back`);
     if (pod.restarts > (before?.restarts ?? 0)) {
-      // After a run of 10 minutes the back-off begins anew: what counts is what came since.
-      const isNew = before !== undefined && now - before.toldUs >= BACKOFF_RESET_US - REPORT_US;
+      // The back-off resets after a container has run for 10 minutes, so only later restarts count.
+      const isNew = before !== undefined && now - before.reportedUs >= BACKOFF_RESET_US - REPORT_US;
       const { from, sinceUs } = isNew
-        ? { from: before.restarts, sinceUs: before.toldUs }
+        ? { from: before.restarts, sinceUs: before.reportedUs }
         : (before ?? { from: 0, sinceUs: pod.boundUs });
-      // A kubelet that was off has forgotten its back-off.
-      const least = this.#wereDark.has(pod.node) ? 0 : waitedUs(pod.restarts - from);
+      // A kubelet that lost power has lost its back-off state.
+      const minimumUs = this.#lostPower.has(pod.node) ? 0 : minimumBackoffUs(pod.restarts - from);
       assert(
-        before === undefined || now - sinceUs >= least - REPORT_US,
+        before === undefined || now - sinceUs >= minimumUs - REPORT_US,
         `${pod.name}: restart ${pod.restarts} keeps to the back-off`,
       );
-      this.#restarts.set(pod.id, { restarts: pod.restarts, toldUs: now, from, sinceUs });
+      this.#restarts.set(pod.id, { restarts: pod.restarts, reportedUs: now, from, sinceUs });
     }
     const offSinceUs = this.#offSinceUs.get(pod.node);
     if (pod.ready && pod.readyChangedUs === now) {
-      const isNear = offSinceUs === undefined || now - offSinceUs <= REPORT_US;
-      assert(isNear, `${pod.name} is called Ready by a node that reaches nobody`);
-      this.#checkAlone(pod);
+      const wasConnected = offSinceUs === undefined || now - offSinceUs <= REPORT_US;
+      assert(wasConnected, `${pod.name} is called Ready by a node that reaches nobody`);
+      this.#checkExclusive(pod);
     }
     if (pod.owner.kind === "Job") this.#checkJob(pod.owner.id);
   }
 
-  /** Of an ordinal, or of those with one block volume, only one runs; by force there may be another. */
-  #checkAlone(pod: PodRecord): void {
-    const { parts, store } = this.#watched;
+  /**
+   * Checks that only one pod runs per StatefulSet ordinal and per block volume, except after a forced
+   * deletion or detach.
+   */
+  #checkExclusive(pod: PodRecord): void {
+    const { parts, store } = this.#cluster;
     const claims = this.#volumes.of(pod);
     if (parts === undefined || (pod.owner.kind !== "StatefulSet" && claims.length === 0)) return;
     for (const other of store.pods) {
       if (other === pod || other.node < 0 || other.node === pod.node || !parts.kubelets.isServing(other))
         continue;
-      // Its node is lost to the control plane, which then takes volumes, or people pods, by force.
+      // The other pod's node is not Ready, so its volumes may be force-detached, or an operator has
+      // force-deleted the pod.
       if (store.node(other.node).ready !== "True" || (other.removed && other.gracePeriodUs === 0)) continue;
-      const isTwin =
+      const isDuplicate =
         pod.owner.kind === "StatefulSet" &&
         other.owner.kind === "StatefulSet" &&
         other.owner.id === pod.owner.id &&
         other.ordinal === pod.ordinal;
-      assert(!isTwin, `${pod.name} runs twice`);
+      assert(!isDuplicate, `${pod.name} runs twice`);
       const shared = this.#volumes.of(other).find((claim) => claims.includes(claim));
       assert(shared === undefined, `the volume of ${shared} is attached to two nodes`);
     }
   }
 
   #checkJob(id: number): void {
-    const { succeeded, failed, workload } = this.#watched.store.job(id);
+    const { succeeded, failed, workload } = this.#cluster.store.job(id);
     const before = this.#jobs.get(id) ?? { succeeded: 0, failed: 0 };
     const grows = succeeded >= before.succeeded && failed >= before.failed;
     assert(grows, `${workload}: what a Job has counted stays counted`);
@@ -246,12 +271,12 @@ export class PodRules {
   #checkDeletion(pod: PodRecord): void {
     if (pod.disruptionReason === "DeletionByTaintManager") this.#checkTaintEviction(pod);
     if (pod.disruptionReason === "EvictionByEvictionAPI" && pod.ready) this.#checkBudgets(pod);
-    if (pod.ready) this.#fitUntilUs.set(pod.id, this.#watched.now());
+    if (pod.ready) this.#eligibleUntilUs.set(pod.id, this.#cluster.now());
   }
 
-  /** No earlier than the shortest of the tolerations in use after the taint came. */
+  /** Checks that the pod was not evicted before the shortest of its matching tolerations expired. */
   #checkTaintEviction(pod: PodRecord): void {
-    const now = this.#watched.now();
+    const now = this.#cluster.now();
     const taints = [...(this.#taints.get(pod.node)?.values() ?? [])].filter(
       ({ taint }) => taint.effect === "NoExecute",
     );
@@ -261,14 +286,20 @@ export class PodRules {
       const seconds = used.map(({ tolerationSeconds }) => tolerationSeconds ?? Number.POSITIVE_INFINITY);
       return sinceUs + (used.length === 0 ? 0 : Math.min(...seconds)) * SECOND;
     });
-    // Taken off a moment ago: the decision was made before.
-    if (taints.length === 0 || isSomebodyWoken(this.#watched)) return;
-    assert(now >= Math.min(...dueUs) - SEEN_US, `${pod.name} is evicted before its toleration has run out`);
+    // If the taint has just been removed, the eviction was decided before that.
+    if (taints.length === 0 || hasRecentlyResumedProcess(this.#cluster)) return;
+    assert(
+      now >= Math.min(...dueUs) - UNOBSERVED_US,
+      `${pod.name} is evicted before its toleration has run out`,
+    );
   }
 
-  /** Read literally: after an eviction at least so many healthy pods are left as each budget wants. */
+  /**
+   * Checks that an eviction leaves as many healthy pods as each matching PodDisruptionBudget requires. The
+   * numbers are computed independently of the controller.
+   */
   #checkBudgets(evicted: PodRecord): void {
-    const { store } = this.#watched;
+    const { store } = this.#cluster;
     for (const { namespace, name, selector, minAvailable, maxUnavailable } of store.podDisruptionBudgets) {
       const matches = compileLabelSelector(selector);
       if (namespace !== evicted.namespace || !matches(evicted.template.labels)) continue;
@@ -286,9 +317,12 @@ export class PodRules {
     }
   }
 
-  /** An object with a node goes when its kubelet says so, when it is taken off by force, or by the garbage collector. */
+  /**
+   * Checks that a running pod's object is removed only by its kubelet, by a forced deletion or by the pod
+   * garbage collector.
+   */
   #checkRemoval(pod: PodRecord): void {
-    const { parts, store } = this.#watched;
+    const { parts, store } = this.#cluster;
     if (parts === undefined || pod.node < 0 || pod.gracePeriodUs === 0) return;
     const isOut = store.node(pod.node).taints.some(({ key }) => key === TAINT_OUT_OF_SERVICE);
     const runs = parts.kubelets.isServing(pod) && parts.network.nodeLit(pod.node);
@@ -298,25 +332,29 @@ export class PodRules {
     );
   }
 
-  /** Held against what the endpoint controller may have seen. */
+  /**
+   * Checks that an endpoint was Ready recently enough to be so in the EndpointSlice controller's possibly
+   * stale view.
+   */
   #checkEndpoint(pod: PodRecord): void {
     if (pod.ready && isActive(pod)) return;
     const atUs = Math.max(
-      this.#fitUntilUs.get(pod.id) ?? -1,
+      this.#eligibleUntilUs.get(pod.id) ?? -1,
       pod.ready ? pod.deletingUs : pod.readyChangedUs,
     );
     assert(
-      this.#watched.now() - Math.max(atUs, pod.endedUs) <= STALE_US + this.#heldUpUs,
+      this.#cluster.now() - Math.max(atUs, pod.endedUs) <= STALE_US + this.#longestPartitionUs,
       `endpoint ${pod.name} has not been Ready for long`,
     );
   }
 }
 
 /**
- * So long containers have waited at least when they end for the nth time: nothing after the first end, then 10 s, doubling. Ends that
- * come before a pod was Ready are told late, so that only the sum can be held to.
+ * Returns the minimum total back-off of containers that have exited `ends` times: none after the first exit,
+ * then 10 s, doubling each time. Only the total can be checked, because exits before a pod was Ready are
+ * reported late.
  */
-function waitedUs(ends: number): Micros {
+function minimumBackoffUs(ends: number): Micros {
   let sum = 0;
   for (let nth = 2; nth < ends; nth++) sum += Math.min(BACKOFF_MAX_US, 2 ** (nth - 2) * BACKOFF_FIRST_US);
   return sum;

@@ -1,0 +1,58 @@
+/**
+ * Invariants of load and autoscaling: every request is accounted for, and replica and node counts stay within
+ * their limits.
+ */
+import { assert } from "../../base/assert.js";
+import type { HorizontalController, Scaled } from "../autoscaling/horizontal.js";
+import type { NodeGroups } from "../autoscaling/node-groups.js";
+import type { Load } from "../load/load.js";
+
+export interface CheckedAutoscaling {
+  readonly load?: Load | undefined;
+  readonly horizontal?: HorizontalController | undefined;
+  readonly nodeGroups?: NodeGroups | undefined;
+}
+
+/**
+ * The relative rounding error that is tolerated. Request counts are floating-point numbers that are summed
+ * every second.
+ */
+const ROUNDING = 1e-9;
+
+export class AutoscalingInvariants {
+  readonly #cluster: CheckedAutoscaling;
+
+  constructor(cluster: CheckedAutoscaling) {
+    this.#cluster = cluster;
+    /** Targets that their autoscaler last scaled to zero. Only these may be scaled up from zero. */
+    const scaledToZero = new Set<Scaled>();
+    cluster.horizontal?.onScaling((scaled, from, to) => {
+      const { autoscaler, target } = scaled;
+      const { minReplicas, maxReplicas } = autoscaler.spec;
+      const isWithin = to >= minReplicas && to <= maxReplicas;
+      assert(
+        isWithin,
+        `${target.workload} is scaled to ${minReplicas} to ${maxReplicas} replicas, not ${to}`,
+      );
+      assert(from > 0 || scaledToZero.has(scaled), `${target.workload}: 0 replicas stay 0`);
+      if (to === 0) scaledToZero.add(scaled);
+      else scaledToZero.delete(scaled);
+    });
+  }
+
+  check(): void {
+    for (const { model, size } of this.#cluster.nodeGroups?.groups ?? []) {
+      const isWithin = size >= model.minSize && size <= model.maxSize;
+      assert(isWithin, `pool ${model.name} has ${model.minSize} to ${model.maxSize} nodes, not ${size}`);
+    }
+    for (const { name, attempts } of this.#cluster.load?.services ?? []) {
+      const { arrived, answered, failed } = attempts.totals;
+      const lost = arrived - answered - failed - attempts.waiting;
+      const isBalanced = Math.abs(lost) <= ROUNDING * Math.max(1, arrived);
+      assert(
+        isBalanced,
+        `${name}: each request is answered, given up or waits; ${lost} of ${arrived} are lost`,
+      );
+    }
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Control-plane invariants: writes need an etcd quorum, watches deliver changes in order, and NoExecute
+ * taints respect the eviction rate.
+ */
+
+import { assert } from "../../base/assert.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
+import type { ApiChange } from "../store/writes.js";
+import type { CheckedCluster } from "./checked-cluster.js";
+
+/** A write can still commit this long after the quorum is lost, because acknowledgements may be in flight. */
+const IN_FLIGHT_US = SECOND;
+/**
+ * The time allowed between the loss of the last Ready node and a monitor pass that notices it, including
+ * taints that were already queued.
+ */
+const DETECTION_US = 30 * SECOND;
+
+/**
+ * Returns whether a paused process resumed recently. Such a process acts on its stale view until its renew
+ * deadline, and its requests may arrive even later.
+ */
+export function hasRecentlyResumedProcess({ model, now }: CheckedCluster): boolean {
+  const { renewDeadlineUs } = model.controlPlane.controllerManager.leaderElection;
+  return model.failures.some(({ kind, occurrence, repairUs }) => {
+    if (!hasTrait(kind, "pausesProcesses") || occurrence.kind !== "at" || repairUs?.kind !== "constant")
+      return false;
+    return occurrence.timesUs.some((atUs) => {
+      const awakeUs = now() - atUs - repairUs.value;
+      return awakeUs >= 0 && awakeUs <= renewDeadlineUs + DETECTION_US;
+    });
+  });
+}
+
+/**
+ * Returns whether a member's disk is slow or was slow recently. Writes that were issued over time may then be
+ * applied in a burst.
+ */
+function isDiskSlow({ model, now }: CheckedCluster): boolean {
+  return model.failures.some(({ kind, targets, occurrence, repairUs }) => {
+    if (!hasTrait(kind, "slowsDisks") || targets[0]?.kind !== "etcdMember" || occurrence.kind !== "at")
+      return false;
+    const durationUs = repairUs?.kind === "constant" ? repairUs.value : Number.POSITIVE_INFINITY;
+    return occurrence.timesUs.some((atUs) => now() >= atUs && now() <= atUs + durationUs + DETECTION_US);
+  });
+}
+
+export class ControlPlaneInvariants {
+  readonly #cluster: CheckedCluster;
+  #quorumLostUs: Micros | undefined;
+  #noneReadyUs: Micros | undefined;
+  /** The position of each change in the store's order. */
+  readonly #order = new WeakMap<ApiChange, number>();
+  #changes = 0;
+  /** The position of the last change delivered to each centre. */
+  readonly #delivered = new Map<number, number>();
+  /** The tokens of each centre's eviction rate limiter. */
+  readonly #tokens = new Map<number, { readonly left: number; readonly atUs: Micros }>();
+  #leader = -1;
+  /** The time of the last write, and the length of the gap without writes before it. */
+  #writtenUs: Micros = 0;
+  #writeGapUs: Micros = 0;
+
+  constructor(cluster: CheckedCluster) {
+    this.#cluster = cluster;
+    // Setting up the initial objects may already have produced changes.
+    for (const change of cluster.store.changes) this.#order.set(change, ++this.#changes);
+    cluster.parts?.api.onDispatch((centre, change) => this.#checkDispatch(centre, change));
+  }
+
+  onChange(change: ApiChange): void {
+    this.#order.set(change, ++this.#changes);
+    const { now, model } = this.#cluster;
+    if (now() > this.#writtenUs) this.#writeGapUs = now() - this.#writtenUs;
+    this.#writtenUs = now();
+    if (model.controlPlane.mode === "ideal") return;
+    // A member that was restarted with --force-new-cluster applies its log while it boots.
+    if (this.#quorumLostUs !== undefined) this.checkQuorum();
+    assert(
+      this.#quorumLostUs === undefined || now() - this.#quorumLostUs <= IN_FLIGHT_US,
+      `nothing is written while etcd has no majority (${change.type})`,
+    );
+    if (change.type === "nodeTaints") this.#checkEvictionRate(change.node);
+  }
+
+  check(): void {
+    const { store, now, model, elections } = this.#cluster;
+    if (model.controlPlane.mode === "ideal") return;
+    this.checkQuorum();
+    if (store.nodes.some(({ exists, ready }) => exists && ready === "True")) this.#noneReadyUs = undefined;
+    else this.#noneReadyUs ??= now();
+    const leader = elections[0]?.leaders()[0] ?? -1;
+    // A new leader has new rate limiters.
+    if (leader !== this.#leader) this.#tokens.clear();
+    this.#leader = leader;
+  }
+
+  /** Also called after each of etcd's own events. */
+  checkQuorum(): void {
+    if (this.#hasMajority()) this.#quorumLostUs = undefined;
+    else this.#quorumLostUs ??= this.#cluster.now();
+  }
+
+  /**
+   * Returns whether some member is connected in both directions to a majority of the voters, counting itself.
+   */
+  #hasMajority(): boolean {
+    const { parts, etcd } = this.#cluster;
+    const voters = etcd.voters();
+    const up = voters.flatMap((member) => (etcd.memberUp(member) ? [etcd.memberCentre(member)] : []));
+    // This checks the links rather than the members' connections, which take a while to recover after a
+    // partition heals.
+    const isCut = (from: number, to: number): boolean =>
+      parts !== undefined && (parts.network.isCut(from, to) || parts.network.isCut(to, from));
+    const reached = (from: number): number => up.filter((to) => !isCut(from, to)).length;
+    return up.some((centre) => 2 * reached(centre) > voters.length);
+  }
+
+  /** Checks that a centre receives changes in order, exactly once, and only while it has power. */
+  #checkDispatch(centre: number, change: ApiChange): void {
+    const { parts, now, model } = this.#cluster;
+    if (parts === undefined || model.controlPlane.mode === "ideal") return;
+    const order = this.#order.get(change) ?? 0;
+    assert(order > 0, "a watcher hears what the store has done, and no more");
+    assert(
+      order > (this.#delivered.get(centre) ?? 0),
+      `centre ${centre} hears changes in order, once (${now()})`,
+    );
+    this.#delivered.set(centre, order);
+    assert(parts.network.isCentrePowered(centre), `centre ${centre} hears nothing without power`);
+  }
+
+  /**
+   * Checks a zone's rate limit on NoExecute taints: a burst of one node, then the eviction rate
+   * (RateLimitedTimedQueue in nodelifecycle).
+   */
+  #checkEvictionRate(node: number): void {
+    const { store, model, now } = this.#cluster;
+    const taintCount = store
+      .node(node)
+      .taints.filter(
+        ({ key, effect }) => effect === "NoExecute" && (key === TAINT_NOT_READY || key === TAINT_UNREACHABLE),
+      ).length;
+    const before = this.#taintCounts.get(node) ?? 0;
+    this.#taintCounts.set(node, taintCount);
+    // Swapping one of the two taints for the other does not take a token.
+    if (taintCount !== 1 || before !== 0) return;
+    assert(
+      this.#noneReadyUs === undefined ||
+        now() - this.#noneReadyUs <= DETECTION_US ||
+        hasRecentlyResumedProcess(this.#cluster),
+      "no node is given up while none at all is Ready",
+    );
+    const centre = model.topology.nodes[node]?.centre ?? -1;
+    const { nodeEvictionRate } = model.controlPlane.controllerManager;
+    const last = this.#tokens.get(centre) ?? { left: 1, atUs: now() };
+    const left = Math.min(1, last.left + ((now() - last.atUs) / SECOND) * nodeEvictionRate) - 1;
+    // Request latency varies, so two taints can be applied closer together than they were sent. A process
+    // that has resumed from a pause also has its own rate limiter.
+    const stalledUs = isDiskSlow(this.#cluster) ? this.#writeGapUs : 0;
+    const allowance =
+      (stalledUs / SECOND) * nodeEvictionRate + (hasRecentlyResumedProcess(this.#cluster) ? 1 : 0);
+    assert(
+      left >= -TOKEN_TOLERANCE - allowance,
+      `nodes of centre ${centre} are given up one after the other`,
+    );
+    this.#tokens.set(centre, { left, atUs: now() });
+  }
+
+  /** The number of the controller's NoExecute taints on each node. */
+  readonly #taintCounts = new Map<number, number>();
+}
+
+const TOKEN_TOLERANCE = 0.6;

@@ -1,0 +1,53 @@
+/** Invariants of user traffic, which hold for every kind of entry point. */
+import { assert } from "../../base/assert.js";
+import type { PodRecord } from "../store/records.js";
+import type { CheckedCluster } from "./checked-cluster.js";
+
+/** The rounding error that is tolerated in sums of fractions. */
+const TOLERANCE = 1e-9;
+
+export class TrafficInvariants {
+  readonly #cluster: CheckedCluster;
+  /** For each Service, a pod that was serving at the last check. */
+  readonly #servingPods = new Map<number, PodRecord>();
+
+  constructor(cluster: CheckedCluster) {
+    this.#cluster = cluster;
+  }
+
+  check(): void {
+    const { parts, model } = this.#cluster;
+    if (parts?.traffic === undefined) return;
+    const { traffic, network } = parts;
+    const standby = model.network.standby ?? [];
+    // A standby cluster is not simulated, and is assumed to serve every request.
+    let servedByStandby = false;
+    for (const { id, name } of model.topology.centres) {
+      let sum = 0;
+      for (const { centre, share } of traffic.entriesOf(id)) {
+        assert(share >= 0 && network.isCentrePowered(centre), `users of ${name} enter where there is power`);
+        sum += share;
+        servedByStandby ||= share > 0 && standby.includes(centre);
+      }
+      assert(sum <= 1 + TOLERANCE, `users of ${name} enter once`);
+    }
+    for (const service of traffic.services) {
+      const share = traffic.share(service);
+      assert(share >= 0 && share <= 1 + TOLERANCE, `${share} of the requests are answered`);
+      assert(share === 0 || servedByStandby || this.#isServed(service), "who answers requests serves");
+    }
+  }
+
+  #isServed(service: number): boolean {
+    const { parts, store } = this.#cluster;
+    const serves = (pod: PodRecord | undefined): boolean =>
+      pod !== undefined && parts?.kubelets.isServing(pod) === true;
+    if (serves(this.#servingPods.get(service))) return true;
+    for (const pod of store.livePods) {
+      if (!pod.services.includes(service) || !serves(pod)) continue;
+      this.#servingPods.set(service, pod);
+      return true;
+    }
+    return false;
+  }
+}
