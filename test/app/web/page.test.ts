@@ -83,7 +83,7 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     await page.selectOption("select[aria-label='What fails']", "centre/zone-b");
     await page.click("text=Turn its power off");
     await page.waitForSelector("text=With your change");
-    expect(await page.textContent(".sameness")).toMatch(/^Both runs are the same until \d+m\d*s?\. /);
+    expect(await page.textContent(".sameness")).toMatch(/^Both runs are the same until \d+m(?: \d+s)?\. /);
     const after = await digests();
     expect(after).not.toEqual(before);
     const [download] = await Promise.all([
