@@ -1,4 +1,6 @@
-/** Replicas over time of what autoscalers scale, and how often they changed their mind. */
+/**
+ * Records the replica count of each autoscaled workload over time, and how often scaling reversed direction.
+ */
 
 import { Level } from "../../base/metrics/level.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -6,10 +8,10 @@ import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
-import type { HorizontalController, Scaled } from "./horizontal.js";
+import type { AutoscalerState, HorizontalController } from "./horizontal.js";
 
-interface Record {
-  readonly scaled: Scaled;
+interface ReplicaHistory {
+  readonly scaled: AutoscalerState;
   readonly replicas: Level;
   scalings: number;
   reversals: number;
@@ -19,13 +21,13 @@ interface Record {
 
 export class HorizontalResults {
   readonly #model: Model;
-  readonly #records: readonly Record[];
+  readonly #records: readonly ReplicaHistory[];
   readonly #series: SeriesRecorder;
 
   constructor(model: Model, controller: HorizontalController, now: () => Micros) {
     this.#model = model;
     this.#records = controller.scaled.map((scaled) => {
-      const replicas = new Level(model.warmUpUs, controller.sizeOf(scaled));
+      const replicas = new Level(model.warmUpUs, controller.replicasOf(scaled));
       return { scaled, replicas, scalings: 0, reversals: 0, direction: 0 };
     });
     this.#series = new SeriesRecorder(model.metrics.seriesIntervalUs, [
@@ -34,7 +36,7 @@ export class HorizontalResults {
     this.#records.forEach(({ replicas }, i) => {
       this.#series.set(i, 0, replicas.value);
     });
-    controller.onScaling((scaled, from, to) => this.#note(scaled, Math.sign(to - from), to, now()));
+    controller.onScaling((scaled, from, to) => this.#recordScaling(scaled, Math.sign(to - from), to, now()));
   }
 
   metrics(): Measurement[] {
@@ -54,7 +56,7 @@ export class HorizontalResults {
     return this.#series.table(horizonUs);
   }
 
-  #note(scaled: Scaled, direction: number, to: number, nowUs: Micros): void {
+  #recordScaling(scaled: AutoscalerState, direction: number, to: number, nowUs: Micros): void {
     const index = this.#records.findIndex((record) => record.scaled === scaled);
     const record = this.#records[index];
     if (record === undefined) return;

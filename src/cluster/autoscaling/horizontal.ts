@@ -1,6 +1,7 @@
 /**
- * The HorizontalPodAutoscaler's controller: gives each pass what has reached it and writes the size that it decides.
- * Each autoscaler has its own cycle, a period after the end of its last pass.
+ * The HorizontalPodAutoscaler controller. It collects the pods and metrics for each reconcile pass and writes
+ * the resulting replica count. Each autoscaler has its own timer, which fires one sync period after its
+ * previous pass ended.
  */
 
 import { milliValue } from "../../base/units/quantity.js";
@@ -14,7 +15,7 @@ import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
 import type { MetricsServer } from "./metrics-server.js";
 import { horizontalPass } from "./rules/horizontal/pass.js";
 import {
-  FORGOTTEN,
+  EMPTY_HORIZONTAL_MEMORY,
   type HorizontalMemory,
   type HorizontalPass,
   type HorizontalStatus,
@@ -26,18 +27,18 @@ import {
 } from "./rules/horizontal/types.js";
 import type { HorizontalModel } from "./rules/model.js";
 
-export interface Scaled {
+export interface AutoscalerState {
   readonly autoscaler: HorizontalPodAutoscaler;
   readonly target: ScaleTarget;
   memory: HorizontalMemory;
   status: HorizontalStatus;
 }
 
-export type ScalingListener = (scaled: Scaled, from: number, to: number) => void;
+export type ScalingListener = (scaled: AutoscalerState, from: number, to: number) => void;
 
 export class HorizontalController implements Controller {
   readonly name = "horizontal-pod-autoscaler";
-  readonly scaled: readonly Scaled[];
+  readonly scaled: readonly AutoscalerState[];
   readonly #core: ClusterCore;
   readonly #model: HorizontalModel;
   readonly #load: Load;
@@ -54,7 +55,7 @@ export class HorizontalController implements Controller {
     return settings && new HorizontalController(core, settings, load, metrics);
   }
 
-  /** After the initial objects are in the store. */
+  /** Must be called after the initial objects are in the store. */
   constructor(core: ClusterCore, model: HorizontalModel, load: Load, metrics: MetricsServer) {
     const { clientQps, clientBurst } = core.model.controlPlane.controllerManager;
     this.#core = core;
@@ -65,7 +66,9 @@ export class HorizontalController implements Controller {
     this.scaled = model.autoscalers.flatMap((autoscaler) => {
       const { kind, name } = autoscaler.spec.scaleTargetRef;
       const target = findScaleTarget(core.store, kind, { namespace: autoscaler.metadata.namespace, name });
-      return target === undefined ? [] : [{ autoscaler, target, memory: FORGOTTEN, status: NO_STATUS }];
+      return target === undefined
+        ? []
+        : [{ autoscaler, target, memory: EMPTY_HORIZONTAL_MEMORY, status: NO_STATUS }];
     });
   }
 
@@ -73,8 +76,8 @@ export class HorizontalController implements Controller {
     this.#listeners.push(listener);
   }
 
-  /** spec.replicas of what is scaled. */
-  sizeOf({ target: { kind, id } }: Scaled): number {
+  /** Returns `spec.replicas` of the scale target. */
+  replicasOf({ target: { kind, id } }: AutoscalerState): number {
     const { store } = this.#core;
     if (kind === "Deployment") return store.deployment(id).replicas;
     return kind === "StatefulSet" ? store.statefulSet(id).replicas : store.replicaSet(id).replicas;
@@ -89,8 +92,8 @@ export class HorizontalController implements Controller {
     this.#generation++;
     if (!this.#model.enabled) return;
     this.scaled.forEach((scaled, index) => {
-      scaled.memory = FORGOTTEN;
-      this.#again(index);
+      scaled.memory = EMPTY_HORIZONTAL_MEMORY;
+      this.#scheduleNextPass(index);
     });
   }
 
@@ -101,15 +104,15 @@ export class HorizontalController implements Controller {
   }
 
   onChange(): void {
-    // Nothing makes it look sooner.
+    // The controller only runs on its timer; changes to objects do not trigger a pass.
   }
 
   pass(index: number, generation: number): void {
     const scaled = this.scaled[index];
     if (scaled === undefined || generation !== this.#generation) return;
     const pods = this.#podsOf(scaled.target);
-    const from = this.sizeOf(scaled);
-    const found = horizontalPass(
+    const from = this.replicasOf(scaled);
+    const result = horizontalPass(
       {
         nowUs: this.#core.sim.now,
         spec: scaled.autoscaler.spec,
@@ -118,40 +121,43 @@ export class HorizontalController implements Controller {
         statusReplicas: pods.length,
         pods: pods.map((pod) => this.#factsOf(pod)),
         metrics: this.#metricsOf(pods, scaled.autoscaler.metadata.namespace),
-        ambiguousSelector: this.#hasRival(scaled),
+        ambiguousSelector: this.#hasAmbiguousSelector(scaled),
       },
       scaled.memory,
       scaled.status,
     );
-    if (found.rescaled) this.#rescale(index, scaled, from, found);
+    if (result.rescaled) this.#rescale(index, scaled, from, result);
     else {
-      scaled.memory = found.memory;
-      scaled.status = found.status;
-      this.#again(index);
+      scaled.memory = result.memory;
+      scaled.status = result.status;
+      this.#scheduleNextPass(index);
     }
   }
 
-  /** What was recommended is remembered either way; the change only once it is written. */
-  #rescale(index: number, scaled: Scaled, from: number, found: HorizontalPass): void {
+  /**
+   * Writes the new replica count. The recommendation is always recorded, but the scale event only if the
+   * write succeeds.
+   */
+  #rescale(index: number, scaled: AutoscalerState, from: number, result: HorizontalPass): void {
     const { kind, id } = scaled.target;
-    const { recommendations } = found.memory;
+    const { recommendations } = result.memory;
     scaled.memory = { ...scaled.memory, recommendations };
-    this.#client.submit({ type: "scale", kind, id, replicas: found.desired }, (outcome) => {
+    this.#client.submit({ type: "scale", kind, id, replicas: result.desired }, (outcome) => {
       if (outcome === "ok") {
-        scaled.memory = found.memory;
-        scaled.status = found.status;
-        for (const listener of this.#listeners) listener(scaled, from, found.desired);
+        scaled.memory = result.memory;
+        scaled.status = result.status;
+        for (const listener of this.#listeners) listener(scaled, from, result.desired);
       }
-      this.#again(index);
+      this.#scheduleNextPass(index);
     });
   }
 
-  #again(index: number): void {
+  #scheduleNextPass(index: number): void {
     const { sim } = this.#core;
     sim.after(this.#model.syncPeriodUs, sim.kinds["horizontal-pass"], index, this.#generation);
   }
 
-  #hasRival(scaled: Scaled): boolean {
+  #hasAmbiguousSelector(scaled: AutoscalerState): boolean {
     return this.scaled.some((other) => other !== scaled && other.target.workload === scaled.target.workload);
   }
 
@@ -181,12 +187,12 @@ export class HorizontalController implements Controller {
     if (known !== undefined) return known;
     const amounts = (list: Readonly<Record<string, bigint>>): Record<string, number> =>
       Object.fromEntries(Object.entries(list).map(([name, quantity]) => [name, milliValue(quantity)]));
-    const whole = spec.resources?.requests;
+    const podLevel = spec.resources?.requests;
     const requests: PodRequests = {
       containers: [...spec.containers, ...sidecarsOf(spec)].map(({ name, resources }) => {
         return { name, requests: amounts(resources.requests) };
       }),
-      ...(whole === undefined || Object.keys(whole).length === 0 ? {} : { pod: amounts(whole) }),
+      ...(podLevel === undefined || Object.keys(podLevel).length === 0 ? {} : { pod: amounts(podLevel) }),
     };
     this.#requests.set(spec, requests);
     return requests;
@@ -197,15 +203,18 @@ export class HorizontalController implements Controller {
     const totalOf = (name: string, service: string | undefined): number | undefined => {
       const known = metrics.get(name);
       const of = known?.service ?? service;
-      const one = this.#load.services.find((candidate) => candidate.name === of);
-      if (known === undefined || one === undefined) return undefined;
-      return Math.round(1_000 * (known.is === "requests" ? one.answered : one.attempts.waiting));
+      const serviceLoad = this.#load.services.find((candidate) => candidate.name === of);
+      if (known === undefined || serviceLoad === undefined) return undefined;
+      return Math.round(
+        1_000 * (known.is === "requests" ? serviceLoad.answered : serviceLoad.attempts.waiting),
+      );
     };
     return {
       resource: (resource, container) =>
         collect(pods, (pod) => {
           const usage = this.#metrics.usageOf(pod, resource);
-          // The first container is taken for the one that answers.
+          // All of a pod's usage is attributed to its first container, which is assumed to serve the
+          // requests.
           const first = pod.template.spec.containers[0]?.name;
           return container === undefined || container === first || usage === undefined
             ? usage
@@ -213,7 +222,7 @@ export class HorizontalController implements Controller {
         }),
       pods: ({ metric }) => {
         const is = metrics.get(metric.name)?.is;
-        return is === undefined ? undefined : collect(pods, (pod) => this.#ownMetric(pod, is));
+        return is === undefined ? undefined : collect(pods, (pod) => this.#customPodMetric(pod, is));
       },
       object: ({ metric, describedObject }: Extract<MetricSpec, { type: "Object" }>) => {
         return totalOf(metric.name, `${namespace}/${describedObject.name}`);
@@ -225,7 +234,7 @@ export class HorizontalController implements Controller {
     };
   }
 
-  #ownMetric(pod: PodRecord, is: "requests" | "waiting"): PodMetric | undefined {
+  #customPodMetric(pod: PodRecord, is: "requests" | "waiting"): PodMetric | undefined {
     const load = this.#load.pods.find(pod.id);
     if (load === undefined) return undefined;
     const waiting = load.parts.reduce((sum, part) => sum + part.inSystem, 0);
@@ -234,7 +243,10 @@ export class HorizontalController implements Controller {
   }
 }
 
-/** undefined where no pod has a value, as an empty answer is an error. */
+/**
+ * Returns undefined if no pod has a value, because the controller treats an empty metrics response as an
+ * error.
+ */
 function collect(
   pods: readonly PodRecord[],
   metricOf: (pod: PodRecord) => PodMetric | undefined,

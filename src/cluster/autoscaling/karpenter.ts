@@ -1,6 +1,6 @@
 /**
- * Karpenter at work: pods without a place are gathered for a moment and get the cheapest machines that hold them; every 10 s it looks
- * for nodes that the cluster does without, and looks again before it acts.
+ * The Karpenter controller. It batches Pending pods and launches the cheapest instances that fit them. Every
+ * 10 s it searches for nodes to consolidate, and validates the result a second time before it acts.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -8,10 +8,10 @@ import { firstCentreWithApi } from "../api-servers/api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
-import { type Finding, inputsOf, LastPass } from "./last-pass.js";
 import type { NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import { NodeSimulations } from "./node-simulation.js";
+import { inputsOf, PassCache, type PassResult } from "./pass-cache.js";
 import { allowedDisruptions, type Consolidation, consolidate } from "./rules/karpenter/consolidate.js";
 import { type MachineType, provision } from "./rules/karpenter/provision.js";
 import type { KarpenterModel } from "./rules/model.js";
@@ -19,9 +19,9 @@ import type { KarpenterModel } from "./rules/model.js";
 /** --batch-idle-duration and --batch-max-duration */
 const BATCH_IDLE_US: Micros = SECOND;
 const BATCH_MAX_US: Micros = 10 * SECOND;
-/** Pods that still wait are looked at again, and so are nodes to be given back. */
+/** How often provisioning is retried for pods that are still Pending, and how often consolidation runs. */
 const POLL_US: Micros = 10 * SECOND;
-/** What was found has to hold for so long (consolidationTTL). */
+/** A consolidation decision must still be valid after this delay (consolidationTTL). */
 const VALIDATION_US: Micros = 15 * SECOND;
 
 export class Karpenter {
@@ -30,69 +30,72 @@ export class Karpenter {
   readonly #groups: NodeGroups;
   readonly #removals: NodeRemovals;
   readonly #simulations: NodeSimulations;
-  readonly #lastLaunches: LastPass<readonly MachineType[]>;
-  readonly #lastConsolidation: LastPass<Consolidation | undefined>;
-  /** Pods that it has heard of, and the batch that is being gathered. */
-  #known: ReadonlySet<number> = new Set();
+  readonly #lastLaunches: PassCache<readonly MachineType[]>;
+  readonly #lastConsolidation: PassCache<Consolidation | undefined>;
+  /** The Pending pods of the previous poll. A pod that is not among them starts or extends the batch. */
+  #seenPods: ReadonlySet<number> = new Set();
   #batch: { readonly sinceUs: Micros; lastUs: Micros } | undefined;
   #provisionedUs = 0;
-  #lookedUs = 0;
-  #intended: { readonly key: string; readonly sinceUs: Micros } | undefined;
-  /** A machine that has to be Ready before the nodes go that it replaces. */
+  #lastConsolidationUs = 0;
+  #awaitingValidation: { readonly key: string; readonly sinceUs: Micros } | undefined;
+  /** A replacement in progress: the new node must be Ready before the old nodes are removed. */
   #replacing: { readonly fresh: number; readonly old: readonly number[] } | undefined;
 
-  /** `literal`: each pass is made, whether or not anything has changed. */
+  /** With `isReference`, every pass runs even if its inputs have not changed. */
   constructor(
     core: ClusterCore,
     model: KarpenterModel,
     groups: NodeGroups,
     removals: NodeRemovals,
-    literal: boolean,
+    isReference: boolean,
   ) {
     this.#core = core;
     this.#model = model;
     this.#groups = groups;
     this.#removals = removals;
-    this.#simulations = new NodeSimulations(core, literal);
-    this.#lastLaunches = new LastPass(literal);
-    this.#lastConsolidation = new LastPass(literal);
+    this.#simulations = new NodeSimulations(core, isReference);
+    this.#lastLaunches = new PassCache(isReference);
+    this.#lastConsolidation = new PassCache(isReference);
   }
 
   start(): void {
-    this.#again();
+    this.#scheduleNextPoll();
   }
 
-  look(): void {
+  poll(): void {
     if (firstCentreWithApi(this.#core) >= 0) this.#run();
-    this.#again();
+    this.#scheduleNextPoll();
   }
 
   #run(): void {
-    this.#groups.settle();
+    this.#groups.reconcileRequests();
     const { sim } = this.#core;
     const pending = this.#simulations.pending();
-    if (pending.some(({ id }) => !this.#known.has(id))) {
+    if (pending.some(({ id }) => !this.#seenPods.has(id))) {
       this.#batch ??= { sinceUs: sim.now, lastUs: sim.now };
       this.#batch.lastUs = sim.now;
     }
-    this.#known = new Set(pending.map(({ id }) => id));
+    this.#seenPods = new Set(pending.map(({ id }) => id));
     const batch = this.#batch;
-    const isFull =
+    const isBatchComplete =
       batch !== undefined &&
       (sim.now - batch.lastUs >= BATCH_IDLE_US || sim.now - batch.sinceUs >= BATCH_MAX_US);
-    if (isFull || (batch === undefined && pending.length > 0 && sim.now - this.#provisionedUs >= POLL_US)) {
+    if (
+      isBatchComplete ||
+      (batch === undefined && pending.length > 0 && sim.now - this.#provisionedUs >= POLL_US)
+    ) {
       this.#batch = undefined;
       this.#provisionedUs = sim.now;
       const inputs = [...inputsOf(this.#core, this.#groups, this.#removals), ...pending];
-      for (const type of this.#lastLaunches.find(sim.now, inputs, () => this.#provision(pending)))
+      for (const type of this.#lastLaunches.getOrRun(sim.now, inputs, () => this.#provision(pending)))
         this.#launch(type);
     }
-    if (pending.length > 0) this.#intended = undefined;
+    if (pending.length > 0) this.#awaitingValidation = undefined;
     else this.#consolidate();
   }
 
-  #provision(pending: readonly PodRecord[]): Finding<readonly MachineType[]> {
-    const simulation = this.#simulations.look(this.#coming(), this.#removals.nodes);
+  #provision(pending: readonly PodRecord[]): PassResult<readonly MachineType[]> {
+    const simulation = this.#simulations.snapshot(this.#upcomingNodes(), this.#removals.nodes);
     const pods = pending.map((pod) => this.#simulations.infoOf(pod));
     return {
       found: provision(simulation, pods, this.#types()).launches,
@@ -106,18 +109,19 @@ export class Karpenter {
       this.#replace(this.#replacing);
       return;
     }
-    // What is on its way, or going, changes the picture.
-    if (this.#removals.nodes.size > 0 || [...this.#coming()].length > 0) return;
-    const intended = this.#intended;
-    const dueUs = intended === undefined ? this.#lookedUs + POLL_US : intended.sinceUs + VALIDATION_US;
+    // Consolidation waits until no node is being launched or removed.
+    if (this.#removals.nodes.size > 0 || [...this.#upcomingNodes()].length > 0) return;
+    const awaiting = this.#awaitingValidation;
+    const dueUs =
+      awaiting === undefined ? this.#lastConsolidationUs + POLL_US : awaiting.sinceUs + VALIDATION_US;
     if (now < dueUs) return;
-    this.#lookedUs = now;
+    this.#lastConsolidationUs = now;
     const inputs = inputsOf(this.#core, this.#groups, this.#removals);
-    const found = this.#lastConsolidation.find(now, inputs, () => this.#find());
+    const found = this.#lastConsolidation.getOrRun(now, inputs, () => this.#findConsolidation());
     const key = found === undefined ? "" : `${found.nodes.join()}/${found.replacement?.name ?? ""}`;
-    this.#intended = undefined;
+    this.#awaitingValidation = undefined;
     if (found === undefined) return;
-    if (intended?.key !== key) this.#intended = { key, sinceUs: now };
+    if (awaiting?.key !== key) this.#awaitingValidation = { key, sinceUs: now };
     else if (found.replacement === undefined) this.#removals.begin([], found.nodes);
     else {
       const fresh = this.#launch(found.replacement);
@@ -128,32 +132,32 @@ export class Karpenter {
   #replace({ fresh, old }: { readonly fresh: number; readonly old: readonly number[] }): void {
     const { exists, ready } = this.#core.store.node(fresh);
     if (exists && ready === "True") this.#removals.begin([], old);
-    // Otherwise it waits, unless the order was given up.
+    // Keep waiting for the new node, unless its launch was abandoned.
     else if (this.#groups.groupOf(fresh) !== undefined) return;
     this.#replacing = undefined;
   }
 
-  #find(): Finding<Consolidation | undefined> {
+  #findConsolidation(): PassResult<Consolidation | undefined> {
     const { store, sim } = this.#core;
     const { consolidateAfterUs, budget, onlyEmpty } = this.#model;
-    const there = this.#groups.groups.flatMap((group) =>
+    const existing = this.#groups.groups.flatMap((group) =>
       [...group.wanted].filter((node) => store.node(node).exists).map((node) => ({ node, group })),
     );
-    const unready = there.filter(({ node }) => store.node(node).ready !== "True").length;
+    const unready = existing.filter(({ node }) => store.node(node).ready !== "True").length;
     let untilUs = this.#groups.backoffEndsUs;
-    const isQuiet = (node: number): boolean => {
-      let quietUs = Number.NEGATIVE_INFINITY;
+    const isConsolidatable = (node: number): boolean => {
+      let consolidatableUs = Number.NEGATIVE_INFINITY;
       for (const { boundUs } of store.node(node).pods)
-        quietUs = Math.max(quietUs, boundUs + consolidateAfterUs);
-      if (quietUs > sim.now) untilUs = Math.min(untilUs, quietUs);
-      return quietUs <= sim.now;
+        consolidatableUs = Math.max(consolidatableUs, boundUs + consolidateAfterUs);
+      if (consolidatableUs > sim.now) untilUs = Math.min(untilUs, consolidatableUs);
+      return consolidatableUs <= sim.now;
     };
     const found = consolidate({
-      simulation: this.#simulations.look([], new Set()),
-      nodes: there
+      simulation: this.#simulations.snapshot([], new Set()),
+      nodes: existing
         .filter(
           ({ node, group }) =>
-            group.size > group.model.minSize && store.node(node).ready === "True" && isQuiet(node),
+            group.size > group.model.minSize && store.node(node).ready === "True" && isConsolidatable(node),
         )
         .map(({ node, group: { model, size } }) => {
           const facts = this.#simulations.factsOf(node);
@@ -162,17 +166,17 @@ export class Karpenter {
       types: this.#types(),
       factsOf: this.#simulations.podFacts,
       budgets: disruptionBudgets(store),
-      allowed: allowedDisruptions(budget, there.length, this.#removals.nodes.size, unready),
+      allowed: allowedDisruptions(budget, existing.length, this.#removals.nodes.size, unready),
       onlyEmpty,
     });
     return { found, untilUs };
   }
 
-  *#coming(): Iterable<number> {
+  *#upcomingNodes(): Iterable<number> {
     for (const { orders } of this.#groups.groups) yield* orders.keys();
   }
 
-  /** Pools as types of machines; one that could not deliver is left alone for a while. */
+  /** Presents the node pools as instance types. A pool in backoff has no instances available. */
   #types(): MachineType[] {
     return this.#groups.groups.map((group) => {
       const { model, size, backoffUntilUs } = group;
@@ -187,7 +191,7 @@ export class Karpenter {
     return group === undefined ? undefined : this.#groups.grow(group, 1)[0];
   }
 
-  #again(): void {
+  #scheduleNextPoll(): void {
     const { sim, model } = this.#core;
     if (sim.now + BATCH_IDLE_US <= model.horizonUs) sim.after(BATCH_IDLE_US, sim.kinds["node-autoscaler"], 0);
   }

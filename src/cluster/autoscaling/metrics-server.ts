@@ -1,6 +1,7 @@
 /**
- * metrics-server: every so often it asks all kubelets what their pods use, and knows the mean since the last time. A pod
- * has no metrics before it was asked twice. What nobody says the cost of has none at all.
+ * Models metrics-server, which periodically scrapes all kubelets and reports each pod's mean usage since the
+ * previous scrape. A pod has no metrics until it has been scraped twice, and none at all if the scenario
+ * gives no cost for its workload.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -13,7 +14,7 @@ import type { PodMetric } from "./rules/horizontal/types.js";
 interface Sample {
   readonly atUs: Micros;
   readonly cpuUs: number;
-  /** undefined until the pod was asked twice. */
+  /** Undefined until the pod has been scraped twice. */
   readonly cpuMilli: number | undefined;
   readonly windowUs: Micros;
   readonly memoryBytes: number;
@@ -62,10 +63,10 @@ export class MetricsServer {
   }
 
   start(): void {
-    this.#again();
+    this.#scheduleNextScrape();
   }
 
-  /** CPU or memory of a pod in thousandths; undefined where nothing is known. */
+  /** Returns a pod's CPU or memory usage in milli-units, or undefined if no metric is available. */
   usageOf(pod: PodRecord, resource: string): PodMetric | undefined {
     const sample = this.#samples.get(pod.id);
     if (sample?.cpuMilli === undefined || !this.#isUp()) return undefined;
@@ -81,13 +82,14 @@ export class MetricsServer {
     for (const pod of store.livePods) {
       if (pod.node < 0 || !network.nodeOnNetwork(pod.node)) continue;
       const cost = model.load?.costs.get(pod.workload);
-      // Containers that run but are not ready yet use next to nothing here, and are asked all the same.
+      // Containers that are running but not yet ready are scraped too, although they use almost nothing in
+      // this model.
       if (cost === undefined || (pod.phase !== "Running" && !this.#serving.isServing(pod))) continue;
       const used = this.#load.pods.find(pod.id);
       const last = before.get(pod.id);
       const cpuUs = used?.cpuUs ?? 0;
       const windowUs = last === undefined ? this.#resolutionUs : sim.now - last.atUs;
-      // After a restart the counter begins anew.
+      // The CPU counter resets when the container restarts.
       const spent = last === undefined ? undefined : cpuUs - (cpuUs < last.cpuUs ? 0 : last.cpuUs);
       this.#samples.set(pod.id, {
         atUs: sim.now,
@@ -97,20 +99,23 @@ export class MetricsServer {
         memoryBytes: Math.round(used?.bytes ?? cost.memoryBytes),
       });
     }
-    this.#again();
+    this.#scheduleNextScrape();
   }
 
-  /** Where it is a workload of the manifests, somebody has to serve; else it is taken to run outside. */
+  /**
+   * If the manifests include the metrics-server Deployment, one of its pods must be serving. Otherwise it is
+   * assumed to be always available.
+   */
   #isUp(): boolean {
     const { store } = this.#core;
-    const own = store.deployments.find(({ name }) => name === "metrics-server");
-    if (own === undefined) return true;
-    return own.replicaSets.some((id) =>
+    const deployment = store.deployments.find(({ name }) => name === "metrics-server");
+    if (deployment === undefined) return true;
+    return deployment.replicaSets.some((id) =>
       [...store.replicaSet(id).pods].some((pod) => this.#serving.isServing(pod)),
     );
   }
 
-  #again(): void {
+  #scheduleNextScrape(): void {
     const { sim, model } = this.#core;
     const next = sim.now + Math.max(SECOND / 1_000, this.#resolutionUs);
     if (next <= model.horizonUs) sim.schedule(next, sim.kinds["metrics-scrape"], 0);

@@ -1,33 +1,33 @@
 /**
- * The provider's side: machines that can be ordered and given back. An order takes its time; in a dark centre, and
- * where a pool has no more to give, nothing comes of it.
+ * Models the cloud provider: node groups whose machines can be requested and released. Provisioning takes
+ * time, and a request is never fulfilled if its centre is down or the pool is out of stock.
  */
 
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { NodeAutoscalingModel, NodeGroupModel } from "./rules/model.js";
 
-/** What a provider needs of the kubelets. */
+/** The kubelet operations that the provider needs. */
 export interface Machines {
-  /** The machine is there: its kubelet starts, and registers it. */
+  /** Called when the machine has been provisioned. Its kubelet starts and registers the Node. */
   deliver(node: number): void;
-  /** The machine is gone for good, or until it is ordered again. */
+  /** Called when the machine is released. It stays down unless it is requested again. */
   withdraw(node: number): void;
 }
 
-interface Order {
+interface ProvisioningRequest {
   readonly sinceUs: Micros;
-  /** The machine is there; its Node may still have to be registered. */
+  /** Whether the machine has been provisioned. Its Node may not be registered yet. */
   delivered: boolean;
 }
 
 export class Group {
   readonly model: NodeGroupModel;
-  /** Machines that were asked for and not given back. */
+  /** The machines that have been requested and not released. */
   readonly wanted: Set<number>;
-  /** Of them, those that have not registered yet. */
-  readonly orders = new Map<number, Order>();
-  /** No order before this moment, after one that failed. */
+  /** The requested machines whose Node has not registered yet. */
+  readonly orders = new Map<number, ProvisioningRequest>();
+  /** After a failed scale-up, the group is in backoff until this time. */
   backoffUntilUs = 0;
   backoffUs = 0;
   failedAtUs = Number.NEGATIVE_INFINITY;
@@ -42,7 +42,10 @@ export class Group {
   }
 }
 
-/** A group whose node did not come is left alone for so long, doubling; forgotten after three hours without a failure. */
+/**
+ * The initial backoff after a node fails to register. It doubles with each failure and resets after three
+ * hours without one.
+ */
 const BACKOFF_FIRST_US = 300_000_000;
 const BACKOFF_MAX_US = 1_800_000_000;
 const BACKOFF_RESET_US = 10_800_000_000;
@@ -64,17 +67,17 @@ export class NodeGroups {
     this.groups = model.groups.map((group) => new Group(group));
   }
 
-  /** Grows when machines are ordered or given back. */
+  /** Increases whenever machines are requested or released. */
   get version(): number {
     return this.#version;
   }
 
-  /** `listener` hears when a group was asked to have another size. */
-  onSize(listener: (group: Group) => void): void {
+  /** `listener` is called when the target size of a group changes. */
+  onResize(listener: (group: Group) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** When the first of the groups that are left alone now may be asked again; Infinity: none is. */
+  /** The earliest time at which a current backoff ends, or Infinity if no group is in backoff. */
   get backoffEndsUs(): Micros {
     const ends = this.groups.map(({ backoffUntilUs }) => backoffUntilUs);
     return Math.min(...ends.filter((endUs) => endUs > this.#core.sim.now));
@@ -84,7 +87,7 @@ export class NodeGroups {
     return this.groups.find(({ wanted }) => wanted.has(node));
   }
 
-  /** Orders machines; returns their ids. */
+  /** Requests up to `count` machines and returns their node ids. */
   grow(group: Group, count: number): readonly number[] {
     const { sim, noise } = this.#core;
     const free = group.model.nodes.filter((node) => !group.wanted.has(node)).slice(0, count);
@@ -94,7 +97,7 @@ export class NodeGroups {
       const delay = noise.us("node-provisioning", this.#model.provisioningUs);
       sim.after(delay, sim.kinds["node-delivered"], node, sim.now);
     }
-    this.#tell(group);
+    this.#notify(group);
     return free;
   }
 
@@ -102,15 +105,17 @@ export class NodeGroups {
     "node-delivered": (node: number, orderedUs: Micros) => this.delivered(node, orderedUs),
   };
 
-  /** The order of that moment is due. */
+  /**
+   * Completes the provisioning request made at `orderedUs`, unless it was cancelled or cannot be fulfilled.
+   */
   delivered(node: number, orderedUs: Micros): void {
     const { network, model } = this.#core;
     const group = this.groupOf(node);
     const order = group?.orders.get(node);
     if (group === undefined || order?.sinceUs !== orderedUs) return;
     const centre = model.topology.nodes[node]?.centre ?? -1;
-    const standing = [...group.wanted].filter((one) => group.orders.get(one)?.delivered !== false).length;
-    if (!network.isCentrePowered(centre) || standing >= group.model.stock) return;
+    const provisioned = [...group.wanted].filter((one) => group.orders.get(one)?.delivered !== false).length;
+    if (!network.isCentrePowered(centre) || provisioned >= group.model.stock) return;
     order.delivered = true;
     this.#machines.deliver(node);
   }
@@ -121,11 +126,14 @@ export class NodeGroups {
     if (group === undefined) return;
     group.wanted.delete(node);
     group.orders.delete(node);
-    this.#tell(group);
+    this.#notify(group);
   }
 
-  /** Orders that have arrived, and those that waited too long: their group is left alone for a while. */
-  settle(): void {
+  /**
+   * Closes the requests whose Node has registered. A request that has timed out is cancelled and puts its
+   * group in backoff.
+   */
+  reconcileRequests(): void {
     const { store, sim } = this.#core;
     for (const group of this.groups) {
       for (const [node, { sinceUs }] of [...group.orders]) {
@@ -141,13 +149,13 @@ export class NodeGroups {
   #backOff(group: Group): void {
     const { now } = this.#core.sim;
     if (group.backoffUntilUs > now) return;
-    const again = now - group.failedAtUs < BACKOFF_RESET_US;
-    group.backoffUs = again ? Math.min(BACKOFF_MAX_US, group.backoffUs * 2) : BACKOFF_FIRST_US;
+    const failedRecently = now - group.failedAtUs < BACKOFF_RESET_US;
+    group.backoffUs = failedRecently ? Math.min(BACKOFF_MAX_US, group.backoffUs * 2) : BACKOFF_FIRST_US;
     group.failedAtUs = now;
     group.backoffUntilUs = now + group.backoffUs;
   }
 
-  #tell(group: Group): void {
+  #notify(group: Group): void {
     this.#version++;
     for (const listener of this.#listeners) listener(group);
   }

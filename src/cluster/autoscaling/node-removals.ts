@@ -1,6 +1,6 @@
 /**
- * Nodes on their way out: marked so that nothing new comes, drained through the eviction API, deleted from the API,
- * and given back to the provider. Rule: core/scaledown/actuation.
+ * Removes nodes during scale-down, following core/scaledown/actuation. A node is tainted, drained through the
+ * Eviction API, deleted from the API and finally released to the cloud provider.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -15,37 +15,40 @@ const TO_BE_DELETED: Taint = {
   value: "",
   effect: "NoSchedule",
 };
-/** Nothing else is done to a node for so long after it was marked. */
-const MARKED_US: Micros = 5 * SECOND;
-/** An eviction that a budget forbids is tried again after this, ... */
+/** The delay between tainting a node and starting to drain it. */
+const DELAY_AFTER_TAINT_US: Micros = 5 * SECOND;
+/** The retry interval for an eviction that a PodDisruptionBudget refuses. */
 const RETRY_US: Micros = 10 * SECOND;
-/** ... for so long; then the node stays. */
+/** If pods are still not evicted after this time, the removal is abandoned. */
 const EVICT_MAX_US: Micros = 120 * SECOND;
 /** --max-scale-down-parallelism and --max-drain-parallelism */
 const REMOVALS_MAX = 10;
 const DRAINS_MAX = 1;
 
-/** How an autoscaler takes nodes away. */
-export interface RemovalWays {
+/** How an autoscaler removes nodes. */
+export interface RemovalOptions {
   readonly taint: Taint;
-  readonly markedUs: Micros;
+  readonly delayAfterTaintUs: Micros;
   readonly evictMaxUs: Micros;
   readonly removalsMax: number;
   readonly drainsMax: number;
 }
 
-export const CLUSTER_AUTOSCALER_WAYS: RemovalWays = {
+export const CLUSTER_AUTOSCALER_REMOVAL: RemovalOptions = {
   taint: TO_BE_DELETED,
-  markedUs: MARKED_US,
+  delayAfterTaintUs: DELAY_AFTER_TAINT_US,
   evictMaxUs: EVICT_MAX_US,
   removalsMax: REMOVALS_MAX,
   drainsMax: DRAINS_MAX,
 };
 
-/** All at once, and for as long as budgets forbid it (no terminationGracePeriod). */
-export const KARPENTER_WAYS: RemovalWays = {
+/**
+ * Karpenter removes any number of nodes in parallel, and retries blocked evictions indefinitely (no
+ * terminationGracePeriod).
+ */
+export const KARPENTER_REMOVAL: RemovalOptions = {
   taint: { key: "karpenter.sh/disrupted", value: "", effect: "NoSchedule" },
-  markedUs: SECOND,
+  delayAfterTaintUs: SECOND,
   evictMaxUs: Number.POSITIVE_INFINITY,
   removalsMax: Number.POSITIVE_INFINITY,
   drainsMax: Number.POSITIVE_INFINITY,
@@ -54,25 +57,25 @@ export const KARPENTER_WAYS: RemovalWays = {
 interface Removal {
   readonly sinceUs: Micros;
   readonly drains: boolean;
-  /** Where an eviction was refused: none is tried before this. */
+  /** The earliest time for the next attempt after a refused eviction. */
   retryUs: Micros;
 }
 
 export class NodeRemovals {
-  readonly #ways: RemovalWays;
+  readonly #options: RemovalOptions;
   readonly #core: ClusterCore;
   readonly #groups: NodeGroups;
   readonly #client: ApiClient;
   readonly #removals = new Map<number, Removal>();
 
-  constructor(core: ClusterCore, groups: NodeGroups, ways: RemovalWays) {
-    this.#ways = ways;
+  constructor(core: ClusterCore, groups: NodeGroups, options: RemovalOptions) {
+    this.#options = options;
     this.#core = core;
     this.#groups = groups;
     this.#client = core.api.client("cluster-autoscaler", () => firstCentreWithApi(core), 0, 0);
   }
 
-  /** Nodes that are going. */
+  /** The nodes that are being removed. */
   get nodes(): ReadonlySet<number> {
     return new Set(this.#removals.keys());
   }
@@ -81,17 +84,17 @@ export class NodeRemovals {
     const drains = [...this.#removals.values()].filter((removal) => removal.drains).length;
     const chosen = [
       ...empty.map((node) => ({ node, drains: false })),
-      ...drained.slice(0, this.#ways.drainsMax - drains).map((node) => ({ node, drains: true })),
-    ].slice(0, this.#ways.removalsMax - this.#removals.size);
+      ...drained.slice(0, this.#options.drainsMax - drains).map((node) => ({ node, drains: true })),
+    ].slice(0, this.#options.removalsMax - this.#removals.size);
     const { sim } = this.#core;
-    for (const { node, drains: own } of chosen) {
-      this.#removals.set(node, { sinceUs: sim.now, drains: own, retryUs: sim.now });
-      this.#client.submit({ type: "nodeTaints", node, add: [this.#ways.taint], remove: [] });
-      sim.after(this.#ways.markedUs, sim.kinds["node-removal"], node);
+    for (const { node, drains: needsDrain } of chosen) {
+      this.#removals.set(node, { sinceUs: sim.now, drains: needsDrain, retryUs: sim.now });
+      this.#client.submit({ type: "nodeTaints", node, add: [this.#options.taint], remove: [] });
+      sim.after(this.#options.delayAfterTaintUs, sim.kinds["node-removal"], node);
     }
   }
 
-  /** Looks after a node that is going: evicts what is left, or deletes it. */
+  /** Advances the removal of a node: evicts its remaining pods, or deletes it once it is empty. */
   continue(node: number): void {
     const { sim, store } = this.#core;
     const removal = this.#removals.get(node);
@@ -100,22 +103,25 @@ export class NodeRemovals {
       sim.schedule(removal.retryUs, sim.kinds["node-removal"], node);
       return;
     }
-    const left = [...store.node(node).pods].filter(
+    const remaining = [...store.node(node).pods].filter(
       (pod) => pod.owner.kind !== "DaemonSet" && !isTerminal(pod),
     );
-    if (left.length === 0) {
+    if (remaining.length === 0) {
       this.#delete(node);
       return;
     }
-    const staying = left.filter((pod) => pod.deletingUs < 0);
-    if (staying.length > 0 && sim.now - removal.sinceUs > this.#ways.markedUs + this.#ways.evictMaxUs) {
-      // It did not work out: the node may be used again.
+    const notEvicted = remaining.filter((pod) => pod.deletingUs < 0);
+    if (
+      notEvicted.length > 0 &&
+      sim.now - removal.sinceUs > this.#options.delayAfterTaintUs + this.#options.evictMaxUs
+    ) {
+      // The drain timed out, so the taint is removed and the node stays in service.
       this.#removals.delete(node);
-      this.#client.submit({ type: "nodeTaints", node, add: [], remove: [this.#ways.taint] });
+      this.#client.submit({ type: "nodeTaints", node, add: [], remove: [this.#options.taint] });
       return;
     }
     const retryUs = sim.now + RETRY_US;
-    for (const { id } of staying) {
+    for (const { id } of notEvicted) {
       this.#client.submit({ type: "evictPod", pod: id }, (outcome) => {
         if (outcome === "conflict") removal.retryUs = retryUs;
       });
@@ -130,7 +136,7 @@ export class NodeRemovals {
         return;
       }
       this.#removals.delete(node);
-      // Pods of DaemonSets are left to the pod garbage collector.
+      // DaemonSet pods are left to the pod garbage collector.
       this.#groups.giveBack(node);
     });
   }

@@ -1,4 +1,4 @@
-/** Machines paid for over time, by pool, and what they cost. */
+/** Records the size of each node pool over time, and the resulting node hours and cost. */
 
 import { Level } from "../../base/metrics/level.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -28,7 +28,7 @@ export class NodeResults {
     groups.groups.forEach(({ size }, i) => {
       this.#series.set(i, 0, size);
     });
-    groups.onSize((group) => this.#note(groups.groups.indexOf(group), group.size, now()));
+    groups.onResize((group) => this.#recordResize(groups.groups.indexOf(group), group.size, now()));
   }
 
   metrics(): Measurement[] {
@@ -54,7 +54,7 @@ export class NodeResults {
     return this.#series.table(horizonUs);
   }
 
-  #note(index: number, size: number, nowUs: Micros): void {
+  #recordResize(index: number, size: number, nowUs: Micros): void {
     const level = this.#sizes[index];
     if (level === undefined || level.value === size) return;
     const direction = Math.sign(size - level.value);

@@ -1,4 +1,7 @@
-/** The cluster as the node autoscaler sees it at one look: the API's nodes and pods, and machines on their way. */
+/**
+ * Builds the cluster snapshot for one pass of a node autoscaler, from the nodes and pods in the API and the
+ * machines still being provisioned.
+ */
 import { isTerminal } from "../../kube/api/pods.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
 import { filtersOf } from "../../policies/framework/filters-of.js";
@@ -13,7 +16,7 @@ import type { PodRecord, Writable } from "../store/records.js";
 import { ClusterSimulation } from "./rules/cluster-autoscaler/simulation.js";
 import type { NodeTemplate, PodFacts } from "./rules/cluster-autoscaler/types.js";
 
-/** Ids of pods that stand for a DaemonSet's on machines that are not there. */
+/** The first id for the DaemonSet pods of node templates, chosen not to collide with real pod ids. */
 const TEMPLATE_PODS = 1e9;
 
 export class NodeSimulations {
@@ -22,31 +25,40 @@ export class NodeSimulations {
   readonly #shapes = new Map<string, PodShape>();
   readonly #infos = new Map<number, PodInfo>();
   readonly #records = new Map<PodInfo, PodRecord>();
-  /** By the node that the machine is like. */
+  /** Keyed by the id of the node that the template was built from. */
   readonly #templates = new Map<number, NodeTemplate>();
-  readonly #literal: boolean;
-  /** Of the store's first `#podsSeen` pods, those that were live and had no node at the last look. */
+  readonly #isReference: boolean;
+  /**
+   * The pods, among the first `#podsSeen` in the store, that were live and unbound at the last call of
+   * `pending`.
+   */
   #unbound: readonly PodRecord[] = [];
   #podsSeen = 0;
 
-  /** `literal`: pending pods are looked for among all, and PreFilter walks over the pods of the cluster. */
-  constructor(core: ClusterCore, literal: boolean) {
-    this.#literal = literal;
+  /**
+   * With `isReference`, every live pod is scanned to find the Pending ones, and PreFilter iterates over all
+   * pods in the cluster.
+   */
+  constructor(core: ClusterCore, isReference: boolean) {
+    this.#isReference = isReference;
     this.#core = core;
   }
 
-  /** Pods that the scheduler has found no place for, in order of creation. */
+  /** Returns the pods that the scheduler has marked unschedulable, in order of creation. */
   pending(): PodRecord[] {
     const { pods, livePods } = this.#core.store;
-    // A pod that has a node, or is gone, stays so.
-    const unbound = this.#literal ? [...livePods] : this.#unbound.concat(pods.slice(this.#podsSeen));
+    // A bound or removed pod never becomes unbound again, so only new pods need to be added.
+    const unbound = this.#isReference ? [...livePods] : this.#unbound.concat(pods.slice(this.#podsSeen));
     this.#unbound = unbound.filter(({ node, removed }) => node < 0 && !removed);
     this.#podsSeen = pods.length;
     return this.#unbound.filter((pod) => pod.deletingUs < 0 && !isTerminal(pod) && pod.message !== "");
   }
 
-  /** `coming`: machines that are taken for empty ready nodes. `away`: nodes that are left out. */
-  look(coming: Iterable<number>, away: ReadonlySet<number>): ClusterSimulation {
+  /**
+   * Takes a snapshot in which the `upcoming` machines appear as empty Ready nodes and the `excluded` nodes
+   * are omitted.
+   */
+  snapshot(upcoming: Iterable<number>, excluded: ReadonlySet<number>): ClusterSimulation {
     const { store } = this.#core;
     const cache = new SchedulerCache(this.#resources);
     const nodes: number[] = [];
@@ -55,9 +67,9 @@ export class NodeSimulations {
       nodes.push(node);
     };
     for (const { id, exists, taints, unschedulable } of store.nodes) {
-      if (exists && !away.has(id)) add(id, { ...this.factsOf(id), taints, unschedulable });
+      if (exists && !excluded.has(id)) add(id, { ...this.factsOf(id), taints, unschedulable });
     }
-    for (const node of coming) if (!store.node(node).exists) add(node, this.factsOf(node));
+    for (const node of upcoming) if (!store.node(node).exists) add(node, this.factsOf(node));
     for (const pod of store.livePods) {
       if (pod.node >= 0 && !isTerminal(pod) && cache.nodePosition(pod.node) >= 0)
         cache.addPod(this.infoOf(pod), pod.node);
@@ -65,21 +77,31 @@ export class NodeSimulations {
     return this.#simulationOf(cache, nodes);
   }
 
-  /** With plugins of its own: what they remember of counts holds for one cache. */
+  /**
+   * Each simulation gets its own plugin instances, because the counts that plugins keep are valid for one
+   * cache only.
+   */
   #simulationOf(cache: SchedulerCache, nodes: readonly number[]): ClusterSimulation {
     const context = { resources: this.#resources, streams: this.#core.streams };
-    const filters = filtersOf(defaultProfile(), registryWith(), context, this.#literal ? undefined : cache);
+    const filters = filtersOf(
+      defaultProfile(),
+      registryWith(),
+      context,
+      this.#isReference ? undefined : cache,
+    );
     return new ClusterSimulation(cache, filters, nodes);
   }
 
-  /** A machine as it is when it is new. */
+  /** Describes the node as it is when newly provisioned. */
   factsOf(node: number): NodeFacts {
     const machine = this.#core.model.topology.nodes[node];
     const { name = "", labels = {}, taints = [], unschedulable = false, allocatable = {} } = machine ?? {};
     return { name, labels, taints, unschedulable, allocatable, images: [] };
   }
 
-  /** A new machine like this one, with the pods of the DaemonSets that run there. */
+  /**
+   * Returns the template for new nodes like this one, including the DaemonSet pods that would run on them.
+   */
   templateOf(node: number): NodeTemplate {
     let template = this.#templates.get(node);
     if (template === undefined) {
@@ -125,7 +147,8 @@ export class NodeSimulations {
       return { ...NO_FACTS, owner };
     }
     const { owner, template, phase, createdUs, deletingUs, gracePeriodUs } = pod;
-    // It begins with a field: an object that begins with a spread is slow to make and to read.
+    // The literal starts with a named field because V8 is slow to create and read objects that start with a
+    // spread.
     const facts: Writable<PodFacts> = {
       annotations: template.annotations,
       phase,

@@ -1,4 +1,7 @@
-/** What pods of each workload with a cost should request, as the VerticalPodAutoscaler would say; nobody acts on it. */
+/**
+ * Reports the VerticalPodAutoscaler's recommendations for each workload that has a cost model. The
+ * recommendations are never applied.
+ */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { MINUTE } from "../../base/units/time.js";
@@ -11,7 +14,7 @@ export class VerticalReport {
   readonly #core: ClusterCore;
   readonly #metrics: MetricsServer;
   readonly #histories = new Map<string, UsageHistory>();
-  #lookedUs = Number.NEGATIVE_INFINITY;
+  #lastSampleUs = Number.NEGATIVE_INFINITY;
 
   /** Returns undefined unless the scenario asks for vertical recommendations. */
   static of(core: ClusterCore, metrics: MetricsServer): VerticalReport | undefined {
@@ -27,8 +30,8 @@ export class VerticalReport {
   /** Adds the current usage to the histories, at most once a minute. */
   #sample(): void {
     const { sim, store, model } = this.#core;
-    if (sim.now - this.#lookedUs < MINUTE) return;
-    this.#lookedUs = sim.now;
+    if (sim.now - this.#lastSampleUs < MINUTE) return;
+    this.#lastSampleUs = sim.now;
     for (const pod of store.livePods) {
       const cpu = this.#metrics.usageOf(pod, "cpu");
       const memory = this.#metrics.usageOf(pod, "memory");
@@ -41,8 +44,8 @@ export class VerticalReport {
 
   metrics(): Measurement[] {
     return [...this.#histories].flatMap(([of, history]) => {
-      const found = history.recommend();
-      if (found === undefined) return [];
+      const recommendation = history.recommend();
+      if (recommendation === undefined) return [];
       const rows = (
         name: "cpu" | "memory",
         { target, lowerBound, upperBound }: Recommendation,
@@ -52,7 +55,7 @@ export class VerticalReport {
         // The upper bound is infinite while the usage history is very short.
         ...(Number.isFinite(upperBound) ? [measurement(`${name}RecommendedHigh`, of, upperBound)] : []),
       ];
-      return [...rows("cpu", found.cpu), ...rows("memory", found.memory)];
+      return [...rows("cpu", recommendation.cpu), ...rows("memory", recommendation.memory)];
     });
   }
 }

@@ -25,10 +25,10 @@ export function checkPodNetwork(
   for (const pod of pods) {
     // If two containers want the same port, one of them crash-loops, so the pod can never be Ready.
     if (pod.ready && hasPortClash(pod)) violated("oneStack", nameOf(pod));
-    const place = addresses.placeOf(pod);
-    if (addresses.allocationsOf(pod) !== (place === undefined ? 0 : 1)) violated("perPod", nameOf(pod));
-    if (place === undefined) continue;
-    const address = `${pod.node}/${place}`;
+    const offset = addresses.placeOf(pod);
+    if (addresses.allocationsOf(pod) !== (offset === undefined ? 0 : 1)) violated("perPod", nameOf(pod));
+    if (offset === undefined) continue;
+    const address = `${pod.node}/${offset}`;
     const owner = owners.get(address);
     if (owner !== undefined) violated("ownAddress", `${nameOf(pod)} and ${nameOf(owner)}`);
     owners.set(address, pod);

@@ -1,37 +1,37 @@
 /**
- * An address for each pod, from its sandbox's beginning to its end: containers that restart keep it. Where none is left the pod hangs in
- * ContainerCreating and its kubelet tries again and again.
+ * Pod IP address management. A pod holds its address for the lifetime of its sandbox, so container restarts
+ * keep it. If no address is free, the pod stays in ContainerCreating and the kubelet keeps retrying.
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 
-/** A kubelet comes back to a pod that failed to start after 10 s and up to half as much more (pod_workers.go). */
+/** The kubelet retries a pod that failed to start after 10 s plus up to 50 % jitter (pod_workers.go). */
 const RETRY_US = 10 * SECOND;
 const RETRY_JITTER = 0.5;
 
 interface Range {
-  /** Pods by the place of their address in the range. */
+  /** Maps each allocated offset in the range to the id of its pod. */
   readonly taken: Map<number, number>;
-  /** The one given out last: the next is looked for behind it (host-local). */
+  /** The offset allocated last. The search for a free one starts after it, as in the host-local plugin. */
   last: number;
 }
 
 export class PodAddresses {
   readonly #core: ClusterCore;
-  readonly #addressOf = new Map<number, { readonly range: Range; readonly place: number }>();
+  readonly #addressOf = new Map<number, { readonly range: Range; readonly offset: number }>();
   readonly #ranges = new Map<number, Range>();
-  /** By workload: pods that wait for an address. */
+  /** The pods that are waiting for an address, by workload. */
   readonly #waiting = new Map<string, Set<PodRecord>>();
 
-  /** How often an address was given out or came back. */
+  /** Counts allocations and releases. */
   changes = 0;
 
   constructor(core: ClusterCore) {
     this.#core = core;
   }
 
-  /** Before the run: says which nodes can't begin. */
+  /** Reports the nodes that have no pod CIDR. Called before the run starts. */
   start(): void {
     const { model, observer } = this.#core;
     const amount = model.topology.nodes.filter(({ id }) => !this.hasRange(id)).length;
@@ -47,55 +47,57 @@ export class PodAddresses {
     });
   }
 
-  /** Whether a node has a range for its pods, without which it is never Ready. */
+  /** Whether the node has a pod CIDR. A node without one never becomes Ready. */
   hasRange(node: number): boolean {
     return node < (this.#core.model.network.podAddresses?.nodes ?? Infinity);
   }
 
-  /** Gives the pod an address, unless it has one; false: there is none left. */
+  /**
+   * Allocates an address unless the pod already has one or needs none. Returns false if no address is free.
+   */
   take(pod: PodRecord): boolean {
     const limits = this.#core.model.network.podAddresses;
     if (limits === undefined || pod.template.spec.hostNetwork || this.#addressOf.has(pod.id)) return true;
     const range = this.#rangeOf(pod.node);
-    const isLeft = range.taken.size < limits.podsPerNode && this.#addressOf.size < limits.pods;
-    if (!isLeft || !this.hasRange(pod.node)) {
-      this.#wait(pod, true);
+    const hasFreeAddress = range.taken.size < limits.podsPerNode && this.#addressOf.size < limits.pods;
+    if (!hasFreeAddress || !this.hasRange(pod.node)) {
+      this.#setWaiting(pod, true);
       return false;
     }
-    this.#wait(pod, false);
-    let place = range.last;
-    do place = (place + 1) % limits.podsPerNode;
-    while (range.taken.has(place));
-    range.last = place;
-    range.taken.set(place, pod.id);
-    this.#addressOf.set(pod.id, { range, place });
+    this.#setWaiting(pod, false);
+    let offset = range.last;
+    do offset = (offset + 1) % limits.podsPerNode;
+    while (range.taken.has(offset));
+    range.last = offset;
+    range.taken.set(offset, pod.id);
+    this.#addressOf.set(pod.id, { range, offset });
     this.changes++;
     return true;
   }
 
-  /** The pod's sandbox is gone. */
+  /** Releases the pod's address when its sandbox is removed. */
   release(pod: PodRecord): void {
     if (this.#core.model.network.podAddresses === undefined) return;
     const found = this.#addressOf.get(pod.id);
-    found?.range.taken.delete(found.place);
+    found?.range.taken.delete(found.offset);
     if (this.#addressOf.delete(pod.id)) this.changes++;
-    this.#wait(pod, false);
+    this.#setWaiting(pod, false);
   }
 
-  retryUs(draw: number): Micros {
-    return RETRY_US * (1 + RETRY_JITTER * draw);
+  retryUs(random: number): Micros {
+    return RETRY_US * (1 + RETRY_JITTER * random);
   }
 
-  /** Addresses that it holds. */
+  /** Counts the addresses that the pod holds. */
   allocationsOf(pod: PodRecord): number {
     let count = 0;
     for (const owner of this.#ranges.get(pod.node)?.taken.values() ?? []) if (owner === pod.id) count++;
     return count;
   }
 
-  /** The address as a number of its node's range; undefined: none. */
+  /** Returns the offset of the pod's address in its node's range, or undefined if it has none. */
   placeOf(pod: PodRecord): number | undefined {
-    return this.#addressOf.get(pod.id)?.place;
+    return this.#addressOf.get(pod.id)?.offset;
   }
 
   #rangeOf(node: number): Range {
@@ -107,12 +109,12 @@ export class PodAddresses {
     return range;
   }
 
-  /** Tells who reads the results, once for all pods of a workload. */
-  #wait(pod: PodRecord, waits: boolean): void {
+  /** Records whether the pod is waiting for an address, and reports one condition for its whole workload. */
+  #setWaiting(pod: PodRecord, isWaiting: boolean): void {
     const waiting = this.#waiting.get(pod.workload) ?? new Set<PodRecord>();
-    if (waiting.has(pod) === waits) return;
+    if (waiting.has(pod) === isWaiting) return;
     this.#waiting.set(pod.workload, waiting);
-    if (waits) waiting.add(pod);
+    if (isWaiting) waiting.add(pod);
     else waiting.delete(pod);
     const { observer, model } = this.#core;
     const nodes = new Set([...waiting].map(({ node }) => model.topology.nodes[node]?.name ?? ""));

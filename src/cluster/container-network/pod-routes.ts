@@ -1,132 +1,142 @@
 /**
- * Which pods are reached over the container network: what the lines allow, as far as its nodes use them. After a long cut some
- * networks need a minute more than their line; others send around it.
+ * Determines which pods are reachable over the container network. That depends both on the links and on the
+ * routes that the nodes currently have. After a long partition, BGP-based networks can take a minute or more
+ * to use a restored link, and mesh networks route around a failed one.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Draw } from "../entry-points/rules/absence.js";
 import { Beliefs } from "../traffic/beliefs.js";
-import { givenUpMs, usedAgainMs } from "./rules/cni/convergence.js";
+import { detectionDelayMs, recoveryDelayMs } from "./rules/cni/convergence.js";
 import type { PathMode } from "./rules/cni/types.js";
 
 const ANY = -1;
 
 export class PodRoutes {
   readonly #core: ClusterCore;
-  /** undefined: it uses every line that carries. */
+  /** Undefined if routes are static, in which case every working link is used. */
   readonly #mode: PathMode | undefined;
-  readonly #beliefs: Beliefs;
-  /** Beliefs by pair of centres, and by node, each made when it is lost for the first time. */
-  readonly #lines = new Map<number, number>();
+  readonly #views: Beliefs;
+  /**
+   * The route views by pair of centres and by node. Each view is created when its link or node first fails.
+   */
+  readonly #links = new Map<number, number>();
   readonly #nodes = new Map<number, number>();
-  readonly #lostUs = new Map<number, Micros>();
+  readonly #withdrawnUs = new Map<number, Micros>();
   readonly #listeners: ((nodes?: ReadonlySet<number>) => void)[] = [];
-  /** The nodes whose pods are reached now and were not, or the other way round, as beliefs turned last; {@link ANY}: on any. */
-  readonly #others = new Set<number>();
+  /**
+   * The nodes whose pods became reachable or unreachable in the latest update of the views. Contains {@link
+   * ANY} if any node may be affected.
+   */
+  readonly #affectedNodes = new Set<number>();
 
   constructor(core: ClusterCore) {
     this.#core = core;
     const mode = core.model.network.container?.mode;
     this.#mode = mode?.convergence.kind === "static" ? undefined : mode;
-    this.#beliefs = new Beliefs(core, "route-belief");
+    this.#views = new Beliefs(core, "route-belief");
   }
 
   readonly handlers = {
     "route-belief": () => {
-      this.#others.clear();
-      this.#beliefs.turn();
-      const nodes = this.#others.has(ANY) ? undefined : this.#others;
+      this.#affectedNodes.clear();
+      this.#views.turn();
+      const nodes = this.#affectedNodes.has(ANY) ? undefined : this.#affectedNodes;
       for (const listener of this.#listeners) listener(nodes);
     },
   };
 
-  /** `listener` hears when routes are others, though the network is the same, and on which nodes pods are reached or lost by it; undefined: any. */
+  /**
+   * `listener` is called when routes converge, which happens some time after the network changed. It receives
+   * the affected nodes, or undefined if any node may be affected.
+   */
   onChange(listener: (nodes?: ReadonlySet<number>) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** The lines or nodes may be other ones. */
-  look(): void {
+  /** Must be called whenever links or nodes may have failed or recovered. */
+  refresh(): void {
     if (this.#mode === undefined) return;
     const { network, model } = this.#core;
     const { centres, nodes } = model.topology;
     for (const { id: a } of centres) {
       for (const { id: b } of centres.slice(0, a)) {
-        const carries = (): boolean => network.connected(a, b);
-        this.#follow(this.#lines, this.#key(a, b), carries, `line/${a}/${b}`);
+        const isUp = (): boolean => network.connected(a, b);
+        this.#track(this.#links, this.#key(a, b), isUp, `line/${a}/${b}`);
       }
     }
     if (this.#mode.convergence.kind !== "bgp") return;
     for (const { id, name } of nodes) {
       if (!this.#nodes.has(id) && network.nodeOnNetwork(id)) continue;
-      this.#follow(this.#nodes, id, () => network.nodeOnNetwork(id), `node/${name}`);
+      this.#track(this.#nodes, id, () => network.nodeOnNetwork(id), `node/${name}`);
     }
   }
 
-  /** Pods on the node are reached from its own centre. */
+  /** Whether the node's pods are reachable from within its centre. */
   reachesNode(node: number): boolean {
     return this.#core.network.nodeOnNetwork(node) && this.#isUsed(this.#nodes.get(node));
   }
 
-  /** Requests from one centre come to pods in another. */
+  /** Whether requests from centre `a` reach pods in centre `b`. */
   connected(a: number, b: number): boolean {
     const { network } = this.#core;
     if (a === b || this.#mode === undefined) return network.connected(a, b);
-    const isUsed = this.#isUsed(this.#lines.get(this.#key(a, b)));
+    const isUsed = this.#isUsed(this.#links.get(this.#key(a, b)));
     if (network.connected(a, b)) return isUsed || this.#mode.convergence.kind === "mesh";
     return !isUsed && this.#detour(a, b) >= 0;
   }
 
-  /** Share of the requests that fail for want of packets. */
+  /** Returns the fraction of requests that fail because of packet loss. */
   loss(a: number, b: number): number {
     const { network } = this.#core;
-    const over = this.#mode === undefined || a === b || network.connected(a, b) ? -1 : this.#detour(a, b);
-    if (over < 0) return network.roundTripLoss(a, b);
-    return 1 - (1 - network.roundTripLoss(a, over)) * (1 - network.roundTripLoss(over, b));
+    const relay = this.#mode === undefined || a === b || network.connected(a, b) ? -1 : this.#detour(a, b);
+    if (relay < 0) return network.roundTripLoss(a, b);
+    return 1 - (1 - network.roundTripLoss(a, relay)) * (1 - network.roundTripLoss(relay, b));
   }
 
-  /** A centre that hears both, or -1. */
+  /** Returns a centre that is connected to both and can relay in a mesh, or -1. */
   #detour(a: number, b: number): number {
     const { network, model } = this.#core;
     if (this.#mode?.convergence.kind !== "mesh") return -1;
-    const over = model.topology.centres.find(
+    const relay = model.topology.centres.find(
       ({ id }) => network.connected(a, id) && network.connected(id, b),
     );
-    return over?.id ?? -1;
+    return relay?.id ?? -1;
   }
 
-  #follow(beliefs: Map<number, number>, key: number, carriesNow: () => boolean, name: string): void {
+  #track(views: Map<number, number>, key: number, isUpNow: () => boolean, name: string): void {
     const mode = this.#mode;
-    const carries = carriesNow();
-    let index = beliefs.get(key);
-    if (mode === undefined || (index === undefined && carries)) return;
+    const isUp = isUpNow();
+    let index = views.get(key);
+    if (mode === undefined || (index === undefined && isUp)) return;
     if (index === undefined) {
-      // Where nothing is carried it matters to a mesh alone, which sends around it, whether that is known.
-      const matters = (): boolean => mode.convergence.kind === "mesh" || carriesNow();
-      index = this.#beliefs.add(() => {
-        if (matters()) this.#others.add(beliefs === this.#nodes ? key : ANY);
+      // While the link is still down, detecting the failure changes reachability only in a mesh, which then
+      // routes around it.
+      const affectsReachability = (): boolean => mode.convergence.kind === "mesh" || isUpNow();
+      index = this.#views.add(() => {
+        if (affectsReachability()) this.#affectedNodes.add(views === this.#nodes ? key : ANY);
       });
-      beliefs.set(key, index);
+      views.set(key, index);
     }
-    const belief = index;
+    const view = index;
     const { sim, streams } = this.#core;
-    this.#beliefs.follow(belief, carries, () => {
-      const draws = streams.counted(`route/${name}`);
+    this.#views.follow(view, isUp, () => {
+      const stream = streams.counted(`route/${name}`);
       let nth = 0;
-      const draw: Draw = () => draws.uniform(sim.now, nth++);
-      if (carries) {
-        const lostMs = (sim.now - (this.#lostUs.get(belief) ?? 0)) / MILLISECOND;
-        return usedAgainMs(mode.convergence, lostMs, draw) * MILLISECOND;
+      const random: Draw = () => stream.uniform(sim.now, nth++);
+      if (isUp) {
+        const lostMs = (sim.now - (this.#withdrawnUs.get(view) ?? 0)) / MILLISECOND;
+        return recoveryDelayMs(mode.convergence, lostMs, random) * MILLISECOND;
       }
-      const delayUs = givenUpMs(mode.convergence, draw) * MILLISECOND;
-      this.#lostUs.set(belief, sim.now + delayUs);
+      const delayUs = detectionDelayMs(mode.convergence, random) * MILLISECOND;
+      this.#withdrawnUs.set(view, sim.now + delayUs);
       return delayUs;
     });
   }
 
   #isUsed(index: number | undefined): boolean {
-    return index === undefined || this.#beliefs.believes(index);
+    return index === undefined || this.#views.believes(index);
   }
 
   #key(a: number, b: number): number {

@@ -1,43 +1,49 @@
 /**
- * What a pod has to ask others for before it can answer: a fault of a service, or of the DNS by which it is found, travels up
- * the calls to the users.
+ * Models the calls that pods make to other Services while handling a request. A failure of a callee, or of
+ * the DNS lookup that finds it, propagates up the call graph to the users.
+ *
+ * Individual calls are not simulated. Each call has a success probability per centre, which is cached until a
+ * Service that it depends on changes.
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { ConditionFact } from "../observer.js";
 import type { PodRecord } from "../store/records.js";
-import { heldShare, nameKnownAfterUs } from "./rules/answers.js";
+import { cachedFraction, resolvableAfterUs } from "./rules/dns-cache.js";
 import { hasVariables } from "./rules/environment.js";
 import type { CallModel, DiscoveryModel, FoundBy } from "./rules/model.js";
 
-/** Nodes' own requests, which no policy forbids. */
+/** The caller name for requests from the nodes themselves, which NetworkPolicies never block. */
 const NODE = "node";
-/** Steps in which the nodes' caches run dry. */
+/** The number of steps in which the node-local DNS caches expire. */
 const STEPS = 10;
 
 interface Call extends CallModel {
   readonly callee: number;
-  /** The chance that it is answered, by the caller's centre; emptied with each change. */
+  /** The cached success probability by the caller's centre. Cleared when a dependency changes. */
   readonly chances: number[];
 }
 
-/** What the pods of one workload ask others for. */
-interface Needs {
+/** The calls that the pods of one workload make. */
+interface Dependencies {
   readonly calls: readonly Call[];
-  /** By centre, as {@link Discovery.answered} has it; undefined where it differs from pod to pod. */
+  /**
+   * The cached result of {@link Discovery.callSuccessRate} by centre. Undefined if the result differs between
+   * pods.
+   */
   readonly answered: number[] | undefined;
 }
 
-/** Share of the requests to a service that are answered, where `from` is the workload that asks. */
-export interface AnsweredShares {
-  /** From one centre, or a node in it. */
-  shareAt(service: number, centre: number, from: string, node?: number): number;
-  /** From each centre. */
+/** Provides the success rate of requests to a Service. `from` is the calling workload. */
+export interface SuccessRates {
+  /** The success rate from one centre, or from one node in it. */
+  successRateAt(service: number, centre: number, from: string, node?: number): number;
+  /** The success rate from each centre, indexed by centre id. */
   shares(service: number, from: string): readonly number[];
 }
 
-/** When a pod's containers were started, as the kubelet knows it. */
+/** Provides the time at which the kubelet started a pod's containers. */
 export interface StartedPods {
   startedUs(pod: PodRecord): Micros;
 }
@@ -45,58 +51,72 @@ export interface StartedPods {
 export class Discovery {
   readonly #core: ClusterCore;
   readonly #model: DiscoveryModel;
-  readonly #answered: AnsweredShares;
+  readonly #successRates: SuccessRates;
   readonly #started: StartedPods;
-  readonly #needs = new Map<string, Needs>();
-  /** Id of CoreDNS' Service, or -1. */
-  readonly #server: number;
-  /** By service: moment of its making, and that from which its name is found. */
-  readonly #madeUs = new Map<number, Micros>();
-  readonly #knownUs = new Map<number, Micros>();
-  /** By service, found when asked for. */
+  readonly #dependencies = new Map<string, Dependencies>();
+  /** The id of the CoreDNS Service, or -1 if the manifests have none. */
+  readonly #dnsService: number;
+  /**
+   * For each Service created during the run, its creation time and (`#resolvableUs`) the time from which its
+   * name resolves.
+   */
+  readonly #createdUs = new Map<number, Micros>();
+  readonly #resolvableUs = new Map<number, Micros>();
+  /** Caches the result of `callsOf` by Service. */
   readonly #callsOf = new Map<number, readonly Call[]>();
-  /** By workload: the services that lead to its pods. */
-  readonly #fronts = new Map<string, readonly number[]>();
-  /** By service: those whose users notice what becomes of it. */
-  readonly #noticedBy: readonly ReadonlySet<number>[];
-  /** By centre: since when no server answers its nodes; -1: some do. */
-  readonly #silentUs: Micros[];
-  /** None answers anybody, as it is before the first has started. */
-  #isSilent = true;
+  /** For each calling workload, the Services that select its pods. */
+  readonly #servicesOfWorkload = new Map<string, readonly number[]>();
+  /** For each Service, the Services that depend on it directly or indirectly. */
+  readonly #dependants: readonly ReadonlySet<number>[];
+  /**
+   * For each centre, since when its nodes have been unable to reach any DNS server, or -1 if they can reach
+   * one.
+   */
+  readonly #dnsDownSinceUs: Micros[];
+  /**
+   * True while no DNS server responds in any centre, which is also the state before the first one has
+   * started.
+   */
+  #isDnsDown = true;
   readonly #listeners: ((service: number) => void)[] = [];
-  readonly #all: readonly Call[];
-  /** The same as {@link Call.chances} where the caller's node matters. */
-  readonly #onNode = new Map<string, number>();
+  readonly #allCalls: readonly Call[];
+  /** Like {@link Call.successRates}, for calls whose outcome depends on the caller's node. */
+  readonly #successRatesByNode = new Map<string, number>();
 
-  /** After the initial objects are in the store. */
-  constructor(core: ClusterCore, model: DiscoveryModel, started: StartedPods, answered: AnsweredShares) {
+  /** Must be called after the initial objects are in the store. */
+  constructor(core: ClusterCore, model: DiscoveryModel, started: StartedPods, answered: SuccessRates) {
     this.#core = core;
     this.#model = model;
     this.#started = started;
-    this.#answered = answered;
-    this.#silentUs = core.model.topology.centres.map(() => -1);
+    this.#successRates = answered;
+    this.#dnsDownSinceUs = core.model.topology.centres.map(() => -1);
     const { server, nodeLocal } = model.dns;
-    this.#server = server === undefined ? -1 : this.#idOf(server);
+    this.#dnsService = server === undefined ? -1 : this.#idOf(server);
     for (const workload of new Set(model.calls.map(({ from }) => from))) {
       const own = model.calls.filter(({ from }) => from === workload);
       const calls = own.map((call) => ({ ...call, callee: this.#idOf(call), chances: [] }));
-      const isAlike = calls.every(({ by, callee }) => by !== "environment" && !this.#staysOnNode(callee));
-      this.#needs.set(workload, { calls, answered: isAlike ? [] : undefined });
+      const isSameForAllPods = calls.every(
+        ({ by, callee }) => by !== "environment" && !this.#isNodeLocal(callee),
+      );
+      this.#dependencies.set(workload, { calls, answered: isSameForAllPods ? [] : undefined });
     }
-    this.#all = [...this.#needs.values()].flatMap(({ calls }) => calls);
+    this.#allCalls = [...this.#dependencies.values()].flatMap(({ calls }) => calls);
     for (const later of model.later) {
       const id = this.#idOf(later);
-      const draws = core.streams.counted(`names/${later.namespace}/${later.service}`);
-      this.#madeUs.set(id, later.atUs);
-      this.#knownUs.set(id, later.atUs + nameKnownAfterUs(nodeLocal, draws.uniform(0), draws.uniform(1)));
+      const stream = core.streams.counted(`names/${later.namespace}/${later.service}`);
+      this.#createdUs.set(id, later.atUs);
+      this.#resolvableUs.set(
+        id,
+        later.atUs + resolvableAfterUs(nodeLocal, stream.uniform(0), stream.uniform(1)),
+      );
     }
-    this.#noticedBy = this.#reachBack();
+    this.#dependants = this.#findDependants();
   }
 
-  /** Before the run. */
+  /** Schedules the creation of Services and the NetworkPolicy changes. Called before the run starts. */
   start(): void {
     const { sim } = this.#core;
-    for (const times of [this.#madeUs, this.#knownUs]) {
+    for (const times of [this.#createdUs, this.#resolvableUs]) {
       for (const [service, atUs] of times) sim.schedule(atUs, sim.kinds["service-made"], service);
     }
     const moments = new Set(this.#model.denied.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs]));
@@ -105,33 +125,41 @@ export class Discovery {
     }
   }
 
-  /** `listener` hears when a service, or its name, is found by more or by fewer than before. */
+  /**
+   * `listener` is called when a Service is created, or when DNS or a NetworkPolicy changes which clients can
+   * reach it.
+   */
   onChange(listener: (service: number) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Services whose pods need this one, directly or not, besides itself. */
+  /** Returns the Services whose pods depend on this one, directly or indirectly. */
   callersOf(service: number): ReadonlySet<number> {
-    return this.#noticedBy[service] ?? NONE;
+    return this.#dependants[service] ?? NONE;
   }
 
-  /** What the pods behind a service ask others for. */
+  /** Returns the calls made by the pods behind a Service. */
   callsOf(
     service: number,
   ): readonly { readonly callee: number; readonly share: number; readonly by: FoundBy }[] {
     let found = this.#callsOf.get(service);
     if (found === undefined) {
-      found = this.#all.filter(({ from }) => this.#fronts.get(from)?.includes(service) === true);
+      found = this.#allCalls.filter(
+        ({ from }) => this.#servicesOfWorkload.get(from)?.includes(service) === true,
+      );
       this.#callsOf.set(service, found);
     }
     return found;
   }
 
-  isMade(service: number): boolean {
-    return (this.#madeUs.get(service) ?? -1) <= this.#core.sim.now;
+  isCreated(service: number): boolean {
+    return (this.#createdUs.get(service) ?? -1) <= this.#core.sim.now;
   }
 
-  /** Whether NetworkPolicies keep a workload's pods, or users (""), from those of another. */
+  /**
+   * Whether NetworkPolicies currently block traffic from one workload to another. `from` is "" for external
+   * users.
+   */
   denies(from: string, to: string): boolean {
     const { now } = this.#core.sim;
     return this.#model.denied.some(
@@ -139,67 +167,77 @@ export class Discovery {
     );
   }
 
-  /** A service has changed, or all: what was reckoned of those that need it is void. */
-  forget(service = ALL): void {
-    const isNamed = this.#isTouched(this.#server, service);
-    for (const { calls, answered } of this.#needs.values()) {
+  /** Discards the cached probabilities that depend on the Service, or all of them if no Service is given. */
+  invalidate(service = ALL): void {
+    const isDnsAffected = this.#isAffected(this.#dnsService, service);
+    for (const { calls, answered } of this.#dependencies.values()) {
       for (const { callee, by, chances } of calls) {
-        if (!(by === "dns" && isNamed) && !this.#isTouched(callee, service)) continue;
+        if (!(by === "dns" && isDnsAffected) && !this.#isAffected(callee, service)) continue;
         chances.length = 0;
         if (answered !== undefined) answered.length = 0;
       }
     }
-    this.#onNode.clear();
+    this.#successRatesByNode.clear();
   }
 
-  /** Whether a change of `service` can be noticed at another one. */
-  #isTouched(other: number, service: number): boolean {
-    return service === ALL || service === other || this.#noticedBy[service]?.has(other) === true;
+  /** Whether a change to `service` can affect `other`. */
+  #isAffected(other: number, service: number): boolean {
+    return service === ALL || service === other || this.#dependants[service]?.has(other) === true;
   }
 
-  /** The chance that all that the pod asks others for is answered. */
+  /** Returns the probability that all the calls that the pod makes for one request succeed. */
   answered(pod: PodRecord, centre: number): number {
-    const needs = this.#needs.get(pod.workload);
-    if (needs === undefined) return 1;
-    const known = needs.answered?.[centre];
+    const dependencies = this.#dependencies.get(pod.workload);
+    if (dependencies === undefined) return 1;
+    const known = dependencies.answered?.[centre];
     if (known !== undefined) return known;
-    let chance = 1;
-    for (const call of needs.calls) chance *= 1 - call.share * (1 - this.#called(call, pod, centre));
-    if (needs.answered !== undefined) needs.answered[centre] = chance;
-    return chance;
+    let probability = 1;
+    for (const call of dependencies.calls)
+      probability *= 1 - call.share * (1 - this.#callSuccessRate(call, pod, centre));
+    if (dependencies.answered !== undefined) dependencies.answered[centre] = probability;
+    return probability;
   }
 
-  /** Some nodes' caches are running dry: who finds names changes with time alone. */
-  get isMoving(): boolean {
-    return this.#silentUs.some((sinceUs) => sinceUs >= 0);
+  /**
+   * True while some centre cannot reach DNS. Its node-local caches expire, so success rates change without
+   * any other event.
+   */
+  get isChanging(): boolean {
+    return this.#dnsDownSinceUs.some((sinceUs) => sinceUs >= 0);
   }
 
-  /** CoreDNS' pods, or the way to them, may be other ones. True: some centre has lost or found it just now. */
-  look(): boolean {
+  /**
+   * Must be called when the CoreDNS pods or the routes to them may have changed. Returns true if the
+   * node-local caches of some centre have just lost or regained access to DNS.
+   */
+  refreshDns(): boolean {
     const { dns } = this.#model;
-    if (this.#server < 0) return false;
+    if (this.#dnsService < 0) return false;
     const { sim } = this.#core;
-    const shares = this.#answered.shares(this.#server, NODE);
-    this.#tellSilence(shares.every((share) => share === 0));
+    const shares = this.#successRates.shares(this.#dnsService, NODE);
+    this.#reportOutage(shares.every((share) => share === 0));
     if (!dns.nodeLocal) return false;
-    let isOther = false;
-    for (const [centre, sinceUs] of this.#silentUs.entries()) {
+    let hasChanged = false;
+    for (const [centre, sinceUs] of this.#dnsDownSinceUs.entries()) {
       const answers = (shares[centre] ?? 0) > 0;
-      isOther ||= answers === sinceUs >= 0;
-      if (answers) this.#silentUs[centre] = -1;
+      hasChanged ||= answers === sinceUs >= 0;
+      if (answers) this.#dnsDownSinceUs[centre] = -1;
       else if (sinceUs < 0) {
-        this.#silentUs[centre] = sim.now;
+        this.#dnsDownSinceUs[centre] = sim.now;
         sim.after(Math.max(1, Math.round(dns.cacheUs / STEPS)), sim.kinds["names-expire"], centre, sim.now);
       }
     }
-    return isOther;
+    return hasChanged;
   }
 
-  /** That no server has started yet is no outage. */
-  #tellSilence(isSilent: boolean): void {
-    if (isSilent === this.#isSilent) return;
-    this.#isSilent = isSilent;
-    const { namespace, name } = this.#core.store.service(this.#server);
+  /**
+   * Reports the start or end of a DNS outage. The time before the first server has started does not count as
+   * one.
+   */
+  #reportOutage(isDown: boolean): void {
+    if (isDown === this.#isDnsDown) return;
+    this.#isDnsDown = isDown;
+    const { namespace, name } = this.#core.store.service(this.#dnsService);
     const fact: ConditionFact = {
       of: `service/${namespace}/${name}`,
       condition: "noNames",
@@ -208,88 +246,96 @@ export class Discovery {
       unit: "share",
       detail: "",
     };
-    this.#core.observer.condition("names", isSilent ? fact : undefined);
+    this.#core.observer.condition("names", isDown ? fact : undefined);
   }
 
   readonly handlers = {
-    "service-made": (service: number) => this.#tell(service),
+    "service-made": (service: number) => this.#notify(service),
     "names-expire": (centre: number, sinceUs: number) => {
-      if (this.#silentUs[centre] !== sinceUs) return;
+      if (this.#dnsDownSinceUs[centre] !== sinceUs) return;
       const { sim } = this.#core;
       const { cacheUs } = this.#model.dns;
-      this.#tell(this.#server);
+      this.#notify(this.#dnsService);
       if (sim.now - sinceUs < cacheUs)
         sim.after(Math.max(1, Math.round(cacheUs / STEPS)), sim.kinds["names-expire"], centre, sinceUs);
     },
   };
 
-  #tell(service: number): void {
+  #notify(service: number): void {
     if (service === ALL) {
-      for (const { id } of this.#core.store.services) this.#tell(id);
+      for (const { id } of this.#core.store.services) this.#notify(id);
       return;
     }
     for (const listener of this.#listeners) listener(service);
   }
 
-  #called(call: Call, pod: PodRecord, centre: number): number {
-    if (!this.isMade(call.callee)) return 0;
+  #callSuccessRate(call: Call, pod: PodRecord, centre: number): number {
+    if (!this.isCreated(call.callee)) return 0;
     if (call.by === "environment" && !this.#hasVariables(call, pod)) return 0;
-    // With internalTrafficPolicy Local it matters on which node the caller is.
-    if (this.#staysOnNode(call.callee)) {
+    // With internalTrafficPolicy Local, the outcome depends on the caller's node.
+    if (this.#isNodeLocal(call.callee)) {
       const key = `${call.from}>${call.callee}/${pod.node}`;
       const known =
-        this.#onNode.get(key) ??
-        this.#chance(call, centre, this.#answered.shareAt(call.callee, centre, call.from, pod.node));
-      this.#onNode.set(key, known);
+        this.#successRatesByNode.get(key) ??
+        this.#successProbability(
+          call,
+          centre,
+          this.#successRates.successRateAt(call.callee, centre, call.from, pod.node),
+        );
+      this.#successRatesByNode.set(key, known);
       return known;
     }
     if (call.chances.length === 0) {
-      const answered = this.#answered.shares(call.callee, call.from);
-      for (const [from, share] of answered.entries()) call.chances.push(this.#chance(call, from, share));
+      const answered = this.#successRates.shares(call.callee, call.from);
+      for (const [from, share] of answered.entries())
+        call.chances.push(this.#successProbability(call, from, share));
     }
     return call.chances[centre] ?? 0;
   }
 
-  /** internalTrafficPolicy Local. */
-  #staysOnNode(service: number): boolean {
+  /** Whether the Service has internalTrafficPolicy Local. */
+  #isNodeLocal(service: number): boolean {
     return this.#core.store.service(service).routing?.internalLocal === true;
   }
 
-  /** `answered`: share of the requests that come from the centre. */
-  #chance(call: Call, centre: number, answered: number): number {
-    const named = call.by === "dns" ? this.#named(call, centre) : 1;
-    // With session affinity each further try comes to the pod that failed the first.
+  /**
+   * Returns the call's success probability including DNS and retries. `calleeRate` is the success rate of one
+   * request from this centre.
+   */
+  #successProbability(call: Call, centre: number, answered: number): number {
+    const resolved = call.by === "dns" ? this.#resolutionRate(call, centre) : 1;
+    // With session affinity, every retry goes to the pod that failed the first attempt.
     const isSticky = this.#core.store.service(call.callee).routing?.sticky === true;
-    const [once, always] = isSticky ? [named, answered] : [named * answered, 1];
+    const [once, always] = isSticky ? [resolved, answered] : [resolved * answered, 1];
     let lost = 1;
     for (let tries = 0; tries <= call.retries; tries++) lost *= 1 - once;
     return (1 - lost) * always;
   }
 
   #hasVariables({ callee }: Call, pod: PodRecord): boolean {
-    // Scenarios are refused that read variables of headless Services or of other namespaces.
+    // Validation rejects scenarios that read the variables of headless Services or of other namespaces.
     return hasVariables({
-      serviceMadeUs: this.#madeUs.get(callee) ?? -1,
+      serviceCreatedUs: this.#createdUs.get(callee) ?? -1,
       containerStartedUs: this.#started.startedUs(pod),
       sameNamespace: true,
       headless: false,
     });
   }
 
-  /** The chance that a call finds the address by name. */
-  #named({ callee, from }: Call, centre: number): number {
+  /** Returns the probability that the call resolves the callee's name. */
+  #resolutionRate({ callee, from }: Call, centre: number): number {
     const { now } = this.#core.sim;
-    if ((this.#knownUs.get(callee) ?? -1) > now) return 0;
-    if (this.#server < 0) return 1;
+    if ((this.#resolvableUs.get(callee) ?? -1) > now) return 0;
+    if (this.#dnsService < 0) return 1;
     const { nodeLocal, cacheUs, lookups } = this.#model.dns;
-    const sinceUs = this.#silentUs[centre] ?? -1;
-    // A node's cache asks until some server answers, and has most names before they are asked for.
-    const looked = !nodeLocal
-      ? this.#answered.shareAt(this.#server, centre, from)
+    const sinceUs = this.#dnsDownSinceUs[centre] ?? -1;
+    // A node-local cache retries until some server responds, and usually has the name cached already.
+    const lookupRate = !nodeLocal
+      ? this.#successRates.successRateAt(this.#dnsService, centre, from)
       : sinceUs < 0
         ? 1
-        : heldShare(cacheUs, now - sinceUs);
-    return 1 - lookups * (1 - looked);
+        : cachedFraction(cacheUs, now - sinceUs);
+    return 1 - lookups * (1 - lookupRate);
   }
 
   #idOf({ namespace, service }: { readonly namespace: string; readonly service: string }): number {
@@ -300,38 +346,41 @@ export class Discovery {
     return found.id;
   }
 
-  /** Who stands above each service, from the calls and the selectors. */
-  #reachBack(): ReadonlySet<number>[] {
+  /**
+   * Builds the reverse call graph from the calls and selectors, and returns each Service's transitive
+   * dependants.
+   */
+  #findDependants(): ReadonlySet<number>[] {
     const { store } = this.#core;
     const { deployments, replicaSets, statefulSets, daemonSets, jobs, pods } = store;
     const owners = [...deployments, ...replicaSets, ...statefulSets, ...daemonSets, ...jobs, ...pods];
-    const above = store.services.map(() => new Set<number>());
-    for (const [workload, { calls }] of this.#needs) {
+    const callers = store.services.map(() => new Set<number>());
+    for (const [workload, { calls }] of this.#dependencies) {
       const templates = owners.filter((owner) => owner.workload === workload);
-      const fronts = store.services.filter((service) =>
+      const selecting = store.services.filter((service) =>
         templates.some(
           ({ namespace, template }) =>
             namespace === service.namespace && service.matches?.(template.labels) === true,
         ),
       );
-      this.#fronts.set(
+      this.#servicesOfWorkload.set(
         workload,
-        fronts.map(({ id }) => id),
+        selecting.map(({ id }) => id),
       );
       for (const { callee, by } of calls) {
-        for (const needed of by === "dns" && this.#server >= 0 ? [callee, this.#server] : [callee]) {
-          for (const { id } of fronts) above[needed]?.add(id);
+        for (const needed of by === "dns" && this.#dnsService >= 0 ? [callee, this.#dnsService] : [callee]) {
+          for (const { id } of selecting) callers[needed]?.add(id);
         }
       }
     }
-    return above.map((direct) => {
+    return callers.map((direct) => {
       const all = new Set(direct);
-      for (const one of all) for (const next of above[one] ?? []) all.add(next);
+      for (const one of all) for (const next of callers[one] ?? []) all.add(next);
       return all;
     });
   }
 }
 
 const NONE: ReadonlySet<number> = new Set();
-/** The subject of an event that concerns all services. */
+/** The event subject that stands for all Services. */
 const ALL = -1;

@@ -1,16 +1,16 @@
 /**
- * Headless Services: no proxy stands before their pods. Clients have the pods' addresses from DNS, and ask those of before for as long as some
- * cache has them.
+ * Models DNS for headless Services. There is no proxy, so clients connect to the pod addresses that DNS
+ * returned, and keep using old addresses until the cached records expire.
  */
 
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { BelievedEndpoints } from "../traffic/endpoints.js";
-import { CACHE_US, staleShare } from "./rules/answers.js";
+import { CACHE_US, staleFraction } from "./rules/dns-cache.js";
 
-/** Steps in which clients learn of a change. */
+/** The number of steps in which a change reaches the clients. */
 const STEPS = 20;
-/** Services and centres are one number: service × this + centre. */
+/** A Service and a centre are packed into one key: service × this value + centre. */
 const CENTRES_END = 1000;
 
 interface Version {
@@ -22,7 +22,10 @@ export class HeadlessNames {
   readonly #core: ClusterCore;
   readonly #nodeLocal: boolean;
   readonly #cacheUs: Micros;
-  /** By service and centre, oldest first; those that no client has any more are dropped. */
+  /**
+   * The versions of the endpoint list by Service and centre, oldest first. A version is dropped once no
+   * client has it cached.
+   */
   readonly #versions = new Map<number, Version[]>();
   readonly #listeners: ((service: number, centre: number) => void)[] = [];
 
@@ -31,14 +34,14 @@ export class HeadlessNames {
     const { nodeLocal = false, cacheUs = CACHE_US } = core.model.discovery?.dns ?? {};
     this.#nodeLocal = nodeLocal;
     this.#cacheUs = cacheUs;
-    // CoreDNS watches the EndpointSlices as a proxy does.
+    // CoreDNS watches EndpointSlices just as kube-proxy does, so the proxies' view is reused.
     proxies.onChange((service, centre) => {
       if (core.store.service(service).headless)
         this.#changed(service, centre, proxies.endpoints(service, centre));
     });
   }
 
-  /** Before the run, once the proxies have taken over what is there. */
+  /** Must be called before the run starts, after the proxies have loaded the initial endpoints. */
   start(proxies: BelievedEndpoints): void {
     const { store, model } = this.#core;
     for (const { id, headless } of store.services) {
@@ -51,37 +54,40 @@ export class HeadlessNames {
     }
   }
 
-  /** `listener` hears when more clients of a centre have the newest addresses. */
+  /** `listener` is called at each step in which more clients in a centre get the latest addresses. */
   onChange(listener: (service: number, centre: number) => void): void {
     this.#listeners.push(listener);
   }
 
   readonly handlers = {
     "headless-step": (key: number) => {
-      this.#next(key);
+      this.#advance(key);
       const centre = key % CENTRES_END;
       for (const listener of this.#listeners) listener((key - centre) / CENTRES_END, centre);
     },
   };
 
-  /** Some clients have older addresses than others, and each moment fewer. */
-  get isMoving(): boolean {
+  /** True while some clients still have stale addresses. */
+  get isChanging(): boolean {
     for (const { length } of this.#versions.values()) if (length > 1) return true;
     return false;
   }
 
-  /** What the clients of a centre ask, with their shares; undefined: all have what the proxies have. */
-  held(
+  /**
+   * Returns each cached endpoint list with the fraction of the centre's clients that use it, or undefined if
+   * all clients are up to date.
+   */
+  cachedEndpoints(
     service: number,
     centre: number,
   ): readonly { readonly pods: readonly number[]; readonly share: number }[] | undefined {
     const versions = this.#versions.get(service * CENTRES_END + centre);
     if (versions === undefined || versions.length < 2) return undefined;
     const { now } = this.#core.sim;
-    return versions.map(({ pods, sinceUs }, nth) => {
-      const next = versions[nth + 1];
-      const older = nth === 0 ? 0 : staleShare(this.#nodeLocal, this.#cacheUs, now - sinceUs);
-      const all = next === undefined ? 1 : staleShare(this.#nodeLocal, this.#cacheUs, now - next.sinceUs);
+    return versions.map(({ pods, sinceUs }, index) => {
+      const next = versions[index + 1];
+      const older = index === 0 ? 0 : staleFraction(this.#nodeLocal, this.#cacheUs, now - sinceUs);
+      const all = next === undefined ? 1 : staleFraction(this.#nodeLocal, this.#cacheUs, now - next.sinceUs);
       return { pods, share: all - older };
     });
   }
@@ -90,19 +96,19 @@ export class HeadlessNames {
     const { sim } = this.#core;
     const key = service * CENTRES_END + centre;
     const versions = this.#versions.get(key) ?? [{ pods: [], sinceUs: 0 }];
-    const isWaiting = versions.length > 1;
+    const isStepScheduled = versions.length > 1;
     versions.push({ pods, sinceUs: sim.now });
     this.#versions.set(key, versions);
-    if (!isWaiting) this.#next(key);
+    if (!isStepScheduled) this.#advance(key);
   }
 
-  /** Drops what nobody has, and comes back while some are behind. */
-  #next(key: number): void {
+  /** Drops the expired versions, and schedules another step if some clients are still stale. */
+  #advance(key: number): void {
     const { sim } = this.#core;
-    const lastsUs = (this.#nodeLocal ? 2 : 1) * this.#cacheUs;
+    const maxAgeUs = (this.#nodeLocal ? 2 : 1) * this.#cacheUs;
     const versions = this.#versions.get(key) ?? [];
-    while ((versions[1]?.sinceUs ?? Infinity) + lastsUs <= sim.now) versions.shift();
+    while ((versions[1]?.sinceUs ?? Infinity) + maxAgeUs <= sim.now) versions.shift();
     if (versions.length > 1)
-      sim.after(Math.max(1, Math.ceil(lastsUs / STEPS)), sim.kinds["headless-step"], key);
+      sim.after(Math.max(1, Math.ceil(maxAgeUs / STEPS)), sim.kinds["headless-step"], key);
   }
 }

@@ -3,7 +3,7 @@
  * their limits.
  */
 import { assert } from "../../base/assert.js";
-import type { HorizontalController, Scaled } from "../autoscaling/horizontal.js";
+import type { AutoscalerState, HorizontalController } from "../autoscaling/horizontal.js";
 import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { Load } from "../load/load.js";
 
@@ -25,7 +25,7 @@ export class AutoscalingInvariants {
   constructor(cluster: CheckedAutoscaling) {
     this.#cluster = cluster;
     /** Targets that their autoscaler last scaled to zero. Only these may be scaled up from zero. */
-    const scaledToZero = new Set<Scaled>();
+    const scaledToZero = new Set<AutoscalerState>();
     cluster.horizontal?.onScaling((scaled, from, to) => {
       const { autoscaler, target } = scaled;
       const { minReplicas, maxReplicas } = autoscaler.spec;

@@ -214,8 +214,8 @@ export class Load {
       one.good += requests;
       return;
     }
-    const held = headless.held(one.service, entry);
-    if (discovery?.isMade(one.service) === false) one.bad += requests;
+    const held = headless.cachedEndpoints(one.service, entry);
+    if (discovery?.isCreated(one.service) === false) one.bad += requests;
     else if (held === undefined) {
       const pods = answers.endpointsFor(one.service, entry, true);
       this.#deal(one, entry, requests, asksNext, asksNext.asked?.(one.service, entry, pods) ?? pods);

@@ -50,7 +50,7 @@ export class Answers {
     this.discovery =
       discovery &&
       new Discovery(core, discovery, serving, {
-        shareAt: (service, centre, from, node) => this.shareFrom(service, centre, ONE_TRY, from, node),
+        successRateAt: (service, centre, from, node) => this.shareFrom(service, centre, ONE_TRY, from, node),
         shares: (service, from) => this.sharesFrom(service, ONE_TRY, from),
       });
   }
@@ -68,7 +68,7 @@ export class Answers {
 
   /** Caches change what is answered with time alone: each look finds other shares. */
   get isMoving(): boolean {
-    return this.headless.isMoving || this.discovery?.isMoving === true;
+    return this.headless.isChanging || this.discovery?.isChanging === true;
   }
 
   /** Whether anybody sends requests for the service to a pod like this; where not, it matters to no user how it is. */
@@ -81,7 +81,7 @@ export class Answers {
       return pods.some((id) => isIt(store.pod(id)));
     };
     return model.topology.centres.some(({ id }) => {
-      const held = this.headless.held(service, id);
+      const held = this.headless.cachedEndpoints(service, id);
       return held === undefined
         ? has(this.#proxies.endpoints(service, id))
         : held.some(({ pods }) => has(pods));
@@ -111,14 +111,14 @@ export class Answers {
     counted: Map<readonly number[], Counted>,
   ): number {
     if (this.isStandby(entry)) return this.#core.network.isCentrePowered(entry) ? 1 : 0;
-    if (!this.#core.network.isCentrePowered(entry) || this.discovery?.isMade(service) === false) return 0;
+    if (!this.#core.network.isCentrePowered(entry) || this.discovery?.isCreated(service) === false) return 0;
     const shareOf = (pods: readonly number[]): number => {
       if (pods.length === 0) return 0;
       const known = counted.get(pods) ?? this.#count(pods, from);
       counted.set(pods, known);
       return this.#shareOf(known, entry, asksNext);
     };
-    const held = this.headless.held(service, entry);
+    const held = this.headless.cachedEndpoints(service, entry);
     if (held === undefined) {
       const pods = this.endpointsFor(service, entry, from === this.#usersFrom, node);
       return shareOf(asksNext.asked?.(service, entry, pods) ?? pods);

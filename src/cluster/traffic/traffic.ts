@@ -123,7 +123,7 @@ export class Traffic {
     this.#started = true;
     this.doors?.networkChanged();
     this.answers.start();
-    this.answers.discovery?.look();
+    this.answers.discovery?.refreshDns();
     for (const [service, flow] of this.#flows) {
       flow.sinceUs = this.#core.sim.now;
       flow.share = this.#shareNow(service, flow);
@@ -155,14 +155,14 @@ export class Traffic {
 
   /** Something in the network changed: darkness, a cut, an isolation, or its end. */
   networkChanged(): void {
-    this.answers.routes.look();
+    this.answers.routes.refresh();
     this.#entries.networkChanged();
     this.#routesChanged("network");
   }
 
   #routesChanged(cause: ShareCause): void {
-    this.answers.discovery?.forget();
-    this.answers.discovery?.look();
+    this.answers.discovery?.invalidate();
+    this.answers.discovery?.refreshDns();
     for (const service of this.#flows.keys()) this.#recompute(service, -1, cause);
     this.#waysListener?.(undefined, true);
   }
@@ -212,8 +212,8 @@ export class Traffic {
   #serviceChanged(service: number, centre: number, cause: ShareCause): void {
     const { discovery } = this.answers;
     if (discovery !== undefined && this.#started) {
-      discovery.forget(service);
-      if (this.#isMoving()) discovery.forget();
+      discovery.invalidate(service);
+      if (this.#isMoving()) discovery.invalidate();
       for (const caller of discovery.callersOf(service)) {
         if (caller !== service) this.#recompute(caller, -1, cause, service);
       }
@@ -224,7 +224,7 @@ export class Traffic {
 
   /** Whether shares change with time alone, now that the cluster's DNS was looked at. */
   #isMoving(): boolean {
-    const isOther = this.#started && this.answers.discovery?.look() === true;
+    const isOther = this.#started && this.answers.discovery?.refreshDns() === true;
     return isOther || this.answers.isMoving;
   }
 

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
 import {
-  FORGOTTEN,
+  EMPTY_HORIZONTAL_MEMORY,
   type HorizontalMemory,
   type HorizontalStatus,
   NO_STATUS,
@@ -59,7 +59,7 @@ function live(
   look: (before: number, after: number, memory: HorizontalMemory, nowUs: number) => void = () => {},
 ): number[] {
   let replicas = first;
-  let memory: HorizontalMemory = FORGOTTEN;
+  let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
   let status: HorizontalStatus = NO_STATUS;
   return loads.map((cores, pass) => {
     const nowUs = (1_000 + 15 * pass) * SECOND;
@@ -148,7 +148,7 @@ describe("a HorizontalPodAutoscaler", () => {
   it("remembers no more than the windows need", () => {
     const own = fc.sample(spec, 1)[0];
     if (own === undefined) throw new Error("a sample was drawn");
-    let memory: HorizontalMemory = FORGOTTEN;
+    let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
     const { behavior: _, ...plain } = own;
     for (let pass = 0; pass < 200; pass++) {
       const ready = { status: true, sinceUs: 0 };

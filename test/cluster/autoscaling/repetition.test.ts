@@ -4,8 +4,8 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { NodeSimulations } from "../../../src/cluster/autoscaling/node-simulation.js";
 import { repeatsUntilUs } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/repetition.js";
 import {
+  EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
-  NO_MEMORY,
   SCALE_DOWN_DEFAULTS,
   type ScaleDown,
   scaleDown,
@@ -64,10 +64,10 @@ describe("a pass of the scale-down over a cluster that stands still", () => {
         return draws.below(3) > 0 ? facts : { ...facts, deleted: { atUs: 0, gracePeriodUs: moment() } };
       });
       const factsOf = (pod: PodInfo): PodFacts => drawn[pod.id] ?? simulations.podFacts(pod);
-      let memory = { ...NO_MEMORY, lastPassUs: 0 };
+      let memory = { ...EMPTY_SCALE_DOWN_MEMORY, lastPassUs: 0 };
       let said: { found: ScaleDown; untilUs: number } | undefined;
       for (let nowUs = MINUTE; nowUs < 80 * MINUTE; nowUs += MINUTE, passes++) {
-        const simulation = simulations.look([], new Set());
+        const simulation = simulations.snapshot([], new Set());
         const options = SCALE_DOWN_DEFAULTS;
         const facts = {
           nowUs,

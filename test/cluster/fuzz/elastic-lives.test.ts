@@ -121,7 +121,7 @@ describe("lives with autoscalers", () => {
           store.listen((change) => {
             if (change.type === "nodeTaints" && store.node(change.node).memoryPressure) short++;
           });
-          cluster.nodeGroups?.onSize(() => ordered++);
+          cluster.nodeGroups?.onResize(() => ordered++);
           cluster.sim.run(study.model.horizonUs);
         } catch (cause) {
           throw new Error(`life ${seed}: elasticLife(${seed})`, { cause });

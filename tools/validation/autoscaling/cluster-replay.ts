@@ -2,8 +2,8 @@
 
 import { present } from "../../../src/base/assert.js";
 import {
+  EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
-  NO_MEMORY,
   SCALE_DOWN_DEFAULTS,
   type ScaleDown,
   scaleDown,
@@ -130,7 +130,7 @@ function replayScaleDown(recording: ScaleDownRecording, compare: Compare): void 
     return group === undefined ? [] : [{ node, group, machine, ready, disabled }];
   });
   const { scaleDownUtilizationThreshold, ignoreDaemonSetsUtilization } = options;
-  let memory = NO_MEMORY;
+  let memory = EMPTY_SCALE_DOWN_MEMORY;
   recorded.forEach((look, index) => {
     const found = scaleDown(
       {

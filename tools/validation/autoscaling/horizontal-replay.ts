@@ -2,7 +2,7 @@
 
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
 import {
-  FORGOTTEN,
+  EMPTY_HORIZONTAL_MEMORY,
   type HorizontalFlags,
   type HorizontalMemory,
   type HorizontalPass,
@@ -35,10 +35,10 @@ export function replayHorizontal(recording: HorizontalRecording, compare: Compar
   const requests = recording.podTemplates.map(requestsOf);
   const pods = new Map<string, ScaledPod>();
   let spec = readSpec(recording.hpaSpec, flags);
-  let memory: HorizontalMemory = FORGOTTEN;
+  let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
   let status: HorizontalStatus = NO_STATUS;
   recording.steps.forEach((step, index) => {
-    if (step.controllerRestart === true) memory = FORGOTTEN;
+    if (step.controllerRestart === true) memory = EMPTY_HORIZONTAL_MEMORY;
     if (step.hpaSpec !== undefined) spec = readSpec(step.hpaSpec, flags);
     for (const [name, pod] of Object.entries(step.pods ?? {})) {
       if (pod === null) pods.delete(name);
@@ -161,7 +161,7 @@ function comparePass(
     out.metrics?.map(({ proposal }) => proposal),
   );
   for (const field of ["recommended", "stabilized", "rateLimit", "limited"] as const) {
-    compare(field, pass.way?.[field], out[field]);
+    compare(field, pass.steps?.[field], out[field]);
   }
   compare("desired", pass.desired, out.desired);
   compare("rescaled", pass.rescaled, out.rescaled);

@@ -1,4 +1,4 @@
-/** What a scenario says of autoscalers, compiled: plain data. Times in µs. */
+/** The compiled autoscaling settings of a scenario, as plain data. Times are in µs. */
 
 import type { Variate } from "../../../base/units/variate.js";
 import type { HorizontalPodAutoscaler } from "../../../kube/api/autoscaling.js";
@@ -6,24 +6,24 @@ import type { ScaleDownOptions } from "./cluster-autoscaler/scale-down.js";
 import type { ScaleUpOptions } from "./cluster-autoscaler/scale-up.js";
 import type { HorizontalFlags } from "./horizontal/types.js";
 
-/** What a policy of a comparison may do without. */
+/** The autoscalers that a policy in a comparison can disable. */
 export const AUTOSCALERS = ["horizontal", "nodes"] as const;
 
 export interface AutoscalingModel {
-  /** metrics-server's --metric-resolution: usage is known so often, as the mean since the last time. */
+  /** metrics-server's --metric-resolution: the scrape interval, over which usage is averaged. */
   readonly resolutionUs: number;
-  /** Report what the VerticalPodAutoscaler would recommend. */
+  /** Whether to report the VerticalPodAutoscaler's recommendations. */
   readonly vertical: boolean;
   readonly horizontal?: HorizontalModel;
   readonly nodes?: NodeAutoscalingModel;
 }
 
-/** Pools of machines that may be ordered and given back, and what they cost. */
+/** The node pools that can be scaled, and their prices. */
 export interface NodeAutoscalingModel {
   readonly groups: readonly NodeGroupModel[];
-  /** From an order to a kubelet that starts, µs. */
+  /** The time from requesting a machine until its kubelet starts. */
   readonly provisioningUs: Variate;
-  /** undefined: nobody orders or gives back; the pools only cost. */
+  /** Undefined if no autoscaler runs. The pools then keep their size and are only priced. */
   readonly autoscaler?: NodeAutoscalerModel | KarpenterModel | undefined;
 }
 
@@ -32,23 +32,23 @@ export interface NodeGroupModel {
   readonly name: string;
   readonly minSize: number;
   readonly maxSize: number;
-  /** Machines there are from the start. */
+  /** The initial number of machines. */
   readonly count: number;
-  /** All that there can be, those of the start first: node ids. */
+  /** The node ids of all machines that the group can ever have, with the initial ones first. */
   readonly nodes: readonly number[];
-  /** The provider has no more than so many to give. */
+  /** The maximum number of machines that the provider can supply. */
   readonly stock: number;
-  /** Of one machine for an hour. */
+  /** The hourly price of one machine. */
   readonly price: number;
 }
 
 export interface KarpenterModel {
   readonly by: "karpenter";
-  /** consolidationPolicy WhenEmpty: nodes with pods stay. */
+  /** consolidationPolicy WhenEmpty: only empty nodes are removed. */
   readonly onlyEmpty: boolean;
-  /** consolidateAfter: a node on which a pod came later than this stays. */
+  /** consolidateAfter: a node is not consolidated until this long after a pod was last bound to it. */
   readonly consolidateAfterUs: number;
-  /** Share of the nodes that may be disrupted at a time. */
+  /** The fraction of the nodes that may be disrupted at a time. */
   readonly budget: number;
 }
 
@@ -57,26 +57,26 @@ export interface NodeAutoscalerModel {
   /** --scan-interval */
   readonly scanIntervalUs: number;
   readonly scaleUp: ScaleUpOptions;
-  /** undefined: nodes are never given back. */
+  /** Undefined if scale-down is disabled. */
   readonly scaleDown?: ScaleDownOptions;
   /** --scale-down-delay-after-add */
   readonly delayAfterAddUs: number;
 }
 
 export interface HorizontalModel {
-  /** False: nothing scales, but what would is looked at all the same. */
+  /** If false, nothing is scaled, but the replica counts of the targets are still reported. */
   readonly enabled: boolean;
   readonly autoscalers: readonly HorizontalPodAutoscaler[];
   readonly flags: HorizontalFlags;
   /** --horizontal-pod-autoscaler-sync-period */
   readonly syncPeriodUs: number;
-  /** What metrics of the autoscalers other than CPU and memory are, by name. */
+  /** The custom and external metrics that the autoscalers use, by name. */
   readonly metrics: ReadonlyMap<string, KnownMetric>;
 }
 
 export interface KnownMetric {
-  /** Requests answered a second, or requests waiting and being served. */
+  /** Whether the metric counts successful requests per second, or requests that are queued or in service. */
   readonly is: "requests" | "waiting";
-  /** `namespace/name` of the service, for metrics that are not of pods. */
+  /** The Service as `namespace/name`, for Object and External metrics. */
   readonly service?: string;
 }

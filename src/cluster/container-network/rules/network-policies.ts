@@ -1,4 +1,7 @@
-/** Which flows NetworkPolicies let through. A pod that no policy selects for a direction may do everything in it. */
+/**
+ * Evaluates NetworkPolicies. If no policy selects a pod for ingress or for egress, all its traffic in that
+ * direction is allowed.
+ */
 import type {
   LabelSelector,
   Labels,
@@ -9,16 +12,16 @@ import type {
 } from "../../../kube/api/objects.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 
-/** What policies know of a pod. */
+/** The pod fields that policies match on. */
 export interface PolicyPod {
   readonly namespace: string;
   readonly namespaceLabels: Labels;
   readonly labels: Labels;
-  /** Its containers' ports that have names. */
+  /** The named ports of the pod's containers. */
   readonly namedPorts: readonly { readonly name: string; readonly port: number }[];
 }
 
-/** Users outside of the cluster have some address that no selector matches. */
+/** "outside" stands for clients outside the cluster, which no selector matches. */
 export type PolicyPeer = PolicyPod | "outside";
 
 export interface TargetPort {
@@ -26,25 +29,27 @@ export interface TargetPort {
   readonly port: number;
 }
 
-/** Names of the policies that forbid the flow, as namespace/name; empty: it passes. */
+/** Returns the policies that block the flow, as namespace/name. The list is empty if the flow is allowed. */
 export function forbiddenBy(
   policies: readonly NetworkPolicy[],
   from: PolicyPeer,
   to: PolicyPod,
   port: TargetPort,
 ): string[] {
-  const entering = policies.filter((policy) => policy.ingress !== undefined && selects(policy, to));
-  const isLetIn =
-    entering.length === 0 ||
-    entering.some((policy) => policy.ingress?.some((rule) => allows(rule, policy, from, to, port)));
-  const leaving =
+  const ingressPolicies = policies.filter((policy) => policy.ingress !== undefined && selects(policy, to));
+  const isIngressAllowed =
+    ingressPolicies.length === 0 ||
+    ingressPolicies.some((policy) => policy.ingress?.some((rule) => allows(rule, policy, from, to, port)));
+  const egressPolicies =
     from === "outside"
       ? []
       : policies.filter((policy) => policy.egress !== undefined && selects(policy, from));
-  const isLetOut =
-    leaving.length === 0 ||
-    leaving.some((policy) => policy.egress?.some((rule) => allows(rule, policy, to, to, port)));
-  return [...(isLetIn ? [] : entering), ...(isLetOut ? [] : leaving)].map(nameOf);
+  const isEgressAllowed =
+    egressPolicies.length === 0 ||
+    egressPolicies.some((policy) => policy.egress?.some((rule) => allows(rule, policy, to, to, port)));
+  return [...(isIngressAllowed ? [] : ingressPolicies), ...(isEgressAllowed ? [] : egressPolicies)].map(
+    nameOf,
+  );
 }
 
 function nameOf({ metadata }: NetworkPolicy): string {
@@ -55,7 +60,7 @@ function selects({ metadata, podSelector }: NetworkPolicy, pod: PolicyPod): bool
   return metadata.namespace === pod.namespace && matches(podSelector, pod.labels);
 }
 
-/** `peer`: the other side; `target`: whose port it is. */
+/** `peer` is the other end of the connection, and `target` is the pod that owns the port. */
 function allows(
   { peers, ports }: NetworkPolicyRule,
   policy: NetworkPolicy,
@@ -63,15 +68,15 @@ function allows(
   target: PolicyPod,
   port: TargetPort,
 ): boolean {
-  const isPeer = peers.length === 0 || peers.some((one) => isMeant(one, policy, peer));
+  const isPeer = peers.length === 0 || peers.some((one) => matchesPeer(one, policy, peer));
   return isPeer && (ports.length === 0 || ports.some((one) => hasPort(one, target, port)));
 }
 
-function isMeant(written: NetworkPolicyPeer, { metadata }: NetworkPolicy, peer: PolicyPeer): boolean {
-  // Which addresses users have is not known: a block is taken to be theirs, and no pod's.
-  if (written.ipBlock !== undefined) return peer === "outside";
+function matchesPeer(spec: NetworkPolicyPeer, { metadata }: NetworkPolicy, peer: PolicyPeer): boolean {
+  // Client addresses are not modelled, so an ipBlock is assumed to match all external clients and no pods.
+  if (spec.ipBlock !== undefined) return peer === "outside";
   if (peer === "outside") return false;
-  const { podSelector, namespaceSelector } = written;
+  const { podSelector, namespaceSelector } = spec;
   const inNamespace =
     namespaceSelector === undefined
       ? peer.namespace === metadata.namespace
@@ -80,17 +85,15 @@ function isMeant(written: NetworkPolicyPeer, { metadata }: NetworkPolicy, peer: 
 }
 
 function hasPort(
-  written: NetworkPolicyPort,
+  spec: NetworkPolicyPort,
   { namedPorts }: PolicyPod,
   { protocol, port }: TargetPort,
 ): boolean {
-  if (written.protocol !== protocol) return false;
-  if (written.port === undefined) return true;
+  if (spec.protocol !== protocol) return false;
+  if (spec.port === undefined) return true;
   const first =
-    typeof written.port === "number"
-      ? written.port
-      : namedPorts.find(({ name }) => name === written.port)?.port;
-  return first !== undefined && port >= first && port <= (written.endPort ?? first);
+    typeof spec.port === "number" ? spec.port : namedPorts.find(({ name }) => name === spec.port)?.port;
+  return first !== undefined && port >= first && port <= (spec.endPort ?? first);
 }
 
 function matches(selector: LabelSelector, labels: Labels): boolean {

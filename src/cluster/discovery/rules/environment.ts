@@ -1,21 +1,22 @@
-/** The variables that a kubelet gives a container for the Services of its namespace, once, as it makes it. */
+/** The Service environment variables that the kubelet sets, once, when it creates a container. */
 import type { Micros } from "../../../base/units/time.js";
 
-/** What there is to know of the Service and of the container; times in µs. */
 export interface VariableFacts {
-  readonly serviceMadeUs: Micros;
+  readonly serviceCreatedUs: Micros;
   readonly containerStartedUs: Micros;
   readonly sameNamespace: boolean;
-  /** clusterIP None. */
+  /** Whether the Service has `clusterIP: None`. */
   readonly headless: boolean;
 }
 
-/** A running container never hears of a Service that came after it (kubelet, getServiceEnvVarMap). */
+/**
+ * A container has variables only for Services that existed when it started (kubelet, getServiceEnvVarMap).
+ */
 export function hasVariables(facts: VariableFacts): boolean {
-  return facts.sameNamespace && !facts.headless && facts.serviceMadeUs < facts.containerStartedUs;
+  return facts.sameNamespace && !facts.headless && facts.serviceCreatedUs < facts.containerStartedUs;
 }
 
-/** Upper case, and "_" for "-": `SHOP_CHECKOUT_SERVICE_HOST`. */
+/** Returns the name of the Service's host variable, such as `SHOP_CHECKOUT_SERVICE_HOST`. */
 export function hostVariable(service: string): string {
   return `${service.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`;
 }

@@ -1,10 +1,13 @@
-/** How pods find each other: calls between services, the cluster's DNS, and Services that are made while the run goes on. */
+/**
+ * The compiled service discovery settings: calls between Services, cluster DNS, and Services created during
+ * the run.
+ */
 import type { Micros } from "../../../base/units/time.js";
 
-/** Where a caller has the address from. */
+/** How a caller obtains the callee's address. */
 export type FoundBy = "dns" | "environment" | "address";
 
-/** Pods of a workload ask a Service for a share of the requests that they answer. */
+/** A call that a workload's pods make to a Service for a fraction (`share`) of their requests. */
 export interface CallModel {
   /** `<kind>/<namespace>/<name>`, in lower case. */
   readonly from: string;
@@ -12,38 +15,43 @@ export interface CallModel {
   readonly service: string;
   readonly share: number;
   readonly by: FoundBy;
-  /** Further tries of a call that came to nothing. */
+  /** How many times a failed call is retried. */
   readonly retries: number;
 }
 
 export interface ClusterDnsModel {
-  /** The Service of CoreDNS; undefined: it is not among the manifests, and always answers. */
+  /**
+   * The CoreDNS Service. Undefined if the manifests do not include it, in which case DNS is always available.
+   */
   readonly server?: { readonly namespace: string; readonly service: string };
-  /** Each node has a cache of its own before it (NodeLocal DNSCache). */
+  /** Whether each node runs NodeLocal DNSCache. */
   readonly nodeLocal: boolean;
-  /** How long answers are kept. */
+  /** How long DNS answers are cached. */
   readonly cacheUs: Micros;
-  /** Share of the calls that look the name up: those on a new connection. */
+  /** The fraction of calls that open a new connection and therefore look up the name. */
   readonly lookups: number;
 }
 
-/** Flows that NetworkPolicies drop. */
+/** A flow that NetworkPolicies block during a period. */
 export interface DeniedFlow {
-  /** The workload whose pods ask, or "" for users outside. */
+  /** The calling workload, or "" for external users. */
   readonly from: string;
   readonly to: string;
   readonly fromUs: Micros;
-  /** Infinity: for good. */
+  /** Infinity if the flow stays blocked permanently. */
   readonly untilUs: Micros;
 }
 
 export interface DiscoveryModel {
-  /** The workload from whose pods users' requests come to a service: proxies that run as pods; "": from outside. */
+  /**
+   * The ingress controller workload that forwards user requests to Services, or "" if they arrive directly
+   * from outside.
+   */
   readonly usersFrom: string;
   readonly denied: readonly DeniedFlow[];
   readonly calls: readonly CallModel[];
   readonly dns: ClusterDnsModel;
-  /** Services that are not there from the start. */
+  /** Services that are created during the run. */
   readonly later: readonly {
     readonly namespace: string;
     readonly service: string;

@@ -1,4 +1,7 @@
-/** Whether a pod may leave its node for the autoscaler's sake. Rule: simulator/drainability/rules; the first that fits wins. */
+/**
+ * Decides whether the autoscaler may evict a pod to remove its node. Follows simulator/drainability/rules:
+ * the first matching rule wins.
+ */
 import { SelectorIndex } from "../../../../kube/api/selector-index.js";
 import type { DisruptionBudget, PodInfo } from "../../../../policies/framework/types.js";
 import type { PodFacts } from "./types.js";
@@ -9,9 +12,15 @@ const DAEMON_SET_POD = "cluster-autoscaler.kubernetes.io/daemonset-pod";
 const MIRROR_POD = "kubernetes.io/config.mirror";
 const SYSTEM_NAMESPACE = "kube-system";
 
-/** A pod that goes for longer than its grace period and this is taken for gone (PodLongTerminatingExtraThreshold). */
+/**
+ * A pod that is still terminating this long after its grace period is ignored
+ * (PodLongTerminatingExtraThreshold).
+ */
 const LONG_TERMINATING_US = 30_000_000;
-/** A pod of kube-system without a budget keeps its node for this long (--bsp-disruption-timeout). */
+/**
+ * A kube-system pod without a PodDisruptionBudget blocks scale-down until it reaches this age
+ * (--bsp-disruption-timeout).
+ */
 const SYSTEM_POD_US = 3_600_000_000;
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -31,17 +40,17 @@ export type BlockingReason =
   | "NotEnoughPdb";
 
 export type Drainability =
-  /** As if it were not there. */
+  /** The pod is ignored. */
   | { readonly kind: "skip" }
-  /** Ends with the node. */
+  /** The pod is removed together with the node. */
   | { readonly kind: "daemonSet" }
-  /** Needs a place elsewhere. */
+  /** The pod must be rescheduled on another node. */
   | { readonly kind: "move" }
-  /** The node stays until it has ended. */
+  /** The node cannot be removed until the pod completes. */
   | { readonly kind: "onCompletion" }
   | { readonly kind: "blocked"; readonly reason: BlockingReason };
 
-/** What is left of the disruption budgets while nodes are taken out one after the other. */
+/** Tracks how many disruptions each PodDisruptionBudget still allows as nodes are removed one by one. */
 export class RemainingBudgets {
   readonly #index: SelectorIndex;
   readonly #allowed: number[];
@@ -59,7 +68,7 @@ export class RemainingBudgets {
     return (this.#allowed[budget] ?? 0) >= 1;
   }
 
-  /** Could all these pods be evicted at once? */
+  /** Whether the budgets allow all these pods to be evicted at once. */
   allowsTogether(pods: readonly PodInfo[]): boolean {
     const taken = new Map<number, number>();
     for (const budget of pods.flatMap((pod) => this.matching(pod))) {
@@ -68,7 +77,7 @@ export class RemainingBudgets {
     return [...taken].every(([budget, count]) => count <= (this.#allowed[budget] ?? 0));
   }
 
-  take(pods: readonly PodInfo[]): void {
+  consume(pods: readonly PodInfo[]): void {
     for (const pod of pods) {
       for (const budget of this.matching(pod)) this.#allowed[budget] = (this.#allowed[budget] ?? 0) - 1;
     }
@@ -90,7 +99,7 @@ export function drainabilityOf(
   if (owner === undefined || !REPLICATED.has(owner.kind)) return { kind: "blocked", reason: "NotReplicated" };
   const matching = budgets.matching(pod);
   if (pod.shape.namespace === SYSTEM_NAMESPACE && matching.length === 0) {
-    // An old one may go, whatever else it says.
+    // Once the pod is old enough it can be evicted, and the remaining rules do not apply.
     if (nowUs > facts.createdAtUs + SYSTEM_POD_US) return { kind: "move" };
     return { kind: "blocked", reason: "UnmovableKubeSystemPod" };
   }
@@ -103,11 +112,14 @@ export function drainabilityOf(
   return { kind: "move" };
 }
 
-/** Before this moment time alone changes nothing of what {@link drainabilityOf} and {@link isLongTerminating} say of a pod. */
+/**
+ * Returns the time until which {@link drainabilityOf} and {@link isLongTerminating} give the same answers for
+ * an unchanged pod.
+ */
 export function drainabilityHoldsUntilUs({ shape }: PodInfo, facts: PodFacts, nowUs: number): number {
   const oldUs = shape.namespace === SYSTEM_NAMESPACE ? facts.createdAtUs + SYSTEM_POD_US : NEVER;
-  const goneUs = takenForGoneUs(facts);
-  return Math.min(oldUs < nowUs ? NEVER : oldUs, goneUs < nowUs ? NEVER : goneUs);
+  const ignoredAfterUs = longTerminatingAfterUs(facts);
+  return Math.min(oldUs < nowUs ? NEVER : oldUs, ignoredAfterUs < nowUs ? NEVER : ignoredAfterUs);
 }
 
 export function isDaemonSetPod({ owner, annotations }: PodFacts): boolean {
@@ -115,10 +127,10 @@ export function isDaemonSetPod({ owner, annotations }: PodFacts): boolean {
 }
 
 export function isLongTerminating(facts: PodFacts, nowUs: number): boolean {
-  return takenForGoneUs(facts) < nowUs;
+  return longTerminatingAfterUs(facts) < nowUs;
 }
 
-function takenForGoneUs({ deleted }: PodFacts): number {
+function longTerminatingAfterUs({ deleted }: PodFacts): number {
   return deleted === undefined ? NEVER : deleted.atUs + deleted.gracePeriodUs + LONG_TERMINATING_US;
 }
 

@@ -1,25 +1,31 @@
-/** Pods that are the same to the scheduler, so that one speaks for all. Rule: core/scaleup/equivalence. */
+/**
+ * Groups pods that the scheduler treats identically, so that only one of each group has to be checked.
+ * Follows core/scaleup/equivalence.
+ */
 import type { PodInfo } from "../../../../policies/framework/types.js";
 import type { FactsOf } from "./types.js";
 
-/** Pods of one controller with the same labels and spec, in order; never empty. */
+/** Pods of one controller with the same labels and spec, in input order. Never empty. */
 export interface PodGroup {
   readonly first: PodInfo;
   readonly pods: readonly PodInfo[];
 }
 
-/** More kinds of pods of one controller stand alone. */
+/** Once a controller has this many groups, each pod that matches none of them forms its own group. */
 const GROUPS_PER_CONTROLLER_MAX = 10;
 
-/** Groups in order of their first pods. Pods of the same shape are the same in labels and spec. */
+/**
+ * Returns the groups in the order of their first pods. Pods with the same shape have the same labels and
+ * spec.
+ */
 export function groupPods(pods: readonly PodInfo[], factsOf: FactsOf): PodGroup[] {
   const groups: { readonly first: PodInfo; readonly pods: PodInfo[] }[] = [];
   const byController = new Map<string, Map<PodInfo["shape"], PodInfo[]>>();
   for (const pod of pods) {
     const { owner } = factsOf(pod);
-    const alone = { first: pod, pods: [pod] };
+    const newGroup = { first: pod, pods: [pod] };
     if (owner === undefined || owner.kind === "DaemonSet") {
-      groups.push(alone);
+      groups.push(newGroup);
       continue;
     }
     const known = byController.get(owner.uid) ?? new Map<PodInfo["shape"], PodInfo[]>();
@@ -29,8 +35,8 @@ export function groupPods(pods: readonly PodInfo[], factsOf: FactsOf): PodGroup[
       same.push(pod);
       continue;
     }
-    if (known.size < GROUPS_PER_CONTROLLER_MAX) known.set(pod.shape, alone.pods);
-    groups.push(alone);
+    if (known.size < GROUPS_PER_CONTROLLER_MAX) known.set(pod.shape, newGroup.pods);
+    groups.push(newGroup);
   }
   return groups;
 }

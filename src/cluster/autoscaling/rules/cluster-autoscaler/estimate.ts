@@ -1,6 +1,6 @@
 /**
- * How many new nodes of one group the pods need: first fit, largest pods first. Rule: estimator/binpacking_estimator.go
- * and decreasing_pod_orderer.go.
+ * Estimates how many new nodes of one group the pods need, by first-fit-decreasing bin packing. Follows
+ * estimator/binpacking_estimator.go and decreasing_pod_orderer.go.
  */
 
 import { milliValue, wholeValue } from "../../../../base/units/quantity.js";
@@ -14,12 +14,12 @@ const HOSTNAME = "kubernetes.io/hostname";
 const SPREAD_REASON = "node(s) didn't match pod topology spread constraints";
 
 export interface Estimate {
-  /** New nodes with at least one of the pods. */
+  /** The number of new nodes that received at least one pod. */
   readonly nodeCount: number;
   readonly pods: readonly PodInfo[];
 }
 
-/** Changes nothing that it does not take back. `nodesMax`: at most so many nodes are tried. */
+/** Packs the pods onto at most `nodesMax` new nodes, and leaves the simulation unchanged. */
 export function estimate(
   simulation: ClusterSimulation,
   groups: readonly PodGroup[],
@@ -33,15 +33,15 @@ export function estimate(
   return { nodeCount: packing.used.size, pods: packing.placed };
 }
 
-/** By the sum of the shares of CPU and memory that one pod takes of a node. */
+/** Sorts the groups by one pod's CPU fraction plus memory fraction of a node, in descending order. */
 function largestFirst(groups: readonly PodGroup[], { facts }: NodeTemplate): PodGroup[] {
   const cpuMilli = milliValue(facts.allocatable.cpu ?? 0n);
   const memoryBytes = wholeValue(facts.allocatable.memory ?? 0n);
-  const shareOf = ({ first: { shape } }: PodGroup) =>
+  const scoreOf = ({ first: { shape } }: PodGroup) =>
     (cpuMilli > 0 ? shape.requestOf(CPU) / cpuMilli : 0) +
     (memoryBytes > 0 ? shape.requestOf(MEMORY) / memoryBytes : 0);
   return groups
-    .map((group) => ({ group, share: shareOf(group) }))
+    .map((group) => ({ group, share: scoreOf(group) }))
     .sort((a, b) => b.share - a.share)
     .map(({ group }) => group);
 }
@@ -54,7 +54,7 @@ class Packing {
   readonly #nodesMax: number;
   readonly #created = new Set<number>();
   #last = -1;
-  /** False once the limit was met: later groups get no new nodes either. */
+  /** False once the node limit is reached, after which later groups get no new nodes either. */
   #mayCreate = true;
 
   constructor(simulation: ClusterSimulation, template: NodeTemplate, nodesMax: number) {
@@ -63,22 +63,25 @@ class Packing {
     this.#nodesMax = nodesMax;
   }
 
-  /** The pods of one group: on nodes made so far until one does not fit, then on the last and on new ones. */
+  /**
+   * Packs one group's pods: first on the nodes created so far, and after the first pod that does not fit, on
+   * the newest node and further new ones.
+   */
   add(pods: readonly PodInfo[]): void {
     let next = 0;
     for (; next < pods.length; next++) {
       const pod = pods[next] as PodInfo;
       const node = this.#simulation.scheduleAnywhere(pod, (id) => this.#created.has(id));
       if (node < 0) break;
-      this.#keep(pod, node);
+      this.#recordPlacement(pod, node);
     }
     for (; next < pods.length && this.#mayCreate; next++) if (!this.#addToNew(pods[next] as PodInfo)) return;
   }
 
-  /** False: the others of the group cannot be helped either. */
+  /** Returns false if the pod does not fit, in which case the rest of its group will not fit either. */
   #addToNew(pod: PodInfo): boolean {
     if (this.#last >= 0 && this.#addToLast(pod)) return true;
-    // An empty last node that refused the pod speaks for every other new one.
+    // If the newest node is empty and rejected the pod, another new node would reject it too.
     if (this.#last >= 0 && !this.used.has(this.#last)) return false;
     if (this.#created.size >= this.#nodesMax) {
       this.#mayCreate = false;
@@ -87,26 +90,27 @@ class Packing {
     this.#last = this.#simulation.addFromTemplate(this.#template);
     this.#created.add(this.#last);
     if (this.#simulation.schedule(pod, this.#last) !== undefined) return false;
-    this.#keep(pod, this.#last);
+    this.#recordPlacement(pod, this.#last);
     return true;
   }
 
   #addToLast(pod: PodInfo): boolean {
     const rejection = this.#simulation.schedule(pod, this.#last);
     if (rejection === undefined) {
-      this.#keep(pod, this.#last);
+      this.#recordPlacement(pod, this.#last);
       return true;
     }
-    // Spread over host names: with the last node full, others may have become the emptiest.
+    // If the pod spreads over hostnames and the newest node violates the constraint, another node may satisfy
+    // it.
     const spread = pod.shape.spreadConstraints.some(({ topologyKey }) => topologyKey === HOSTNAME);
     if (!spread || !rejection.reasons.includes(SPREAD_REASON)) return false;
     const node = this.#simulation.scheduleAnywhere(pod, (id) => id !== this.#last);
     if (node < 0) return false;
-    this.#keep(pod, node);
+    this.#recordPlacement(pod, node);
     return true;
   }
 
-  #keep(pod: PodInfo, node: number): void {
+  #recordPlacement(pod: PodInfo, node: number): void {
     this.placed.push(pod);
     this.used.add(node);
   }

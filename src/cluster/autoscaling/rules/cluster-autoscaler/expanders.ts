@@ -1,25 +1,30 @@
-/** The shelf of expanders (--expander): which of the groups that would help is to grow. Rule: expander/*. */
+/** The built-in expanders (--expander), which choose the node group to scale up. Follows expander/*. */
 import type { PodInfo } from "../../../../policies/framework/types.js";
-import { machineOf, podRequestOf } from "./amounts.js";
+import { coresAndBytesOf, podRequestOf } from "./amounts.js";
 import type { NodeGroup } from "./types.js";
 
-/** A group that would help, with how many nodes, and whom. */
+/**
+ * A node group that could be scaled up, with the number of nodes to add and the pods that would fit on them.
+ */
 export interface ExpansionOption {
   readonly group: NodeGroup;
   readonly nodeCount: number;
   readonly pods: readonly PodInfo[];
-  /** Names of the groups that new nodes may be balanced with. */
+  /** The names of similar groups across which the new nodes may be balanced. */
   readonly similar: readonly string[];
 }
 
-/** Priority to patterns that may match anywhere in a group's name (ConfigMap cluster-autoscaler-priority-expander). */
+/**
+ * Maps each priority to regular expressions, which may match anywhere in a group's name (ConfigMap
+ * cluster-autoscaler-priority-expander).
+ */
 export type ExpanderPriorities = ReadonlyMap<number, readonly string[]>;
 
 export interface Expander {
   readonly name: string;
-  /** The rule in one sentence. */
+  /** A one-sentence description of the strategy. */
   readonly description: string;
-  /** The options that it finds equally good; what is left over is picked at random. */
+  /** Returns the options that tie for best. Ties that remain after the last expander are broken at random. */
   best(options: readonly ExpansionOption[], priorities: ExpanderPriorities): readonly ExpansionOption[];
 }
 
@@ -58,9 +63,12 @@ export const EXPANDERS: readonly Expander[] = [leastWaste, mostPods, leastNodes,
 /** The autoscaler's default. */
 export const DEFAULT_EXPANDER = leastWaste.name;
 
-/** How many pods are helped does not matter: a small group that helps one pod can win. */
+/**
+ * Returns the unused CPU fraction plus the unused memory fraction. The number of pods is irrelevant, so a
+ * small group that fits one pod can win.
+ */
 function wasteOf({ group, nodeCount, pods }: ExpansionOption): number {
-  const { cores, bytes } = machineOf(group.template);
+  const { cores, bytes } = coresAndBytesOf(group.template);
   const cpu = cores * 1_000 * nodeCount;
   const memory = bytes * nodeCount;
   const usedCpu = pods.reduce((sum, pod) => sum + podRequestOf(pod, "cpu"), 0);
@@ -77,7 +85,7 @@ function lowest(
   return options.filter((_, i) => scores[i] === least);
 }
 
-/** Groups that match nothing are out, unless none matches. */
+/** Groups that match no pattern are dropped, unless no group matches at all. */
 function byPriority(
   options: readonly ExpansionOption[],
   priorities: ExpanderPriorities,

@@ -1,14 +1,17 @@
-/** For how long passes of the scale-down over a cluster that stays as it is would only repeat one another. */
+/**
+ * Computes how long a scale-down result stays valid in an unchanged cluster, so that identical passes can be
+ * skipped.
+ */
 import { drainabilityHoldsUntilUs } from "./drainability.js";
 import type { ScaleDown, ScaleDownFacts, ScaleDownMemory } from "./scale-down.js";
 
 /**
- * Passes before this moment, as far apart as this one was from the last, find what this one found: it left its memory as it was
- * `before`, and none of its comparisons with the clock comes out otherwise yet.
+ * Returns the time until which further passes, at the same interval as the last one, give the same result.
+ * That holds if the pass left its memory equal to `before`, and lasts until the first timer expires.
  */
-export function repeatsUntilUs(facts: ScaleDownFacts, before: ScaleDownMemory, found: ScaleDown): number {
+export function repeatsUntilUs(facts: ScaleDownFacts, before: ScaleDownMemory, result: ScaleDown): number {
   const { nowUs, options, simulation, nodes, factsOf } = facts;
-  const { unneededSinceUs, unremovableUntilUs, hints } = found.memory;
+  const { unneededSinceUs, unremovableUntilUs, hints } = result.memory;
   const isSettled =
     areEqual(unneededSinceUs, before.unneededSinceUs) &&
     areEqual(unremovableUntilUs, before.unremovableUntilUs) &&
@@ -16,7 +19,7 @@ export function repeatsUntilUs(facts: ScaleDownFacts, before: ScaleDownMemory, f
   if (!isSettled) return nowUs;
   let untilUs = Number.POSITIVE_INFINITY;
   for (const recheckUs of unremovableUntilUs.values()) untilUs = Math.min(untilUs, recheckUs);
-  for (const { node, ready } of found.unneeded) {
+  for (const { node, ready } of result.unneeded) {
     const dueUs =
       (unneededSinceUs.get(node) ?? nowUs) + (ready ? options.unneededTimeUs : options.unreadyTimeUs);
     if (dueUs >= nowUs) untilUs = Math.min(untilUs, dueUs);

@@ -1,11 +1,12 @@
 /**
- * The Cluster Autoscaler's scale-down: which nodes nobody would miss, for how long already, and which of them may go
- * now. Rule: core/scaledown/{eligibility,planner,unneeded,unremovable} of the autoscaler for Kubernetes 1.36.
+ * The Cluster Autoscaler's scale-down: finds the unneeded nodes, tracks how long they have been unneeded, and
+ * selects those to delete. Follows core/scaledown/{eligibility,planner,unneeded,unremovable} of the
+ * autoscaler for Kubernetes 1.36.
  */
 
 import { milliValue } from "../../../../base/units/quantity.js";
 import type { DisruptionBudget, PodInfo } from "../../../../policies/framework/types.js";
-import { machineOf, podRequestOf } from "./amounts.js";
+import { coresAndBytesOf, podRequestOf } from "./amounts.js";
 import {
   type BlockingReason,
   drainabilityOf,
@@ -18,7 +19,7 @@ import type { ClusterSimulation } from "./simulation.js";
 import type { FactsOf, NodeGroup, NodeTemplate } from "./types.js";
 
 export interface ScaleDownOptions {
-  /** --scale-down-utilization-threshold; exactly so much is still little. */
+  /** --scale-down-utilization-threshold. A node exactly at the threshold counts as underutilised. */
   readonly utilizationThreshold: number;
   /** --ignore-daemonsets-utilization */
   readonly ignoreDaemonSets: boolean;
@@ -42,9 +43,9 @@ export const SCALE_DOWN_DEFAULTS: ScaleDownOptions = {
   parallelism: 10,
 };
 
-/** An existing node of a group. */
+/** An existing node that belongs to a node group. */
 export interface GroupNode {
-  /** Its id in the simulation. */
+  /** The node's id in the simulation. */
   readonly node: number;
   readonly group: NodeGroup;
   readonly machine: Pick<NodeTemplate, "facts" | "capacity">;
@@ -73,19 +74,19 @@ export type KeptReason =
   | "MinimalResourceLimitExceeded"
   | "BlockedByOnCompletionPod";
 
-/** What the autoscaler remembers of nodes, by id; lost when it restarts. */
+/** The state that the autoscaler keeps between passes, keyed by node id. It is lost on restart. */
 export interface ScaleDownMemory {
-  /** Since when a node has been unneeded without a break. */
+  /** Since when each node has been continuously unneeded. */
   readonly unneededSinceUs: ReadonlyMap<number, number>;
-  /** Until when a node that could not go is not tried again. */
+  /** When each unremovable node may be checked again. */
   readonly unremovableUntilUs: ReadonlyMap<number, number>;
-  /** When the last pass was; undefined before the first. */
+  /** The time of the last pass, or undefined before the first. */
   readonly lastPassUs?: number;
-  /** Where pods found a place in the last pass: tried first in the next. */
+  /** The node on which each pod was placed in the last pass. The next pass tries that node first. */
   readonly hints: ReadonlyMap<PodInfo, number>;
 }
 
-export const NO_MEMORY: ScaleDownMemory = {
+export const EMPTY_SCALE_DOWN_MEMORY: ScaleDownMemory = {
   unneededSinceUs: new Map(),
   unremovableUntilUs: new Map(),
   hints: new Map(),
@@ -94,49 +95,58 @@ export const NO_MEMORY: ScaleDownMemory = {
 export interface ScaleDownFacts {
   readonly nowUs: number;
   readonly simulation: ClusterSimulation;
-  /** Nodes of groups, in the autoscaler's order. */
+  /** The nodes that belong to node groups, in the order in which the autoscaler lists them. */
   readonly nodes: readonly GroupNode[];
   readonly factsOf: FactsOf;
   readonly budgets: readonly DisruptionBudget[];
   readonly options: ScaleDownOptions;
-  /** Nodes that are going: they are no candidates and take no pods, and their groups count without them. */
+  /**
+   * Nodes that are being deleted. They are neither candidates nor destinations, and do not count towards
+   * their group's size.
+   */
   readonly deleting: ReadonlySet<number>;
-  /** What the cluster must keep (--cores-total, --memory-total), and all machines there are. */
+  /** The cluster-wide minimums (--cores-total, --memory-total), and all existing machines. */
   readonly minimum?: { readonly limits: ClusterLimits; readonly machines: readonly GroupNode["machine"][] };
 }
 
 export interface ScaleDown {
-  /** In the order in which they were examined. */
+  /** The candidates, in the order in which they were examined. */
   readonly candidates: readonly GroupNode[];
-  /** Node → the higher of the shares of CPU and memory that are requested; absent where nobody looked. */
+  /**
+   * For each node, the higher of its requested CPU and memory fractions. Nodes whose utilisation was not
+   * computed are absent.
+   */
   readonly utilization: ReadonlyMap<number, number>;
   readonly unneeded: readonly GroupNode[];
   readonly unremovable: ReadonlyMap<number, Unremovable>;
-  /** May go now: without pods to move, and with; those that break no budget first. */
+  /**
+   * The nodes to delete now, split into empty ones and those that need draining. Among the latter, drains
+   * that violate no budget come first.
+   */
   readonly deleteEmpty: readonly GroupNode[];
   readonly deleteDrain: readonly GroupNode[];
-  /** Unneeded nodes that stay for now. */
+  /** The unneeded nodes that cannot be deleted yet, with the reason. */
   readonly kept: ReadonlyMap<number, KeptReason>;
   readonly memory: ScaleDownMemory;
 }
 
-/** A node that could go, and the pods that would have to. */
+/** A node that could be removed, and the pods that would have to be rescheduled. */
 interface Removable {
   readonly node: GroupNode;
   readonly moving: readonly PodInfo[];
   readonly waitsForPods: boolean;
-  /** Its pods cannot all be evicted at once. */
+  /** True if the disruption budgets do not allow all its pods to be evicted at once. */
   readonly risky: boolean;
 }
 
-/** Decides; the simulation is as before afterwards. */
+/** Plans one scale-down pass, and leaves the simulation unchanged. */
 export function scaleDown(facts: ScaleDownFacts, memory: ScaleDownMemory): ScaleDown {
   const mark = facts.simulation.fork();
   const pass = new Pass(facts, memory);
   const candidates = pass.candidates();
   pass.examine(candidates);
   facts.simulation.revert(mark);
-  return { candidates, ...pass.conclude() };
+  return { candidates, ...pass.result() };
 }
 
 class Pass {
@@ -146,23 +156,26 @@ class Pass {
   readonly #noBudgets = new RemainingBudgets([]);
   readonly #utilization = new Map<number, number>();
   readonly #unremovable = new Map<number, Unremovable>();
-  readonly #until = new Map<number, number>();
+  readonly #unremovableUntilUs = new Map<number, number>();
   readonly #removable: Removable[] = [];
   readonly #hints = new Map<PodInfo, number>();
-  /** Order in which pods came to nodes within this pass. */
+  /** The order in which this pass moved pods to other nodes. */
   readonly #moved = new Map<PodInfo, number>();
-  readonly #gone = new Set<number>();
+  readonly #removed = new Set<number>();
 
   constructor(facts: ScaleDownFacts, memory: ScaleDownMemory) {
     this.#facts = facts;
     this.#memory = memory;
     this.#budgets = new RemainingBudgets(facts.budgets);
     for (const [node, untilUs] of memory.unremovableUntilUs) {
-      if (untilUs > facts.nowUs) this.#until.set(node, untilUs);
+      if (untilUs > facts.nowUs) this.#unremovableUntilUs.set(node, untilUs);
     }
   }
 
-  /** Nodes of groups above their minimum: empty ones first, then those unneeded last time, else as listed. */
+  /**
+   * Returns the nodes of groups above their minimum size. Empty nodes come first, then nodes that were
+   * unneeded in the last pass, then the rest in list order.
+   */
   candidates(): GroupNode[] {
     const { nodes, deleting } = this.#facts;
     const rankOf = ({ node }: GroupNode) => {
@@ -176,7 +189,10 @@ class Pass {
       .map(({ node }) => node);
   }
 
-  /** 0: nothing would have to move; 1: the same, but the node waits for a pod to end; undefined: not empty. */
+  /**
+   * Returns 0 if no pod would have to move, 1 if none would but the node must wait for a pod to complete, and
+   * undefined if the node is not empty.
+   */
   #emptiness(node: number): 0 | 1 | undefined {
     const { simulation, factsOf, nowUs } = this.#facts;
     let waits: 0 | 1 = 0;
@@ -197,19 +213,19 @@ class Pass {
       if (reason !== undefined) this.#unremovable.set(candidate.node, { reason });
       return reason === undefined;
     });
-    const limit = this.#limit();
+    const limit = this.#unneededNodesLimit();
     for (const candidate of eligible) {
       if (this.#removable.length >= limit) break;
       const found = this.#simulateRemoval(candidate);
       if ("reason" in found) {
         this.#unremovable.set(candidate.node, found);
-        this.#until.set(candidate.node, this.#facts.nowUs + this.#facts.options.recheckUs);
+        this.#unremovableUntilUs.set(candidate.node, this.#facts.nowUs + this.#facts.options.recheckUs);
       } else this.#removable.push(found);
     }
   }
 
-  /** How many unneeded nodes are worth finding: some more than can be deleted soon. */
-  #limit(): number {
+  /** Limits the search for unneeded nodes to slightly more than can be deleted soon. */
+  #unneededNodesLimit(): number {
     const { nowUs, options } = this.#facts;
     const { parallelism, unneededTimeUs } = options;
     const { lastPassUs, unneededSinceUs } = this.#memory;
@@ -217,12 +233,12 @@ class Pass {
       1,
       Math.min(unneededTimeUs, nowUs - (lastPassUs ?? Number.NEGATIVE_INFINITY)),
     );
-    const most = parallelism * Math.floor(unneededTimeUs / intervalUs) + parallelism;
-    return Math.min(most, unneededSinceUs.size + 2 * parallelism);
+    const upperBound = parallelism * Math.floor(unneededTimeUs / intervalUs) + parallelism;
+    return Math.min(upperBound, unneededSinceUs.size + 2 * parallelism);
   }
 
   #reasonToKeep(candidate: GroupNode): UnremovableReason | undefined {
-    if (this.#until.has(candidate.node)) return "RecentlyUnremovable";
+    if (this.#unremovableUntilUs.has(candidate.node)) return "RecentlyUnremovable";
     if (candidate.disabled) return "ScaleDownDisabledAnnotation";
     const utilization = this.#utilizationOf(candidate);
     this.#utilization.set(candidate.node, utilization);
@@ -231,7 +247,7 @@ class Pass {
 
   #utilizationOf({ node, machine }: GroupNode): number {
     const { simulation, factsOf, options, nowUs } = this.#facts;
-    const share = (name: "cpu" | "memory") => {
+    const requestedFraction = (name: "cpu" | "memory") => {
       let requested = 0;
       let ignored = 0;
       for (const pod of simulation.cache.podsOn(node)) {
@@ -241,10 +257,13 @@ class Pass {
       }
       return requested / (milliValue(machine.facts.allocatable[name] ?? 0n) - ignored);
     };
-    return Math.max(share("cpu"), share("memory"));
+    return Math.max(requestedFraction("cpu"), requestedFraction("memory"));
   }
 
-  /** A success stays: the node is gone and its pods take room elsewhere for all later candidates. */
+  /**
+   * A successful removal is not reverted, so later candidates see the node gone and its pods using capacity
+   * elsewhere.
+   */
   #simulateRemoval(candidate: GroupNode): Removable | Unremovable {
     const { simulation, factsOf, nowUs } = this.#facts;
     const moving: PodInfo[] = [];
@@ -258,18 +277,20 @@ class Pass {
     }
     const mark = simulation.fork();
     for (const pod of pods) simulation.unplace(pod, candidate.node);
-    if (!this.#findPlaces(candidate.node, moving)) {
+    if (!this.#reschedule(candidate.node, moving)) {
       simulation.revert(mark);
       return { reason: "NoPlaceToMovePods" };
     }
     simulation.removeNode(candidate.node, candidate.machine.facts);
-    this.#gone.add(candidate.node);
+    this.#removed.add(candidate.node);
     const risky = !this.#budgets.allowsTogether(moving);
-    this.#budgets.take(moving);
+    this.#budgets.consume(moving);
     return { node: candidate, moving, waitsForPods, risky };
   }
 
-  /** In order of arrival, those that this pass moved here last. */
+  /**
+   * Returns the node's pods by id, followed by those that this pass moved there, in the order of the moves.
+   */
   #podsOn(node: number): PodInfo[] {
     const rankOf = (pod: PodInfo) => this.#moved.get(pod) ?? -1;
     return [...this.#facts.simulation.cache.podsOn(node)].sort(
@@ -277,9 +298,9 @@ class Pass {
     );
   }
 
-  #findPlaces(from: number, pods: readonly PodInfo[]): boolean {
+  #reschedule(from: number, pods: readonly PodInfo[]): boolean {
     const { simulation, deleting } = this.#facts;
-    const isDestination = (node: number) => node !== from && !deleting.has(node) && !this.#gone.has(node);
+    const isDestination = (node: number) => node !== from && !deleting.has(node) && !this.#removed.has(node);
     for (const pod of pods) {
       const hint = this.#memory.hints.get(pod) ?? this.#hints.get(pod);
       const known = hint !== undefined && simulation.cache.nodePosition(hint) >= 0 && isDestination(hint);
@@ -294,34 +315,37 @@ class Pass {
     return true;
   }
 
-  conclude(): Omit<ScaleDown, "candidates"> {
+  result(): Omit<ScaleDown, "candidates"> {
     const { nowUs } = this.#facts;
     const since = new Map(
       this.#removable.map(({ node: { node } }) => [node, this.#memory.unneededSinceUs.get(node) ?? nowUs]),
     );
     const kept = new Map<number, KeptReason>();
-    const leaving = this.#leaving(since, kept);
+    const toDelete = this.#nodesToDelete(since, kept);
     return {
       utilization: this.#utilization,
       unneeded: this.#removable.map(({ node }) => node),
       unremovable: this.#unremovable,
-      deleteEmpty: leaving.filter(({ moving }) => moving.length === 0).map(({ node }) => node),
-      deleteDrain: leaving
+      deleteEmpty: toDelete.filter(({ moving }) => moving.length === 0).map(({ node }) => node),
+      deleteDrain: toDelete
         .filter(({ moving }) => moving.length > 0)
         .sort((a, b) => Number(a.risky) - Number(b.risky))
         .map(({ node }) => node),
       kept,
       memory: {
         unneededSinceUs: since,
-        unremovableUntilUs: this.#until,
+        unremovableUntilUs: this.#unremovableUntilUs,
         lastPassUs: nowUs,
         hints: this.#hints,
       },
     };
   }
 
-  /** Those unneeded for long enough, as far as their groups and the cluster can spare them; empty ones first. */
-  #leaving(since: ReadonlyMap<number, number>, kept: Map<number, KeptReason>): Removable[] {
+  /**
+   * Selects the nodes that have been unneeded long enough and whose removal respects the group and cluster
+   * minimums. Empty nodes come first.
+   */
+  #nodesToDelete(since: ReadonlyMap<number, number>, kept: Map<number, KeptReason>): Removable[] {
     const { nowUs, options, nodes, deleting } = this.#facts;
     const sizes = new Map<string, number>();
     for (const { node, group } of nodes) {
@@ -351,11 +375,11 @@ class Pass {
     });
   }
 
-  /** What the cluster has above its minimum. */
+  /** Returns the cluster's capacity above its minimums, or undefined if it has none configured. */
   #spare(): Quota | undefined {
     const { minimum } = this.#facts;
     if (minimum === undefined) return undefined;
-    const total = minimum.machines.map(machineOf);
+    const total = minimum.machines.map(coresAndBytesOf);
     const sum = (key: "cores" | "bytes") => total.reduce((all, one) => all + one[key], 0);
     const { cores = 0, bytes = 0 } = minimum.limits;
     return new Quota(

@@ -1,6 +1,7 @@
 /**
- * The Cluster Autoscaler's scale-up: which group grows, and by how many nodes, for the pods that found no place.
- * Rule: core/scaleup/orchestrator and core/podlistprocessor of the autoscaler for Kubernetes 1.36.
+ * The Cluster Autoscaler's scale-up: decides which node group to enlarge for the unschedulable pods, and by
+ * how many nodes. Follows core/scaleup/orchestrator and core/podlistprocessor of the autoscaler for
+ * Kubernetes 1.36.
  */
 import type { PodInfo } from "../../../../policies/framework/types.js";
 import { groupPods, type PodGroup } from "./equivalence.js";
@@ -12,12 +13,12 @@ import type { ClusterSimulation } from "./simulation.js";
 import type { FactsOf, NodeGroup, NodeTemplate } from "./types.js";
 
 export interface ScaleUpOptions {
-  /** Expanders in the order in which each narrows the last one's choice. */
+  /** The expanders, in order. Each one narrows the choice left by the previous one. */
   readonly expanders: readonly string[];
   readonly priorities: ExpanderPriorities;
   /** --balance-similar-node-groups */
   readonly balanceSimilar: boolean;
-  /** --max-nodes-total; undefined: no limit. */
+  /** --max-nodes-total, or undefined for no limit. */
   readonly nodesMax?: number;
   readonly limits: ClusterLimits;
   /** --max-nodes-per-scaleup */
@@ -32,85 +33,89 @@ export const SCALE_UP_DEFAULTS: ScaleUpOptions = {
   nodesPerScaleUpMax: 1_000,
 };
 
-/** Pods of a lower priority never make the cluster grow (--expendable-pods-priority-cutoff). */
+/** Pods with a lower priority never trigger a scale-up (--expendable-pods-priority-cutoff). */
 export const EXPENDABLE_PRIORITY_CUTOFF = -10;
 
 export interface ScaleUpFacts {
-  /** Existing nodes, with those on their way as empty ready ones. */
+  /** The existing nodes, plus the upcoming ones as empty Ready nodes. */
   readonly simulation: ClusterSimulation;
-  /** The machines of all nodes of the simulation. */
+  /** The capacity of every node in the simulation. */
   readonly machines: readonly Pick<NodeTemplate, "capacity">[];
   readonly groups: readonly NodeGroup[];
-  /** Unschedulable pods in order. */
+  /** The unschedulable pods, in order of creation. */
   readonly pending: readonly PodInfo[];
   readonly factsOf: FactsOf;
   readonly options: ScaleUpOptions;
-  /** Chooses among options that the expanders find equally good. */
+  /** Breaks the tie between options that the expanders rank equally. */
   readonly pick: (options: readonly ExpansionOption[]) => ExpansionOption;
 }
 
-/** A pod that no group can help, and why. */
+/** A pod that fits on no group's new nodes. */
 export interface RemainingPod {
   readonly pod: PodInfo;
-  /** Group → reasons of the scheduler's plugin. */
+  /** For each group name, the reasons given by the scheduler plugin that rejected the pod. */
   readonly rejected: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface ScaleUp {
-  /** Pods that fit on nodes there are after all. */
+  /** Pending pods that turned out to fit on existing or upcoming nodes. */
   readonly fitting: readonly PodInfo[];
   readonly result: "Successful" | "NoOptionsAvailable" | "NotNeeded";
   readonly options: readonly ExpansionOption[];
   readonly chosen?: ExpansionOption;
   readonly growth: readonly Growth[];
   readonly remaining: readonly RemainingPod[];
-  /** Group → why it was not considered. */
+  /** For each skipped group, the reasons why it was not considered. */
   readonly skipped: ReadonlyMap<string, readonly string[]>;
-  /** Pods that another group could help, but not the chosen one: they wait for the next loop. */
+  /** Pods that fit another group but not the chosen one. They wait for the next pass. */
   readonly awaiting: readonly PodInfo[];
 }
 
-/** Decides; the simulation is as before afterwards. */
+/** Plans one scale-up pass, and leaves the simulation unchanged. */
 export function scaleUp(facts: ScaleUpFacts): ScaleUp {
   const { simulation } = facts;
   const mark = simulation.fork();
-  const { fitting, helpless } = dropFitting(facts);
-  // What fits stays in the simulation, so that its room is not promised twice.
-  const found = helpless.length === 0 ? NOT_NEEDED : help(facts, helpless);
+  const { fitting, unschedulable } = filterOutSchedulable(facts);
+  // The pods that fit stay in the simulation, so that the capacity they need is not counted twice.
+  const found = unschedulable.length === 0 ? NOT_NEEDED : planExpansion(facts, unschedulable);
   simulation.revert(mark);
   return { fitting, ...found };
 }
 
-const NOTHING = { options: [], growth: [], remaining: [], skipped: new Map(), awaiting: [] } as const;
-const NOT_NEEDED: Omit<ScaleUp, "fitting"> = { ...NOTHING, result: "NotNeeded" };
+const EMPTY_RESULT = { options: [], growth: [], remaining: [], skipped: new Map(), awaiting: [] } as const;
+const NOT_NEEDED: Omit<ScaleUp, "fitting"> = { ...EMPTY_RESULT, result: "NotNeeded" };
 
-/** Pods that fit somewhere now, highest priority first; one that does not speaks for its like. */
-function dropFitting({ simulation, pending, factsOf }: ScaleUpFacts): {
+/**
+ * Places the pods that fit on current nodes, highest priority first. Once a pod does not fit, equivalent pods
+ * of the same controller are not tried.
+ */
+function filterOutSchedulable({ simulation, pending, factsOf }: ScaleUpFacts): {
   fitting: PodInfo[];
-  helpless: PodInfo[];
+  unschedulable: PodInfo[];
 } {
   const fitting: PodInfo[] = [];
-  const helpless: PodInfo[] = [];
-  const hopeless = new Map<string, Set<PodInfo["shape"]>>();
+  const unschedulable: PodInfo[] = [];
+  const rejectedShapes = new Map<string, Set<PodInfo["shape"]>>();
   const candidates = pending.filter(({ shape }) => shape.priority >= EXPENDABLE_PRIORITY_CUTOFF);
   for (const pod of candidates.toSorted((a, b) => b.shape.priority - a.shape.priority)) {
     const { owner } = factsOf(pod);
-    const known = owner === undefined ? undefined : (hopeless.get(owner.uid) ?? new Set());
+    const known = owner === undefined ? undefined : (rejectedShapes.get(owner.uid) ?? new Set());
     const fits = known?.has(pod.shape) !== true && simulation.scheduleAnywhere(pod, () => true) >= 0;
-    (fits ? fitting : helpless).push(pod);
-    if (!fits && known !== undefined && owner !== undefined) hopeless.set(owner.uid, known.add(pod.shape));
+    (fits ? fitting : unschedulable).push(pod);
+    if (!fits && known !== undefined && owner !== undefined)
+      rejectedShapes.set(owner.uid, known.add(pod.shape));
   }
-  return { fitting, helpless };
+  return { fitting, unschedulable };
 }
 
-/** What one node group can do. */
-interface Considered {
+/** A node group, and the pods that its new nodes could run. */
+interface GroupFit {
   readonly group: NodeGroup;
-  /** Pod groups whose first pod fits on a new node. */
+  /** The pod groups whose first pod fits on a new node. */
   readonly schedulable: readonly PodGroup[];
 }
 
-function help(facts: ScaleUpFacts, pods: readonly PodInfo[]): Omit<ScaleUp, "fitting"> {
+function planExpansion(facts: ScaleUpFacts, pods: readonly PodInfo[]): Omit<ScaleUp, "fitting"> {
   const { simulation, groups, options: settings, machines } = facts;
   const podGroups = groupPods(pods, facts.factsOf);
   const quota = new Quota(settings.limits, machines);
@@ -138,7 +143,8 @@ function help(facts: ScaleUpFacts, pods: readonly PodInfo[]): Omit<ScaleUp, "fit
       })),
     );
   const best = bestOf(options, settings);
-  if (best.length === 0) return { ...NOTHING, result: "NoOptionsAvailable", options, remaining, skipped };
+  if (best.length === 0)
+    return { ...EMPTY_RESULT, result: "NoOptionsAvailable", options, remaining, skipped };
   const chosen = facts.pick(best);
   return {
     result: "Successful",
@@ -181,8 +187,8 @@ function schedulableOn(
 
 function optionOf(
   { simulation, machines, options: settings }: ScaleUpFacts,
-  { group, schedulable }: Considered,
-  considered: readonly Considered[],
+  { group, schedulable }: GroupFit,
+  considered: readonly GroupFit[],
 ): ExpansionOption {
   if (schedulable.length === 0) return { group, nodeCount: 0, pods: [], similar: [] };
   const similar = settings.balanceSimilar
@@ -193,13 +199,13 @@ function optionOf(
           schedulable.every((podGroup) => other.schedulable.includes(podGroup)),
       )
     : [];
-  const room = [group, ...similar.map((other) => other.group)].reduce(
+  const headroom = [group, ...similar.map((other) => other.group)].reduce(
     (sum, { maxSize, targetSize }) => sum + Math.max(0, maxSize - targetSize),
     0,
   );
   const nodesMax = Math.min(
     settings.nodesPerScaleUpMax,
-    room,
+    headroom,
     (settings.nodesMax ?? Number.POSITIVE_INFINITY) - machines.length,
   );
   return {
@@ -209,7 +215,7 @@ function optionOf(
   };
 }
 
-/** What the chain of expanders leaves over. */
+/** Applies the expanders in turn and returns the options that remain. */
 export function bestOf(
   options: readonly ExpansionOption[],
   { expanders, priorities }: Pick<ScaleUpOptions, "expanders" | "priorities">,
@@ -222,16 +228,19 @@ export function bestOf(
   return left;
 }
 
-/** The option's nodes within all limits, dealt out between the group and those similar to it. */
+/**
+ * Caps the option's node count at the cluster limits, and distributes the nodes across the chosen group and
+ * its similar groups.
+ */
 function grow({ groups, machines, options }: ScaleUpFacts, chosen: ExpansionOption, quota: Quota): Growth[] {
   const { group, nodeCount, similar } = chosen;
-  const room = (options.nodesMax ?? Number.POSITIVE_INFINITY) - machines.length;
-  const allowed = quota.allowed(group.template, Math.min(nodeCount, room));
-  const partners = groups.filter(
+  const headroom = (options.nodesMax ?? Number.POSITIVE_INFINITY) - machines.length;
+  const allowed = quota.allowed(group.template, Math.min(nodeCount, headroom));
+  const similarGroups = groups.filter(
     (other) => similar.includes(other.name) && quota.exceededBy(other.template).length === 0,
   );
   const growth: Growth[] = [];
-  for (const step of balance([group, ...partners], allowed)) {
+  for (const step of balance([group, ...similarGroups], allowed)) {
     const count = quota.allowed(step.group.template, step.to - step.from);
     quota.consume(step.group.template, count);
     if (count > 0) growth.push({ ...step, to: step.from + count });

@@ -1,9 +1,12 @@
-/** Groups of the same machine in different zones, and new nodes dealt out between them. Rule: processors/nodegroupset. */
+/**
+ * Finds node groups with the same machine type in different zones, and balances new nodes across them.
+ * Follows processors/nodegroupset.
+ */
 import { milliValue, type Quantity } from "../../../../base/units/quantity.js";
 import { podRequestOf } from "./amounts.js";
 import type { NodeGroup, NodeTemplate } from "./types.js";
 
-/** Labels that differ between zones without making another machine. */
+/** Labels that may differ between similar node groups. */
 const IGNORED_LABELS: ReadonlySet<string> = new Set([
   "kubernetes.io/hostname",
   "failure-domain.beta.kubernetes.io/zone",
@@ -13,9 +16,12 @@ const IGNORED_LABELS: ReadonlySet<string> = new Set([
   "beta.kubernetes.io/fluentd-ds-ready",
   "kops.k8s.io/instancegroup",
 ]);
-/** Shares by which memory, allocatable and free amounts may differ (--memory-difference-ratio and its kin). */
+/**
+ * The fractions by which similar groups may differ: the first for memory capacity, the second for allocatable
+ * and free resources (--memory-difference-ratio and related flags).
+ */
 const CAPACITY_MEMORY_DIFFERENCE = 0.015;
-const DIFFERENCE = 0.05;
+const ALLOCATABLE_DIFFERENCE = 0.05;
 
 export function isSimilar(a: NodeTemplate, b: NodeTemplate): boolean {
   return (
@@ -23,9 +29,11 @@ export function isSimilar(a: NodeTemplate, b: NodeTemplate): boolean {
       name === "memory" ? isWithin(milliValue(x), milliValue(y), CAPACITY_MEMORY_DIFFERENCE) : x === y,
     ) &&
     sameKeysAnd(a.facts.allocatable, b.facts.allocatable, (x, y) =>
-      isWithin(milliValue(x), milliValue(y), DIFFERENCE),
+      isWithin(milliValue(x), milliValue(y), ALLOCATABLE_DIFFERENCE),
     ) &&
-    (["cpu", "memory"] as const).every((name) => isWithin(freeOf(a, name), freeOf(b, name), DIFFERENCE)) &&
+    (["cpu", "memory"] as const).every((name) =>
+      isWithin(freeOf(a, name), freeOf(b, name), ALLOCATABLE_DIFFERENCE),
+    ) &&
     sameLabels(a.facts.labels, b.facts.labels)
   );
 }
@@ -46,7 +54,7 @@ function sameKeysAnd(
   );
 }
 
-/** Thousandths that the template's own pods leave. */
+/** Returns the allocatable amount minus the requests of the template's pods, in milli-units. */
 function freeOf({ facts, pods }: NodeTemplate, name: "cpu" | "memory"): number {
   const taken = pods.reduce((sum, pod) => sum + podRequestOf(pod, name), 0);
   return milliValue(facts.allocatable[name] ?? 0n) - taken;
@@ -69,15 +77,18 @@ export interface Growth {
   readonly to: number;
 }
 
-/** Deals the nodes out one by one to the smallest group that is not full; the first group given wins ties. */
+/**
+ * Assigns the nodes one at a time to the smallest group that is not full. On a tie, the earlier group in
+ * `groups` wins.
+ */
 export function balance(groups: readonly NodeGroup[], nodeCount: number): Growth[] {
   const growing = groups
     .filter(({ targetSize, maxSize }) => targetSize !== maxSize)
     .map((group) => ({ group, from: group.targetSize, to: group.targetSize }))
     .sort((a, b) => a.from - b.from);
-  const room = growing.reduce((sum, { group, from }) => sum + Math.max(0, group.maxSize - from), 0);
-  let left = Math.min(nodeCount, room);
-  // Groups before `first` are full; those up to `at` are as large as each other.
+  const headroom = growing.reduce((sum, { group, from }) => sum + Math.max(0, group.maxSize - from), 0);
+  let left = Math.min(nodeCount, headroom);
+  // The groups before `first` are full, and those from `first` up to `at` have equal sizes.
   let first = 0;
   let at = 0;
   while (left > 0) {

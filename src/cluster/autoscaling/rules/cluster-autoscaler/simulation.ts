@@ -1,6 +1,7 @@
 /**
- * The cluster as the Cluster Autoscaler tries things out on it: nodes and pods come and go in a scheduler cache and
- * the real filters say what fits; everything since a fork can be taken back. Rule: simulator/clustersnapshot.
+ * The cluster snapshot on which a node autoscaler tries out changes (simulator/clustersnapshot). Nodes and
+ * pods are added to and removed from a scheduler cache, and the scheduler's own filters decide what fits. All
+ * changes since a fork can be reverted.
  */
 import { assert } from "../../../../base/assert.js";
 import type { SchedulerCache } from "../../../../policies/framework/cache.js";
@@ -14,17 +15,22 @@ const HOSTNAME = "kubernetes.io/hostname";
 export class ClusterSimulation {
   readonly cache: SchedulerCache;
   readonly #filters: FilterRunner;
-  /** What takes back each change since the outermost fork, last one first. */
+  /** The undo log of all changes since the outermost fork. It is applied in reverse order. */
   readonly #undo: (() => void)[] = [];
-  /** Nodes in the order in which the autoscaler lists them: as they came. */
+  /**
+   * Node ids in the order in which they were added, which is the order in which the autoscaler lists them.
+   */
   readonly #nodes: number[];
-  /** Ids of nodes that were tried out and taken back. */
-  readonly #free: number[] = [];
-  /** Where the last search for any node ended; the next one begins behind it. */
+  /** The ids of reverted trial nodes, available for reuse. */
+  readonly #freeIds: number[] = [];
+  /** The index at which `scheduleAnywhere` last found a node. The next search starts after it. */
   #lastMatch = 0;
   #created = 0;
 
-  /** `nodes`: ids of the cache's nodes in the autoscaler's order. The cache is given back unchanged after a revert. */
+  /**
+   * `nodes` lists the ids of the cache's nodes in the autoscaler's order. A revert restores the cache to its
+   * earlier state.
+   */
   constructor(cache: SchedulerCache, filters: FilterRunner, nodes: Iterable<number>) {
     this.cache = cache;
     this.#filters = filters;
@@ -35,25 +41,27 @@ export class ClusterSimulation {
     return this.#nodes;
   }
 
-  /** The host's own cache has this node from now on, or no longer. Only between passes. */
-  follow(node: number, live: boolean): void {
+  /**
+   * Records that the owner of the cache has added (`live`) or removed a node. Allowed only between passes.
+   */
+  syncNode(node: number, live: boolean): void {
     assert(this.#undo.length === 0, "the cluster changes only between the autoscaler's passes");
     const at = this.#nodes.indexOf(node);
     if (live && at < 0) this.#nodes.push(node);
     if (!live && at >= 0) this.#nodes.splice(at, 1);
   }
 
-  /** A mark for {@link revert}. */
+  /** Returns a mark to pass to {@link revert}. */
   fork(): number {
     return this.#undo.length;
   }
 
-  /** Takes back everything since the mark. */
+  /** Undoes all changes made since the mark. */
   revert(mark: number): void {
     while (this.#undo.length > mark) this.#undo.pop()?.();
   }
 
-  /** A new node of the template with its DaemonSets' pods, under a name of its own. Returns its id. */
+  /** Adds a uniquely named node from the template, with its DaemonSet pods, and returns its id. */
   addFromTemplate({ facts, pods }: NodeTemplate): number {
     const name = `${facts.name}-simulated-${this.#created++}`;
     const node = this.addNode({ ...facts, name, labels: { ...facts.labels, [HOSTNAME]: name } });
@@ -63,21 +71,21 @@ export class ClusterSimulation {
 
   addNode(facts: NodeFacts): number {
     const { cache } = this;
-    let id = this.#free.pop();
-    while (id !== undefined && cache.nodePosition(id) >= 0) id = this.#free.pop();
+    let id = this.#freeIds.pop();
+    while (id !== undefined && cache.nodePosition(id) >= 0) id = this.#freeIds.pop();
     const node = id ?? cache.nodeIdsEnd;
     cache.addNode(compileNode(facts, node, cache.resources));
     this.#nodes.push(node);
     this.#undo.push(() => {
       cache.removeNode(node);
       this.#nodes.splice(this.#nodes.lastIndexOf(node), 1);
-      this.#free.push(node);
+      this.#freeIds.push(node);
       this.#created = Math.max(0, this.#created - 1);
     });
     return node;
   }
 
-  /** The node is no longer among those that take pods or count as a domain. Its pods must have left it. */
+  /** Removes an empty node, so that it neither accepts pods nor counts as a topology domain. */
   removeNode(node: number, facts: NodeFacts): void {
     const { cache } = this;
     assert(cache.podCount(node) === 0, "a node is empty when it is taken out of the simulation");
@@ -100,7 +108,7 @@ export class ClusterSimulation {
     this.#undo.push(() => this.cache.addPod(pod, node));
   }
 
-  /** Why the node does not take the pod; undefined where it does. */
+  /** Returns why the pod does not fit on the node, or undefined if it fits. */
   check(pod: PodInfo, node: number): Rejection | undefined {
     const { cache } = this;
     const preFilter = this.#filters.preFilter(cache, pod);
@@ -112,14 +120,17 @@ export class ClusterSimulation {
     return this.#filters.filter(cache, cycle, pod, node);
   }
 
-  /** Puts the pod on the node if that takes it; says why not otherwise. */
+  /** Places the pod on the node if it fits, and otherwise returns the rejection. */
   schedule(pod: PodInfo, node: number): Rejection | undefined {
     const rejection = this.check(pod, node);
     if (rejection === undefined) this.place(pod, node);
     return rejection;
   }
 
-  /** Puts the pod on the next acceptable node that takes it, from behind the last match on; -1 where none does. */
+  /**
+   * Places the pod on the first acceptable node where it fits, searching from the last match onwards. Returns
+   * the node's id, or -1 if there is none.
+   */
   scheduleAnywhere(pod: PodInfo, isAcceptable: (node: number) => boolean): number {
     const { cache } = this;
     const preFilter = this.#filters.preFilter(cache, pod);

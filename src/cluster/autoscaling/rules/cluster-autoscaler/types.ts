@@ -1,13 +1,13 @@
-/** What the Cluster Autoscaler knows of node groups and pods. Times in µs on the caller's clock. */
+/** The Cluster Autoscaler's view of node groups and pods. Times are in µs on the caller's clock. */
 import type { Labels, PodPhase, ResourceList } from "../../../../kube/api/objects.js";
 import type { NodeFacts } from "../../../../policies/framework/node.js";
 import type { PodInfo } from "../../../../policies/framework/types.js";
 
-/** A new node of a group, as the provider describes it. */
+/** The cloud provider's description of a new node in a group. */
 export interface NodeTemplate {
   readonly facts: NodeFacts;
   readonly capacity: ResourceList;
-  /** Pods that run on every new node: those of DaemonSets, and static ones. */
+  /** The DaemonSet pods and static pods that run on every new node. */
   readonly pods: readonly PodInfo[];
 }
 
@@ -15,10 +15,12 @@ export interface NodeGroup {
   readonly name: string;
   readonly minSize: number;
   readonly maxSize: number;
-  /** What the provider was asked for; nodes may still be on their way. */
+  /** The size requested from the provider, which includes nodes that have not registered yet. */
   readonly targetSize: number;
   readonly template: NodeTemplate;
-  /** Why it may not grow now, in the autoscaler's words ("in backoff after failed scale-up"). */
+  /**
+   * Why the group cannot be scaled up now, in the autoscaler's wording ("in backoff after failed scale-up").
+   */
   readonly unavailable?: string;
 }
 
@@ -26,25 +28,27 @@ export interface NodeGroup {
 export interface PodOwner {
   readonly kind: string;
   readonly uid: string;
-  /** False: the owner is gone. */
+  /** False if the owner has been deleted. */
   readonly exists: boolean;
 }
 
-/** Of a pod what the scheduler does not ask. */
+/** The pod fields that the autoscaler needs but the scheduler's PodInfo lacks. */
 export interface PodFacts {
   readonly owner?: PodOwner;
   readonly annotations: Labels;
   readonly phase: PodPhase;
   readonly restartPolicy: "Always" | "OnFailure" | "Never";
   readonly createdAtUs: number;
-  /** deletionTimestamp and grace period of a pod that is going. */
+  /** The deletionTimestamp and grace period, if the pod is terminating. */
   readonly deleted?: { readonly atUs: number; readonly gracePeriodUs: number };
-  /** Names of volumes that are lost with the node: hostPath, and emptyDir that is not in memory. */
+  /**
+   * The names of volumes whose data is lost with the node: hostPath, and emptyDir unless it is backed by
+   * memory.
+   */
   readonly localVolumes: readonly string[];
 }
 
-/** Looks up the facts of a pod of the simulation. */
+/** Looks up the facts of a pod in the simulation. */
 export type FactsOf = (pod: PodInfo) => PodFacts;
 
-/** Bytes in a Gi. */
 export const GIBIBYTE = 1_073_741_824;

@@ -1,20 +1,30 @@
 /**
- * From the recommendation to the size: stabilization windows, growth limit or policies, minimum and maximum.
- * Rule: normalizeDesiredReplicas and normalizeDesiredReplicasWithBehaviors in pkg/controller/podautoscaler/horizontal.go.
+ * Turns a recommendation into the desired replica count by applying the stabilization windows, the rate limit
+ * or scaling policies, and minReplicas and maxReplicas. Follows normalizeDesiredReplicas and
+ * normalizeDesiredReplicasWithBehaviors in pkg/controller/podautoscaler/horizontal.go.
  */
 import type { ScalingBehavior, ScalingRules } from "../../../../kube/api/autoscaling.js";
-import type { Condition, HorizontalFacts, HorizontalMemory, Timestamped, Way } from "./types.js";
+import type {
+  Condition,
+  HorizontalFacts,
+  HorizontalMemory,
+  NormalizationSteps,
+  Timestamped,
+} from "./types.js";
 
 const SECOND_US = 1_000_000;
 
 export interface Normalized {
-  readonly way: Way;
+  readonly steps: NormalizationSteps;
   readonly recommendations: readonly Timestamped[];
   readonly ableToScale: Condition;
   readonly scalingLimited: Condition;
 }
 
-/** Without `behavior`: one window for both directions, and growth to at most max(4, 2 × current) in a pass. */
+/**
+ * Applies when the spec has no `behavior`: there is a single stabilization window, and one pass scales up to
+ * at most max(4, 2 × current).
+ */
 export function normalize(facts: HorizontalFacts, memory: HorizontalMemory, recommended: number): Normalized {
   const { nowUs, spec, flags, specReplicas: current } = facts;
   const oldestUs = nowUs - flags.downscaleStabilizationUs;
@@ -31,14 +41,14 @@ export function normalize(facts: HorizontalFacts, memory: HorizontalMemory, reco
         ? bound(highest, spec.maxReplicas > rateLimit ? "ScaleUpLimit" : "TooManyReplicas")
         : IN_RANGE;
   return {
-    way: { recommended, stabilized, rateLimit, limited: limited.replicas ?? stabilized },
-    recommendations: remember(memory.recommendations, { atUs: nowUs, replicas: recommended }, oldestUs),
+    steps: { recommended, stabilized, rateLimit, limited: limited.replicas ?? stabilized },
+    recommendations: withEntry(memory.recommendations, { atUs: nowUs, replicas: recommended }, oldestUs),
     ableToScale: stabilizedAs(stabilized !== recommended, "ScaleDownStabilized"),
     scalingLimited: { status: (limited.replicas ?? stabilized) !== stabilized, reason: limited.reason },
   };
 }
 
-/** With `behavior`: a window and policies for each direction. */
+/** Applies when the spec has `behavior`: each direction has its own stabilization window and policies. */
 export function normalizeWithBehavior(
   facts: HorizontalFacts,
   memory: HorizontalMemory,
@@ -60,8 +70,8 @@ export function normalizeWithBehavior(
   const { rateLimit, replicas, reason } = limitByPolicies(facts, memory, stabilized, behavior);
   const limited = replicas ?? stabilized;
   return {
-    way: { recommended, stabilized, limited, ...(rateLimit === undefined ? {} : { rateLimit }) },
-    recommendations: remember(
+    steps: { recommended, stabilized, limited, ...(rateLimit === undefined ? {} : { rateLimit }) },
+    recommendations: withEntry(
       memory.recommendations,
       { atUs: nowUs, replicas: recommended },
       Math.min(upSinceUs, downSinceUs),
@@ -75,7 +85,7 @@ export function normalizeWithBehavior(
 }
 
 interface Bound {
-  /** undefined: nothing was in the way. */
+  /** The limited replica count, or undefined if no limit applied. */
   readonly replicas?: number;
   readonly reason: string;
   readonly rateLimit?: number;
@@ -114,7 +124,10 @@ function limitByPolicies(
   return { replicas: lowest, reason: byRate ? "ScaleDownLimit" : "TooFewReplicas", rateLimit };
 }
 
-/** The size that the policies allow: "Max" is the largest change, so downwards the lowest size. */
+/**
+ * Returns the replica count that the policies allow. "Max" selects the largest change, which is the lowest
+ * count when scaling down.
+ */
 function allowedBy(
   { selectPolicy, policies }: ScalingRules,
   up: boolean,
@@ -125,7 +138,8 @@ function allowedBy(
   if (selectPolicy === "Disabled") return current;
   const sizes = policies.map(({ type, value, periodSeconds }) => {
     const sinceUs = nowUs - periodSeconds * SECOND_US;
-    // Both directions count in both limits: what was just added may be taken away again.
+    // The replica count at the start of the period. Events in both directions count, so replicas that were
+    // just added may be removed again.
     const base = current - changeSince(memory.scaleUps, sinceUs) + changeSince(memory.scaleDowns, sinceUs);
     if (type === "Pods") return up ? base + value : base - value;
     return up ? Math.ceil(base * (1 + value / 100)) : Math.trunc(base * (1 - value / 100));
@@ -139,8 +153,8 @@ function changeSince(events: readonly Timestamped[], sinceUs: number): number {
   return change;
 }
 
-/** The entries with a new one, in the place of the last that is older than `oldestUs` if there is one. */
-export function remember(
+/** Returns a copy with `entry` added. It replaces the last entry older than `oldestUs`, if there is one. */
+export function withEntry(
   entries: readonly Timestamped[],
   entry: Timestamped,
   oldestUs: number,
@@ -149,8 +163,11 @@ export function remember(
   return old < 0 ? [...entries, entry] : entries.with(old, entry);
 }
 
-/** The scale events with this pass' change; they are kept only where there is a `behavior` to ask for them. */
-export function rememberChange(
+/**
+ * Adds this pass's change to the scale events. Only `behavior` reads those events, so without it nothing is
+ * recorded.
+ */
+export function recordScaleEvent(
   memory: HorizontalMemory,
   { nowUs, spec: { behavior }, specReplicas }: HorizontalFacts,
   desired: number,
@@ -162,6 +179,6 @@ export function rememberChange(
   const event = { atUs: nowUs, replicas: Math.abs(desired - specReplicas) };
   const oldestUs = nowUs - longestSeconds * SECOND_US;
   return up
-    ? { ...memory, scaleUps: remember(memory.scaleUps, event, oldestUs) }
-    : { ...memory, scaleDowns: remember(memory.scaleDowns, event, oldestUs) };
+    ? { ...memory, scaleUps: withEntry(memory.scaleUps, event, oldestUs) }
+    : { ...memory, scaleDowns: withEntry(memory.scaleDowns, event, oldestUs) };
 }

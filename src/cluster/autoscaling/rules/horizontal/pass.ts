@@ -1,8 +1,8 @@
 /**
- * One pass of the HorizontalPodAutoscaler over one object. Rule: reconcileAutoscaler in
+ * One reconcile pass for one HorizontalPodAutoscaler. Follows reconcileAutoscaler in
  * pkg/controller/podautoscaler/horizontal.go of Kubernetes 1.36.
  */
-import { normalize, normalizeWithBehavior, rememberChange } from "./limits.js";
+import { normalize, normalizeWithBehavior, recordScaleEvent } from "./limits.js";
 import { proposalOf } from "./proposals.js";
 import type {
   Condition,
@@ -11,11 +11,11 @@ import type {
   HorizontalMemory,
   HorizontalPass,
   HorizontalStatus,
+  NormalizationSteps,
   Proposal,
-  Way,
 } from "./types.js";
 
-/** Decides from the facts, the controller's memory and the object's status; changes none of them. */
+/** Computes the desired replica count with the new memory and status. Does not modify its arguments. */
 export function horizontalPass(
   facts: HorizontalFacts,
   memory: HorizontalMemory,
@@ -23,18 +23,20 @@ export function horizontalPass(
 ): HorizontalPass {
   const { spec, specReplicas: current, nowUs } = facts;
   const conditions = { ...status.conditions, AbleToScale: condition(true, "SucceededGetScale") };
-  // After a restart of the controller the old size stays in the window.
-  const known =
+  // After a controller restart, the current replica count is recorded as the first recommendation in the
+  // stabilization window.
+  const seededMemory =
     memory.recommendations.length > 0
       ? memory
       : { ...memory, recommendations: [{ atUs: nowUs, replicas: current }] };
-  const fromZero = current === 0 && mayLeaveZero(facts, status.conditions);
+  const fromZero = current === 0 && canScaleFromZero(facts, status.conditions);
   if (current === 0 && !fromZero) {
     const disabled = { ...conditions, ScalingActive: condition(false, "ScalingDisabled") };
-    return conclude(facts, known, disabled, 0);
+    return resultOf(facts, seededMemory, disabled, 0);
   }
-  if (current > spec.maxReplicas) return conclude(facts, known, conditions, spec.maxReplicas);
-  if (current < spec.minReplicas && !fromZero) return conclude(facts, known, conditions, spec.minReplicas);
+  if (current > spec.maxReplicas) return resultOf(facts, seededMemory, conditions, spec.maxReplicas);
+  if (current < spec.minReplicas && !fromZero)
+    return resultOf(facts, seededMemory, conditions, spec.minReplicas);
 
   const evaluated = evaluate(facts);
   const { proposals, active } = evaluated;
@@ -44,41 +46,43 @@ export function horizontalPass(
       desired: current,
       rescaled: false,
       status: { ...status, conditions: evaluatedConditions },
-      memory: known,
+      memory: seededMemory,
       proposals,
     };
   }
-  const { way, recommendations, ableToScale, scalingLimited } =
+  const { steps, recommendations, ableToScale, scalingLimited } =
     spec.behavior === undefined
-      ? normalize(facts, known, evaluated.recommended)
-      : normalizeWithBehavior(facts, known, evaluated.recommended, spec.behavior);
-  const desired = fromZero ? Math.max(way.limited, spec.minReplicas) : way.limited;
+      ? normalize(facts, seededMemory, evaluated.recommended)
+      : normalizeWithBehavior(facts, seededMemory, evaluated.recommended, spec.behavior);
+  const desired = fromZero ? Math.max(steps.limited, spec.minReplicas) : steps.limited;
   const limited = { ...evaluatedConditions, AbleToScale: ableToScale, ScalingLimited: scalingLimited };
-  return conclude(facts, { ...known, recommendations }, limited, desired, { proposals, way });
+  return resultOf(facts, { ...seededMemory, recommendations }, limited, desired, { proposals, steps });
 }
 
 function condition(status: boolean, reason: string): Condition {
   return { status, reason };
 }
 
-/** A size of 0 means that scaling is off, except where this autoscaler chose it. */
-function mayLeaveZero({ flags, spec }: HorizontalFacts, conditions: Conditions): boolean {
-  return flags.scaleToZero && conditions.ScaledToZero?.status === true && hasOutsideMetric(spec);
+/**
+ * Zero replicas means that autoscaling is disabled, unless this autoscaler scaled the target to zero itself.
+ */
+function canScaleFromZero({ flags, spec }: HorizontalFacts, conditions: Conditions): boolean {
+  return flags.scaleToZero && conditions.ScaledToZero?.status === true && hasObjectOrExternalMetric(spec);
 }
 
-/** One that can be read without pods. */
-function hasOutsideMetric({ metrics }: HorizontalFacts["spec"]): boolean {
+/** Object and External metrics can be read even when there are no pods. */
+function hasObjectOrExternalMetric({ metrics }: HorizontalFacts["spec"]): boolean {
   return metrics.some(({ type }) => type === "Object" || type === "External");
 }
 
 interface Evaluation {
   readonly proposals?: readonly Proposal[] | undefined;
   readonly active: Condition;
-  /** The highest proposal; undefined: too little is known, and the pass is given up. */
+  /** The highest proposal, or undefined if too many metrics failed and the pass must be abandoned. */
   readonly recommended?: number;
 }
 
-/** The highest proposal wins; failed metrics are skipped, but then nothing is scaled down. */
+/** The highest proposal wins. Failed metrics are skipped, but any failure prevents scaling down. */
 function evaluate(facts: HorizontalFacts): Evaluation {
   if (facts.ambiguousSelector) return { active: condition(false, "AmbiguousSelector") };
   const { metrics } = facts.spec;
@@ -95,29 +99,29 @@ function evaluate(facts: HorizontalFacts): Evaluation {
   return { proposals, active: condition(true, "ValidMetricFound"), recommended };
 }
 
-function conclude(
+function resultOf(
   facts: HorizontalFacts,
   memory: HorizontalMemory,
   conditions: Conditions,
   desired: number,
-  found: { readonly proposals?: readonly Proposal[] | undefined; readonly way?: Way } = {},
+  details: { readonly proposals?: readonly Proposal[] | undefined; readonly steps?: NormalizationSteps } = {},
 ): HorizontalPass {
   if (desired === facts.specReplicas) {
-    return { desired, rescaled: false, status: { desiredReplicas: desired, conditions }, memory, ...found };
+    return { desired, rescaled: false, status: { desiredReplicas: desired, conditions }, memory, ...details };
   }
   return {
     desired,
     rescaled: true,
     status: { desiredReplicas: desired, conditions: { ...conditions, ...afterRescale(facts, desired) } },
-    memory: rememberChange(memory, facts, desired),
-    ...found,
+    memory: recordScaleEvent(memory, facts, desired),
+    ...details,
   };
 }
 
 function afterRescale({ flags, spec }: HorizontalFacts, desired: number): Conditions {
   const AbleToScale = condition(true, "SucceededRescale");
   if (!flags.scaleToZero) return { AbleToScale };
-  const toZero = desired === 0 && spec.minReplicas === 0 && hasOutsideMetric(spec);
+  const toZero = desired === 0 && spec.minReplicas === 0 && hasObjectOrExternalMetric(spec);
   const ScaledToZero = condition(toZero, toZero ? "ScaledToZero" : "NotScaledToZero");
   return { AbleToScale, ScaledToZero };
 }

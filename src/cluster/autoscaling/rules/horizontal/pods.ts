@@ -1,18 +1,18 @@
-/** Which pods count towards a metric, and what they request. */
+/** Determines which pods count towards a metric, and sums their resource requests. */
 import type { HorizontalFlags, PodMetric, ScaledPod } from "./types.js";
 
 export interface PodGroups {
-  /** Pods whose metric counts. */
+  /** The number of pods whose metric is used. */
   readonly counted: number;
-  /** Have no metric. */
+  /** Pods that have no metric. */
   readonly missing: readonly ScaledPod[];
-  /** Not started, or their CPU says nothing yet. */
+  /** Pods that are Pending, or whose CPU metric is not yet reliable. */
   readonly unready: readonly ScaledPod[];
-  /** Going or failed: as if they were not there. */
+  /** Terminating and failed pods, which are left out of the calculation. */
   readonly ignored: readonly ScaledPod[];
 }
 
-/** Rule: groupPods in pkg/controller/podautoscaler/replica_calculator.go; the first that fits wins. */
+/** Follows groupPods in pkg/controller/podautoscaler/replica_calculator.go. The first matching rule wins. */
 export function groupPods(
   pods: readonly ScaledPod[],
   metrics: ReadonlyMap<string, PodMetric>,
@@ -29,26 +29,33 @@ export function groupPods(
     if (pod.deleting || pod.phase === "Failed") ignored.push(pod);
     else if (pod.phase === "Pending") unready.push(pod);
     else if (metric === undefined) missing.push(pod);
-    else if (cpu && saysNothingYet(pod, metric, flags, nowUs)) unready.push(pod);
+    else if (cpu && isCpuInitializing(pod, metric, flags, nowUs)) unready.push(pod);
     else counted++;
   }
   return { counted, missing, unready, ignored };
 }
 
-/** CPU of a pod that still starts: its first sample may be of the start, not of the work. */
-function saysNothingYet(pod: ScaledPod, metric: PodMetric, flags: HorizontalFlags, nowUs: number): boolean {
+/** Whether the pod is still starting, so that its CPU sample may reflect start-up work rather than load. */
+function isCpuInitializing(
+  pod: ScaledPod,
+  metric: PodMetric,
+  flags: HorizontalFlags,
+  nowUs: number,
+): boolean {
   const { ready, startedAtUs } = pod;
   if (ready === undefined || startedAtUs === undefined) return true;
   if (nowUs < startedAtUs + flags.cpuInitializationPeriodUs) {
     return !ready.status || metric.atUs < ready.sinceUs + metric.windowUs;
   }
-  // Unready since its first moments: taken for never having been ready. One that was ready counts.
+  // A pod that became unready within the initial readiness delay is treated as never having been ready. A pod
+  // that became unready later still counts.
   return !ready.status && ready.sinceUs < startedAtUs + flags.initialReadinessDelayUs;
 }
 
 /**
- * Requests by pod in thousandths; undefined where a container has none, which fails the metric for all pods.
- * Rule: calculateRequests; requests of the pod as a whole, where it has any, win over its containers'.
+ * Returns each pod's request in milli-units, or undefined if any container lacks one, which fails the metric
+ * for all pods. Follows calculateRequests: pod-level requests, if present, take precedence over those of the
+ * containers.
  */
 export function requestsOf(
   pods: readonly ScaledPod[],
@@ -57,9 +64,9 @@ export function requestsOf(
 ): Map<string, number> | undefined {
   const requests = new Map<string, number>();
   for (const pod of pods) {
-    const { containers, pod: whole } = pod.requests;
-    const ofWhole = whole !== undefined && container === undefined;
-    const sum = ofWhole ? wholeOf(pod, resource) : sumOf(containers, resource, container);
+    const { containers, pod: podLevel } = pod.requests;
+    const usesPodLevel = podLevel !== undefined && container === undefined;
+    const sum = usesPodLevel ? podLevelRequestOf(pod, resource) : sumOf(containers, resource, container);
     if (sum === undefined) return undefined;
     requests.set(pod.name, sum);
   }
@@ -81,8 +88,10 @@ function sumOf(
   return sum;
 }
 
-/** A resource that the pod as a whole does not name is its containers' sum. */
-function wholeOf({ requests }: ScaledPod, resource: string): number {
+/**
+ * Returns the pod-level request, or the sum over the containers if the pod level does not name this resource.
+ */
+function podLevelRequestOf({ requests }: ScaledPod, resource: string): number {
   let sum = 0;
   for (const container of requests.containers) sum += container.requests[resource] ?? 0;
   return requests.pod?.[resource] ?? sum;

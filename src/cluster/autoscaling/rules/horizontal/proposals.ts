@@ -1,12 +1,13 @@
 /**
- * How many replicas one metric asks for. Rule: pkg/controller/podautoscaler/replica_calculator.go; values are whole
- * thousandths and divisions cut down, as in the original.
+ * Computes the replica count that one metric proposes. Follows
+ * pkg/controller/podautoscaler/replica_calculator.go, including its integer milli-units and truncating
+ * divisions.
  */
 import type { MetricSpec } from "../../../../kube/api/autoscaling.js";
 import { groupPods, type PodGroups, requestsOf } from "./pods.js";
 import type { HorizontalFacts, PodMetric, Proposal, ScaledPod } from "./types.js";
 
-/** The replicas that `metric` asks for; undefined where it cannot be evaluated. */
+/** Returns the replica count that `metric` proposes, or undefined if the metric cannot be evaluated. */
 export function proposalOf(metric: MetricSpec, facts: HorizontalFacts): Proposal {
   const { metrics } = facts;
   switch (metric.type) {
@@ -17,32 +18,32 @@ export function proposalOf(metric: MetricSpec, facts: HorizontalFacts): Proposal
       const { target } = metric;
       if (values === undefined) return undefined;
       if (target.type === "AverageValue") {
-        return ofPods(facts, values, metric.resource === "cpu", averageRule(target.milli));
+        return proposalFromPods(facts, values, metric.resource === "cpu", averageRule(target.milli));
       }
       const requests = requestsOf(facts.pods, metric.resource, container);
       return (
         requests &&
-        ofPods(facts, values, metric.resource === "cpu", utilizationRule(target.percent, requests))
+        proposalFromPods(facts, values, metric.resource === "cpu", utilizationRule(target.percent, requests))
       );
     }
     case "Pods": {
       const values = metrics.pods(metric);
-      return values && ofPods(facts, values, false, averageRule(metric.target.milli));
+      return values && proposalFromPods(facts, values, false, averageRule(metric.target.milli));
     }
     case "Object":
-      return ofTotal(facts, metrics.object(metric), metric.target);
+      return proposalFromTotal(facts, metrics.object(metric), metric.target);
     case "External": {
       const series = metrics.external(metric);
       const sum = series?.reduce((total, value) => total + value, 0);
-      return ofTotal(facts, sum, metric.target);
+      return proposalFromTotal(facts, sum, metric.target);
     }
   }
 }
 
-/** Usage over target for a set of pods' values, and what stands in for a value that is missing. */
+/** How to compute the ratio of usage to target over a set of pods, and what to assume for a missing value. */
 interface UsageRule {
   ratio(values: ReadonlyMap<string, number>): number | undefined;
-  /** Of a pod without a metric while the others say that fewer are enough. */
+  /** The usage assumed for a pod without a metric when the other pods suggest scaling down. */
   assumed(pod: ScaledPod): number;
 }
 
@@ -70,24 +71,27 @@ function utilizationRule(targetPercent: number, requests: ReadonlyMap<string, nu
       }
       return requested === 0 ? undefined : percentOf(used, requested) / targetPercent;
     },
-    assumed: ({ name }) => percentShare(requests.get(name) ?? 0, targetPercent > 100 ? targetPercent : 100),
+    assumed: ({ name }) => applyPercent(requests.get(name) ?? 0, targetPercent > 100 ? targetPercent : 100),
   };
 }
 
-/** floor(100 × part / whole), exact also where 100 × part leaves the doubles' whole numbers (memory of many pods). */
+/**
+ * Returns floor(100 × part / whole). Uses BigInt when 100 × part exceeds the safe integers, as the memory of
+ * many pods can.
+ */
 function percentOf(part: number, whole: number): number {
   const hundredfold = part * 100;
   if (hundredfold <= Number.MAX_SAFE_INTEGER) return Math.trunc(hundredfold / whole);
   return Number((BigInt(part) * 100n) / BigInt(whole));
 }
 
-function percentShare(whole: number, percent: number): number {
+function applyPercent(whole: number, percent: number): number {
   const product = whole * percent;
   if (product <= Number.MAX_SAFE_INTEGER) return Math.trunc(product / 100);
   return Number((BigInt(whole) * BigInt(percent)) / 100n);
 }
 
-function ofPods(
+function proposalFromPods(
   facts: HorizontalFacts,
   metrics: ReadonlyMap<string, PodMetric>,
   cpu: boolean,
@@ -107,25 +111,29 @@ function ofPods(
   if (groups.missing.length === 0 && !unreadyMatter) {
     return isWithinTolerance(facts, ratio) ? specReplicas : Math.ceil(ratio * groups.counted);
   }
-  fillIn(values, groups, ratio, rule);
+  fillInMissing(values, groups, ratio, rule);
   const filled = rule.ratio(values);
   if (filled === undefined) return undefined;
   if (isWithinTolerance(facts, filled) || (ratio < 1 && filled > 1) || (ratio > 1 && filled < 1)) {
     return specReplicas;
   }
   const replicas = Math.ceil(filled * values.size);
-  const against = (filled < 1 && replicas > specReplicas) || (filled > 1 && replicas < specReplicas);
-  return against ? specReplicas : replicas;
+  const reversesDirection =
+    (filled < 1 && replicas > specReplicas) || (filled > 1 && replicas < specReplicas);
+  return reversesDirection ? specReplicas : replicas;
 }
 
-/** Assumes the worst of what is not known: pods without a metric damp the change, whichever way it goes. */
-function fillIn(values: Map<string, number>, groups: PodGroups, ratio: number, rule: UsageRule): void {
+/**
+ * Fills in missing values conservatively, so that pods without a metric dampen the change in either
+ * direction.
+ */
+function fillInMissing(values: Map<string, number>, groups: PodGroups, ratio: number, rule: UsageRule): void {
   if (ratio < 1) for (const pod of groups.missing) values.set(pod.name, rule.assumed(pod));
   if (ratio > 1) for (const { name } of [...groups.missing, ...groups.unready]) values.set(name, 0);
 }
 
-/** A metric that is one number for all pods. */
-function ofTotal(
+/** Computes the proposal for an Object or External metric, which has one value for the whole workload. */
+function proposalFromTotal(
   facts: HorizontalFacts,
   value: number | undefined,
   target: { readonly type: "Value" | "AverageValue"; readonly milli: number },
@@ -145,7 +153,7 @@ function ofTotal(
   return Math.ceil(ratio * ready);
 }
 
-/** Both ends are inside. */
+/** The bounds are inclusive. */
 function isWithinTolerance({ spec: { behavior }, flags }: HorizontalFacts, ratio: number): boolean {
   const down = behavior?.scaleDown.tolerance ?? flags.tolerance;
   const up = behavior?.scaleUp.tolerance ?? flags.tolerance;

@@ -1,15 +1,15 @@
 /**
- * What a pass of the HorizontalPodAutoscaler is told and what it says. Times are on one clock of the caller's, in µs;
- * metric values in thousandths (millicores, thousandths of a byte).
+ * The inputs and outputs of a HorizontalPodAutoscaler pass. Times are in µs on the caller's clock, and metric
+ * values are in milli-units (millicores, millibytes).
  */
 import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../../kube/api/autoscaling.js";
 import type { PodPhase } from "../../../../kube/api/objects.js";
 
-/** The controller's flags, and the one gate that changes its decisions. */
+/** The controller's flags, and the only feature gate that affects its decisions. */
 export interface HorizontalFlags {
   /** --horizontal-pod-autoscaler-downscale-stabilization */
   readonly downscaleStabilizationUs: number;
-  /** --horizontal-pod-autoscaler-tolerance, a share. */
+  /** --horizontal-pod-autoscaler-tolerance, as a fraction. */
   readonly tolerance: number;
   /** --horizontal-pod-autoscaler-cpu-initialization-period */
   readonly cpuInitializationPeriodUs: number;
@@ -19,18 +19,20 @@ export interface HorizontalFlags {
   readonly scaleToZero: boolean;
 }
 
-/** What pods of one template request, in thousandths by resource; a request that is missing is absent. */
+/**
+ * The requests of a pod template, in milli-units by resource name. Resources without a request are absent.
+ */
 export interface PodRequests {
   /** Containers and restartable init containers. */
   readonly containers: readonly {
     readonly name: string;
     readonly requests: Readonly<Record<string, number>>;
   }[];
-  /** spec.resources.requests, where given. */
+  /** The pod-level `spec.resources.requests`, if set. */
   readonly pod?: Readonly<Record<string, number>>;
 }
 
-/** A pod as the controller's informer has it. */
+/** A pod as the controller's informer sees it. */
 export interface ScaledPod {
   readonly name: string;
   readonly phase: PodPhase;
@@ -48,13 +50,13 @@ export interface PodMetric {
   readonly windowUs: number;
 }
 
-/** The metrics APIs as they answer in this pass; undefined: an error, or nothing to answer with. */
+/** The responses of the metrics APIs in this pass. Undefined means an error or an empty response. */
 export interface MetricsApi {
-  /** By pod: all containers' sum, or one container's. */
+  /** Returns the usage by pod name, summed over all containers unless `container` is given. */
   resource(resource: string, container?: string): ReadonlyMap<string, PodMetric> | undefined;
   pods(metric: Extract<MetricSpec, { type: "Pods" }>): ReadonlyMap<string, PodMetric> | undefined;
   object(metric: Extract<MetricSpec, { type: "Object" }>): number | undefined;
-  /** One value a series. */
+  /** Returns one value per time series. */
   external(metric: Extract<MetricSpec, { type: "External" }>): readonly number[] | undefined;
 }
 
@@ -62,13 +64,13 @@ export interface HorizontalFacts {
   readonly nowUs: number;
   readonly spec: HorizontalPodAutoscalerSpec;
   readonly flags: HorizontalFlags;
-  /** The scale subresource. */
+  /** `spec.replicas` of the scale subresource. */
   readonly specReplicas: number;
   readonly statusReplicas: number;
-  /** All pods that the scale's selector matches. */
+  /** All pods that match the scale subresource's selector. */
   readonly pods: readonly ScaledPod[];
   readonly metrics: MetricsApi;
-  /** Another autoscaler selects some of the same pods. */
+  /** True if another autoscaler selects some of the same pods. */
   readonly ambiguousSelector: boolean;
 }
 
@@ -77,15 +79,19 @@ export interface Timestamped {
   readonly replicas: number;
 }
 
-/** What the controller keeps in memory about one autoscaler; lost when it restarts. */
+/** The state that the controller keeps in memory for one autoscaler. It is lost on restart. */
 export interface HorizontalMemory {
   readonly recommendations: readonly Timestamped[];
-  /** Sizes of the steps up and down. */
+  /** Recent scale events, each with the number of replicas added or removed. */
   readonly scaleUps: readonly Timestamped[];
   readonly scaleDowns: readonly Timestamped[];
 }
 
-export const FORGOTTEN: HorizontalMemory = { recommendations: [], scaleUps: [], scaleDowns: [] };
+export const EMPTY_HORIZONTAL_MEMORY: HorizontalMemory = {
+  recommendations: [],
+  scaleUps: [],
+  scaleDowns: [],
+};
 
 export type ConditionType = "AbleToScale" | "ScalingActive" | "ScalingLimited" | "ScaledToZero";
 export interface Condition {
@@ -94,7 +100,7 @@ export interface Condition {
 }
 export type Conditions = Readonly<Partial<Record<ConditionType, Condition>>>;
 
-/** status, as far as decisions or people read it. */
+/** The status fields that affect decisions or are reported. */
 export interface HorizontalStatus {
   readonly desiredReplicas: number;
   readonly conditions: Conditions;
@@ -102,28 +108,31 @@ export interface HorizontalStatus {
 
 export const NO_STATUS: HorizontalStatus = { desiredReplicas: 0, conditions: {} };
 
-/** What one metric asks for; undefined: it could not be evaluated. */
+/** The replica count that one metric proposes, or undefined if the metric could not be evaluated. */
 export type Proposal = number | undefined;
 
 export interface HorizontalPass {
-  /** Replicas after the pass. */
+  /** The desired replica count after the pass. */
   readonly desired: number;
-  /** Whether `desired` is written to the scale. */
+  /** Whether `desired` must be written to the scale subresource. */
   readonly rescaled: boolean;
   readonly status: HorizontalStatus;
   readonly memory: HorizontalMemory;
-  /** One a metric; undefined where the pass did not get to them. */
+  /** One proposal per metric, or undefined if the pass ended before evaluating the metrics. */
   readonly proposals?: readonly Proposal[] | undefined;
-  /** The way from the highest proposal to `desired`; undefined where the pass did not get that far. */
-  readonly way?: Way;
+  /**
+   * The intermediate values between the highest proposal and `desired`, or undefined if the pass ended
+   * earlier.
+   */
+  readonly steps?: NormalizationSteps;
 }
 
-export interface Way {
+export interface NormalizationSteps {
   readonly recommended: number;
-  /** After the stabilization windows. */
+  /** The recommendation after applying the stabilization windows. */
   readonly stabilized: number;
-  /** What the growth limit or the policies allow; undefined where nothing asked them. */
+  /** The replica count that the rate limit or the policies allow, or undefined if they were not consulted. */
   readonly rateLimit?: number;
-  /** After policies, minimum and maximum. */
+  /** The replica count after applying the policies, minReplicas and maxReplicas. */
   readonly limited: number;
 }

@@ -1,6 +1,7 @@
 /**
- * Karpenter's consolidation: empty nodes go, then as many at once as fit elsewhere with at most one cheaper new machine, then single
- * ones. Rule: sigs.k8s.io/karpenter, pkg/controllers/disruption.
+ * Karpenter's consolidation (sigs.k8s.io/karpenter, pkg/controllers/disruption). It first removes empty
+ * nodes. Otherwise it tries multi-node and then single-node consolidation: the pods must fit on the remaining
+ * nodes plus at most one cheaper replacement.
  */
 import type { NodeFacts } from "../../../../policies/framework/node.js";
 import type { DisruptionBudget, PodInfo } from "../../../../policies/framework/types.js";
@@ -10,9 +11,9 @@ import type { FactsOf } from "../cluster-autoscaler/types.js";
 import { type MachineType, provision } from "./provision.js";
 
 const DO_NOT_DISRUPT = "karpenter.sh/do-not-disrupt";
-/** Nodes that are looked at together at most (MaxParallel). */
-const TOGETHER_MAX = 100;
-/** What a pod's priority adds to the cost of moving it, which is 1 (utils/disruption, EvictionCost). */
+/** The maximum number of nodes in one multi-node consolidation (MaxParallel). */
+const MULTI_NODE_MAX = 100;
+/** Evicting a pod costs 1 plus its priority divided by this value (utils/disruption, EvictionCost). */
 const PRIORITY_UNIT = 2 ** 25;
 
 export interface ConsolidatedNode {
@@ -20,18 +21,20 @@ export interface ConsolidatedNode {
   readonly facts: NodeFacts;
   readonly price: number;
   readonly type: string;
-  /** So many nodes of its type may go, itself included. */
+  /**
+   * How many nodes of this type, including this one, may be removed before the pool reaches its minimum size.
+   */
   readonly spare: number;
 }
 
 export interface ConsolidationFacts {
   readonly simulation: ClusterSimulation;
-  /** Ready nodes that may go. */
+  /** The Ready nodes that are eligible for consolidation. */
   readonly nodes: readonly ConsolidatedNode[];
   readonly types: readonly MachineType[];
   readonly factsOf: FactsOf;
   readonly budgets: readonly DisruptionBudget[];
-  /** So many nodes may go at once ({@link allowedDisruptions}). */
+  /** How many nodes may be disrupted at once ({@link allowedDisruptions}). */
   readonly allowed: number;
   /** consolidationPolicy WhenEmpty */
   readonly onlyEmpty: boolean;
@@ -39,13 +42,21 @@ export interface ConsolidationFacts {
 
 export interface Consolidation {
   readonly nodes: readonly number[];
-  /** To be there before they go. */
+  /** The instance that must be Ready before the nodes are removed. */
   readonly replacement?: MachineType;
 }
 
-/** Of a budget of so much of all nodes, rounded up, what those that go or are not ready leave. */
-export function allowedDisruptions(share: number, total: number, going: number, unready: number): number {
-  return Math.max(0, Math.ceil(share * total) - going - unready);
+/**
+ * Applies a disruption budget: `fraction` of all nodes, rounded up, minus the nodes that are being deleted or
+ * are not Ready.
+ */
+export function allowedDisruptions(
+  fraction: number,
+  total: number,
+  deleting: number,
+  unready: number,
+): number {
+  return Math.max(0, Math.ceil(fraction * total) - deleting - unready);
 }
 
 interface Candidate extends ConsolidatedNode {
@@ -54,14 +65,14 @@ interface Candidate extends ConsolidatedNode {
   readonly cost: number;
 }
 
-/** What comes of taking these nodes away; undefined: they have to stay. */
-type Attempt = (gone: readonly Candidate[]) => Consolidation | undefined;
+/** Simulates removing these nodes. Returns undefined if they cannot be consolidated. */
+type Attempt = (removed: readonly Candidate[]) => Consolidation | undefined;
 
-/** Decides; undefined: all is as it should be. The simulation is as before afterwards. */
+/** Returns the next consolidation, or undefined if there is none. Leaves the simulation unchanged. */
 export function consolidate(facts: ConsolidationFacts): Consolidation | undefined {
   const { nodes, allowed, onlyEmpty } = facts;
   if (allowed <= 0) return undefined;
-  // Nothing is taken from them: each try begins with all that they allow.
+  // The budgets are never consumed, so each attempt starts with their full allowance.
   const budgets = new RemainingBudgets(facts.budgets);
   const candidates = nodes
     .flatMap((node) => candidateOf(facts, budgets, node))
@@ -69,12 +80,12 @@ export function consolidate(facts: ConsolidationFacts): Consolidation | undefine
   const empty = withinSpare(candidates.filter(({ moving }) => moving.length === 0));
   if (empty.length > 0) return { nodes: empty.slice(0, allowed).map(({ node }) => node) };
   if (onlyEmpty) return undefined;
-  const together = withinSpare(candidates).slice(0, Math.min(allowed, TOGETHER_MAX));
-  const attempt: Attempt = (gone) => without(facts, budgets, gone);
-  return several(attempt, together) ?? one(attempt, candidates);
+  const batch = withinSpare(candidates).slice(0, Math.min(allowed, MULTI_NODE_MAX));
+  const attempt: Attempt = (removed) => simulateRemoval(facts, budgets, removed);
+  return multiNodeConsolidation(attempt, batch) ?? singleNodeConsolidation(attempt, candidates);
 }
 
-/** Those that may go together: of each type the first ones. */
+/** Keeps the first `spare` candidates of each type, so that all of them can be removed together. */
 function withinSpare(candidates: readonly Candidate[]): readonly Candidate[] {
   const taken = new Map<string, number>();
   return candidates.filter(({ type, spare }) => {
@@ -84,8 +95,11 @@ function withinSpare(candidates: readonly Candidate[]): readonly Candidate[] {
   });
 }
 
-/** The longest beginning of the list that can go, by bisection; at least two. */
-function several(attempt: Attempt, candidates: readonly Candidate[]): Consolidation | undefined {
+/** Uses binary search to find the longest prefix of at least two candidates that can be consolidated. */
+function multiNodeConsolidation(
+  attempt: Attempt,
+  candidates: readonly Candidate[],
+): Consolidation | undefined {
   let found: Consolidation | undefined;
   let low = 2;
   let high = candidates.length;
@@ -101,7 +115,10 @@ function several(attempt: Attempt, candidates: readonly Candidate[]): Consolidat
   return found;
 }
 
-function one(attempt: Attempt, candidates: readonly Candidate[]): Consolidation | undefined {
+function singleNodeConsolidation(
+  attempt: Attempt,
+  candidates: readonly Candidate[],
+): Consolidation | undefined {
   for (const candidate of candidates) {
     const found = attempt([candidate]);
     if (found !== undefined) return found;
@@ -109,31 +126,34 @@ function one(attempt: Attempt, candidates: readonly Candidate[]): Consolidation 
   return undefined;
 }
 
-/** Whether the cluster does without these nodes, or with one new machine that costs less and is of none of their types. */
-function without(
+/**
+ * Checks whether the nodes can be removed, either outright or with one replacement that is cheaper than their
+ * total and of a different type.
+ */
+function simulateRemoval(
   { simulation, types }: ConsolidationFacts,
   budgets: RemainingBudgets,
-  gone: readonly Candidate[],
+  removed: readonly Candidate[],
 ): Consolidation | undefined {
-  const moving = gone.flatMap((candidate) => candidate.moving);
+  const moving = removed.flatMap((candidate) => candidate.moving);
   if (!budgets.allowsTogether(moving)) return undefined;
   const mark = simulation.fork();
-  for (const { node, facts, pods } of gone) {
+  for (const { node, facts, pods } of removed) {
     for (const pod of pods) simulation.unplace(pod, node);
     simulation.removeNode(node, facts);
   }
-  const { launches, helpless } = provision(simulation, moving, types);
+  const { launches, unschedulable } = provision(simulation, moving, types);
   simulation.revert(mark);
-  if (helpless.length > 0 || launches.length > 1) return undefined;
-  const nodes = gone.map(({ node }) => node);
+  if (unschedulable.length > 0 || launches.length > 1) return undefined;
+  const nodes = removed.map(({ node }) => node);
   const [replacement] = launches;
   if (replacement === undefined) return { nodes };
-  const price = gone.reduce((sum, candidate) => sum + candidate.price, 0);
-  const isOther = gone.every(({ type }) => type !== replacement.name);
-  return isOther && replacement.price < price ? { nodes, replacement } : undefined;
+  const price = removed.reduce((sum, candidate) => sum + candidate.price, 0);
+  const isDifferentType = removed.every(({ type }) => type !== replacement.name);
+  return isDifferentType && replacement.price < price ? { nodes, replacement } : undefined;
 }
 
-/** None where a pod may not be disrupted. */
+/** Returns an empty list if one of the node's pods must not be disrupted. */
 function candidateOf(
   { simulation, factsOf }: ConsolidationFacts,
   budgets: RemainingBudgets,
@@ -146,9 +166,10 @@ function candidateOf(
     if (facts.phase === "Succeeded" || facts.phase === "Failed") continue;
     if (facts.annotations[DO_NOT_DISRUPT] === "true") return [];
     if (isDaemonSetPod(facts) || facts.deleted !== undefined) continue;
-    // The eviction API lets no pod go that has two budgets, and Karpenter knows it (pkg/utils/pdb).
-    const own = budgets.matching(pod);
-    if (own.length > 1 || !own.every((budget) => budgets.allows(budget))) return [];
+    // The Eviction API refuses a pod that matches two budgets, and Karpenter checks for this case
+    // (pkg/utils/pdb).
+    const matching = budgets.matching(pod);
+    if (matching.length > 1 || !matching.every((budget) => budgets.allows(budget))) return [];
     moving.push(pod);
   }
   const cost = moving.reduce((sum, { shape }) => sum + 1 + shape.priority / PRIORITY_UNIT, 0);

@@ -1,6 +1,7 @@
 /**
- * Karpenter's provisioning: the fewest machines for pods without a place, each as cheap as its pods allow. Rule:
- * sigs.k8s.io/karpenter, pkg/controllers/provisioning/scheduling.
+ * Karpenter's provisioning (sigs.k8s.io/karpenter, pkg/controllers/provisioning/scheduling). It packs
+ * unschedulable pods onto as few new machines as it can, and gives each machine the cheapest type that fits
+ * its pods.
  */
 import type { NodeFacts } from "../../../../policies/framework/node.js";
 import type { PodInfo } from "../../../../policies/framework/types.js";
@@ -8,24 +9,24 @@ import { podRequestOf } from "../cluster-autoscaler/amounts.js";
 import type { ClusterSimulation } from "../cluster-autoscaler/simulation.js";
 import type { NodeTemplate } from "../cluster-autoscaler/types.js";
 
-/** A kind of machine that can be launched. */
+/** An instance type that can be launched. */
 export interface MachineType {
   readonly name: string;
-  /** Of one for an hour. */
+  /** The hourly price of one instance. */
   readonly price: number;
-  /** So many more there may be. */
+  /** How many more instances may be launched. */
   readonly left: number;
   readonly template: NodeTemplate;
 }
 
 export interface Provisioning {
-  /** One machine each. */
+  /** One entry per instance to launch. */
   readonly launches: readonly MachineType[];
-  /** Pods that no machine helps. */
-  readonly helpless: readonly PodInfo[];
+  /** Pods that fit on no existing node and no available instance type. */
+  readonly unschedulable: readonly PodInfo[];
 }
 
-/** Decides; the simulation, which has the nodes that there are and those on their way, is as before afterwards. */
+/** Plans the launches. The simulation must contain the existing and upcoming nodes, and is left unchanged. */
 export function provision(
   simulation: ClusterSimulation,
   pending: readonly PodInfo[],
@@ -33,12 +34,12 @@ export function provision(
 ): Provisioning {
   const mark = simulation.fork();
   const planning = new Planning(simulation, types);
-  const helpless = largestFirst(pending).filter((pod) => !planning.add(pod));
+  const unschedulable = largestFirst(pending).filter((pod) => !planning.add(pod));
   simulation.revert(mark);
-  return { launches: planning.claims.map(({ type }) => type), helpless };
+  return { launches: planning.claims.map(({ type }) => type), unschedulable };
 }
 
-/** By CPU, then memory; equals in the order given. */
+/** Sorts by CPU request and then by memory request, in descending order. Ties keep their input order. */
 function largestFirst(pods: readonly PodInfo[]): PodInfo[] {
   return pods.toSorted(
     (a, b) =>
@@ -47,10 +48,10 @@ function largestFirst(pods: readonly PodInfo[]): PodInfo[] {
   );
 }
 
-/** A machine to be launched, simulated as the cheapest type that holds its pods. */
-interface Claim {
+/** A NodeClaim: an instance to launch, simulated as the cheapest type that fits its pods. */
+interface NodeClaim {
   type: MachineType;
-  /** All that hold them. */
+  /** All instance types that fit the claim's pods. */
   types: readonly MachineType[];
   readonly pods: PodInfo[];
   node: number;
@@ -58,29 +59,32 @@ interface Claim {
 }
 
 class Planning {
-  readonly claims: Claim[] = [];
+  readonly claims: NodeClaim[] = [];
   readonly #simulation: ClusterSimulation;
   readonly #types: readonly MachineType[];
-  #named = 0;
+  #nextNameIndex = 0;
 
   constructor(simulation: ClusterSimulation, types: readonly MachineType[]) {
     this.#simulation = simulation;
     this.#types = types;
   }
 
-  /** On a node there is, on a planned machine (the one with the fewest pods first), or on a new one; false: nowhere. */
+  /**
+   * Places the pod on an existing node, on a planned instance (fewest pods first) or on a new instance.
+   * Returns false if it fits nowhere.
+   */
   add(pod: PodInfo): boolean {
     const planned = new Set(this.claims.map(({ node }) => node));
     if (this.#simulation.scheduleAnywhere(pod, (node) => !planned.has(node)) >= 0) return true;
     const byPods = this.claims.toSorted((a, b) => a.pods.length - b.pods.length);
-    return byPods.some((claim) => this.#extend(claim, pod)) || this.#open(pod);
+    return byPods.some((claim) => this.#extend(claim, pod)) || this.#addClaim(pod);
   }
 
-  #extend(claim: Claim, pod: PodInfo): boolean {
+  #extend(claim: NodeClaim, pod: PodInfo): boolean {
     const pods = [...claim.pods, pod];
     const mark = this.#simulation.fork();
     this.#clear(claim);
-    const types = claim.types.filter((type) => this.#holds(type, pods));
+    const types = claim.types.filter((type) => this.#fits(type, pods));
     const type = this.#cheapest(types, claim);
     if (type === undefined) {
       this.#simulation.revert(mark);
@@ -91,16 +95,16 @@ class Planning {
     return true;
   }
 
-  #open(pod: PodInfo): boolean {
-    const types = this.#types.filter((type) => this.#holds(type, [pod]));
+  #addClaim(pod: PodInfo): boolean {
+    const types = this.#types.filter((type) => this.#fits(type, [pod]));
     const type = this.#cheapest(types);
     if (type === undefined) return false;
     this.claims.push({ type, types, pods: [pod], ...this.#build(type, [pod]) });
     return true;
   }
 
-  /** The first of equally cheap ones, of which there are more to be had. */
-  #cheapest(types: readonly MachineType[], own?: Claim): MachineType | undefined {
+  /** Returns the cheapest type that is still available. On a tie, the first one wins. */
+  #cheapest(types: readonly MachineType[], own?: NodeClaim): MachineType | undefined {
     let best: MachineType | undefined;
     for (const type of types) {
       const taken = this.claims.filter((claim) => claim !== own && claim.type === type).length;
@@ -109,19 +113,19 @@ class Planning {
     return best;
   }
 
-  #holds(type: MachineType, pods: readonly PodInfo[]): boolean {
+  #fits(type: MachineType, pods: readonly PodInfo[]): boolean {
     const mark = this.#simulation.fork();
     const { isComplete } = this.#build(type, pods);
     this.#simulation.revert(mark);
     return isComplete;
   }
 
-  /** A new node of this type with these pods, as far as they fit. */
+  /** Adds a node of this type to the simulation, and places the pods on it until one does not fit. */
   #build(
     { template }: MachineType,
     pods: readonly PodInfo[],
   ): { node: number; facts: NodeFacts; isComplete: boolean } {
-    const name = `${template.facts.name}-claim-${this.#named++}`;
+    const name = `${template.facts.name}-claim-${this.#nextNameIndex++}`;
     const labels = { ...template.facts.labels, "kubernetes.io/hostname": name };
     const facts = { ...template.facts, name, labels };
     const node = this.#simulation.addNode(facts);
@@ -130,7 +134,7 @@ class Planning {
     return { node, facts, isComplete };
   }
 
-  #clear({ node, facts, pods, type }: Claim): void {
+  #clear({ node, facts, pods, type }: NodeClaim): void {
     for (const pod of [...pods, ...type.template.pods]) this.#simulation.unplace(pod, node);
     this.#simulation.removeNode(node, facts);
   }

@@ -1,12 +1,12 @@
 /**
- * What a workload's pods should request, from what they used: the VerticalPodAutoscaler's recommendation, with the defaults
- * of its recommender. Rule: pkg/recommender/logic/{recommender,estimator}.go.
+ * Recommends resource requests from a workload's past usage, as the VerticalPodAutoscaler's recommender does
+ * with its default settings. Follows pkg/recommender/logic/{recommender,estimator}.go.
  */
 import { UsageHistogram } from "./usage-histogram.js";
 
 const MINUTE_US = 60_000_000;
 const DAY_US = 1_440 * MINUTE_US;
-/** A sample of CPU weighs as much as the pod requests, in cores, but at least this. */
+/** The weight of a CPU sample is the pod's request in cores, but at least this value. */
 const SAMPLE_WEIGHT_MIN = 0.1;
 const SAFETY_MARGIN = 0.15;
 /** --pod-recommendation-min-cpu-millicores and --pod-recommendation-min-memory-mb */
@@ -15,13 +15,13 @@ const BYTES_MIN = 250 * 1_048_576;
 
 export interface Recommendation {
   readonly target: number;
-  /** A request below this should be changed, ... */
+  /** A request below this bound should be raised. */
   readonly lowerBound: number;
-  /** ... and so should one above; both draw near with the time watched. */
+  /** A request above this bound should be lowered. Both bounds tighten as the history grows. */
   readonly upperBound: number;
 }
 
-/** Cores and bytes of one pod. */
+/** The recommendation for one pod, in cores and bytes. */
 export interface PodRecommendation {
   readonly cpu: Recommendation;
   readonly memory: Recommendation;
@@ -30,19 +30,19 @@ export interface PodRecommendation {
 export class UsageHistory {
   readonly #cpu = new UsageHistogram(0.01, 1_000, DAY_US);
   readonly #memory = new UsageHistogram(1e7, 1e12, DAY_US);
-  /** Highest use of memory of each pod in the current day. */
+  /** Each pod's peak memory usage in the current day. */
   readonly #peaks = new Map<number, { day: number; bytes: number; atUs: number }>();
   #samples = 0;
   #firstUs = -1;
   #lastUs = -1;
 
-  /** One look at one pod, which the recommender takes once a minute. */
+  /** Adds one usage sample of one pod. The recommender samples once a minute. */
   add(pod: number, atUs: number, cores: number, bytes: number, requestedCores: number): void {
     if (this.#firstUs < 0) this.#firstUs = atUs;
     this.#lastUs = atUs;
     this.#samples++;
     this.#cpu.add(cores, Math.max(SAMPLE_WEIGHT_MIN, requestedCores), atUs);
-    // Of each pod's day only the peak counts, whenever it is.
+    // The memory histogram holds only each pod's daily peak, so a new peak replaces the earlier one.
     const day = Math.floor(atUs / DAY_US);
     const peak = this.#peaks.get(pod);
     if (peak?.day === day && bytes <= peak.bytes) return;
@@ -51,7 +51,7 @@ export class UsageHistory {
     this.#peaks.set(pod, { day, bytes, atUs });
   }
 
-  /** undefined: nothing was seen yet. */
+  /** Returns undefined if there are no samples yet. */
   recommend(): PodRecommendation | undefined {
     if (this.#samples === 0) return undefined;
     const confidence = Math.min((this.#lastUs - this.#firstUs) / DAY_US, this.#samples / 1_440);
@@ -62,13 +62,13 @@ export class UsageHistory {
   }
 }
 
-function bounds(percentile: (q: number) => number, confidence: number, least: number): Recommendation {
+function bounds(percentile: (q: number) => number, confidence: number, minimum: number): Recommendation {
   const withMargin = (q: number): number => percentile(q) * (1 + SAFETY_MARGIN);
-  const doubt = confidence > 0 ? 1 / confidence : Number.POSITIVE_INFINITY;
-  const shrink = 1 + 0.001 * doubt;
+  const uncertainty = confidence > 0 ? 1 / confidence : Number.POSITIVE_INFINITY;
+  const shrink = 1 + 0.001 * uncertainty;
   return {
-    target: Math.max(least, withMargin(0.9)),
-    lowerBound: Math.max(least, withMargin(0.5) / (shrink * shrink)),
-    upperBound: Math.max(least, withMargin(0.95) * (1 + doubt)),
+    target: Math.max(minimum, withMargin(0.9)),
+    lowerBound: Math.max(minimum, withMargin(0.5) / (shrink * shrink)),
+    upperBound: Math.max(minimum, withMargin(0.95) * (1 + uncertainty)),
   };
 }

@@ -1,10 +1,10 @@
 /**
- * Use of a resource in classes that grow by 5 %, older samples weighing less. Rule: pkg/recommender/util/histogram.go and
- * decaying_histogram.go of the VerticalPodAutoscaler.
+ * A decaying histogram of resource usage, in which each bucket is 5 % wider than the previous one. Follows
+ * pkg/recommender/util/histogram.go and decaying_histogram.go of the VerticalPodAutoscaler.
  */
 
 const GROWTH = 1.05;
-/** Lighter classes are taken for empty. */
+/** Buckets with less weight than this count as empty. */
 const EPSILON = 1e-4;
 
 export class UsageHistogram {
@@ -13,7 +13,7 @@ export class UsageHistogram {
   readonly #halfLifeUs: number;
   #total = 0;
 
-  /** `first`: size of the first class; the last one begins at `last` at the latest. */
+  /** `first` is the width of the first bucket. No bucket starts at or after `last`. */
   constructor(first: number, last: number, halfLifeUs: number) {
     this.#halfLifeUs = halfLifeUs;
     for (let size = first, start = first; start < last; size *= GROWTH, start += size)
@@ -25,20 +25,23 @@ export class UsageHistogram {
     return this.#total < EPSILON;
   }
 
-  /** Moments are on one clock; weights double every half-life, which is the same as letting the old ones shrink. */
+  /**
+   * The weight of new samples doubles every half-life, which is equivalent to decaying the old ones. All
+   * times must be on the same clock.
+   */
   add(value: number, weight: number, atUs: number): void {
-    const grown = weight * Math.exp((atUs / this.#halfLifeUs) * Math.LN2);
-    const index = this.#classOf(value);
-    this.#weights[index] = (this.#weights[index] as number) + grown;
-    this.#total += grown;
+    const scaledWeight = weight * Math.exp((atUs / this.#halfLifeUs) * Math.LN2);
+    const index = this.#bucketOf(value);
+    this.#weights[index] = (this.#weights[index] as number) + scaledWeight;
+    this.#total += scaledWeight;
   }
 
-  /** Takes a sample back, as it was added. */
+  /** Removes a sample. The arguments must be the ones it was added with. */
   remove(value: number, weight: number, atUs: number): void {
     this.add(value, -weight, atUs);
   }
 
-  /** The end of the class up to which the share `q` of the weight lies. */
+  /** Returns the upper bound of the bucket in which the cumulative weight reaches the fraction `q`. */
   percentile(q: number): number {
     if (this.isEmpty) return 0;
     const last = this.#weights.findLastIndex((weight) => weight >= EPSILON);
@@ -51,7 +54,7 @@ export class UsageHistogram {
     return this.#starts[Math.min(index + 1, this.#starts.length - 1)] as number;
   }
 
-  #classOf(value: number): number {
+  #bucketOf(value: number): number {
     let low = 0;
     let high = this.#starts.length;
     while (high - low > 1) {

@@ -1,10 +1,10 @@
-/** What a cluster asks of its address plan, and what it runs out of first. */
+/** Compares the addresses that a cluster needs with the capacity of its address plan. */
 import type { KubernetesObject } from "../../../../kube/api/objects.js";
 import type { AddressCapacity } from "./plan.js";
 
 export interface AddressNeeds {
   readonly nodes: number;
-  /** Most pods that a node takes by its own count (kubelet's maxPods). */
+  /** The largest maxPods of any kubelet. */
   readonly podsPerNode: number;
   readonly services: number;
 }
@@ -15,7 +15,7 @@ export interface AddressUseRow {
   readonly used: number;
 }
 
-/** Services with an address of their own; the API server's is one. */
+/** Counts the Services that need a cluster IP, including the `kubernetes` Service. */
 export function servicesWithAddress(objects: readonly KubernetesObject[]): number {
   return (
     1 +
@@ -25,7 +25,7 @@ export function servicesWithAddress(objects: readonly KubernetesObject[]): numbe
   );
 }
 
-/** Rows in the order in which they run out: the fullest first. Things without a range are left out. */
+/** Returns one row per resource, fullest first. Resources without a configured range are omitted. */
 export function addressUse(capacity: AddressCapacity, needs: AddressNeeds): AddressUseRow[] {
   const rows: AddressUseRow[] = [
     { what: "nodes", fits: capacity.nodes, used: needs.nodes },

@@ -1,25 +1,24 @@
 /**
- * A cluster's address plan: which ranges it has, whether they can live together, and how much fits. Bounds are those of
- * Kubernetes' node IP address management (cmd/kube-controller-manager, pkg/controller/nodeipam) and of the API server's
- * --service-cluster-ip-range.
+ * Validates a cluster's address plan and computes its capacity. The limits are those of Kubernetes' node IPAM
+ * (cmd/kube-controller-manager, pkg/controller/nodeipam) and of the API server's --service-cluster-ip-range.
  */
-import { type AddressRange, BITS, type Family, known, rangesOverlap } from "./range.js";
-import { type AddressUse, judgeRange, type RangeProblem } from "./special.js";
+import { type AddressRange, BITS, type Family, mustParseRange, rangesOverlap } from "./range.js";
+import { type AddressUse, checkRangeUse, type RangeProblem } from "./special.js";
 
-/** One range with what it is for and where the author wrote it. */
+/** An address range, with its purpose and its path in the scenario file. */
 export interface UsedRange {
   readonly use: AddressUse | "virtual" | "peer";
   readonly range: AddressRange;
-  /** For messages: `pods`, `peers shanghai`. */
+  /** The name used in messages, such as `pods` or `peers shanghai`. */
   readonly name: string;
-  /** Of a peer: do routes go between the clusters? */
+  /** For a peer cluster, whether traffic is routed between the two clusters. */
   readonly routed?: boolean;
   readonly at: readonly (string | number)[];
 }
 
 export interface AddressPlan {
   readonly ranges: readonly UsedRange[];
-  /** Prefix length of a node's own range, by family. */
+  /** The prefix length of each node's pod CIDR, by IP family. */
   readonly nodeMask: Readonly<Record<Family, number>>;
 }
 
@@ -29,46 +28,53 @@ export interface PlanProblem extends RangeProblem {
 
 /** --node-cidr-mask-size-ipv4 and -ipv6 of kube-controller-manager. */
 export const NODE_MASK_DEFAULT: Readonly<Record<Family, number>> = { IPv4: 24, IPv6: 64 };
-/** Of IPv6, a cluster's range is cut into at most 2^16 nodes' ranges. */
+/** An IPv6 cluster CIDR can be split into at most 2^16 node CIDRs. */
 const NODE_BITS_MAX_IPV6 = 16;
-/** Of IPv6 the API server takes no wider range for Services (pkg/registry/core/service/ipallocator). */
+/**
+ * The API server rejects an IPv6 Service range with a shorter prefix (pkg/registry/core/service/ipallocator).
+ */
 const SERVICE_PREFIX_MIN: Readonly<Record<Family, number>> = { IPv4: 0, IPv6: 64 };
-/** What Docker gives its bridge on every host that runs it. */
-const DOCKER_BRIDGE = known("172.17.0.0/16");
+/** The default subnet of Docker's bridge on every host that runs Docker. */
+const DOCKER_BRIDGE = mustParseRange("172.17.0.0/16");
 const CLUSTER_USES: readonly AddressUse[] = ["pods", "services", "nodes"];
 
-/** Everything that is wrong with the plan. */
+/** Returns all errors and warnings for the plan. */
 export function checkPlan(plan: AddressPlan): PlanProblem[] {
   return [
-    ...plan.ranges.flatMap((used) => judgedAlone(used, plan)),
-    ...CLUSTER_USES.flatMap((use) => families(plan, use)),
-    ...overlaps(plan.ranges),
+    ...plan.ranges.flatMap((used) => checkSingleRange(used, plan)),
+    ...CLUSTER_USES.flatMap((use) => checkFamilies(plan, use)),
+    ...checkOverlaps(plan.ranges),
   ];
 }
 
-function judgedAlone({ use, range, at }: UsedRange, { nodeMask }: AddressPlan): PlanProblem[] {
+function checkSingleRange({ use, range, at }: UsedRange, { nodeMask }: AddressPlan): PlanProblem[] {
   const problems: PlanProblem[] = [];
-  const refuse = (message: string) => problems.push({ severity: "error", message, at });
-  const judged = use === "peer" ? undefined : judgeRange(range, use === "virtual" ? "nodes" : use);
-  if (judged !== undefined) problems.push({ ...judged, at });
+  const addError = (message: string) => problems.push({ severity: "error", message, at });
+  const problem = use === "peer" ? undefined : checkRangeUse(range, use === "virtual" ? "nodes" : use);
+  if (problem !== undefined) problems.push({ ...problem, at });
   if (use === "pods") {
     const mask = nodeMask[range.family];
     if (mask < range.prefix) {
-      refuse(`expected room for nodes: each gets a /${mask}, which is larger than this whole range`);
+      addError(`expected room for nodes: each gets a /${mask}, which is larger than this whole range`);
     } else if (range.family === "IPv6" && mask - range.prefix > NODE_BITS_MAX_IPV6) {
-      refuse(`expected at least a /${mask - NODE_BITS_MAX_IPV6}: nodes get a /${mask}, at most 2^16 of them`);
+      addError(
+        `expected at least a /${mask - NODE_BITS_MAX_IPV6}: nodes get a /${mask}, at most 2^16 of them`,
+      );
     }
   }
   if (use === "services" && range.prefix < SERVICE_PREFIX_MIN[range.family]) {
-    refuse(
+    addError(
       `expected a prefix of at least /${SERVICE_PREFIX_MIN[range.family]}: the API server takes no wider range`,
     );
   }
   return problems;
 }
 
-/** One range, or one of each family in the same order as the pods'. */
-function families(plan: AddressPlan, use: AddressUse): PlanProblem[] {
+/**
+ * Pods and Services may each have one range, or one per IP family. The Services' families must be in the same
+ * order as the pods'.
+ */
+function checkFamilies(plan: AddressPlan, use: AddressUse): PlanProblem[] {
   const own = plan.ranges.filter((used) => used.use === use);
   const [first, second] = own;
   if (first === undefined || use === "nodes") return [];
@@ -91,7 +97,7 @@ function families(plan: AddressPlan, use: AddressUse): PlanProblem[] {
   return [];
 }
 
-function overlaps(ranges: readonly UsedRange[]): PlanProblem[] {
+function checkOverlaps(ranges: readonly UsedRange[]): PlanProblem[] {
   const problems: PlanProblem[] = [];
   for (const [index, used] of ranges.entries()) {
     for (const other of ranges.slice(0, index)) {
@@ -110,8 +116,8 @@ function overlaps(ranges: readonly UsedRange[]): PlanProblem[] {
 
 function overlapOf(used: UsedRange, other: UsedRange): RangeProblem {
   const both = `overlaps with ${other.name} (${other.range.text})`;
-  const apart = [used, other].some(({ use, routed }) => use === "peer" && routed !== true);
-  return apart
+  const isUnroutedPeer = [used, other].some(({ use, routed }) => use === "peer" && routed !== true);
+  return isUnroutedPeer
     ? { severity: "warning", message: `${both}: no route may ever lead from one to the other` }
     : {
         severity: "error",
@@ -119,39 +125,48 @@ function overlapOf(used: UsedRange, other: UsedRange): RangeProblem {
       };
 }
 
-/** What fits into a plan, by kind; the smaller family decides. Infinite where no range is given. */
+/**
+ * The capacity of a plan. With dual stack, the smaller family sets the limit. A value is Infinity if no range
+ * is configured for it.
+ */
 export interface AddressCapacity {
   readonly nodes: number;
   readonly podsPerNode: number;
   readonly services: number;
-  /** Lowest addresses of the Service range that are given out last, for addresses chosen by hand. */
+  /**
+   * The size of the static band: the lowest Service addresses, which are allocated last so that users can
+   * assign them manually.
+   */
   readonly servicesStatic: number;
 }
 
-/** Of a node's range the network, the gateway and the broadcast address go to nobody. */
+/** Each node's range reserves the network, gateway and broadcast addresses. */
 const NODE_RANGE_RESERVED = 3;
 
 export function capacityOf(plan: AddressPlan): AddressCapacity {
-  const least = (use: AddressUse, count: (range: AddressRange) => number) =>
+  const smallest = (use: AddressUse, count: (range: AddressRange) => number) =>
     Math.min(...plan.ranges.filter((used) => used.use === use).map(({ range }) => count(range)));
-  const services = least("services", ({ family, prefix }) => addresses(BITS[family] - prefix) - 2);
+  const services = smallest("services", ({ family, prefix }) => addressCount(BITS[family] - prefix) - 2);
   return {
-    nodes: least("pods", ({ family, prefix }) => addresses(plan.nodeMask[family] - prefix)),
-    podsPerNode: least(
+    nodes: smallest("pods", ({ family, prefix }) => addressCount(plan.nodeMask[family] - prefix)),
+    podsPerNode: smallest(
       "pods",
-      ({ family }) => addresses(BITS[family] - plan.nodeMask[family]) - NODE_RANGE_RESERVED,
+      ({ family }) => addressCount(BITS[family] - plan.nodeMask[family]) - NODE_RANGE_RESERVED,
     ),
     services,
     servicesStatic: staticBand(services),
   };
 }
 
-/** 2^bits, exact up to 2^1023. */
-function addresses(bits: number): number {
+/** Returns 2^bits, which is exact up to 2^1023. */
+function addressCount(bits: number): number {
   return Number(1n << BigInt(Math.max(0, bits)));
 }
 
-/** min(max(16, size / 16), 256), nothing below 16 addresses (pkg/registry/core/service/ipallocator). */
+/**
+ * Returns min(max(16, size / 16), 256), or 0 for a range of at most 16 addresses
+ * (pkg/registry/core/service/ipallocator).
+ */
 function staticBand(size: number): number {
   if (!Number.isFinite(size) || size <= 16) return 0;
   return Math.min(Math.max(16, Math.floor(size / 16)), 256);

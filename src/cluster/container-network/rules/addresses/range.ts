@@ -1,20 +1,20 @@
-/** Ranges of addresses (CIDR), of both families, as numbers. */
+/** Parses and compares IPv4 and IPv6 CIDR ranges. */
 import ipaddr from "ipaddr.js";
 
 export type Family = "IPv4" | "IPv6";
 
 export interface AddressRange {
   readonly family: Family;
-  /** First and last address, as numbers. */
+  /** The first and last address, as integers. */
   readonly first: bigint;
   readonly last: bigint;
-  /** Prefix length. */
+  /** The prefix length. */
   readonly prefix: number;
-  /** `10.244.0.0/16` */
+  /** The range in CIDR notation, such as `10.244.0.0/16`. */
   readonly text: string;
 }
 
-/** A range, or why the text is none. */
+/** A parsed range, or the reason why the text is invalid. */
 export type ReadRange =
   | { readonly range: AddressRange }
   | { readonly problem: string; readonly suggestion?: string };
@@ -22,10 +22,10 @@ export type ReadRange =
 export const BITS: Readonly<Record<Family, number>> = { IPv4: 32, IPv6: 128 };
 
 const EXPECTED = 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"';
-/** Kubernetes refuses what other programs read as octal: leading zeros. */
+/** Kubernetes rejects leading zeros, which some programs interpret as octal. */
 const DOTTED = /^(0|[1-9]\d{0,2})(\.(0|[1-9]\d{0,2})){3}$/;
 
-/** Reads `address/prefix`. The address has to be the first one of the range, as Kubernetes demands. */
+/** Parses `address/prefix`. As in Kubernetes, the address must be the first one in the range. */
 export function readRange(written: string): ReadRange {
   const [address = "", prefixText = "", ...rest] = written.split("/");
   if (rest.length > 0 || !/^(0|[1-9]\d{0,2})$/.test(prefixText)) return { problem: EXPECTED };
@@ -48,14 +48,14 @@ export function readRange(written: string): ReadRange {
   return { range };
 }
 
-/** The range of this prefix length that the address lies in. */
+/** Returns the range with this prefix length that contains the address. */
 export function rangeAt(family: Family, address: bigint, prefix: number): AddressRange {
   const size = 1n << BigInt(BITS[family] - prefix);
   const first = address - (address % size);
   return { family, first, last: first + size - 1n, prefix, text: `${addressText(family, first)}/${prefix}` };
 }
 
-/** An address as people write it. */
+/** Formats an address in its usual notation. */
 function addressText(family: Family, address: bigint): string {
   const bytes: number[] = [];
   for (let shift = BITS[family] - 8; shift >= 0; shift -= 8)
@@ -67,8 +67,8 @@ export function rangesOverlap(a: AddressRange, b: AddressRange): boolean {
   return a.family === b.family && a.first <= b.last && b.first <= a.last;
 }
 
-/** A range that the program itself names. */
-export function known(text: string): AddressRange {
+/** Parses a range that is a constant in the source code, and throws if it is invalid. */
+export function mustParseRange(text: string): AddressRange {
   const read = readRange(text);
   if ("range" in read) return read.range;
   throw new Error(`${text}: ${read.problem}`);

@@ -1,10 +1,10 @@
 /**
- * What a range of addresses may be used for: the special ranges of the IANA registries (RFC 6890) with a verdict for pods,
- * services and nodes. Classes are historic, the prefix decides; they are named since people know them.
+ * Checks ranges for pods, Services and nodes against the IANA special-purpose address registries (RFC 6890).
+ * Address classes are obsolete, but the messages mention them because they are widely known.
  */
-import { type AddressRange, known, rangesOverlap } from "./range.js";
+import { type AddressRange, mustParseRange, rangesOverlap } from "./range.js";
 
-/** What a range of a cluster is for. */
+/** The purpose of a range in a cluster. */
 export type AddressUse = "pods" | "services" | "nodes";
 
 type Verdict = "accept" | "warn" | "refuse";
@@ -12,13 +12,13 @@ type Verdict = "accept" | "warn" | "refuse";
 interface SpecialRange {
   readonly range: AddressRange;
   readonly verdicts: Readonly<Record<AddressUse, Verdict>>;
-  /** Goes on "224.0.0.0/4 is ...". */
+  /** Completes a sentence such as "224.0.0.0/4 is ...". */
   readonly what: string;
 }
 
 const all = (verdict: Verdict) => ({ pods: verdict, services: verdict, nodes: verdict });
 const special = (text: string, verdicts: SpecialRange["verdicts"], what: string): SpecialRange => ({
-  range: known(text),
+  range: mustParseRange(text),
   verdicts,
   what,
 });
@@ -52,7 +52,9 @@ const SPECIAL: readonly SpecialRange[] = [
   special("fc00::/7", all("accept"), "private"),
 ];
 
-/** Public addresses are the nodes' own business; inside a cluster they hide the real hosts. */
+/**
+ * Nodes may have public addresses. Using them for pods or Services would shadow the real hosts that own them.
+ */
 const PUBLIC: Readonly<Record<AddressUse, Verdict>> = { pods: "warn", services: "warn", nodes: "accept" };
 const NOUN: Readonly<Record<AddressUse, string>> = { pods: "pod", services: "Service", nodes: "node" };
 const RANK: Readonly<Record<Verdict, number>> = { accept: 0, warn: 1, refuse: 2 };
@@ -62,10 +64,13 @@ export interface RangeProblem {
   readonly message: string;
 }
 
-/** What is wrong with using the range so; undefined where nothing is. The worst part of a range decides. */
-export function judgeRange(range: AddressRange, use: AddressUse): RangeProblem | undefined {
-  const touched = SPECIAL.filter((entry) => rangesOverlap(entry.range, range));
-  const worst = touched.reduce<SpecialRange | undefined>(
+/**
+ * Returns the most severe problem with using any part of the range for this purpose, or undefined if there is
+ * none.
+ */
+export function checkRangeUse(range: AddressRange, use: AddressUse): RangeProblem | undefined {
+  const overlapping = SPECIAL.filter((entry) => rangesOverlap(entry.range, range));
+  const worst = overlapping.reduce<SpecialRange | undefined>(
     (found, entry) =>
       found === undefined || RANK[entry.verdicts[use]] > RANK[found.verdicts[use]] ? entry : found,
     undefined,
@@ -78,7 +83,7 @@ export function judgeRange(range: AddressRange, use: AddressUse): RangeProblem |
   if (worst !== undefined && verdict === "warn") {
     return { severity: "warning", message: `${worst.range.text} is ${worst.what}` };
   }
-  if (PUBLIC[use] === "warn" && !touched.some((entry) => contains(entry.range, range))) {
+  if (PUBLIC[use] === "warn" && !overlapping.some((entry) => contains(entry.range, range))) {
     return { severity: "warning", message: `public addresses: ${use} would hide the real hosts behind them` };
   }
   return undefined;

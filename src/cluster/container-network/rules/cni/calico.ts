@@ -1,6 +1,6 @@
 import { type ContainerNetwork, type Convergence, STATIC } from "./types.js";
 
-/** BIRD's defaults, as calico/node leaves them: hold 240 s, error wait 60 s, connect retry 120 s. */
+/** calico/node keeps BIRD's defaults: hold time 240 s, error wait 60 s, connect retry 120 s. */
 const BIRD: Convergence = { kind: "bgp", holdMs: 240_000, errorWaitMs: 60_000, retryMs: 120_000 };
 
 export const calico: ContainerNetwork = {
@@ -16,6 +16,6 @@ export const calico: ContainerNetwork = {
   },
   ipam: { kind: "blocks", prefix: 26, blocksPerNodeMax: 20 },
   policies: { delayMs: 500 },
-  // A full mesh of sessions; beyond it route reflectors.
+  // The limit of a full BGP mesh. Larger clusters need route reflectors.
   nodesMax: 100,
 };

@@ -1,6 +1,6 @@
 import { type ContainerNetwork, STATIC } from "./types.js";
 
-/** Flannel carries the packets, Calico filters them. */
+/** Canal combines flannel's networking with Calico's policy enforcement. */
 export const canal: ContainerNetwork = {
   name: "canal",
   says: "flannel's tunnel with Calico's NetworkPolicy",

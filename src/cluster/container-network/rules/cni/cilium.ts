@@ -1,6 +1,9 @@
 import { type ContainerNetwork, type Convergence, STATIC } from "./types.js";
 
-/** CiliumBGPPeerConfig: hold 90 s, connect retry 120 s; GoBGP rests 30 s after a reset. */
+/**
+ * CiliumBGPPeerConfig defaults to hold time 90 s and connect retry 120 s. GoBGP stays idle for 30 s after a
+ * reset.
+ */
 const GOBGP: Convergence = { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, retryMs: 120_000 };
 
 export const cilium: ContainerNetwork = {

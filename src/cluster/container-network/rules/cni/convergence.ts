@@ -1,27 +1,34 @@
-/** When the nodes of a container network stop using a line, and when they use it again. Times in ms; draws in [0, 1). */
+/**
+ * Computes how long a container network takes to stop using a failed link and to use it again. Times are in
+ * ms, and random numbers are uniform in [0, 1).
+ */
 import type { Draw } from "../../../entry-points/rules/absence.js";
 import { holdExpiresMs, jittered } from "../../../entry-points/rules/bgp.js";
 import type { Convergence } from "./types.js";
 
-/** From the cut until the line is given up; Infinity: it never is. */
-export function givenUpMs(network: Convergence, draw: Draw): number {
+/** Returns the time from a link failure until it is detected, or Infinity if it never is. */
+export function detectionDelayMs(network: Convergence, random: Draw): number {
   switch (network.kind) {
     case "static":
       return Infinity;
     case "bgp":
-      return Math.max(0, holdExpiresMs(network.holdMs, draw(), draw(), draw()));
+      return Math.max(0, holdExpiresMs(network.holdMs, random(), random(), random()));
     case "mesh":
-      // The last heartbeat came up to one interval before the cut.
-      return (network.missed - draw()) * network.heartbeatMs;
+      // The last heartbeat arrived up to one interval before the failure.
+      return (network.missed - random()) * network.heartbeatMs;
   }
 }
 
-/** From a line's return until pods are reached over it, where it was given up `lostMs` ago. */
-export function usedAgainMs(network: Convergence, lostMs: number, draw: Draw): number {
+/**
+ * Returns the time from a link's recovery until pods are reachable over it. `lostMs` is how long ago the
+ * failure was detected.
+ */
+export function recoveryDelayMs(network: Convergence, lostMs: number, random: Draw): number {
   if (network.kind !== "bgp") return 0;
-  const restMs = jittered(network.errorWaitMs, draw()) - lostMs;
-  if (restMs > 0) return restMs;
-  // Each side is somewhere between two tries; the first to come makes the session.
-  const tries = () => draw() * jittered(network.retryMs, draw());
-  return Math.min(tries(), tries());
+  const remainingWaitMs = jittered(network.errorWaitMs, random()) - lostMs;
+  if (remainingWaitMs > 0) return remainingWaitMs;
+  // Each peer is at a random point between two connection attempts, and the first attempt establishes the
+  // session.
+  const nextAttemptMs = () => random() * jittered(network.retryMs, random());
+  return Math.min(nextAttemptMs(), nextAttemptMs());
 }

@@ -1,6 +1,6 @@
 import { type ContainerNetwork, STATIC } from "./types.js";
 
-/** A tunnel or a route to each Node's range, and nothing else. */
+/** Flannel only sets up a tunnel or a route to each node's pod CIDR. */
 export const flannel: ContainerNetwork = {
   name: "flannel",
   says: "a range for each node and a tunnel between them; no NetworkPolicy",

@@ -1,6 +1,6 @@
 import type { ContainerNetwork, Convergence } from "./types.js";
 
-/** GoBGP: hold 90 s, connect retry 120 s, 30 s of rest after a reset. */
+/** GoBGP's defaults: hold time 90 s, connect retry 120 s, and 30 s idle after a reset. */
 const GOBGP: Convergence = { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, retryMs: 120_000 };
 
 export const kubeRouter: ContainerNetwork = {

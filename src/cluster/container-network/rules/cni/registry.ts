@@ -1,4 +1,4 @@
-/** The container networks that a scenario can name. */
+/** The built-in container networks that a scenario can select by name. */
 import { calico } from "./calico.js";
 import { canal } from "./canal.js";
 import { cilium } from "./cilium.js";

@@ -1,50 +1,61 @@
-/** A container network as plain data, so that a user can bring one in a file. Figures and sources: docs/concepts/traffic.md. */
+/**
+ * Describes a container network as plain data, so that users can define their own in a file. The values are
+ * listed in docs/concepts/traffic.md.
+ */
 
-/** How a network finds out that a line carries no more, and uses it again. */
+/** How a network detects a failed link and recovers when it returns. */
 export type Convergence =
-  /** Routes or tunnels follow the Node objects: a line that is back is used at once. */
+  /** Routes or tunnels are derived from the Node objects, so a restored link is used immediately. */
   | { readonly kind: "static" }
-  /** Nodes tell each other their routes; a session that died comes back some time after its line. */
+  /** Nodes exchange routes over BGP. A failed session is re-established some time after the link returns. */
   | {
       readonly kind: "bgp";
       readonly holdMs: number;
-      /** Both sides wait so long after an error, and try again after `retryMs` where nobody answered. */
+      /**
+       * How long both peers wait after an error. They then retry every `retryMs` until the other side
+       * responds.
+       */
       readonly errorWaitMs: number;
       readonly retryMs: number;
     }
-  /** Peers that still hear both sides pass their packets on, once the line is given up. */
+  /** Once the failure is detected, peers that are connected to both sides relay the packets. */
   | { readonly kind: "mesh"; readonly heartbeatMs: number; readonly missed: number };
 
-/** One way of carrying packets between nodes. */
+/** One mode of carrying packets between nodes, such as VXLAN or native routing. */
 export interface PathMode {
-  /** Bytes around each packet: what pods may send is so much smaller than what the network takes. */
+  /** The encapsulation overhead per packet, by which the pod MTU is smaller than the network's. */
   readonly overheadBytes: number;
-  /** Added to each way between two nodes, µs. */
+  /** The one-way latency added between two nodes. */
   readonly hopUs: number;
   readonly convergence: Convergence;
-  /** Throughput of one TCP stream, of what the bare machine has; undefined: not measured. */
+  /** The throughput of one TCP stream as a fraction of bare metal, or undefined if it was not measured. */
   readonly streamShare?: number;
   readonly encrypts: boolean;
 }
 
 export type Ipam =
-  /** Each node has a range of its own from the cluster's. */
+  /** Each node gets its own range from the cluster CIDR. */
   | { readonly kind: "podCIDR" }
-  /** Nodes take blocks as they need them, and single addresses of others' blocks when none is left. */
+  /**
+   * Nodes claim blocks on demand, and borrow single addresses from other nodes' blocks when no block is free.
+   */
   | { readonly kind: "blocks"; readonly prefix: number; readonly blocksPerNodeMax: number }
-  /** All nodes draw on one range. */
+  /** All nodes allocate from one shared range. */
   | { readonly kind: "shared" };
 
 export interface ContainerNetwork {
   readonly name: string;
-  /** One line for people. */
+  /** A one-line description. */
   readonly says: string;
   readonly modes: Readonly<Record<string, PathMode>>;
   readonly defaultMode: string;
   readonly ipam: Ipam;
-  /** Whether NetworkPolicies mean anything, and how long after a change they do on every node. */
+  /**
+   * How long a NetworkPolicy change takes to reach every node. Undefined if the network does not enforce
+   * policies.
+   */
   readonly policies: { readonly delayMs: number } | undefined;
-  /** Beyond so many nodes it needs more than its default set-up. */
+  /** The largest cluster that the default configuration supports. */
   readonly nodesMax?: number;
 }
 

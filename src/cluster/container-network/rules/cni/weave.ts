@@ -1,6 +1,9 @@
 import type { ContainerNetwork, Convergence } from "./types.js";
 
-/** A connection without six heartbeats of 10 s is closed (router: SlowHeartbeat, MaxMissedHeartbeats). */
+/**
+ * A connection is closed after six missed heartbeats, sent 10 s apart (router: SlowHeartbeat,
+ * MaxMissedHeartbeats).
+ */
 const MESH: Convergence = { kind: "mesh", heartbeatMs: 10_000, missed: 6 };
 
 export const weave: ContainerNetwork = {
@@ -8,12 +11,12 @@ export const weave: ContainerNetwork = {
   says: "a mesh that sends around broken lines; one range for all nodes; unmaintained",
   defaultMode: "fastdp",
   modes: {
-    // It sets pods to 1376 bytes on any network.
+    // Weave sets the pod MTU to 1376 bytes, whatever the underlying network.
     fastdp: { overheadBytes: 124, hopUs: 15, convergence: MESH, encrypts: false },
     sleeve: { overheadBytes: 124, hopUs: 200, convergence: MESH, encrypts: true },
   },
   ipam: { kind: "shared" },
   policies: { delayMs: 500 },
-  // --conn-limit.
+  // The default of --conn-limit.
   nodesMax: 200,
 };

@@ -1,6 +1,7 @@
 /**
- * The Cluster Autoscaler at work: a look every scan interval, scale-up for pods without a place, then scale-down of what
- * nobody would miss. Rule: core/static_autoscaler.go; it runs where the API can be reached, and decides on what that says.
+ * The Cluster Autoscaler's main loop (core/static_autoscaler.go). Once per scan interval it scales up for
+ * unschedulable pods, or else scales down unneeded nodes. It runs whenever the API server is reachable from
+ * some centre, and decides from the objects in the API.
  */
 import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -8,14 +9,14 @@ import { firstCentreWithApi } from "../api-servers/api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
 import type { NodeRecord, PodRecord } from "../store/records.js";
-import { type Finding, inputsOf, LastPass } from "./last-pass.js";
 import type { Group, NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import { NodeSimulations } from "./node-simulation.js";
+import { inputsOf, PassCache, type PassResult } from "./pass-cache.js";
 import { repeatsUntilUs } from "./rules/cluster-autoscaler/repetition.js";
 import {
+  EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
-  NO_MEMORY,
   type ScaleDown,
   type ScaleDownOptions,
   scaleDown,
@@ -24,57 +25,62 @@ import { type ScaleUp, scaleUp } from "./rules/cluster-autoscaler/scale-up.js";
 import type { NodeGroup } from "./rules/cluster-autoscaler/types.js";
 import type { NodeAutoscalerModel } from "./rules/model.js";
 
-/** More unready nodes than this, and than this share of all, and nothing is done (--ok-total-unready-count, --max-total-unready-percentage). */
+/**
+ * The autoscaler does nothing while the unready nodes exceed both this count and this fraction of all nodes
+ * (--ok-total-unready-count, --max-total-unready-percentage).
+ */
 const UNREADY_OK = 3;
-const UNREADY_SHARE_MAX = 0.45;
-/** A pod younger than this may still find its place. */
+const UNREADY_FRACTION_MAX = 0.45;
+/**
+ * A pass is skipped if all Pending pods are younger than this, because the scheduler may still place them.
+ */
 const NEW_POD_US: Micros = 2 * SECOND;
 
-export class NodeAutoscaler {
+export class ClusterAutoscaler {
   readonly #core: ClusterCore;
   readonly #model: NodeAutoscalerModel;
   readonly #groups: NodeGroups;
   readonly #removals: NodeRemovals;
   readonly #simulations: NodeSimulations;
-  readonly #lastHealth: LastPass<boolean>;
-  readonly #lastUp: LastPass<ScaleUp>;
-  readonly #lastDown: LastPass<ScaleDown>;
-  #memory = NO_MEMORY;
-  #lastGrowthUs = Number.NEGATIVE_INFINITY;
+  readonly #lastHealth: PassCache<boolean>;
+  readonly #lastUp: PassCache<ScaleUp>;
+  readonly #lastDown: PassCache<ScaleDown>;
+  #memory = EMPTY_SCALE_DOWN_MEMORY;
+  #lastScaleUpUs = Number.NEGATIVE_INFINITY;
 
-  /** `literal`: each pass is made, whether or not anything has changed. */
+  /** With `isReference`, every pass runs even if its inputs have not changed. */
   constructor(
     core: ClusterCore,
     model: NodeAutoscalerModel,
     groups: NodeGroups,
     removals: NodeRemovals,
-    literal: boolean,
+    isReference: boolean,
   ) {
     this.#core = core;
     this.#model = model;
     this.#groups = groups;
     this.#removals = removals;
-    this.#simulations = new NodeSimulations(core, literal);
-    this.#lastHealth = new LastPass(literal);
-    this.#lastUp = new LastPass(literal);
-    this.#lastDown = new LastPass(literal);
+    this.#simulations = new NodeSimulations(core, isReference);
+    this.#lastHealth = new PassCache(isReference);
+    this.#lastUp = new PassCache(isReference);
+    this.#lastDown = new PassCache(isReference);
   }
 
   start(): void {
-    this.#again();
+    this.#scheduleNextPoll();
   }
 
-  look(): void {
+  poll(): void {
     if (firstCentreWithApi(this.#core) >= 0) this.#run();
-    this.#again();
+    this.#scheduleNextPoll();
   }
 
   #run(): void {
-    this.#groups.settle();
+    this.#groups.reconcileRequests();
     const { store, sim } = this.#core;
-    const health = () => ({ found: isUnwell(store.nodes), untilUs: Number.POSITIVE_INFINITY });
-    if (this.#lastHealth.find(sim.now, [store.revision], health)) {
-      this.#memory = NO_MEMORY;
+    const health = () => ({ found: isUnhealthy(store.nodes), untilUs: Number.POSITIVE_INFINITY });
+    if (this.#lastHealth.getOrRun(sim.now, [store.revision], health)) {
+      this.#memory = EMPTY_SCALE_DOWN_MEMORY;
       return;
     }
     const pending = this.#simulations.pending();
@@ -85,24 +91,24 @@ export class NodeAutoscaler {
 
   #scaleUp(pending: readonly PodRecord[]): boolean {
     const { now } = this.#core.sim;
-    const { growth } = this.#lastUp.find(
+    const { growth } = this.#lastUp.getOrRun(
       now,
       [...inputsOf(this.#core, this.#groups, this.#removals), ...pending],
-      () => this.#passUp(pending),
+      () => this.#planScaleUp(pending),
     );
     for (const { group, from, to } of growth) {
-      const own = this.#groups.groups.find(({ model }) => model.name === group.name);
-      if (own !== undefined) this.#groups.grow(own, to - from);
+      const providerGroup = this.#groups.groups.find(({ model }) => model.name === group.name);
+      if (providerGroup !== undefined) this.#groups.grow(providerGroup, to - from);
     }
-    if (growth.length > 0) this.#lastGrowthUs = now;
+    if (growth.length > 0) this.#lastScaleUpUs = now;
     return growth.length > 0;
   }
 
-  #passUp(pods: readonly PodRecord[]): Finding<ScaleUp> {
+  #planScaleUp(pods: readonly PodRecord[]): PassResult<ScaleUp> {
     const { sim, streams } = this.#core;
     const pending = pods.map((pod) => this.#simulations.infoOf(pod));
-    const coming = this.#groups.groups.flatMap(({ orders }) => [...orders.keys()]);
-    const simulation = this.#simulations.look(coming, this.#removals.nodes);
+    const upcoming = this.#groups.groups.flatMap(({ orders }) => [...orders.keys()]);
+    const simulation = this.#simulations.snapshot(upcoming, this.#removals.nodes);
     const found: ScaleUp = scaleUp({
       simulation,
       machines: simulation.nodes.map((node) => ({ capacity: this.#simulations.factsOf(node).allocatable })),
@@ -115,7 +121,7 @@ export class NodeAutoscaler {
         return present(options[Math.floor(u * options.length)], "there is an option to pick");
       },
     });
-    // Each moment has a draw of its own among the options.
+    // The expander's random choice depends on the time, so a result that chose an option cannot be reused.
     return { found, untilUs: found.chosen === undefined ? this.#groups.backoffEndsUs : sim.now };
   }
 
@@ -126,20 +132,20 @@ export class NodeAutoscaler {
       return;
     const intervalUs = now - (this.#memory.lastPassUs ?? Number.NEGATIVE_INFINITY);
     const inputs = [...inputsOf(this.#core, this.#groups, this.#removals), intervalUs];
-    const found = this.#lastDown.find(now, inputs, () => this.#passDown(options));
+    const found = this.#lastDown.getOrRun(now, inputs, () => this.#planScaleDown(options));
     this.#memory = { ...found.memory, lastPassUs: now };
-    if (now - this.#lastGrowthUs < delayAfterAddUs) return;
+    if (now - this.#lastScaleUpUs < delayAfterAddUs) return;
     this.#removals.begin(
       found.deleteEmpty.map(({ node }) => node),
       found.deleteDrain.map(({ node }) => node),
     );
   }
 
-  #passDown(options: ScaleDownOptions): Finding<ScaleDown> {
+  #planScaleDown(options: ScaleDownOptions): PassResult<ScaleDown> {
     const { store, sim } = this.#core;
     const groups = new Map(this.#groups.groups.map((group) => [group, this.#groupOf(group)]));
-    const nodes = [...groups].flatMap(([own, group]) =>
-      [...own.wanted]
+    const nodes = [...groups].flatMap(([providerGroup, group]) =>
+      [...providerGroup.wanted]
         .filter((node) => store.node(node).exists)
         .map((node): GroupNode => {
           const facts = this.#simulations.factsOf(node);
@@ -149,7 +155,7 @@ export class NodeAutoscaler {
     );
     const facts = {
       nowUs: sim.now,
-      simulation: this.#simulations.look([], new Set()),
+      simulation: this.#simulations.snapshot([], new Set()),
       nodes,
       factsOf: this.#simulations.podFacts,
       budgets: disruptionBudgets(store),
@@ -163,11 +169,11 @@ export class NodeAutoscaler {
   #groupOf(group: Group): NodeGroup {
     const { model, size, backoffUntilUs } = group;
     const { store, sim } = this.#core;
-    const unwell = isUnwell([...group.wanted].map((node) => store.node(node)));
+    const unhealthy = isUnhealthy([...group.wanted].map((node) => store.node(node)));
     const unavailable =
       backoffUntilUs > sim.now
         ? "in backoff after failed scale-up"
-        : unwell
+        : unhealthy
           ? "not ready for scale-up"
           : undefined;
     const { name, minSize, maxSize } = model;
@@ -181,16 +187,16 @@ export class NodeAutoscaler {
     };
   }
 
-  #again(): void {
+  #scheduleNextPoll(): void {
     const { sim, model } = this.#core;
     if (sim.now + this.#model.scanIntervalUs > model.horizonUs) return;
     sim.after(this.#model.scanIntervalUs, sim.kinds["node-autoscaler"], 0);
   }
 }
 
-/** Too many of these nodes, as far as they exist, are not ready. */
-function isUnwell(nodes: readonly NodeRecord[]): boolean {
+/** Whether too many of these nodes are unready. Nodes that do not exist are ignored. */
+function isUnhealthy(nodes: readonly NodeRecord[]): boolean {
   const existing = nodes.filter(({ exists }) => exists);
   const unready = existing.filter(({ ready }) => ready !== "True").length;
-  return unready > UNREADY_OK && unready > UNREADY_SHARE_MAX * existing.length;
+  return unready > UNREADY_OK && unready > UNREADY_FRACTION_MAX * existing.length;
 }
