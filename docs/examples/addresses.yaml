@@ -7,7 +7,7 @@ spec:
   horizon: 20m
   network:
     addresses:
-      pods: 10.244.0.0/20 # a /24 a node: 16 nodes
+      pods: 10.244.0.0/20 # one /24 per node, so at most 16 nodes
       services: 10.96.0.0/16
       nodes: 192.168.0.0/24
   topology:

@@ -1,4 +1,4 @@
-# As `kubectl get nodes,configmaps,priorityclasses,pods -A -o yaml` shows a small cluster over three centres.
+# A small cluster in three zones, as printed by `kubectl get nodes,configmaps,priorityclasses,pods -A -o yaml`.
 apiVersion: v1
 items:
 - apiVersion: v1

@@ -1,4 +1,4 @@
-# One more of these, and one more …
+# A small pod, to ask how many more replicas fit.
 apiVersion: v1
 kind: Pod
 metadata: { name: small, namespace: shop }

@@ -1,4 +1,4 @@
-# Question: which timer brings users back sooner, and which the lost pods?
+# Question: which timer shortens the outage for users, and which one brings the lost pods back sooner?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
 metadata: { name: which-timer }

@@ -1,7 +1,8 @@
-# Question: a roll-out starts new pods before it ends old ones, and the nodes have no address left for them. Does it ever end?
+# Question: a rollout starts new pods before it stops old ones, and the nodes have no free pod IP addresses.
+# Does the rollout ever finish?
 #
-# Four nodes have a range of 13 addresses each, and the shop uses all 52. Processor and memory are there for twice as many pods, so the
-# scheduler finds nodes for the new ones; their sandboxes get no address.
+# Each of the four nodes has 13 pod addresses, and the shop uses all 52. There is CPU and memory for twice as
+# many pods, so the scheduler finds nodes for the new pods, but their sandboxes get no address.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -1,7 +1,8 @@
-# Question: the night's batch jobs need more nodes than the day keeps. Do they finish, and what do ordered nodes cost?
+# Question: the nightly batch jobs need more nodes than the cluster has during the day. Do they finish, and
+# what do the added nodes cost?
 #
-# CronJobs as they stand in the manifests: reports every hour, a long import that must not overlap itself, clean-up every
-# ten minutes. The same night with nodes that are ordered when pods wait, and without.
+# The manifests have three CronJobs: hourly reports, a long import that must not overlap itself, and a
+# clean-up every ten minutes. The same night is simulated with and without node autoscaling.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

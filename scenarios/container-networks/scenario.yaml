@@ -1,7 +1,10 @@
-# Question: the line between two centres is cut for ten minutes. What do the users lose under each of six container networks?
+# Question: the link between two centres is down for ten minutes. How many requests fail with each of six
+# container networks?
 #
-# Both centres still reach the third. A network that routes by BGP gives the line up after a while, and needs up to a minute more than the
-# line to use it again; a mesh sends around it. `seatrial run scenarios/container-networks/study.yaml` compares all six.
+# Both centres can still reach the third. A network that uses BGP withdraws the routes over the link after a
+# while, and needs up to a minute after the repair to use it again. A mesh routes around the failed link. To
+# compare all six:
+#   seatrial run scenarios/container-networks/study.yaml
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

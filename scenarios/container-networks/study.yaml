@@ -1,4 +1,4 @@
-# Question: which container network loses the fewest requests when the line between two centres is cut?
+# Question: which container network loses the fewest requests when the link between two centres is down?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
 metadata: { name: container-networks-compared }

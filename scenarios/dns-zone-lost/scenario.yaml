@@ -1,7 +1,9 @@
-# Question: all pods of CoreDNS stand in the zone that is lost. What becomes of a shop whose own pods are spread well?
+# Question: all CoreDNS pods run in the zone that fails. What happens to a shop whose own pods are well
+# spread?
 #
-# The storefront asks the stock service for each page, by name, on a new connection in half of the cases. Zone a goes dark five minutes
-# in. The second policy is the same cluster with two more CoreDNS pods in the other zones.
+# For each page, the storefront calls the stock service by name, and half of those calls open a new
+# connection. Zone a loses power after five minutes. The second policy adds two CoreDNS pods in the other
+# zones.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -1,8 +1,9 @@
-# Question: a link comes and goes, 2 s down and 2 s up. What do clients see, and what does pre-vote change?
+# Question: a link flaps, 2 s down and 2 s up. What do etcd clients see, and what does pre-vote change?
 #
-# Fixed: it is the links of one member that flap, the leader at first. Following: whoever leads when a cut begins is cut
-# off. With pre-vote the fixed member loses the lead once and disturbs nobody any more; without, each return of it deposes
-# the leader. Where the cut follows the leader, every cut costs an election either way.
+# In the fixed case, the links of the initial leader flap. With pre-vote, that member loses leadership once
+# and causes no further elections. Without pre-vote, it deposes the leader each time it returns. In the
+# following case, each partition isolates the current leader, so each costs an election with or without
+# pre-vote.
 apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata:
@@ -22,7 +23,7 @@ spec:
   members: { production: 1, local-dr: 1, remote-dr: 1 }
 
   clients:
-    # One in each centre, which asks the member of its own centre and nobody else, as an API server beside it does.
+    # One client per centre. Like an API server in a stacked control plane, it only uses the local member.
     - { name: writer, every: 100ms, failover: false }
 
   events:

@@ -1,9 +1,10 @@
-# Question: three or five members, and where? What does the loss of each centre cost, and what does every write cost?
+# Question: should etcd have three or five members, and where? What does the loss of each centre cost, and how
+# long does a write take?
 #
-# Each centre goes dark once, for 15 s; clients stand in all three and go on to another member when theirs fails. A layout
-# whose majority stands in one centre (3+1+1, and five in production) writes fastest and stops when that centre is lost:
-# "no writes" is then the whole outage. Spread layouts lose an election at most, and pay the line to the next centre on
-# every write.
+# Each centre loses power once, for 15 s. There are clients in all three centres, and they switch to another
+# member when theirs fails. A layout with a majority in one centre (3+1+1, or all five in production) has the
+# fastest writes, but accepts none while that centre is down. A spread layout loses at most one election
+# timeout, and pays the round trip to the next centre on every write.
 apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata:
@@ -25,7 +26,7 @@ spec:
     - { name: writer, pause: 100ms, timeout: 1s }
 
   events:
-    # The lead stands where the operator wants it, in production.
+    # The leader starts in the production centre.
     - { name: lead, kind: moveLeader, scope: { member: production-0 }, at: 4s }
     - { name: dark, kind: power, scope: { centre: production }, at: 12s, spread: 1s, for: 15s }
 

@@ -1,10 +1,11 @@
-# Question: is a learner in the remote centre a standby? Production and local DR burn down: what does it take to write
-# again from the remote copy, how long, and which acknowledged writes are gone?
+# Question: can a learner in the remote centre serve as a standby? If both metro centres are destroyed, how
+# long does it take to write again from the remote copy, and which acknowledged writes are lost?
 #
-# A learner has the log and no vote. With the others gone it answers serializable reads and nothing else: a promotion needs
-# the quorum that is lost. What helps is force-new-cluster on its copy, here 5 s later, as it would with a voter there. Both
-# lose what was acknowledged while it was still on the line (some 15 ms of writes); a voter's copy is worth as much as a
-# learner's, and the vote costs nothing here because the fast majority does without it. The last backup loses seconds.
+# A learner has the log but no vote. Without the other members it only answers serializable reads, and it
+# cannot be promoted, because that needs a quorum. The remedy is --force-new-cluster on its data, here after 5
+# s, exactly as for a voter. A learner and a voter both lose the writes that were still in transit (about 15
+# ms of writes). A remote voter adds no latency here, because the metro members form a majority without it.
+# Restoring the last backup loses seconds of writes.
 apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata:
@@ -23,7 +24,7 @@ spec:
       - { between: [production, local-dr], oneWay: 1ms }
 
   clients:
-    # 200 writes a second where the fast majority is; the remote centre's own writer shows when it can write again.
+    # 200 writes per second in the metro area. The remote client shows when the remote centre can write again.
     - { name: production, centre: production, every: 5ms }
     - { name: remote, centre: remote-dr, endpoint: remote-dr-0, failover: false, every: 50ms }
     - { name: reader, centre: remote-dr, op: serializableRead, endpoint: remote-dr-0, failover: false, pause: 100ms, reads: production }
@@ -31,7 +32,7 @@ spec:
   events:
     - { name: lead, kind: moveLeader, scope: { member: production-0 }, at: 3s }
     - { name: backup, kind: backup, scope: { member: remote-dr-0 }, start: 6s, every: 4s, count: 3, spread: 2s }
-    # The lines are dead first: what is on them is lost.
+    # The links fail first, so messages in transit are lost.
     - { name: lines-dead, kind: isolate, scope: { centre: remote-dr }, at: 17s, spread: 1s }
     - { name: production-lost, kind: power, scope: { centre: production }, after: { event: lines-dead } }
     - { name: local-dr-lost, kind: power, scope: { centre: local-dr }, after: { event: lines-dead } }

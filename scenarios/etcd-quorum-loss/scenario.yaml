@@ -1,7 +1,8 @@
-# Question: three of five etcd members are gone and nobody can write any more. What stops, what goes on, and how long
-# after the members' return does the cluster react again?
+# Question: three of five etcd members fail, so the API server cannot write. What stops, what keeps working,
+# and how long after the members return does the cluster react again?
 #
-# Shortly after the quorum is lost a node dies: nobody can say so, so its endpoints stay in use until the quorum is back.
+# A node fails shortly after the quorum is lost. It cannot be marked NotReady, so its endpoints keep receiving
+# traffic until the quorum is back.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

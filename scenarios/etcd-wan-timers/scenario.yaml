@@ -1,10 +1,11 @@
-# Question: which timers over a WAN? Short ones notice a dead leader early, and depose living ones.
+# Question: which heartbeat interval and election timeout suit etcd over a WAN?
 #
-# Three equal regions, 15, 40 or 100 ms apart one way, with jitter of half of that and a share of packets lost. The leader
-# is killed every 25 s and started again 8 s later. The plot puts the time without writes against the elections that nobody
-# needed: one wants to be in the lower left corner. etcd's own advice is a heartbeat of about a round trip and an election
-# timeout of at least ten, so 30ms/300ms, 100ms/1s and 300ms/3s fit these lines in turn; 10ms/100ms cannot elect anybody
-# over 100 ms.
+# Short timers detect a dead leader sooner, but also depose healthy leaders. Three regions are 15, 40 or 100
+# ms apart one way, with jitter of half that delay and some packet loss. The leader is killed every 25 s and
+# restarted 8 s later. The plot shows the time without writes against the number of unnecessary elections, so
+# the lower left corner is best. etcd recommends a heartbeat of about one round trip and an election timeout
+# of at least ten, which gives 30ms/300ms, 100ms/1s and 300ms/3s for these links. With 10ms/100ms no leader
+# can be elected over the 100 ms link.
 apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata:

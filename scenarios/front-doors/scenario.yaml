@@ -1,7 +1,9 @@
-# Question: the production centre loses its power. How long until its users get in elsewhere, by the kind of front door?
+# Question: the production centre loses power. How long does each kind of entry point take to send its users
+# to another centre?
 #
-# Here an address of VRRP is shared by the two centres of the metro site. `seatrial run scenarios/front-doors/study.yaml` compares it with a name of its own,
-# routes by BGP with and without BFD, a balancer, a plain nginx, and bare node ports.
+# Here the two metro centres share a VRRP address. The study beside this file compares that with DNS failover,
+# BGP with and without BFD, a load balancer, a plain nginx and NodePorts:
+#   seatrial run scenarios/front-doors/study.yaml
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -1,4 +1,4 @@
-# Question: which front door lets the users of a lost centre in again soonest?
+# Question: which kind of entry point fails over fastest when a centre is lost?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
 metadata: { name: front-doors-compared }

@@ -1,9 +1,11 @@
-# Question: how much of the GPUs can be handed out before what is left is too scattered to use, and which policy gets furthest?
+# Question: how much GPU capacity can be allocated before the rest is too fragmented to use, and which policy
+# allocates the most?
 #
-# The published comparison of FGD (Weng et al., USENIX ATC'23): pods of a trace arrive in a drawn order until 130 % of the
-# GPUs have been asked for, none ends, and a share of a GPU has to fit on one card. `utilisationAtEnd` of
-# alibabacloud.com/gpu-milli is the published figure. The trace is the sample of gpu-packing; for the real one name its
-# folder: seatrial compare gpu-fragmentation --traces FOLDER
+# This is the published comparison of FGD (Weng et al., USENIX ATC'23). The pods of a trace arrive in random
+# order until they request 130 % of the GPUs, and none finishes. A fractional GPU request must fit on one
+# card. The published metric is `utilisationAtEnd` of alibabacloud.com/gpu-milli. The scenario uses the sample
+# trace of gpu-packing. To use the real trace:
+#   seatrial compare gpu-fragmentation --traces FOLDER
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -11,7 +13,7 @@ metadata:
 spec:
   seed: openb
   replications: 4
-  horizon: 20m # room for the 10,900 arrivals of the real trace
+  horizon: 20m # long enough for the 10,900 arrivals of the real trace
 
   controlPlane: { mode: ideal }
 

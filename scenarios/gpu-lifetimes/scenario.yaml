@@ -1,8 +1,8 @@
-# Question: with the pods coming and going as they did in production, how long do they wait for a GPU, and how much of
-# the machines is ever in use?
+# Question: when pods start and finish as they did in production, how long do they wait for a GPU, and how
+# well are the machines used?
 #
-# The same files as in gpu-packing, with the trace's own lifetimes. The horizon holds the five months of the real trace,
-# whose folder can be named on the command line; the sample is over after two hours.
+# The scenario uses the files of gpu-packing, with the lifetimes recorded in the trace. The horizon covers the
+# five months of the real trace (--traces FOLDER). The sample trace ends after two hours.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

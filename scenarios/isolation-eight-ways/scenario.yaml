@@ -1,7 +1,8 @@
-# Question: which of eight isolation rules hold while machines fail, under which policy, and what does that cost?
+# Question: which of eight isolation rules hold while machines fail, under which policy, and at what cost?
 #
-# One rule for each dimension, coarse to fine. Each policy runs with the rules in force and without them (they are audited
-# all the same). A rack is cut off and a centre goes dark, so that some rules break whoever places the pods.
+# There is one rule for each dimension, from site to container runtime. Each policy runs with the rules
+# enforced and with the rules only audited. A rack is partitioned and a centre loses power, so some rules are
+# violated under every policy.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -1,8 +1,9 @@
-# Question: a Service is made after the pods that need it. When do those find it that ask DNS, and when those that read
-# STOCK_SERVICE_HOST?
+# Question: a Service is created after the pods that need it. When do they find it through DNS, and when
+# through the STOCK_SERVICE_HOST environment variable?
 #
-# Two storefronts need the stock service for each page. It is made four minutes in; six minutes later somebody restarts the pods that read
-# the variable, which their containers were given once, when they started.
+# Two storefronts call the stock service for each page. The Service is created after four minutes. Environment
+# variables are only set when a container starts, so an operator restarts the pods that use the variable six
+# minutes later.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

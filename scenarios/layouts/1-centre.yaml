@@ -1,4 +1,4 @@
-# Question: One centre, three etcd members in it. What is lost with the only centre?
+# Question: one centre holds all three etcd members. What happens when it is lost?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 1-centre }
@@ -17,7 +17,7 @@ spec:
     traffic: [{ service: shop/web, from: { metro: 300/s } }]
   data:
     - { of: etcd, writes: 50/s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

@@ -1,4 +1,4 @@
-# Question: Two centres of one metro area, etcd members 2 + 1. Which of the two centres may be lost?
+# Question: two centres in one metro area have 2 + 1 etcd members. Which centre can be lost?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 2-centres-2-1 }
@@ -19,7 +19,7 @@ spec:
   data:
     - { of: etcd, writes: 50/s }
     - { of: statefulset/shop/db, copies: { from: production, to: local-dr, mode: sync }, writes: 120/s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

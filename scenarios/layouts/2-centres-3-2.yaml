@@ -1,4 +1,4 @@
-# Question: Two centres of one metro area, etcd members 3 + 2. Do five members help where there are two centres?
+# Question: two centres in one metro area have 3 + 2 etcd members. Do five members help with only two centres?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 2-centres-3-2 }
@@ -19,7 +19,7 @@ spec:
   data:
     - { of: etcd, writes: 50/s }
     - { of: statefulset/shop/db, copies: { from: production, to: local-dr, mode: sync }, writes: 120/s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

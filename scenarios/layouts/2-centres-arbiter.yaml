@@ -1,4 +1,5 @@
-# Question: Two centres and an arbiter, etcd members 1 + 1 + 1. Is a small third place for one etcd member enough?
+# Question: two centres and an arbiter have 1 + 1 + 1 etcd members. Is a small third location for one member
+# enough?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 2-centres-arbiter }
@@ -22,7 +23,7 @@ spec:
   data:
     - { of: etcd, writes: 50/s }
     - { of: statefulset/shop/db, copies: { from: production, to: local-dr, mode: sync }, writes: 120/s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

@@ -1,4 +1,5 @@
-# Question: Two clusters, each in its own centre with three etcd members, and a database copied asynchronously. What is lost, and for how long, when users change over?
+# Question: two clusters run in separate centres, each with three etcd members, and a database is replicated
+# asynchronously. How much data and time does a failover cost?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 2-clusters-async }
@@ -19,10 +20,10 @@ spec:
   workload:
     manifests: [manifests/shop.yaml]
     traffic: [{ service: shop/web, from: { metro: 300/s } }]
-  # Each cluster gets its objects from the same repository, so that etcd's are never lost.
+  # Both clusters are deployed from the same repository, so no Kubernetes object is lost with an etcd.
   data:
     - { of: statefulset/shop/db, copies: { from: production, to: second-cluster, mode: async, lag: 2s }, writes: 120/s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

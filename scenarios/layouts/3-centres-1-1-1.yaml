@@ -1,4 +1,4 @@
-# Question: Two centres and a remote one, etcd members 1 + 1 + 1. What does a third centre save?
+# Question: two metro centres and a remote one have 1 + 1 + 1 etcd members. What does the third centre gain?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 3-centres-1-1-1 }
@@ -26,7 +26,7 @@ spec:
       copies:
         - { from: production, to: local-dr, mode: sync }
         - { from: production, to: remote-dr, mode: async, lag: 2s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

@@ -1,4 +1,5 @@
-# Question: Two centres and a remote one, etcd members 2 + 2 + 1. Do writes stay in the metro area, and what is lost with it?
+# Question: two metro centres and a remote one have 2 + 2 + 1 etcd members. Do writes commit within the metro
+# area, and what happens when that area is lost?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 3-centres-2-2-1 }
@@ -26,7 +27,7 @@ spec:
       copies:
         - { from: production, to: local-dr, mode: sync }
         - { from: production, to: remote-dr, mode: async, lag: 2s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

@@ -1,4 +1,5 @@
-# Question: Two centres and a remote one, etcd members 1 + 1 + 1 and a learner. What does a member in reserve save?
+# Question: two metro centres and a remote one have 1 + 1 + 1 etcd members and a learner. What does the spare
+# member gain?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 3-centres-learner }
@@ -27,14 +28,14 @@ spec:
       copies:
         - { from: production, to: local-dr, mode: sync }
         - { from: production, to: remote-dr, mode: async, lag: 2s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }
     - { name: other-centre-lost, kind: power, scope: { centre: local-dr }, at: 4m }
     - { name: line-cut, kind: linkDown, scope: { between: [production, local-dr] }, at: 4m, for: 5m }
     - { name: metro-lost, kind: power, scope: { site: metro }, at: 4m }
-  # Whoever is on call puts the learner in the place of a member that stays away, so that the next loss is borne, too.
+  # An operator promotes the learner to replace a lost member, so that etcd survives a second failure.
   actors:
     - name: on-call
       when: { etcdMemberDownFor: 5m }

@@ -1,4 +1,5 @@
-# Question: One centre in each of three cities, etcd members 1 + 1 + 1. What does it cost to survive the loss of any city?
+# Question: three cities have one centre and one etcd member each. What does it cost to survive the loss of
+# any city?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 3-cities }
@@ -24,7 +25,7 @@ spec:
   data:
     - { of: etcd, writes: 50/s }
     - { of: statefulset/shop/db, copies: { from: production, to: second, mode: async, lag: 2s }, writes: 120/s }
-  # `seatrial compare` plays each of them alone.
+  # `seatrial compare` simulates each failure in a separate run.
   failures:
     - { name: node-lost, kind: power, scope: { nodeOf: deployment/shop/web }, at: 4m }
     - { name: main-centre-lost, kind: power, scope: { centre: production }, at: 4m }

@@ -1,7 +1,8 @@
-# Question: the fibre between the two metro centres is cut while the remote centre still reaches both. Does the control
-# plane go on, what do users on either side lose, and how long after the repair is everything back?
+# Question: the link between the two metro centres goes down, while the remote centre still reaches both. Does
+# the control plane keep working, which requests fail on each side, and how long does recovery take after the
+# repair?
 #
-# Later only one direction of the same link fails: the quieter and nastier case.
+# Later the same link fails in one direction only, which is harder to detect.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -1,7 +1,9 @@
-# Question: production is lost at the morning peak. Do the survivors carry the load, and which help comes in time?
+# Question: the production centre is lost at the morning peak. Can the other centres carry the load, and which
+# kind of autoscaling reacts in time?
 #
-# Requests cost CPU. Three centres take the morning's rise; half an hour in, production goes dark for good. The same
-# morning with everything, without the HorizontalPodAutoscaler, without new nodes, and without spare capacity.
+# Requests use CPU, and the traffic rises through the morning. After half an hour, production loses power
+# permanently. The policies compare the full set-up with one that lacks the HorizontalPodAutoscaler, new nodes
+# or spare capacity.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -29,7 +31,7 @@ spec:
       - service: shop/web
         from: { metro: 700/s, away: 100/s }
         shape:
-          steps: # the morning rises
+          steps: # traffic rises through the morning
             - { at: 8m, times: 1.25 }
             - { at: 12m, times: 1.5 }
             - { at: 16m, times: 1.75 }
@@ -50,4 +52,4 @@ spec:
   objectives:
     - { metric: availability, of: service/shop/web, atLeast: 99.2% }
 
-  plan: { pool: local-dr/web, min: 2, max: 8 } # with --policy no-new-nodes: how many would have been enough?
+  plan: { pool: local-dr/web, min: 2, max: 8 } # with --policy no-new-nodes: how many nodes would have been enough?

@@ -1,8 +1,9 @@
-# Question: the production centre loses its power. Who is still served, after how long, and which stage took the time?
+# Question: the production centre loses power. Which Services stay available, how long does recovery take, and
+# which stage takes longest?
 #
-# Three centres over two sites, five etcd members (2+2+1), a shop, its database, agents on every node and a stream of
-# batch jobs. Production goes dark ten minutes in and comes back fifteen minutes later. Four ways to place pods meet the
-# same arrivals and the same failure.
+# The cluster has three centres in two sites and five etcd members (2+2+1). It runs a shop, its database, an
+# agent on every node and a stream of batch jobs. Production loses power after ten minutes and returns fifteen
+# minutes later. Four scheduling policies are compared on the same arrivals and the same failure.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -75,6 +76,6 @@ spec:
   failures:
     - { name: production-dark, kind: power, scope: { centre: production }, at: 10m, for: 15m }
 
-  objectives: # missed: exit code 1
+  objectives: # a missed objective gives exit code 1
     - { metric: availability, of: service/shop/frontend, atLeast: 0.9 }
     - { metric: rto, of: deployment/shop/*, atMost: 10m }

@@ -1,7 +1,8 @@
-# Question: a centre is gone for two minutes. Why is one service still down an hour later, and its twin is not?
+# Question: a centre is down for two minutes. Why is one of two similar services still down an hour later?
 #
-# Two services alike, with the same impatient users who try again. One lets requests queue without end, so that it works on
-# what nobody waits for any more; the other turns away what it cannot answer in time.
+# Both services have the same clients, which time out and retry. One service has an unbounded queue, so it
+# keeps working on requests that have already timed out. The other rejects the requests that it cannot answer
+# in time.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

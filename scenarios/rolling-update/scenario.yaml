@@ -1,5 +1,5 @@
-# Question: a new version is rolled out under load, then again while the cluster is nearly full. How many requests does
-# it cost, how long does it take, and does it matter how nodes are chosen?
+# Question: a new version is rolled out under load, and again while the cluster is nearly full. How many
+# requests fail, how long does the rollout take, and does the scheduling policy matter?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -34,7 +34,7 @@ spec:
   policies:
     - default
     - name: most-allocated
-      configuration: # inline, as in a file of its own
+      configuration: # inline; it can also be a file name
         apiVersion: kubescheduler.config.k8s.io/v1
         kind: KubeSchedulerConfiguration
         profiles:

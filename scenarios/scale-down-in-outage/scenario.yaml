@@ -1,8 +1,8 @@
-# Question: most users are cut off for 25 minutes, so that load falls. What do the autoscalers give back, and what does that
-# cost when everybody returns at once?
+# Question: most users are cut off for 25 minutes, so the load drops. How far do the autoscalers scale down,
+# and what happens when all users return at once?
 #
-# Two services alike. The first one's HorizontalPodAutoscaler follows the load down, as it does by default; the second one's
-# never takes pods away. The same with an autoscaler that gives nodes back, and without.
+# Two services differ only in their HorizontalPodAutoscaler: the first scales down as it does by default, and
+# the second never scales down. Both are simulated with and without a node autoscaler that removes nodes.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -18,7 +18,7 @@ spec:
         centres:
           - name: production
             nodePools: [{ name: web, count: 4, min: 1, max: 6, price: 0.19, allocatable: { cpu: "8", memory: 32Gi } }]
-      - name: away # users get in here, and are answered in production
+      - name: away # requests enter here and are served in production
         centres: [{ name: gateway }]
     links: [{ between: [production, gateway], oneWay: 15ms }]
   controlPlane:

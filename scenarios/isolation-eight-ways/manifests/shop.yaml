@@ -35,7 +35,7 @@ spec:
           image: registry.example.com/postgres:16.4
           resources: { requests: { cpu: "2", memory: 8Gi } }
 ---
-# Prices and risks are computed on cores of their own.
+# The pricing and risk services run on dedicated cores.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: pricing, namespace: shop }
@@ -66,7 +66,7 @@ spec:
           image: registry.example.com/shop/risk:1.9.0
           resources: { requests: { cpu: "2", memory: 4Gi }, limits: { cpu: "2", memory: 4Gi } }
 ---
-# One process writes the ledger. Its volume can be attached to one node at a time.
+# The accounting service has a single writer. Its volume can be attached to one node at a time.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ledger, namespace: shop }

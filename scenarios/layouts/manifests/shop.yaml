@@ -1,4 +1,4 @@
-# A shop over all centres: its front end, and the database that it writes to.
+# A shop spread over all centres: its front end and its database.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: web, namespace: shop }

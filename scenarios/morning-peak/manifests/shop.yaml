@@ -16,7 +16,7 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: { matchLabels: { app: web } }
-      tolerations: # half a minute instead of the usual five: customers are waiting
+      tolerations: # 30 s instead of the default 300 s, to recover sooner
         - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30 }
         - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30 }
       containers:
@@ -43,7 +43,7 @@ spec:
     - type: Resource
       resource: { name: cpu, target: { type: Utilization, averageUtilization: 70 } }
 ---
-# Spare capacity: pods that do nothing and give way to everybody else.
+# Spare capacity: low-priority placeholder pods that any other pod can preempt.
 apiVersion: v1
 kind: Namespace
 metadata: { name: spare }

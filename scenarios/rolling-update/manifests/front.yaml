@@ -52,7 +52,7 @@ spec:
     metadata:
       labels: { app: log-agent }
     spec:
-      # Else the surge of the roll-out takes the agent's place on a full node while its new version waits.
+      # Without this priority, the rollout's surge pods would take the agent's place on a full node.
       priorityClassName: system-node-critical
       containers:
         - name: agent

@@ -53,4 +53,4 @@ spec:
   minReplicas: 2
   maxReplicas: 20
   metrics: [{ type: Resource, resource: { name: cpu, target: { type: Utilization, averageUtilization: 60 } } }]
-  behavior: { scaleDown: { selectPolicy: Disabled } } # grows, and keeps what it has
+  behavior: { scaleDown: { selectPolicy: Disabled } } # never scales down

@@ -1,4 +1,4 @@
-# One of these arrives six times a minute; how long it runs is drawn by the scenario.
+# The template of the batch jobs. The scenario submits six per minute, each with a random duration.
 apiVersion: batch/v1
 kind: Job
 metadata:

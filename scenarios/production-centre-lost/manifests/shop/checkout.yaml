@@ -13,7 +13,7 @@ spec:
       labels: { app: checkout, tier: api }
     spec:
       priorityClassName: customer-facing
-      # No tolerations of its own: the API server adds the usual 300 s.
+      # No tolerations are set, so the API server adds the default of 300 s.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

@@ -17,7 +17,7 @@ spec:
     spec:
       priorityClassName: customer-facing
       terminationGracePeriodSeconds: 30
-      # Half a minute instead of the usual five: customers are waiting.
+      # 30 s instead of the default 300 s, to recover sooner.
       tolerations:
         - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30 }
         - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30 }
