@@ -37,7 +37,7 @@ import { Etcdctl } from "./manual-actions/etcdctl.js";
 import { Kubectl } from "./manual-actions/kubectl.js";
 import { NodeUpgrades } from "./manual-actions/node-upgrades.js";
 import { NetworkState } from "./network/network.js";
-import { LeaseBook } from "./nodes/leases.js";
+import { NodeLeases } from "./nodes/leases.js";
 import { createRecorder } from "./results/create-recorder.js";
 import { DataCopies } from "./results/data-copies.js";
 import { EtcdLosses } from "./results/etcd-losses.js";
@@ -58,7 +58,7 @@ export class Cluster extends ClusterBase {
   );
 
   // Nodes and request traffic
-  readonly leases = this.add(new LeaseBook(this.core));
+  readonly leases = this.add(new NodeLeases(this.core));
   readonly volumes = this.addController(AttachDetachController.of(this.core));
   readonly kubelets = this.add(new Kubelets(this.core, this.leases, this.volumes));
   readonly proxies = this.add(new Proxies(this.core));

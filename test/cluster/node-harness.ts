@@ -9,7 +9,7 @@ import { Noise } from "../../src/cluster/core.js";
 import { EVENT_NAMES, type EventName } from "../../src/cluster/events.js";
 import { Kubelets } from "../../src/cluster/kubelets/kubelet.js";
 import type { Model } from "../../src/cluster/model.js";
-import { LeaseBook } from "../../src/cluster/nodes/leases.js";
+import { NodeLeases } from "../../src/cluster/nodes/leases.js";
 import { NodeLifecycle } from "../../src/cluster/nodes/node-lifecycle.js";
 import { TaintEviction } from "../../src/cluster/nodes/taint-eviction.js";
 import type { Observer } from "../../src/cluster/observer.js";
@@ -61,7 +61,7 @@ export class NodeHarness {
   readonly joined: boolean[];
   readonly rows: Row[] = [];
   readonly core: ClusterCore;
-  readonly leases: LeaseBook;
+  readonly leases: NodeLeases;
   readonly kubelets: Kubelets;
   readonly volumes: AttachDetachController;
   readonly lifecycle: NodeLifecycle;
@@ -117,7 +117,7 @@ export class NodeHarness {
       noise: new Noise(streams, () => this.sim.now),
     };
     this.core = lookup;
-    this.leases = new LeaseBook(lookup);
+    this.leases = new NodeLeases(lookup);
     this.volumes = new AttachDetachController(lookup);
     this.kubelets = new Kubelets(lookup, this.leases, this.volumes);
     this.lifecycle = new NodeLifecycle(lookup, this.leases, options.literal);

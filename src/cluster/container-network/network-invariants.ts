@@ -4,7 +4,7 @@
  */
 import { fail } from "../../base/assert.js";
 import type { Topology } from "../../topology/topology.js";
-import { hasPortClash } from "../kubelets/port-clash.js";
+import { hasPortConflict } from "../kubelets/port-conflict.js";
 import type { PodRecord } from "../store/records.js";
 import type { PodAddresses } from "./pod-addresses.js";
 import type { PodRoutes } from "./pod-routes.js";
@@ -24,7 +24,7 @@ export function checkPodNetwork(
   const owners = new Map<string, PodRecord>();
   for (const pod of pods) {
     // If two containers want the same port, one of them crash-loops, so the pod can never be Ready.
-    if (pod.ready && hasPortClash(pod)) violated("oneStack", nameOf(pod));
+    if (pod.ready && hasPortConflict(pod)) violated("oneStack", nameOf(pod));
     const offset = addresses.placeOf(pod);
     if (addresses.allocationsOf(pod) !== (offset === undefined ? 0 : 1)) violated("perPod", nameOf(pod));
     if (offset === undefined) continue;

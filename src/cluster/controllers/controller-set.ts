@@ -1,7 +1,7 @@
 /** The controllers of one kube-controller-manager process. */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore, Controller } from "../core.js";
-import type { LeaseBook } from "../nodes/leases.js";
+import type { NodeLeases } from "../nodes/leases.js";
 import { NodeLifecycle } from "../nodes/node-lifecycle.js";
 import { TaintEviction } from "../nodes/taint-eviction.js";
 import { DaemonSetController } from "./daemon-set.js";
@@ -16,7 +16,7 @@ import { WorkQueues } from "./work-queue.js";
 
 /** What all processes share. A shared controller exists once, and works only for the most recent leader. */
 export interface SharedParts {
-  readonly leases: LeaseBook;
+  readonly leases: NodeLeases;
   /** The shared attach-detach controller. */
   readonly volumes: Controller;
   /** Shared controllers that are undefined unless the scenario needs them. */

@@ -11,7 +11,7 @@ import type { Kubelets } from "../kubelets/kubelet.js";
 import type { Kubectl } from "../manual-actions/kubectl.js";
 import type { FailureTarget } from "../model.js";
 import type { NetworkState } from "../network/network.js";
-import type { LeaseBook } from "../nodes/leases.js";
+import type { NodeLeases } from "../nodes/leases.js";
 import { centresOf, nodesOf, podKey, processesIn } from "./failure-targets.js";
 
 /** The instances of one control plane component. */
@@ -37,7 +37,7 @@ export interface FallibleParts {
   readonly controllerElection: Candidates;
   readonly schedulerElection: Candidates;
   readonly kubelets: Kubelets;
-  readonly leases: LeaseBook;
+  readonly leases: NodeLeases;
   /** undefined: the scenario has no entry points. */
   readonly entryPoints: Doors | undefined;
   readonly kubectl: Kubectl;
@@ -182,23 +182,23 @@ export class ClusterFaults implements FaultInjector {
   }
 
   blockApi(target: FailureTarget): void {
-    for (const node of this.#nodesOf(target)) this.#parts.kubelets.loseApi(node);
+    for (const node of this.#nodesOf(target)) this.#parts.kubelets.disconnectFromApi(node);
   }
 
   unblockApi(target: FailureTarget): void {
-    for (const node of this.#nodesOf(target)) this.#parts.kubelets.findApi(node);
+    for (const node of this.#nodesOf(target)) this.#parts.kubelets.reconnectToApi(node);
   }
 
   reportReady(target: FailureTarget, isReady: boolean): void {
-    for (const node of this.#nodesOf(target)) this.#parts.kubelets.callReady(node, isReady);
+    for (const node of this.#nodesOf(target)) this.#parts.kubelets.setHealthy(node, isReady);
   }
 
   skewClocks(target: FailureTarget, skew: ClockSkew): void {
-    for (const node of this.#nodesOf(target)) this.#parts.leases.clockFails(node, skew);
+    for (const node of this.#nodesOf(target)) this.#parts.leases.addClockFault(node, skew);
   }
 
   correctClocks(target: FailureTarget, skew: ClockSkew): void {
-    for (const node of this.#nodesOf(target)) this.#parts.leases.clockMended(node, skew);
+    for (const node of this.#nodesOf(target)) this.#parts.leases.removeClockFault(node, skew);
   }
 
   #nodesOf(target: FailureTarget): number[] {

@@ -1,88 +1,112 @@
 /**
- * What a container's probes make of an application that listens from some moment on (pkg/kubelet/prober: worker.go
- * `run` and `doProbe`, prober_manager.go `UpdatePodStatus`). Everything is known when the container starts, so nothing
- * has to be asked tick by tick. Times are µs; those of the run stand on its clock.
+ * Computes the outcome of a container's probes for an application that starts listening at a known time
+ * (pkg/kubelet/prober: `run` and `doProbe` in worker.go, `UpdatePodStatus` in prober_manager.go). All inputs
+ * are known when the container starts, so individual probes need not be simulated. All times are simulation
+ * times in µs.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Container, Probe } from "../../kube/api/objects.js";
 
 export interface ContainerStart {
-  /** The kubelet began to look after the pod: liveness and startup probes tick from then on, whatever starts meanwhile. */
+  /**
+   * When the kubelet admitted the pod. The periods of liveness and startup probes are aligned to this time,
+   * even across container restarts.
+   */
   readonly admittedUs: Micros;
   readonly startedUs: Micros;
-  /** The kubelet has seen that the container runs. */
+  /** When the kubelet observes that the container is running. */
   readonly seenUs: Micros;
-  /** The application answers. */
+  /** When the application starts to respond. */
   readonly listeningUs: Micros;
 }
 
-/** Infinity: never. */
-export interface Verdict {
+/** The times that follow from the probes. Infinity means never. */
+export interface ProbeOutcome {
   readonly readyUs: Micros;
-  /** A liveness or startup probe has it killed: maybe after it was called Ready, where nothing asks for readiness. */
+  /**
+   * When a liveness or startup probe kills the container. Without a readiness probe, this can be after the
+   * pod became Ready.
+   */
   readonly killedUs: Micros;
 }
 
-/** What becomes of a pod's containers when they start: Ready when each of them is, killed as soon as one is. */
-export function probeVerdict(containers: readonly Container[], start: ContainerStart): Verdict {
+/**
+ * Returns the probe outcome for a pod, which is Ready when all its containers are and is killed as soon as
+ * one of them is.
+ */
+export function podProbeOutcome(containers: readonly Container[], start: ContainerStart): ProbeOutcome {
   let readyUs = start.seenUs;
   let killedUs = Number.POSITIVE_INFINITY;
   for (const container of containers) {
-    const own = containerVerdict(container, start);
-    readyUs = Math.max(readyUs, own.readyUs);
-    killedUs = Math.min(killedUs, own.killedUs);
+    const outcome = containerProbeOutcome(container, start);
+    readyUs = Math.max(readyUs, outcome.readyUs);
+    killedUs = Math.min(killedUs, outcome.killedUs);
   }
   return { readyUs, killedUs };
 }
 
-export function containerVerdict(container: Container, start: ContainerStart): Verdict {
+export function containerProbeOutcome(container: Container, start: ContainerStart): ProbeOutcome {
   const { readinessProbe, livenessProbe } = container;
-  const { openUs, killedUs: givenUpUs } = startupVerdict(container, start);
-  if (givenUpUs < openUs) return { readyUs: Number.POSITIVE_INFINITY, killedUs: givenUpUs };
-  const liveness = livenessProbe === undefined ? undefined : untilAnswered(livenessProbe, start, openUs);
-  const readyUs = readinessProbe === undefined ? openUs : readyFrom(readinessProbe, start, openUs);
+  const { startupDoneUs, killedUs: startupKilledUs } = startupProbeOutcome(container, start);
+  if (startupKilledUs < startupDoneUs)
+    return { readyUs: Number.POSITIVE_INFINITY, killedUs: startupKilledUs };
+  const liveness =
+    livenessProbe === undefined ? undefined : firstSuccessOrKill(livenessProbe, start, startupDoneUs);
+  const readyUs =
+    readinessProbe === undefined ? startupDoneUs : readinessTimeUs(readinessProbe, start, startupDoneUs);
   const killedUs =
-    liveness !== undefined && liveness.killedUs < liveness.answeredUs
+    liveness !== undefined && liveness.killedUs < liveness.succeededUs
       ? liveness.killedUs
       : Number.POSITIVE_INFINITY;
   return { readyUs, killedUs };
 }
 
-/** The container counts as started, which other probes and init steps wait for; or its startup probe has it killed before. */
-export function startupVerdict(
+/**
+ * Returns when the container counts as started, which the other probes and later init containers wait for,
+ * and when its startup probe would kill it. The earlier of the two takes effect.
+ */
+export function startupProbeOutcome(
   { startupProbe }: Container,
   start: ContainerStart,
-): { readonly openUs: Micros; readonly killedUs: Micros } {
-  if (startupProbe === undefined) return { openUs: start.seenUs, killedUs: Number.POSITIVE_INFINITY };
-  const { answeredUs, killedUs } = untilAnswered(startupProbe, start, start.seenUs);
-  return { openUs: answeredUs, killedUs };
+): { readonly startupDoneUs: Micros; readonly killedUs: Micros } {
+  if (startupProbe === undefined) return { startupDoneUs: start.seenUs, killedUs: Number.POSITIVE_INFINITY };
+  const { succeededUs, killedUs } = firstSuccessOrKill(startupProbe, start, start.seenUs);
+  return { startupDoneUs: succeededUs, killedUs };
 }
 
-/** A liveness or startup probe: its first success, and the tick at which it has failed often enough. */
-function untilAnswered(
+/**
+ * Returns the time of a liveness or startup probe's first success, and the time at which it would reach its
+ * failure threshold.
+ */
+function firstSuccessOrKill(
   probe: Probe,
   { admittedUs, startedUs, listeningUs }: ContainerStart,
-  openUs: Micros,
-): { readonly answeredUs: Micros; readonly killedUs: Micros } {
+  startupDoneUs: Micros,
+): { readonly succeededUs: Micros; readonly killedUs: Micros } {
   const periodUs = probe.periodSeconds * SECOND;
   const tickFrom = (atUs: Micros): Micros =>
     admittedUs + Math.ceil((atUs - admittedUs) / periodUs) * periodUs;
-  const firstUs = tickFrom(Math.max(openUs, startedUs + probe.initialDelaySeconds * SECOND));
+  const firstUs = tickFrom(Math.max(startupDoneUs, startedUs + probe.initialDelaySeconds * SECOND));
   return {
-    answeredUs: Math.max(firstUs, tickFrom(listeningUs)),
+    succeededUs: Math.max(firstUs, tickFrom(listeningUs)),
     killedUs: firstUs + (probe.failureThreshold - 1) * periodUs,
   };
 }
 
 /**
- * A readiness probe is asked when the container is seen running, at once again after its first result, and from then on
- * at each tick of its period; ticks within the initial delay are left out.
+ * Returns when a readiness probe reaches its success threshold. The probe runs when the container is observed
+ * running, again immediately after its first result, and then once per period. Runs within the initial delay
+ * are skipped.
  */
-function readyFrom(probe: Probe, { startedUs, listeningUs }: ContainerStart, openUs: Micros): Micros {
+function readinessTimeUs(
+  probe: Probe,
+  { startedUs, listeningUs }: ContainerStart,
+  startupDoneUs: Micros,
+): Micros {
   const periodUs = probe.periodSeconds * SECOND;
-  const askedUs = Math.max(startedUs + probe.initialDelaySeconds * SECOND, listeningUs);
-  const ticks = Math.max(0, Math.ceil((askedUs - openUs) / periodUs));
+  const earliestSuccessUs = Math.max(startedUs + probe.initialDelaySeconds * SECOND, listeningUs);
+  const ticks = Math.max(0, Math.ceil((earliestSuccessUs - startupDoneUs) / periodUs));
   const successesAtOnce = ticks === 0 ? 2 : 1;
-  return openUs + (ticks + Math.max(0, probe.successThreshold - successesAtOnce)) * periodUs;
+  return startupDoneUs + (ticks + Math.max(0, probe.successThreshold - successesAtOnce)) * periodUs;
 }

@@ -1,6 +1,6 @@
 /**
- * Images where their registry is one that can be lost: it stands in a centre, and a node pulls from it what it does not have,
- * one image after the other (KubeletConfiguration serializeImagePulls). What was pulled stays on the node's disk.
+ * Image pulls from a registry that runs in one centre and can therefore become unreachable. A node pulls
+ * missing images one at a time (`serializeImagePulls` in KubeletConfiguration) and keeps them on its disk.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -8,7 +8,7 @@ import type { Container } from "../../kube/api/objects.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 
-/** ImagePullBackOff: first wait and longest (kubelet.go, MaxImageBackOff). */
+/** The initial and maximum delay of ImagePullBackOff (MaxImageBackOff in kubelet.go). */
 const BACKOFF_FIRST_US = 10 * SECOND;
 const BACKOFF_MAX_US = 300 * SECOND;
 
@@ -21,66 +21,66 @@ interface Pull {
 export class Images {
   readonly #core: ClusterCore;
   readonly #registry: number;
-  /** By node: what its disk has. */
-  readonly #kept: readonly Set<string>[];
-  /** By node: what it pulls now. */
+  /** The images on each node's disk. */
+  readonly #present: readonly Set<string>[];
+  /** The pull in progress on each node. */
   readonly #pulls: (Pull | undefined)[] = [];
-  /** By pod: how long it waits after its next failure. */
+  /** The back-off that follows each pod's next failed pull. */
   readonly #backoffs = new Map<PodRecord, Micros>();
-  /** By workload: pods that wait for the registry. */
+  /** The pods in ImagePullBackOff, by workload. */
   readonly #waiting = new Map<string, Set<PodRecord>>();
 
-  /** `registry`: its centre. */
+  /** `registry` is the centre in which the registry runs. */
   constructor(core: ClusterCore, registry: number) {
     this.#core = core;
     this.#registry = registry;
-    this.#kept = core.model.topology.nodes.map(() => new Set());
+    this.#present = core.model.topology.nodes.map(() => new Set());
   }
 
-  /** The pod's containers run on its node: their images are there. */
+  /** Records the images of an already running pod as present on its node. */
   adopt(pod: PodRecord): void {
-    for (const { image } of containersOf(pod)) this.#keptOn(pod.node).add(image);
+    for (const { image } of containersOf(pod)) this.#presentOn(pod.node).add(image);
   }
 
   /**
-   * The pod's containers are to start. Returns 0 where their images are there, else how long until to ask again.
-   * `pullUs`: what pulling all of them takes.
+   * Ensures that the pod's images are present. Returns 0 if they are, and otherwise the time after which to
+   * call again. `pullUs` is the time to pull all of the pod's images.
    */
   waitUs(pod: PodRecord, pullUs: Micros): Micros {
     const { now } = this.#core.sim;
     const { node } = pod;
-    const kept = this.#keptOn(node);
-    const isReached = this.#reaches(node);
+    const presentImages = this.#presentOn(node);
+    const isReachable = this.#canReachRegistry(node);
     const pull = this.#pulls[node];
     const isBusy = pull !== undefined && now < pull.untilUs;
-    const hasPulled = pull?.pod === pod && !isBusy && isReached;
+    const hasPulled = pull?.pod === pod && !isBusy && isReachable;
     if (pull !== undefined && !isBusy) {
       this.#pulls[node] = undefined;
-      if (isReached) for (const image of pull.images) kept.add(image);
+      if (isReachable) for (const image of pull.images) presentImages.add(image);
     }
     const containers = containersOf(pod);
-    const missing = new Set(containers.flatMap(({ image }) => (kept.has(image) ? [] : [image])));
-    // Who always pulls asks the registry whether what is there is still the newest.
-    const asks = !hasPulled && containers.some(pullsAlways);
-    if (missing.size === 0 && (!asks || isReached)) {
+    const missing = new Set(containers.flatMap(({ image }) => (presentImages.has(image) ? [] : [image])));
+    // With `imagePullPolicy: Always`, the kubelet contacts the registry even if the image is present.
+    const needsRegistry = !hasPulled && containers.some(pullsAlways);
+    if (missing.size === 0 && (!needsRegistry || isReachable)) {
       this.forget(pod);
       return 0;
     }
-    if (!isReached) return this.#backOff(pod);
+    if (!isReachable) return this.#backOff(pod);
     if (isBusy) return pull.untilUs - now;
-    const all = new Set(containers.map(({ image }) => image)).size;
-    const lastsUs = Math.max(1, Math.round((pullUs * missing.size) / all));
-    this.#pulls[node] = { pod, images: [...missing], untilUs: now + lastsUs };
-    return lastsUs;
+    const imageCount = new Set(containers.map(({ image }) => image)).size;
+    const durationUs = Math.max(1, Math.round((pullUs * missing.size) / imageCount));
+    this.#pulls[node] = { pod, images: [...missing], untilUs: now + durationUs };
+    return durationUs;
   }
 
-  /** The pod does not wait any more. */
+  /** Clears the pod's back-off state. */
   forget(pod: PodRecord): void {
     this.#backoffs.delete(pod);
-    this.#tell(pod, false);
+    this.#report(pod, false);
   }
 
-  /** What was under way is lost; what was complete stays. */
+  /** Aborts the pull in progress. Images that were pulled completely stay on the disk. */
   powerOff(node: number): void {
     this.#pulls[node] = undefined;
   }
@@ -88,22 +88,22 @@ export class Images {
   #backOff(pod: PodRecord): Micros {
     const waitUs = this.#backoffs.get(pod) ?? BACKOFF_FIRST_US;
     this.#backoffs.set(pod, Math.min(BACKOFF_MAX_US, 2 * waitUs));
-    this.#tell(pod, true);
+    this.#report(pod, true);
     return waitUs;
   }
 
-  #reaches(node: number): boolean {
+  #canReachRegistry(node: number): boolean {
     const { network, model } = this.#core;
     const centre = model.topology.nodes[node]?.centre ?? -1;
     return network.nodeOnNetwork(node) && network.connected(centre, this.#registry);
   }
 
-  /** For who reads the results. */
-  #tell(pod: PodRecord, waits: boolean): void {
+  /** Updates the workload's `image` condition in the results. */
+  #report(pod: PodRecord, isWaiting: boolean): void {
     const waiting = this.#waiting.get(pod.workload) ?? new Set();
-    if (waiting.has(pod) === waits) return;
+    if (waiting.has(pod) === isWaiting) return;
     this.#waiting.set(pod.workload, waiting);
-    if (waits) waiting.add(pod);
+    if (isWaiting) waiting.add(pod);
     else waiting.delete(pod);
     const { observer, model } = this.#core;
     const detail = model.topology.centres[this.#registry]?.name ?? "";
@@ -112,18 +112,24 @@ export class Images {
     observer.condition(`image/${pod.workload}`, amount === 0 ? undefined : { ...fact, amount });
   }
 
-  #keptOn(node: number): Set<string> {
-    return this.#kept[node] as Set<string>;
+  #presentOn(node: number): Set<string> {
+    return this.#present[node] as Set<string>;
   }
 }
 
-/** Those that may pull: who never does has its image by other means. */
+/**
+ * Returns the containers whose images may be pulled. With `imagePullPolicy: Never`, the image is assumed to
+ * be present.
+ */
 function containersOf({ template }: PodRecord): readonly Container[] {
   const { containers, initContainers } = template.spec;
   return [...initContainers, ...containers].filter(({ imagePullPolicy }) => imagePullPolicy !== "Never");
 }
 
-/** The API server's default: always for the tag `latest`, which is also that of a name without one. */
+/**
+ * Applies the API server's default, which is Always if the image has the tag `latest` or neither a tag nor a
+ * digest.
+ */
 function pullsAlways({ image, imagePullPolicy }: Container): boolean {
   if (imagePullPolicy !== undefined) return imagePullPolicy === "Always";
   if (image.includes("@")) return false;

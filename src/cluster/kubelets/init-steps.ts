@@ -1,6 +1,7 @@
 /**
- * Steps of a pod's start before its own containers (kuberuntime_manager.go, computeInitContainerActions): each init container runs to
- * its end; a sidecar among them stays, and the next step begins when it has started. The kubelet sees either with its next look.
+ * The init steps that precede a pod's regular containers (computeInitContainerActions in
+ * kuberuntime_manager.go). An init container runs to completion. A sidecar keeps running, and the next step
+ * begins once it has started. The kubelet observes either event with its next PLEG relist.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -8,38 +9,38 @@ import type { Variate } from "../../base/units/variate.js";
 import type { Container } from "../../kube/api/objects.js";
 import { isSidecar } from "../../kube/api/pods.js";
 import type { KubeletModel } from "../model.js";
-import { containerVerdict, startupVerdict } from "./container-probes.js";
+import { containerProbeOutcome, startupProbeOutcome } from "./container-probes.js";
 
 export interface InitStep {
-  /** The next step begins, or this one has failed. */
+  /** When the next step begins, or when this step fails. */
   readonly endUs: Micros;
-  /** A sidecar's startup probe gave up: it has to be stopped and started again. */
+  /** The sidecar's startup probe failed, so the sidecar must be killed and restarted. */
   readonly failed: boolean;
-  /** The pod is not Ready before; Infinity: never. */
+  /** The earliest time at which the pod can be Ready. Infinity means never. */
   readonly readyUs: Micros;
 }
 
 /**
- * `admittedUs`: the kubelet began to look after the pod. `lasts`: how long an init container works. `draw` gives a part of the step its
- * length.
+ * Computes one init step. `admittedUs` is when the kubelet admitted the pod, `duration` is the run time of an
+ * init container, and `sample` samples the duration of a named part of the step.
  */
 export function initStep(
   container: Container,
   admittedUs: Micros,
   nowUs: Micros,
-  lasts: Variate,
+  duration: Variate,
   start: KubeletModel["start"],
-  draw: (part: string, variate: Variate) => Micros,
+  sample: (part: string, variate: Variate) => Micros,
 ): InitStep {
-  const startedUs = nowUs + draw("container", start.containerUs);
-  const seenAfterUs = draw("relist", start.relistUs);
+  const startedUs = nowUs + sample("container", start.containerUs);
+  const relistDelayUs = sample("relist", start.relistUs);
   if (!isSidecar(container)) {
-    return { endUs: startedUs + draw("duration", lasts) + seenAfterUs, failed: false, readyUs: 0 };
+    return { endUs: startedUs + sample("duration", duration) + relistDelayUs, failed: false, readyUs: 0 };
   }
-  const listeningUs = startedUs + draw("readiness", start.readinessUs);
-  const moments = { admittedUs, startedUs, seenUs: startedUs + seenAfterUs, listeningUs };
-  const { openUs, killedUs } = startupVerdict(container, moments);
-  const failed = killedUs < openUs;
-  const { readyUs } = containerVerdict(container, moments);
-  return { endUs: Math.min(openUs, killedUs), failed, readyUs };
+  const listeningUs = startedUs + sample("readiness", start.readinessUs);
+  const times = { admittedUs, startedUs, seenUs: startedUs + relistDelayUs, listeningUs };
+  const { startupDoneUs, killedUs } = startupProbeOutcome(container, times);
+  const failed = killedUs < startupDoneUs;
+  const { readyUs } = containerProbeOutcome(container, times);
+  return { endUs: Math.min(startupDoneUs, killedUs), failed, readyUs };
 }

@@ -1,57 +1,66 @@
 /**
- * The kubelets of all nodes: they see what is bound to them, run it (pod-workers.ts), and say that they live
- * (leases.ts). A node off the network goes on inside; a node without power has forgotten everything.
+ * The kubelets of all nodes. Each one watches the pods bound to its node, runs them (pod-workers.ts) and
+ * renews its lease (leases.ts). A node that is off the network keeps running its pods. A node that loses
+ * power loses all in-memory state.
  */
 import { assert, unreachable } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { quantile } from "../../engine/variates.js";
 import { PodAddresses } from "../container-network/pod-addresses.js";
 import type { ApiClient, ClusterCore } from "../core.js";
-import type { LeaseBook } from "../nodes/leases.js";
+import type { NodeLeases } from "../nodes/leases.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import type { AttachDetachController } from "../volumes/attach-detach.js";
 import { PodWorkers } from "./pod-workers.js";
 
-/** A registration that failed is tried again, after 7 s at the latest (kubelet_node_status.go). */
+/** The maximum delay before a failed registration is retried (kubelet_node_status.go). */
 const REGISTER_RETRY_US: Micros = 7 * SECOND;
 
-/** From the last container's end to the machine's; assumed. */
+/** The assumed time from the last container's exit until the machine is off. */
 const SHUTDOWN_US: Micros = 2 * SECOND;
 
 interface NodeAgent {
-  /** Its kubelet runs. */
+  /** The kubelet is running. */
   up: boolean;
-  /** It has not listed its pods since it started or rejoined. */
+  /** The kubelet has not listed its pods since it started or reconnected. */
   listing: boolean;
   generation: number;
   boots: number;
   loops: number;
-  /** A status loop is due. */
+  /** A node status update is pending. */
   statusDue: boolean;
   client: ApiClient | undefined;
-  /** It is cut off from its centre; and failures that keep it from the API servers alone. Both outlast its power. */
+  /**
+   * `isolated` means that the node is disconnected from its centre. `apiOutages` counts the failures that
+   * disconnect it only from the API servers. Both persist across a power cycle.
+   */
   isolated: boolean;
   apiCuts: number;
-  /** It was started when no API server took new connections, which counts as one of them. */
+  /**
+   * The kubelet started while no API server accepted new connections. This counts as one of the `apiOutages`.
+   */
   shutOut: boolean;
-  /** Failures for which its kubelet says that the node is not ready. */
+  /** The number of active failures that make the kubelet report NotReady. */
   complaints: number;
-  /** It is being shut down: what follows when the pods that are being stopped have ended. */
+  /** During a graceful shutdown, the step that runs when the pods being stopped have terminated. */
   shutdown: (() => void) | undefined;
-  /** When the provider delivered the machine, in place of the topology's word; Infinity: it was given back. */
+  /**
+   * When the cloud provider delivered the machine, which overrides the topology's `joinsAtUs`. Infinity if
+   * the machine was released.
+   */
   delivered: Micros | undefined;
 }
 
 export class Kubelets {
   readonly #core: ClusterCore;
-  readonly #leases: LeaseBook;
+  readonly #leases: NodeLeases;
   readonly #workers: PodWorkers;
   readonly #nodes: NodeAgent[];
-  /** By node. Each API server's watchers hear of every pod: the question comes for three times as many as there are. */
+  /** The centre of each node, in a flat array because it is read for every pod change in every centre. */
   readonly #centres: Int32Array;
 
-  constructor(core: ClusterCore, leases: LeaseBook, volumes: AttachDetachController) {
+  constructor(core: ClusterCore, leases: NodeLeases, volumes: AttachDetachController) {
     this.#core = core;
     this.#leases = leases;
     this.addresses = new PodAddresses(core);
@@ -81,7 +90,7 @@ export class Kubelets {
         if (current === generation) shutdown?.();
       },
     };
-    core.api.onDispatch((centre, change) => this.#see(centre, change));
+    core.api.onDispatch((centre, change) => this.#onChange(centre, change));
     core.api.onAvailability(() => this.#listWaiting());
   }
 
@@ -94,121 +103,128 @@ export class Kubelets {
       >
     >;
 
-  /** Before the run: pods that the store already places are taken over; those already ready go on running. */
+  /** Adopts the pods that are bound at the start of the run. Those that are already running keep running. */
   start(): void {
     const { sim, model, store } = this.#core;
     for (const { id, joinsAtUs } of model.topology.nodes) {
       if (joinsAtUs === undefined) continue;
-      // Without controllers of nodes nobody would take the new Node's not-ready taint off.
+      // Without the node lifecycle controller, the new Node's not-ready taint would never be removed.
       assert(model.controlPlane.mode === "full", "nodes join a full control plane");
-      const agent = this.#node(id);
-      agent.up = false;
+      const kubelet = this.#node(id);
+      kubelet.up = false;
       this.#leases.stop(id);
       if (Number.isFinite(joinsAtUs))
-        sim.schedule(joinsAtUs, sim.kinds["kubelet-boot"], id, agent.generation);
+        sim.schedule(joinsAtUs, sim.kinds["kubelet-boot"], id, kubelet.generation);
     }
     this.addresses.start();
     for (const node of store.nodes) {
       for (const pod of node.pods) {
         if (pod.phase === "Running" && pod.deletingUs < 0) this.#workers.adoptRunning(pod);
-        else this.#workers.see(pod);
+        else this.#workers.sync(pod);
       }
     }
   }
 
-  /** Its containers really run, on a lit node, and have passed readiness: what a request that reaches it finds. */
+  /**
+   * Returns whether the pod's containers are actually running and its application responds, whatever its
+   * status in the API says.
+   */
   isServing(pod: PodRecord): boolean {
     return this.#workers.isServing(pod);
   }
 
-  /** When its containers were last started, or -1. */
+  /** Returns when the pod's containers were last started, or -1. */
   startedUs(pod: PodRecord): Micros {
     return this.#workers.startedUs(pod);
   }
 
-  /** Told of every change of {@link isServing}. */
+  /** Registers a listener for every change of {@link isServing}. */
   onServing(listener: (pod: PodRecord, serving: boolean) => void): void {
     this.#workers.onServing(listener);
   }
 
-  /** A readiness probe of running containers says so; they go on. */
+  /** Sets the result of a running pod's readiness probe. The containers keep running. */
   setWell(pod: PodRecord, ready: boolean): void {
     this.#workers.setWell(pod, ready);
   }
 
-  /** The containers of a pod are killed, alone or with the sandbox that they share. */
+  /** Kills a pod's containers, or its sandbox if `withSandbox` is true. */
   crash(pod: PodRecord, withSandbox: boolean): void {
     this.#workers.crash(pod, withSandbox);
   }
 
-  /** The node runs short of something: the pod has failed, and leaves it. */
+  /** Evicts a pod because of node pressure. The pod fails. */
   evict(pod: PodRecord): void {
     this.#workers.evict(pod);
   }
 
-  /** All kubelets have looked at their nodes' memory: `short` have too little left. What is new of that they report. */
-  lookedAtMemory(short: ReadonlySet<number>): void {
-    for (const node of this.#workers.pressure.looked(short)) this.#statusSoon(node);
+  /**
+   * Updates the MemoryPressure condition of all nodes and reports the changes. `belowThreshold` holds the
+   * nodes that are low on memory.
+   */
+  lookedAtMemory(belowThreshold: ReadonlySet<number>): void {
+    for (const node of this.#workers.pressure.update(belowThreshold)) this.#scheduleStatusUpdate(node);
   }
 
-  /** A liveness probe has running containers restarted. */
+  /** Restarts a running pod's containers after a failed liveness probe. */
   restart(pod: PodRecord): void {
     this.#workers.restart(pod);
   }
 
-  /** Everything on the node stops at once. */
+  /** Stops everything on the node immediately. */
   powerOff(node: number): void {
-    const agent = this.#node(node);
-    agent.up = false;
-    agent.generation++;
-    agent.statusDue = false;
-    agent.shutdown = undefined;
+    const kubelet = this.#node(node);
+    kubelet.up = false;
+    kubelet.generation++;
+    kubelet.statusDue = false;
+    kubelet.shutdown = undefined;
     this.#leases.stop(node);
     this.#workers.killAll(node);
-    agent.client?.reset();
+    kubelet.client?.reset();
   }
 
-  /** Power is back: the kubelet runs after its boot time. */
+  /** Restores power. The kubelet starts after the node's boot time. */
   powerOn(node: number): void {
     const { sim, streams, model } = this.#core;
-    const agent = this.#node(node);
-    const u = streams.counted("kubelet/boot").uniform(node, agent.boots++);
+    const kubelet = this.#node(node);
+    const u = streams.counted("kubelet/boot").uniform(node, kubelet.boots++);
     const boot = Math.max(0, Math.round(quantile(model.kubelet.bootUs, u)));
-    const joinsAtUs = agent.delivered ?? model.topology.nodes[node]?.joinsAtUs ?? 0;
+    const joinsAtUs = kubelet.delivered ?? model.topology.nodes[node]?.joinsAtUs ?? 0;
     const at = Math.max(sim.now + boot, joinsAtUs);
-    agent.generation++;
-    if (Number.isFinite(at)) sim.schedule(at, sim.kinds["kubelet-boot"], node, agent.generation);
+    kubelet.generation++;
+    if (Number.isFinite(at)) sim.schedule(at, sim.kinds["kubelet-boot"], node, kubelet.generation);
   }
 
-  /** A machine that was ordered is there: its kubelet starts now. */
+  /** Starts the kubelet of a machine that the cloud provider has just delivered. */
   deliver(node: number): void {
     const { sim } = this.#core;
-    const agent = this.#node(node);
-    agent.delivered = sim.now;
-    sim.after(0, sim.kinds["kubelet-boot"], node, ++agent.generation);
+    const kubelet = this.#node(node);
+    kubelet.delivered = sim.now;
+    sim.after(0, sim.kinds["kubelet-boot"], node, ++kubelet.generation);
   }
 
-  /** The machine is given back, and stays off until it is delivered again. */
+  /** Releases the machine to the cloud provider. It stays off until it is delivered again. */
   withdraw(node: number): void {
     this.powerOff(node);
     this.#node(node).delivered = Number.POSITIVE_INFINITY;
   }
 
   /**
-   * Graceful node shutdown (pkg/kubelet/nodeshutdown): the Node turns NotReady, its pods are stopped, critical ones last, and
-   * have Failed; then `off` is called. Without a grace period that is at once. Pods that are bound meanwhile wait.
+   * Performs a graceful node shutdown (pkg/kubelet/nodeshutdown). The Node becomes NotReady, and its pods are
+   * terminated, critical pods last, and marked Failed. Then `off` is called, which happens immediately if
+   * there is no shutdown grace period. Pods that are bound during the shutdown are not started.
    */
   shutDown(node: number, off: () => void): void {
     const { shutdownGraceUs, shutdownGraceCriticalUs } = this.#core.model.kubelet;
-    const agent = this.#node(node);
-    if (shutdownGraceUs === 0 || !agent.up) {
+    const kubelet = this.#node(node);
+    if (shutdownGraceUs === 0 || !kubelet.up) {
       off();
       return;
     }
     const { sim } = this.#core;
-    const step = (lastsUs: Micros, next: () => void): void => {
-      agent.shutdown = next;
-      sim.after(lastsUs, sim.kinds["kubelet-shutdown"], node, agent.generation);
+    const step = (durationUs: Micros, next: () => void): void => {
+      kubelet.shutdown = next;
+      sim.after(durationUs, sim.kinds["kubelet-shutdown"], node, kubelet.generation);
     };
     const regularUs = Math.max(0, shutdownGraceUs - shutdownGraceCriticalUs);
     step(this.#workers.shutDown(node, false, regularUs), () =>
@@ -217,28 +233,30 @@ export class Kubelets {
     this.#postStatus(node);
   }
 
-  /** It reaches no API server; the rest of the network, and what runs, goes on. */
-  loseApi(node: number): void {
+  /**
+   * Disconnects the kubelet from the API servers. The rest of the node's network and its pods keep working.
+   */
+  disconnectFromApi(node: number): void {
     this.#node(node).apiCuts++;
     this.#leases.setOnNetwork(node, false);
   }
 
-  findApi(node: number): void {
-    const agent = this.#node(node);
-    assert(agent.apiCuts > 0, "a kubelet finds the API again that it had lost");
-    agent.apiCuts--;
+  reconnectToApi(node: number): void {
+    const kubelet = this.#node(node);
+    assert(kubelet.apiCuts > 0, "a kubelet finds the API again that it had lost");
+    kubelet.apiCuts--;
     this.#rejoin(node);
   }
 
   /**
-   * The kubelet says at once that its node is not ready, as when its container runtime or its network plugin hangs, or
-   * that it is ready again. What runs goes on.
+   * Begins or ends a failure that makes the kubelet report NotReady immediately, such as a hung container
+   * runtime or network plugin. Running pods are not affected.
    */
-  callReady(node: number, well: boolean): void {
-    const agent = this.#node(node);
-    agent.complaints += well ? -1 : 1;
-    assert(agent.complaints >= 0, "a node that is well again had been unwell");
-    if (agent.up && agent.complaints === (well ? 0 : 1)) this.#postStatus(node);
+  setHealthy(node: number, isHealthy: boolean): void {
+    const kubelet = this.#node(node);
+    kubelet.complaints += isHealthy ? -1 : 1;
+    assert(kubelet.complaints >= 0, "a node that is well again had been unwell");
+    if (kubelet.up && kubelet.complaints === (isHealthy ? 0 : 1)) this.#postStatus(node);
   }
 
   #isReady(node: number): boolean {
@@ -246,8 +264,8 @@ export class Kubelets {
     return shutdown === undefined && complaints === 0 && this.addresses.hasRange(node);
   }
 
-  /** The kubelet's process is there. */
-  runs(node: number): boolean {
+  /** Returns whether the kubelet's process is running. */
+  isRunning(node: number): boolean {
     return this.#node(node).up;
   }
 
@@ -255,15 +273,15 @@ export class Kubelets {
     return this.#node(node).apiCuts === 0 && this.#core.network.nodeOnNetwork(node);
   }
 
-  /** Off the network; what runs goes on. */
+  /** Takes the node off the network. Its pods keep running. */
   isolate(node: number): void {
     this.#node(node).isolated = true;
     this.#leases.setOnNetwork(node, false);
   }
 
   /**
-   * On the network again: its pods are listed at once, the lease follows at its own tick, the Node turns Ready at the
-   * next status loop.
+   * Reconnects the node. The kubelet lists its pods immediately, renews its lease at the next attempt, and
+   * reports Ready in its next status loop.
    */
   reconnect(node: number): void {
     this.#node(node).isolated = false;
@@ -271,31 +289,31 @@ export class Kubelets {
   }
 
   #rejoin(node: number): void {
-    const agent = this.#node(node);
-    if (agent.isolated || agent.apiCuts > 0) return;
+    const kubelet = this.#node(node);
+    if (kubelet.isolated || kubelet.apiCuts > 0) return;
     this.#leases.setOnNetwork(node, true);
-    if (!agent.up) return;
-    agent.listing = true;
+    if (!kubelet.up) return;
+    kubelet.listing = true;
     this.#list(node);
-    this.#statusSoon(node);
+    this.#scheduleStatusUpdate(node);
   }
 
-  #see(centre: number, change: ApiChange): void {
+  #onChange(centre: number, change: ApiChange): void {
     switch (change.type) {
       case "podBound":
       case "podDeleting":
       case "podRemoved":
       case "podStatus": {
         const { node } = change.pod;
-        if (node >= 0 && this.#hears(centre, node)) this.#workers.see(change.pod);
+        if (node >= 0 && this.#isWatching(centre, node)) this.#workers.sync(change.pod);
         break;
       }
       case "nodeReady":
         if (
           change.ready !== (this.#isReady(change.node) ? "True" : "False") &&
-          this.#hears(centre, change.node)
+          this.#isWatching(centre, change.node)
         )
-          this.#statusSoon(change.node);
+          this.#scheduleStatusUpdate(change.node);
         break;
       case "podAdded":
       case "podNominated":
@@ -312,76 +330,85 @@ export class Kubelets {
     }
   }
 
-  #hears(centre: number, node: number): boolean {
+  #isWatching(centre: number, node: number): boolean {
     if (this.#centres[node] !== centre) return false;
-    const agent = this.#node(node);
-    return agent.up && !agent.listing && agent.shutdown === undefined && this.reachesApi(node);
+    const kubelet = this.#node(node);
+    return kubelet.up && !kubelet.listing && kubelet.shutdown === undefined && this.reachesApi(node);
   }
 
   #booted(node: number, generation: number): void {
-    const agent = this.#node(node);
-    if (agent.generation !== generation) return;
+    const kubelet = this.#node(node);
+    if (kubelet.generation !== generation) return;
     if (!this.#core.store.node(node).exists) {
       this.#register(node, generation);
       return;
     }
-    agent.up = true;
+    kubelet.up = true;
     this.#workers.booted(node);
     this.#connect(node);
     this.#leases.resume(node);
-    agent.listing = true;
+    kubelet.listing = true;
     this.#list(node);
-    agent.statusDue = true;
+    kubelet.statusDue = true;
     this.#postStatus(node);
   }
 
-  /** API servers whose certificates have expired are none to a kubelet that starts. */
+  /**
+   * Updates whether the kubelet is locked out. A kubelet that starts cannot connect to API servers whose
+   * certificates have expired.
+   */
   #connect(node: number): void {
     const { api, model } = this.#core;
-    const agent = this.#node(node);
+    const kubelet = this.#node(node);
     const centre = model.topology.nodes[node]?.centre ?? -1;
     const shutOut = api.attached(centre) >= 0 && !api.acceptsConnections(centre);
-    if (shutOut === agent.shutOut) return;
-    agent.shutOut = shutOut;
+    if (shutOut === kubelet.shutOut) return;
+    kubelet.shutOut = shutOut;
     const of = `node/${model.topology.nodes[node]?.name}`;
     const fact = { of, condition: "shutOut", cause: null, amount: 1, unit: "nodes", detail: "" } as const;
     this.#core.observer.condition(`shut-out/${node}`, shutOut ? fact : undefined);
-    if (shutOut) this.loseApi(node);
-    else this.findApi(node);
+    if (shutOut) this.disconnectFromApi(node);
+    else this.reconnectToApi(node);
   }
 
-  /** A kubelet whose Node is not there yet makes it, and begins its work once it is (registerWithAPIServer). */
+  /**
+   * Creates the kubelet's Node object. The kubelet starts its work once the Node exists
+   * (registerWithAPIServer).
+   */
   #register(node: number, generation: number): void {
     const { sim } = this.#core;
     this.#client(node).submit({ type: "createNode", node }, (outcome) => {
       if (this.#node(node).generation !== generation) return;
-      const made = outcome === "ok" || outcome === "conflict";
-      sim.after(made ? 0 : REGISTER_RETRY_US, sim.kinds["kubelet-boot"], node, generation);
+      const exists = outcome === "ok" || outcome === "conflict";
+      sim.after(exists ? 0 : REGISTER_RETRY_US, sim.kinds["kubelet-boot"], node, generation);
     });
   }
 
-  /** Lists the node's pods from the API, as soon as there is one to ask. */
+  /** Lists the node's pods if a list is pending and an API server is reachable. */
   #list(node: number): void {
-    const agent = this.#node(node);
+    const kubelet = this.#node(node);
     const { api, model } = this.#core;
-    if (!agent.listing || !agent.up || !this.reachesApi(node)) return;
+    if (!kubelet.listing || !kubelet.up || !this.reachesApi(node)) return;
     if (api.attached(model.topology.nodes[node]?.centre ?? -1) < 0) return;
-    agent.listing = false;
+    kubelet.listing = false;
     this.#workers.resync(node);
   }
 
   #listWaiting(): void {
-    this.#nodes.forEach((agent, node) => {
-      if (agent.shutOut) this.#connect(node);
-      if (agent.listing) this.#list(node);
+    this.#nodes.forEach((kubelet, node) => {
+      if (kubelet.shutOut) this.#connect(node);
+      if (kubelet.listing) this.#list(node);
     });
   }
 
-  /** The kubelet's next status loop will see that the API says something else than itself. */
-  #statusSoon(node: number): void {
-    const agent = this.#node(node);
-    if (agent.statusDue) return;
-    agent.statusDue = true;
+  /**
+   * Schedules a node status update for the kubelet's next status loop, because the API differs from its own
+   * state.
+   */
+  #scheduleStatusUpdate(node: number): void {
+    const kubelet = this.#node(node);
+    if (kubelet.statusDue) return;
+    kubelet.statusDue = true;
     this.#statusAtNextLoop(node);
   }
 
@@ -390,7 +417,10 @@ export class Kubelets {
     sim.after(this.#toNextLoopUs(node), sim.kinds["kubelet-status"], node, this.#node(node).generation);
   }
 
-  /** Loops are `statusPeriodUs` to 4 % more apart, at a phase that nobody else knows. */
+  /**
+   * Samples the time until the next status loop. Loops are `statusPeriodUs` plus up to 4 % apart, and their
+   * phase is random.
+   */
   #toNextLoopUs(node: number): Micros {
     const { streams, model } = this.#core;
     const { statusPeriodUs, leaseJitter } = model.kubelet;
@@ -403,31 +433,31 @@ export class Kubelets {
   }
 
   #postStatus(node: number): void {
-    const agent = this.#node(node);
-    const { generation } = agent;
+    const kubelet = this.#node(node);
+    const { generation } = kubelet;
     const ready = this.#isReady(node) ? "True" : "False";
     const { pressure } = this.#workers;
-    const memoryPressure = pressure.isUnder(node);
+    const memoryPressure = pressure.isUnderPressure(node);
     this.#client(node).submit({ type: "nodeReady", node, ready, memoryPressure }, (outcome) => {
-      if (agent.generation !== generation) return;
+      if (kubelet.generation !== generation) return;
       if (outcome === "ok") {
-        agent.statusDue = false;
+        kubelet.statusDue = false;
         this.#leases.reported(node);
-        if (pressure.isUnder(node) !== memoryPressure) this.#statusSoon(node);
+        if (pressure.isUnderPressure(node) !== memoryPressure) this.#scheduleStatusUpdate(node);
       } else this.#statusAtNextLoop(node);
     });
   }
 
   #client(node: number): ApiClient {
-    const agent = this.#node(node);
-    if (agent.client === undefined) {
+    const kubelet = this.#node(node);
+    if (kubelet.client === undefined) {
       const { api, model } = this.#core;
       const centre = model.topology.nodes[node]?.centre ?? -1;
       const { clientQps, clientBurst } = model.kubelet;
-      const where = (): number => (this.reachesApi(node) ? centre : -1);
-      agent.client = api.client(`kubelet/${node}`, where, clientQps, clientBurst);
+      const currentCentre = (): number => (this.reachesApi(node) ? centre : -1);
+      kubelet.client = api.client(`kubelet/${node}`, currentCentre, clientQps, clientBurst);
     }
-    return agent.client;
+    return kubelet.client;
   }
 
   #node(node: number): NodeAgent {

@@ -1,7 +1,7 @@
 /**
- * Which kubelets say that their node is short of memory, and whom they turn away while it is (pkg/kubelet/eviction,
- * eviction_manager.go: synchronize and Admit). The condition outlasts the shortage, so that a node that has just evicted a pod
- * does not get it back at once.
+ * Tracks which kubelets report MemoryPressure and which pods they reject while they do (`synchronize` and
+ * `Admit` in pkg/kubelet/eviction/eviction_manager.go). The condition outlasts the shortage, so that an
+ * evicted pod's replacement does not return to the node immediately.
  */
 
 import { MINUTE, type Micros } from "../../base/units/time.js";
@@ -12,50 +12,50 @@ import type { ClusterCore } from "../core.js";
 import { MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
 import type { PodRecord } from "../store/records.js";
 
-/** KubeletConfiguration evictionPressureTransitionPeriod. */
+/** `evictionPressureTransitionPeriod` in KubeletConfiguration. */
 const TRANSITION_US: Micros = 5 * MINUTE;
 
 export class MemoryPressure {
   readonly #core: ClusterCore;
-  /** By node with the condition: when its kubelet last found too little left. */
-  readonly #shortUs = new Map<number, Micros>();
+  /** For each node with the condition, when it was last below its eviction threshold. */
+  readonly #lastBelowUs = new Map<number, Micros>();
 
-  /** A node that is tainted for it as the run begins was short until then. */
+  /** A node that has the memory-pressure taint at the start counts as below its threshold until time 0. */
   constructor(core: ClusterCore) {
     this.#core = core;
-    for (const { id, memoryPressure } of core.store.nodes) if (memoryPressure) this.#shortUs.set(id, 0);
+    for (const { id, memoryPressure } of core.store.nodes) if (memoryPressure) this.#lastBelowUs.set(id, 0);
   }
 
-  /** Whether the node's kubelet says MemoryPressure. */
-  isUnder(node: number): boolean {
-    return this.#shortUs.has(node);
+  /** Returns whether the node's kubelet reports MemoryPressure. */
+  isUnderPressure(node: number): boolean {
+    return this.#lastBelowUs.has(node);
   }
 
   /**
-   * All kubelets have looked: these nodes are below their eviction threshold. Returns those whose condition is another one than
-   * before, in order of their ids.
+   * Updates the conditions from the nodes that are currently below their eviction threshold. Returns the
+   * nodes whose condition changed, sorted by id.
    */
-  looked(short: ReadonlySet<number>): number[] {
+  update(belowThreshold: ReadonlySet<number>): number[] {
     const { now } = this.#core.sim;
-    const changed = [...short].filter((node) => !this.#shortUs.has(node));
-    for (const node of short) this.#shortUs.set(node, now);
-    for (const [node, shortUs] of this.#shortUs) {
-      // nodeConditionsObservedSince
-      if (now - shortUs < TRANSITION_US) continue;
-      this.#shortUs.delete(node);
+    const changed = [...belowThreshold].filter((node) => !this.#lastBelowUs.has(node));
+    for (const node of belowThreshold) this.#lastBelowUs.set(node, now);
+    for (const [node, lastBelowUs] of this.#lastBelowUs) {
+      // This corresponds to nodeConditionsObservedSince.
+      if (now - lastBelowUs < TRANSITION_US) continue;
+      this.#lastBelowUs.delete(node);
       changed.push(node);
     }
     return changed.sort((a, b) => a - b);
   }
 
-  /** Its kubelet has ended, and the next one knows nothing of it. */
+  /** Clears the condition when the node's kubelet stops, because a new kubelet does not inherit it. */
   forget(node: number): void {
-    this.#shortUs.delete(node);
+    this.#lastBelowUs.delete(node);
   }
 
-  /** A BestEffort pod is turned away, unless it is critical or tolerates the taint. */
+  /** Under memory pressure, a BestEffort pod is rejected unless it is critical or tolerates the taint. */
   admits({ node, template: { spec } }: PodRecord): boolean {
-    if (!this.isUnder(node) || (spec.priority ?? 0) >= CRITICAL_PRIORITY) return true;
+    if (!this.isUnderPressure(node) || (spec.priority ?? 0) >= CRITICAL_PRIORITY) return true;
     return qosClassOf(spec) !== "BestEffort" || isTolerated(spec.tolerations, MEMORY_PRESSURE_NO_SCHEDULE);
   }
 }

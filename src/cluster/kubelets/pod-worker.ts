@@ -1,18 +1,30 @@
-/** What a kubelet knows of one pod that it runs: how far its containers are, and what comes next. */
+/** The kubelet's state for one pod that it runs. */
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
-import type { Verdict } from "./container-probes.js";
+import type { ProbeOutcome } from "./container-probes.js";
 import type { PodStatus } from "./status-manager.js";
 
-/** CrashLoopBackOff: first wait, longest wait, and the run that makes it start anew (pkg/kubelet). */
+/**
+ * CrashLoopBackOff: the initial delay, the maximum delay, and the run time that resets the back-off
+ * (pkg/kubelet).
+ */
 const RESTART_FIRST_US = 10 * SECOND;
 const RESTART_MAX_US = 5 * MINUTE;
 const RESTART_RESET_US = 10 * MINUTE;
 
 /**
- * mounting: a volume is not attached yet; unaddressed: there is no address for it; pulling: its images may be missing; initialising: init
- * containers run, one after the other; starting: sandbox, pull, container; running; waiting: between two runs; killed: a probe had it
- * stopped; ending: told to stop with its pod; closing: only sidecars are left, and end; ended: for good.
+ * The stages of a pod on its node:
+ * - `mounting`: a volume is not attached yet.
+ * - `awaitingAddress`: no pod address is free.
+ * - `pulling`: images may still be missing.
+ * - `initialising`: init containers run, one after another.
+ * - `starting`: the sandbox, the image pull or the container start is in progress.
+ * - `running`: the regular containers run.
+ * - `waiting`: the containers wait for their restart back-off.
+ * - `killed`: the containers are being stopped after a failed probe or a lost sandbox.
+ * - `terminating`: the containers are being stopped with their pod.
+ * - `stoppingSidecars`: only sidecars are left, and they are being stopped.
+ * - `ended`: the containers have exited and are not restarted.
  */
 type Stage =
   | "mounting"
@@ -27,39 +39,42 @@ type Stage =
   | "closing"
   | "ended";
 
-const NO_VERDICT: Verdict = { readyUs: Number.POSITIVE_INFINITY, killedUs: Number.POSITIVE_INFINITY };
+const NO_PROBE_OUTCOME: ProbeOutcome = {
+  readyUs: Number.POSITIVE_INFINITY,
+  killedUs: Number.POSITIVE_INFINITY,
+};
 
-/** Its moments are set by the constructor, for the reason given in `stored-pod.ts`. */
+/** The time fields are assigned in the constructor, for the reason given in `stored-pod.ts`. */
 export class PodWorker {
   readonly pod: PodRecord;
   readonly status: PodStatus;
   readonly admittedUs: Micros;
   stage: Stage = "starting";
-  /** Timers carry it; another one makes them stale. */
+  /** Timers carry this number, so changing it cancels them. */
   generation: number;
-  /** Containers run. */
+  /** The containers are running. */
   running = false;
-  /** ... and the application in them answers. */
+  /** The application in the containers responds. */
   listening = false;
   startedUs: Micros;
-  verdict = NO_VERDICT;
+  probes = NO_PROBE_OUTCOME;
   starts = 0;
-  /** Init containers that are done, and when the sidecars among them are ready. */
+  /** The number of completed init steps, and the time at which the sidecars among them are ready. */
   initialised = 0;
   sidecarsReadyUs: Micros;
-  /** The sidecar that is being started will be killed by its startup probe. */
+  /** The sidecar that is starting will be killed by its startup probe. */
   startFails = false;
-  /** How long sidecars need when the containers have ended. */
-  closingUs: Micros = 0;
-  /** What the containers ended with, where they did so by themselves. */
+  /** How long the sidecars take to stop after the regular containers have exited. */
+  sidecarsStopUs: Micros = 0;
+  /** The phase that results from the containers' exit, if they exited on their own. */
   outcome: "Succeeded" | "Failed" | undefined;
-  /** The containers are stopped because their sandbox is gone: then all begins anew. */
+  /** The containers are being stopped because their sandbox is gone, after which the pod starts again. */
   sandboxLost = false;
   backoffUs: Micros = 0;
-  /** Its node goes down. */
+  /** The pod is terminated by a node shutdown. */
   shutDown = false;
 
-  /** A pod that has just been seen: nothing of it runs. */
+  /** Creates the state of a pod that the kubelet has just observed and not yet started. */
   constructor(pod: PodRecord, status: PodStatus, admittedUs: Micros, generation: number) {
     this.pod = pod;
     this.status = status;
@@ -70,19 +85,19 @@ export class PodWorker {
   }
 }
 
-/** Its containers have been told to stop, or have ended for good. */
-export function isEnding({ stage }: PodWorker): boolean {
+/** Returns whether the pod is terminating or has ended. */
+export function isTerminatingOrEnded({ stage }: PodWorker): boolean {
   return stage === "ending" || stage === "closing" || stage === "ended";
 }
 
-/** How long the next start waits; the one after it waits longer. */
+/** Returns the delay before the next restart, and increases the back-off. */
 export function backOff(worker: PodWorker): Micros {
   const { backoffUs } = worker;
   worker.backoffUs = Math.min(RESTART_MAX_US, Math.max(RESTART_FIRST_US, backoffUs * 2));
   return backoffUs;
 }
 
-/** After a run so long the next start waits for nothing. */
-export function ranWell(startedUs: Micros, now: Micros): boolean {
+/** Returns whether the containers ran for long enough to reset the back-off. */
+export function resetsBackoff(startedUs: Micros, now: Micros): boolean {
   return now - startedUs >= RESTART_RESET_US;
 }

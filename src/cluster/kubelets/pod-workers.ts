@@ -1,6 +1,7 @@
 /**
- * What kubelets do with their pods when something happens: start them (pod-starts.ts), stop them (pod-ends.ts), and tell
- * the API what became of them. The containers' truth is here; the store knows only what has been written.
+ * The kubelets' reactions to pod events: starting pods (pod-startup.ts), stopping them (pod-termination.ts)
+ * and reporting their status. The actual state of the containers is kept here. The store holds only the
+ * status that has been written to the API.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -14,30 +15,30 @@ import type { AttachDetachController } from "../volumes/attach-detach.js";
 import { Images } from "./images.js";
 import { MemoryPressure } from "./memory-pressure.js";
 import { NodeAdmission } from "./node-admission.js";
-import { PodEnds } from "./pod-ends.js";
-import type { PodParts } from "./pod-parts.js";
-import { PodStarts } from "./pod-starts.js";
-import { isEnding, type PodWorker } from "./pod-worker.js";
+import type { PodDependencies } from "./pod-dependencies.js";
+import { PodStartup } from "./pod-startup.js";
+import { PodTermination } from "./pod-termination.js";
+import { isTerminatingOrEnded, type PodWorker } from "./pod-worker.js";
 import { StatusManager } from "./status-manager.js";
-import { type PodTimer, WorkerBook } from "./worker-book.js";
+import { type PodTimer, WorkerRegistry } from "./worker-registry.js";
 
-/** What a node's disk still knows of a pod after a power cut. */
-interface Remains {
+/** The state of a pod that survives a power loss on the node's disk. */
+interface PersistedPod {
   readonly starts: number;
   readonly restarts: number;
-  /** Its containers had ended for good. */
+  /** The pod's terminal phase, if its containers had already ended. */
   readonly ended: PodPhase | undefined;
 }
 
 export class PodWorkers {
   readonly #core: ClusterCore;
-  readonly #book: WorkerBook;
-  readonly #parts: PodParts;
-  readonly #starts: PodStarts;
-  readonly #ends: PodEnds;
+  readonly #workers: WorkerRegistry;
+  readonly #deps: PodDependencies;
+  readonly #startup: PodStartup;
+  readonly #termination: PodTermination;
   readonly pressure: MemoryPressure;
-  /** By node, then pod id. */
-  readonly #remains: (Map<number, Remains> | undefined)[] = [];
+  /** Indexed by node, then by pod id. */
+  readonly #persisted: (Map<number, PersistedPod> | undefined)[] = [];
 
   constructor(
     core: ClusterCore,
@@ -47,32 +48,32 @@ export class PodWorkers {
   ) {
     this.#core = core;
     const { registry } = core.model.kubelet;
-    this.#parts = {
-      statuses: new StatusManager(core, clientOf, (pod) => this.gone(pod)),
+    this.#deps = {
+      statuses: new StatusManager(core, clientOf, (pod) => this.onRemoved(pod)),
       volumes,
       addresses,
       images: registry === undefined ? undefined : new Images(core, registry),
-      room: new NodeAdmission(core.model.topology),
+      admission: new NodeAdmission(core.model.topology),
     };
     this.pressure = new MemoryPressure(core);
-    this.#book = new WorkerBook(core);
-    this.#ends = new PodEnds(core, this.#book, this.#parts);
-    this.#starts = new PodStarts(core, this.#book, this.#parts, this.#ends);
+    this.#workers = new WorkerRegistry(core);
+    this.#termination = new PodTermination(core, this.#workers, this.#deps);
+    this.#startup = new PodStartup(core, this.#workers, this.#deps, this.#termination);
     volumes.onAttached((pod) => {
-      const worker = this.#book.find(pod.id);
-      if (worker?.stage === "mounting") this.#starts.mount(worker);
+      const worker = this.#workers.find(pod.id);
+      if (worker?.stage === "mounting") this.#startup.mount(worker);
     });
     this.handlers = {
-      ...this.#parts.statuses.handlers,
-      "kubelet-stage": (pod, generation) => this.#starts.stageOver(pod, generation),
-      "kubelet-terminated": (pod, generation) => this.#ends.terminated(pod, generation),
+      ...this.#deps.statuses.handlers,
+      "kubelet-stage": (pod, generation) => this.#startup.onStageEnd(pod, generation),
+      "kubelet-terminated": (pod, generation) => this.#termination.terminated(pod, generation),
       "pod-listening": (pod, generation) => {
-        const worker = this.#book.current(pod, generation);
-        if (worker !== undefined) this.#book.setListening(worker, true);
+        const worker = this.#workers.current(pod, generation);
+        if (worker !== undefined) this.#workers.setListening(worker, true);
       },
       "pod-completed": (pod, generation) => {
-        const worker = this.#book.current(pod, generation);
-        if (worker !== undefined) this.#ends.exited(worker, "Succeeded");
+        const worker = this.#workers.current(pod, generation);
+        if (worker !== undefined) this.#termination.exited(worker, "Succeeded");
       },
     };
   }
@@ -81,178 +82,186 @@ export class PodWorkers {
     Readonly<Record<PodTimer, (pod: number, generation: number) => void>>;
 
   isServing(pod: PodRecord): boolean {
-    return this.#book.find(pod.id)?.listening === true;
+    return this.#workers.find(pod.id)?.listening === true;
   }
 
   startedUs(pod: PodRecord): Micros {
-    return this.#book.find(pod.id)?.startedUs ?? -1;
+    return this.#workers.find(pod.id)?.startedUs ?? -1;
   }
 
   onServing(listener: (pod: PodRecord, serving: boolean) => void): void {
-    this.#book.onServing(listener);
+    this.#workers.onServing(listener);
   }
 
-  /** The kubelet has seen the pod on its node, in whatever state; safe to call again. */
-  see(pod: PodRecord): void {
-    const worker = this.#book.find(pod.id);
+  /** Syncs a pod that the kubelet has observed on its node, whatever its state. Repeated calls are safe. */
+  sync(pod: PodRecord): void {
+    const worker = this.#workers.find(pod.id);
     if (worker !== undefined) {
-      if (pod.removed) this.gone(pod);
-      else if (pod.deletingUs >= 0) this.#ends.terminate(worker);
-      else this.#parts.statuses.write(worker.status);
+      if (pod.removed) this.onRemoved(pod);
+      else if (pod.deletingUs >= 0) this.#termination.terminate(worker);
+      else this.#deps.statuses.write(worker.status);
       return;
     }
     if (pod.removed) return;
-    if (pod.deletingUs >= 0) this.#ends.terminate(this.#add(pod));
-    else if (!isTerminal(pod)) this.#begin(this.#add(pod));
+    if (pod.deletingUs >= 0) this.#termination.terminate(this.#add(pod));
+    else if (!isTerminal(pod)) this.#admitAndStart(this.#add(pod));
   }
 
-  /** A pod that already ran before the run began (a snapshot's). */
+  /** Adopts a pod that is already running at the start of the run, such as one from a snapshot. */
   adoptRunning(pod: PodRecord): void {
     const worker = this.#add(pod);
     worker.initialised = pod.template.spec.initContainers.length;
-    this.#parts.addresses.take(pod);
-    this.#parts.room.take(pod);
+    this.#deps.addresses.take(pod);
+    this.#deps.admission.reserve(pod);
     this.#core.cores?.admit(pod);
-    this.#parts.images?.adopt(pod);
-    this.#starts.run(worker);
-    this.#book.setListening(worker, pod.ready);
+    this.#deps.images?.adopt(pod);
+    this.#startup.run(worker);
+    this.#workers.setListening(worker, pod.ready);
     Object.assign(worker.status, { phase: "Running", ready: pod.ready });
-    worker.status.told = { phase: "Running", ready: pod.ready };
-  }
-
-  /** The object is gone; containers that still run are stopped in their own time, and nobody is told. */
-  gone(pod: PodRecord): void {
-    const worker = this.#book.find(pod.id);
-    if (worker === undefined) return;
-    // The kubelet no longer counts it.
-    this.#parts.room.release(pod);
-    if (worker.running) {
-      this.#ends.terminate(worker);
-      return;
-    }
-    this.#parts.volumes.unmount(pod);
-    this.#ends.drop(worker);
-  }
-
-  /** Running containers were asked by a readiness probe: they take too long now, or no longer do. */
-  setWell(pod: PodRecord, ready: boolean): void {
-    const worker = this.#book.find(pod.id);
-    if (worker?.stage !== "running" || worker.status.phase !== "Running") return;
-    worker.status.ready = ready;
-    this.#parts.statuses.write(worker.status);
-  }
-
-  /** A liveness probe of running containers failed often enough: they are stopped, and started again. */
-  restart(pod: PodRecord): void {
-    const worker = this.#book.find(pod.id);
-    if (worker?.stage === "running") this.#ends.kill(worker);
+    worker.status.reported = { phase: "Running", ready: pod.ready };
   }
 
   /**
-   * Running containers end at once and are started again by the rules of their pod. Those whose sandbox is killed run on, until the
-   * kubelet stops them in their own time to make a new one (SyncPod in kuberuntime_manager.go); where they share its process
-   * namespace the kernel kills them with it (pid_namespaces(7)).
+   * Handles the removal of a pod object. Containers that still run are terminated gracefully, and no status
+   * is reported.
+   */
+  onRemoved(pod: PodRecord): void {
+    const worker = this.#workers.find(pod.id);
+    if (worker === undefined) return;
+    // The pod does not count against the node's resources any more.
+    this.#deps.admission.release(pod);
+    if (worker.running) {
+      this.#termination.terminate(worker);
+      return;
+    }
+    this.#deps.volumes.unmount(pod);
+    this.#termination.drop(worker);
+  }
+
+  /** Sets the result of a running pod's readiness probe, which fails while the pod responds too slowly. */
+  setWell(pod: PodRecord, ready: boolean): void {
+    const worker = this.#workers.find(pod.id);
+    if (worker?.stage !== "running" || worker.status.phase !== "Running") return;
+    worker.status.ready = ready;
+    this.#deps.statuses.write(worker.status);
+  }
+
+  /** Kills and restarts the containers after a liveness probe has reached its failure threshold. */
+  restart(pod: PodRecord): void {
+    const worker = this.#workers.find(pod.id);
+    if (worker?.stage === "running") this.#termination.kill(worker);
+  }
+
+  /**
+   * Makes running containers exit immediately, after which the pod's restart policy applies. If the sandbox
+   * is killed instead, the containers keep running until the kubelet stops them gracefully to create a new
+   * sandbox (SyncPod in kuberuntime_manager.go). If they share its process namespace, the kernel kills them
+   * with it (pid_namespaces(7)).
    */
   crash(pod: PodRecord, withSandbox: boolean): void {
-    const worker = this.#book.find(pod.id);
+    const worker = this.#workers.find(pod.id);
     if (worker?.stage !== "running") return;
     if (withSandbox && pod.template.spec.shareProcessNamespace !== true) {
       worker.sandboxLost = true;
-      this.#ends.kill(worker);
+      this.#termination.kill(worker);
       return;
     }
-    this.#ends.exited(worker, "Failed");
-    if (withSandbox) this.#starts.beginAnew(worker);
-  }
-
-  /** The pod has failed whatever its restartPolicy, and its containers are gone at once (eviction_manager.go, evictPod). */
-  evict(pod: PodRecord): void {
-    const worker = this.#book.find(pod.id);
-    if (worker === undefined || isEnding(worker)) return;
-    this.#ends.stop(worker);
-    this.#book.forgetTimers(worker);
-    this.#ends.end(worker, "Failed");
-    this.#parts.statuses.write(worker.status);
-  }
-
-  /** After a time without network or power: all pods are looked at again. */
-  resync(node: number): void {
-    for (const worker of [...this.#book.on(node)]) this.see(worker.pod);
-    for (const pod of [...this.#core.store.node(node).pods]) this.see(pod);
-    this.#remains[node] = undefined;
-  }
-
-  /** A new kubelet process runs on the node. */
-  booted(node: number): void {
-    this.#parts.volumes.rebooted(node);
-    this.#parts.statuses.booted(node);
+    this.#termination.exited(worker, "Failed");
+    if (withSandbox) this.#startup.recreateSandbox(worker);
   }
 
   /**
-   * Stops the node's critical pods, or all others, each with its grace period but at most `limitUs`, since the machine goes
-   * down: they have Failed. Returns when the last of them ends, in µs from now.
+   * Kills the containers immediately and fails the pod, whatever its restart policy (evictPod in
+   * eviction_manager.go).
+   */
+  evict(pod: PodRecord): void {
+    const worker = this.#workers.find(pod.id);
+    if (worker === undefined || isTerminatingOrEnded(worker)) return;
+    this.#termination.stop(worker);
+    this.#workers.cancelTimers(worker);
+    this.#termination.end(worker, "Failed");
+    this.#deps.statuses.write(worker.status);
+  }
+
+  /** Syncs all pods of a node after it was off the network or without power. */
+  resync(node: number): void {
+    for (const worker of [...this.#workers.onNode(node)]) this.sync(worker.pod);
+    for (const pod of [...this.#core.store.node(node).pods]) this.sync(pod);
+    this.#persisted[node] = undefined;
+  }
+
+  /** Called when a new kubelet process has started on the node. */
+  booted(node: number): void {
+    this.#deps.volumes.rebooted(node);
+    this.#deps.statuses.booted(node);
+  }
+
+  /**
+   * Terminates either the node's critical pods or all its other pods for a node shutdown, and marks them
+   * Failed. Each pod gets its grace period, up to `limitUs`. Returns the time until the last one has ended.
    */
   shutDown(node: number, critical: boolean, limitUs: Micros): Micros {
     let longest = 0;
-    for (const worker of this.#book.on(node)) {
+    for (const worker of this.#workers.onNode(node)) {
       const { priority = 0 } = worker.pod.template.spec;
-      if (priority >= CRITICAL_PRIORITY !== critical || isEnding(worker)) continue;
+      if (priority >= CRITICAL_PRIORITY !== critical || isTerminatingOrEnded(worker)) continue;
       worker.shutDown = true;
-      longest = Math.max(longest, this.#ends.terminate(worker, limitUs));
+      longest = Math.max(longest, this.#termination.terminate(worker, limitUs));
     }
     return longest;
   }
 
-  /** Power is gone: no container runs, and only the disk remembers. */
+  /** Stops all containers on a node that has lost power, and keeps only the state that is on its disk. */
   killAll(node: number): void {
-    this.#parts.images?.powerOff(node);
+    this.#deps.images?.powerOff(node);
     this.pressure.forget(node);
-    const remains = this.#remains[node] ?? new Map<number, Remains>();
-    this.#remains[node] = remains;
-    for (const worker of [...this.#book.on(node)]) {
+    const persisted = this.#persisted[node] ?? new Map<number, PersistedPod>();
+    this.#persisted[node] = persisted;
+    for (const worker of [...this.#workers.onNode(node)]) {
       const { pod, starts, status, stage, outcome } = worker;
       const ended = stage === "ended" ? status.phase : outcome;
-      if (starts > 0) remains.set(pod.id, { starts, restarts: status.restarts, ended });
-      this.#ends.stop(worker);
-      this.#ends.drop(worker);
+      if (starts > 0) persisted.set(pod.id, { starts, restarts: status.restarts, ended });
+      this.#termination.stop(worker);
+      this.#termination.drop(worker);
     }
   }
 
   #add(pod: PodRecord): PodWorker {
-    return this.#book.add(pod, this.#parts.statuses.add(pod));
+    return this.#workers.add(pod, this.#deps.statuses.add(pod));
   }
 
   /**
-   * A pod whose containers died with the node's power starts again only where its restartPolicy lets it: with Never it
-   * has failed (kuberuntime_manager.go, computePodActions; kubelet_pods.go, getPhase).
+   * Admits and starts a pod. If its containers died in a power loss, it starts again only if its restart
+   * policy allows that, and fails with `Never` (computePodActions in kuberuntime_manager.go, getPhase in
+   * kubelet_pods.go).
    */
-  #begin(worker: PodWorker): void {
+  #admitAndStart(worker: PodWorker): void {
     const { pod } = worker;
-    const remains = this.#remains[pod.node]?.get(pod.id);
-    if (remains !== undefined) {
-      worker.starts = remains.starts;
-      worker.status.restarts = remains.restarts;
-      const ended = remains.ended ?? (pod.template.spec.restartPolicy === "Never" ? "Failed" : undefined);
+    const persisted = this.#persisted[pod.node]?.get(pod.id);
+    if (persisted !== undefined) {
+      worker.starts = persisted.starts;
+      worker.status.restarts = persisted.restarts;
+      const ended = persisted.ended ?? (pod.template.spec.restartPolicy === "Never" ? "Failed" : undefined);
       if (ended !== undefined) {
         worker.stage = "ended";
         worker.status.phase = ended;
-        this.#parts.statuses.write(worker.status);
+        this.#deps.statuses.write(worker.status);
         return;
       }
       worker.status.restarts++;
     }
-    // A node that was off for a moment: what the API still calls Ready is not.
-    this.#parts.statuses.write(worker.status);
-    // A pod that the node is too short of memory for, or has no room or no cores for, has failed, whatever its restartPolicy
-    // (Evicted, OutOfcpu, TopologyAffinityError).
-    const isAdmitted = this.pressure.admits(pod) && this.#parts.room.admit(pod);
+    // After a brief power loss the API may still show the pod as Ready, so the status is corrected.
+    this.#deps.statuses.write(worker.status);
+    // A pod that is rejected for memory pressure, free resources or exclusive cores fails, whatever its
+    // restart policy (Evicted, OutOfcpu, TopologyAffinityError).
+    const isAdmitted = this.pressure.admits(pod) && this.#deps.admission.admit(pod);
     if (!isAdmitted || this.#core.cores?.admit(pod) === false) {
-      this.#ends.release(pod);
+      this.#termination.release(pod);
       worker.stage = "ended";
       worker.status.phase = "Failed";
-      this.#parts.statuses.write(worker.status);
+      this.#deps.statuses.write(worker.status);
       return;
     }
-    this.#starts.mount(worker);
+    this.#startup.mount(worker);
   }
 }

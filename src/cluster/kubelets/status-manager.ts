@@ -1,7 +1,7 @@
 /**
- * The kubelet's status manager (pkg/kubelet/status): what is new of a pod is written at once, one write at a time. What
- * somebody else changed there (the NotReady mark of a node that was silent), or what could not be written, is put right
- * by the next comparison of all pods, each 10 s (syncBatch).
+ * The kubelet's status manager (pkg/kubelet/status). A status change is written immediately, with at most one
+ * write per pod in flight. A failed write, or a change by another component (such as the NotReady mark after
+ * a node was unreachable), is corrected by the next periodic sync, which runs every 10 s (syncBatch).
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -12,21 +12,21 @@ import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiWrite } from "../store/writes.js";
 
-/** syncPeriod. */
-const COMPARE_US = 10 * SECOND;
+/** The status manager's syncPeriod. */
+const SYNC_PERIOD_US = 10 * SECOND;
 
-/** What the kubelet says of a pod, and how much of it the API has heard. */
+/** The kubelet's own status of a pod, and the part of it that was reported to the API. */
 export class PodStatus {
   readonly pod: PodRecord;
   phase: PodPhase;
   ready = false;
   restarts: number;
-  /** Containers have ended after a deletion: the object may go. */
-  mayGo = false;
-  /** undefined: nothing yet. */
-  told: { readonly phase: PodPhase; readonly ready: boolean } | undefined;
+  /** The containers have terminated after a deletion, so the object may be removed. */
+  canBeDeleted = false;
+  /** The last status that was reported, or undefined before the first report. */
+  reported: { readonly phase: PodPhase; readonly ready: boolean } | undefined;
   writing = false;
-  comparing = false;
+  syncing = false;
 
   constructor(pod: PodRecord) {
     this.pod = pod;
@@ -38,33 +38,35 @@ export class PodStatus {
 export class StatusManager {
   readonly #core: ClusterCore;
   readonly #clientOf: (node: number) => ApiClient;
-  readonly #gone: (pod: PodRecord) => void;
-  /** By pod id: statuses of living workers. */
+  readonly #onRemoved: (pod: PodRecord) => void;
+  /** The statuses of all current pod workers, by pod id. */
   readonly #statuses = new IdMap<PodStatus>();
-  /** By node: a moment at which its kubelet compared. */
-  readonly #comparedUs: Micros[];
+  /** For each node, the time of one periodic sync, which fixes the phase of all others. */
+  readonly #syncPhaseUs: Micros[];
 
-  /** `gone` is called when an answer shows that the object is no more. */
-  constructor(core: ClusterCore, clientOf: (node: number) => ApiClient, gone: (pod: PodRecord) => void) {
+  /** `onRemoved` is called when a response shows that the pod object no longer exists. */
+  constructor(core: ClusterCore, clientOf: (node: number) => ApiClient, onRemoved: (pod: PodRecord) => void) {
     this.#core = core;
     this.#clientOf = clientOf;
-    this.#gone = gone;
+    this.#onRemoved = onRemoved;
     const phases = core.streams.counted("kubelet/status-sync");
-    this.#comparedUs = core.model.topology.nodes.map(({ id }) => Math.floor(phases.uniform(id) * COMPARE_US));
+    this.#syncPhaseUs = core.model.topology.nodes.map(({ id }) =>
+      Math.floor(phases.uniform(id) * SYNC_PERIOD_US),
+    );
   }
 
   readonly handlers = {
     "kubelet-compare": (pod: number, node: number) => {
       const status = this.#statuses.get(pod);
-      if (status === undefined || !status.comparing || status.pod.node !== node) return;
-      status.comparing = false;
+      if (status === undefined || !status.syncing || status.pod.node !== node) return;
+      status.syncing = false;
       this.write(status, true);
     },
   };
 
-  /** A new kubelet process runs on the node: its comparisons count from now. */
+  /** Restarts the sync period when a new kubelet process starts on the node. */
   booted(node: number): void {
-    this.#comparedUs[node] = this.#core.sim.now;
+    this.#syncPhaseUs[node] = this.#core.sim.now;
   }
 
   add(pod: PodRecord): PodStatus {
@@ -73,18 +75,18 @@ export class StatusManager {
     return status;
   }
 
-  /** Nobody says anything of the pod any more. */
+  /** Stops reporting the pod's status. */
   drop(status: PodStatus): void {
     this.#statuses.delete(status.pod.id);
   }
 
-  /** To be called when something may be new. */
-  write(status: PodStatus, comparing = false): void {
+  /** Writes the status if the API differs from it. Call it whenever either may have changed. */
+  write(status: PodStatus, syncing = false): void {
     if (status.writing) return;
-    const operation = wanted(status);
+    const operation = pendingWrite(status);
     if (operation === undefined) return;
-    if (!comparing && operation.type === "podStatus" && isTold(status)) {
-      this.#compareSoon(status);
+    if (!syncing && operation.type === "podStatus" && isReported(status)) {
+      this.#scheduleSync(status);
       return;
     }
     status.writing = true;
@@ -93,37 +95,37 @@ export class StatusManager {
       status.writing = false;
       if (this.#statuses.get(pod.id) !== status) return;
       if (outcome === "unavailable" || outcome === "timeout") {
-        this.#compareSoon(status);
+        this.#scheduleSync(status);
         return;
       }
-      status.told = { phase, ready };
-      if (pod.removed) this.#gone(pod);
+      status.reported = { phase, ready };
+      if (pod.removed) this.#onRemoved(pod);
       else this.write(status);
     });
   }
 
-  #compareSoon(status: PodStatus): void {
-    if (status.comparing) return;
-    status.comparing = true;
+  #scheduleSync(status: PodStatus): void {
+    if (status.syncing) return;
+    status.syncing = true;
     const { sim } = this.#core;
     const { id, node } = status.pod;
-    const sinceUs = sim.now - (this.#comparedUs[node] as number);
-    // The first comparison of a run may lie ahead.
-    const restUs = sinceUs < 0 ? -sinceUs : COMPARE_US - (sinceUs % COMPARE_US);
-    sim.after(restUs, sim.kinds["kubelet-compare"], id, node);
+    const sinceUs = sim.now - (this.#syncPhaseUs[node] as number);
+    // The first sync of the run may still be in the future.
+    const remainingUs = sinceUs < 0 ? -sinceUs : SYNC_PERIOD_US - (sinceUs % SYNC_PERIOD_US);
+    sim.after(remainingUs, sim.kinds["kubelet-compare"], id, node);
   }
 }
 
-/** The write that would make the API right, if any. */
-function wanted({ pod, phase, ready, restarts, mayGo }: PodStatus): ApiWrite | undefined {
+/** Returns the write that brings the API up to date, if one is needed. */
+function pendingWrite({ pod, phase, ready, restarts, canBeDeleted }: PodStatus): ApiWrite | undefined {
   if (pod.removed) return undefined;
   if (!isTerminal(pod) && (pod.phase !== phase || pod.ready !== ready)) {
     return { type: "podStatus", pod: pod.id, phase, ready, restarts };
   }
-  return mayGo && pod.deletingUs >= 0 ? { type: "removePod", pod: pod.id } : undefined;
+  return canBeDeleted && pod.deletingUs >= 0 ? { type: "removePod", pod: pod.id } : undefined;
 }
 
-/** The API has heard all that the kubelet has to say. */
-function isTold({ phase, ready, told }: PodStatus): boolean {
-  return told?.phase === phase && told.ready === ready;
+/** Returns whether the kubelet has already reported its current status. */
+function isReported({ phase, ready, reported }: PodStatus): boolean {
+  return reported?.phase === phase && reported.ready === ready;
 }

@@ -64,8 +64,8 @@ function isSame({ fromUs: _, ...before }: NodeSight, { fromUs: __, ...now }: Nod
 function sightOf(cluster: Cluster, node: number): NodeSight {
   const { scheduler, sim } = cluster;
   const { nodeLifecycle } = cluster.controllerManager;
-  const known = nodeLifecycle.sees(node);
-  const taints = scheduler.sees(node);
+  const known = nodeLifecycle.observedNode(node);
+  const taints = scheduler.observedTaints(node);
   return {
     fromUs: sim.now,
     kubelet: kubeletOf(cluster, node),
@@ -87,7 +87,7 @@ function sightOf(cluster: Cluster, node: number): NodeSight {
 }
 
 function kubeletOf({ kubelets, network }: Cluster, node: number): NodeSight["kubelet"] {
-  if (!kubelets.runs(node)) return "off";
+  if (!kubelets.isRunning(node)) return "off";
   if (!network.nodeOnNetwork(node)) return "cutOff";
   return kubelets.reachesApi(node) ? "well" : "noApi";
 }

@@ -1,13 +1,13 @@
 /**
- * The queue of a zone's nodes that await their NoExecute taint, and the token bucket that lets them through
- * (pkg/controller/nodelifecycle/scheduler: RateLimitedTimedQueue).
+ * A zone's queue of nodes that wait for their NoExecute taint, and the token bucket that limits its rate
+ * (RateLimitedTimedQueue in pkg/controller/nodelifecycle/scheduler).
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 
-/** A bucket of one token, so that "has a token" and "is full" are the same and one moment says all. */
+/** A token bucket with a burst of one. Its whole state is the time at which it is full again. */
 export class EvictionBucket {
   #perSecond: number;
-  /** From this moment it holds its token. */
+  /** The time from which the token is available. */
   #fullAtUs: Micros = 0;
 
   constructor(perSecond: number) {
@@ -18,19 +18,22 @@ export class EvictionBucket {
     return this.#perSecond;
   }
 
-  /** From when a token can be had; Infinity at rate 0. */
+  /** The time from which a token can be taken, or Infinity at rate 0. */
   get readyUs(): Micros {
     return this.#perSecond > 0 ? this.#fullAtUs : Number.POSITIVE_INFINITY;
   }
 
-  /** Takes the token if it is there. */
+  /** Takes the token if it is available. */
   tryAccept(now: Micros): boolean {
     if (now < this.readyUs) return false;
     this.#fullAtUs = now + Math.ceil(SECOND / this.#perSecond);
     return true;
   }
 
-  /** A new rate is a new bucket: full, unless the old one had nothing to give (SwapLimiter). Same rate: no change. */
+  /**
+   * Replaces the bucket if the rate changes (SwapLimiter). The new bucket starts full unless the old one was
+   * empty.
+   */
   swap(perSecond: number, now: Micros): void {
     if (perSecond === this.#perSecond) return;
     const drained = now < this.readyUs;
@@ -39,11 +42,14 @@ export class EvictionBucket {
   }
 }
 
-/** First in, first out; a node is taken in once until it is removed. */
+/** A FIFO queue that accepts each node only once until the node is removed. */
 export class EvictionQueue {
   readonly bucket: EvictionBucket;
   readonly #waiting = new Set<number>();
-  /** Taken in and not removed: a node that had its turn stays here, so that it does not queue again. */
+  /**
+   * All nodes that were added and not removed. A processed node stays in this set, so that it is not queued
+   * again.
+   */
   readonly #known = new Set<number>();
 
   constructor(perSecond: number) {
@@ -59,7 +65,7 @@ export class EvictionQueue {
     return undefined;
   }
 
-  /** False: it was taken in before. */
+  /** Returns false if the node was already added. */
   add(node: number): boolean {
     if (this.#known.has(node)) return false;
     this.#known.add(node);
@@ -67,19 +73,19 @@ export class EvictionQueue {
     return true;
   }
 
-  /** Forgets the node; it may be added again. */
+  /** Removes the node, so that it can be added again. */
   remove(node: number): void {
     this.#known.delete(node);
     this.#waiting.delete(node);
   }
 
-  /** The node had its turn. */
+  /** Marks the node as processed. */
   done(node: number): void {
     this.#waiting.delete(node);
   }
 
-  /** Its turn failed: to the end of the queue. */
-  again(node: number): void {
+  /** Moves the node to the end of the queue after a failed attempt. */
+  requeue(node: number): void {
     if (this.#waiting.delete(node)) this.#waiting.add(node);
   }
 }

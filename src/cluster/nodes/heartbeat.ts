@@ -1,24 +1,32 @@
 /**
- * A rhythm that every node keeps (lease renewals, status reports), computed when somebody looks instead of simulated:
- * the n-th beat of a node follows from the one before, a drawn interval and whether the API could be written then.
+ * A periodic heartbeat of every node, such as lease renewals or status reports. Simulating each beat as an
+ * event would be too slow, so beats are computed on demand. Each beat follows from the previous one, a random
+ * interval and whether the API was writable at the time. To "settle" a node is to compute its beats up to a
+ * given time.
  *
- * Intervals come in pairs, the second as much shorter than their mean as the first is longer: each is drawn evenly from
- * its range, and two last as long as any two. So a look costs the same after a month as after a minute.
+ * Intervals come in pairs with a constant sum: each is uniformly distributed, and the second is as far below
+ * the mean as the first is above it. Whole pairs can therefore be skipped, so settling a month costs the same
+ * as settling a minute.
  */
 import type { Micros } from "../../base/units/time.js";
 
 export interface HeartbeatRules {
-  /** Time of the first attempt of the run. */
+  /** Returns the time of the node's first attempt in the run. */
   readonly first: (node: number) => Micros;
-  /** From beat 2 × `pair` (0 is the one before the run) to the attempt at the next, at most `pairUs`. */
+  /**
+   * Returns the interval from beat 2 × `pair` to the next attempt, which is at most `pairUs`. Beat 0 is the
+   * last one before the run.
+   */
   readonly interval: (node: number, pair: number) => Micros;
-  /** What two intervals last together, from an even beat on. */
+  /** The sum of the two intervals that follow an even-numbered beat. */
   readonly pairUs: Micros;
-  /** From the failed attempt at `failedUs` to the next one; `failures` ≥ 1 in a row. */
+  /** Returns the wait after `failures` consecutive failed attempts (at least 1). */
   readonly retry: (node: number, failures: number) => Micros;
 }
 
-/** A beat that a recorded run had: one at `atUs`, none from then until after `silentUntilUs`. */
+/**
+ * A beat taken from a recorded run. The node beats at `atUs`, and then not again until after `silentUntilUs`.
+ */
 export interface Pin {
   readonly atUs: Micros;
   readonly silentUntilUs: Micros;
@@ -30,9 +38,9 @@ export class Heartbeat {
   readonly #next: Float64Array;
   readonly #beats: Float64Array;
   readonly #failures: Float64Array;
-  /** Nodes whose clocks run at another rate than 1. */
+  /** The clock rates of the nodes whose rate is not 1. */
   readonly #rates = new Map<number, number>();
-  /** Pins still ahead of each node that has some, earliest first. */
+  /** The remaining pins of each node, earliest first. */
   readonly #pins = new Map<number, Pin[]>();
 
   constructor(nodes: number, rules: HeartbeatRules) {
@@ -48,23 +56,32 @@ export class Heartbeat {
     }
   }
 
-  /** Last beat that got through at or before the time settled to; negative where it was before the run. */
+  /**
+   * Returns the time of the last successful beat up to the settled time. It is negative if that beat was
+   * before the run.
+   */
   last(node: number): Micros {
     return this.#last[node] as number;
   }
 
-  /** The attempt after the time settled to; Infinity: it has stopped. */
+  /** Returns the time of the first attempt after the settled time, or Infinity if the node is stopped. */
   next(node: number): Micros {
     return this.#next[node] as number;
   }
 
-  /** Its last beat came at `sinceUs` or later, and the next follows its interval after it. */
+  /**
+   * Returns whether the node's last beat was at or after `sinceUs` and the next one follows after a normal
+   * interval.
+   */
   isRegular(node: number, sinceUs: Micros): boolean {
-    const goesOn = (this.#next[node] as number) < Number.POSITIVE_INFINITY && this.#failures[node] === 0;
-    return goesOn && this.last(node) >= sinceUs && !this.#pins.has(node) && !this.#rates.has(node);
+    const isBeating = (this.#next[node] as number) < Number.POSITIVE_INFINITY && this.#failures[node] === 0;
+    return isBeating && this.last(node) >= sinceUs && !this.#pins.has(node) && !this.#rates.has(node);
   }
 
-  /** The node's clock, by which it waits, runs so many times as fast from `now` on, which must be settled. */
+  /**
+   * Sets the rate of the node's clock, which scales its intervals from `now` on. The node must be settled up
+   * to `now`.
+   */
   setRate(node: number, rate: number, now: Micros): void {
     const before = this.#rates.get(node) ?? 1;
     if (rate === 1) this.#rates.delete(node);
@@ -73,50 +90,50 @@ export class Heartbeat {
     if (Number.isFinite(next)) this.#next[node] = now + Math.round(((next - now) * before) / rate);
   }
 
-  /** Every attempt up to `now`, given that all of them since the last settling had this fate. */
+  /** Computes all attempts up to `now`. `succeeds` is the outcome of every attempt since the last call. */
   settle(node: number, now: Micros, succeeds: boolean): void {
-    if (succeeds) this.#passPairs(node, now);
+    if (succeeds) this.#skipPairs(node, now);
     while ((this.#next[node] as number) <= now) {
       const at = this.#next[node] as number;
       if (succeeds) this.beat(node, at);
       else {
         const failures = (this.#failures[node] as number) + 1;
         this.#failures[node] = failures;
-        this.#plan(node, at + this.#scaled(node, this.#rules.retry(node, failures)));
+        this.#scheduleNext(node, at + this.#scaled(node, this.#rules.retry(node, failures)));
       }
     }
   }
 
-  /** One got through at `now`; the next follows its interval later. */
+  /** Records a successful beat at `now` and schedules the next attempt. */
   beat(node: number, now: Micros): void {
     this.#last[node] = now;
     this.#failures[node] = 0;
     const k = this.#beats[node] as number;
     this.#beats[node] = k + 1;
-    this.#plan(node, now + this.#scaled(node, this.#interval(node, k)));
+    this.#scheduleNext(node, now + this.#scaled(node, this.#interval(node, k)));
   }
 
-  /** The node has stopped: no attempts until {@link resume}. */
+  /** Stops the node's attempts until {@link resume} is called. */
   stop(node: number): void {
     this.#next[node] = Number.POSITIVE_INFINITY;
   }
 
-  /** The node runs again and makes its first attempt at `at`. */
+  /** Resumes the node's attempts, starting at `at`. */
   resume(node: number, at: Micros): void {
     this.#failures[node] = 0;
     this.#next[node] = at;
   }
 
-  /** Makes the node keep to a recorded beat. Pins are given in order of time, before the run. */
+  /** Makes the node follow a recorded beat. Pins must be added in chronological order, before the run. */
   pin(node: number, pin: Pin): void {
     const pins = this.#pins.get(node);
     if (pins === undefined) this.#pins.set(node, [pin]);
     else pins.push(pin);
-    this.#plan(node, this.#next[node] as number);
+    this.#scheduleNext(node, this.#next[node] as number);
   }
 
-  /** Whole pairs of beats that get through, but for the last: at least one more beat comes by `now`. */
-  #passPairs(node: number, now: Micros): void {
+  /** Skips whole pairs of successful beats, leaving at least one beat to compute before `now`. */
+  #skipPairs(node: number, now: Micros): void {
     const { pairUs } = this.#rules;
     if (now - (this.#next[node] as number) < 2 * pairUs) return;
     if (this.#pins.has(node) || this.#rates.has(node)) return;
@@ -137,7 +154,7 @@ export class Heartbeat {
     return k % 2 === 0 ? first : this.#rules.pairUs - first;
   }
 
-  #plan(node: number, next: Micros): void {
+  #scheduleNext(node: number, next: Micros): void {
     const pins = this.#pins.get(node);
     let at = next;
     if (pins !== undefined) {

@@ -1,16 +1,19 @@
 /**
- * Node lease renewals and status reports, without an event for any of them: what the node lifecycle controller would
- * find at a moment is computed when it looks.
+ * Node lease renewals and status reports. They are not simulated as events. Instead, the last successful
+ * renewal is computed when the node lifecycle controller asks for it.
  *
- * A renewal comes `leaseRenewUs × (1 + jitter × u)` after the one before. It counts when the node is on the network
- * and its centre can write to the API at that moment. A failed one is tried five times at once and then with a
- * back-off of 200 ms doubling to 7 s (client-go's lease controller), which in simulated time is one attempt at once
- * and then each back-off. Status reports follow five minutes apart, at the loop of `statusPeriodUs` that finds them due;
- * a failed one is repeated with the next loop. To the controller a report is as good as a renewal, since its heartbeat
- * time changes.
+ * A renewal follows the previous one after `leaseRenewUs × (1 + jitter × u)`, where u is a uniform random
+ * number. It succeeds if the node is on the network and its centre can write to the API at that time. The
+ * real lease controller retries a failure five times immediately and then backs off from 200 ms to 7 s. The
+ * model has one attempt per back-off step.
  *
- * A lease carries its node's time, and counts only where that is later than what the controller has seen before (tryUpdateNodeHealth):
- * on a node whose clock was set back not until it has caught up.
+ * A status report is sent every five minutes, by the first status loop (`statusPeriodUs`) that finds it due,
+ * and a failed report is retried by the next loop. The controller treats a report like a renewal, because it
+ * changes the node's heartbeat time.
+ *
+ * A lease carries the time of its node's clock, and counts only if that time is later than any that the
+ * controller has seen (tryUpdateNodeHealth). After a clock is set back, renewals do not count until it has
+ * caught up.
  */
 import { assert } from "../../base/assert.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
@@ -19,10 +22,10 @@ import { retryWaitUs } from "../api-servers/retry-backoff.js";
 import type { ClusterCore } from "../core.js";
 import { Heartbeat, type HeartbeatRules, type Pin } from "./heartbeat.js";
 
-/** KubeletConfiguration nodeStatusReportFrequency. */
+/** `nodeStatusReportFrequency` in KubeletConfiguration. */
 const STATUS_REPORT_US = 5 * MINUTE;
 
-/** What is wrong with a clock: it was set by so much, and runs so many times as fast as it should. */
+/** A clock fault. The clock is shifted by `byUs` and runs at `rate` times the correct speed. */
 export interface ClockFault {
   readonly byUs: Micros;
   readonly rate: number;
@@ -31,29 +34,32 @@ export interface ClockFault {
 interface NodeClock {
   readonly faults: readonly ClockFault[];
   readonly setUs: Micros;
-  /** So far from the others' time when it was set. */
-  readonly offUs: Micros;
+  /** The clock's offset from the true time at `setUs`. */
+  readonly offsetUs: Micros;
   readonly rate: number;
-  /** The latest time that its lease carried until then, and the last renewal that counted. */
+  /**
+   * The latest timestamp that the lease carried before `setUs`, and the time of the last renewal that
+   * counted.
+   */
   readonly latestUs: Micros;
   readonly countedUs: Micros;
 }
 
-export class LeaseBook {
+export class NodeLeases {
   readonly #core: ClusterCore;
   readonly #leases: Heartbeat;
   readonly #reports: Heartbeat;
-  /** What held when everything was last settled, by centre and by node. */
+  /** Whether each centre could write, and whether each node was on the network, since the last settlement. */
   readonly #writable: boolean[];
   readonly #onNetwork: Uint8Array;
   readonly #nodesOf: number[][];
   readonly #centreOf: number[];
-  /** Nodes that something kept from renewing, until they have renewed again. */
+  /** Nodes whose renewals were disturbed and are not back to normal yet. */
   readonly #irregular = new Set<number>();
-  /** By node whose clock was ever set. */
+  /** The clocks of the nodes that have ever had a clock fault. */
   readonly #clocks = new Map<number, NodeClock>();
   readonly #listeners: ((node: number) => void)[] = [];
-  /** No two lease renewals of a node that nothing disturbs are further apart. */
+  /** The longest possible interval between two renewals of an undisturbed node. */
   readonly longestGapUs: Micros;
 
   constructor(core: ClusterCore) {
@@ -72,81 +78,96 @@ export class LeaseBook {
     core.api.onAvailability(() => this.#availabilityChanged());
   }
 
-  /** Before the run: the API as it stands. */
+  /** Reads the initial availability of the API. Called before the run. */
   start(): void {
     if (this.#core.model.controlPlane.mode === "ideal") return;
     this.#availabilityChanged();
   }
 
-  /** Moment of the node's last renewal or status report that got through by `now`; negative: before the run. */
+  /**
+   * Returns the time of the node's last successful renewal or status report up to `now`. It is negative if
+   * that was before the run.
+   */
   lastRenewal(node: number, now: Micros): Micros {
     this.#settle(node, now);
     return Math.max(this.#countedUs(node), this.#reports.last(node));
   }
 
-  /** Something is wrong with the node's clock, beside what already was. */
-  clockFails(node: number, fault: ClockFault): void {
+  /** Adds a fault to the node's clock, on top of any existing faults. */
+  addClockFault(node: number, fault: ClockFault): void {
     const clock = this.#clocks.get(node);
-    const offUs = clock === undefined ? 0 : offAt(clock, this.#core.sim.now);
-    this.#setClock(node, [...(clock?.faults ?? []), fault], offUs + fault.byUs);
+    const offsetUs = clock === undefined ? 0 : offsetAt(clock, this.#core.sim.now);
+    this.#setClock(node, [...(clock?.faults ?? []), fault], offsetUs + fault.byUs);
   }
 
-  /** Undoes one {@link clockFails}. With the last one the clock is right again, however far it has run away meanwhile. */
-  clockMended(node: number, fault: ClockFault): void {
+  /**
+   * Undoes one call of {@link addClockFault}. Removing the last fault corrects the clock, however far it has
+   * drifted.
+   */
+  removeClockFault(node: number, fault: ClockFault): void {
     const clock = this.#clocks.get(node);
-    const place = clock?.faults.indexOf(fault) ?? -1;
-    assert(clock !== undefined && place >= 0, "a clock is mended after it failed");
-    const faults = clock.faults.filter((_, nth) => nth !== place);
-    const offUs = faults.length === 0 ? 0 : offAt(clock, this.#core.sim.now) - fault.byUs;
-    this.#setClock(node, faults, offUs);
+    const index = clock?.faults.indexOf(fault) ?? -1;
+    assert(clock !== undefined && index >= 0, "a clock is mended after it failed");
+    const faults = clock.faults.filter((_, nth) => nth !== index);
+    const offsetUs = faults.length === 0 ? 0 : offsetAt(clock, this.#core.sim.now) - fault.byUs;
+    this.#setClock(node, faults, offsetUs);
   }
 
-  #setClock(node: number, faults: readonly ClockFault[], offUs: Micros): void {
+  #setClock(node: number, faults: readonly ClockFault[], offsetUs: Micros): void {
     const { now } = this.#core.sim;
     this.#settle(node, now);
     const before = this.#clocks.get(node);
     const renewedUs = this.#leases.last(node);
-    const carriedUs = renewedUs + (before === undefined ? 0 : offAt(before, renewedUs));
+    const timestampUs = renewedUs + (before === undefined ? 0 : offsetAt(before, renewedUs));
     const rate = faults.reduce((product, one) => product * one.rate, 1);
     const countedUs = this.#countedUs(node);
-    const latestUs = Math.max(before?.latestUs ?? Number.NEGATIVE_INFINITY, carriedUs);
-    this.#clocks.set(node, { faults, setUs: now, offUs, rate, latestUs, countedUs });
+    const latestUs = Math.max(before?.latestUs ?? Number.NEGATIVE_INFINITY, timestampUs);
+    this.#clocks.set(node, { faults, setUs: now, offsetUs, rate, latestUs, countedUs });
     if (rate !== (before?.rate ?? 1)) this.#leases.setRate(node, rate, now);
     this.#irregular.add(node);
   }
 
-  /** The last renewal whose time was later than all before. */
+  /** Returns the time of the last renewal whose timestamp was later than all earlier ones. */
   #countedUs(node: number): Micros {
     const before = this.#clocks.get(node)?.countedUs;
     return before === undefined || this.#counts(node) ? this.#leases.last(node) : before;
   }
 
-  /** Whether its clock, since it was last set, has renewed the lease with a time that is later than all before. */
+  /**
+   * Returns whether the node has renewed its lease since its clock last changed, with a timestamp later than
+   * all earlier ones.
+   */
   #counts(node: number): boolean {
     const clock = this.#clocks.get(node);
     if (clock === undefined) return true;
     const renewedUs = this.#leases.last(node);
-    return renewedUs > clock.setUs && renewedUs + offAt(clock, renewedUs) > clock.latestUs;
+    return renewedUs > clock.setUs && renewedUs + offsetAt(clock, renewedUs) > clock.latestUs;
   }
 
-  /** Moment of the node's last lease renewal alone. */
+  /** Returns the time of the node's last lease renewal, ignoring status reports. */
   lastLeaseRenewal(node: number, now: Micros): Micros {
     this.#settle(node, now);
     return this.#leases.last(node);
   }
 
-  /** Moments of its last status report that got through by now, and of the next attempt; Infinity: its kubelet is off. */
+  /**
+   * Returns the times of the node's last successful status report and of its next attempt, which is Infinity
+   * while the kubelet is down.
+   */
   reports(node: number): { readonly lastUs: Micros; readonly nextUs: Micros } {
     this.#settle(node, this.#core.sim.now);
     return { lastUs: this.#reports.last(node), nextUs: this.#reports.next(node) };
   }
 
-  /** Told of status reports outside the five-minute rhythm. */
+  /** Registers a listener for status reports outside the five-minute schedule. */
   onReported(listener: (node: number) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Every other node has renewed its lease within {@link longestGapUs}, and will. */
+  /**
+   * The nodes whose renewals are disturbed. Every other node has renewed its lease within {@link
+   * longestGapUs} and continues to do so.
+   */
   get irregular(): Iterable<number> {
     const { now } = this.#core.sim;
     for (const node of this.#irregular) {
@@ -157,14 +178,14 @@ export class LeaseBook {
     return this.#irregular;
   }
 
-  /** The node lost its network or has it back; what came before is settled as it was. */
+  /** Sets whether the node is on the network. Attempts up to now are settled with the previous state. */
   setOnNetwork(node: number, onNetwork: boolean): void {
     this.#settle(node, this.#core.sim.now);
     this.#onNetwork[node] = onNetwork ? 1 : 0;
     this.#irregular.add(node);
   }
 
-  /** The node lost power: nothing more from it. */
+  /** Stops the renewals and reports of a node that has lost power. */
   stop(node: number): void {
     this.#settle(node, this.#core.sim.now);
     this.#leases.stop(node);
@@ -172,26 +193,32 @@ export class LeaseBook {
     this.#irregular.add(node);
   }
 
-  /** Its kubelet has started: the lease is renewed at once; the status report is the kubelet's ({@link reported}). */
+  /**
+   * Resumes renewals immediately when the kubelet starts. The kubelet sends its first status report itself
+   * ({@link reported}).
+   */
   resume(node: number): void {
     this.#leases.resume(node, this.#core.sim.now);
     this.#reports.resume(node, this.#core.sim.now + STATUS_REPORT_US);
   }
 
-  /** The kubelet posted its status just now, outside the five-minute rhythm. */
+  /** Records a status report that the kubelet has just posted outside the five-minute schedule. */
   reported(node: number): void {
     this.#settle(node, this.#core.sim.now);
     this.#reports.beat(node, this.#core.sim.now);
     for (const listener of this.#listeners) listener(node);
   }
 
-  /** Makes a node keep to the renewals of a recorded run; in order of time, before the run. */
+  /**
+   * Makes a node follow a lease renewal from a recorded run. Pins must be added in chronological order,
+   * before the run.
+   */
   pinLease(node: number, pin: Pin): void {
     this.#leases.pin(node, pin);
     this.#irregular.add(node);
   }
 
-  /** The same for its status reports. */
+  /** Like {@link pinLease}, for status reports. */
   pinReport(node: number, pin: Pin): void {
     this.#reports.pin(node, pin);
   }
@@ -219,9 +246,9 @@ export class LeaseBook {
   }
 }
 
-/** How far the clock is off at a moment since it was set; before that, as it was then. */
-function offAt({ setUs, offUs, rate }: NodeClock, at: Micros): Micros {
-  return offUs + Math.round((rate - 1) * Math.max(0, at - setUs));
+/** Returns the clock's offset at time `at`. For times before `setUs`, it returns the offset at `setUs`. */
+function offsetAt({ setUs, offsetUs, rate }: NodeClock, at: Micros): Micros {
+  return offsetUs + Math.round((rate - 1) * Math.max(0, at - setUs));
 }
 
 function leaseRules(core: ClusterCore): HeartbeatRules {
@@ -252,9 +279,9 @@ function reportRules(core: ClusterCore): HeartbeatRules {
 function jittered(
   period: Micros,
   jitter: number,
-  draws: CounterBasedStream,
+  stream: CounterBasedStream,
   node: number,
   k: number,
 ): Micros {
-  return Math.round(period * (1 + jitter * draws.uniform(node, k)));
+  return Math.round(period * (1 + jitter * stream.uniform(node, k)));
 }

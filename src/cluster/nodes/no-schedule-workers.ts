@@ -1,68 +1,81 @@
 /**
- * Eight workers that keep the NoSchedule taints of nodes at what their conditions say (doNodeProcessingPassWorker):
- * at once after a change is seen, and not limited but by the controller's client.
+ * The eight workers that keep the NoSchedule taints of nodes in line with their conditions
+ * (doNodeProcessingPassWorker). They act as soon as they observe a change, limited only by the controller's
+ * client.
  *
- * What fails is logged and forgotten ("TODO: Add nodeName back to the queue", release 1.36): the taints stay wrong until the
- * next update of the Node, which is its kubelet's next status report where nothing else changes.
+ * A failed update is logged and not retried ("TODO: Add nodeName back to the queue" in release 1.36). The
+ * taints then stay wrong until the next update of the Node, which is at the latest its kubelet's next status
+ * report.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { LeaseBook } from "./leases.js";
-import { noScheduleDifference, type SeenNode } from "./node-taints.js";
+import type { NodeLeases } from "./leases.js";
+import { noScheduleDifference, type ObservedNode } from "./node-taints.js";
 import type { TaintPatcher } from "./taint-patcher.js";
 
 const WORKERS = 8;
 
 export class NoScheduleWorkers {
   readonly #core: ClusterCore;
-  readonly #leases: LeaseBook;
+  readonly #leases: NodeLeases;
   readonly #patcher: TaintPatcher;
-  readonly #see: (node: number) => SeenNode;
-  /** Waiting, first come first served, each once. */
+  readonly #observedNode: (node: number) => ObservedNode;
+  /** The FIFO queue of nodes to process, without duplicates. */
   readonly #queue = new Set<number>();
-  /** Being written: a change in the meantime waits. */
+  /** Nodes whose taints are being written. A further change to such a node waits in the queue. */
   readonly #busy = new Set<number>();
-  /** Left with wrong taints, and when its kubelet next tries to report; Infinity: it is off. */
-  readonly #left = new Map<number, Micros>();
+  /**
+   * Nodes whose taint update failed, each with the time of its kubelet's next status report (Infinity while
+   * the kubelet is down).
+   */
+  readonly #stale = new Map<number, Micros>();
   #generation = 0;
 
-  constructor(core: ClusterCore, leases: LeaseBook, patcher: TaintPatcher, see: (node: number) => SeenNode) {
+  constructor(
+    core: ClusterCore,
+    leases: NodeLeases,
+    patcher: TaintPatcher,
+    observedNode: (node: number) => ObservedNode,
+  ) {
     this.#core = core;
     this.#leases = leases;
     this.#patcher = patcher;
-    this.#see = see;
+    this.#observedNode = observedNode;
     leases.onReported((node) => {
-      if (this.#left.has(node)) this.add(node);
+      if (this.#stale.has(node)) this.add(node);
     });
   }
 
-  /** The Node was updated. */
+  /** Queues a node whose Node object was updated. */
   add(node: number): void {
-    this.#left.delete(node);
+    this.#stale.delete(node);
     this.#queue.add(node);
     this.#next();
   }
 
-  /** The process died, its client with it. */
+  /** Drops all work when the controller's process ends. */
   stop(): void {
     this.#queue.clear();
     this.#busy.clear();
-    this.#left.clear();
+    this.#stale.clear();
     this.#generation++;
   }
 
-  /** Handler of `node-reported`: the kubelet of a node that was left tries to report. */
+  /**
+   * Queues a node with stale taints if its kubelet's status report has just succeeded. Handles the
+   * `node-reported` event.
+   */
   reported(node: number, generation: number): void {
     const { now } = this.#core.sim;
-    if (generation !== this.#generation || this.#left.get(node) !== now) return;
+    if (generation !== this.#generation || this.#stale.get(node) !== now) return;
     if (this.#leases.reports(node).lastUs === now) this.add(node);
-    else this.#leave(node);
+    else this.#markStale(node);
   }
 
-  #leave(node: number): void {
+  #markStale(node: number): void {
     const { sim } = this.#core;
     const { nextUs } = this.#leases.reports(node);
-    this.#left.set(node, nextUs);
+    this.#stale.set(node, nextUs);
     if (Number.isFinite(nextUs)) sim.schedule(nextUs, sim.kinds["node-reported"], node, this.#generation);
   }
 
@@ -75,14 +88,14 @@ export class NoScheduleWorkers {
     }
   }
 
-  /** Adds and removals are a patch each, the second only after the first (SwapNodeControllerTaint). */
+  /** Adds and then removes taints, with one patch each (SwapNodeControllerTaint). */
   #reconcile(node: number): void {
-    const { add, remove } = noScheduleDifference(this.#see(node));
+    const { add, remove } = noScheduleDifference(this.#observedNode(node));
     if (add.length === 0 && remove.length === 0) return;
     this.#busy.add(node);
     const finish = (ok: boolean): void => {
       this.#busy.delete(node);
-      if (!ok && !this.#queue.has(node)) this.#leave(node);
+      if (!ok && !this.#queue.has(node)) this.#markStale(node);
       this.#next();
     };
     const removeRest = (ok: boolean): void => {

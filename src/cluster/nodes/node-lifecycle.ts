@@ -1,9 +1,12 @@
 /**
- * The node lifecycle controller (pkg/controller/nodelifecycle, release 1.36): notices silent nodes, says so on the
- * Node, its taints and its pods, and lets go of nodes no faster than its zone's state allows.
+ * The node lifecycle controller (pkg/controller/nodelifecycle, release 1.36). It detects nodes that have
+ * stopped sending heartbeats, sets their Ready condition to Unknown, marks their pods not ready, and taints
+ * the nodes at the rate that their zone's state allows.
  *
- * A monitor pass visits every node in a new order, eight at a time; the next pass begins `nodeMonitorPeriod` after
- * the last one's end. Whatever it writes waits in this controller's own client, with its Events between.
+ * A monitor pass visits all nodes in random order, with eight workers. The next pass begins
+ * `nodeMonitorPeriod` after the previous one has ended. All writes and Events share the controller's
+ * rate-limited client. As an optimisation, a pass that writes nothing skips the healthy nodes
+ * (node-probes.ts).
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -12,7 +15,7 @@ import { EventRecorder } from "../controllers/event-recorder.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
-import type { LeaseBook } from "./leases.js";
+import type { NodeLeases } from "./leases.js";
 import { NoExecuteWorker } from "./no-execute-worker.js";
 import { NoScheduleWorkers } from "./no-schedule-workers.js";
 import { NodeProbes } from "./node-probes.js";
@@ -20,34 +23,37 @@ import { hasTaint, NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE } from "./node-t
 import { TaintPatcher } from "./taint-patcher.js";
 import { type ZoneCounts, type ZoneState, Zones } from "./zone-disruption.js";
 
-/** scheduler.UpdateWorkerSize. */
+/** The number of workers in a monitor pass (scheduler.UpdateWorkerSize). */
 const WORKERS = 8;
-/** retrySleepTime and NodeHealthUpdateRetry: a status write is tried five times, 20 ms apart. */
+/** A node status write is tried five times, 20 ms apart (NodeHealthUpdateRetry and retrySleepTime). */
 const STATUS_RETRY_US = 20 * MILLISECOND;
 const STATUS_TRIES = 5;
 
-/** One link of a chain: a pod's status, or a change of a node's taints; `answered` hears whether it succeeded. */
+/**
+ * One write in a sequence, either of a pod's status or of a node's taints. `onResult` receives whether it
+ * succeeded.
+ */
 type Step =
-  | { readonly pod: number; readonly answered: (ok: boolean) => void }
+  | { readonly pod: number; readonly onResult: (ok: boolean) => void }
   | {
       readonly node: number;
       readonly add?: readonly Taint[];
       readonly remove?: readonly Taint[];
-      readonly answered?: (ok: boolean) => void;
+      readonly onResult?: (ok: boolean) => void;
     };
 
-/** A pass under way: nodes as listed at its beginning. */
+/** A monitor pass in progress, with the nodes as they were listed at its start. */
 interface Pass {
   readonly order: readonly number[];
   readonly ready: readonly NodeReady[];
   readonly taints: readonly (readonly Taint[])[];
   next: number;
   workersBusy: number;
-  /** The time that looking takes is over, too. */
-  looked: boolean;
+  /** The time that the pass needs to scan all nodes has elapsed. */
+  scanned: boolean;
   ended: boolean;
   readonly counts: ZoneCounts;
-  /** Tries of a status write under way, by node. */
+  /** The number of failed status writes in this pass, by node. */
   readonly tries: Map<number, number>;
 }
 
@@ -55,7 +61,7 @@ export class NodeLifecycle implements Controller {
   readonly name = "node-lifecycle-controller";
   readonly #core: ClusterCore;
   readonly #probes: NodeProbes;
-  readonly #literal: boolean;
+  readonly #unoptimised: boolean;
   readonly #graceUs: () => Micros;
   readonly #client: ApiClient;
   readonly #events: EventRecorder;
@@ -65,34 +71,35 @@ export class NodeLifecycle implements Controller {
   readonly #zones: Zones;
   #centre = -1;
   #generation = 0;
-  /** Nodes as this controller's watch last showed them. */
+  /** The nodes as last observed through the controller's watch. */
   #exists: boolean[] = [];
-  /** How many there are. */
-  #there = 0;
+  /** The number of nodes that exist. */
+  #nodeCount = 0;
   #ready: NodeReady[] = [];
   #taints: (readonly Taint[])[] = [];
-  /** Nodes that were not well when last looked at one by one, or have changed since. */
-  readonly #unwell = new Set<number>();
-  #marksToRepeat = new Set<number>();
+  /** Nodes that were unhealthy at their last visit or have changed since. */
+  readonly #unhealthy = new Set<number>();
+  #nodesToRetry = new Set<number>();
   #pass: Pass | undefined;
   #passes = 0;
-  /** Moves the beginning of the next pass from where it would be, so that passes fall as in a recorded run. */
-  passRhythm: ((naturalUs: Micros) => Micros) | undefined;
+  /** Adjusts the start time of the next pass, so that passes line up with a recorded run. */
+  adjustPassStart: ((dueUs: Micros) => Micros) | undefined;
 
   /**
-   * `literal`: every pass visits every node and every tick of the NoExecute worker is an event; slower, and equal.
-   * `graceUs`: nodeMonitorGracePeriod, which a process reads as it begins.
+   * If `unoptimised` is true, every pass visits every node and every tick of the NoExecute worker is an
+   * event. That is slower and gives the same results. `graceUs` returns nodeMonitorGracePeriod, which is read
+   * each time the controller starts.
    */
   constructor(
     core: ClusterCore,
-    leases: LeaseBook,
-    literal = false,
+    leases: NodeLeases,
+    unoptimised = false,
     graceUs = () => core.model.controlPlane.controllerManager.nodeMonitorGracePeriodUs,
   ) {
     const { controllerManager } = core.model.controlPlane;
     this.#core = core;
     this.#probes = new NodeProbes(leases);
-    this.#literal = literal;
+    this.#unoptimised = unoptimised;
     this.#graceUs = graceUs;
     this.#client = core.api.client(
       this.name,
@@ -109,7 +116,7 @@ export class NodeLifecycle implements Controller {
       unschedulable: core.store.node(node).unschedulable,
       memoryPressure: core.store.node(node).memoryPressure,
     }));
-    this.#noExecute = new NoExecuteWorker(core, this.#patcher, (node) => this.#readyOf(node), literal);
+    this.#noExecute = new NoExecuteWorker(core, this.#patcher, (node) => this.#readyOf(node), unoptimised);
   }
 
   readonly handlers = {
@@ -121,7 +128,7 @@ export class NodeLifecycle implements Controller {
     },
     "monitor-pass-end": (_: number, generation: number) => {
       if (generation !== this.#generation || this.#pass === undefined) return;
-      this.#pass.looked = true;
+      this.#pass.scanned = true;
       this.#maybeEndPass(this.#pass);
     },
     "eviction-worker": (_: number, generation: number) => this.#noExecute.tick(generation),
@@ -129,7 +136,10 @@ export class NodeLifecycle implements Controller {
     "taint-retry": (slot: number, generation: number) => this.#patcher.retry(slot, generation),
   };
 
-  /** How the controller sees its zones, in the order in which the topology first names them; for tests and tables. */
+  /**
+   * The state of each zone, in the order in which the zones first appear in the topology. Used by tests and
+   * reports.
+   */
   get zoneStates(): readonly ZoneState[] {
     return this.#zones.states;
   }
@@ -139,12 +149,12 @@ export class NodeLifecycle implements Controller {
     this.stop();
     this.#centre = centre;
     this.#exists = store.nodes.map((node) => node.exists);
-    this.#there = this.#nodes().length;
+    this.#nodeCount = this.#nodes().length;
     this.#ready = store.nodes.map((node) => node.ready);
     this.#taints = store.nodes.map((node) => node.taints);
     this.#probes.start(store.nodes.length, this.#graceUs());
-    this.#unwell.clear();
-    for (const node of this.#nodes()) this.#unwell.add(node);
+    this.#unhealthy.clear();
+    for (const node of this.#nodes()) this.#unhealthy.add(node);
     this.#zones.start(this.#exists);
     this.#passes = 0;
     this.#noExecute.start(this.#zones.queues);
@@ -156,7 +166,7 @@ export class NodeLifecycle implements Controller {
     this.#generation++;
     this.#centre = -1;
     this.#pass = undefined;
-    this.#marksToRepeat = new Set();
+    this.#nodesToRetry = new Set();
     this.#client.reset();
     this.#events.reset();
     this.#patcher.stop();
@@ -167,7 +177,7 @@ export class NodeLifecycle implements Controller {
   onChange(change: ApiChange): void {
     if (change.type === "nodeAdded") this.#nodeAdded(change.node);
     if (change.type === "nodeRemoved") this.#nodeRemoved(change.node);
-    if (change.type === "nodeReady" || change.type === "nodeTaints") this.#unwell.add(change.node);
+    if (change.type === "nodeReady" || change.type === "nodeTaints") this.#unhealthy.add(change.node);
     if (change.type === "nodeReady") {
       this.#ready[change.node] = change.ready;
       this.#noSchedule.add(change.node);
@@ -178,13 +188,13 @@ export class NodeLifecycle implements Controller {
   }
 
   #nodeAdded(node: number): void {
-    if (this.#exists[node] === true) return; // listed when this leader began
+    if (this.#exists[node] === true) return; // The node was in this leader's initial list.
     const { ready, taints } = this.#core.store.node(node);
     this.#exists[node] = true;
-    this.#there++;
+    this.#nodeCount++;
     this.#ready[node] = ready;
     this.#taints[node] = taints;
-    this.#unwell.add(node);
+    this.#unhealthy.add(node);
     this.#zones.join(node);
     this.#noSchedule.add(node);
   }
@@ -192,99 +202,103 @@ export class NodeLifecycle implements Controller {
   #nodeRemoved(node: number): void {
     if (this.#exists[node] !== true) return;
     this.#exists[node] = false;
-    this.#there--;
-    this.#unwell.delete(node);
+    this.#nodeCount--;
+    this.#unhealthy.delete(node);
     this.#zones.queueOf(node).remove(node);
     this.#zones.leave(node);
   }
 
-  /** Ids of the nodes that there are. */
+  /** Returns the ids of the nodes that exist. */
   #nodes(): number[] {
     return this.#exists.flatMap((exists, node) => (exists ? [node] : []));
   }
 
   #beginPass(): void {
     const first = this.#passes++ === 0;
-    const pass = this.#newPass(first ? this.#shuffled(this.#nodes()) : this.#agenda());
+    const pass = this.#newPass(first ? this.#shuffled(this.#nodes()) : this.#nodesToVisit());
     this.#pass = pass;
     const { sim, noise, model } = this.#core;
     const perNode = noise.us("monitor-pass", model.controlPlane.controllerManager.monitorPassPerNodeUs);
-    sim.after(perNode * this.#there, sim.kinds["monitor-pass-end"], 0, this.#generation);
-    if (first) this.#welcome(pass);
+    sim.after(perNode * this.#nodeCount, sim.kinds["monitor-pass-end"], 0, this.#generation);
+    if (first) this.#registerNodes(pass);
     else this.#startWorkers(pass);
   }
 
   /**
-   * Nodes to visit one by one. In a pass that writes, all of them: a visit may have to wait until a worker is free.
-   * Without writes only those that are not well, since visits to the others are over at once and change nothing else.
+   * Returns the nodes that the pass has to visit. A pass that writes visits all nodes, because any visit may
+   * have to wait for a free worker. A pass without writes visits only the unhealthy nodes, because the other
+   * visits take no time and have no effect.
    */
-  #agenda(): number[] {
+  #nodesToVisit(): number[] {
     const { now } = this.#core.sim;
     const visits: number[] = [];
-    let writes = this.#marksToRepeat.size > 0;
-    for (const node of this.#suspects()) {
+    let writes = this.#nodesToRetry.size > 0;
+    for (const node of this.#possiblyUnhealthy()) {
       const ready = this.#readyOf(node);
       const taints = this.#taintsOf(node);
       const tainted = hasTaint(taints, UNREACHABLE_NO_EXECUTE) || hasTaint(taints, NOT_READY_NO_EXECUTE);
-      const mark = ready !== "Unknown" && this.#probes.wouldBeSilent(node, now);
-      if (ready === "True" && !tainted && !mark) continue;
+      const timedOut = ready !== "Unknown" && this.#probes.wouldTimeOut(node, now);
+      if (ready === "True" && !tainted && !timedOut) continue;
       visits.push(node);
-      writes ||= mark || (ready === "True" && tainted);
+      writes ||= timedOut || (ready === "True" && tainted);
     }
-    return this.#shuffled(writes || this.#literal ? this.#nodes() : visits);
+    return this.#shuffled(writes || this.#unoptimised ? this.#nodes() : visits);
   }
 
-  /** Everybody else is Ready, untainted and heard from. */
-  #suspects(): readonly number[] {
-    const doubtful = this.#probes.doubtful();
-    if (doubtful === undefined) return this.#nodes();
-    const suspects = new Set(this.#unwell);
-    for (const node of doubtful) if (this.#exists[node] === true) suspects.add(node);
-    return [...suspects];
+  /** Returns the nodes that may be unhealthy. All others are Ready, untainted and renewing their leases. */
+  #possiblyUnhealthy(): readonly number[] {
+    const irregular = this.#probes.irregularNodes();
+    if (irregular === undefined) return this.#nodes();
+    const candidates = new Set(this.#unhealthy);
+    for (const node of irregular) if (this.#exists[node] === true) candidates.add(node);
+    return [...candidates];
   }
 
-  /** The list of nodes comes out of a hash map: another order each time. */
+  /** The real controller lists nodes from a hash map, so their order differs in every pass. */
   #shuffled(nodes: readonly number[]): number[] {
-    const draws = this.#core.streams.counted("node-lifecycle/order");
+    const stream = this.#core.streams.counted("node-lifecycle/order");
     const { now } = this.#core.sim;
     return nodes
-      .map((node) => ({ node, key: draws.uniform(node, now) }))
+      .map((node) => ({ node, key: stream.uniform(node, now) }))
       .sort((a, b) => a.key - b.key || a.node - b.node)
       .map(({ node }) => node);
   }
 
-  /** A pass over `order`; every other node is well and has been looked at. */
+  /** Creates a pass that visits the nodes in `order`. All other nodes count as checked and healthy. */
   #newPass(order: readonly number[]): Pass {
     const visits = new Set(order);
-    this.#probes.passed(this.#core.sim.now);
-    for (const node of this.#unwell) {
+    this.#probes.recordPass(this.#core.sim.now);
+    for (const node of this.#unhealthy) {
       if (visits.has(node)) continue;
       this.#zones.queueOf(node).remove(node);
-      this.#unwell.delete(node);
+      this.#unhealthy.delete(node);
     }
     return {
       order,
-      // Nobody looks at them where nobody is visited.
+      // A pass without visits does not need its own copy.
       ready: order.length === 0 ? this.#ready : [...this.#ready],
       taints: order.length === 0 ? this.#taints : [...this.#taints],
       next: 0,
       workersBusy: 0,
-      looked: false,
+      scanned: false,
       ended: false,
       counts: this.#zones.countsWithout(order),
       tries: new Map(),
     };
   }
 
-  /** A new leader frees every node of its NoExecute taints, one by one, before it looks at anything. */
-  #welcome(pass: Pass): void {
+  /**
+   * In its first pass, a new leader removes the NoExecute taints of all nodes sequentially before it checks
+   * their health.
+   */
+  #registerNodes(pass: Pass): void {
     const steps: Step[] = [];
     for (const node of pass.order) {
       this.#events.event(eventObject(node));
-      steps.push(...this.#reachable(node, this.#taintsOf(node)));
+      steps.push(...this.#markReachable(node, this.#taintsOf(node)));
     }
     pass.workersBusy++;
-    this.#chain(steps, 0, () => {
+    this.#runSteps(steps, 0, () => {
       pass.workersBusy--;
       this.#startWorkers(pass);
     });
@@ -296,7 +310,10 @@ export class NodeLifecycle implements Controller {
     for (let worker = 0; worker < workers; worker++) this.#work(pass);
   }
 
-  /** One worker: node after node until one of them keeps it busy; it goes on from there. */
+  /**
+   * Runs one worker, which visits nodes until a visit needs a write. It is called again when that write has
+   * finished.
+   */
   #work(pass: Pass): void {
     while (pass.next < pass.order.length) {
       const node = pass.order[pass.next++] as number;
@@ -306,106 +323,113 @@ export class NodeLifecycle implements Controller {
     this.#maybeEndPass(pass);
   }
 
-  /** True if the visit is over already. */
+  /** Returns true if the visit finished without a write. */
   #visit(pass: Pass, node: number): boolean {
     const ready = pass.ready[node] as NodeReady;
-    if (this.#probes.silent(node, this.#core.sim.now) && ready !== "Unknown") {
+    if (this.#probes.probeTimedOut(node, this.#core.sim.now) && ready !== "Unknown") {
       this.#writeUnknown(pass, node);
       return false;
     }
-    return this.#afterHealth(pass, node, ready, ready);
+    return this.#processNode(pass, node, ready, ready);
   }
 
   #writeUnknown(pass: Pass, node: number): void {
     this.#client.submit({ type: "nodeReady", node, ready: "Unknown" }, (outcome) => {
       if (outcome === "ok") {
-        // The lister shows it within a millisecond or two, long before the eviction worker's tick.
+        // The lister shows the change within a millisecond or two, long before the eviction worker's next
+        // tick.
         this.#ready[node] = "Unknown";
-        this.#unwell.add(node);
-        if (this.#afterHealth(pass, node, pass.ready[node] as NodeReady, "Unknown")) this.#work(pass);
+        this.#unhealthy.add(node);
+        if (this.#processNode(pass, node, pass.ready[node] as NodeReady, "Unknown")) this.#work(pass);
         return;
       }
       const tries = (pass.tries.get(node) ?? 0) + 1;
       pass.tries.set(node, tries);
       const { sim } = this.#core;
       if (tries < STATUS_TRIES) sim.after(STATUS_RETRY_US, sim.kinds["monitor-mark"], node, this.#generation);
-      else this.#work(pass); // skipped in this pass: neither counted nor evicted
+      else this.#work(pass); // The node is neither counted nor evicted in this pass.
     });
   }
 
-  /** Taints, the eviction queue and the pods, once the node's condition is settled. True if nothing is to be written. */
-  #afterHealth(pass: Pass, node: number, observed: NodeReady, current: NodeReady): boolean {
+  /**
+   * Updates the node's taints, its eviction queue and its pods once its condition is known. Returns true if
+   * nothing has to be written.
+   */
+  #processNode(pass: Pass, node: number, observed: NodeReady, current: NodeReady): boolean {
     this.#zones.count(pass.counts, node, current);
     const steps = this.#taintSteps(node, pass.taints[node] as readonly Taint[], current);
     if (current !== observed && current !== "True") this.#events.event(eventObject(node));
-    const becameBad = current !== "True" && observed === "True";
-    if (becameBad || (this.#marksToRepeat.has(node) && observed !== "True")) {
-      this.#marksToRepeat.delete(node);
+    const becameNotReady = current !== "True" && observed === "True";
+    if (becameNotReady || (this.#nodesToRetry.has(node) && observed !== "True")) {
+      this.#nodesToRetry.delete(node);
       for (const pod of this.#core.store.node(node).pods) {
-        if (pod.ready) steps.push(this.#notReady(node, pod));
+        if (pod.ready) steps.push(this.#markPodNotReady(node, pod));
       }
     } else if (current === "True") {
-      this.#marksToRepeat.delete(node);
+      this.#nodesToRetry.delete(node);
     }
     if (steps.length === 0) return true;
-    this.#chain(steps, 0, () => this.#work(pass));
+    this.#runSteps(steps, 0, () => this.#work(pass));
     return false;
   }
 
-  #notReady(node: number, pod: PodRecord): Step {
+  #markPodNotReady(node: number, pod: PodRecord): Step {
     return {
       pod: pod.id,
-      answered: (ok) => {
+      onResult: (ok) => {
         if (ok) this.#events.event(pod.id);
-        else this.#marksToRepeat.add(node);
+        else this.#nodesToRetry.add(node);
       },
     };
   }
 
   #taintSteps(node: number, taints: readonly Taint[], current: NodeReady): Step[] {
-    if (current === "True") return this.#reachable(node, taints);
-    const [own, opposite] =
+    if (current === "True") return this.#markReachable(node, taints);
+    const [wanted, opposite] =
       current === "Unknown"
         ? [UNREACHABLE_NO_EXECUTE, NOT_READY_NO_EXECUTE]
         : [NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE];
     if (hasTaint(taints, opposite)) {
       return [
-        { node, add: [own] },
+        { node, add: [wanted] },
         { node, remove: [opposite] },
       ];
     }
-    // An untainted node queues anew in every pass, so that the order of the queue is the last pass's.
-    if (!hasTaint(taints, own)) this.#zones.queueOf(node).remove(node);
+    // An untainted node is queued again in every pass, so the queue has the order of the last pass.
+    if (!hasTaint(taints, wanted)) this.#zones.queueOf(node).remove(node);
     this.#zones.queueOf(node).add(node);
     this.#noExecute.wake();
     return [];
   }
 
-  /** markNodeAsReachable: both NoExecute taints off, out of the queue. */
-  #reachable(node: number, taints: readonly Taint[]): Step[] {
+  /**
+   * Returns the steps that remove both NoExecute taints and take the node out of its queue
+   * (markNodeAsReachable).
+   */
+  #markReachable(node: number, taints: readonly Taint[]): Step[] {
     const steps: Step[] = [];
     let failed = false;
     for (const taint of [UNREACHABLE_NO_EXECUTE, NOT_READY_NO_EXECUTE]) {
       if (!hasTaint(taints, taint)) continue;
-      const answered = (ok: boolean): void => {
+      const onResult = (ok: boolean): void => {
         failed ||= !ok;
         if (!failed) this.#zones.queueOf(node).remove(node);
       };
-      steps.push({ node, remove: [taint], answered });
+      steps.push({ node, remove: [taint], onResult });
     }
     if (steps.length === 0) this.#zones.queueOf(node).remove(node);
     return steps;
   }
 
-  #chain(steps: readonly Step[], from: number, done: () => void): void {
+  #runSteps(steps: readonly Step[], from: number, done: () => void): void {
     const step = steps[from];
     if (step === undefined) {
       done();
       return;
     }
     const next = (ok: boolean): void => {
-      step.answered?.(ok);
-      this.#chain(steps, from + 1, done);
+      step.onResult?.(ok);
+      this.#runSteps(steps, from + 1, done);
     };
     if ("node" in step) this.#patcher.patch(step.node, step, next);
     else {
@@ -416,7 +440,7 @@ export class NodeLifecycle implements Controller {
   }
 
   #maybeEndPass(pass: Pass): void {
-    if (pass !== this.#pass || !pass.looked || pass.ended || pass.workersBusy > 0) return;
+    if (pass !== this.#pass || !pass.scanned || pass.ended || pass.workersBusy > 0) return;
     pass.ended = true;
     this.#handleDisruption(pass, () => {
       this.#pass = undefined;
@@ -425,31 +449,31 @@ export class NodeLifecycle implements Controller {
     });
   }
 
-  #passAt(naturalUs: Micros): void {
+  #passAt(dueUs: Micros): void {
     const { sim } = this.#core;
-    const at = this.passRhythm?.(naturalUs) ?? naturalUs;
+    const at = this.adjustPassStart?.(dueUs) ?? dueUs;
     sim.schedule(Math.max(sim.now, at), sim.kinds["monitor-pass"], 0, this.#generation);
   }
 
-  /** The new states and rates, which hold from the end of the pass. */
+  /** Applies the new zone states and eviction rates at the end of a pass. */
   #handleDisruption(pass: Pass, done: () => void): void {
     const change = this.#zones.change(pass.counts);
     const settle = (): void => {
-      this.#zones.settle(pass.counts, this.#core.sim.now);
+      this.#zones.apply(pass.counts, this.#core.sim.now);
       this.#noExecute.wake();
       done();
     };
     if (change.kind === "enterMasterDisruption") {
-      const steps = pass.ready.flatMap((_, node) => this.#reachable(node, this.#taintsOf(node)));
-      this.#chain(steps, 0, settle);
+      const steps = pass.ready.flatMap((_, node) => this.#markReachable(node, this.#taintsOf(node)));
+      this.#runSteps(steps, 0, settle);
       return;
     }
     if (change.kind === "leaveMasterDisruption") this.#probes.restartGrace(this.#core.sim.now);
     settle();
   }
 
-  /** What the leader takes the node for; undefined while it does not lead. */
-  sees(node: number): { readonly ready: NodeReady; readonly taints: readonly Taint[] } | undefined {
+  /** Returns the leader's view of the node, or undefined while the controller is not leading. */
+  observedNode(node: number): { readonly ready: NodeReady; readonly taints: readonly Taint[] } | undefined {
     return this.#centre < 0 ? undefined : { ready: this.#readyOf(node), taints: this.#taintsOf(node) };
   }
 
@@ -462,7 +486,9 @@ export class NodeLifecycle implements Controller {
   }
 }
 
-/** Events about nodes, beside those about pods, which have numbers from 0. */
+/**
+ * Returns the key for Events about a node. It is negative because pod ids, which start at 0, are keys too.
+ */
 function eventObject(node: number): number {
   return -1 - node;
 }

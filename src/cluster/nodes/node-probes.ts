@@ -1,25 +1,33 @@
 /**
- * When the node lifecycle controller last saw each node renew, and which nodes a monitor pass has to look at. A pass over a
- * node that is well and renews on time changes nothing but the moment of that look, and what it would have found follows
- * from the moments of the passes; so it is left out until somebody looks again.
+ * Tracks when the node lifecycle controller last saw each node renew (its probe timestamp), and which nodes a
+ * monitor pass has to visit. Visiting a healthy node that renews on time only updates that timestamp. Such
+ * visits are skipped, and the timestamp is reconstructed from the times of the passes when it is needed.
  */
 import type { Micros } from "../../base/units/time.js";
-import type { LeaseBook } from "./leases.js";
+import type { NodeLeases } from "./leases.js";
 
 export class NodeProbes {
-  readonly #leases: LeaseBook;
+  readonly #leases: NodeLeases;
   #graceUs: Micros = 0;
-  /** Last renewal seen and when it was first seen, by node; -1: never looked. */
+  /**
+   * For each node, the last renewal that was observed and the time at which it was first observed (-1 before
+   * the first probe).
+   */
   #seenUs: Float64Array = new Float64Array(0);
   #probeUs: Float64Array = new Float64Array(0);
-  /** Moments of passes that left nodes out, ascending; the latest and those that a renewal before it may need. */
+  /**
+   * The times of recent passes in ascending order, as far back as they are needed to reconstruct probe
+   * timestamps.
+   */
   #passesUs: Micros[] = [];
 
-  constructor(leases: LeaseBook) {
+  constructor(leases: NodeLeases) {
     this.#leases = leases;
   }
 
-  /** A new leader has seen nobody; it waits for `graceUs` before it counts a node as silent. */
+  /**
+   * Resets all state for a new leader, which waits for `graceUs` before it treats any node as unresponsive.
+   */
   start(nodes: number, graceUs: Micros): void {
     this.#graceUs = graceUs;
     this.#seenUs = new Float64Array(nodes).fill(Number.NEGATIVE_INFINITY);
@@ -27,28 +35,31 @@ export class NodeProbes {
     this.#passesUs = [];
   }
 
-  /** Every node's grace begins anew. */
+  /** Restarts the grace period of every node. */
   restartGrace(now: Micros): void {
     for (let node = 0; node < this.#seenUs.length; node++) this.#catchUp(node, now);
     this.#probeUs.fill(now);
   }
 
-  /** Nodes that may be silent, or have been; undefined where any node may, since the grace is shorter than a renewal's interval. */
-  doubtful(): Iterable<number> | undefined {
+  /**
+   * Returns the nodes that may have missed renewals, or undefined if any node may time out because the grace
+   * period is shorter than the renewal interval.
+   */
+  irregularNodes(): Iterable<number> | undefined {
     return this.#graceUs < this.#leases.longestGapUs ? undefined : this.#leases.irregular;
   }
 
-  /** A pass looks at this moment at every node that it does not visit one by one. */
-  passed(now: Micros): void {
+  /** Records a pass, which counts as a probe of every node that it does not visit. */
+  recordPass(now: Micros): void {
     const passes = this.#passesUs;
     const since = (passes[passes.length - 1] ?? now) - this.#leases.longestGapUs;
-    // Seldom, since each time moves what stays.
+    // Old entries are dropped in batches, because each splice moves the remaining entries.
     if (passes.length > 64 && (passes[32] as number) < since) passes.splice(0, 32);
     passes.push(now);
   }
 
-  /** Takes in renewals; has the node been silent for longer than the grace period? */
-  silent(node: number, now: Micros): boolean {
+  /** Probes the node and returns whether it has not renewed for longer than the grace period. */
+  probeTimedOut(node: number, now: Micros): boolean {
     const renewedUs = this.#catchUp(node, now);
     if (renewedUs > (this.#seenUs[node] as number)) {
       this.#seenUs[node] = renewedUs;
@@ -57,13 +68,16 @@ export class NodeProbes {
     return now > (this.#probeUs[node] as number) + this.#graceUs;
   }
 
-  /** As {@link silent} would say now, without taking anything in. */
-  wouldBeSilent(node: number, now: Micros): boolean {
+  /** Returns what {@link probeTimedOut} would return, without recording a probe. */
+  wouldTimeOut(node: number, now: Micros): boolean {
     if (this.#catchUp(node, now) > (this.#seenUs[node] as number)) return false;
     return now > (this.#probeUs[node] as number) + this.#graceUs;
   }
 
-  /** What the passes that left it out would have seen of the node. Returns its last renewal by `now`. */
+  /**
+   * Reconstructs what the passes that skipped the node would have observed. Returns the node's last renewal
+   * up to `now`.
+   */
   #catchUp(node: number, now: Micros): Micros {
     const renewedUs = this.#leases.lastRenewal(node, now);
     const passes = this.#passesUs;

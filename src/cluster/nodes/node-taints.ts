@@ -1,4 +1,6 @@
-/** The taints that the node lifecycle controller puts on nodes (k8s.io/api/core/v1 well-known taints). */
+/**
+ * The taints that the node lifecycle controller puts on nodes (the well-known taints of k8s.io/api/core/v1).
+ */
 import type { Taint, TaintEffect } from "../../kube/api/objects.js";
 import {
   TAINT_MEMORY_PRESSURE,
@@ -12,8 +14,8 @@ export const NOT_READY_NO_EXECUTE: Taint = taint(TAINT_NOT_READY, "NoExecute");
 export const UNREACHABLE_NO_EXECUTE: Taint = taint(TAINT_UNREACHABLE, "NoExecute");
 export const MEMORY_PRESSURE_NO_SCHEDULE: Taint = taint(TAINT_MEMORY_PRESSURE, "NoSchedule");
 
-/** The NoSchedule taints this controller looks after; all others are somebody else's. */
-const OWN_NO_SCHEDULE: readonly string[] = [
+/** The keys of the NoSchedule taints that this controller manages. It leaves all other taints alone. */
+const MANAGED_NO_SCHEDULE_KEYS: readonly string[] = [
   TAINT_NOT_READY,
   TAINT_UNREACHABLE,
   TAINT_UNSCHEDULABLE,
@@ -21,20 +23,22 @@ const OWN_NO_SCHEDULE: readonly string[] = [
 ];
 
 export function hasTaint(taints: readonly Taint[], wanted: Taint): boolean {
-  return taints.some((there) => there.key === wanted.key && there.effect === wanted.effect);
+  return taints.some((existing) => existing.key === wanted.key && existing.effect === wanted.effect);
 }
 
-/** What NoSchedule taints follow from. */
-export interface SeenNode {
+/** The fields of a Node that determine its NoSchedule taints. */
+export interface ObservedNode {
   readonly ready: NodeReady;
   readonly taints: readonly Taint[];
   readonly unschedulable: boolean;
-  /** Its condition MemoryPressure is True; Unknown and False are alike (nodeConditionToTaintKeyStatusMap). */
+  /**
+   * The MemoryPressure condition is True. Unknown is treated like False (nodeConditionToTaintKeyStatusMap).
+   */
   readonly memoryPressure: boolean;
 }
 
-/** NoSchedule taints to add and remove so that they say what the node's conditions say. */
-export function noScheduleDifference({ taints, ready, unschedulable, memoryPressure }: SeenNode): {
+/** Returns the NoSchedule taints to add and to remove so that they match the node's conditions. */
+export function noScheduleDifference({ taints, ready, unschedulable, memoryPressure }: ObservedNode): {
   readonly add: readonly Taint[];
   readonly remove: readonly Taint[];
 } {
@@ -47,8 +51,10 @@ export function noScheduleDifference({ taints, ready, unschedulable, memoryPress
   return {
     add: wanted.filter((one) => !hasTaint(taints, one)),
     remove: taints.filter(
-      (there) =>
-        there.effect === "NoSchedule" && OWN_NO_SCHEDULE.includes(there.key) && !hasTaint(wanted, there),
+      (existing) =>
+        existing.effect === "NoSchedule" &&
+        MANAGED_NO_SCHEDULE_KEYS.includes(existing.key) &&
+        !hasTaint(wanted, existing),
     ),
   };
 }

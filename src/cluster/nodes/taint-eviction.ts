@@ -1,7 +1,8 @@
 /**
- * The taint eviction controller (pkg/controller/tainteviction): deletes pods from nodes whose NoExecute taints they do
- * not tolerate, or tolerate only for a while. Time counts from when this controller sees the taint. An eviction is
- * three requests (read, DisruptionTarget, delete) of its own client; it asks no PodDisruptionBudget.
+ * The taint eviction controller (pkg/controller/tainteviction). It deletes pods that do not tolerate their
+ * node's NoExecute taints, or whose tolerations have expired. Toleration times count from when this
+ * controller observes the taint. An eviction takes three requests (get, DisruptionTarget condition, delete)
+ * on the controller's own client, and ignores PodDisruptionBudgets.
  */
 
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
@@ -13,15 +14,15 @@ import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 
-/** deletePodHandler: tries of one eviction, and the pause between them. */
+/** The number of attempts per eviction and the wait between them (deletePodHandler). */
 const TRIES = 5;
 const RETRY_US = 10 * MILLISECOND;
 
 interface Eviction {
-  /** When its toleration began to run. */
+  /** When the toleration time started. */
   readonly sinceUs: Micros;
   readonly generation: number;
-  /** Its timer runs; afterwards the entry only keeps it from being begun again. */
+  /** The timer is still running. After it has fired, the entry only prevents a second eviction. */
   waiting: boolean;
   tries: number;
 }
@@ -32,7 +33,7 @@ export class TaintEviction implements Controller {
   readonly #client: ApiClient;
   readonly #events: EventRecorder;
   readonly #evictions = new Map<number, Eviction>();
-  /** NoExecute taints by node, as seen; nodes without any are left out. */
+  /** The observed NoExecute taints of each node that has any. */
   readonly #tainted = new Map<number, readonly Taint[]>();
   #centre = -1;
   #generations = 0;
@@ -54,7 +55,7 @@ export class TaintEviction implements Controller {
   start(centre: number): void {
     this.stop();
     this.#centre = centre;
-    for (const node of this.#core.store.nodes) this.#nodeSeen(node.id);
+    for (const node of this.#core.store.nodes) this.#handleNodeUpdate(node.id);
   }
 
   stop(): void {
@@ -66,26 +67,26 @@ export class TaintEviction implements Controller {
   }
 
   onChange(change: ApiChange): void {
-    if (change.type === "nodeTaints") this.#nodeSeen(change.node);
+    if (change.type === "nodeTaints") this.#handleNodeUpdate(change.node);
     else if (change.type === "podBound") this.#podBound(change.pod);
     else if (change.type === "podRemoved") this.#cancel(change.pod);
   }
 
-  #nodeSeen(node: number): void {
+  #handleNodeUpdate(node: number): void {
     const record = this.#core.store.node(node);
     const taints = record.taints.filter((taint) => taint.effect === "NoExecute");
     if (sameTaints(taints, this.#tainted.get(node) ?? [])) return;
     if (taints.length === 0) this.#tainted.delete(node);
     else this.#tainted.set(node, taints);
-    for (const pod of [...record.pods]) this.#podOn(pod, taints);
+    for (const pod of [...record.pods]) this.#processPodOnNode(pod, taints);
   }
 
   #podBound(pod: PodRecord): void {
     const taints = this.#tainted.get(pod.node);
-    if (taints !== undefined && !pod.removed) this.#podOn(pod, taints);
+    if (taints !== undefined && !pod.removed) this.#processPodOnNode(pod, taints);
   }
 
-  #podOn(pod: PodRecord, taints: readonly Taint[]): void {
+  #processPodOnNode(pod: PodRecord, taints: readonly Taint[]): void {
     if (taints.length === 0) {
       this.#cancel(pod);
       return;
@@ -93,16 +94,16 @@ export class TaintEviction implements Controller {
     const tolerated = toleratedUs(pod.template.spec.tolerations, taints);
     if (tolerated === 0) {
       this.#cancel(pod);
-      this.#begin(pod, 0);
+      this.#scheduleEviction(pod, 0);
     } else if (tolerated === Number.POSITIVE_INFINITY) {
       this.#cancel(pod);
     } else if (this.#evictions.get(pod.id)?.waiting !== true) {
-      // One that waits already keeps its time: it began earlier.
-      this.#begin(pod, tolerated);
+      // A pending eviction keeps its original deadline.
+      this.#scheduleEviction(pod, tolerated);
     }
   }
 
-  #begin(pod: PodRecord, delayUs: Micros): void {
+  #scheduleEviction(pod: PodRecord, delayUs: Micros): void {
     if (this.#evictions.has(pod.id)) return;
     const { sim } = this.#core;
     const eviction = { sinceUs: sim.now, generation: ++this.#generations, waiting: true, tries: 0 };
@@ -141,7 +142,7 @@ export class TaintEviction implements Controller {
     });
   }
 
-  /** Tried again at once a few times; then only a new taint or binding brings it up again. */
+  /** Retries a failed eviction a few times. After that, only a new taint or binding triggers it again. */
   #failed(pod: PodRecord, eviction: Eviction): void {
     if (this.#evictions.get(pod.id) !== eviction) return;
     const { sim } = this.#core;
@@ -154,8 +155,9 @@ export class TaintEviction implements Controller {
 }
 
 /**
- * How long a pod with these tolerations may stay under these taints, in µs: 0 if one is not tolerated, Infinity if all
- * are for ever, else the shortest of the tolerations used (GetMatchingTolerations, getMinTolerationTime).
+ * Returns how long a pod with these tolerations may stay on a node with these taints. The result is 0 if a
+ * taint is not tolerated, Infinity if all are tolerated without a limit, and otherwise the shortest matching
+ * toleration (GetMatchingTolerations, getMinTolerationTime).
  */
 export function toleratedUs(tolerations: readonly Toleration[], taints: readonly Taint[]): Micros {
   let shortest = Number.POSITIVE_INFINITY;

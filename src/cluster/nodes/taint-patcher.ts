@@ -1,8 +1,9 @@
 /**
- * How the node lifecycle controller changes a Node's taints (pkg/controller: AddOrUpdateTaintOnNode,
- * RemoveTaintOffNode): read the Node, from the cache at first, patch it under the condition that nobody else has
- * changed it since, and on a conflict try again with a fresh read. Its own workers are the ones that get in each
- * other's way: a node's condition, its NoSchedule and its NoExecute taint are written within milliseconds.
+ * Changes a Node's taints as the node lifecycle controller does (AddOrUpdateTaintOnNode and
+ * RemoveTaintOffNode in pkg/controller). It reads the Node from the watch cache, patches it with a resource
+ * version precondition, and retries with a fresh read after a conflict. Conflicts come from the controller's
+ * own workers, which write a node's condition, NoSchedule taint and NoExecute taint within milliseconds of
+ * each other.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -10,7 +11,7 @@ import { SlotTable } from "../../engine/slots.js";
 import type { Taint } from "../../kube/api/objects.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 
-/** UpdateTaintBackoff: five tries, 100 ms and up to as much again apart. */
+/** Five attempts, 100 to 200 ms apart (UpdateTaintBackoff). */
 const TRIES = 5;
 const BACKOFF_US = 100 * MILLISECOND;
 
@@ -33,7 +34,7 @@ export class TaintPatcher {
     this.#client = client;
   }
 
-  /** One patch; `done` hears whether it was written in the end. */
+  /** Patches the node's taints. `done` receives whether the patch eventually succeeded. */
   patch(
     node: number,
     change: { readonly add?: readonly Taint[]; readonly remove?: readonly Taint[] },
@@ -42,12 +43,12 @@ export class TaintPatcher {
     this.#try({ node, add: change.add ?? [], remove: change.remove ?? [], done, tries: 0 });
   }
 
-  /** The process died, its client with it. */
+  /** Cancels pending retries when the controller's process ends. */
   stop(): void {
     this.#generation++;
   }
 
-  /** Handler of `taint-retry`. */
+  /** Handles the `taint-retry` event. */
   retry(slot: number, generation: number): void {
     const patch = this.#waiting.take(slot);
     if (generation === this.#generation) this.#try(patch);
@@ -64,13 +65,13 @@ export class TaintPatcher {
       const { node, add, remove } = patch;
       const ifVersion = this.#core.store.nodeVersion(node);
       this.#client.submit({ type: "nodeTaints", node, add, remove, ifVersion }, (written) => {
-        if (written === "conflict" && patch.tries < TRIES) this.#later(patch);
+        if (written === "conflict" && patch.tries < TRIES) this.#scheduleRetry(patch);
         else patch.done(written === "ok");
       });
     });
   }
 
-  #later(patch: Patch): void {
+  #scheduleRetry(patch: Patch): void {
     const { sim, noise } = this.#core;
     const wait: Micros = BACKOFF_US + Math.floor(noise.uniform("taint-retry") * BACKOFF_US);
     sim.after(wait, sim.kinds["taint-retry"], this.#waiting.put(patch), this.#generation);

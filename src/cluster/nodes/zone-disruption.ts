@@ -1,6 +1,6 @@
 /**
- * Zone disruption: how many nodes of a zone are not ready decides how fast its nodes may be tainted
- * (pkg/controller/nodelifecycle: ComputeZoneState, setLimiterInZone, handleDisruption).
+ * Zone disruption states. The number of nodes in a zone that are not ready determines how fast they may be
+ * tainted (ComputeZoneState, setLimiterInZone and handleDisruption in pkg/controller/nodelifecycle).
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -12,37 +12,41 @@ import { EvictionQueue } from "./eviction-queue.js";
 
 export type ZoneState = "Initial" | "Normal" | "PartialDisruption" | "FullDisruption";
 
-/** "more than 2 not ready": smaller losses never count as a disruption short of the whole zone. */
+/** A partial disruption needs more than this many nodes that are not ready. */
 const SMALL_LOSS_MAX = 2;
 
-/** The share is compared in single precision, as the controller does: 11 of 20 are 0.55. */
+/**
+ * The fraction is compared in single precision, as in the real controller, so 11 of 20 nodes reach a
+ * threshold of 0.55.
+ */
 export function zoneState(ready: number, notReady: number, unhealthyZoneThreshold: number): ZoneState {
   if (ready === 0 && notReady > 0) return "FullDisruption";
-  const share = Math.fround(notReady / (notReady + ready));
-  if (notReady > SMALL_LOSS_MAX && share >= Math.fround(unhealthyZoneThreshold)) return "PartialDisruption";
+  const fraction = Math.fround(notReady / (notReady + ready));
+  if (notReady > SMALL_LOSS_MAX && fraction >= Math.fround(unhealthyZoneThreshold))
+    return "PartialDisruption";
   return "Normal";
 }
 
-/** Taints a second for a zone of `nodes` nodes in this state. */
+/** Returns the eviction rate, in nodes per second, for a zone of `nodes` nodes in the given state. */
 function zoneEvictionRate(state: ZoneState, nodes: number, model: ControllerManagerModel): number {
   if (state !== "PartialDisruption") return model.nodeEvictionRate;
   return nodes > model.largeClusterSizeThreshold ? model.secondaryNodeEvictionRate : 0;
 }
 
-/** Ready and other nodes of each zone, as one pass found them. */
+/** The number of ready and not-ready nodes in each zone, as counted by one pass. */
 export interface ZoneCounts {
   readonly ready: number[];
   readonly other: number[];
 }
 
-/** What the end of a pass does. */
+/** The change of disruption state at the end of a pass. */
 export type DisruptionChange =
   | { readonly kind: "none" }
-  /** Every zone is lost: taints are withdrawn everywhere and all rates are 0. */
+  /** All zones are fully disrupted. All NoExecute taints are removed and all eviction rates become 0. */
   | { readonly kind: "enterMasterDisruption" }
-  /** The first node is back: every probe time starts anew and every zone gets its state's rate. */
+  /** A node is Ready again. All probe timestamps are reset and each zone gets the rate of its state. */
   | { readonly kind: "leaveMasterDisruption" }
-  /** These zones (indices) changed. */
+  /** The zones with these indices changed state. */
   | { readonly kind: "zones"; readonly changed: readonly number[] };
 
 export function disruptionChange(
@@ -58,7 +62,7 @@ export function disruptionChange(
   return changed.length === 0 ? { kind: "none" } : { kind: "zones", changed };
 }
 
-/** The zones of a cluster: their queues, their states and which nodes belong to them. */
+/** The zones of a cluster, with their nodes, eviction queues and disruption states. */
 export class Zones {
   readonly #model: ControllerManagerModel;
   readonly #zoneOf: readonly number[];
@@ -73,7 +77,7 @@ export class Zones {
     this.#model = model;
     this.#excluded = nodes.map((node) => LABEL_EXCLUDE_DISRUPTION in node.labels);
     this.#zoneOf = nodes.map((node) => {
-      // Region and zone together; nodes without the labels are a zone by themselves.
+      // A zone is identified by its region and zone labels. Nodes without these labels form one zone.
       const key = `${node.labels[LABEL_REGION] ?? ""}/${node.labels[LABEL_ZONE] ?? ""}`;
       const zone = ids.get(key) ?? ids.size;
       ids.set(key, zone);
@@ -82,7 +86,7 @@ export class Zones {
     this.#zonesCount = ids.size;
   }
 
-  /** In the order in which the nodes first name them. */
+  /** The states, in the order in which the zones first appear among the nodes. */
   get states(): readonly ZoneState[] {
     return this.#states;
   }
@@ -91,21 +95,21 @@ export class Zones {
     return this.#queues;
   }
 
-  /** A new leader knows nothing of the past; `exists`: the nodes that there are. */
+  /** Resets all zones for a new leader. `exists` says which nodes exist. */
   start(exists: readonly boolean[]): void {
     this.#sizes = Array.from({ length: this.#zonesCount }, () => 0);
-    for (const [node, there] of exists.entries()) if (there) this.join(node);
+    for (const [node, isPresent] of exists.entries()) if (isPresent) this.join(node);
     this.#queues = this.#sizes.map(() => new EvictionQueue(this.#model.nodeEvictionRate));
     this.#states = this.#sizes.map(() => "Initial");
   }
 
-  /** One more node. */
+  /** Adds a node to its zone's size. */
   join(node: number): void {
     const zone = this.#zoneOf[node] as number;
     if (this.#excluded[node] !== true) this.#sizes[zone] = (this.#sizes[zone] as number) + 1;
   }
 
-  /** One node less. */
+  /** Subtracts a node from its zone's size. */
   leave(node: number): void {
     const zone = this.#zoneOf[node] as number;
     if (this.#excluded[node] !== true) this.#sizes[zone] = (this.#sizes[zone] as number) - 1;
@@ -115,10 +119,10 @@ export class Zones {
     return this.#queues[this.#zoneOf[node] as number] as EvictionQueue;
   }
 
-  /** Every node counted as ready but for `open`, which are yet to be counted. */
-  countsWithout(open: readonly number[]): ZoneCounts {
+  /** Returns counts in which all nodes are ready except those in `uncounted`, which the pass counts later. */
+  countsWithout(uncounted: readonly number[]): ZoneCounts {
     const ready = [...this.#sizes];
-    for (const node of open) {
+    for (const node of uncounted) {
       const zone = this.#zoneOf[node] as number;
       if (this.#excluded[node] !== true) ready[zone] = (ready[zone] as number) - 1;
     }
@@ -132,13 +136,13 @@ export class Zones {
     column[zone] = (column[zone] as number) + 1;
   }
 
-  /** What these counts change, if anything. */
+  /** Returns the change that these counts would cause. */
   change(counts: ZoneCounts): DisruptionChange {
     return disruptionChange(this.#states, this.#statesOf(counts));
   }
 
-  /** Takes over the states that the counts give; rates follow. */
-  settle(counts: ZoneCounts, now: Micros): void {
+  /** Applies the states that follow from the counts, and updates the eviction rates. */
+  apply(counts: ZoneCounts, now: Micros): void {
     const after = this.#statesOf(counts);
     const change = disruptionChange(this.#states, after);
     this.#states = after;

@@ -1,18 +1,25 @@
-/** Where so many entries have left the run, and as many as are still in it, their places are given back. */
-const LEFT_MANY = 1024;
+/**
+ * The sorted run is compacted once at least this many entries, and at least half of its entries, have been
+ * popped.
+ */
+const COMPACT_THRESHOLD = 1024;
 
 /**
- * A priority queue over an order given from outside: the least entry comes out first. Entries that come in order, as most pods do,
- * wait in a run and cost nothing more; the others are in a binary heap beside it.
+ * A priority queue with a caller-supplied order, in which the least entry comes out first. Entries that
+ * arrive in order, as most pods do, are appended to a sorted array (the "run") in constant time. The others
+ * go into a binary heap.
  */
 export class Heap<T> {
   readonly #before: (a: T, b: T) => boolean;
   readonly #entries: T[] = [];
-  /** In order; those before `#head` have left. */
+  /** The sorted run. Entries before `#head` have been popped. */
   #run: T[] = [];
   #head = 0;
 
-  /** `before(a, b)`: a comes out before b. A strict order; whoever changes it while entries are in calls `reorder`. */
+  /**
+   * `before(a, b)` must be a strict order that is true if a comes out before b. Call `reorder` if the order
+   * changes while the queue holds entries.
+   */
   constructor(before: (a: T, b: T) => boolean) {
     this.#before = before;
   }
@@ -21,7 +28,7 @@ export class Heap<T> {
     return this.#isRunFirst() ? this.#run[this.#head] : this.#entries[0];
   }
 
-  /** The order changed while entries were in. */
+  /** Rebuilds the queue after the order has changed. */
   reorder(): void {
     const entries = [...this.#run.splice(0).slice(this.#head), ...this.#entries.splice(0)];
     this.#head = 0;
@@ -31,7 +38,7 @@ export class Heap<T> {
   push(entry: T): void {
     const run = this.#run;
     if (run.length === this.#head || !this.#before(entry, run[run.length - 1] as T)) run.push(entry);
-    else this.#sink(entry);
+    else this.#pushHeap(entry);
   }
 
   pop(): T | undefined {
@@ -46,14 +53,14 @@ export class Heap<T> {
 
   #popRun(): T | undefined {
     const first = this.#run[this.#head++];
-    if (this.#head >= LEFT_MANY && 2 * this.#head >= this.#run.length) {
+    if (this.#head >= COMPACT_THRESHOLD && 2 * this.#head >= this.#run.length) {
       this.#run = this.#run.slice(this.#head);
       this.#head = 0;
     }
     return first;
   }
 
-  #sink(entry: T): void {
+  #pushHeap(entry: T): void {
     const entries = this.#entries;
     let hole = entries.length;
     entries.push(entry);

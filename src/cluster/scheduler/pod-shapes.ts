@@ -1,4 +1,4 @@
-/** What a scheduler sees of a pod's template, compiled once for all pods that look the same to it. */
+/** Compiles the scheduling-relevant part of a pod (its shape) once for all pods that share it. */
 
 import { present } from "../../base/assert.js";
 import type { PodSpec } from "../../kube/api/objects.js";
@@ -14,7 +14,7 @@ export class ShapesByTemplate {
   readonly #store: ClusterStore;
   readonly #topology: Topology;
   readonly #compiler: PodShapes;
-  /** By template, then by the only node that will do: one for each namespace. */
+  /** Shapes by template, then by the node that the pod is pinned to, with one shape per namespace. */
   readonly #shapes = new Map<object, Map<number, PodShape[]>>();
 
   constructor(store: ClusterStore, topology: Topology, compiler: PodShapes) {
@@ -54,7 +54,10 @@ export class ShapesByTemplate {
   }
 }
 
-/** The pod's spec: the DaemonSet controller pins a pod to its node by required node affinity on metadata.name. */
+/**
+ * Returns the pod's spec, including the required node affinity on `metadata.name` with which the DaemonSet
+ * controller pins a pod to its node.
+ */
 export function specOf({ template: { spec }, onlyNode }: PodRecord, { nodes }: Topology): PodSpec {
   if (onlyNode < 0) return spec;
   const { name } = present(nodes[onlyNode], "a pinned pod's node exists");

@@ -1,9 +1,11 @@
 /**
- * kube-scheduler in motion: one pod after the other from the queue through the framework, binds sent behind its back.
+ * kube-scheduler's main loop. It takes one pod at a time from the queue, runs the scheduling framework on it,
+ * and binds it asynchronously.
  *
- * A cycle costs simulated time; a bind waits for its turn in the client's limit (50 a second after 100) while further
- * cycles go on. An unschedulable pod's status patch is sent inside the cycle and waits in the same limit, so that
- * one such pod stalls the loop behind the binds queued before it (measured, docs/concepts/control-plane.md §11).
+ * A scheduling cycle takes simulated time. A bind waits for the client's rate limiter (50 QPS, burst 100)
+ * while further cycles run. The status patch for an unschedulable pod is sent synchronously through the same
+ * limiter, so one such pod stalls the loop until the binds queued before it have been sent (measured, see
+ * docs/concepts/control-plane.md).
  */
 
 import { present } from "../../base/assert.js";
@@ -21,48 +23,54 @@ import type { ApiClient, ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
-import { KnownCluster, type SchedulerSetup } from "./known-cluster.js";
-import { type PromisedPod, PromisedPods } from "./promised-pods.js";
+import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
+import { type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
 import { attemptCostUs } from "./scheduling-cost.js";
 import type { WaitingPod } from "./scheduling-queue.js";
 
-/** What a `scheduler-flush` looks at: its subject. */
+/** The subjects of a `scheduler-flush` event, which say what to flush. */
 const BACKOFF = 0;
 const UNSCHEDULABLE = 1;
-const PROMISED = 2;
+const PERMIT = 2;
 
-/** Of a pod that had its node and got no leave. Any event may bring the others theirs. */
-const PERMIT_REFUSED: ReadonlySet<string> = new Set(["Permit"]);
+/**
+ * The rejecting plugins recorded for a pod that failed at Permit. Any event may make the rest of its group
+ * schedulable.
+ */
+const REJECTED_BY_PERMIT: ReadonlySet<string> = new Set(["Permit"]);
 
 export class Scheduler {
   readonly #core: ClusterCore;
   #setup: SchedulerSetup;
   readonly #client: ApiClient;
-  /** What reaches the leading process while a signal has stopped it. */
+  /** Holds the events that arrive while the leading process is paused. */
   readonly #inbox = new Inbox();
-  readonly #promised = new PromisedPods();
+  readonly #awaitingPermit = new PodsAwaitingPermit();
   readonly warnings = new Set<string>();
-  /** Told of each attempt as it begins, for whoever compares attempts. */
-  onAttempt: ((pod: PodRecord, look: () => Diagnosis) => void) | undefined;
-  /** Told of each pod that found a node, as soon as it did. */
+  /** Called at the start of each scheduling attempt, for tools that compare attempts. */
+  onAttempt: ((pod: PodRecord, diagnose: () => Diagnosis) => void) | undefined;
+  /** Called as soon as a node is selected for a pod. */
   onPlaced: ((pod: PodRecord, node: number) => void) | undefined;
 
-  /** The leader's; while nobody leads, nothing is known. */
-  #known: KnownCluster | undefined;
+  /** The leader's view of the cluster. Undefined while there is no leader. */
+  #view: SchedulerView | undefined;
   #centre = -1;
   #generation = 0;
   #busy = false;
-  /** A look at back-off, or at the unschedulable pool, is on the event list. */
-  #flushing = false;
-  #lookingThrough = false;
-  /** When this leader's queue began: its looks at the unschedulable pool are whole periods later. */
+  /** Whether a flush of the back-off queues, or of the unschedulable pool, is scheduled. */
+  #backoffFlushScheduled = false;
+  #unschedulableFlushScheduled = false;
+  /**
+   * When the current leader started. The unschedulable pool is flushed at multiples of the period after this
+   * time.
+   */
   #startedUs: Micros = 0;
   #inFlight: { readonly waiting: WaitingPod; readonly decision: Decision } | undefined;
 
   constructor(
     core: ClusterCore,
     policy: PolicyModel,
-    shelf: ReadonlyMap<string, PluginFactory>,
+    registry: ReadonlyMap<string, PluginFactory>,
     budgets: () => readonly DisruptionBudget[],
     referenceScan = false,
     cpuMilliOf: SchedulerSetup["cpuMilliOf"] = () => undefined,
@@ -70,21 +78,21 @@ export class Scheduler {
     this.#core = core;
     const volumes = VolumeTable.of(core.model.objects);
     bindImmediateClaims(volumes);
-    this.#setup = { policy, shelf, budgets, volumes, referenceScan, warnings: this.warnings, cpuMilliOf };
+    this.#setup = { policy, registry, budgets, volumes, referenceScan, warnings: this.warnings, cpuMilliOf };
     const { clientQps, clientBurst } = core.model.controlPlane.scheduler;
     this.#client = core.api.client("kube-scheduler", () => this.#centre, clientQps, clientBurst);
     core.api.onDispatch((centre, change) => {
-      if (this.#known === undefined || centre !== this.#centre) return;
-      if (this.#inbox.paused) this.#inbox.runOrQueue(() => this.#see(change));
-      else this.#see(change);
+      if (this.#view === undefined || centre !== this.#centre) return;
+      if (this.#inbox.paused) this.#inbox.runOrQueue(() => this.#onChange(change));
+      else this.#onChange(change);
     }, "kube-scheduler");
   }
 
-  #see(change: ApiChange): void {
-    this.#leader.see(change);
+  #onChange(change: ApiChange): void {
+    this.#leaderView.onChange(change);
     if (change.type === "podRemoved") {
-      const promised = this.#promised.take(change.pod.id);
-      if (promised !== undefined) this.#giveBack(promised.waiting.pod, "lost");
+      const awaiting = this.#awaitingPermit.take(change.pod.id);
+      if (awaiting !== undefined) this.#rejectGroup(awaiting.waiting.pod, "lost");
     }
     this.#wake();
   }
@@ -94,16 +102,16 @@ export class Scheduler {
       this.#inbox.runOrQueue(() => this.#cycle(generation)),
     "scheduler-decided": (_: number, generation: number) =>
       this.#inbox.runOrQueue(() => this.#decided(generation)),
-    "scheduler-flush": (what: number, generation: number) =>
+    "scheduler-flush": (subject: number, generation: number) =>
       this.#inbox.runOrQueue(() => {
         if (generation !== this.#generation) return;
-        if (what === BACKOFF) this.#flushBackoff();
-        else if (what === UNSCHEDULABLE) this.#flushUnschedulable();
-        else this.#flushPromised();
+        if (subject === BACKOFF) this.#flushBackoff();
+        else if (subject === UNSCHEDULABLE) this.#flushUnschedulable();
+        else this.#flushPermit();
       }),
   };
 
-  /** Who leads next decides by this policy, whose plugins are on the shelf. */
+  /** Sets the policy that the next leader uses. Its plugins must be in the registry. */
   configure(policy: PolicyModel): void {
     this.#setup = { ...this.#setup, policy };
   }
@@ -113,13 +121,13 @@ export class Scheduler {
     this.#generation++;
     this.#inbox.clear();
     this.#busy = false;
-    this.#flushing = false;
-    this.#lookingThrough = false;
+    this.#backoffFlushScheduled = false;
+    this.#unschedulableFlushScheduled = false;
     this.#startedUs = this.#core.sim.now;
     this.#inFlight = undefined;
-    this.#promised.clear();
+    this.#awaitingPermit.clear();
     this.#client.reset();
-    this.#known = new KnownCluster(
+    this.#view = new SchedulerView(
       this.#core,
       this.#setup,
       this.#core.api.unheardPods("kube-scheduler", centre),
@@ -128,9 +136,9 @@ export class Scheduler {
   }
 
   onStoppedLeading(centre: number): void {
-    // A late word from a process that was overtaken changes nothing for its successor.
+    // A late notification from a former leader must not affect its successor.
     if (this.#centre !== centre) return;
-    this.#known = undefined;
+    this.#view = undefined;
     this.#generation++;
     this.#inbox.clear();
     this.#client.reset();
@@ -142,45 +150,48 @@ export class Scheduler {
     this.#client.pause();
   }
 
-  /** One that was overtaken does nothing more here: its binds would find the pods bound already. */
+  /** A former leader that resumes is not simulated, because its binds would find the pods already bound. */
   onResumed(centre: number): void {
-    if (this.#centre !== centre || this.#known === undefined) return;
+    if (this.#centre !== centre || this.#view === undefined) return;
     this.#inbox.resume();
     this.#client.resume();
   }
 
-  /** Claims and volumes as they are bound now. */
+  /** The claims and volumes with their current bindings. */
   get volumes(): VolumeTable {
     return this.#setup.volumes;
   }
 
-  /** The node's taints as the leader knows them; null: it knows no such node; undefined: nobody leads. */
-  sees(node: number): readonly Taint[] | null | undefined {
-    if (this.#known === undefined) return undefined;
-    const { cache } = this.#known;
+  /**
+   * Returns the node's taints in the leader's view, null if the leader does not know the node, or undefined
+   * if there is no leader.
+   */
+  observedTaints(node: number): readonly Taint[] | null | undefined {
+    if (this.#view === undefined) return undefined;
+    const { cache } = this.#view;
     return cache.nodePosition(node) < 0 ? null : cache.node(node).taints;
   }
 
-  get #leader(): KnownCluster {
-    return present(this.#known, "who schedules leads");
+  get #leaderView(): SchedulerView {
+    return present(this.#view, "who schedules leads");
   }
 
   #wake(): void {
     const { sim } = this.#core;
-    const queue = this.#known?.queue;
+    const queue = this.#view?.queue;
     if (queue === undefined) return;
     if (!this.#busy && queue.canPop) {
       this.#busy = true;
       sim.after(0, sim.kinds["scheduler-cycle"], 0, this.#generation);
     }
-    if (!this.#flushing && queue.backoffCount > 0) {
-      this.#flushing = true;
-      // Looks fall on whole seconds (waitUntilAlignedWithOrderingWindow).
+    if (!this.#backoffFlushScheduled && queue.backoffCount > 0) {
+      this.#backoffFlushScheduled = true;
+      // Flushes are aligned to whole seconds (waitUntilAlignedWithOrderingWindow).
       const next = (Math.floor(sim.now / SECOND) + 1) * SECOND;
       sim.schedule(next, sim.kinds["scheduler-flush"], BACKOFF, this.#generation);
     }
-    if (!this.#lookingThrough && queue.unschedulableCount > 0) {
-      this.#lookingThrough = true;
+    if (!this.#unschedulableFlushScheduled && queue.unschedulableCount > 0) {
+      this.#unschedulableFlushScheduled = true;
       const { unschedulableFlushUs: period } = this.#core.model.controlPlane.scheduler;
       const next = this.#startedUs + (Math.floor((sim.now - this.#startedUs) / period) + 1) * period;
       sim.schedule(next, sim.kinds["scheduler-flush"], UNSCHEDULABLE, this.#generation);
@@ -190,24 +201,24 @@ export class Scheduler {
   #cycle(generation: number): void {
     if (generation !== this.#generation) return;
     const { sim, noise, model, observer } = this.#core;
-    const known = this.#leader;
-    const waiting = known.queue.pop();
+    const view = this.#leaderView;
+    const waiting = view.queue.pop();
     if (waiting === undefined) {
       this.#busy = false;
       return;
     }
     observer.attempt(waiting.record);
-    this.onAttempt?.(waiting.record, () => known.framework(waiting.pod).diagnose(waiting.pod));
-    const decision = known.framework(waiting.pod).schedule(waiting.pod);
+    this.onAttempt?.(waiting.record, () => view.framework(waiting.pod).diagnose(waiting.pod));
+    const decision = view.framework(waiting.pod).schedule(waiting.pod);
     if (decision.kind === "scheduled") {
       this.onPlaced?.(waiting.record, decision.node);
-      bindPodVolumes(this.#setup.volumes, waiting.pod, known.cache.node(decision.node));
-      known.place(waiting.pod, decision.node);
+      bindPodVolumes(this.#setup.volumes, waiting.pod, view.cache.node(decision.node));
+      view.place(waiting.pod, decision.node);
     }
     this.#inFlight = { waiting, decision };
     const costs = model.controlPlane.scheduler;
     const cycleUs = noise.us("scheduler-cycle", costs.cycleUs);
-    const nodes = known.cache.nodeOrder.length;
+    const nodes = view.cache.nodeOrder.length;
     const cost = attemptCostUs(costs, cycleUs, waiting.pod.shape, decision, nodes);
     sim.after(Math.round(cost), sim.kinds["scheduler-decided"], 0, generation);
   }
@@ -220,7 +231,7 @@ export class Scheduler {
       this.#permit(waiting, decision.node);
       this.#next();
     } else {
-      this.#refuse(waiting, decision);
+      this.#handleUnschedulable(waiting, decision);
     }
   }
 
@@ -229,37 +240,40 @@ export class Scheduler {
     this.#wake();
   }
 
-  /** The pod is bound, with those that waited for it, or waits itself. */
+  /**
+   * Runs the Permit plugins. The pod either waits, or is bound together with the pods that were waiting for
+   * it.
+   */
   #permit(waiting: WaitingPod, node: number): void {
     const { sim } = this.#core;
-    const permit = this.#leader.framework(waiting.pod).permits.ask(waiting.pod);
+    const permit = this.#leaderView.framework(waiting.pod).permits.ask(waiting.pod);
     if (permit.kind === "wait") {
-      this.#promised.add({ waiting, node, untilUs: sim.now + permit.atMostUs });
-      sim.after(permit.atMostUs, sim.kinds["scheduler-flush"], PROMISED, this.#generation);
+      this.#awaitingPermit.add({ waiting, node, untilUs: sim.now + permit.atMostUs });
+      sim.after(permit.atMostUs, sim.kinds["scheduler-flush"], PERMIT, this.#generation);
       return;
     }
     this.#bind(waiting, node);
     for (const { id } of permit.others) {
-      const other = this.#promised.take(id);
+      const other = this.#awaitingPermit.take(id);
       if (other !== undefined) this.#bind(other.waiting, other.node);
     }
   }
 
-  /** Pods that waited with this one lose their nodes, and are tried again later. */
-  #giveBack(pod: PodInfo, why: "refused" | "lost"): void {
-    for (const { id } of this.#leader.framework(pod).permits.giveUp(pod, why)) {
-      const other = this.#promised.take(id);
+  /** Rejects the pods that wait at Permit with this pod. They lose their nodes and are retried later. */
+  #rejectGroup(pod: PodInfo, reason: "refused" | "lost"): void {
+    for (const { id } of this.#leaderView.framework(pod).permits.giveUp(pod, reason)) {
+      const other = this.#awaitingPermit.take(id);
       if (other !== undefined) this.#reject(other, "rejected: others of its group found no node");
     }
   }
 
-  #reject({ waiting, node }: PromisedPod, message: string): void {
+  #reject({ waiting, node }: PodAwaitingPermit, message: string): void {
     const { observer, sim } = this.#core;
     const { record, pod } = waiting;
-    const known = this.#leader;
-    known.unplace(pod, (assumed) => assumed === node);
+    const view = this.#leaderView;
+    view.unplace(pod, (assumed) => assumed === node);
     observer.unschedulable(record, message);
-    known.queue.refused(waiting, PERMIT_REFUSED, sim.now);
+    view.queue.rejected(waiting, REJECTED_BY_PERMIT, sim.now);
     this.#client.submit({
       type: "podUnschedulable",
       pod: record.id,
@@ -269,37 +283,38 @@ export class Scheduler {
     });
   }
 
-  #flushPromised(): void {
+  #flushPermit(): void {
     const { sim } = this.#core;
     for (;;) {
-      const late = this.#promised.takeExpired(sim.now);
-      if (late === undefined) break;
-      this.#reject(late, "rejected due to timeout: others of its group found no node in time");
-      this.#giveBack(late.waiting.pod, "lost");
+      const expired = this.#awaitingPermit.takeExpired(sim.now);
+      if (expired === undefined) break;
+      this.#reject(expired, "rejected due to timeout: others of its group found no node in time");
+      this.#rejectGroup(expired.waiting.pod, "lost");
     }
     this.#wake();
   }
 
   #bind(waiting: WaitingPod, node: number): void {
     const { record, pod } = waiting;
-    const known = this.#leader;
+    const view = this.#leaderView;
     this.#client.submit({ type: "bindPod", pod: record.id, node }, (outcome) => {
       if (outcome === "ok") return;
-      // Forgotten, and tried again unless it went away meanwhile.
-      if (record.node < 0) known.unplace(pod, (assumed) => assumed === node);
-      if (record.removed) known.queue.delete(record.id);
-      else if (record.node < 0) known.queue.failed(waiting, this.#core.sim.now);
+      // The assumed pod is forgotten and retried, unless it was removed or bound meanwhile.
+      if (record.node < 0) view.unplace(pod, (assumed) => assumed === node);
+      if (record.removed) view.queue.delete(record.id);
+      else if (record.node < 0) view.queue.failed(waiting, this.#core.sim.now);
       this.#wake();
     });
   }
 
-  #refuse(waiting: WaitingPod, decision: Extract<Decision, { kind: "unschedulable" }>): void {
+  #handleUnschedulable(waiting: WaitingPod, decision: Extract<Decision, { kind: "unschedulable" }>): void {
     const { observer, sim } = this.#core;
     const { record, pod } = waiting;
-    const { nominator, queue } = this.#leader;
+    const { nominator, queue } = this.#leaderView;
     observer.unschedulable(record, decision.message, decision.filterMessage);
     if (waiting.place === "gone") {
-      // Deleted, or bound by an earlier attempt, while this one was under way: nothing is nominated or evicted for it.
+      // The pod was deleted, or bound by an earlier attempt, during this attempt. It is not nominated and
+      // preempts nothing.
       this.#next();
       return;
     }
@@ -312,9 +327,9 @@ export class Scheduler {
     } else {
       nominator.denominate(pod);
     }
-    this.#giveBack(pod, "refused");
-    queue.refused(waiting, decision.plugins, sim.now);
-    // client-go sends no patch that would change nothing.
+    this.#rejectGroup(pod, "refused");
+    queue.rejected(waiting, decision.plugins, sim.now);
+    // client-go does not send a patch that changes nothing.
     if (record.message === decision.message && record.nominatedNode === nominatedNode) {
       this.#next();
       return;
@@ -332,33 +347,34 @@ export class Scheduler {
   }
 
   /**
-   * Weaker nominations there end; victims get the DisruptionTarget condition and are deleted, asynchronously: all but
-   * one side by side, then the last, whose end is what the preemptor waits for (preemption.go, prepareCandidateAsync).
+   * Clears lower-priority nominations on the node and evicts the victims asynchronously, each with a
+   * DisruptionTarget condition and a delete. All victims but one are evicted in parallel, and then the last
+   * one, whose removal requeues the preemptor (prepareCandidateAsync in preemption.go).
    */
   #preempt(waiting: WaitingPod, node: number, victims: readonly PodInfo[]): void {
     const { store } = this.#core;
     const { pod } = waiting;
-    const { nominator } = this.#leader;
-    for (const weaker of nominator.lowerPriorityOn(node, pod.shape.priority)) {
-      nominator.denominate(weaker);
-      const { message, reasons } = store.pod(weaker.id);
-      this.#client.submit({ type: "podUnschedulable", pod: weaker.id, message, reasons, nominatedNode: -1 });
+    const { nominator } = this.#leaderView;
+    for (const lower of nominator.lowerPriorityOn(node, pod.shape.priority)) {
+      nominator.denominate(lower);
+      const { message, reasons } = store.pod(lower.id);
+      this.#client.submit({ type: "podUnschedulable", pod: lower.id, message, reasons, nominatedNode: -1 });
     }
     nominator.nominate(pod, node);
     const last = victims.at(-1);
-    let left = victims.length - 1;
-    waiting.preempting = left > 0;
+    let remaining = victims.length - 1;
+    waiting.preempting = remaining > 0;
     const evictLast = (): void => {
       waiting.preempting = false;
       if (last !== undefined) this.#evict(last, () => {});
     };
-    if (left <= 0) {
+    if (remaining <= 0) {
       evictLast();
       return;
     }
     for (const victim of victims.slice(0, -1)) {
       this.#evict(victim, () => {
-        if (--left === 0) evictLast();
+        if (--remaining === 0) evictLast();
       });
     }
   }
@@ -372,14 +388,14 @@ export class Scheduler {
   }
 
   #flushBackoff(): void {
-    this.#flushing = false;
-    this.#leader.queue.flushBackoff(this.#core.sim.now);
+    this.#backoffFlushScheduled = false;
+    this.#leaderView.queue.flushBackoff(this.#core.sim.now);
     this.#wake();
   }
 
   #flushUnschedulable(): void {
-    this.#lookingThrough = false;
-    this.#leader.queue.flushUnschedulable(this.#core.sim.now);
+    this.#unschedulableFlushScheduled = false;
+    this.#leaderView.queue.flushUnschedulable(this.#core.sim.now);
     this.#wake();
   }
 }

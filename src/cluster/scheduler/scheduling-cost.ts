@@ -1,19 +1,25 @@
 /**
- * What one scheduling attempt costs the scheduler's loop, its share of the API work included. `cycleUs` is the cost of
- * a pod that is placed and bound, `cyclePerNodeUs` that of a node which is filtered and scored; everything else is a
- * share of these, found from the thresholds of kube-scheduler's own performance tests with 5,000 nodes
- * (test/integration/scheduler_perf: basic 680 pods a second, preemption 570, node affinity 220, required spreading
- * 460, preferred 340, pod anti-affinity 60, pod affinity 35), where 10 % of the nodes are scored.
+ * The time that one scheduling attempt takes in the scheduler's loop, including its part of the API work.
+ * `cycleUs` is the cost of a pod that is scheduled and bound, and `cyclePerNodeUs` is the cost of filtering
+ * and scoring one node. All other costs are multiples of these two.
+ *
+ * The factors are fitted to the thresholds of kube-scheduler's performance tests
+ * (test/integration/scheduler_perf) with 5,000 nodes, of which 10 % are scored. In pods per second, the
+ * thresholds are: basic 680, preemption 570, node affinity 220, required spreading 460, preferred spreading
+ * 340, pod anti-affinity 60 and pod affinity 35.
  */
 import type { Decision, PodShape } from "../../policies/framework/types.js";
 import type { SchedulerModel } from "../model.js";
 
-/** An attempt that binds nothing. */
-const UNBOUND_SHARE = 0.2;
-/** A node that a filter refused, beside one that was scored. */
-const REFUSED_NODE_SHARE = 0.1;
-/** PreFilter and PreScore look at every node of the cluster; each of them, beside one that was scored. */
-const PER_NODE_SHARE = {
+/** The cost of an attempt that binds nothing, relative to `cycleUs`. */
+const UNSCHEDULABLE_FACTOR = 0.2;
+/** The cost of a node that a filter rejects, relative to a scored node. */
+const REJECTED_NODE_FACTOR = 0.1;
+/**
+ * PreFilter and PreScore examine every node in the cluster. These are their costs per node, relative to a
+ * scored node.
+ */
+const PER_NODE_FACTORS = {
   nodeAffinity: 0.62,
   requiredSpread: 0.14,
   preferredSpread: 0.3,
@@ -21,7 +27,10 @@ const PER_NODE_SHARE = {
   podAffinity: 5.4,
 };
 
-/** Mean cost in µs; `cycleUs` is the draw for this attempt, `nodes` the size of the cluster. */
+/**
+ * Returns the cost of an attempt in µs. `cycleUs` is the value sampled for this attempt, and `nodes` is the
+ * size of the cluster.
+ */
 export function attemptCostUs(
   { cyclePerNodeUs }: Pick<SchedulerModel, "cyclePerNodeUs">,
   cycleUs: number,
@@ -30,23 +39,23 @@ export function attemptCostUs(
   nodes: number,
 ): number {
   const scored = decision.kind === "scheduled" ? decision.feasible : 0;
-  const refused = decision.evaluated - scored;
-  const perNode = scored + REFUSED_NODE_SHARE * refused + preFilterShare(shape) * nodes;
-  return (decision.kind === "scheduled" ? 1 : UNBOUND_SHARE) * cycleUs + perNode * cyclePerNodeUs;
+  const rejected = decision.evaluated - scored;
+  const perNode = scored + REJECTED_NODE_FACTOR * rejected + preFilterFactor(shape) * nodes;
+  return (decision.kind === "scheduled" ? 1 : UNSCHEDULABLE_FACTOR) * cycleUs + perNode * cyclePerNodeUs;
 }
 
-function preFilterShare(shape: PodShape): number {
+function preFilterFactor(shape: PodShape): number {
   const constraints = shape.spreadConstraints;
   const isHard = ({ whenUnsatisfiable }: { whenUnsatisfiable: string }): boolean =>
     whenUnsatisfiable === "DoNotSchedule";
   const defaulted = constraints.length === 0 && shape.defaultSpreadSelector !== undefined;
-  const near = shape.requiredAffinity.length + shape.preferredAffinity.length > 0;
-  const away = shape.requiredAntiAffinity.length + shape.preferredAntiAffinity.length > 0;
+  const hasAffinity = shape.requiredAffinity.length + shape.preferredAffinity.length > 0;
+  const hasAntiAffinity = shape.requiredAntiAffinity.length + shape.preferredAntiAffinity.length > 0;
   return (
-    (shape.nodeAffinity === undefined ? 0 : PER_NODE_SHARE.nodeAffinity) +
-    (constraints.some(isHard) ? PER_NODE_SHARE.requiredSpread : 0) +
-    (defaulted || !constraints.every(isHard) ? PER_NODE_SHARE.preferredSpread : 0) +
-    (away ? PER_NODE_SHARE.podAntiAffinity : 0) +
-    (near ? PER_NODE_SHARE.podAffinity : 0)
+    (shape.nodeAffinity === undefined ? 0 : PER_NODE_FACTORS.nodeAffinity) +
+    (constraints.some(isHard) ? PER_NODE_FACTORS.requiredSpread : 0) +
+    (defaulted || !constraints.every(isHard) ? PER_NODE_FACTORS.preferredSpread : 0) +
+    (hasAntiAffinity ? PER_NODE_FACTORS.podAntiAffinity : 0) +
+    (hasAffinity ? PER_NODE_FACTORS.podAffinity : 0)
   );
 }

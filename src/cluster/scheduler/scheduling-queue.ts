@@ -1,10 +1,12 @@
 /**
- * kube-scheduler's queue (pkg/scheduler/backend/queue): active, back-off, unschedulable and gated pods.
+ * kube-scheduler's queue (pkg/scheduler/backend/queue), which holds active, backing-off, unschedulable and
+ * gated pods.
  *
- * Active pods wait in order of priority, then of the time of their last refusal or their arrival. A pod that was
- * refused waits in the unschedulable pool until something happens that one of the plugins which refused it hopes
- * for, then in back-off for what is left of 1 s × 2^(refusals−1), at most 10 s. While the active queue is empty a pod
- * in back-off is taken at once (SchedulerPopFromBackoffQ), but never one that waits after an error.
+ * Active pods are ordered by priority, then by the time of their arrival or last failed attempt. A rejected
+ * pod stays in the unschedulable pool until an event occurs that one of the rejecting plugins has registered
+ * for. It then backs off for the rest of 1 s × 2^(rejections − 1), up to 10 s. While the active queue is
+ * empty, pods are popped from the back-off queue early (SchedulerPopFromBackoffQ), except those that back off
+ * after an error.
  */
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -22,21 +24,27 @@ export interface QueueLimits {
 
 export type Place = "active" | "backoff" | "errorBackoff" | "unschedulable" | "gated" | "inFlight" | "gone";
 
-/** A pod that wants a node. */
+/** A pod in the scheduling queue. */
 export interface WaitingPod extends QueuedPod {
   readonly record: PodRecord;
-  /** When it arrived or, later, when it was last refused: what the active queue sorts by and back-off counts from. */
+  /**
+   * When the pod arrived or last failed to schedule. The active queue sorts by this time, and the back-off
+   * counts from it.
+   */
   timestampUs: Micros;
   place: Place;
-  /** Entries of an earlier stamp in a heap are stale. */
+  /** Incremented whenever the pod moves. Heap entries with an older stamp are stale. */
   stamp: number;
-  /** Attempts that found no node (UnschedulableCount). */
-  refusals: number;
-  /** Attempts in a row that failed by an error (ConsecutiveErrorsCount). */
+  /** The number of attempts that found no node (UnschedulableCount). */
+  rejections: number;
+  /** The number of consecutive attempts that failed with an error (ConsecutiveErrorsCount). */
   errors: number;
-  /** Plugins of the last refusal; none: it failed by an error. */
+  /** The plugins that rejected the pod in its last attempt. Empty if the attempt failed with an error. */
   refusedBy: ReadonlySet<string>;
-  /** Its victims are being told: it is not tried before that is over (DefaultPreemption's PreEnqueue). */
+  /**
+   * The pod's preemption victims are being evicted, and it is not retried until that is done (PreEnqueue of
+   * DefaultPreemption).
+   */
   preempting: boolean;
   backoffUntilUs: Micros;
 }
@@ -46,19 +54,19 @@ interface Entry {
   readonly stamp: number;
 }
 
-/** What the queue asks of the pod's profile. */
+/** The functions of the pod's profile that the queue needs. */
 export interface QueueRules {
-  /** Negative when `a` goes first (PrioritySort). */
+  /** Returns a negative number if `a` goes first (PrioritySort). */
   compare(a: QueuedPod, b: QueuedPod): number;
-  /** Does that change as other pods come to their nodes or leave them? */
+  /** Whether the order changes as other pods are added to or removed from nodes. */
   readonly moves?: boolean;
-  /** Could an event of this kind help a pod that these plugins refused? */
-  listens(pod: PodInfo, refusedBy: ReadonlySet<string>, kind: ClusterEvent): boolean;
-  /** May this very event help it? */
-  mayRequeue(pod: PodInfo, refusedBy: ReadonlySet<string>, event: QueueEvent): boolean;
+  /** Returns whether an event of this kind can help a pod that these plugins rejected. */
+  listens(pod: PodInfo, rejectedBy: ReadonlySet<string>, kind: ClusterEvent): boolean;
+  /** Returns whether this particular event may help the pod. */
+  mayRequeue(pod: PodInfo, rejectedBy: ReadonlySet<string>, event: QueueEvent): boolean;
 }
 
-const NOBODY: ReadonlySet<string> = new Set();
+const NO_PLUGINS: ReadonlySet<string> = new Set();
 
 export class SchedulingQueue {
   readonly #limits: QueueLimits;
@@ -66,7 +74,10 @@ export class SchedulingQueue {
   readonly #active: Heap<Entry>;
   readonly #backoff: Heap<Entry>;
   readonly #errorBackoff: Heap<Entry>;
-  /** By who refused them, so that an event that none of these plugins listens to costs nothing. */
+  /**
+   * Unschedulable pods, grouped by the plugins that rejected them, so that an event can skip the groups that
+   * it cannot help.
+   */
   readonly #unschedulable = new Map<string, Set<WaitingPod>>();
   readonly #pods = new IdMap<WaitingPod>();
   readonly #counts: Record<Place, number> = {
@@ -78,7 +89,7 @@ export class SchedulingQueue {
     inFlight: 0,
     gone: 0,
   };
-  /** Events since the last pod was popped; they are replayed if it is refused. */
+  /** The events since the last pop. They are replayed if that pod is rejected. */
   readonly #sincePop: QueueEvent[] = [];
   #nextSequence = 0;
 
@@ -97,7 +108,7 @@ export class SchedulingQueue {
   get activeCount(): number {
     return this.#counts.active;
   }
-  /** Pods in back-off after a refusal or an error. */
+  /** The number of pods that back off after a rejection or an error. */
   get backoffCount(): number {
     return this.#counts.backoff + this.#counts.errorBackoff;
   }
@@ -108,7 +119,7 @@ export class SchedulingQueue {
     return this.#counts.gated;
   }
 
-  /** Would `pop` give a pod? */
+  /** Whether `pop` would return a pod. */
   get canPop(): boolean {
     return this.#counts.active > 0 || (this.#limits.popFromBackoff && this.#counts.backoff > 0);
   }
@@ -117,7 +128,7 @@ export class SchedulingQueue {
     return this.#pods.get(podId);
   }
 
-  /** A new pod without a node; `gated`: it may not be tried before {@link ungate}. */
+  /** Adds a new unscheduled pod. A `gated` pod is not tried until {@link ungate} is called. */
   add(record: PodRecord, info: PodInfo, now: Micros, gated = false): void {
     if (this.#pods.has(record.id)) return;
     const pod: WaitingPod = {
@@ -127,58 +138,61 @@ export class SchedulingQueue {
       timestampUs: now,
       place: "gone",
       stamp: 0,
-      refusals: 0,
+      rejections: 0,
       errors: 0,
-      refusedBy: NOBODY,
+      refusedBy: NO_PLUGINS,
       preempting: false,
       backoffUntilUs: 0,
     };
     this.#pods.set(record.id, pod);
-    if (gated) this.#put(pod, "gated");
+    if (gated) this.#moveTo(pod, "gated");
     else this.#toActive(pod);
   }
 
-  /** The pod's gates are gone: it is looked at as `info` from now on. */
+  /** Activates a pod whose scheduling gates were removed, and replaces its pod info with `info`. */
   ungate(podId: number, info: PodInfo): void {
     const gated = this.#pods.get(podId);
     if (gated?.place !== "gated") return;
-    this.#put(gated, "gone");
+    this.#moveTo(gated, "gone");
     const pod = { ...gated, pod: info };
     this.#pods.set(podId, pod);
     this.#toActive(pod);
   }
 
-  /** The pod has a node, or is gone. */
+  /** Removes a pod that was bound or deleted. */
   delete(podId: number): void {
     const pod = this.#pods.get(podId);
     if (pod === undefined) return;
-    this.#put(pod, "gone");
+    this.#moveTo(pod, "gone");
     this.#pods.delete(podId);
   }
 
-  /** The next pod to try, or undefined. It is in flight until `refused`, `failed` or `delete`. */
+  /**
+   * Returns the next pod to try, or undefined. The pod is in flight until `rejected`, `failed` or `delete` is
+   * called.
+   */
   pop(): WaitingPod | undefined {
     if (this.#rules.moves === true) this.#active.reorder();
     let pod = this.#take(this.#active, "active");
     if (pod === undefined && this.#limits.popFromBackoff) pod = this.#take(this.#backoff, "backoff");
     if (pod === undefined) return undefined;
-    this.#put(pod, "inFlight");
-    pod.refusedBy = NOBODY;
+    this.#moveTo(pod, "inFlight");
+    pod.refusedBy = NO_PLUGINS;
     this.#sincePop.length = 0;
     return pod;
   }
 
   /**
-   * The pod in flight found no node. Where no plugin refused it (there are no nodes) it waits as after an error.
-   * Events since it was popped are looked at now.
+   * Requeues an in-flight pod that found no node, taking into account the events since it was popped. If no
+   * plugin rejected it because there are no nodes, the attempt counts as an error.
    */
-  refused(pod: WaitingPod, plugins: ReadonlySet<string>, now: Micros): void {
+  rejected(pod: WaitingPod, plugins: ReadonlySet<string>, now: Micros): void {
     if (plugins.size === 0) {
       this.failed(pod, now);
       return;
     }
     if (pod.place !== "inFlight") return;
-    pod.refusals++;
+    pod.rejections++;
     pod.errors = 0;
     pod.refusedBy = plugins;
     this.#restamp(pod, now);
@@ -187,7 +201,10 @@ export class SchedulingQueue {
     } else this.#toUnschedulable(pod);
   }
 
-  /** The pod in flight had a node but could not be bound: it backs off, whatever happens meanwhile. */
+  /**
+   * Requeues an in-flight pod after an error, such as a failed bind. It backs off regardless of cluster
+   * events.
+   */
   failed(pod: WaitingPod, now: Micros): void {
     if (pod.place !== "inFlight") return;
     pod.errors++;
@@ -195,7 +212,7 @@ export class SchedulingQueue {
     this.#requeue(pod, now);
   }
 
-  /** Something happened in the cluster: pods that may fit now leave the unschedulable pool. */
+  /** Moves the pods that a cluster event may help out of the unschedulable pool. */
   moveOn(event: QueueEvent, now: Micros): void {
     this.#sincePop.push(event);
     for (const group of [...this.#unschedulable.values()]) {
@@ -207,13 +224,13 @@ export class SchedulingQueue {
     }
   }
 
-  /** Moves pods whose back-off is over (called at each whole second). */
+  /** Activates the pods whose back-off has ended. Called on every whole second. */
   flushBackoff(now: Micros): void {
     this.#flush(this.#backoff, "backoff", now);
     this.#flush(this.#errorBackoff, "errorBackoff", now);
   }
 
-  /** Moves pods that have been unschedulable for too long (called each 30 s). */
+  /** Requeues the pods that have been unschedulable for too long. Called every 30 s. */
   flushUnschedulable(now: Micros): void {
     for (const group of [...this.#unschedulable.values()]) {
       for (const pod of [...group]) {
@@ -226,59 +243,61 @@ export class SchedulingQueue {
     for (;;) {
       const top = heap.peek();
       if (top === undefined) return;
-      if (isFresh(top, place) && this.#backsOff(top.pod, now)) return;
+      if (isFresh(top, place) && this.#isBackingOff(top.pod, now)) return;
       heap.pop();
       if (isFresh(top, place)) this.#toActive(top.pod);
     }
   }
 
   #restamp(pod: WaitingPod, now: Micros): void {
-    const count = pod.errors > 0 ? pod.errors : pod.refusals;
+    const count = pod.errors > 0 ? pod.errors : pod.rejections;
     const doubled = this.#limits.backoffInitialUs * 2 ** Math.min(30, count - 1);
     pod.timestampUs = now;
     pod.backoffUntilUs = this.#window(now + Math.min(this.#limits.backoffMaxUs, doubled));
   }
 
-  /** A back-off lasts until its second is over (backoff_queue.go, isPodBackingoff). */
-  #backsOff(pod: WaitingPod, now: Micros): boolean {
+  /**
+   * A back-off lasts until the end of the second in which it expires (isPodBackingoff in backoff_queue.go).
+   */
+  #isBackingOff(pod: WaitingPod, now: Micros): boolean {
     return pod.backoffUntilUs >= this.#window(now);
   }
 
-  /** Back-off is counted in whole seconds where pods may leave it early (alignToWindow). */
+  /** Rounds down to a whole second if pods may be popped from the back-off queue (alignToWindow). */
   #window(at: Micros): Micros {
     return this.#limits.popFromBackoff ? Math.floor(at / SECOND) * SECOND : at;
   }
 
   #requeue(pod: WaitingPod, now: Micros): void {
     if (pod.preempting) {
-      // A refused pod waits where it is until its victims have been told.
+      // A preemptor stays in the unschedulable pool until its victims have been evicted.
       if (pod.place !== "unschedulable") this.#toUnschedulable(pod);
       return;
     }
-    if (!this.#backsOff(pod, now)) {
+    if (!this.#isBackingOff(pod, now)) {
       this.#toActive(pod);
       return;
     }
     const place = pod.refusedBy.size === 0 ? "errorBackoff" : "backoff";
-    this.#put(pod, place);
+    this.#moveTo(pod, place);
     (place === "backoff" ? this.#backoff : this.#errorBackoff).push({ pod, stamp: pod.stamp });
   }
 
   #toActive(pod: WaitingPod): void {
-    this.#put(pod, "active");
+    this.#moveTo(pod, "active");
     this.#active.push({ pod, stamp: pod.stamp });
   }
 
   #toUnschedulable(pod: WaitingPod): void {
-    this.#put(pod, "unschedulable");
+    this.#moveTo(pod, "unschedulable");
     const key = groupOf(pod);
     const group = this.#unschedulable.get(key);
     if (group === undefined) this.#unschedulable.set(key, new Set([pod]));
     else group.add(pod);
   }
 
-  /** Leaves the place where the pod was for another; heaps and the pool are filled by the caller. */
-  #put(pod: WaitingPod, place: Place): void {
+  /** Records that the pod moves to `place`. The caller adds it to the corresponding heap or pool. */
+  #moveTo(pod: WaitingPod, place: Place): void {
     if (pod.place === "unschedulable") {
       const key = groupOf(pod);
       const group = this.#unschedulable.get(key);
@@ -304,7 +323,7 @@ function isFresh({ pod, stamp }: Entry, place: Place): boolean {
   return pod.stamp === stamp && pod.place === place;
 }
 
-/** Pods of one profile that the same plugins refused. */
-function groupOf({ pod, refusedBy }: WaitingPod): string {
-  return `${pod.shape.schedulerName}:${[...refusedBy].sort().join(",")}`;
+/** Returns the key shared by the pods of one profile that the same plugins rejected. */
+function groupOf({ pod, refusedBy: rejectedBy }: WaitingPod): string {
+  return `${pod.shape.schedulerName}:${[...rejectedBy].sort().join(",")}`;
 }

@@ -1,8 +1,9 @@
 /**
- * The attach/detach controller (pkg/controller/volume/attachdetach) and what it works on: block volumes, each attached to
- * one node. A volume leaves a node when no pod needs it there and the node has unmounted it. A node that says nothing never
- * does: from one that is not ready the volume is detached by force 6 minutes after its last pod was told to go, and at once
- * where the node is marked out of service.
+ * The attach/detach controller (pkg/controller/volume/attachdetach) for block volumes, which attach to one
+ * node at a time. A volume is detached when no pod on its node needs it and the node has reported it
+ * unmounted. An unreachable node never reports that. A volume is therefore force-detached from a node that is
+ * not Ready 6 minutes after its last pod began to terminate, or as soon as the pod is gone if the node has
+ * the out-of-service taint.
  */
 
 import { HeadedMap } from "../../base/units/headed-map.js";
@@ -15,22 +16,22 @@ import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { AttachableVolumes } from "./attachable.js";
 
-/** reconcilerMaxWaitForUnmountDuration. */
+/** The controller's reconcilerMaxWaitForUnmountDuration. */
 const MAX_WAIT_FOR_UNMOUNT_US = 6 * MINUTE;
 
 interface Attachment {
   readonly id: number;
-  /** `namespace/claim`. */
+  /** The claim, as `namespace/name`. */
   readonly claim: string;
-  /** Node that has it, or -1. Changed by `#put` alone. */
+  /** The node that the volume is attached to, or -1. Only `#setNode` changes it. */
   node: number;
-  /** Pods that are bound and name it, in order of binding, until they are gone or have ended. */
+  /** The bound pods that use the volume, in order of binding, until they end or are removed. */
   readonly pods: Set<PodRecord>;
-  /** Those whose node has mounted it (status.volumesInUse of the Node it is attached to). */
+  /** The ids of the pods for which the volume is mounted (`status.volumesInUse` of its Node). */
   readonly mounted: Set<number>;
-  busy: "attaching" | "detaching" | undefined;
-  /** Since when no pod needs it where it is, as the leading controller knows it; -1: one does. */
-  unwantedUs: Micros;
+  operation: "attaching" | "detaching" | undefined;
+  /** Since when no pod on its node needs the volume, in the leader's view, or -1 if a pod needs it. */
+  unneededSinceUs: Micros;
 }
 
 export class AttachDetachController implements Controller {
@@ -45,37 +46,37 @@ export class AttachDetachController implements Controller {
   /** Returns a controller that has attached the volumes of the initial pods. */
   static of(core: ClusterCore): AttachDetachController {
     const controller = new AttachDetachController(core);
-    controller.takeOver();
+    controller.adoptInitialPods();
     return controller;
   }
 
   constructor(core: ClusterCore) {
     this.#core = core;
-    // Where every write takes effect at once, volumes are everywhere at once.
+    // In ideal mode, volumes need no attachment.
     const { controlPlane, objects } = core.model;
     this.#attachable = new AttachableVolumes(controlPlane.mode === "ideal" ? [] : objects);
   }
 
   readonly handlers = {
-    /** Attached, or detached. */
-    "volume-moved": (volume: number) => this.#moved(this.#volumes[volume] as Attachment),
-    /** The time to detach by force may have come. */
-    "volume-check": (volume: number) => this.#consider(this.#volumes[volume] as Attachment),
-    /** A node's status no longer lists the volume of a pod that has ended there. */
+    /** An attach or detach operation has finished. */
+    "volume-moved": (volume: number) => this.#finishOperation(this.#volumes[volume] as Attachment),
+    /** A force detach may be due. */
+    "volume-check": (volume: number) => this.#reconcile(this.#volumes[volume] as Attachment),
+    /** A node's status no longer lists the volume of a pod that has ended. */
     "volume-unmounted": (volume: number, pod: number) => {
       const attachment = this.#volumes[volume] as Attachment;
-      if (attachment.mounted.delete(pod)) this.#consider(attachment);
+      if (attachment.mounted.delete(pod)) this.#reconcile(attachment);
     },
   };
 
-  /** Before the run: volumes of running pods are where these are. */
-  takeOver(): void {
+  /** Attaches the volumes of the pods that are running at the start of the run. */
+  adoptInitialPods(): void {
     for (const pod of this.#core.store.livePods) {
       if (pod.node < 0 || isTerminal(pod)) continue;
       for (const volume of this.#volumesOf(pod)) {
         volume.pods.add(pod);
         if (pod.phase !== "Running") continue;
-        this.#put(volume, pod.node);
+        this.#setNode(volume, pod.node);
         volume.mounted.add(pod.id);
       }
     }
@@ -84,12 +85,12 @@ export class AttachDetachController implements Controller {
   start(): void {
     this.#leading = true;
     for (const volume of this.#volumes) {
-      // A new process has waited for nothing yet.
-      volume.unwantedUs = -1;
+      // A new leader restarts the force-detach timers.
+      volume.unneededSinceUs = -1;
       for (const pod of volume.pods) if (pod.removed || isTerminal(pod)) volume.pods.delete(pod);
     }
-    for (const pod of this.#core.store.livePods) if (pod.node >= 0) this.#see(pod);
-    for (const volume of this.#volumes) this.#consider(volume);
+    for (const pod of this.#core.store.livePods) if (pod.node >= 0) this.#syncPod(pod);
+    for (const volume of this.#volumes) this.#reconcile(volume);
   }
 
   stop(): void {
@@ -102,26 +103,29 @@ export class AttachDetachController implements Controller {
       case "podDeleting":
       case "podRemoved":
       case "podStatus":
-        this.#see(change.pod);
+        this.#syncPod(change.pod);
         return;
       case "nodeReady":
       case "nodeTaints":
-        for (const volume of this.#volumesAt(change.node)) this.#consider(volume);
+        for (const volume of this.#volumesAt(change.node)) this.#reconcile(volume);
         return;
       default:
         return;
     }
   }
 
-  /** All volumes of the pod are attached to its node: its kubelet may mount them, and does. */
+  /** Mounts the pod's volumes and returns true if all of them are attached to its node. */
   mount(pod: PodRecord): boolean {
     const volumes = this.#volumesOf(pod);
-    if (volumes.some(({ node, busy }) => node !== pod.node || busy !== undefined)) return false;
+    if (volumes.some(({ node, operation }) => node !== pod.node || operation !== undefined)) return false;
     for (const { mounted } of volumes) mounted.add(pod.id);
     return true;
   }
 
-  /** The pod's containers have ended: its node says with its next status that the volumes are free. */
+  /**
+   * Unmounts the volumes of a pod whose containers have ended. The controller learns of it with the node's
+   * next status update.
+   */
   unmount(pod: PodRecord): void {
     const { sim, noise, model } = this.#core;
     for (const { id, mounted } of this.#volumesOf(pod)) {
@@ -131,58 +135,61 @@ export class AttachDetachController implements Controller {
     }
   }
 
-  /** The node runs anew: nothing is mounted there until its pods start again. */
+  /** Clears the mounts of a rebooted node. Its pods mount their volumes again when they start. */
   rebooted(node: number): void {
     for (const volume of this.#volumesAt(node)) {
       volume.mounted.clear();
-      this.#consider(volume);
+      this.#reconcile(volume);
     }
   }
 
-  /** `listener` hears of pods that a volume was attached for. */
+  /** Registers a listener that is called for each pod when one of its volumes has been attached. */
   onAttached(listener: (pod: PodRecord) => void): void {
     this.#listeners.push(listener);
   }
 
-  #see(pod: PodRecord): void {
+  #syncPod(pod: PodRecord): void {
     if (pod.node < 0 || pod.template.spec.volumes.length === 0) return;
     for (const volume of this.#volumesOf(pod)) {
       if (pod.removed || isTerminal(pod)) volume.pods.delete(pod);
       else volume.pods.add(pod);
-      this.#consider(volume);
+      this.#reconcile(volume);
     }
   }
 
-  /** What the reconciler does with a volume in its next round, each 100 ms. */
-  #consider(volume: Attachment): void {
-    if (!this.#leading || volume.busy !== undefined) return;
-    const wanting = [...volume.pods].filter((pod) => !isTerminating(pod));
+  /** Does what the reconciler, which runs every 100 ms, would do next with the volume. */
+  #reconcile(volume: Attachment): void {
+    if (!this.#leading || volume.operation !== undefined) return;
+    const activePods = [...volume.pods].filter((pod) => !isTerminating(pod));
     if (volume.node < 0) {
-      const next = wanting[0];
-      if (next !== undefined) this.#move(volume, "attaching", next.node);
+      const next = activePods[0];
+      if (next !== undefined) this.#startOperation(volume, "attaching", next.node);
       return;
     }
-    if (wanting.some(({ node }) => node === volume.node)) {
-      volume.unwantedUs = -1;
+    if (activePods.some(({ node }) => node === volume.node)) {
+      volume.unneededSinceUs = -1;
       return;
     }
     const { sim, store, model } = this.#core;
-    if (volume.unwantedUs < 0) {
-      volume.unwantedUs = sim.now;
+    if (volume.unneededSinceUs < 0) {
+      volume.unneededSinceUs = sim.now;
       sim.after(MAX_WAIT_FOR_UNMOUNT_US, sim.kinds["volume-check"], volume.id);
     }
     const { ready, taints } = store.node(volume.node);
     const isEmpty = [...volume.pods].every(({ node }) => node !== volume.node);
     const outOfService = taints.some(({ key }) => key === TAINT_OUT_OF_SERVICE);
     const { forceDetach } = model.controlPlane.controllerManager;
-    const overdue = forceDetach && sim.now - volume.unwantedUs >= MAX_WAIT_FOR_UNMOUNT_US;
-    if (isEmpty && (volume.mounted.size === 0 || outOfService)) this.#move(volume, "detaching", volume.node);
-    else if (overdue && ready !== "True") this.#move(volume, "detaching", volume.node);
-    else if (ready !== "True") this.#tellOfHeld(volume, wanting);
+    const overdue = forceDetach && sim.now - volume.unneededSinceUs >= MAX_WAIT_FOR_UNMOUNT_US;
+    if (isEmpty && (volume.mounted.size === 0 || outOfService))
+      this.#startOperation(volume, "detaching", volume.node);
+    else if (overdue && ready !== "True") this.#startOperation(volume, "detaching", volume.node);
+    else if (ready !== "True") this.#reportBlocked(volume, activePods);
   }
 
-  /** For who reads the results: these pods wait for a volume that a silent node has. */
-  #tellOfHeld({ claim, node }: Attachment, waiting: readonly PodRecord[]): void {
+  /**
+   * Reports in the results that pods wait for a volume which is still attached to a node that is not Ready.
+   */
+  #reportBlocked({ claim, node }: Attachment, waiting: readonly PodRecord[]): void {
     const { observer, model } = this.#core;
     const [first] = waiting;
     if (first === undefined) return;
@@ -198,37 +205,40 @@ export class AttachDetachController implements Controller {
     });
   }
 
-  #move(volume: Attachment, busy: "attaching" | "detaching", node: number): void {
+  #startOperation(volume: Attachment, operation: "attaching" | "detaching", node: number): void {
     const { sim, noise, model } = this.#core;
     const { attachUs, detachUs } = model.controlPlane.controllerManager;
-    volume.busy = busy;
-    this.#put(volume, node);
-    const delay = noise.us(`volume/${busy}`, busy === "attaching" ? attachUs : detachUs);
+    volume.operation = operation;
+    this.#setNode(volume, node);
+    const delay = noise.us(`volume/${operation}`, operation === "attaching" ? attachUs : detachUs);
     sim.after(delay, sim.kinds["volume-moved"], volume.id);
   }
 
-  #moved(volume: Attachment): void {
-    const { busy } = volume;
-    volume.busy = undefined;
-    volume.unwantedUs = -1;
-    if (busy === "detaching") {
+  #finishOperation(volume: Attachment): void {
+    const { operation } = volume;
+    volume.operation = undefined;
+    volume.unneededSinceUs = -1;
+    if (operation === "detaching") {
       this.#core.observer.condition(`volume/${volume.claim}`, undefined);
-      this.#put(volume, -1);
+      this.#setNode(volume, -1);
       volume.mounted.clear();
     } else {
       for (const pod of volume.pods) {
         if (pod.node === volume.node) for (const listener of this.#listeners) listener(pod);
       }
     }
-    this.#consider(volume);
+    this.#reconcile(volume);
   }
 
-  #put(volume: Attachment, node: number): void {
+  #setNode(volume: Attachment, node: number): void {
     volume.node = node;
     this.#byClaim.set(volume.claim, volume);
   }
 
-  /** By id. A copy: they may move meanwhile. */
+  /**
+   * Returns the volumes attached to the node, in order of their ids. The result is a copy, because callers
+   * may detach them.
+   */
   #volumesAt(node: number): Attachment[] {
     return [...this.#byClaim.under(String(node))];
   }
@@ -244,8 +254,8 @@ export class AttachDetachController implements Controller {
           node: -1,
           pods: new Set(),
           mounted: new Set(),
-          busy: undefined,
-          unwantedUs: -1,
+          operation: undefined,
+          unneededSinceUs: -1,
         };
         this.#volumes.push(volume);
         this.#byClaim.set(claim, volume);

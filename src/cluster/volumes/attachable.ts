@@ -1,11 +1,14 @@
-/** Which volumes of a pod are attached to one node at a time: those that have to leave a dead node before the pod can start elsewhere. */
+/**
+ * Determines which volumes of a pod attach to one node at a time. They must be detached from a failed node
+ * before the pod can start elsewhere.
+ */
 import type { AccessMode, ClaimSpec, KubernetesObject, StorageClass } from "../../kube/api/objects.js";
 import { claimNameOf, podVolumesOf, VolumeTable } from "../../policies/framework/volumes.js";
 import type { PodRecord } from "../store/records.js";
 
 /**
- * Provisioners whose volumes are mounted over the network or lie on the node's own disk: their CSIDriver says
- * `attachRequired: false`, or they are no CSI drivers (as in each project's own manifests).
+ * Provisioners whose volumes are network file systems or local disks. According to each project's own
+ * manifests, their CSIDriver has `attachRequired: false`, or they are not CSI drivers.
  */
 const NOT_ATTACHED: readonly string[] = [
   "kubernetes.io/no-provisioner",
@@ -25,23 +28,23 @@ const NOT_ATTACHED: readonly string[] = [
   "file.csi.azure.com",
   "filestore.csi.storage.gke.io",
 ];
-/** Provisioners of NFS shares are called after it, each in its own way. */
+/** NFS provisioners have many different names, which all contain "nfs". */
 const NFS = /\bnfs\b/i;
-/** One node at a time. */
+/** The access modes that allow only one node at a time. */
 const EXCLUSIVE: readonly AccessMode[] = ["ReadWriteOnce", "ReadWriteOncePod"];
 
 export class AttachableVolumes {
   readonly #objects: VolumeTable;
   readonly #defaultClass: StorageClass | undefined;
-  /** By `namespace/claim`. */
-  readonly #known = new Map<string, boolean>();
+  /** Whether each claim needs attaching, by `namespace/name`. */
+  readonly #cache = new Map<string, boolean>();
 
   constructor(objects: readonly KubernetesObject[]) {
     this.#objects = VolumeTable.of(objects);
     this.#defaultClass = [...this.#objects.storageClasses].find(({ isDefault }) => isDefault);
   }
 
-  /** Their claims as `namespace/name`. */
+  /** Returns the claims of the pod's attachable volumes, as `namespace/name`. */
   of({ namespace, name: podName, template: { spec } }: PodRecord): string[] {
     if (spec.volumes.length === 0) return [];
     const claims: string[] = [];
@@ -49,26 +52,26 @@ export class AttachableVolumes {
       if (volume.kind === "disk") continue;
       const name = claimNameOf(volume, podName);
       const key = `${namespace}/${name}`;
-      let attached = this.#known.get(key);
+      let attached = this.#cache.get(key);
       if (attached === undefined) {
-        const own = spec.volumes.find((one) => volume.kind !== "claim" && one.name === volume.name);
-        const template = own?.ephemeral ?? own?.volumeClaimTemplate;
-        attached = this.#isAttached(this.#objects.claim(namespace, name)?.spec ?? template?.spec);
-        this.#known.set(key, attached);
+        const podVolume = spec.volumes.find((one) => volume.kind !== "claim" && one.name === volume.name);
+        const template = podVolume?.ephemeral ?? podVolume?.volumeClaimTemplate;
+        attached = this.#needsAttach(this.#objects.claim(namespace, name)?.spec ?? template?.spec);
+        this.#cache.set(key, attached);
       }
       if (attached) claims.push(key);
     }
     return claims;
   }
 
-  #isAttached(claim: ClaimSpec | undefined): boolean {
+  #needsAttach(claim: ClaimSpec | undefined): boolean {
     if (claim === undefined || !claim.accessModes.every((mode) => EXCLUSIVE.includes(mode))) return false;
     const volume = claim.volumeName === undefined ? undefined : this.#objects.volume(claim.volumeName);
     const storageClass =
       claim.storageClassName === undefined
         ? this.#defaultClass
         : this.#objects.storageClass(claim.storageClassName);
-    // A volume made by hand that names no driver is a share or a directory.
+    // A statically provisioned volume without a CSI driver is taken to be a network share or a directory.
     const driver = volume === undefined ? storageClass?.provisioner : volume.object.csi?.driver;
     return driver !== undefined && !NOT_ATTACHED.includes(driver) && !NFS.test(driver);
   }

@@ -1,7 +1,7 @@
 /** What probes make of an application's start, by hand from pkg/kubelet/prober. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { probeVerdict } from "../../../src/cluster/kubelets/container-probes.js";
+import { podProbeOutcome } from "../../../src/cluster/kubelets/container-probes.js";
 import type { Container, Probe } from "../../../src/kube/api/objects.js";
 
 const DEFAULTS: Probe = {
@@ -28,7 +28,7 @@ function container(probes: Probes): Container {
 /** Admitted at 0, started at 4 s, seen at 4.5 s; the application answers so many seconds after its start. */
 function verdict(containers: readonly Probes[], listening: number): readonly [ready: number, killed: number] {
   const start = { admittedUs: 0, startedUs: 4 * SECOND, seenUs: 4.5 * SECOND };
-  const { readyUs, killedUs } = probeVerdict(containers.map(container), {
+  const { readyUs, killedUs } = podProbeOutcome(containers.map(container), {
     ...start,
     listeningUs: (4 + listening) * SECOND,
   });

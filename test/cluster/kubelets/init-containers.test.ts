@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { sidecarsEndingUs } from "../../../src/cluster/kubelets/endings.js";
+import { sidecarsTerminationUs } from "../../../src/cluster/kubelets/termination-time.js";
 import type { Container, Probe } from "../../../src/kube/api/objects.js";
 import { NodeHarness } from "../node-harness.js";
 
@@ -112,7 +112,8 @@ describe("sidecars", () => {
   it("get what is left of the grace period, at least two seconds, the last one first", () => {
     const hook = { preStop: { type: "sleep", seconds: 4 } } as const;
     const ending = (sidecars: readonly Container[], graceSeconds: number, othersSeconds: number): number =>
-      sidecarsEndingUs(sidecars, graceSeconds * SECOND, othersSeconds * SECOND, () => 5 * SECOND) / SECOND;
+      sidecarsTerminationUs(sidecars, graceSeconds * SECOND, othersSeconds * SECOND, () => 5 * SECOND) /
+      SECOND;
     expect(ending([], 30, 7)).toBe(7);
     expect(ending([sidecar("a")], 30, 7)).toBe(12);
     expect(ending([sidecar("a"), sidecar("b")], 30, 7)).toBe(17);

@@ -116,7 +116,7 @@ describe("one node crashes", () => {
   it("whose clock was set back is Unknown about once a minute, until it has caught up", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
-    harness.at(100, () => harness.leases.clockFails(3, { byUs: -300 * SECOND, rate: 1 }));
+    harness.at(100, () => harness.leases.addClockFault(3, { byUs: -300 * SECOND, rate: 1 }));
     harness.run(900);
     const unknown = harness.when("node 3 Unknown");
     const ready = harness.when("node 3 True");
@@ -141,9 +141,9 @@ describe("one node crashes", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
     const isBack = { byUs: -300 * SECOND, rate: 1 };
-    harness.at(100, () => harness.leases.clockFails(3, { byUs: 300 * SECOND, rate: 1 }));
-    harness.at(200, () => harness.leases.clockFails(4, isBack));
-    harness.at(230, () => harness.leases.clockMended(4, isBack));
+    harness.at(100, () => harness.leases.addClockFault(3, { byUs: 300 * SECOND, rate: 1 }));
+    harness.at(200, () => harness.leases.addClockFault(4, isBack));
+    harness.at(230, () => harness.leases.removeClockFault(4, isBack));
     harness.run(900);
     expect(harness.rows).toEqual([]);
   });

@@ -81,7 +81,7 @@ describe("a zone's queue", () => {
     queue.remove(1);
     expect(queue.add(1)).toBe(true);
     expect(queue.head()).toBe(2);
-    queue.again(2);
+    queue.requeue(2);
     expect(queue.head()).toBe(1);
     expect(queue.size).toBe(2);
   });

@@ -51,7 +51,7 @@ function queueWith(limits: Partial<typeof LIMITS> = {}) {
   const refuse = (now: number, plugins: ReadonlySet<string> = FIT): WaitingPod => {
     const pod = queue.pop();
     if (pod === undefined) throw new Error("there is a pod to refuse");
-    queue.refused(pod, plugins, now);
+    queue.rejected(pod, plugins, now);
     return pod;
   };
   return { queue, add, popped, refuse };
@@ -90,10 +90,10 @@ describe("the queue", () => {
     add(2, 0);
     const first = queue.pop() as WaitingPod;
     queue.moveOn(DELETED, 5);
-    queue.refused(first, FIT, 10);
+    queue.rejected(first, FIT, 10);
     expect(first.place).toBe("backoff");
     const second = queue.pop() as WaitingPod;
-    queue.refused(second, FIT, 20);
+    queue.rejected(second, FIT, 20);
     expect(second.place).toBe("unschedulable");
   });
 
@@ -164,7 +164,7 @@ describe("the queue", () => {
     queue.flushBackoff(4 * MINUTE + 2 * SECOND);
     expect(popped()).toBe(1);
     // Refused after that, it is at its fourth refusal.
-    queue.refused(pod, FIT, 5 * MINUTE);
+    queue.rejected(pod, FIT, 5 * MINUTE);
     expect([pod.errors, pod.backoffUntilUs]).toEqual([0, 5 * MINUTE + 8 * SECOND]);
   });
 
@@ -201,7 +201,7 @@ describe("the queue", () => {
     const pod = queue.pop() as WaitingPod;
     pod.preempting = true;
     queue.moveOn(DELETED, 1);
-    queue.refused(pod, FIT, 2);
+    queue.rejected(pod, FIT, 2);
     queue.moveOn(DELETED, 3);
     expect([pod.place, popped()]).toEqual(["unschedulable", -1]);
     pod.preempting = false;
@@ -214,7 +214,7 @@ describe("the queue", () => {
     add(1, 0);
     const pod = queue.pop() as WaitingPod;
     queue.delete(1);
-    queue.refused(pod, FIT, 5);
+    queue.rejected(pod, FIT, 5);
     queue.failed(pod, 6);
     add(2, 7);
     refuse(8);
@@ -436,7 +436,7 @@ function play(
       if (inFlight === undefined) return undefined;
       inFlight.preempting = action.preempting;
       if (twin !== undefined) twin.preempting = action.preempting;
-      queue.refused(inFlight, action.plugin === "" ? new Set() : new Set([action.plugin]), now);
+      queue.rejected(inFlight, action.plugin === "" ? new Set() : new Set([action.plugin]), now);
       if (twin !== undefined) slow.refuse(twin, action.plugin, now);
       return undefined;
     case "fail":

@@ -123,7 +123,7 @@ class Script {
         return [
           {
             ms,
-            run: () => this.#cluster.kubelets.callReady(this.#node(name), what === "kubelet-posts-Ready"),
+            run: () => this.#cluster.kubelets.setHealthy(this.#node(name), what === "kubelet-posts-Ready"),
           },
         ];
       case "out-of-service taint":

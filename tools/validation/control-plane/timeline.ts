@@ -51,7 +51,7 @@ export function pinPasses(cluster: Cluster, recorded: PassRhythm, shiftMs: numbe
   const periodMs = cluster.core.model.controlPlane.controllerManager.nodeMonitorPeriodUs / MILLISECOND;
   const rhythm = { ...recorded, startsMs: recorded.startsMs.map((at) => at + shiftMs) };
   let pinned = false;
-  cluster.controllerManager.nodeLifecycle.passRhythm = (naturalUs) => {
+  cluster.controllerManager.nodeLifecycle.adjustPassStart = (naturalUs) => {
     if (pinned) return Math.round(movedTo(rhythm, naturalUs / MILLISECOND, periodMs) * MILLISECOND);
     // The first pass waits for the first recorded one.
     pinned = true;

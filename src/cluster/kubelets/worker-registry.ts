@@ -1,4 +1,7 @@
-/** The pods that kubelets run, by id and node, with what their start and their end share: timers, draws, and who answers. */
+/**
+ * The pod workers of all kubelets, by pod id and by node. It also holds what start-up and termination share:
+ * timers, random durations and the serving state.
+ */
 
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
@@ -10,21 +13,21 @@ import type { PodRecord } from "../store/records.js";
 import { PodWorker } from "./pod-worker.js";
 import type { PodStatus } from "./status-manager.js";
 
-/** Container starts of one incarnation that have draws of their own. */
-const STARTS_MAX = 1024;
+/** The number of container starts per pod incarnation that get distinct random numbers. */
+const MAX_STARTS = 1024;
 
 export type PodTimer = "kubelet-stage" | "kubelet-terminated" | "pod-listening" | "pod-completed";
 
-export class WorkerBook {
+export class WorkerRegistry {
   readonly #core: ClusterCore;
   readonly #workers = new IdMap<PodWorker>();
   readonly #byNode: Set<PodWorker>[];
   readonly #listeners: ((pod: PodRecord, serving: boolean) => void)[] = [];
   #generations = 0;
-  /** By stage, then workload: of the revision asked about last. */
-  readonly #draws = new Map<
+  /** The random stream of the most recently used revision, by stage, then workload. */
+  readonly #streams = new Map<
     string,
-    Map<string, { readonly revision: number; readonly draws: CounterBasedStream }>
+    Map<string, { readonly revision: number; readonly stream: CounterBasedStream }>
   >();
 
   constructor(core: ClusterCore) {
@@ -36,64 +39,67 @@ export class WorkerBook {
     return this.#workers.get(pod);
   }
 
-  /** Whose timer this is; undefined where it is stale. */
+  /** Returns the worker that a timer belongs to, or undefined if the timer was cancelled. */
   current(pod: number, generation: number): PodWorker | undefined {
     const worker = this.#workers.get(pod);
     return worker?.generation === generation ? worker : undefined;
   }
 
-  on(node: number): Set<PodWorker> {
+  onNode(node: number): Set<PodWorker> {
     return this.#byNode[node] as Set<PodWorker>;
   }
 
   add(pod: PodRecord, status: PodStatus): PodWorker {
     const worker = new PodWorker(pod, status, this.#core.sim.now, ++this.#generations);
     this.#workers.set(pod.id, worker);
-    this.on(pod.node).add(worker);
+    this.onNode(pod.node).add(worker);
     return worker;
   }
 
   remove(worker: PodWorker): void {
     worker.generation = -1;
     this.#workers.delete(worker.pod.id);
-    this.on(worker.pod.node).delete(worker);
+    this.onNode(worker.pod.node).delete(worker);
   }
 
-  /** Its timers are stale from now on. */
-  forgetTimers(worker: PodWorker): void {
+  /** Cancels the worker's pending timers. */
+  cancelTimers(worker: PodWorker): void {
     worker.generation = ++this.#generations;
   }
 
-  timer(worker: PodWorker, kind: PodTimer, delay: Micros): void {
+  setTimer(worker: PodWorker, kind: PodTimer, delay: Micros): void {
     const { sim } = this.#core;
     sim.after(Math.round(delay), sim.kinds[kind], worker.pod.id, worker.generation);
   }
 
-  /** A stage's length, the same for every policy: addressed by what the pod is, not by when it starts. */
-  draw(worker: PodWorker, stage: string, variate: Variate): Micros {
+  /**
+   * Samples the duration of a stage. The random number depends on the pod's identity and not on the time, so
+   * the duration is the same under every policy.
+   */
+  sampleUs(worker: PodWorker, stage: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
     const { ordinal, incarnation } = worker.pod;
-    const bits = this.#drawsFor(worker.pod, stage).bits(
+    const bits = this.#streamFor(worker.pod, stage).bits(
       Math.max(0, ordinal),
-      incarnation * STARTS_MAX + (worker.starts % STARTS_MAX),
+      incarnation * MAX_STARTS + (worker.starts % MAX_STARTS),
     );
     return sampleDelayUs(variate, bits);
   }
 
-  /** Each revision of a Deployment counts its pods anew. */
-  #drawsFor({ workload, revision }: PodRecord, stage: string): CounterBasedStream {
-    let ofStage = this.#draws.get(stage);
-    if (ofStage === undefined) {
-      ofStage = new Map();
-      this.#draws.set(stage, ofStage);
+  /** Each revision of a Deployment numbers its pods from the start, so each needs its own stream. */
+  #streamFor({ workload, revision }: PodRecord, stage: string): CounterBasedStream {
+    let byWorkload = this.#streams.get(stage);
+    if (byWorkload === undefined) {
+      byWorkload = new Map();
+      this.#streams.set(stage, byWorkload);
     }
-    let known = ofStage.get(workload);
-    if (known?.revision !== revision) {
-      const draws = this.#core.streams.counted(`kubelet/${stage}/${workload}/${revision}`);
-      known = { revision, draws };
-      ofStage.set(workload, known);
+    let cached = byWorkload.get(workload);
+    if (cached?.revision !== revision) {
+      const stream = this.#core.streams.counted(`kubelet/${stage}/${workload}/${revision}`);
+      cached = { revision, stream };
+      byWorkload.set(workload, cached);
     }
-    return known.draws;
+    return cached.stream;
   }
 
   onServing(listener: (pod: PodRecord, serving: boolean) => void): void {

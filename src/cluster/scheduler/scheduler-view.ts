@@ -1,6 +1,7 @@
 /**
- * What the leading scheduler knows: the API's objects as far as its watches have told, with the pods that it has promised a
- * node itself, in the form that the framework decides on. The loop that decides is scheduler.ts.
+ * The leading scheduler's view of the cluster: the objects that its watches have delivered, plus the pods
+ * that it has assumed, in the form that the scheduling framework uses. The scheduling loop is in
+ * scheduler.ts.
  */
 
 import { assert, present } from "../../base/assert.js";
@@ -23,42 +24,45 @@ import type { ApiChange } from "../store/writes.js";
 import { ShapesByTemplate } from "./pod-shapes.js";
 import { SchedulingQueue } from "./scheduling-queue.js";
 
-/** What a scheduler is set up with, and what outlives its leaders. */
+/** The scheduler's configuration, and the state that survives a change of leader. */
 export interface SchedulerSetup {
   readonly policy: PolicyModel;
-  readonly shelf: ReadonlyMap<string, PluginFactory>;
+  readonly registry: ReadonlyMap<string, PluginFactory>;
   readonly budgets: () => readonly DisruptionBudget[];
   /**
-   * Claims and volumes. The volume controllers' part is done here, at once: provisioning and binding take no time, and
-   * a claim stays bound to where its first pod went, whoever leads.
+   * Claims and volumes. The work of the volume controllers is done here without delay: provisioning and
+   * binding take no time, and a claim stays bound to the place where its first pod was scheduled.
    */
   readonly volumes: VolumeTable;
-  /** See RunOptions. */
+  /** See `RunOptions`. */
   readonly referenceScan: boolean;
   readonly warnings: Set<string>;
-  /** What a pod uses of cpu, in thousandths of a core, as metrics-server says. */
+  /** Returns a pod's CPU usage in millicores, as reported by metrics-server. */
   readonly cpuMilliOf: (podId: number) => number | undefined;
 }
 
-export class KnownCluster {
+export class SchedulerView {
   readonly #core: ClusterCore;
   readonly #setup: SchedulerSetup;
   readonly #resources = new ResourceTable();
   readonly #shapes: ShapesByTemplate;
   readonly #frameworks: ReadonlyMap<string, SchedulingFramework>;
   readonly #infos = new IdMap<PodInfo>();
-  /** Node by pod in the cache, assumed ones included. */
+  /** The node of each pod in the cache, including assumed pods. */
   readonly #cached = new IdMap<number>();
-  /** Node objects as the cache has them, by node. */
+  /** The nodes in the cache, by id. */
   readonly #nodes: (CompiledNode | undefined)[] = [];
   readonly cache = new SchedulerCache(this.#resources);
   readonly nominator = new Nominator();
   readonly queue: SchedulingQueue;
 
-  /** A new leader's: everything that the API holds, but for pods that its watches have yet to show. */
-  constructor(core: ClusterCore, setup: SchedulerSetup, unheard: ReadonlySet<number>) {
+  /**
+   * Builds a new leader's view from all objects in the API, except the `unobserved` pods that its watches
+   * have not delivered yet.
+   */
+  constructor(core: ClusterCore, setup: SchedulerSetup, unobserved: ReadonlySet<number>) {
     const { store, model, streams } = core;
-    const { policy, shelf, budgets, volumes, referenceScan, cpuMilliOf } = setup;
+    const { policy, registry, budgets, volumes, referenceScan, cpuMilliOf } = setup;
     this.#core = core;
     this.#setup = setup;
     this.#shapes = new ShapesByTemplate(store, model.topology, new PodShapes(this.#resources, model.objects));
@@ -82,7 +86,7 @@ export class KnownCluster {
     this.#frameworks = new Map(
       policy.profiles.map((profile) => [
         profile.schedulerName,
-        new SchedulingFramework(profile, shelf, { ...parts, rejectionsOnDemand: true }),
+        new SchedulingFramework(profile, registry, { ...parts, rejectionsOnDemand: true }),
       ]),
     );
     const anyFramework = present(this.#frameworks.values().next().value, "a policy has at least one profile");
@@ -92,18 +96,18 @@ export class KnownCluster {
       listens: (pod, refusedBy, kind) => this.framework(pod).listens(refusedBy, kind),
       mayRequeue: (pod, refusedBy, event) => this.framework(pod).mayRequeue(pod, refusedBy, event),
     });
-    for (const pod of store.livePods) if (!unheard.has(pod.id)) this.#podAdded(pod);
+    for (const pod of store.livePods) if (!unobserved.has(pod.id)) this.#podAdded(pod);
   }
 
-  /** The profile that the pod asked for. */
+  /** Returns the framework of the profile that the pod's `schedulerName` selects. */
   framework(pod: PodInfo): SchedulingFramework {
     const framework = this.#frameworks.get(pod.shape.schedulerName);
     assert(framework !== undefined, `a queued pod has a profile`);
     return framework;
   }
 
-  /** What a watch tells. */
-  see(change: ApiChange): void {
+  /** Applies a watch event. */
+  onChange(change: ApiChange): void {
     const { sim } = this.#core;
     switch (change.type) {
       case "podAdded":
@@ -130,7 +134,7 @@ export class KnownCluster {
         this.#podGates(change.pod);
         break;
       case "nodeAdded":
-        if (this.#nodes[change.node] !== undefined) break; // listed when this leader began
+        if (this.#nodes[change.node] !== undefined) break; // The node was in this leader's initial list.
         this.queue.moveOn({ kind: "NodeAdd", node: this.#addNode(change.node) }, sim.now);
         break;
       case "nodeRemoved":
@@ -140,7 +144,7 @@ export class KnownCluster {
         this.#nodeTaints(change.node);
         break;
       default:
-        break; // nothing that a decision depends on
+        break; // No other change affects scheduling.
     }
   }
 
@@ -162,23 +166,26 @@ export class KnownCluster {
     this.queue.add(pod, info, this.#core.sim.now, framework.preEnqueue(info) !== undefined);
   }
 
-  /** Scheduling gates went: the pod may enter the queue now. */
+  /** Moves the pod to the active queue if its last scheduling gate was removed. */
   #podGates(pod: PodRecord): void {
     if (this.queue.find(pod.id)?.place !== "gated") return;
     const info = this.#infoOf(pod);
     if (this.framework(info).preEnqueue(info) === undefined) this.queue.ungate(pod.id, info);
   }
 
-  /** A pod that had been promised a node makes room by going (eventhandlers.go, deletePodFromSchedulingQueue). */
+  /**
+   * Handles a removed pod. Removing a nominated pod frees capacity on its nominated node
+   * (deletePodFromSchedulingQueue in eventhandlers.go).
+   */
   #podRemoved(pod: PodRecord): void {
     const info = this.#infos.get(pod.id);
-    const promised = info !== undefined && info.nominatedNode >= 0 && !this.#cached.has(pod.id);
+    const wasNominated = info !== undefined && info.nominatedNode >= 0 && !this.#cached.has(pod.id);
     this.queue.delete(pod.id);
     this.#forget(pod);
     this.#infos.delete(pod.id);
     if (info !== undefined) this.#frameworks.get(info.shape.schedulerName)?.permits.forget(info);
     this.#deleteEphemeralClaims(pod);
-    if (promised) this.queue.moveOn({ kind: "AssignedPodDelete", pod: info }, this.#core.sim.now);
+    if (wasNominated) this.queue.moveOn({ kind: "AssignedPodDelete", pod: info }, this.#core.sim.now);
   }
 
   #addNode(id: number): CompiledNode {
@@ -211,7 +218,7 @@ export class KnownCluster {
     if (isTerminal(pod) || pod.removed) return;
     const info = this.#infos.get(pod.id) ?? this.#infoOf(pod);
     info.startTimeUs = this.#core.sim.now;
-    // A bind that had been given up may land after all, while the pod is assumed elsewhere (cache.go, AddPod).
+    // A bind that timed out may still succeed after the pod was assumed on another node (AddPod in cache.go).
     this.unplace(info, (assumed) => assumed !== pod.node);
     if (!this.#cached.has(pod.id)) this.place(info, pod.node);
     this.queue.moveOn({ kind: "AssignedPodAdd", pod: info }, this.#core.sim.now);
@@ -224,23 +231,26 @@ export class KnownCluster {
     this.unplace(info, () => true);
   }
 
-  /** The pod counts on the node from now on: it is bound there, or about to be (assumed). */
+  /** Adds a bound or assumed pod to the node in the cache. */
   place(info: PodInfo, node: number): void {
     this.nominator.denominate(info);
     this.#cached.set(info.id, node);
     this.cache.addPod(info, node);
   }
 
-  /** Frees the node where the pod counts, if `which` says so; pods that wait for room look again. */
-  unplace(info: PodInfo, which: (node: number) => boolean): void {
+  /**
+   * Removes the pod from its node in the cache if `matches` accepts that node, and requeues the pods that may
+   * fit as a result.
+   */
+  unplace(info: PodInfo, matches: (node: number) => boolean): void {
     const node = this.#cached.get(info.id);
-    if (node === undefined || !which(node)) return;
+    if (node === undefined || !matches(node)) return;
     this.#cached.delete(info.id);
     this.cache.removePod(info, node);
     this.queue.moveOn({ kind: "AssignedPodDelete", pod: info }, this.#core.sim.now);
   }
 
-  /** A claim of a generic ephemeral volume belongs to its pod and goes with it. */
+  /** Deletes the claims of the pod's generic ephemeral volumes, which the pod owns. */
   #deleteEphemeralClaims({ namespace, name, template }: PodRecord): void {
     for (const volume of template.spec.volumes) {
       if (volume.ephemeral !== undefined)

@@ -1,9 +1,12 @@
-/** Containers of one pod that want the same port. */
+/** Detects containers of one pod that use the same port. */
 import { sidecarsOf } from "../../kube/api/pods.js";
 import type { PodRecord } from "../store/records.js";
 
-/** Containers and sidecars of a pod share its address, so that each port is there once (init containers have ended before). */
-export function hasPortClash({ template }: PodRecord): boolean {
+/**
+ * The containers and sidecars of a pod share its address, so each port can be bound only once. Other init
+ * containers have exited by then.
+ */
+export function hasPortConflict({ template }: PodRecord): boolean {
   const { initContainers, containers: own } = template.spec;
   const containers = initContainers.length === 0 ? own : [...sidecarsOf(template.spec), ...own];
   if (containers.length < 2) return false;

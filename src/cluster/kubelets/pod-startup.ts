@@ -1,0 +1,220 @@
+/** Starts a pod's containers stage by stage, and updates the pod's status while they run. */
+import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
+import type { ClusterCore } from "../core.js";
+import { podProbeOutcome } from "./container-probes.js";
+import { initStep } from "./init-steps.js";
+import type { PodDependencies } from "./pod-dependencies.js";
+import type { PodTermination } from "./pod-termination.js";
+import { backOff, isTerminatingOrEnded, type PodWorker } from "./pod-worker.js";
+import { hasPortConflict } from "./port-conflict.js";
+import type { WorkerRegistry } from "./worker-registry.js";
+
+export class PodStartup {
+  readonly #core: ClusterCore;
+  readonly #workers: WorkerRegistry;
+  readonly #deps: PodDependencies;
+  readonly #termination: PodTermination;
+
+  constructor(
+    core: ClusterCore,
+    workers: WorkerRegistry,
+    deps: PodDependencies,
+    termination: PodTermination,
+  ) {
+    this.#core = core;
+    this.#workers = workers;
+    this.#deps = deps;
+    this.#termination = termination;
+  }
+
+  /** Mounts the pod's volumes. Nothing else starts until they are attached (WaitForAttachAndMount). */
+  mount(worker: PodWorker): void {
+    worker.stage = "mounting";
+    // All init containers run again in a new sandbox.
+    worker.initialised = 0;
+    worker.sidecarsReadyUs = 0;
+    worker.startFails = false;
+    if (this.#deps.volumes.mount(worker.pod)) this.#createSandbox(worker);
+  }
+
+  /**
+   * Starts the pod again after its sandbox was lost and its containers have stopped (PodSandboxChanged in
+   * kuberuntime_manager.go). The pod gets a new network and address.
+   */
+  recreateSandbox(worker: PodWorker): void {
+    worker.sandboxLost = false;
+    if (isTerminatingOrEnded(worker)) return;
+    this.#deps.addresses.release(worker.pod);
+    this.#workers.cancelTimers(worker);
+    this.mount(worker);
+  }
+
+  /**
+   * Allocates the pod's address and creates its sandbox, or retries later if no address is free
+   * (FailedCreatePodSandBox).
+   */
+  #createSandbox(worker: PodWorker): void {
+    if (!this.#deps.addresses.take(worker.pod)) {
+      worker.stage = "unaddressed";
+      const draw = this.#core.noise.uniform("kubelet/no-address");
+      this.#workers.setTimer(worker, "kubelet-stage", this.#deps.addresses.retryUs(draw));
+      return;
+    }
+    const { sandboxUs, imagePullUs, containerUs } = this.#core.model.kubelet.start;
+    const sandbox = this.#workers.sampleUs(worker, "sandbox", sandboxUs);
+    if (this.#deps.images !== undefined) {
+      worker.stage = "pulling";
+      this.#workers.setTimer(worker, "kubelet-stage", sandbox);
+      return;
+    }
+    const pulled = sandbox + this.#workers.sampleUs(worker, "image-pull", imagePullUs);
+    const hasInitContainers = worker.pod.template.spec.initContainers.length > 0;
+    worker.stage = hasInitContainers ? "pulling" : "starting";
+    const delay = hasInitContainers
+      ? pulled
+      : pulled + this.#workers.sampleUs(worker, "container", containerUs);
+    this.#workers.setTimer(worker, "kubelet-stage", delay);
+  }
+
+  onStageEnd(pod: number, generation: number): void {
+    const worker = this.#workers.current(pod, generation);
+    if (worker === undefined) return;
+    switch (worker.stage) {
+      case "starting":
+        this.run(worker);
+        this.#startProbes(worker);
+        return;
+      case "unaddressed":
+        this.#createSandbox(worker);
+        return;
+      case "running":
+        this.#syncStatus(worker);
+        return;
+      case "waiting":
+      case "pulling":
+        this.#create(worker);
+        return;
+      case "initialising":
+        this.#initialise(worker);
+        return;
+      case "killed":
+        this.#termination.exited(worker, "Failed");
+        if (worker.sandboxLost) this.recreateSandbox(worker);
+        return;
+      default:
+        return;
+    }
+  }
+
+  /** Creates the containers as soon as their images are present. */
+  #create(worker: PodWorker): void {
+    const { imagePullUs } = this.#core.model.kubelet.start;
+    const images = this.#deps.images;
+    const waitUs =
+      images === undefined
+        ? 0
+        : images.waitUs(worker.pod, this.#workers.sampleUs(worker, "image-pull", imagePullUs));
+    if (waitUs > 0) {
+      worker.stage = "pulling";
+      this.#workers.setTimer(worker, "kubelet-stage", waitUs);
+    } else this.#initialise(worker);
+  }
+
+  /** Starts the next init container, or the regular containers if all init containers are done. */
+  #initialise(worker: PodWorker): void {
+    const { sim, model } = this.#core;
+    const { start, initContainers } = model.kubelet;
+    const { workload, template } = worker.pod;
+    const container = template.spec.initContainers[worker.initialised];
+    if (container === undefined) {
+      worker.stage = "starting";
+      this.#workers.setTimer(
+        worker,
+        "kubelet-stage",
+        this.#workers.sampleUs(worker, "container", start.containerUs),
+      );
+      return;
+    }
+    worker.stage = "initialising";
+    if (worker.startFails) worker.status.restarts++;
+    const { name } = container;
+    const { restarts } = worker.status;
+    const lasts = initContainers?.get(`${workload}/${name}`) ?? start.initContainerUs;
+    const draw = (part: string, variate: Variate): Micros =>
+      this.#workers.sampleUs(worker, `init/${name}/${restarts}/${part}`, variate);
+    const step = initStep(container, worker.admittedUs, sim.now, lasts, start, draw);
+    let remainingUs = step.endUs - sim.now;
+    worker.startFails = step.failed;
+    if (step.failed) {
+      remainingUs += draw("termination", model.kubelet.terminationUs) + backOff(worker);
+    } else {
+      worker.initialised++;
+      worker.sidecarsReadyUs = Math.max(worker.sidecarsReadyUs, step.readyUs);
+      worker.backoffUs = 0;
+    }
+    this.#workers.setTimer(worker, "kubelet-stage", remainingUs);
+  }
+
+  run(worker: PodWorker): void {
+    worker.stage = "running";
+    worker.running = true;
+    worker.starts++;
+    worker.startedUs = this.#core.sim.now;
+    this.#core.observer.pod("started", worker.pod);
+  }
+
+  /**
+   * Computes when the newly started application responds and how its probes turn out, and sets the timers.
+   */
+  #startProbes(worker: PodWorker): void {
+    const { pod, admittedUs, startedUs } = worker;
+    const { relistUs, readinessUs } = this.#core.model.kubelet.start;
+    const listeningUs = startedUs + this.#workers.sampleUs(worker, "readiness", readinessUs);
+    const seenUs = startedUs + this.#workers.sampleUs(worker, "relist", relistUs);
+    const start = { admittedUs, startedUs, seenUs, listeningUs };
+    const verdict = podProbeOutcome(pod.template.spec.containers, start);
+    worker.probes = {
+      readyUs: Math.max(verdict.readyUs, worker.sidecarsReadyUs),
+      killedUs: verdict.killedUs,
+    };
+    // A pod without a Service receives no requests, so it needs no event for this.
+    if (pod.services.length === 0) worker.listening = true;
+    else this.#workers.setTimer(worker, "pod-listening", listeningUs - startedUs);
+    this.#workers.setTimer(worker, "kubelet-stage", seenUs - startedUs);
+    if (Number.isFinite(pod.durationUs)) this.#workers.setTimer(worker, "pod-completed", pod.durationUs);
+  }
+
+  /**
+   * Updates the status of a running pod. Called when the kubelet first observes the containers and when a
+   * probe result changes.
+   */
+  #syncStatus(worker: PodWorker): void {
+    const { now } = this.#core.sim;
+    const { readyUs, killedUs } = worker.probes;
+    if (now >= killedUs) {
+      this.#termination.kill(worker);
+      return;
+    }
+    worker.status.phase = "Running";
+    if (hasPortConflict(worker.pod)) {
+      this.#crashOnPortConflict(worker);
+      return;
+    }
+    worker.status.ready = now >= readyUs;
+    const nextUs = Math.min(worker.status.ready ? Number.POSITIVE_INFINITY : readyUs, killedUs);
+    if (Number.isFinite(nextUs)) this.#workers.setTimer(worker, "kubelet-stage", nextUs - now);
+    this.#deps.statuses.write(worker.status);
+  }
+
+  /**
+   * Handles a port conflict. The second container on the port exits as soon as it starts, so the pod keeps
+   * restarting it and never becomes Ready.
+   */
+  #crashOnPortConflict(worker: PodWorker): void {
+    worker.status.ready = false;
+    worker.status.restarts++;
+    this.#workers.setTimer(worker, "kubelet-stage", backOff(worker));
+    this.#deps.statuses.write(worker.status);
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Handles the end of a pod's containers, whether they exit, are killed by a probe or terminate with their
+ * pod, and frees the pod's resources.
+ */
+
+import type { Micros } from "../../base/units/time.js";
+import { gracePeriodUs, sidecarsOf } from "../../kube/api/pods.js";
+import type { ClusterCore } from "../core.js";
+import type { PodRecord } from "../store/records.js";
+import type { PodDependencies } from "./pod-dependencies.js";
+import { backOff, type PodWorker, resetsBackoff } from "./pod-worker.js";
+import { containersTerminationUs, sidecarsTerminationUs } from "./termination-time.js";
+import type { WorkerRegistry } from "./worker-registry.js";
+
+export class PodTermination {
+  readonly #core: ClusterCore;
+  readonly #workers: WorkerRegistry;
+  readonly #deps: PodDependencies;
+
+  constructor(core: ClusterCore, workers: WorkerRegistry, deps: PodDependencies) {
+    this.#core = core;
+    this.#workers = workers;
+    this.#deps = deps;
+  }
+
+  kill(worker: PodWorker): void {
+    worker.stage = "killed";
+    this.#workers.cancelTimers(worker);
+    const { spec } = worker.pod.template;
+    const terminationUs = this.#workers.sampleUs(
+      worker,
+      "termination",
+      this.#core.model.kubelet.terminationUs,
+    );
+    this.#workers.setTimer(
+      worker,
+      "kubelet-stage",
+      containersTerminationUs(spec.containers, gracePeriodUs(spec), terminationUs),
+    );
+  }
+
+  /** Handles containers that have exited or were killed by a probe, according to the pod's restart policy. */
+  exited(worker: PodWorker, phase: "Succeeded" | "Failed"): void {
+    this.stop(worker);
+    this.#workers.cancelTimers(worker);
+    const { restartPolicy } = worker.pod.template.spec;
+    if (restartPolicy === "Always" || (restartPolicy === "OnFailure" && phase === "Failed")) {
+      if (resetsBackoff(worker.startedUs, this.#core.sim.now)) worker.backoffUs = 0;
+      worker.stage = "waiting";
+      this.#workers.setTimer(worker, "kubelet-stage", backOff(worker));
+      worker.status.phase = "Running";
+      worker.status.restarts++;
+    } else {
+      const { totalUs } = this.#terminationTimes(worker, gracePeriodUs(worker.pod.template.spec));
+      if (totalUs === 0) this.end(worker, phase);
+      else {
+        // The sidecars are stopped next. The pod ends when they have exited.
+        worker.stage = "closing";
+        worker.outcome = phase;
+        worker.status.phase = "Running";
+        this.#workers.setTimer(worker, "kubelet-terminated", totalUs);
+      }
+    }
+    this.#deps.statuses.write(worker.status);
+  }
+
+  /** Moves the pod to a terminal phase. Its containers are not restarted. */
+  end(worker: PodWorker, phase: "Succeeded" | "Failed"): void {
+    worker.stage = "ended";
+    worker.status.phase = phase;
+    this.release(worker.pod);
+    this.#deps.volumes.unmount(worker.pod);
+    this.#deps.addresses.release(worker.pod);
+  }
+
+  /** Starts the pod's graceful termination and returns how long it takes. */
+  terminate(worker: PodWorker, limitUs = Number.POSITIVE_INFINITY): Micros {
+    if (worker.stage === "ending" || worker.stage === "closing") return 0;
+    if (worker.stage === "ended") {
+      worker.status.canBeDeleted = true;
+      this.#deps.statuses.write(worker.status);
+      return 0;
+    }
+    const { pod } = worker;
+    const graceUs = pod.deletingUs >= 0 ? pod.gracePeriodUs : gracePeriodUs(pod.template.spec);
+    const { containersUs, totalUs } = this.#terminationTimes(worker, Math.min(limitUs, graceUs));
+    worker.stage = "ending";
+    worker.sidecarsStopUs = totalUs - containersUs;
+    this.#deps.images?.forget(worker.pod);
+    this.#workers.cancelTimers(worker);
+    this.#workers.setTimer(worker, "kubelet-terminated", containersUs);
+    return totalUs;
+  }
+
+  /**
+   * Returns the termination time of the regular containers or the running init container (`containersUs`),
+   * and the total including the sidecars that have started (`totalUs`).
+   */
+  #terminationTimes(
+    worker: PodWorker,
+    graceUs: Micros,
+  ): { readonly containersUs: Micros; readonly totalUs: Micros } {
+    const { spec } = worker.pod.template;
+    const { terminationUs } = this.#core.model.kubelet;
+    const isInitialising = worker.stage === "initialising";
+    const exitUs =
+      worker.running || isInitialising ? this.#workers.sampleUs(worker, "termination", terminationUs) : 0;
+    const containersUs = containersTerminationUs(worker.running ? spec.containers : [], graceUs, exitUs);
+    const sidecars = sidecarsOf(spec).filter(
+      (sidecar) => spec.initContainers.indexOf(sidecar) < worker.initialised,
+    );
+    const totalUs = sidecarsTerminationUs(sidecars, graceUs, containersUs, ({ name }) =>
+      this.#workers.sampleUs(worker, `termination/${name}`, terminationUs),
+    );
+    return { containersUs, totalUs };
+  }
+
+  terminated(pod: number, generation: number): void {
+    const worker = this.#workers.current(pod, generation);
+    if (worker === undefined) return;
+    this.stop(worker);
+    if (worker.stage === "ending" && worker.sidecarsStopUs > 0) {
+      worker.stage = "closing";
+      this.#workers.setTimer(worker, "kubelet-terminated", worker.sidecarsStopUs);
+      return;
+    }
+    this.release(worker.pod);
+    worker.stage = "ended";
+    worker.status.canBeDeleted = true;
+    this.#deps.volumes.unmount(worker.pod);
+    this.#deps.addresses.release(worker.pod);
+    if (worker.pod.removed) {
+      this.drop(worker);
+      return;
+    }
+    // A long-running service exits successfully on SIGTERM (measured). A batch pod that is stopped before it
+    // completes has failed.
+    const exitsCleanly = worker.pod.template.spec.restartPolicy === "Always" && !worker.shutDown;
+    worker.status.phase = worker.outcome ?? (exitsCleanly ? "Succeeded" : "Failed");
+    this.#deps.statuses.write(worker.status);
+  }
+
+  stop(worker: PodWorker): void {
+    worker.status.ready = false;
+    this.#workers.setListening(worker, false);
+    if (!worker.running) return;
+    worker.running = false;
+    this.#core.observer.pod("stopped", worker.pod);
+  }
+
+  /** Frees the resources that the node had reserved for the pod. */
+  release(pod: PodRecord): void {
+    this.#deps.admission.release(pod);
+    this.#core.cores?.release(pod);
+  }
+
+  drop(worker: PodWorker): void {
+    this.#deps.addresses.release(worker.pod);
+    this.release(worker.pod);
+    this.#deps.images?.forget(worker.pod);
+    this.#deps.statuses.drop(worker.status);
+    this.#workers.remove(worker);
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Computes how long containers take to terminate. A container keeps serving during its preStop hook, then
+ * receives SIGTERM, and receives SIGKILL when the grace period ends (killContainer in
+ * kuberuntime_container.go). Sidecars terminate after all other containers, in reverse order
+ * (kuberuntime_termination_order.go). Times are in µs from the start of the pod's termination.
+ */
+
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Container } from "../../kube/api/objects.js";
+import { preStopSeconds } from "../../kube/api/pods.js";
+
+/**
+ * The minimum time that a container gets after its preStop hook, however long the hook took
+ * (minimumGracePeriodInSeconds).
+ */
+const GRACE_MIN_US = 2 * SECOND;
+
+/**
+ * Returns the termination time of containers that stop in parallel. `terminationUs` is the time from SIGTERM
+ * until the last of them exits.
+ */
+export function containersTerminationUs(
+  containers: readonly Container[],
+  graceUs: Micros,
+  terminationUs: Micros,
+): Micros {
+  const hookUs = Math.min(graceUs, longestHookUs(containers));
+  return hookUs + Math.min(remainingGraceUs(graceUs, hookUs), terminationUs);
+}
+
+/** Returns when the last sidecar exits, given that the other containers have exited after `othersUs`. */
+export function sidecarsTerminationUs(
+  sidecars: readonly Container[],
+  graceUs: Micros,
+  othersUs: Micros,
+  terminationUsOf: (sidecar: Container) => Micros,
+): Micros {
+  let endUs = othersUs;
+  for (const sidecar of sidecars.toReversed()) {
+    // The sidecar's hook runs immediately. The sidecar then waits for its turn, but not beyond the grace
+    // period.
+    const turnUs = Math.max(Math.min(graceUs, longestHookUs([sidecar])), Math.min(graceUs, endUs));
+    endUs = Math.max(endUs, turnUs + Math.min(remainingGraceUs(graceUs, turnUs), terminationUsOf(sidecar)));
+  }
+  return endUs;
+}
+
+function remainingGraceUs(graceUs: Micros, elapsedUs: Micros): Micros {
+  return elapsedUs === 0 ? graceUs : Math.max(GRACE_MIN_US, graceUs - elapsedUs);
+}
+
+function longestHookUs(containers: readonly Container[]): Micros {
+  let longest = 0;
+  for (const { preStop } of containers) longest = Math.max(longest, preStopSeconds(preStop));
+  return Math.round(longest * SECOND);
+}
