@@ -2,6 +2,7 @@
 import { VERSION } from "../../base/version.js";
 import type { Model, StudyModel } from "../../cluster/model.js";
 import type { StudyResult } from "../../report/result.js";
+import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { STUDY_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput } from "../input/bad-input.js";
@@ -49,11 +50,14 @@ interface Setup {
   /** Warnings about the input files, which the report page lists. */
   readonly warnings: readonly string[];
   readonly repeat: RepeatOptions;
+  readonly nodes: readonly NodePoolCount[];
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
-  evaluate({ scenario, question, objectives, inputs, warnings, repeat }, outcomes) {
-    const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) => repeatCommand(repeat, run));
+  evaluate({ scenario, question, objectives, inputs, warnings, repeat, nodes }, outcomes) {
+    const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
+      repeatCommand(repeat, run, nodes),
+    );
     const verdicts = evaluateObjectives(objectives, result.study.policies, result.summary);
     const report = studyResultOf(result, verdicts, question, scenario.model.terms);
     const { model, eventsOf } = scenario;
@@ -68,8 +72,8 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         ]),
     };
   },
-  describeFailure: ({ scenario, repeat }, run) =>
-    failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named)),
+  describeFailure: ({ scenario, repeat, nodes }, run) =>
+    failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
 
 export async function openScenarioExperiment(
@@ -78,7 +82,7 @@ export async function openScenarioExperiment(
   defaultPolicies: "first" | "all",
   expectRuns?: ExpectRuns,
 ): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
-  const { variant, replication, nodes } = options;
+  const { variant, replication, nodes = [] } = options;
   const opened =
     variant === undefined
       ? await openScenario(file, options, defaultPolicies)
@@ -103,7 +107,8 @@ export async function openScenarioExperiment(
       objectives,
       inputs,
       warnings,
-      repeat: repeatOptions(opened, nodes),
+      repeat: repeatOptions(opened),
+      nodes,
     },
     plan: scenarioPlan(scenario, runs, runRenderer()),
     source: {

@@ -170,28 +170,23 @@ export interface RepeatOptions extends Pick<OpenedScenario, "file" | "policies" 
   readonly options: {
     readonly [Key in "horizon" | "warmUp" | "traces" | "check"]?: ScenarioOptions[Key] | undefined;
   };
-  readonly nodes?: readonly NodePoolCount[];
 }
 
-export function repeatOptions(
-  { file, policies, options, variantOf }: OpenedScenario,
-  nodes: readonly NodePoolCount[] = [],
-): RepeatOptions {
+export function repeatOptions({ file, policies, options, variantOf }: OpenedScenario): RepeatOptions {
   const { horizon, warmUp, traces, check } = options;
   return {
     file,
     policies,
     options: { horizon, warmUp, traces, check },
-    nodes,
     ...(variantOf && { variantOf }),
   };
 }
 
 /** Returns the command that repeats one run. */
 export function repeatCommand(
-  { file, policies, options, variantOf, nodes: givenNodes = [] }: RepeatOptions,
+  { file, policies, options, variantOf }: RepeatOptions,
   run: { readonly policy: string; readonly replication: number; readonly seed: string },
-  nodes: readonly NodePoolCount[] = givenNodes,
+  nodes: readonly NodePoolCount[] = [],
 ): string {
   const argument = policies.find(({ name }) => name === run.policy)?.argument ?? run.policy;
   const { horizon, warmUp, traces, check } = options;

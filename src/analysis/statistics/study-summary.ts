@@ -6,12 +6,13 @@ import type { MetricValue } from "../../base/metrics/replication.js";
 import type { MetricName, StudyPlan } from "../experiments/study-plan.js";
 import { valueIndicesOf } from "../experiments/study-plan.js";
 import { differenceProbability } from "./sign-flips.js";
-import { CONFIDENCE, holmCorrected } from "./statistics.js";
+import { CONFIDENCE } from "./statistics.js";
 import {
   type Column,
   type ComparisonRow,
   collect,
   comparisonRow,
+  corrected,
   type MeasuredRun,
   type SummaryRow,
   summaryRow,
@@ -141,22 +142,6 @@ function differencesOf({ byPolicy }: Column, baseline: string, policy: string): 
 
 export function isOf({ metric, of }: MetricName, row: MetricName): boolean {
   return row.metric === metric && row.of === of;
-}
-
-/** Corrects over all rows, because a reader who looks for a difference considers every row. */
-function corrected(
-  rows: readonly Omit<VariantComparison, "pCorrected" | "significantCorrected">[],
-): VariantComparison[] {
-  const probabilities = holmCorrected(rows.map(({ difference }) => difference.pValue));
-  return rows.map((row, index) => {
-    const pCorrected = probabilities[index] ?? null;
-    const { significant } = row.difference;
-    return {
-      ...row,
-      pCorrected,
-      significantCorrected: pCorrected === null ? significant : pCorrected < 1 - CONFIDENCE,
-    };
-  });
 }
 
 function tornadoOf(

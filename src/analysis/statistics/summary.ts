@@ -72,7 +72,7 @@ export function summarise(policies: readonly string[], replications: readonly Me
 type UncorrectedRow = Omit<ComparisonRow, "pCorrected" | "significantCorrected">;
 
 /** Corrects over all rows, because a reader who looks for a difference considers every row. */
-function corrected(rows: readonly UncorrectedRow[]): ComparisonRow[] {
+export function corrected<Row extends UncorrectedRow>(rows: readonly Row[]): (Row & ComparisonRow)[] {
   const probabilities = holmCorrected(rows.map(({ difference }) => difference.pValue));
   return rows.map((row, index) => {
     const pCorrected = probabilities[index] ?? null;

@@ -28,7 +28,7 @@ beforeAll(() => {
 afterAll(() => workshop.remove());
 
 describe("seatrial etcd", () => {
-  it("asks the question, answers it cell by cell, and writes its files", async () => {
+  it("asks the question, answers it for each variant, and writes its files", async () => {
     const { code, stdout, stderr } = await workshop.inProcess(
       "etcd",
       "study.yaml",
