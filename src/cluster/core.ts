@@ -12,13 +12,13 @@ import type { PodRecord } from "./store/records.js";
 import type { ClusterStore } from "./store/store.js";
 import type { ApiChange, ApiWrite, ApplyOutcome, NewPod } from "./store/writes.js";
 
-/** The clock and the event list, as the parts use them. */
+/** The part of the simulation engine that components use: the clock and the event queue. */
 export type Clock = Pick<Simulation<EventName>, "now" | "kinds" | "schedule" | "after" | "idleUntil">;
 
-/** What admission webhooks make of a new pod. */
+/** The combined answer of the admission webhooks for a new pod. */
 export interface WebhookAnswer {
   readonly isRefused: boolean;
-  /** So long it waits for those that are silent. */
+  /** How long the request waits for webhooks that do not respond. */
   readonly afterUs: Micros;
 }
 
@@ -31,159 +31,207 @@ export interface ClusterCore {
   readonly etcd: Etcd;
   readonly api: Api;
   readonly observer: Observer;
-  /** Whom API servers ask before they make a pod; undefined: nobody. */
+  /** The admission webhooks that API servers call before creating a pod; undefined if there are none. */
   readonly webhooks?: { ask(pod: NewPod, centre: number): WebhookAnswer } | undefined;
-  /** Who gets cores of its own; undefined: nobody does. */
+  /** Assigns exclusive CPU cores (the static CPU manager policy); undefined if no pod gets any. */
   readonly cores?: { admit(pod: PodRecord): boolean; release(pod: PodRecord): void } | undefined;
-  /** Draws for costs of single steps (see {@link Noise}). */
+  /** Random numbers for the duration of individual steps (see {@link Noise}). */
   readonly noise: Noise;
 }
 
-/** What is dark, cut or isolated now. Changed by failures only; asks cost a lookup. */
+/** The current state of power and connectivity. Only failures change it, and each query is a cheap lookup. */
 export interface Network {
-  /** Messages from a to b pass (both centres lit, this direction not cut). True within a lit centre. */
+  /**
+   * Whether messages pass in this direction: both centres have power and the link is up. Always true within a
+   * powered centre.
+   */
   carries(from: number, to: number): boolean;
-  /** Both directions pass: what a TCP connection needs. */
+  /** Whether messages pass in both directions, as a TCP connection requires. */
   connected(a: number, b: number): boolean;
-  /** Whether the line itself is broken now, whatever connections over it still wait for after it heals. */
+  /**
+   * Whether the link itself is down. Unlike `carries`, this ignores the TCP back-off that follows a repair.
+   */
   isCut(from: number, to: number): boolean;
   isCentrePowered(centre: number): boolean;
-  nodeLit(node: number): boolean;
-  /** The node is lit and not isolated from its own centre. */
+  isNodePowered(node: number): boolean;
+  /** Whether the node has power and is not isolated from its own centre. */
   nodeOnNetwork(node: number): boolean;
-  /** The two nodes are on the network and reach each other (a node reaches itself while lit). */
+  /** Whether two nodes can reach each other. A powered node always reaches itself. */
   nodesConnected(a: number, b: number): boolean;
-  /** A draw of the one-way latency in whole µs, for a message sent now. */
+  /** Samples the one-way latency, in whole µs, of a message sent now. */
   latencyUs(from: number, to: number): Micros;
-  /** Share of users' requests from a to b that fail for want of packets, 0..1, retransmissions considered. */
+  /**
+   * The fraction (0 to 1) of user requests between two centres that fail from packet loss despite
+   * retransmissions.
+   */
   roundTripLoss(a: number, b: number): number;
 }
 
-/** etcd, hosted on Raft. Members by id. */
+/** The etcd cluster, which runs on the Raft model. Members are identified by id. */
 export interface Etcd {
   memberUp(member: number): boolean;
   memberCentre(member: number): number;
-  /** Leader with the highest term that is up, or -1. */
+  /** Returns the running leader with the highest term, or -1. */
   leader(): number;
-  /** Would a proposal made at this member now be committed soon: it knows the leader, reaches it, and that has a quorum. */
+  /**
+   * Whether a proposal made at this member would commit soon: the member knows and reaches a leader that has
+   * a quorum.
+   */
   writableAt(member: number): boolean;
-  /** Its process is stopped by a signal; connections to it stay open. */
+  /** Whether the member's process is paused (SIGSTOP). Connections to it stay open. */
   memberPaused(member: number): boolean;
-  /** For so long it has known nobody who leads that what it was asked has failed; or somebody for longer than an election takes. */
+  /** Whether the member has been without a leader for so long that requests sent to it have failed. */
   hasNoLeader(member: number): boolean;
+  /** Whether the member has had a leader for at least one election timeout. */
   isLed(member: number): boolean;
-  /** Its certificate has expired, and it has lost the others: API servers that know more members leave it. */
+  /**
+   * Whether the member has lost its peers because its certificate expired. API servers that know other
+   * members stop using it.
+   */
   isShutOut(member: number): boolean;
-  /** Hands `data` (> 0) to a member; it is held there while no leader is known, and lost towards a dead one. */
+  /**
+   * Proposes `data` (> 0) at a member. The member holds it while it knows no leader; if it forwards it to a
+   * dead leader, it is lost.
+   */
   propose(member: number, data: number): void;
-  /** Members with a vote, now. */
+  /** Returns the current voting members. */
   voters(): readonly number[];
-  /** Called for each member as it applies each entry, in log order (data 0 entries included). */
+  /**
+   * Calls `listener` whenever a member applies an entry, in log order. This includes empty entries, whose
+   * `data` is 0.
+   */
   onApplied(listener: (member: number, index: number, data: number) => void): void;
 }
 
-/** How a request ended for its client. */
+/** The result of a request, as its client sees it. */
 export type RequestOutcome = ApplyOutcome | "unavailable" | "timeout";
 
-/** A client of the API with its own rate limit, first come first served. */
+/** An API client with its own rate limiter. Requests are sent in order. */
 export interface ApiClient {
-  /** Sends one write; `done` is called once, when the answer arrives or the client gives up. */
+  /** Sends one write. `done` is called once, when the response arrives or the request times out. */
   submit(operation: ApiWrite, done?: (outcome: RequestOutcome) => void): void;
-  /** Sends one request of no effect (a read, an Event): it takes its turn. */
+  /**
+   * Sends a request that changes nothing in the model, such as a read or an Event. It still uses up the rate
+   * limit.
+   */
   submitNoop(done?: (outcome: RequestOutcome) => void): void;
-  /** Forgets everything in flight: the process died. No `done` is called any more. */
+  /** Drops all requests in flight because the process has died. Their `done` callbacks are never called. */
   reset(): void;
-  /** The process is stopped by a signal: it sends nothing and looks at no answer until it goes on. */
+  /** Pauses the client (SIGSTOP). It sends no requests and handles no responses until `resume`. */
   pause(): void;
   resume(): void;
 }
 
 export interface Api {
-  /** `where` gives the client's centre, or -1 while it is off the network. `qps` 0: unlimited. */
-  client(name: string, where: () => number, qps: number, burst: number): ApiClient;
-  /** Would a write sent now from this centre succeed? */
+  /**
+   * Creates a client. `centreOf` returns its centre, or -1 while it is off the network. A `qps` of 0 means
+   * unlimited.
+   */
+  client(name: string, centreOf: () => number, qps: number, burst: number): ApiClient;
+  /** Whether a write sent now from this centre would succeed. */
   writable(centre: number): boolean;
-  /** A write sent now from this centre hangs, and is done all the same when a paused etcd goes on. */
+  /**
+   * Whether a write sent now from this centre would hang in a paused etcd and still be applied when etcd
+   * resumes.
+   */
   keepsWrites(centre: number): boolean;
-  /** The API server that the clients of this centre use, or -1. */
+  /** Returns the API server that the clients of this centre use, or -1. */
   attached(centre: number): number;
-  /** Whether a client that connects in this centre now finds an API server; one that did before may still have its own. */
+  /**
+   * Whether a new connection from this centre reaches an API server. Existing connections may work even if
+   * this is false.
+   */
   acceptsConnections(centre: number): boolean;
-  /** Pods that were made since the watch of this component broke in this centre; none while it runs. */
+  /**
+   * Returns the pods created since the component's watch in this centre broke. The set is empty while the
+   * watch works.
+   */
   unheardPods(component: string, centre: number): ReadonlySet<number>;
-  /** A process of the component has started in this centre: it lists everything as soon as an API server answers. */
+  /**
+   * Reports that a process of the component has started in this centre. It lists all objects as soon as an
+   * API server responds.
+   */
   clientStarted(component: string, centre: number): void;
   /**
-   * `listener` hears each change when the watchers of a centre do, in order, centre by centre. `component`: whose watch
-   * it is, for {@link clientStarted}.
+   * Calls `listener` with each change, in order, at the time when the watchers of a centre receive it.
+   * `component` names the owner of the watch for {@link clientStarted}.
    */
   onDispatch(listener: (centre: number, change: ApiChange) => void, component?: string): void;
   /** `listener` is called after `writable` or `attached` may have changed for some centre. */
   onAvailability(listener: () => void): void;
-  /** To be called after the network, an etcd member or an etcd leader changed. */
+  /** Must be called after a change of the network, an etcd member or the etcd leader. */
   availabilityMayHaveChanged(): void;
 }
 
-/** A part of the controller manager. Runs while its instance leads. */
+/** A controller in kube-controller-manager. It runs while its process is the leader. */
 export interface Controller {
   readonly name: string;
-  /** A new leader in `centre`: memory is fresh, everything is looked at again. */
+  /**
+   * Called when the process in `centre` becomes the leader. The controller starts with empty state and
+   * resyncs all objects.
+   */
   start(centre: number): void;
   stop(): void;
-  /** A change seen by the watchers of the leading centre. */
+  /** Called with each change that the leader's watches receive. */
   onChange(change: ApiChange): void;
 }
 
-interface Purpose {
-  readonly draws: CounterBasedStream;
-  moment: Micros;
-  nth: number;
-  /** Of the variate that was drawn from last. */
+interface PurposeStream {
+  readonly random: CounterBasedStream;
+  instantUs: Micros;
+  counter: number;
+  /** The lookup table of the distribution that was sampled last. */
   delays: DelayTable | undefined;
 }
 
 /**
- * Costs of single steps. A draw is addressed by purpose, moment and number within that moment, so that one policy's
- * extra step shifts nobody else's draws.
+ * Random numbers for the duration of individual steps. A number is addressed by its purpose, the simulated
+ * time and a counter within that instant. An extra step under one policy therefore does not shift the numbers
+ * that later steps get.
  */
 export class Noise {
   readonly #streams: RandomStreams;
   readonly #now: () => Micros;
-  readonly #purposes = new Map<string, Purpose>();
+  readonly #purposes = new Map<string, PurposeStream>();
 
   constructor(streams: RandomStreams, now: () => Micros) {
     this.#streams = streams;
     this.#now = now;
   }
 
-  /** A draw of `variate` in whole µs, at least 0. */
+  /** Samples `variate` in whole µs. The result is at least 0. */
   us(purpose: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
-    const own = this.#of(purpose);
-    if (own.delays?.variate !== variate) own.delays = DelayTable.of(variate);
-    return own.delays.us(this.#bits(own));
+    const stream = this.#streamFor(purpose);
+    if (stream.delays?.variate !== variate) stream.delays = DelayTable.of(variate);
+    return stream.delays.us(this.#bits(stream));
   }
 
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   uniform(purpose: string): number {
-    return uniformOf(this.#bits(this.#of(purpose)));
+    return uniformOf(this.#bits(this.#streamFor(purpose)));
   }
 
-  #of(purpose: string): Purpose {
-    let own = this.#purposes.get(purpose);
-    if (own === undefined) {
-      own = { draws: this.#streams.counted(`noise/${purpose}`), moment: -1, nth: 0, delays: undefined };
-      this.#purposes.set(purpose, own);
+  #streamFor(purpose: string): PurposeStream {
+    let stream = this.#purposes.get(purpose);
+    if (stream === undefined) {
+      stream = {
+        random: this.#streams.counted(`noise/${purpose}`),
+        instantUs: -1,
+        counter: 0,
+        delays: undefined,
+      };
+      this.#purposes.set(purpose, stream);
     }
-    return own;
+    return stream;
   }
 
-  #bits(own: Purpose): number {
+  #bits(stream: PurposeStream): number {
     const now = this.#now();
-    if (now !== own.moment) {
-      own.moment = now;
-      own.nth = 0;
+    if (now !== stream.instantUs) {
+      stream.instantUs = now;
+      stream.counter = 0;
     }
-    return own.draws.bits(now, own.nth++);
+    return stream.random.bits(now, stream.counter++);
   }
 }

@@ -17,7 +17,7 @@ export const EVENT_NAMES = [
   "api-sweep",
   /** API server; generation */
   "api-started",
-  /** API server; number of its pause */
+  /** API server; sequence number of its pause */
   "api-given-up",
   /** API server; 0 */
   "api-room",
@@ -25,11 +25,11 @@ export const EVENT_NAMES = [
   "api-dial",
   /** centre; 0 */
   "api-attach",
-  /** component; number of its broken watch */
+  /** component; sequence number of its broken watch */
   "watch-resumed",
-  /** centre; revision up to which its watchers hear of changes */
+  /** centre; the last revision to deliver to its watchers */
   "watch-deliver",
-  /** member of etcd; 0 */
+  /** etcd member; 0 */
   "etcd-unled",
   // Leader election
   /** candidate; generation */
@@ -45,7 +45,7 @@ export const EVENT_NAMES = [
   "scheduler-cycle",
   /** 0; generation */
   "scheduler-decided",
-  /** 0 or 1, which queue; generation */
+  /** the queue to flush (0 or 1); generation */
   "scheduler-flush",
   // Kubelets
   /** pod; generation of its worker */
@@ -77,7 +77,7 @@ export const EVENT_NAMES = [
   "node-reported",
   /** slot of a patch; generation of the patcher */
   "taint-retry",
-  /** pod; number of the eviction */
+  /** pod; sequence number of the eviction */
   "toleration-end",
   /** 0; generation */
   "pod-gc",
@@ -98,7 +98,7 @@ export const EVENT_NAMES = [
   "entry-failover",
   /** 0; 0 */
   "door-belief",
-  /** place of the door; 0 */
+  /** index of the entry point; 0 */
   "door-names",
   /** 0; 0 */
   "route-belief",
@@ -106,16 +106,16 @@ export const EVENT_NAMES = [
   "service-made",
   /** service × 1000 + centre; 0 */
   "headless-step",
-  /** centre; moment since which no DNS server answers it */
+  /** centre; the time since which it has reached no DNS server */
   "names-expire",
-  // The author's script
+  // Scripted by the scenario
   /** source; 2 × index in its list, + 1 for a retry */
   "arrival",
   /** index in the model; 0 */
   "rollout",
   /** index in the model; 0 */
   "actor",
-  /** 0; slot of what follows */
+  /** 0; slot of the callback to run after the wait */
   "people-wait",
   /** index in the model; occurrence */
   "failure-begin",
@@ -134,7 +134,7 @@ export const EVENT_NAMES = [
   "cron-job",
   /** 0; 0 */
   "node-autoscaler",
-  /** node; moment of its order */
+  /** node; the time at which it was requested */
   "node-delivered",
   /** node; 0 */
   "node-removal",

@@ -1,6 +1,7 @@
 /**
- * What the machine runs: a scenario checked and compiled to plain, immutable, structured-cloneable data. Times are
- * whole µs, places are dense ids of the topology. Defaults and their sources stand in scenario/defaults.ts.
+ * The input of the simulator: a scenario that has been validated and compiled to plain, immutable data that
+ * can be sent to a worker thread. Times are whole µs, and locations are dense ids from the topology. The
+ * defaults and their sources are in scenario/defaults.ts.
  */
 
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
@@ -25,19 +26,21 @@ import type { IsolationModel } from "./isolation/rules/model.js";
 import type { LoadModel } from "./load/rules/model.js";
 
 export interface Model {
-  /** The file's own words for centres and sites, if it has any. They affect no result. */
+  /** The words that the scenario file uses for centres and sites, if any. They affect no result. */
   readonly terms?: TopologyTerms;
   readonly name: string;
-  /** The study's seed; a replication's streams are rooted at `<seed>/<replication>`. */
+  /** The base seed. The random streams of a replication derive from `<seed>/<replication>`. */
   readonly seed: string;
   readonly warmUpUs: Micros;
-  /** End of the run, warm-up included. */
+  /** The end of the run, measured from time 0, so it includes the warm-up. */
   readonly horizonUs: Micros;
   readonly topology: Topology;
   readonly controlPlane: ControlPlaneModel;
   readonly kubelet: KubeletModel;
   readonly network: NetworkModel;
-  /** Everything applied at time 0, in order (kubectl apply). Nodes are in the topology, not here. */
+  /**
+   * The objects that are applied at time 0, in order, as by kubectl apply. Nodes are in the topology instead.
+   */
   readonly objects: readonly KubernetesObject[];
   readonly arrivals: readonly ArrivalModel[];
   readonly rollouts: readonly RolloutModel[];
@@ -45,19 +48,19 @@ export interface Model {
   readonly failures: readonly FailureModel[];
   readonly actors: readonly ActorModel[];
   readonly metrics: MetricsModel;
-  /** undefined: none. */
+  /** undefined if the scenario has no CronJobs. */
   readonly cronJobs?: readonly CronJobModel[];
-  /** undefined: no pod asks another one for anything, and all Services are there from the start. */
+  /** Calls between services, and Services that are created during the run; undefined if there are neither. */
   readonly discovery?: DiscoveryModel;
-  /** undefined: pods answer any number of requests, at a rate that stays. */
+  /** The load model; undefined if request rates are constant and pods have unlimited capacity. */
   readonly load?: LoadModel;
-  /** undefined: nobody asks what data survives. */
+  /** The data whose loss is measured; undefined if there is none. */
   readonly data?: readonly DataModel[];
-  /** undefined: nothing scales. */
+  /** undefined if the scenario has no autoscaling. */
   readonly autoscaling?: AutoscalingModel;
-  /** undefined: nobody evicts pods that stand wrong. */
+  /** undefined if the scenario has no descheduler. */
   readonly descheduler?: DeschedulerModel;
-  /** undefined: no rules; what manifests say themselves is audited all the same. */
+  /** Isolation rules; undefined if there are none. Constraints in the manifests are audited either way. */
   readonly isolation?: IsolationModel;
 }
 
@@ -65,21 +68,21 @@ export interface DeschedulerModel extends DeschedulerSettings {
   readonly everyUs: Micros;
 }
 
-/** One policy of a comparison: profiles by scheduler name, and where to load a user's own plugin from. */
+/** One policy of a comparison: its scheduler profiles and, for a custom policy, the file to load. */
 export interface PolicyModel {
   readonly name: string;
   readonly profiles: readonly ProfileSpec[];
-  /** Absolute path of a user's policy file; its plugin is put on the shelf before the run. */
+  /** The absolute path of a custom policy file. Its plugin is added to the registry before the run. */
   readonly file?: string;
-  /** Autoscalers and workloads that are not there under this policy (under-policy.ts). */
+  /** The autoscalers and workloads to leave out under this policy (see under-policy.ts). */
   readonly without?: readonly string[];
 }
 
 export interface ControlPlaneModel {
   /**
-   * `full`: etcd, API servers, controllers and kubelets with their latencies and failures. `ideal`: every write takes
-   * effect at once, nothing fails, nodes send no heartbeats; for studies of placement alone. With `ideal` there are no
-   * failures and no traffic.
+   * `full` simulates etcd, API servers, controllers and kubelets with their latencies and failures. `ideal`
+   * is for studying placement alone: writes take effect immediately, nodes send no heartbeats, and there are
+   * no failures and no traffic.
    */
   readonly mode: "full" | "ideal";
   readonly etcd: ClusterEtcdModel;
@@ -89,96 +92,111 @@ export interface ControlPlaneModel {
 }
 
 export interface ClusterEtcdModel {
-  /** Names are unique; ids are indices; the first has a vote. */
+  /** Names are unique, and a member's id is its index. The first member is always a voter. */
   readonly members: readonly EtcdMemberModel[];
-  /** One tick (etcd --heartbeat-interval). */
+  /** The length of a Raft tick (etcd --heartbeat-interval). */
   readonly heartbeatIntervalUs: Micros;
   readonly electionTimeoutUs: Micros;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
-  /** WAL sync in µs. */
+  /** The duration of a WAL fsync, in µs. */
   readonly fsyncUs: Variate;
-  /** Members' tickers: started together (in phase), or each with a drawn phase. */
+  /** Whether the members' tickers start in phase (`together`) or each with a random phase (`drawn`). */
   readonly tickPhase: "together" | "drawn";
-  /** Process start to taking part again, after a restart, in µs. */
+  /** The time from a process restart until the member takes part in Raft again, in µs. */
   readonly startUs: Variate;
 }
 
 export interface EtcdMemberModel {
   readonly name: string;
   readonly centre: number;
-  /** It follows without a vote, and no API server uses it, until it is promoted. */
+  /** A learner replicates the log but does not vote. API servers do not use it until it is promoted. */
   readonly isLearner?: true;
 }
 
 export interface ApiServerModel {
   readonly instances: readonly { readonly name: string; readonly centre: number }[];
-  /** Which etcd members a server uses (--etcd-servers), and which servers the clients of a centre use. */
+  /** The etcd members that each API server uses (--etcd-servers). */
   readonly etcdMembers: "all" | "ownCentre";
+  /** The API servers that the clients in each centre use. */
   readonly clients: "all" | "ownCentre";
-  /** Handling of a request besides etcd and network, in µs. */
+  /** The time to handle a request, excluding etcd and the network, in µs. */
   readonly requestUs: Variate;
   /**
-   * Requests that one server works on side by side; with n times as many, each takes n times as long. Undefined: as
-   * many as there are.
+   * The number of requests that one server handles in parallel at full speed. With n times as many in flight,
+   * each takes n times as long. undefined means no limit.
    */
   readonly parallelRequests?: number;
-  /** Requests that one server has in hand at most; more are refused. */
+  /** The maximum number of requests in flight on one server. Further requests are rejected. */
   readonly maxRequestsInflight: number;
   readonly maxMutatingRequestsInflight: number;
-  /** A change committed in etcd to a watcher's handler, besides network, in µs. */
+  /** The time from a commit in etcd until a watcher handles the change, excluding the network, in µs. */
   readonly watchUs: Variate;
-  /** How long a client waits for an answer before it counts the request as failed. */
+  /** How long a client waits for a response before it treats the request as failed. */
   readonly clientTimeoutUs: Micros;
-  /** Process start to serving, after a restart, in µs. */
+  /** The time from a process restart until the server handles requests, in µs. */
   readonly startUs: Variate;
-  /** Address taken out of use by clients after it stops answering, in µs (connection refused is seen at once). */
+  /**
+   * The time until clients stop using a server that does not respond, in µs. They notice a refused connection
+   * immediately.
+   */
   readonly failoverUs: Variate;
-  /** A load balancer stands before the servers and hides that one refuses connections: a killed one counts as silent. */
+  /**
+   * Set if a load balancer in front of the servers hides refused connections, so that a killed server looks
+   * unresponsive.
+   */
   readonly hidesRefusals?: true;
 }
 
-/** Leader election of KCM and scheduler (client-go leaderelection). */
+/** The leader election settings of kube-controller-manager or kube-scheduler (client-go leaderelection). */
 export interface LeaderElectionModel {
   readonly leaseDurationUs: Micros;
   readonly renewDeadlineUs: Micros;
   readonly retryPeriodUs: Micros;
-  /** A lease is given back on orderly exit (scheduler: yes; KCM: no). */
+  /**
+   * Whether the lease is released on a graceful exit. kube-scheduler does this; kube-controller-manager does
+   * not.
+   */
   readonly releaseOnCancel: boolean;
-  /** A process that exited is started again after this, in µs. */
+  /** The time until a process that has exited is restarted, in µs. */
   readonly restartUs: Variate;
 }
 
 export interface ControllerManagerModel {
-  /** Centres with an instance, in order; the first that wins leads. */
+  /** The centres that run an instance, in the order in which the instances start. */
   readonly instances: readonly number[];
   readonly leaderElection: LeaderElectionModel;
   readonly nodeMonitorPeriodUs: Micros;
   readonly nodeMonitorGracePeriodUs: Micros;
-  /** Duration of a monitor pass besides its writes, per node, in µs; passes drift by it. */
+  /**
+   * The time per node that a node monitor pass takes, excluding its writes, in µs. It delays the next pass.
+   */
   readonly monitorPassPerNodeUs: Variate;
-  /** Node evictions per second and zone. */
+  /** The number of nodes per second and zone whose pods are evicted (--node-eviction-rate). */
   readonly nodeEvictionRate: number;
   readonly secondaryNodeEvictionRate: number;
   readonly unhealthyZoneThreshold: number;
   readonly largeClusterSizeThreshold: number;
-  /** Client limit of each controller (requests a second, burst). */
+  /** The client rate limit of each controller, in requests per second. */
   readonly clientQps: number;
   readonly clientBurst: number;
-  /** A controller's work queue: event to sync, in µs. */
+  /** The time from an event until the controller's work queue syncs the object, in µs. */
   readonly syncUs: Variate;
   readonly podGcPeriodUs: Micros;
-  /** Share of EndpointSlice syncs that find their cache behind and retry after `endpointRetryUs`. */
+  /** The fraction of EndpointSlice syncs that find a stale cache and retry after `endpointRetryUs`. */
   readonly endpointRetryShare: number;
   readonly endpointRetryUs: Micros;
-  /** A volume attached to a node, or detached from one, in µs. */
+  /** The time to attach a volume to a node, in µs. `detachUs` is the time to detach it. */
   readonly attachUs: Variate;
   readonly detachUs: Variate;
-  /** A volume is taken from a node that is not ready 6 minutes after its last pod was told to go. */
+  /**
+   * Whether a volume is force-detached from a node that is not Ready, 6 minutes after its last pod was
+   * deleted.
+   */
   readonly forceDetach: boolean;
-  /** The job controller gathers pod events for this long. */
+  /** The Job controller batches pod events for this long. */
   readonly jobSyncDelayUs: Micros;
-  /** Feature gate MaxUnavailableStatefulSet; undefined: off. */
+  /** The MaxUnavailableStatefulSet feature gate; undefined means off. */
   readonly maxUnavailableStatefulSet?: true;
 }
 
@@ -187,29 +205,33 @@ export interface SchedulerModel {
   readonly leaderElection: LeaderElectionModel;
   readonly clientQps: number;
   readonly clientBurst: number;
-  /** Cost of placing and binding one pod, and of each node that is filtered and scored for it, in µs. */
+  /**
+   * The time to schedule and bind one pod, in µs. `cyclePerNodeUs` is added for each node that is filtered
+   * and scored.
+   */
   readonly cycleUs: Variate;
   readonly cyclePerNodeUs: number;
   readonly backoffInitialUs: Micros;
   readonly backoffMaxUs: Micros;
-  /** An unschedulable pod is tried again after this at the latest. */
+  /** The maximum time for which an unschedulable pod waits before it is retried. */
   readonly unschedulableTimeoutUs: Micros;
   readonly unschedulableFlushUs: Micros;
-  /** SchedulerPopFromBackoffQ. */
+  /** The SchedulerPopFromBackoffQ feature gate. */
   readonly popFromBackoff: boolean;
 }
 
 export interface KubeletModel {
   readonly leaseRenewUs: Micros;
-  /** A renewal interval is leaseRenewUs × (1 + jitter × uniform). */
+  /** Each renewal interval is leaseRenewUs × (1 + leaseJitter × u), where u is uniform in [0, 1). */
   readonly leaseJitter: number;
   readonly statusPeriodUs: Micros;
-  /** Requests a second and burst. */
+  /** The client rate limit, in requests per second. */
   readonly clientQps: number;
   readonly clientBurst: number;
   /**
-   * Stages of a pod's start, in µs, in order; then the containers run. `relist` is how long the kubelet takes to see
-   * that, `readiness` the application to answer: from these two and the probes follows when the pod is called Ready.
+   * The durations of the stages of pod startup, in µs. The containers run after the sandbox, image pull and
+   * container stages. `relistUs` is the time until the kubelet notices that, and `readinessUs` the time until
+   * the application responds. Those two and the pod's probes determine when the pod becomes Ready.
    */
   readonly start: {
     readonly sandboxUs: Variate;
@@ -217,25 +239,37 @@ export interface KubeletModel {
     readonly containerUs: Variate;
     readonly relistUs: Variate;
     readonly readinessUs: Variate;
-    /** How long an init container works, where `initContainers` does not say. */
+    /** The run time of an init container that has no entry in `initContainers`. */
     readonly initContainerUs: Variate;
   };
-  /** By workload and container (`deployment/shop/web/migrate`), µs; undefined: the scenario says nothing of any. */
+  /**
+   * The run times of init containers in µs, by workload and container (`deployment/shop/web/migrate`);
+   * undefined if none are set.
+   */
   readonly initContainers?: ReadonlyMap<string, Variate>;
-  /** The centre where the images' registry stands; undefined: images are always there, after `imagePullUs`. */
+  /**
+   * The centre that hosts the image registry. If undefined, an image pull always succeeds after
+   * `imagePullUs`.
+   */
   readonly registry?: number;
-  /** On `shutdown`: how long pods get in all, and how much of it is kept for critical ones. 0: none. */
+  /**
+   * The total grace period of a graceful node shutdown; 0 disables it. `shutdownGraceCriticalUs` of it is
+   * reserved for critical pods.
+   */
   readonly shutdownGraceUs: Micros;
   readonly shutdownGraceCriticalUs: Micros;
-  /** SIGTERM to the last container's end, in µs, at most the pod's grace period. */
+  /** The time from SIGTERM until the last container exits, in µs. It is capped at the pod's grace period. */
   readonly terminationUs: Variate;
-  /** Power back to kubelet running, in µs. */
+  /** The time from power-on until the kubelet runs, in µs. */
   readonly bootUs: Variate;
-  /** cpuManagerPolicy static, with this topologyManagerPolicy; undefined: no pod has cores of its own. */
+  /**
+   * The topologyManagerPolicy to use with the static CPU manager policy; undefined if no pod gets exclusive
+   * cores.
+   */
   readonly cores?: TopologyPolicy;
 }
 
-/** The container network and the way in which it carries packets. */
+/** The container network (CNI plugin) and its routing or encapsulation mode. */
 export interface ContainerModel {
   readonly network: ContainerNetwork;
   readonly modeName: string;
@@ -243,29 +277,38 @@ export interface ContainerModel {
 }
 
 export interface NetworkModel {
-  /** One sync of a centre's proxies, in µs, and the pause after it in which further changes gather. */
+  /**
+   * The duration of one kube-proxy sync in a centre, in µs. Further changes are batched for
+   * `proxyMinSyncPeriodUs` after a sync.
+   */
   readonly proxySyncUs: Variate;
   readonly proxyMinSyncPeriodUs: Micros;
-  /** undefined: iptables. */
+  /** Defaults to iptables. */
   readonly proxyMode?: "iptables" | "ipvs" | "nftables";
   /**
-   * Users who enter at a centre that has gone dark reach the next one after this (health check and DNS), and go back
-   * this long after its return.
+   * The time (health checks and DNS) until the users of a centre that has lost power fail over to the next
+   * centre. They fail back the same time after its recovery.
    */
   readonly entryFailoverUs: Variate;
-  /** How users get in, outermost first, in place of `entryFailoverUs`; undefined: none are set. */
+  /** The entry points of user traffic, outermost first. If set, they replace `entryFailoverUs`. */
   readonly doors?: readonly DoorModel[];
-  /** Centres with a second cluster, which answers whoever enters there; undefined: none. */
+  /**
+   * The centres that have a standby cluster, which serves all users who enter there; undefined if there are
+   * none.
+   */
   readonly standby?: readonly number[];
-  /** undefined: pods are reached wherever the network carries. */
+  /** If undefined, pods are reachable wherever the underlying network is connected. */
   readonly container?: ContainerModel;
-  /** undefined: there are always addresses for pods. */
+  /** If undefined, pod IP addresses never run out. */
   readonly podAddresses?: PodAddressing;
-  /** A healed link carries again only at TCP's next doubled retransmission (network.ts `heal`); false: at once. */
+  /**
+   * If true, a repaired link carries traffic only from TCP's next retransmission (see `heal` in network.ts);
+   * otherwise immediately.
+   */
   readonly healRetransmission: boolean;
 }
 
-/** Bare pods that arrive while the run goes on. */
+/** A stream of bare pods that are created during the run. */
 export interface ArrivalModel {
   readonly name: string;
   readonly process:
@@ -274,9 +317,9 @@ export interface ArrivalModel {
     | { readonly kind: "times"; readonly atUs: readonly Micros[] };
   readonly startUs: Micros;
   readonly endUs: Micros;
-  /** At most so many; undefined: as many as come by endUs. */
+  /** The maximum number of pods. If undefined, pods arrive until `endUs`. */
   readonly count?: number;
-  /** What arrives: chosen by weight, in file order, or in a drawn one. */
+  /** How the class of each arrival is chosen: by weight, in file order or in shuffled order. */
   readonly order: ArrivalOrder;
   readonly classes: readonly ArrivalClass[];
 }
@@ -286,38 +329,41 @@ export interface ArrivalClass {
   readonly weight: number;
   readonly namespace: string;
   readonly template: PodTemplate;
-  /** How long its containers run, in µs; undefined: for ever. */
+  /** How long the pod's containers run, in µs; undefined if they never finish. */
   readonly durationUs?: Variate;
 }
 
-/** A change of a Deployment, StatefulSet or DaemonSet while the run goes on. */
+/** A change to a workload during the run. */
 export interface RolloutModel {
   readonly atUs: Micros;
   readonly kind: "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet";
   readonly namespace: string;
   readonly name: string;
   readonly change:
-    | { readonly kind: "template" } // a new revision of the same shape (a new image)
+    | { readonly kind: "template" } // a new revision with the same requests and constraints, such as a new image
     | { readonly kind: "scale"; readonly replicas: number };
 }
 
-/** A CronJob; its runs are Jobs of the objects that wait, suspended, until it starts them. */
+/**
+ * A CronJob. Each of its runs is a suspended Job in `Model.objects`, which the CronJob controller resumes
+ * when it is due.
+ */
 export interface CronJobModel {
   readonly namespace: string;
   readonly name: string;
   readonly concurrencyPolicy: "Allow" | "Forbid" | "Replace";
-  /** A run that is later than this is given up. */
+  /** A run that cannot start within this time of its schedule is skipped. */
   readonly startingDeadlineUs: Micros;
-  /** In order: when it is due, and the name of its Job. */
+  /** The scheduled time and the Job name of each run, in time order. */
   readonly runs: readonly { readonly atUs: Micros; readonly job: string }[];
 }
 
-/** Data whose writes are acknowledged to somebody. */
+/** Replicated data whose acknowledged writes can be lost. */
 export interface DataModel {
-  /** `etcd`, or the workload. */
+  /** The owner of the data: `etcd` or a workload. */
   readonly of: string;
   readonly writesPerSecond: number;
-  /** undefined: etcd's, whose members are its copies. */
+  /** The primary and its replicas; undefined for etcd, whose members are the replicas. */
   readonly source?: {
     readonly centre: number;
     readonly copies: readonly DataCopyModel[];
@@ -327,9 +373,9 @@ export interface DataModel {
 export interface DataCopyModel {
   readonly centre: number;
   readonly mode: "sync" | "semiSync" | "async";
-  /** async: how far the copy is behind. */
+  /** For `async`: the replication lag. */
   readonly lagUs: Micros;
-  /** semiSync: so long a write waits for a copy that is not reached, before the source goes on alone. */
+  /** For `semiSync`: how long a write waits for an unreachable replica before the primary continues alone. */
   readonly timeoutUs: Micros;
 }
 
@@ -337,9 +383,9 @@ export interface DataCopyModel {
 export interface TrafficModel {
   readonly namespace: string;
   readonly service: string;
-  /** Requests a second of users who enter at each centre, by centre id. */
+  /** The request rate of the users who enter at each centre, by centre id. */
   readonly ratePerSecond: readonly number[];
-  /** Share of them on connections that stay open; undefined: none. */
+  /** The fraction of requests that use persistent connections; undefined means none. */
   readonly kept?: number;
 }
 
@@ -359,13 +405,19 @@ export interface FailureModel extends FailureParameters {
   readonly repairUs?: Variate;
 }
 
-/** A deed of a person or a runbook. `seen`: the nodes, the nodes of the pods, or the members of etcd that made them act. */
+/**
+ * One manual action of an operator or a runbook. `seen` stands for whatever triggered the actor: the nodes,
+ * the nodes of the pods, or the etcd members.
+ */
 export type ActorStep =
   | {
       readonly kind: "cordon" | "uncordon" | "drain" | "outOfService" | "inService";
       readonly nodes: readonly FailureTarget[] | "seen";
     }
-  /** `of`: kind/namespace/name of a workload, or pod/namespace/name; undefined: the pods that were seen. */
+  /**
+   * `of` is kind/namespace/name of a workload, or pod/namespace/name. If undefined, the pods that triggered
+   * the actor are deleted.
+   */
   | { readonly kind: "deletePods"; readonly of: string | undefined; readonly force: boolean }
   | {
       readonly kind: "scale";
@@ -374,7 +426,7 @@ export type ActorStep =
       readonly name: string;
       readonly replicas: number;
     }
-  /** Of a Deployment. */
+  /** Rolls a workload back to its previous revision. */
   | {
       readonly kind: "rolloutUndo";
       /** Defaults to Deployment. */
@@ -384,16 +436,16 @@ export type ActorStep =
     }
   | { readonly kind: "addMember" | "promote" | "removeMember"; readonly member: number | "seen" }
   | { readonly kind: "forceNewCluster" | "backup"; readonly member: number }
-  /** A new group of these members, made of the last backup. */
+  /** Restores the last backup into a new etcd cluster of these members. */
   | { readonly kind: "restore"; readonly members: readonly number[] }
-  /** `takesUs`: from switching a node off to switching it on. */
+  /** `takesUs` is the time for which each node is powered off. */
   | {
       readonly kind: "upgrade";
       readonly nodes: readonly FailureTarget[] | "seen";
       readonly takesUs: Variate;
       readonly atOnce: number;
     }
-  /** Processes of the control plane end and start again with other settings; undefined: as they were. */
+  /** Restarts control plane processes with new settings. A setting that is undefined keeps its value. */
   | {
       readonly kind: "reconfigure";
       readonly nodeMonitorGracePeriodUs?: Micros;
@@ -401,61 +453,75 @@ export type ActorStep =
     }
   | { readonly kind: "wait"; readonly forUs: Micros };
 
-/** What people act on: in the API, or what they hear of etcd's members. */
-export type SightKind = "nodeNotReady" | "podTerminating" | "podPending" | "noEtcdLeader" | "etcdMemberDown";
+/** The states that an operator can react to, as shown by the API or by monitoring of etcd. */
+export type TriggerKind =
+  | "nodeNotReady"
+  | "podTerminating"
+  | "podPending"
+  | "noEtcdLeader"
+  | "etcdMemberDown";
 
 export interface ActorModel {
-  /** Unique; the address of its draws. */
+  /** Unique. It also names the actor's random stream. */
   readonly name: string;
-  /** At set moments, or when something has been so for so long. */
+  /** The actor starts at fixed times, or when a state has lasted for `forUs`. */
   readonly trigger:
     | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
-    | { readonly kind: SightKind; readonly forUs: Micros }
-    /** Of a Deployment, `deployment/namespace/name`. */
+    | { readonly kind: TriggerKind; readonly forUs: Micros }
+    /** `of` names a Deployment as `deployment/namespace/name`. */
     | { readonly kind: "rolloutFailed"; readonly of: string };
-  /** From that moment to the first step, in µs. */
+  /** The reaction time from the trigger to the first step, in µs. */
   readonly afterUs: Variate;
   readonly steps: readonly ActorStep[];
 }
 
 export interface MetricsModel {
-  /** Grid of timeseries.csv. */
+  /** The interval between the rows of timeseries.csv. */
   readonly seriesIntervalUs: Micros;
-  /** A workload has recovered once its success share stayed at or above so much of the pre-fault level ... */
+  /**
+   * A workload has recovered when its success rate stays at or above this fraction of the pre-fault level for
+   * `recoveryHoldUs`.
+   */
   readonly recoveryShare: number;
-  /** ... for this long. */
+  /** How long the success rate must stay up to count as recovered. */
   readonly recoveryHoldUs: Micros;
-  /** undefined: nobody asks how long the network keeps users waiting. */
+  /** Set to measure the network latency that users experience. */
   readonly latency?: true;
 }
 
-/** Options of one run that do not belong to the model. */
+/** The options of one run that are not part of the model. */
 export interface RunOptions {
-  /** Keep the timeline of observable transitions (events.csv). */
+  /** Keep the event log (events.csv). */
   readonly events?: boolean;
-  /** false: nobody looks whether rules of isolation hold. */
+  /** Set to false to skip the audit of isolation rules. */
   readonly audit?: boolean;
   /** Check every invariant after every event. */
   readonly checkInvariants?: boolean;
   /** Add `reasons` to the rows of the pods that have no node at the end. */
   readonly pendingReasons?: boolean;
   readonly stepsMax?: number;
-  /** Quiet time is played event by event, each autoscaler's pass is made and each response time computed: the twin of the fast ways. */
+  /**
+   * Use the reference implementations instead of the fast paths: simulate idle time event by event, run every
+   * autoscaler pass and compute every response time.
+   */
   readonly reference?: boolean;
   /** @deprecated Use `reference`. */
   readonly literal?: boolean;
-  /** Each scheduling attempt asks each plugin about each node, as a twin that the scan by groups is held to. */
+  /**
+   * Make each scheduling attempt call every plugin for every node. This is the reference that the grouped
+   * scan is tested against.
+   */
   readonly referenceScan?: boolean;
   /** @deprecated Use `referenceScan`. */
   readonly literalScan?: boolean;
 }
 
-/** What a worker needs to run any cell of a study. */
+/** Everything that a worker needs to simulate any policy and replication of one model. */
 export interface StudyModel {
   readonly model: Model;
   readonly policies: readonly PolicyModel[];
   readonly replications: number;
   readonly options: RunOptions;
-  /** Keep the timeline of this replication, under every policy, though `options` does not ask for it. */
+  /** Keep the event log of this replication under every policy, even if `options.events` is not set. */
   readonly eventsOf?: number;
 }

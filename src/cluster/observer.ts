@@ -1,4 +1,7 @@
-/** Who watches a run: results, the digest, the event log. Told at the moment of truth; never part of the model. */
+/**
+ * The interface through which components report what happens, for the results, the digest and the event log.
+ * The observer is notified at the true time of each change and never influences the simulation.
+ */
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { Micros } from "../base/units/time.js";
 import type { EntryWay } from "./entry-points/entry-way.js";
@@ -24,17 +27,29 @@ export type ConditionFact = Omit<ConditionRow, "fromUs" | "untilUs">;
 
 export interface Observer {
   pod(transition: PodTransition, pod: PodRecord): void;
-  /** `holder`: member id or centre; -1: nobody leads. `term`: Raft's term or the number of leaders so far. */
+  /**
+   * `holder` is an etcd member id or a centre, or -1 if there is no leader. `term` is the Raft term or the
+   * number of leaders so far.
+   */
   leader(of: LeaderOf, holder: number, term: number): void;
-  /** The proxies of a centre now send to these pods. */
+  /** The proxies of a centre now send the service's requests to these pods. */
   proxies(service: number, centre: number, pods: readonly number[]): void;
-  /** A front door sends users another way now; `words`: what it believes, or "" where that is known. */
-  door(name: string, words: string, way: EntryWay): void;
-  /** A person or runbook begins a step. */
+  /**
+   * An entry point has changed its routing. `description` is its new state for the event log, or "" if there
+   * is nothing new to log.
+   */
+  entryPoint(name: string, description: string, path: EntryWay): void;
+  /** An operator or runbook begins a step. */
   actor(name: string, step: string): void;
-  /** Something is not as it should be, or (undefined) no more; `key` tells it from others of its kind. */
+  /**
+   * Reports an abnormal condition, or its end if `fact` is undefined. `key` identifies the condition across
+   * calls.
+   */
   condition(key: string, fact: ConditionFact | undefined): void;
-  /** `targets`: what it strikes this time. `repairDueUs`: when its repair is due; undefined: never. */
+  /**
+   * `targets` are the resolved targets of this occurrence. `repairDueUs` is undefined if the failure is never
+   * repaired.
+   */
   failure(
     action: "begin" | "end",
     failure: number,
@@ -42,15 +57,15 @@ export interface Observer {
     targets: readonly FailureTarget[],
     repairDueUs?: Micros,
   ): void;
-  /** The API's objects begin to go back to an earlier state, or have done so. */
-  goingBack(isUnderWay: boolean): void;
-  /** People have switched the node off, or it is back from that. */
+  /** Called with true before an etcd restore rolls back the API objects, and with false afterwards. */
+  restoring(isInProgress: boolean): void;
+  /** An operator has powered a node off for maintenance, or the maintenance has ended. */
   maintenance(node: number, isOff: boolean): void;
-  /** Other members of etcd have a vote than before. */
+  /** The set of voting etcd members has changed. */
   voters(members: readonly number[]): void;
-  /** Whether a process of the control plane runs: `etcd/m1`, `kube-apiserver/production`. */
+  /** A control plane process, such as `etcd/m1` or `kube-apiserver/production`, has exited or started. */
   process(name: string, action: "exit" | "start"): void;
-  /** A scheduler begins to look for a node. */
+  /** The scheduler begins a scheduling attempt. */
   attempt(pod: PodRecord): void;
   /** A scheduling attempt failed. `filterMessage` is `message` without what the PostFilter plugins added. */
   unschedulable(pod: PodRecord, message: string, filterMessage?: string): void;

@@ -1,4 +1,7 @@
-/** The model as one policy of a comparison has it: some leave out an autoscaler, or spare capacity. */
+/**
+ * Derives the model that one policy of a comparison runs. A policy can leave out autoscalers, isolation rules
+ * or workloads.
+ */
 
 import { subjectOf } from "../kube/rules/workload-kinds.js";
 import type { AutoscalingModel } from "./autoscaling/rules/model.js";
@@ -6,42 +9,44 @@ import { Enforcement } from "./isolation/rules/enforce.js";
 import { arrivingWorkload } from "./isolation/rules/workloads.js";
 import type { Model, PolicyModel } from "./model.js";
 
-/** `without` names autoscalers (cluster/autoscaling/rules/model.ts) and workloads as `kind/namespace/name`. */
-export function modelUnder(all: Model, { without = [] }: PolicyModel): Model {
+/**
+ * `without` names autoscalers (cluster/autoscaling/rules/model.ts), and workloads as `kind/namespace/name`.
+ */
+export function modelForPolicy(all: Model, { without = [] }: PolicyModel): Model {
   if (without.length === 0) return all;
-  const gone = new Set(without);
-  const model = withoutRules(all, gone);
+  const omitted = new Set(without);
+  const model = withoutRules(all, omitted);
   const { autoscaling, objects } = model;
-  const kept = objects.filter((object) => !gone.has(subjectOf(object)));
+  const kept = objects.filter((object) => !omitted.has(subjectOf(object)));
   const { descheduler, ...others } = model;
   return {
     ...others,
-    ...(descheduler === undefined || gone.has("descheduler") ? {} : { descheduler }),
+    ...(descheduler === undefined || omitted.has("descheduler") ? {} : { descheduler }),
     objects: kept,
-    ...(autoscaling === undefined ? {} : { autoscaling: autoscalingWithout(autoscaling, gone) }),
+    ...(autoscaling === undefined ? {} : { autoscaling: autoscalingWithout(autoscaling, omitted) }),
   };
 }
 
-/** Without their autoscaler nodes still cost, and workloads still have a size. */
+/** Disables the autoscalers but keeps their settings, which still define node costs and workload sizes. */
 function autoscalingWithout(
   { horizontal, nodes, ...others }: AutoscalingModel,
-  gone: ReadonlySet<string>,
+  omitted: ReadonlySet<string>,
 ): AutoscalingModel {
   return {
     ...others,
     ...(horizontal === undefined
       ? {}
-      : { horizontal: { ...horizontal, enabled: horizontal.enabled && !gone.has("horizontal") } }),
+      : { horizontal: { ...horizontal, enabled: horizontal.enabled && !omitted.has("horizontal") } }),
     ...(nodes === undefined
       ? {}
-      : { nodes: gone.has("nodes") ? { ...nodes, autoscaler: undefined } : nodes }),
+      : { nodes: omitted.has("nodes") ? { ...nodes, autoscaler: undefined } : nodes }),
   };
 }
 
-/** Rules that are left out no longer bind the scheduler; the audit goes on asking for them. */
-function withoutRules(model: Model, gone: ReadonlySet<string>): Model {
+/** Stops enforcing the isolation rules that are left out. The audit still checks them. */
+function withoutRules(model: Model, omitted: ReadonlySet<string>): Model {
   const { rules = [], plain } = model.isolation ?? {};
-  const kept = rules.filter(({ name }) => !gone.has("isolation") && !gone.has(`isolation/${name}`));
+  const kept = rules.filter(({ name }) => !omitted.has("isolation") && !omitted.has(`isolation/${name}`));
   if (plain === undefined || kept.length === rules.length) return model;
   const enforcement = new Enforcement(kept, plain.objects);
   return {

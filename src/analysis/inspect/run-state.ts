@@ -2,7 +2,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model.js";
-import { type NodeSight, nodeSights } from "../../cluster/node-views/node-sights.js";
+import { type NodeView, simulateNodeViews } from "../../cluster/node-views/node-views.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
@@ -21,11 +21,11 @@ export interface InspectedRun {
 export async function nodeViews(
   { model, policy, replication }: InspectedRun,
   name: string,
-): Promise<NodeSight[]> {
+): Promise<NodeView[]> {
   const names = model.topology.nodes.map((node) => node.name);
   if (!names.includes(name)) throw unknownValue(model.name, "a node of the scenario", name, names);
   const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
-  return [...nodeSights(model, policy, names.indexOf(name), replication, registryWith(own))];
+  return [...simulateNodeViews(model, policy, names.indexOf(name), replication, registryWith(own))];
 }
 
 /** Why each pod that is Pending at a time of the run has no node. */

@@ -2,8 +2,8 @@
 
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { SECOND } from "../../base/units/time.js";
-import type { NodeSight } from "../../cluster/node-views/node-sights.js";
-import { BELIEVERS, beliefCells } from "../../cluster/node-views/sight-words.js";
+import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-view-text.js";
+import type { NodeView } from "../../cluster/node-views/node-views.js";
 import { NODE, type Playback, type Thing } from "./playback.js";
 
 /** Times in seconds. */
@@ -19,9 +19,9 @@ export interface Lane {
 }
 
 /** A node as each part of the cluster saw it. */
-export function lanesOfSights(sights: readonly NodeSight[]): Lane[] {
-  const rows = beliefCells(sights);
-  return BELIEVERS.map((who, column) => ({
+export function lanesOfSights(sights: readonly NodeView[]): Lane[] {
+  const rows = nodeViewCells(sights);
+  return NODE_VIEW_COLUMNS.map((who, column) => ({
     who,
     spans: merged(
       sights.map(({ fromUs }, row) => ({ from: fromUs / SECOND, text: rows[row]?.[column] ?? "" })),

@@ -245,11 +245,13 @@ export class ApiServers implements Api {
 
   #restoreObjects(written: number): void {
     const { sim, store, model, network, observer } = this.#core;
-    const poweredNodes = new Set(model.topology.nodes.flatMap(({ id }) => (network.nodeLit(id) ? [id] : [])));
+    const poweredNodes = new Set(
+      model.topology.nodes.flatMap(({ id }) => (network.isNodePowered(id) ? [id] : [])),
+    );
     const history = present(this.#history, "who goes back has a history");
-    observer.goingBack(true);
+    observer.restoring(true);
     if (written < this.written) history.goBack(store, written, poweredNodes, sim.now);
-    observer.goingBack(false);
+    observer.restoring(false);
   }
 
   #server(id: number): Server {

@@ -221,7 +221,7 @@ export class CentreWatches {
     const server = this.#servers[id];
     assert(server !== undefined, "somebody answers the lists");
     const poweredNodes = model.topology.nodes.filter(
-      (node) => node.centre === centre && network.nodeLit(node.id),
+      (node) => node.centre === centre && network.isNodePowered(node.id),
     );
     const pods = poweredNodes.reduce((sum, node) => sum + store.node(node.id).pods.size, 0);
     const readUs = CACHED_READ_COST_RATIO * mean(model.controlPlane.apiServers.requestUs);

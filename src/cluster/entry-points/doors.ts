@@ -198,7 +198,7 @@ export class Doors {
   #absenceOf(host: DoorHost): Absence {
     const { network } = this.#core;
     if (host.centre >= 0 && !network.isCentrePowered(host.centre)) return "dark";
-    if (host.node >= 0 && !network.nodeLit(host.node)) return "dark";
+    if (host.node >= 0 && !network.isNodePowered(host.node)) return "dark";
     if (!this.#killed.has(host)) return "cut";
     return this.#stopped.has(host) ? "stopped" : "killed";
   }
@@ -241,7 +241,7 @@ export class Doors {
     const { words } = door;
     const isNew = this.#words.get(door) !== words;
     this.#words.set(door, words);
-    this.#core.observer.door(this.#models[place]?.name ?? "", isNew ? words : "", way);
+    this.#core.observer.entryPoint(this.#models[place]?.name ?? "", isNew ? words : "", way);
     for (const listener of this.#listeners) listener();
   }
 

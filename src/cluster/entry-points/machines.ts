@@ -29,9 +29,9 @@ export class Machines {
     }
     if (!withNodes && hosts.every(({ node }) => node < 0)) return;
     for (const { id, name } of model.topology.nodes) {
-      if (network.nodeLit(id) && !this.#dark.has(id)) continue;
+      if (network.isNodePowered(id) && !this.#dark.has(id)) continue;
       this.#dark.add(id);
-      this.#follow(`node/${name}`, network.nodeLit(id));
+      this.#follow(`node/${name}`, network.isNodePowered(id));
     }
   }
 

@@ -61,7 +61,7 @@ export class ClusterFaults implements FaultInjector {
   powerOff(target: FailureTarget): void {
     const { topology, controlPlane } = this.#core.model;
     for (const centre of centresOf(topology, target)) {
-      this.#parts.network.darkenCentre(centre);
+      this.#parts.network.powerOffCentre(centre);
       for (const instance of processesIn(controlPlane, centre)) this.kill(instance);
     }
     for (const node of this.#nodesOf(target)) {
@@ -73,7 +73,7 @@ export class ClusterFaults implements FaultInjector {
   powerOn(target: FailureTarget): void {
     const { topology, controlPlane } = this.#core.model;
     for (const centre of centresOf(topology, target)) {
-      this.#parts.network.lightCentre(centre);
+      this.#parts.network.powerOnCentre(centre);
       for (const instance of processesIn(controlPlane, centre)) this.restart(instance);
     }
     for (const node of this.#nodesOf(target)) this.#powerOnNode(node);
@@ -130,12 +130,12 @@ export class ClusterFaults implements FaultInjector {
 
   addSlowdown(target: FailureTarget, slowdown: Slowdown): void {
     if (target.kind === "etcdMember") this.#parts.etcd.slow(target.member, slowdown.latency);
-    else this.#parts.network.slow(...endsOf(target), slowdown);
+    else this.#parts.network.addSlowdown(...endsOf(target), slowdown);
   }
 
   removeSlowdown(target: FailureTarget, slowdown: Slowdown): void {
     if (target.kind === "etcdMember") this.#parts.etcd.undoSlow(target.member, slowdown.latency);
-    else this.#parts.network.hasten(...endsOf(target), slowdown);
+    else this.#parts.network.removeSlowdown(...endsOf(target), slowdown);
   }
 
   kill(target: FailureTarget): void {
@@ -206,11 +206,11 @@ export class ClusterFaults implements FaultInjector {
   }
 
   #powerOffNode(node: number): void {
-    if (this.#parts.network.darkenNode(node)) this.#parts.kubelets.powerOff(node);
+    if (this.#parts.network.powerOffNode(node)) this.#parts.kubelets.powerOff(node);
   }
 
   #powerOnNode(node: number): void {
-    if (this.#parts.network.lightNode(node)) this.#parts.kubelets.powerOn(node);
+    if (this.#parts.network.powerOnNode(node)) this.#parts.kubelets.powerOn(node);
   }
 
   /** Ends a graceful shutdown, either because the pods have stopped or because a power loss or a start interrupts it. */

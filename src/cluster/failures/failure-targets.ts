@@ -1,6 +1,6 @@
 /**
- * What a failure's target is made of. Whoever strikes and whoever reckons up the damage ask here, so that what counts
- * as struck is what was struck.
+ * Expands a failure's target into centres, nodes and processes. Fault injection and recovery accounting both
+ * use these functions, so they agree on what a failure affects.
  */
 
 import type { Topology } from "../../topology/topology.js";
@@ -10,10 +10,10 @@ import type { ControlPlaneModel, FailureTarget, Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 
 /**
- * The targets as they stand now: in place of "the node where this runs" that node. Of several pods the one that was made
- * first counts, of those that run rather than end; where none has a node, nothing is struck.
+ * Replaces each `nodeOf` target with the node that currently runs the workload. If the workload has several
+ * active pods, the oldest one decides. If none of its pods is bound to a node, the target is dropped.
  */
-export function targetsNow(
+export function resolveTargets(
   targets: readonly FailureTarget[],
   livePods: Iterable<PodRecord>,
 ): readonly FailureTarget[] {
@@ -22,25 +22,25 @@ export function targetsNow(
   return targets.flatMap((target): FailureTarget[] => {
     if (target.kind !== "nodeOf") return [target];
     const { workload } = target;
-    const own = pods.filter((pod) => pod.workload === workload || podKey(pod) === workload);
-    const [first] = own.sort((a, b) => a.createdUs - b.createdUs || a.id - b.id);
+    const workloadPods = pods.filter((pod) => pod.workload === workload || podKey(pod) === workload);
+    const [first] = workloadPods.sort((a, b) => a.createdUs - b.createdUs || a.id - b.id);
     return first === undefined ? [] : [{ kind: "node", node: first.node }];
   });
 }
 
-/** A pod as authors name it. */
+/** Returns the name by which scenario files refer to a pod. */
 export function podKey({ namespace, name }: PodRecord): string {
   return `pod/${namespace}/${name}`;
 }
 
-/** Centres that the target is or takes in whole. */
+/** Returns the centres that the target covers completely. */
 export function centresOf({ centres }: Topology, target: FailureTarget): number[] {
   if (target.kind === "centre") return [target.centre];
   if (target.kind !== "site") return [];
   return centres.filter((centre) => centre.site === target.site).map((centre) => centre.id);
 }
 
-/** Nodes that the target is or takes in. */
+/** Returns the nodes that the target covers. */
 export function nodesOf(topology: Topology, target: FailureTarget): number[] {
   const centres = centresOf(topology, target);
   return topology.nodes
@@ -53,7 +53,7 @@ export function nodesOf(topology: Topology, target: FailureTarget): number[] {
     .map((node) => node.id);
 }
 
-/** The control plane's processes in a centre, each as a target. */
+/** Returns one target for each control plane process in a centre. */
 export function processesIn(controlPlane: ControlPlaneModel, centre: number): FailureTarget[] {
   const { etcd, apiServers, controllerManager, scheduler } = controlPlane;
   const targets: FailureTarget[] = [];
@@ -68,7 +68,7 @@ export function processesIn(controlPlane: ControlPlaneModel, centre: number): Fa
   return targets;
 }
 
-/** Centres whose control plane processes the target may take. */
+/** Returns the centres whose control plane processes the target may affect. */
 export function controlCentresOf(model: Model, target: FailureTarget): number[] {
   const { etcd, apiServers } = model.controlPlane;
   switch (target.kind) {
@@ -89,7 +89,7 @@ export function controlCentresOf(model: Model, target: FailureTarget): number[] 
   }
 }
 
-/** A target in the author's words, e.g. `centre/production`. */
+/** Returns the target's name as it appears in results, for example `centre/production`. */
 export function nameOf(model: Model, target: FailureTarget): string {
   const { topology, controlPlane } = model;
   switch (target.kind) {

@@ -8,7 +8,7 @@ import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { FailureModel, FailureTarget } from "../model.js";
 import { ClusterFaults, type FallibleParts } from "./cluster-faults.js";
-import { targetsNow } from "./failure-targets.js";
+import { resolveTargets } from "./failure-targets.js";
 
 /** Longer than any run. A heavy-tailed distribution can yield times that the clock cannot represent. */
 const NEVER_US = 2 ** 52;
@@ -82,7 +82,7 @@ export class Failures {
     const { sim, store, observer } = this.#core;
     this.#listener.failureBegan(index);
     const failure = this.#failure(index);
-    const targets = targetsNow(failure.targets, store.livePods);
+    const targets = resolveTargets(failure.targets, store.livePods);
     if (targets !== failure.targets) this.#resolvedTargets.set(`${index}/${occurrence}`, targets);
     const repairDueUs =
       failure.repairUs === undefined

@@ -144,7 +144,7 @@ export class PodInvariants {
       if (parts.network.nodeOnNetwork(id)) this.#offSinceUs.delete(id);
       else {
         if (!this.#offSinceUs.has(id)) this.#offSinceUs.set(id, now());
-        if (!parts.network.nodeLit(id)) this.#lostPower.add(id);
+        if (!parts.network.isNodePowered(id)) this.#lostPower.add(id);
       }
     }
   }
@@ -325,7 +325,7 @@ export class PodInvariants {
     const { parts, store } = this.#cluster;
     if (parts === undefined || pod.node < 0 || pod.gracePeriodUs === 0) return;
     const isOut = store.node(pod.node).taints.some(({ key }) => key === TAINT_OUT_OF_SERVICE);
-    const runs = parts.kubelets.isServing(pod) && parts.network.nodeLit(pod.node);
+    const runs = parts.kubelets.isServing(pod) && parts.network.isNodePowered(pod.node);
     assert(
       !runs || isOut || !store.node(pod.node).exists,
       `${pod.name} is taken off while its containers run`,

@@ -1,13 +1,14 @@
 /**
- * Leader election of kube-controller-manager and kube-scheduler (client-go tools/leaderelection): a Lease renewed by
- * its holder and watched by the others, each by its own clock.
+ * Leader election of kube-controller-manager and kube-scheduler (client-go, tools/leaderelection). The leader
+ * renews a Lease, and the other candidates poll it.
  *
- * A candidate looks each 2 to 4.4 s and counts the lease's age from when it itself last saw it change; a leader
- * renews each 2 s and gives up 10 s after the first renewal that fails. A foreign holder is a failed renewal too, so
- * that a leader that was paused works on for 10 s beside the one that overtook it.
+ * With the default settings, a candidate polls every 2 to 4.4 s. It measures the lease's age on its own
+ * clock, from the time when it last saw the lease change. The leader renews every 2 s and gives up 10 s after
+ * the first failed renewal. Finding another holder also counts as a failed renewal, so a leader that was
+ * paused keeps working for 10 s alongside its successor.
  *
- * Nobody makes events for requests that are answered: a try reads and writes the lease at once. One that hangs waits
- * for its time limit, or for the API.
+ * Successful requests are not simulated as events: an attempt reads and writes the lease at one instant. A
+ * request that hangs waits until its timeout or until the API is available again.
  */
 import { fail } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -17,18 +18,24 @@ import type { LeaderElectionModel } from "../model.js";
 import type { LeaderOf } from "../observer.js";
 import type { EtcdLoss } from "../results/etcd-losses.js";
 
-/** client-go JitterFactor of the candidates' polls. */
+/** client-go's JitterFactor, which spreads out the candidates' polls. */
 const JITTER_FACTOR = 1.2;
-/** Processes of one component are started one after the other; the first listed has the lease by then. */
+/** The processes of a component start this far apart, so the first one in the list wins the lease. */
 const START_GAP_US = 10 * SECOND;
-/** Share of renewals left behind in a paused etcd that it still writes when it goes on (measured: 3 of 6). */
-const LATE_RENEWALS = 0.5;
+/**
+ * The probability that a renewal stuck in a paused etcd is still written when etcd resumes (measured: 3 of
+ * 6).
+ */
+const LATE_RENEWAL_PROBABILITY = 0.5;
 
-/** Somebody who works only while leading. */
+/** The callbacks of a component that works only while it is the leader. */
 export interface LeaderCallbacks {
   onStartedLeading(centre: number): void;
   onStoppedLeading(centre: number): void;
-  /** The process is stopped where it stands (SIGSTOP), and goes on later: it may have been overtaken by then. */
+  /**
+   * Called when the leader is paused (SIGSTOP) or its certificate expires. Another candidate may take over
+   * before it resumes.
+   */
   onPaused(centre: number): void;
   onResumed(centre: number): void;
 }
@@ -37,34 +44,37 @@ interface Candidate {
   readonly index: number;
   readonly centre: number;
   running: boolean;
-  /** Stopped by a signal; what is due meanwhile is done when it goes on. */
+  /** Whether the process is paused (SIGSTOP). A tick that falls due in the meantime runs when it resumes. */
   paused: boolean;
-  /** How many failures let its client certificate expire: each of its requests is refused. */
+  /**
+   * The number of active failures that expire its client certificate. While it is positive, all its requests
+   * are refused.
+   */
   expired: number;
-  /** It was started when no API server took new connections. */
+  /** Whether it started while no API server accepted new connections, and has not connected since. */
   shutOut: boolean;
-  /** It leads, as far as it knows, since before it was paused. */
+  /** Whether it lost the lease while it was paused and resumed still acting as the leader. */
   woken: boolean;
   overdue: boolean;
   leading: boolean;
-  /** Its lease is lost, and it hangs trying to give it back. */
+  /** Whether it has lost the lease and its request to release the lease is hanging. */
   exiting: boolean;
-  /** Its last request was not answered. */
+  /** Whether its last request got no response. */
   unanswered: boolean;
-  /** A request of its own hangs. */
+  /** Whether one of its requests is hanging. */
   hanging: boolean;
-  /** Stale ticks carry an older generation. */
+  /** Ticks that carry an older generation are ignored. */
   generation: number;
   observedVersion: number;
   observedUs: Micros;
-  /** As leader: since when it tries to renew; Infinity: the last renewal succeeded. */
+  /** For a leader, the time of the first failed renewal; Infinity if the last renewal succeeded. */
   failingSinceUs: Micros;
 }
 
 /** The Lease object of one component. */
 interface Lease {
   holder: number;
-  /** Grows with each renewal. */
+  /** Increases with each renewal. */
   version: number;
   transitions: number;
 }
@@ -77,26 +87,26 @@ interface ElectionEvents {
 
 export abstract class LeaderElection {
   readonly #core: ClusterCore;
-  readonly #of: LeaderOf;
+  readonly #component: LeaderOf;
   readonly #model: LeaderElectionModel;
   readonly #callbacks: LeaderCallbacks;
   readonly #candidates: Candidate[];
   readonly #lease: Lease = { holder: -1, version: 0, transitions: 0 };
   readonly #events: ElectionEvents;
-  readonly #requestLimitUs: Micros;
-  /** A renewal lies in a paused etcd. */
-  #leftBehind = false;
+  readonly #requestTimeoutUs: Micros;
+  /** Whether a renewal is stuck in a paused etcd. */
+  #hasStuckRenewal = false;
 
   constructor(
     core: ClusterCore,
-    of: LeaderOf,
+    component: LeaderOf,
     instances: readonly number[],
     model: LeaderElectionModel,
     events: ElectionEvents,
     callbacks: LeaderCallbacks,
   ) {
     this.#core = core;
-    this.#of = of;
+    this.#component = component;
     this.#model = model;
     this.#events = events;
     this.#callbacks = callbacks;
@@ -118,12 +128,13 @@ export abstract class LeaderElection {
       observedUs: 0,
       failingSinceUs: Number.POSITIVE_INFINITY,
     }));
-    // client-go gives a lease's requests half the renew deadline (resourcelock.NewFromKubeconfig).
-    this.#requestLimitUs = model.renewDeadlineUs / 2;
+    // client-go sets the timeout of lease requests to half the renew deadline
+    // (resourcelock.NewFromKubeconfig).
+    this.#requestTimeoutUs = model.renewDeadlineUs / 2;
     core.api.onAvailability(() => this.#availabilityChanged());
   }
 
-  /** Before the run. In ideal mode the first instance leads for good. */
+  /** Starts all candidates. In ideal mode there is no election, and the first instance leads permanently. */
   start(): void {
     if (this.#core.model.controlPlane.mode === "ideal") {
       const first = this.#candidates[0];
@@ -137,30 +148,32 @@ export abstract class LeaderElection {
   }
 
   /**
-   * Centres of those who act as leaders, for invariants. A process that was overtaken while it was paused is left out: it
-   * acts until its renew deadline.
+   * Returns the centres of the acting leaders, for the invariant checks. It leaves out a process that lost
+   * the lease while paused, because that process legitimately keeps acting until its renew deadline.
    */
   leaders(): number[] {
-    const acting = this.#candidates.filter((one) => one.leading && !isStill(one) && !one.woken);
+    const acting = this.#candidates.filter(
+      (candidate) => candidate.leading && !isStalled(candidate) && !candidate.woken,
+    );
     return acting.map(({ centre }) => centre);
   }
 
-  /** The process in this centre is killed. */
+  /** Kills the process in this centre. */
   crash(centre: number): void {
     for (const candidate of this.#candidates) if (candidate.centre === centre) this.#exit(candidate);
   }
 
-  /** The process in this centre is asked to end (SIGTERM): a scheduler gives its lease back first. */
+  /** Terminates the process in this centre (SIGTERM). A scheduler releases its lease first. */
   terminate(centre: number): void {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre) continue;
       const holds = candidate.leading && this.#lease.holder === candidate.index;
-      if (holds && this.#model.releaseOnCancel && this.#writes(candidate)) this.#release();
+      if (holds && this.#model.releaseOnCancel && this.#canWrite(candidate)) this.#release();
       this.#exit(candidate);
     }
   }
 
-  /** Every process that runs is asked to end, and started again: its settings have changed. */
+  /** Terminates and restarts every running process, for example to apply new settings. */
   restartAll(): void {
     if (this.#core.model.controlPlane.mode === "ideal") {
       const centre = this.#candidates[0]?.centre ?? 0;
@@ -175,34 +188,36 @@ export abstract class LeaderElection {
     }
   }
 
-  /** The process in this centre is stopped where it stands (SIGSTOP). */
+  /** Pauses the process in this centre (SIGSTOP). */
   pause(centre: number): void {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre || !candidate.running || candidate.paused) continue;
-      const wasStill = isStill(candidate);
+      const wasStalled = isStalled(candidate);
       candidate.paused = true;
-      if (candidate.leading && !wasStill) this.#callbacks.onPaused(centre);
+      if (candidate.leading && !wasStalled) this.#callbacks.onPaused(centre);
     }
   }
 
-  /** It goes on. What was due meanwhile comes now. */
+  /** Resumes the process in this centre. A tick that fell due during the pause runs immediately. */
   resume(centre: number): void {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre || !candidate.paused) continue;
       candidate.paused = false;
       candidate.woken = candidate.leading && this.#lease.holder !== candidate.index;
-      if (candidate.leading && !isStill(candidate)) this.#callbacks.onResumed(centre);
+      if (candidate.leading && !isStalled(candidate)) this.#callbacks.onResumed(centre);
       if (candidate.overdue) this.#tickAfter(candidate, 0);
     }
   }
 
-  /** The client certificate of the process in this centre has expired. What it does comes to nothing, and its lease runs out. */
+  /**
+   * Expires the client certificate of the process in this centre. Its requests fail, so its lease runs out.
+   */
   expire(centre: number): void {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre) continue;
-      const wasStill = isStill(candidate);
+      const wasStalled = isStalled(candidate);
       candidate.expired++;
-      if (candidate.leading && !wasStill) this.#callbacks.onPaused(centre);
+      if (candidate.leading && !wasStalled) this.#callbacks.onPaused(centre);
     }
   }
 
@@ -211,11 +226,11 @@ export abstract class LeaderElection {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre) continue;
       candidate.expired--;
-      if (candidate.leading && !isStill(candidate)) this.#callbacks.onResumed(centre);
+      if (candidate.leading && !isStalled(candidate)) this.#callbacks.onResumed(centre);
     }
   }
 
-  /** Power or process is back. */
+  /** Restarts the process in this centre after a crash or a power loss. */
   restart(centre: number): void {
     for (const candidate of this.#candidates) {
       if (candidate.centre === centre && !candidate.running) this.#restartLater(candidate);
@@ -234,7 +249,7 @@ export abstract class LeaderElection {
     candidate.overdue = candidate.paused;
     candidate.hanging = false;
     if (candidate.paused) return;
-    if (candidate.exiting) this.#end(candidate);
+    if (candidate.exiting) this.#exitAndRestart(candidate);
     else if (candidate.leading) this.#renewLease(candidate);
     else this.#tryToAcquire(candidate);
   }
@@ -247,7 +262,7 @@ export abstract class LeaderElection {
     candidate.observedVersion = -1;
     const { api } = this.#core;
     candidate.shutOut = api.attached(candidate.centre) >= 0 && !api.acceptsConnections(candidate.centre);
-    this.#core.api.clientStarted(this.#of, candidate.centre);
+    this.#core.api.clientStarted(this.#component, candidate.centre);
     this.#core.observer.process(this.#name(candidate), "start");
     this.#tickAfter(candidate, 0);
   }
@@ -255,7 +270,7 @@ export abstract class LeaderElection {
   #tryToAcquire(candidate: Candidate): void {
     const { sim } = this.#core;
     const next = this.#model.retryPeriodUs * (1 + JITTER_FACTOR * this.#core.noise.uniform("elector-poll"));
-    if (this.#writes(candidate)) {
+    if (this.#canWrite(candidate)) {
       if (candidate.observedVersion !== this.#lease.version) {
         candidate.observedVersion = this.#lease.version;
         candidate.observedUs = sim.now;
@@ -266,7 +281,7 @@ export abstract class LeaderElection {
         return;
       }
     }
-    this.#tickAfter(candidate, Math.round(next) + this.#hangs(candidate));
+    this.#tickAfter(candidate, Math.round(next) + this.#hangTimeUs(candidate));
   }
 
   #becomeLeader(candidate: Candidate): void {
@@ -276,7 +291,7 @@ export abstract class LeaderElection {
     this.#lease.transitions++;
     candidate.leading = true;
     candidate.failingSinceUs = Number.POSITIVE_INFINITY;
-    observer.leader(this.#of, candidate.centre, this.#lease.transitions);
+    observer.leader(this.#component, candidate.centre, this.#lease.transitions);
     this.#callbacks.onStartedLeading(candidate.centre);
     this.#tickAfter(candidate, this.#model.retryPeriodUs);
   }
@@ -284,7 +299,7 @@ export abstract class LeaderElection {
   #renewLease(candidate: Candidate): void {
     const { sim } = this.#core;
     const { retryPeriodUs, renewDeadlineUs } = this.#model;
-    if (this.#lease.holder === candidate.index && this.#writes(candidate)) {
+    if (this.#lease.holder === candidate.index && this.#canWrite(candidate)) {
       this.#lease.version++;
       candidate.failingSinceUs = Number.POSITIVE_INFINITY;
       this.#tickAfter(candidate, retryPeriodUs);
@@ -293,33 +308,37 @@ export abstract class LeaderElection {
     candidate.failingSinceUs = Math.min(candidate.failingSinceUs, sim.now);
     const leftUs = candidate.failingSinceUs + renewDeadlineUs - sim.now;
     if (leftUs <= 0) this.#loseLease(candidate);
-    else this.#tickAfter(candidate, Math.min(retryPeriodUs + this.#hangs(candidate), leftUs));
+    else this.#tickAfter(candidate, Math.min(retryPeriodUs + this.#hangTimeUs(candidate), leftUs));
   }
 
   /**
-   * How much longer a request takes that an API server cannot answer. An outage that is over by the next try costs
-   * that try and no more.
+   * Returns the extra time that a request takes if the API server does not respond. The first unanswered
+   * request adds nothing, so an outage that ends before the next attempt costs only that one attempt.
    */
-  #hangs(candidate: Candidate): Micros {
+  #hangTimeUs(candidate: Candidate): Micros {
     const { api } = this.#core;
     const isRefused = candidate.expired > 0 || candidate.shutOut;
-    const silent = !isRefused && api.attached(candidate.centre) >= 0 && !api.writable(candidate.centre);
-    candidate.hanging = silent && candidate.unanswered;
-    candidate.unanswered = silent;
-    return candidate.hanging ? this.#requestLimitUs : 0;
+    const isUnresponsive =
+      !isRefused && api.attached(candidate.centre) >= 0 && !api.writable(candidate.centre);
+    candidate.hanging = isUnresponsive && candidate.unanswered;
+    candidate.unanswered = isUnresponsive;
+    return candidate.hanging ? this.#requestTimeoutUs : 0;
   }
 
-  /** Would a write of this process succeed now? */
-  #writes({ centre, expired, shutOut }: Candidate): boolean {
+  /** Whether a write by this process would succeed now. */
+  #canWrite({ centre, expired, shutOut }: Candidate): boolean {
     return expired === 0 && !shutOut && this.#core.api.writable(centre);
   }
 
-  /** Hanging requests are answered; what a leader had left behind in a paused etcd may be written, too. */
+  /**
+   * Completes hanging requests if the API is writable again. A renewal stuck in a paused etcd may also be
+   * written now.
+   */
   #availabilityChanged(): void {
     const { api, noise } = this.#core;
-    if (this.#leftBehind && this.#candidates.some(({ centre }) => api.writable(centre))) {
-      this.#leftBehind = false;
-      if (noise.uniform("elector-left-behind") < LATE_RENEWALS) this.#lease.version++;
+    if (this.#hasStuckRenewal && this.#candidates.some(({ centre }) => api.writable(centre))) {
+      this.#hasStuckRenewal = false;
+      if (noise.uniform("elector-left-behind") < LATE_RENEWAL_PROBABILITY) this.#lease.version++;
     }
     for (const candidate of this.#candidates) {
       if (candidate.shutOut) candidate.shutOut = !api.acceptsConnections(candidate.centre);
@@ -332,17 +351,18 @@ export abstract class LeaderElection {
   #loseLease(candidate: Candidate): void {
     const { api } = this.#core;
     this.#stopLeading(candidate);
-    this.#leftBehind = this.#lease.holder === candidate.index && api.keepsWrites(candidate.centre);
-    // The scheduler tries to release its lease first, and that request may hang too (measured, docs/concepts/control-plane.md §5).
-    if (this.#model.releaseOnCancel && this.#hangs(candidate) > 0) {
+    this.#hasStuckRenewal = this.#lease.holder === candidate.index && api.keepsWrites(candidate.centre);
+    // The scheduler tries to release its lease first, and that request may hang too (measured; see
+    // docs/concepts/control-plane.md).
+    if (this.#model.releaseOnCancel && this.#hangTimeUs(candidate) > 0) {
       candidate.exiting = true;
       candidate.hanging = false;
-      this.#tickAfter(candidate, this.#requestLimitUs);
-    } else this.#end(candidate);
+      this.#tickAfter(candidate, this.#requestTimeoutUs);
+    } else this.#exitAndRestart(candidate);
   }
 
-  /** The process ends by itself, and is started again. */
-  #end(candidate: Candidate): void {
+  /** The process exits by itself and is restarted. */
+  #exitAndRestart(candidate: Candidate): void {
     this.#exit(candidate);
     this.#restartLater(candidate);
   }
@@ -383,7 +403,7 @@ export abstract class LeaderElection {
   }
 
   #name(candidate: Candidate): string {
-    return `${this.#of}/${this.#core.model.topology.centres[candidate.centre]?.name ?? candidate.centre}`;
+    return `${this.#component}/${this.#core.model.topology.centres[candidate.centre]?.name ?? candidate.centre}`;
   }
 
   #candidate(index: number): Candidate {
@@ -393,7 +413,7 @@ export abstract class LeaderElection {
   }
 }
 
-/** What it does as a leader waits, or comes to nothing. */
-function isStill({ paused, expired }: Candidate): boolean {
+/** Whether the candidate cannot do any work, because it is paused or its certificate has expired. */
+function isStalled({ paused, expired }: Candidate): boolean {
   return paused || expired > 0;
 }

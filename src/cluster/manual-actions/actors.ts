@@ -8,7 +8,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { quantile } from "../../engine/variates.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { ClusterCore } from "../core.js";
-import { nodesOf, podKey, targetsNow } from "../failures/failure-targets.js";
+import { nodesOf, podKey, resolveTargets } from "../failures/failure-targets.js";
 import type { ActorModel, ActorStep, FailureTarget } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
@@ -212,7 +212,7 @@ export class Actors {
 
   #nodesOf(targets: readonly FailureTarget[]): number[] {
     const { model, store } = this.#core;
-    return targetsNow(targets, store.livePods).flatMap((target) => nodesOf(model.topology, target));
+    return resolveTargets(targets, store.livePods).flatMap((target) => nodesOf(model.topology, target));
   }
 
   /** Pods of a workload, one by its name, or those that were seen. */

@@ -1,4 +1,4 @@
-/** Why nobody leads etcd, the controller manager or the scheduler, from the failures that there are. */
+/** Derives from the active failures why etcd, the controller manager or the scheduler has no leader. */
 
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
@@ -6,48 +6,48 @@ import type { Micros } from "../../base/units/time.js";
 import { centresOf } from "../failures/failure-targets.js";
 import type { Model } from "../model.js";
 import type { LeaderOf } from "../observer.js";
-import type { PresentFailure } from "./recovery.js";
-import { listed } from "./waiting-owners.js";
+import type { ActiveFailure } from "./recovery.js";
+import { formatNames } from "./waiting-owners.js";
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
-/** `voters`: the members of etcd that have a vote. */
-export function whyLeaderless(
+/** Returns why etcd has no leader. `voters` are its voting members. */
+export function whyEtcdHasNoLeader(
   model: Model,
-  present: readonly PresentFailure[],
+  activeFailures: readonly ActiveFailure[],
   voters: readonly number[],
 ): Reason {
-  const dark = membersDown(model, present);
-  const down = voters.filter((id) => dark.has(id));
+  const affected = membersDown(model, activeFailures);
+  const down = voters.filter((id) => affected.has(id));
   const needed = Math.floor(voters.length / 2) + 1;
   if (voters.length - down.length >= needed) {
-    const slow = slowMembers(model, present);
-    if (slow.length > 0) return { cause: "slowDisk", detail: listed(slow) };
+    const slow = slowMembers(model, activeFailures);
+    if (slow.length > 0) return { cause: "slowDisk", detail: formatNames(slow) };
     const detail = `${needed} of ${voters.length} members have to reach each other`;
-    return { cause: present.some(isPeerExpired) ? "expired" : "cutOff", detail };
+    return { cause: activeFailures.some(isPeerExpired) ? "expired" : "cutOff", detail };
   }
   const { topology, controlPlane } = model;
-  const where = new Set(
+  const centreNames = new Set(
     down.map((id) => topology.centres[controlPlane.etcd.members[id]?.centre ?? -1]?.name ?? ""),
   );
-  const detail = `${down.length} of ${voters.length} members ${down.length === 1 ? "is" : "are"} down (${[...where].join(", ")})`;
+  const detail = `${down.length} of ${voters.length} members ${down.length === 1 ? "is" : "are"} down (${[...centreNames].join(", ")})`;
   return { cause: "quorumLost", detail };
 }
 
-/** Why a controller manager or scheduler has no leader now. */
-export function whyIdle(
+/** Returns why the controller manager or the scheduler has no leader. */
+export function whyComponentHasNoLeader(
   model: Model,
-  present: readonly PresentFailure[],
+  activeFailures: readonly ActiveFailure[],
   component: Exclude<LeaderOf, "etcd">,
 ): Reason {
-  const lost = lostProcessRows(model, present).find(({ of }) => of === component);
+  const lost = lostProcessRows(model, activeFailures).find(({ of }) => of === component);
   if (lost !== undefined) return { cause: lost.cause, detail: lost.detail };
-  const slow = slowMembers(model, present);
-  return slow.length > 0 ? { cause: "slowDisk", detail: listed(slow) } : { cause: "noApi", detail: "" };
+  const slow = slowMembers(model, activeFailures);
+  return slow.length > 0 ? { cause: "slowDisk", detail: formatNames(slow) } : { cause: "noApi", detail: "" };
 }
 
-/** Controller manager or scheduler with no process left to lead. */
-export function lostProcessRows(model: Model, present: readonly PresentFailure[]): ConditionRow[] {
+/** Returns a row for the controller manager or the scheduler if failures keep all of its instances down. */
+export function lostProcessRows(model: Model, activeFailures: readonly ActiveFailure[]): ConditionRow[] {
   const { mode, controllerManager, scheduler } = model.controlPlane;
   if (mode === "ideal") return [];
   const processes = [
@@ -56,13 +56,15 @@ export function lostProcessRows(model: Model, present: readonly PresentFailure[]
   ] as const;
   return processes.flatMap(([of, kind, instances]) => {
     const downSince = instances.map((centre) =>
-      Math.min(...present.filter((one) => holdsDown(model, one, kind, centre)).map(({ atUs }) => atUs)),
+      Math.min(
+        ...activeFailures.filter((one) => keepsDown(model, one, kind, centre)).map(({ atUs }) => atUs),
+      ),
     );
     const sinceUs = Math.max(...downSince);
     if (!Number.isFinite(sinceUs)) return [];
     const isExpired = instances.every((centre) =>
-      present.some(
-        (one) => hasTrait(one.model.kind, "expiresCertificates") && holdsDown(model, one, kind, centre),
+      activeFailures.some(
+        (one) => hasTrait(one.model.kind, "expiresCertificates") && keepsDown(model, one, kind, centre),
       ),
     );
     const cause = isExpired ? "expired" : "processesLost";
@@ -79,10 +81,10 @@ export function leaderlessRow(
   return { of, condition: "noLeader", cause, amount: 1, unit: "members", fromUs, untilUs, detail };
 }
 
-/** Whether the failure keeps the process of a centre from running. */
-function holdsDown(
+/** Whether the failure keeps the process in this centre from running. */
+function keepsDown(
   { topology }: Model,
-  { model: { kind }, targets }: PresentFailure,
+  { model: { kind }, targets }: ActiveFailure,
   process: "controllerManager" | "scheduler",
   centre: number,
 ): boolean {
@@ -93,8 +95,8 @@ function holdsDown(
   );
 }
 
-/** Members that the failures hold down. */
-function membersDown({ topology, controlPlane }: Model, failures: readonly PresentFailure[]): Set<number> {
+/** Returns the etcd members that the failures keep down. */
+function membersDown({ topology, controlPlane }: Model, failures: readonly ActiveFailure[]): Set<number> {
   const down = new Set<number>();
   for (const {
     model: { kind },
@@ -103,24 +105,24 @@ function membersDown({ topology, controlPlane }: Model, failures: readonly Prese
     if (!hasTrait(kind, "stopsProcesses")) continue;
     for (const target of targets) {
       if (target.kind === "etcdMember") down.add(target.member);
-      const dark = centresOf(topology, target);
+      const affected = centresOf(topology, target);
       controlPlane.etcd.members.forEach(({ centre }, id) => {
-        if (dark.includes(centre)) down.add(id);
+        if (affected.includes(centre)) down.add(id);
       });
     }
   }
   return down;
 }
 
-/** Names of the members whose disks the failures make slow. */
-function slowMembers({ controlPlane }: Model, present: readonly PresentFailure[]): string[] {
-  const struck = present
+/** Returns the names of the etcd members whose disks the failures slow down. */
+function slowMembers({ controlPlane }: Model, activeFailures: readonly ActiveFailure[]): string[] {
+  const slowed = activeFailures
     .filter(({ model }) => hasTrait(model.kind, "slowsDisks"))
     .flatMap(({ targets }) => targets);
-  const slow = struck.flatMap((target) => (target.kind === "etcdMember" ? [target.member] : []));
+  const slow = slowed.flatMap((target) => (target.kind === "etcdMember" ? [target.member] : []));
   return [...new Set(slow)].map((id) => controlPlane.etcd.members[id]?.name ?? "");
 }
 
-function isPeerExpired({ model: { kind }, targets }: PresentFailure): boolean {
+function isPeerExpired({ model: { kind }, targets }: ActiveFailure): boolean {
   return hasTrait(kind, "expiresCertificates") && targets.some((target) => target.kind === "etcdMember");
 }

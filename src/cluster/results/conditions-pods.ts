@@ -1,4 +1,7 @@
-/** Pods that wait when the run ends: for a node, or on a lost one for what should take their place; and why. */
+/**
+ * Reports the pods that are stuck at the end of the run, and why: Pending pods, and pods on failed nodes that
+ * have not been replaced.
+ */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
@@ -12,16 +15,19 @@ import { nodesOfPods, waitsForOldPod } from "./waiting-owners.js";
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
-/** `isUncontrolled`: no controller works, so that nobody marks a dead node. */
+/**
+ * `hasNoControllers` is true if no controller manager is running, so that failed nodes are not marked
+ * NotReady.
+ */
 export function waitingPodRows(
   model: Model,
   store: ClusterStore,
   recovery: RecoveryTracker,
-  isUncontrolled: boolean,
+  hasNoControllers: boolean,
   filterMessages: ReadonlyMap<string, string>,
 ): ConditionRow[] {
   const groups = new Map<string, { readonly reason: Reason; readonly pods: PodRecord[] }>();
-  const reasons = reasonsOfNodes(model, store, recovery, isUncontrolled);
+  const reasons = reasonsOfNodes(model, store, recovery, hasNoControllers);
   for (const pod of store.pods) {
     const reason = whyPodWaits(store, pod, reasons);
     if (reason === undefined) continue;
@@ -67,22 +73,22 @@ function whyPodWaits(
   if (reason === undefined) return undefined;
   if (pod.deletingUs >= 0)
     return waitsForOldPod(store, pod) ? { cause: "waitsForNode", detail: "" } : undefined;
-  if (pod.owner.kind === "DaemonSet") return undefined; // its place is that node
+  if (pod.owner.kind === "DaemonSet") return undefined; // a DaemonSet pod cannot move to another node
   return reason;
 }
 
-/** For each struck node that is not Ready: why its pods are still there. */
+/** Returns, for each failed node that is not Ready, the reason why its pods have not been evicted. */
 function reasonsOfNodes(
   { horizonUs, topology, controlPlane }: Model,
   store: ClusterStore,
   recovery: RecoveryTracker,
-  isUncontrolled: boolean,
+  hasNoControllers: boolean,
 ): Map<number, Reason> {
   const { unhealthyZoneThreshold, largeClusterSizeThreshold } = controlPlane.controllerManager;
   const lost = store.nodes.filter(({ id, exists, ready }) =>
-    isUncontrolled
-      ? exists && recovery.isDark(id)
-      : exists && ready !== "True" && recovery.isStruck(id, horizonUs),
+    hasNoControllers
+      ? exists && recovery.isDown(id)
+      : exists && ready !== "True" && recovery.isAffected(id, horizonUs),
   );
   const reasons = new Map<number, Reason>();
   if (lost.length === 0) return reasons;
@@ -95,25 +101,25 @@ function reasonsOfNodes(
   for (const { id, taints } of lost) {
     const centre = topology.nodes[id]?.centre ?? -1;
     const { ready, other } = counts[centre] ?? { ready: 0, other: 0 };
-    const held =
+    const areEvictionsStopped =
       zoneState(ready, other, unhealthyZoneThreshold) === "PartialDisruption" &&
       ready + other <= largeClusterSizeThreshold;
     const tainted = taints.some(({ effect }) => effect === "NoExecute");
     const detail = `${other} of ${ready + other} nodes of ${topology.centres[centre]?.name} are not Ready`;
-    if (isUncontrolled) reasons.set(id, { cause: "noControllers", detail: "" });
+    if (hasNoControllers) reasons.set(id, { cause: "noControllers", detail: "" });
     else if (!tainted && allLost) reasons.set(id, { cause: "allZonesLost", detail: "" });
-    else if (!tainted && held) reasons.set(id, { cause: "evictionsHeldBack", detail });
+    else if (!tainted && areEvictionsStopped) reasons.set(id, { cause: "evictionsHeldBack", detail });
     else reasons.set(id, { cause: "tolerated", detail: "" });
   }
   return reasons;
 }
 
-/** The first of the most frequent. */
+/** Returns the most frequent text. The first one wins a tie. */
 function mostFrequent(texts: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return [...counts].reduce(([best, most], [text, count]) => (count > most ? [text, count] : [best, most]), [
-    "",
-    0,
-  ] as [string, number])[0];
+  return [...counts].reduce(
+    ([best, bestCount], [text, count]) => (count > bestCount ? [text, count] : [best, bestCount]),
+    ["", 0] as [string, number],
+  )[0];
 }

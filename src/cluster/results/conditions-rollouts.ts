@@ -1,4 +1,4 @@
-/** Roll-outs of a new version: how far each got, and what keeps it from its end. */
+/** Reports how far each rollout of a new revision got, and what blocks it. */
 
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
@@ -11,14 +11,14 @@ import type { ClusterStore } from "../store/store.js";
 import { latestRevision } from "../store/workloads.js";
 import { nodesOfPods } from "./waiting-owners.js";
 
-/** All pods that there ever were, by workload. */
+/** Every pod of the run, including deleted ones, by workload. */
 export type PodsByWorkload = ReadonlyMap<string, readonly PodRecord[]>;
 
 export function rolloutRows(model: Model, store: ClusterStore, podsOf: PodsByWorkload): ConditionRow[] {
   return model.rollouts.flatMap((rollout, index) => rolloutRow(model, store, podsOf, rollout, index));
 }
 
-/** How far a new version got, or when it was everywhere. */
+/** Returns the time at which a rollout completed, or its progress if it did not. */
 function rolloutRow(
   model: Model,
   store: ClusterStore,
@@ -36,7 +36,7 @@ function rolloutRow(
   }[kind];
   const record = findRecord<(typeof records)[number]>(records, kind, { namespace, name });
   if (record === undefined) return [];
-  const later = laterVersions(model, rollout, index);
+  const later = countLaterRollouts(model, rollout, index);
   const latest = "replicaSets" in record ? latestRevision(store, record) : record.revision;
   const revision = latest - later;
   const all = podsOf.get(record.workload) ?? [];
@@ -45,7 +45,7 @@ function rolloutRow(
       pod.revision < revision &&
       pod.createdUs <= atUs &&
       (pod.endedUs < 0 || pod.endedUs > atUs) &&
-      // What lies below the partition is not to be updated.
+      // A StatefulSet does not update the pods with an ordinal below its partition.
       !("partition" in record && pod.ordinal < (record.partition ?? 0)),
   );
   const row = (
@@ -72,7 +72,7 @@ function rolloutRow(
     const gone = old.map(({ deletingUs, endedUs }) => (deletingUs >= 0 ? deletingUs : endedUs));
     return [row(null, old.length, Math.max(lastUs, ...gone), "")];
   }
-  // A newer version has taken its place.
+  // A rollout that a later one has superseded, or that had no pods to update, gets no row.
   if (later > 0 || old.length === 0) return [];
   const lost = all.filter(
     (pod) => !pod.removed && !isTerminal(pod) && pod.node >= 0 && store.node(pod.node).ready !== "True",
@@ -90,8 +90,8 @@ function rolloutRow(
   return [{ ...row("lostPods", updated, null, `${progress}; ${nodes}`), facts: { ...facts, nodes } }];
 }
 
-/** How many newer versions of the same workload the run has seen. */
-function laterVersions(
+/** Counts the later rollouts of the same workload within the run. */
+function countLaterRollouts(
   { rollouts, horizonUs }: Model,
   { atUs, kind, namespace, name }: RolloutModel,
   index: number,

@@ -1,4 +1,7 @@
-/** Gathers what was not as it should be while the run goes on, and looks at what is left of it at the end. */
+/**
+ * Builds conditions.csv. It records abnormal conditions during the run, and inspects the final state for
+ * those that remain.
+ */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -6,40 +9,50 @@ import type { Model } from "../model.js";
 import type { ConditionFact, LeaderOf } from "../observer.js";
 import type { NodeReady } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-import { leaderlessRow, lostProcessRows, whyIdle, whyLeaderless } from "./conditions-leaders.js";
+import {
+  leaderlessRow,
+  lostProcessRows,
+  whyComponentHasNoLeader,
+  whyEtcdHasNoLeader,
+} from "./conditions-leaders.js";
 import { waitingPodRows } from "./conditions-pods.js";
 import { rolloutRows } from "./conditions-rollouts.js";
-import { unansweredRows } from "./conditions-users.js";
+import { failingServiceRows } from "./conditions-users.js";
 import { gracePeriodsOf } from "./grace-periods.js";
 import { LeaderGaps } from "./leader-gaps.js";
 import { missedRunRows } from "./missed-runs.js";
 import { preemptionRows } from "./preemptions.js";
 import type { RecoveryTracker } from "./recovery.js";
-import type { ShareHistory } from "./recovery-time.js";
+import type { SuccessHistory } from "./recovery-time.js";
 import { unprobedRows } from "./unprobed.js";
-import { doneJobs, endedWaits, TOLD_MIN_US } from "./waiting-owners.js";
+import { blockedJobRows, delayedReplacementRows, REPORT_MIN_US } from "./waiting-owners.js";
 
-/** Elections are shorter; who waits longer for a leader waits for more than an election. */
+/** A normal election is shorter than this, so only longer periods without a leader are reported. */
 const LEADERLESS_MIN_US = 10 * SECOND;
 
-/** However short it was. */
-const ALWAYS_TOLD: ReadonlySet<ConditionRow["condition"]> = new Set(["drain", "tooManyRequests", "upgrade"]);
+/** These conditions are reported regardless of their duration. */
+const ALWAYS_REPORTED: ReadonlySet<ConditionRow["condition"]> = new Set([
+  "drain",
+  "tooManyRequests",
+  "upgrade",
+]);
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
-interface Unheard {
+/** Healthy nodes that were marked NotReady while the same failures were active. */
+interface FalseNotReady {
   /** The names of the failures that were in effect. */
   readonly failures: readonly string[];
   readonly nodes: Set<number>;
   readonly fromUs: Micros;
-  /** Pods that were evicted from them. */
+  /** The number of pods that were evicted from these nodes. */
   evicted: number;
-  /** There was a time when no node at all was Ready. */
-  all: boolean;
-  /** All their clocks were wrong. */
-  isByClock: boolean;
-  /** Still not Ready. */
-  readonly out: Set<number>;
+  /** Whether at some point no node in the cluster was Ready. */
+  wereAllNotReady: boolean;
+  /** Whether all these nodes had a skewed clock. */
+  isClockSkew: boolean;
+  /** The nodes that are still not Ready. */
+  readonly stillNotReady: Set<number>;
   untilUs: Micros;
 }
 
@@ -48,16 +61,16 @@ export class Conditions {
   readonly #store: ClusterStore;
   readonly #recovery: RecoveryTracker;
   readonly #rows: ConditionRow[] = [];
-  /** Since when etcd has nobody to lead it, and why; undefined: it has, or never had. */
+  /** Since when and why etcd has no leader; undefined if it has one or has never had one. */
   #leaderless: { readonly sinceUs: Micros; reason: Reason } | undefined;
   #hadLeader = false;
   #voters: readonly number[];
-  readonly #maintained = new Set<number>();
-  /** Nodes that turned NotReady though nothing struck them, by the failures that there were then. */
-  readonly #unheard = new Map<string, Unheard>();
+  readonly #inMaintenance = new Set<number>();
+  /** The healthy nodes that were marked NotReady, grouped by the names of the failures that were active. */
+  readonly #falseNotReady = new Map<string, FalseNotReady>();
   readonly #gaps = new LeaderGaps();
-  /** What parts of the cluster said and have not taken back. */
-  readonly #told = new Map<string, ConditionRow>();
+  /** The conditions that components have reported and not yet cleared, by key. */
+  readonly #reported = new Map<string, ConditionRow>();
   /** For each message of the scheduler, the part that comes from the Filter plugins. */
   readonly #filterMessages = new Map<string, string>();
 
@@ -71,7 +84,7 @@ export class Conditions {
 
   leader(of: LeaderOf, holder: number, now: Micros): void {
     if (of !== "etcd") {
-      this.#gaps.led(of, this.#model.topology.centres[holder]?.name ?? String(holder), now);
+      this.#gaps.leaderElected(of, this.#model.topology.centres[holder]?.name ?? String(holder), now);
       return;
     }
     if (holder < 0) {
@@ -82,132 +95,147 @@ export class Conditions {
     this.#endLeaderless(now);
   }
 
-  /** A process of the control plane, `component/place`, has ended. */
+  /** Records the exit of a control plane process. `name` is `component/instance`. */
   processEnded(name: string, now: Micros): void {
-    this.#gaps.ended(name, now, (of) => whyIdle(this.#model, this.#recovery.present, of));
+    this.#gaps.processExited(name, now, (of) =>
+      whyComponentHasNoLeader(this.#model, this.#recovery.activeFailures, of),
+    );
   }
 
-  /** A node that people have switched off is not Ready for that reason. */
+  /** Records node maintenance, so that the node is not reported as wrongly marked NotReady. */
   maintenance(node: number, isOff: boolean): void {
-    if (isOff) this.#maintained.add(node);
-    else this.#maintained.delete(node);
+    if (isOff) this.#inMaintenance.add(node);
+    else this.#inMaintenance.delete(node);
   }
 
   voters(members: readonly number[]): void {
     this.#voters = members;
   }
 
-  /** One more failure: what was an election may be more now. */
+  /** Reassesses why etcd has no leader, because a new failure can turn an election into a loss of quorum. */
   failureBegan(): void {
     if (this.#leaderless !== undefined) this.#leaderless.reason = this.#whyLeaderless();
   }
 
-  /** A part of the cluster says what is not as it should be, or that this is over. */
-  told(key: string, fact: ConditionFact | undefined, now: Micros): void {
-    const before = this.#told.get(key);
+  /** Records a condition that a component reports, or its end if `fact` is undefined. */
+  report(key: string, fact: ConditionFact | undefined, now: Micros): void {
+    const before = this.#reported.get(key);
     if (fact !== undefined) {
-      this.#told.set(key, { ...fact, fromUs: before?.fromUs ?? now, untilUs: null });
+      this.#reported.set(key, { ...fact, fromUs: before?.fromUs ?? now, untilUs: null });
     } else if (before !== undefined) {
-      this.#told.delete(key);
-      if (ALWAYS_TOLD.has(before.condition) || now - before.fromUs >= TOLD_MIN_US)
+      this.#reported.delete(key);
+      if (ALWAYS_REPORTED.has(before.condition) || now - before.fromUs >= REPORT_MIN_US)
         this.#rows.push({ ...before, untilUs: now });
     }
   }
 
-  /** A node's Ready condition changed. */
+  /** Records a change of a node's Ready condition. */
   nodeReady(node: number, ready: NodeReady, now: Micros): void {
     if (ready === "True") {
-      for (const group of this.#unheard.values()) if (group.out.delete(node)) group.untilUs = now;
+      for (const group of this.#falseNotReady.values())
+        if (group.stillNotReady.delete(node)) group.untilUs = now;
       return;
     }
-    if (this.#maintained.has(node) || this.#recovery.isLost(node, now)) return;
-    const failures = this.#recovery.present.map(({ model }) => model.name);
+    if (this.#inMaintenance.has(node) || this.#recovery.isDisrupted(node, now)) return;
+    const failures = this.#recovery.activeFailures.map(({ model }) => model.name);
     const detail = failures.join(", ");
-    let group = this.#unheard.get(detail);
+    let group = this.#falseNotReady.get(detail);
     if (group === undefined) {
       group = {
         failures,
         nodes: new Set(),
         fromUs: now,
-        out: new Set(),
+        stillNotReady: new Set(),
         evicted: 0,
-        all: false,
-        isByClock: true,
+        wereAllNotReady: false,
+        isClockSkew: true,
         untilUs: now,
       };
-      this.#unheard.set(detail, group);
+      this.#falseNotReady.set(detail, group);
     }
     group.nodes.add(node);
-    group.isByClock &&= this.#recovery.isClockWrong(node);
-    group.out.add(node);
-    group.all ||= this.#store.nodes.every((one) => !one.exists || one.ready !== "True");
+    group.isClockSkew &&= this.#recovery.isClockSkewed(node);
+    group.stillNotReady.add(node);
+    group.wereAllNotReady ||= this.#store.nodes.every((one) => !one.exists || one.ready !== "True");
   }
 
   unschedulable(message: string, filterMessage: string): void {
     this.#filterMessages.set(message, filterMessage);
   }
 
-  /** A pod is evicted from a tainted node. */
+  /** Records a taint-based eviction from the node. */
   evicted(node: number): void {
-    for (const group of this.#unheard.values()) if (group.out.has(node)) group.evicted++;
+    for (const group of this.#falseNotReady.values()) if (group.stillNotReady.has(node)) group.evicted++;
   }
 
-  /** The table, at the end of the run. `shares`: by service key, the history of each service with users. */
-  rows(shares: ReadonlyMap<string, ShareHistory>): ConditionRow[] {
+  /**
+   * Returns the table at the end of the run. `histories` has the success rate of each service with traffic,
+   * by `namespace/name`.
+   */
+  rows(histories: ReadonlyMap<string, SuccessHistory>): ConditionRow[] {
     const { horizonUs } = this.#model;
     const quorum = this.#leaderless;
-    const unheard = [...this.#unheard].map(
-      ([during, { failures, nodes, fromUs, out, evicted, all, isByClock, untilUs }]): ConditionRow => ({
+    const falseNotReady = [...this.#falseNotReady].map(
+      ([
+        during,
+        { failures, nodes, fromUs, stillNotReady, evicted, wereAllNotReady, isClockSkew, untilUs },
+      ]): ConditionRow => ({
         of: "nodes",
         condition: "notReady",
         amount: nodes.size,
         unit: "nodes",
-        cause: isByClock ? "clock" : this.#isGraceShort() ? "shortGrace" : all ? "allUnheard" : "unheard",
+        cause: isClockSkew
+          ? "clock"
+          : this.#isGraceShort()
+            ? "shortGrace"
+            : wereAllNotReady
+              ? "allUnheard"
+              : "unheard",
         fromUs,
-        untilUs: out.size > 0 ? null : untilUs,
+        untilUs: stillNotReady.size > 0 ? null : untilUs,
         detail: evicted === 0 ? during : `${during}; ${evicted} ${evicted === 1 ? "pod" : "pods"} evicted`,
         facts: { failures, evictedPods: evicted },
       }),
     );
     const isLeaderless = ({ of, condition }: ConditionRow): boolean =>
       of === "etcd" && condition === "noLeader";
-    const etcd = episodes([
+    const etcd = mergeEpisodes([
       ...this.#rows.filter(isLeaderless),
       ...(quorum === undefined ? [] : [leaderlessRow("etcd", quorum.sinceUs, null, quorum.reason)]),
     ]);
-    const lost = quorum === undefined ? lostProcessRows(this.#model, this.#recovery.present) : [];
-    const isUncontrolled = quorum !== undefined || lost.length > 0;
-    const wasIdle = (atUs: Micros): boolean => this.#gaps.isOpenAt("kube-controller-manager", atUs);
+    const lost = quorum === undefined ? lostProcessRows(this.#model, this.#recovery.activeFailures) : [];
+    const hasNoControllers = quorum !== undefined || lost.length > 0;
+    const hadNoControllers = (atUs: Micros): boolean => this.#gaps.isOpenAt("kube-controller-manager", atUs);
     return [
       ...this.#rows.filter((row) => !isLeaderless(row)),
-      ...this.#told.values(),
+      ...this.#reported.values(),
       ...etcd,
       ...lost,
-      // What is so to the end is among the lost ones, where their cause is known.
+      // A gap that is still open is skipped if `lost` already reports it with a more precise cause.
       ...this.#gaps
         .rows(horizonUs, etcd)
         .filter((gap) => gap.untilUs !== null || !lost.some(({ of }) => of === gap.of)),
-      ...missedRunRows(this.#model, this.#store, wasIdle),
+      ...missedRunRows(this.#model, this.#store, hadNoControllers),
       ...preemptionRows(this.#store),
-      ...unheard,
-      ...waitingPodRows(this.#model, this.#store, this.#recovery, isUncontrolled, this.#filterMessages),
-      ...endedWaits(this.#model, this.#store),
-      ...doneJobs(this.#model, this.#store),
-      ...this.#ofRollouts(),
-      ...[...shares].flatMap(([service, history]) =>
-        unansweredRows(this.#model, this.#store, service, history),
+      ...falseNotReady,
+      ...waitingPodRows(this.#model, this.#store, this.#recovery, hasNoControllers, this.#filterMessages),
+      ...delayedReplacementRows(this.#model, this.#store),
+      ...blockedJobRows(this.#model, this.#store),
+      ...this.#rolloutRows(),
+      ...[...histories].flatMap(([service, history]) =>
+        failingServiceRows(this.#model, this.#store, service, history),
       ),
     ];
   }
 
-  #ofRollouts(): ConditionRow[] {
+  #rolloutRows(): ConditionRow[] {
     const [model, store] = [this.#model, this.#store];
     if (model.rollouts.length === 0) return [];
     const podsOf = groupedBy(store.pods, ({ workload }) => workload);
     return [...rolloutRows(model, store, podsOf), ...unprobedRows(model, store, podsOf)];
   }
 
-  /** Whether a kubelet whose next renewal fails once is silent for longer than the grace period. */
+  /** Whether one failed lease renewal is enough to exceed the node monitor grace period. */
   #isGraceShort(): boolean {
     const { kubelet } = this.#model;
     return Math.min(...gracePeriodsOf(this.#model)) < 2 * kubelet.leaseRenewUs;
@@ -221,16 +249,19 @@ export class Conditions {
   }
 
   #whyLeaderless(): Reason {
-    return whyLeaderless(this.#model, this.#recovery.present, this.#voters);
+    return whyEtcdHasNoLeader(this.#model, this.#recovery.activeFailures, this.#voters);
   }
 }
 
-/** Times that follow each other closely, for one reason, are one: `amount` is how many. */
-function episodes(rows: readonly ConditionRow[]): ConditionRow[] {
+/**
+ * Merges rows that have the same cause and follow each other closely. The `amount` of a merged row is the
+ * number of episodes.
+ */
+function mergeEpisodes(rows: readonly ConditionRow[]): ConditionRow[] {
   const merged: ConditionRow[] = [];
   for (const row of rows) {
     const last = merged.at(-1);
-    const isNext = last?.cause === row.cause && row.fromUs - (last.untilUs ?? 0) < TOLD_MIN_US;
+    const isNext = last?.cause === row.cause && row.fromUs - (last.untilUs ?? 0) < REPORT_MIN_US;
     if (last === undefined || !isNext) merged.push(row);
     else
       merged[merged.length - 1] = { ...last, amount: last.amount + 1, unit: "times", untilUs: row.untilUs };

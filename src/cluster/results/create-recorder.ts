@@ -24,7 +24,9 @@ export function createRecorder(
   const reaches = (centre: number, node: number): boolean =>
     network.connected(centre, model.topology.nodes[node]?.centre ?? -1);
   const recorder = new ClusterRecorder(model, store, () => sim.now, totals, reaches, keepEvents);
-  recorder.takeOver();
-  (load ?? traffic).onShare((service, _, share, cause, via) => recorder.share(service, share, cause, via));
+  recorder.recordInitialState();
+  (load ?? traffic).onShare((service, _, share, cause, via) =>
+    recorder.successRate(service, share, cause, via),
+  );
   return recorder;
 }

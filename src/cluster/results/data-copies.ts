@@ -1,7 +1,8 @@
 /**
- * Stateful data and its copies: what acknowledged writes would be missing if the copy took over when the source is lost
- * (the recovery point), and for how long nothing could be written. Writes come at a constant rate, so that the state between
- * two changes of the network is arithmetic.
+ * Measures data loss for replicated data: how many acknowledged writes would be missing if a replica took
+ * over when the primary is lost (the RPO), and for how long writes were blocked. The model calls the primary
+ * the source and a replica a copy. Writes arrive at a constant rate, so the state between two network changes
+ * can be calculated without events.
  */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
@@ -10,23 +11,25 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DataModel } from "../model.js";
 
-/** The source was lost. */
+/** One outage of the source. */
 interface Loss {
   readonly atUs: Micros;
-  /** null: it did not come back. */
+  /** null if the source did not come back. */
   untilUs: Micros | null;
-  /** Acknowledged writes of so long before are on no copy; Infinity: there is no copy left. */
+  /**
+   * The writes acknowledged within this time before the outage are on no copy. Infinity if no copy is left.
+   */
   missingUs: Micros;
-  /** The centre of the copy that has most; -1: none, or etcd's members. */
+  /** The centre of the most up-to-date copy; -1 if there is none or the data is etcd's. */
   centre: number;
 }
 
 interface Item {
   readonly model: DataModel;
   isSourceUp: boolean;
-  /** By copy, since when it is not reached; undefined: it is. */
+  /** For each copy, the time since which it has been unreachable; undefined if it is reachable. */
   readonly cutSinceUs: (Micros | undefined)[];
-  /** Up to here it is known how long nothing could be written. */
+  /** The time up to which `stoppedUs`, the total time with blocked writes, has been accumulated. */
   settledUs: Micros;
   stoppedUs: Micros;
   readonly losses: Loss[];
@@ -46,45 +49,46 @@ export class DataCopies {
       stoppedUs: 0,
       losses: [],
     }));
-    // Members of etcd are up again some time after the repair.
+    // etcd members come back some time after the repair, which is not a network change.
     core.api.onAvailability(() => this.networkChanged());
   }
 
   /** Also called when etcd has gained or lost a leader. */
   networkChanged(): void {
-    for (const item of this.#items) this.#look(item);
+    for (const state of this.#items) this.#update(state);
   }
 
   metrics(): Measurement[] {
-    for (const item of this.#items) this.#settle(item);
+    for (const state of this.#items) this.#accumulate(state);
     return this.#items.flatMap(metricsOf);
   }
 
   conditions(): ConditionRow[] {
-    return this.#items.flatMap((item) => this.#rowsOf(item));
+    return this.#items.flatMap((state) => this.#rowsOf(state));
   }
 
-  #look(item: Item): void {
-    this.#settle(item);
+  #update(state: Item): void {
+    this.#accumulate(state);
     const { network, sim } = this.#core;
-    const { source } = item.model;
+    const { source } = state.model;
     const isSourceUp = source === undefined ? this.#hasQuorum() : network.isCentrePowered(source.centre);
-    const last = item.losses.at(-1);
-    if (item.isSourceUp && !isSourceUp) {
-      item.losses.push({ atUs: sim.now, untilUs: null, ...this.#missing(item) });
+    const last = state.losses.at(-1);
+    if (state.isSourceUp && !isSourceUp) {
+      state.losses.push({ atUs: sim.now, untilUs: null, ...this.#missing(state) });
     } else if (!isSourceUp && last?.atUs === sim.now) {
-      // One failure takes several things, one after the other, at the same moment.
-      Object.assign(last, this.#missing(item));
-    } else if (!item.isSourceUp && isSourceUp && last !== undefined) last.untilUs = sim.now;
-    item.isSourceUp = isSourceUp;
+      // A single failure takes down several components one after another at the same instant, so the loss is
+      // recomputed.
+      Object.assign(last, this.#missing(state));
+    } else if (!state.isSourceUp && isSourceUp && last !== undefined) last.untilUs = sim.now;
+    state.isSourceUp = isSourceUp;
     if (source === undefined || !isSourceUp) return;
     for (const [nth, { centre }] of source.copies.entries()) {
-      if (network.connected(source.centre, centre)) item.cutSinceUs[nth] = undefined;
-      else item.cutSinceUs[nth] ??= sim.now;
+      if (network.connected(source.centre, centre)) state.cutSinceUs[nth] = undefined;
+      else state.cutSinceUs[nth] ??= sim.now;
     }
   }
 
-  /** What the best copy lacks now. */
+  /** Finds the most up-to-date copy and how far it is behind. */
   #missing({ model: { source }, cutSinceUs }: Item): Pick<Loss, "missingUs" | "centre"> {
     const { network, sim } = this.#core;
     if (source === undefined) return { missingUs: this.#etcdMissingUs(), centre: -1 };
@@ -92,14 +96,15 @@ export class DataCopies {
     for (const [nth, { centre, mode, lagUs, timeoutUs }] of source.copies.entries()) {
       if (!network.isCentrePowered(centre)) continue;
       const since = cutSinceUs[nth];
-      const aloneUs = since === undefined ? 0 : sim.now - since;
-      const missingUs = mode === "sync" ? 0 : Math.min(sim.now, Math.max(0, aloneUs - timeoutUs) + lagUs);
+      const unreachableUs = since === undefined ? 0 : sim.now - since;
+      const missingUs =
+        mode === "sync" ? 0 : Math.min(sim.now, Math.max(0, unreachableUs - timeoutUs) + lagUs);
       if (missingUs < best.missingUs) best = { missingUs, centre };
     }
     return best;
   }
 
-  /** A majority of the members runs; who leads is a matter of seconds. */
+  /** Whether a majority of the voters is running. The few seconds that an election takes are ignored. */
   #hasQuorum(): boolean {
     const { etcd } = this.#core;
     const voters = etcd.voters();
@@ -107,8 +112,9 @@ export class DataCopies {
   }
 
   /**
-   * What a survivor that is forced to go on alone has not heard of: writes are committed by the majority that is lost, and
-   * the word of that is one line behind (measured: docs/validation/etcd.md, quorum loss).
+   * Returns how far a surviving member is behind if it is forced into a new cluster. The lost majority
+   * committed the writes, and the survivor learns of a commit one link latency later (measured; see quorum
+   * loss in docs/validation/etcd.md).
    */
   #etcdMissingUs(): Micros {
     const { etcd, network } = this.#core;
@@ -120,13 +126,13 @@ export class DataCopies {
     return delays.length === 0 ? Number.POSITIVE_INFINITY : Math.min(...delays);
   }
 
-  /** Adds the time since the last look in which nothing could be written. */
-  #settle(item: Item): void {
+  /** Adds the time with blocked writes since the last update. */
+  #accumulate(state: Item): void {
     const { now } = this.#core.sim;
-    const fromUs = item.settledUs;
+    const fromUs = state.settledUs;
     if (now <= fromUs) return;
-    item.settledUs = now;
-    item.stoppedUs += item.isSourceUp ? waitedUs(item, fromUs, now) : now - fromUs;
+    state.settledUs = now;
+    state.stoppedUs += state.isSourceUp ? blockedUs(state, fromUs, now) : now - fromUs;
   }
 
   #rowsOf({ model: { of, writesPerSecond }, losses }: Item): ConditionRow[] {
@@ -144,8 +150,8 @@ export class DataCopies {
   }
 }
 
-/** Of the time between, while the source is up: where writes wait for a copy that is not reached. */
-function waitedUs({ model: { source }, cutSinceUs }: Item, fromUs: Micros, toUs: Micros): Micros {
+/** Returns how long within an interval the running source blocked writes to wait for an unreachable copy. */
+function blockedUs({ model: { source }, cutSinceUs }: Item, fromUs: Micros, toUs: Micros): Micros {
   const waits = (source?.copies ?? []).map(({ mode, timeoutUs }, nth) => {
     const since = cutSinceUs[nth];
     if (since === undefined || mode === "async") return 0;

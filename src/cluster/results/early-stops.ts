@@ -1,7 +1,7 @@
 /**
- * Pods that were told to go and ended while proxies still sent requests to them: what that cost, by workload. The containers
- * get their signal at the same moment at which the endpoints begin to change, and nobody waits for the proxies
- * (kubernetes.io, Pod termination flow).
+ * Counts, by workload, the requests that were lost because a terminating pod exited while proxies still sent
+ * traffic to it. The containers get SIGTERM at the same time as the endpoint update begins, and the kubelet
+ * does not wait for the proxies (kubernetes.io, Pod termination flow).
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -9,14 +9,14 @@ import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-/** Fewer lost requests are not worth a word. */
+/** A workload that lost fewer requests than this is not reported. */
 const REQUESTS_MIN = 1;
 
-/** The users of a service who enter at one centre, and the endpoints that its proxies send them to. */
+/** The requests to one service that enter at one centre, and the endpoints to which its proxies send them. */
 interface Stream {
   readonly ratePerSecond: number;
-  believed: readonly number[];
-  /** Those of them that ended on order. */
+  endpoints: readonly number[];
+  /** The endpoints whose pods have been deleted and have exited. */
   readonly ended: Set<PodRecord>;
   sinceUs: Micros;
 }
@@ -30,12 +30,12 @@ interface Loss {
 
 export class EarlyStops {
   readonly #warmUpUs: Micros;
-  /** By service, then centre; only where users enter. */
+  /** By service and then by centre. Centres without traffic have no entry. */
   readonly #streams = new Map<number, Map<number, Stream>>();
   readonly #losses = new Map<string, Loss>();
   readonly #reaches: (centre: number, node: number) => boolean;
 
-  /** `reaches`: whether requests from a centre get to a node at all now. */
+  /** `reaches` returns whether requests from a centre currently get to a node. */
   constructor(
     { traffic, warmUpUs }: Model,
     store: ClusterStore,
@@ -51,34 +51,34 @@ export class EarlyStops {
       for (const [centre, rate] of ratePerSecond.entries()) {
         const before = streams.get(centre)?.ratePerSecond ?? 0;
         if (rate + before === 0) continue;
-        streams.set(centre, { ratePerSecond: rate + before, believed: [], ended: new Set(), sinceUs: 0 });
+        streams.set(centre, { ratePerSecond: rate + before, endpoints: [], ended: new Set(), sinceUs: 0 });
       }
     }
   }
 
-  /** The containers of a pod have ended. */
+  /** Records that the containers of a pod have exited. */
   stopped(pod: PodRecord, now: Micros): void {
     if (pod.deletingUs < 0) return;
     for (const service of pod.services) {
       for (const [centre, stream] of this.#streams.get(service) ?? []) {
-        // Behind a cut line the requests are lost whether the pod runs or not.
-        if (!stream.believed.includes(pod.id) || !this.#reaches(centre, pod.node)) continue;
-        this.#settle(stream, now);
+        // During a network partition the requests are lost whether or not the pod runs.
+        if (!stream.endpoints.includes(pod.id) || !this.#reaches(centre, pod.node)) continue;
+        this.#accumulate(stream, now);
         stream.ended.add(pod);
       }
     }
   }
 
-  /** The proxies of a centre send to these pods. */
+  /** Records that the proxies of a centre now send the service's requests to these pods. */
   synced(service: number, centre: number, pods: readonly number[], now: Micros): void {
     const stream = this.#streams.get(service)?.get(centre);
     if (stream === undefined) return;
-    this.#settle(stream, now);
-    stream.believed = pods;
+    this.#accumulate(stream, now);
+    stream.endpoints = pods;
     for (const pod of stream.ended) if (!pods.includes(pod.id)) stream.ended.delete(pod);
   }
 
-  /** Before the run has ended nothing is said. */
+  /** Call this at the end of the run. */
   rows(): ConditionRow[] {
     return [...this.#losses].flatMap(([of, { pods, requests, fromUs, untilUs }]): ConditionRow[] =>
       requests < REQUESTS_MIN
@@ -98,12 +98,15 @@ export class EarlyStops {
     );
   }
 
-  /** Requests since the last change went evenly to all that were believed, and those to ended pods failed. */
-  #settle(stream: Stream, now: Micros): void {
+  /**
+   * Counts the requests lost since the last change. They were spread evenly over the endpoints, and those
+   * sent to exited pods failed.
+   */
+  #accumulate(stream: Stream, now: Micros): void {
     const fromUs = Math.max(stream.sinceUs, this.#warmUpUs);
     stream.sinceUs = now;
     if (stream.ended.size === 0 || now <= fromUs) return;
-    const requests = (stream.ratePerSecond * (now - fromUs)) / SECOND / stream.believed.length;
+    const requests = (stream.ratePerSecond * (now - fromUs)) / SECOND / stream.endpoints.length;
     for (const { id, workload } of stream.ended) {
       let loss = this.#losses.get(workload);
       if (loss === undefined) {

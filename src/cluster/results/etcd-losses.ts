@@ -1,13 +1,15 @@
-/** Acknowledged writes that etcd has really lost, because it went on from a backup or from one member's copy. */
+/**
+ * The acknowledged writes that etcd lost because it was restarted from a backup or from one member's data.
+ */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 
 export interface EtcdLoss {
-  /** When it went on. */
+  /** The time of the restore. */
   readonly atUs: Micros;
-  /** The moment of the state with which it did, and the one until which writes had been acknowledged. */
+  /** The time of the restored state. The writes acknowledged between then and `untilUs` are lost. */
   readonly sinceUs: Micros;
   readonly untilUs: Micros;
   readonly writes: number;

@@ -1,4 +1,4 @@
-/** How long a node may be silent: at first, and after each change that people make of it. */
+/** Returns every node monitor grace period of the run: the initial one and those that operators set later. */
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 

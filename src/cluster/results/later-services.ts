@@ -1,18 +1,21 @@
-/** Services that are made while the run goes on, and who has to wait for them. */
+/** Finds the Services that another service depends on and that are only created during the run. */
 
 import type { Micros } from "../../base/units/time.js";
 import type { DiscoveryModel, FoundBy } from "../discovery/rules/model.js";
 import type { ClusterStore } from "../store/store.js";
 
 interface LaterService {
-  /** NAMESPACE/NAME */
+  /** `namespace/name` */
   readonly name: string;
   readonly atUs: Micros;
-  /** How it is found; undefined: users ask it themselves. */
+  /** How its callers discover it; undefined if users call it directly. */
   readonly by: FoundBy | undefined;
 }
 
-/** Those without which nobody who asks `service` (NAMESPACE/NAME) is answered, itself among them: its pods call them, or others who do. */
+/**
+ * Returns the late Services among `service` (`namespace/name`) and everything that its pods call, directly or
+ * indirectly.
+ */
 export function laterServicesOf(service: string, store: ClusterStore, model: DiscoveryModel): LaterService[] {
   const later = new Map(model.later.map((one) => [`${one.namespace}/${one.service}`, one.atUs]));
   const needed = new Map<string, FoundBy | undefined>([[service, undefined]]);

@@ -1,11 +1,11 @@
 /**
- * For how long nobody did the work of a controller manager or scheduler, and why. What follows from an etcd that nobody leads is told
- * with that.
+ * Records for how long and why the controller manager or the scheduler had no leader. A gap that is explained
+ * by etcd having no leader is reported for etcd only.
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
 import type { LeaderOf } from "../observer.js";
-import { TOLD_MIN_US } from "./waiting-owners.js";
+import { REPORT_MIN_US } from "./waiting-owners.js";
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 type Component = Exclude<LeaderOf, "etcd">;
@@ -18,19 +18,19 @@ interface Gap {
 }
 
 export class LeaderGaps {
-  /** By component: the process that leads, as `of/centre`. */
+  /** The leading process of each component, as `component/centre`. */
   readonly #leading = new Map<Component, string>();
   readonly #gaps: Gap[] = [];
 
-  /** A process in this centre leads. */
-  led(of: Component, centre: string, now: Micros): void {
+  /** Records that the process in this centre has become the leader. */
+  leaderElected(of: Component, centre: string, now: Micros): void {
     this.#leading.set(of, `${of}/${centre}`);
     const open = this.#gaps.findLast((gap) => gap.of === of && gap.untilUs === null);
     if (open !== undefined) open.untilUs = now;
   }
 
-  /** A process has ended; `why`: as things stand. */
-  ended(process: string, now: Micros, why: (of: Component) => Reason): void {
+  /** Records the exit of a process. If it was the leader, `why` supplies the cause of the gap. */
+  processExited(process: string, now: Micros, why: (of: Component) => Reason): void {
     for (const [of, leading] of this.#leading) {
       if (leading !== process) continue;
       this.#leading.delete(of);
@@ -38,21 +38,24 @@ export class LeaderGaps {
     }
   }
 
-  /** Whether nobody did its work at that moment. */
+  /** Whether the component had no leader at that time. */
   isOpenAt(of: Component, atUs: Micros): boolean {
     return this.#gaps.some(
       (gap) => gap.of === of && gap.fromUs <= atUs && (gap.untilUs === null || gap.untilUs > atUs),
     );
   }
 
-  /** Those that lasted, but for the time without a leader of etcd, which `etcd` has. */
+  /**
+   * Returns the gaps that are long enough to report, not counting their overlap with `etcd`, the periods
+   * without an etcd leader.
+   */
   rows(horizonUs: Micros, etcd: readonly ConditionRow[]): ConditionRow[] {
     return this.#gaps.flatMap(({ of, fromUs, untilUs, reason }): ConditionRow[] => {
       const endUs = untilUs ?? horizonUs;
       const withoutEtcdUs = etcd.reduce((sum, row) => {
         return sum + Math.max(0, Math.min(endUs, row.untilUs ?? horizonUs) - Math.max(fromUs, row.fromUs));
       }, 0);
-      if (endUs - fromUs - withoutEtcdUs < TOLD_MIN_US) return [];
+      if (endUs - fromUs - withoutEtcdUs < REPORT_MIN_US) return [];
       return [{ of, condition: "noLeader", ...reason, amount: 1, unit: "members", fromUs, untilUs }];
     });
   }

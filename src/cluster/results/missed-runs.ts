@@ -1,26 +1,26 @@
-/** Runs of CronJobs that were due and never began. */
+/** Reports the CronJob runs that were due but never started. */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import type { ClusterStore } from "../store/store.js";
-import { TOLD_MIN_US } from "./waiting-owners.js";
+import { REPORT_MIN_US } from "./waiting-owners.js";
 
-/** `wasIdle`: whether no controller manager worked at that moment. */
+/** `hadNoControllers` returns whether no controller manager was leading at a given time. */
 export function missedRunRows(
   { cronJobs = [], horizonUs }: Model,
   { jobs }: Pick<ClusterStore, "jobs">,
-  wasIdle: (atUs: Micros) => boolean,
+  hadNoControllers: (atUs: Micros) => boolean,
 ): ConditionRow[] {
   if (cronJobs.length === 0) return [];
   const suspended = new Set(jobs.flatMap((job) => (job.suspended ? [`${job.namespace}/${job.name}`] : [])));
   return cronJobs.flatMap(({ namespace, name, runs, concurrencyPolicy }): ConditionRow[] => {
-    const due = runs.filter(({ atUs }) => atUs <= horizonUs - TOLD_MIN_US);
+    const due = runs.filter(({ atUs }) => atUs <= horizonUs - REPORT_MIN_US);
     const missed = due.filter(({ job }) => suspended.has(`${namespace}/${job}`));
     const [first] = missed;
     if (first === undefined) return [];
-    const isIdle = missed.map(({ atUs }) => wasIdle(atUs));
-    const isForbidden = concurrencyPolicy === "Forbid" && !isIdle.includes(true);
-    const cause = !isIdle.includes(false) ? "noControllers" : isForbidden ? "stillRunning" : null;
+    const withoutControllers = missed.map(({ atUs }) => hadNoControllers(atUs));
+    const isForbidden = concurrencyPolicy === "Forbid" && !withoutControllers.includes(true);
+    const cause = !withoutControllers.includes(false) ? "noControllers" : isForbidden ? "stillRunning" : null;
     return [
       {
         of: `cronjob/${namespace}/${name}`,

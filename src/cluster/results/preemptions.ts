@@ -1,30 +1,30 @@
-/** Pods that schedulers deleted to make room for more important ones, and for whose. */
+/** Reports the preempted pods and the workloads that preempted them. */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-/** One row for each workload that lost some. */
+/** Returns one row for each workload that had pods preempted. */
 export function preemptionRows({ pods }: Pick<ClusterStore, "pods">): ConditionRow[] {
   const preempted = pods.filter(({ disruptionReason }) => disruptionReason === "PreemptionByScheduler");
   if (preempted.length === 0) return [];
   const onNodes = groupsOf(pods, ({ node }) => node);
-  return [...groupsOf(preempted, ({ workload }) => workload)].map(([of, own]): ConditionRow => {
-    const times = own
+  return [...groupsOf(preempted, ({ workload }) => workload)].map(([of, victims]): ConditionRow => {
+    const times = victims
       .map((pod) => (pod.deletingUs >= 0 ? pod.deletingUs : pod.endedUs))
       .sort((a, b) => a - b);
-    const whose = new Set(
-      own.flatMap((pod) => successorOf(pod, onNodes.get(pod.node) ?? [])?.workload ?? []),
+    const preemptors = new Set(
+      victims.flatMap((pod) => preemptorOf(pod, onNodes.get(pod.node) ?? [])?.workload ?? []),
     );
     return {
       of,
       condition: "preempted",
       cause: null,
-      amount: own.length,
+      amount: victims.length,
       unit: "pods",
       fromUs: times[0] ?? 0,
       untilUs: times.at(-1) ?? null,
-      detail: [...whose].join(" "),
-      facts: { preemptors: [...whose] },
+      detail: [...preemptors].join(" "),
+      facts: { preemptors: [...preemptors] },
     };
   });
 }
@@ -42,11 +42,14 @@ function groupsOf<Key>(
   return groups;
 }
 
-/** Whoever was bound to its node next and is more important; `others`: all that were ever bound there. */
-function successorOf(victim: PodRecord, others: readonly PodRecord[]): PodRecord | undefined {
-  const importance = ({ template }: PodRecord): number => template.spec.priority ?? 0;
+/**
+ * Returns the next pod of higher priority that was bound to the victim's node. `others` are all pods ever
+ * bound to that node.
+ */
+function preemptorOf(victim: PodRecord, others: readonly PodRecord[]): PodRecord | undefined {
+  const priorityOf = ({ template }: PodRecord): number => template.spec.priority ?? 0;
   const later = others.filter(
-    (pod) => pod.boundUs >= victim.deletingUs && importance(pod) > importance(victim),
+    (pod) => pod.boundUs >= victim.deletingUs && priorityOf(pod) > priorityOf(victim),
   );
   return later.reduce<PodRecord | undefined>(
     (first, pod) => (first === undefined || pod.boundUs < first.boundUs ? pod : first),

@@ -1,4 +1,4 @@
-/** What became of each pod, and how long pods waited for a node and to be Ready. */
+/** Records the outcome of each pod, and how long pods took to be scheduled and to become Ready. */
 
 import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
 import { Quantiles } from "../../base/metrics/quantiles.js";
@@ -10,14 +10,14 @@ import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-/** With a greater share of the pods unplaced a mean says nothing of what they wait. */
-const OPEN_SHARE_OF_MEAN = 0.1;
+/** If a larger fraction of the pods is still Pending, the mean scheduling wait is marked as censored. */
+const PENDING_FRACTION_MAX = 0.1;
 
-/** Waits are of pods that were created after the warm-up, in seconds. */
+/** Waiting times are in seconds and cover only the pods created after the warm-up. */
 export class PodOutcomes {
   readonly #model: Model;
   readonly #store: ClusterStore;
-  /** Scheduling attempts, by pod. */
+  /** The number of scheduling attempts, by pod id. */
   readonly #attempts: number[] = [];
   readonly #waits = new Quantiles();
   readonly #waitTally = new Tally();
@@ -28,7 +28,6 @@ export class PodOutcomes {
     this.#store = store;
   }
 
-  /** A scheduler begins to look for a node. */
   attempt({ id }: PodRecord): void {
     this.#attempts[id] = (this.#attempts[id] ?? 0) + 1;
   }
@@ -40,7 +39,7 @@ export class PodOutcomes {
     this.#waitTally.add(seconds);
   }
 
-  /** Ready for the first time. */
+  /** Records that a pod has become Ready for the first time. */
   started({ createdUs, readyUs }: PodRecord): void {
     if (createdUs >= this.#model.warmUpUs) this.#starts.add((readyUs - createdUs) / SECOND);
   }
@@ -64,7 +63,10 @@ export class PodOutcomes {
     ];
   }
 
-  /** How long after the run's start each Job was complete; censored: it was not. */
+  /**
+   * Returns the completion time of each Job, from the start of the run. The value is censored if the Job did
+   * not complete.
+   */
   completions(): Measurement[] {
     const completedUs = new Map<number, Micros>();
     for (const { owner, phase, endedUs } of this.#store.pods) {
@@ -75,36 +77,44 @@ export class PodOutcomes {
       if (finished !== "Complete")
         return [measurement("completion", workload, this.#model.horizonUs / SECOND, true)];
       const atUs = completedUs.get(id);
-      // One that was finished before the run has nothing to tell.
+      // A Job that was already complete before the run gets no value.
       return atUs === undefined ? [] : [measurement("completion", workload, atUs / SECOND)];
     });
   }
 
   /**
-   * Waits for a node. A pod that waits still, longer than any that found one, has a wait of at least so long: the longest
-   * wait is censored then, the 99th percentile where it falls among such pods, and the mean where they are more than a few
-   * (else it takes them as they stand, as a lower bound).
+   * Returns the scheduling wait metrics. A pod that is still Pending and has waited longer than any scheduled
+   * pod contributes its wait so far, as a lower bound. Any such pod censors the maximum. The 99th percentile
+   * is censored if it falls among these pods, and the mean if they exceed `PENDING_FRACTION_MAX`.
    */
   #waitMetrics(): Measurement[] {
     const { warmUpUs, horizonUs } = this.#model;
     const longest = this.#waitTally.max ?? 0;
-    const open = new Tally();
+    const pending = new Tally();
     for (const pod of this.#store.pods) {
-      const waits = pod.boundUs < 0 && !pod.removed && pod.deletingUs < 0 && !isTerminal(pod);
-      if (!waits || pod.createdUs < warmUpUs) continue;
+      const isPending = pod.boundUs < 0 && !pod.removed && pod.deletingUs < 0 && !isTerminal(pod);
+      if (!isPending || pod.createdUs < warmUpUs) continue;
       const seconds = (horizonUs - pod.createdUs) / SECOND;
-      if (seconds > longest) open.add(seconds);
+      if (seconds > longest) pending.add(seconds);
     }
-    const count = this.#waitTally.count + open.count;
+    const count = this.#waitTally.count + pending.count;
     if (count === 0) return [];
-    const [known = 0, others = 0] = [this.#waitTally.mean, open.mean];
-    const mean = open.count === 0 ? known : known + ((others - known) * open.count) / count;
-    const share = open.count / count;
+    const [scheduledMean = 0, pendingMean = 0] = [this.#waitTally.mean, pending.mean];
+    const mean =
+      pending.count === 0
+        ? scheduledMean
+        : scheduledMean + ((pendingMean - scheduledMean) * pending.count) / count;
+    const pendingFraction = pending.count / count;
     const metrics: readonly [metric: MetricName, value: number | undefined, censored: boolean][] = [
-      ["schedulingWaitMean", mean, share > OPEN_SHARE_OF_MEAN],
-      // Those that wait are the longest: a 99th percentile that falls among them is at least the shortest of them.
-      ["schedulingWaitP99", share > 0.01 ? open.min : this.#waits.quantile(0.99), share > 0.01],
-      ["schedulingWaitMax", open.max ?? longest, open.count > 0],
+      ["schedulingWaitMean", mean, pendingFraction > PENDING_FRACTION_MAX],
+      // The Pending pods have the longest waits, so a 99th percentile among them is at least the shortest of
+      // their waits.
+      [
+        "schedulingWaitP99",
+        pendingFraction > 0.01 ? pending.min : this.#waits.quantile(0.99),
+        pendingFraction > 0.01,
+      ],
+      ["schedulingWaitMax", pending.max ?? longest, pending.count > 0],
     ];
     return metrics.flatMap(([metric, value, censored]) =>
       value === undefined ? [] : [measurement(metric, "cluster", value, censored)],

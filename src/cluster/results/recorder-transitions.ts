@@ -1,4 +1,7 @@
-/** The run's transitions in their order: as numbers in its digest, and in words in its table of events where one is wanted. */
+/**
+ * Hashes the state transitions of a run, in order, into its digest. On request it also keeps them as the rows
+ * of events.csv.
+ */
 
 import { assert } from "../../base/assert.js";
 import type { EventKind } from "../../base/metrics/event-kinds.js";
@@ -10,7 +13,10 @@ import type { LeaderOf, PodTransition } from "../observer.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-/** Kinds of transitions as the digest numbers them. Appended to, never reordered: digests would change. */
+/**
+ * The digest encodes a transition by its index here. Only append to this list, because reordering it would
+ * change all digests.
+ */
 const TRANSITIONS = [
   "created",
   "bound",
@@ -43,14 +49,17 @@ type Transition = (typeof TRANSITIONS)[number];
 
 const CODE = Object.fromEntries(TRANSITIONS.map((name, code) => [name, code])) as Record<Transition, number>;
 
-/** Proxies of a service in a centre are one number in the digest, service × this + centre, so centres are fewer. */
+/**
+ * The digest encodes a service and a centre as service × CENTRES_END + centre, which limits the number of
+ * centres.
+ */
 const CENTRES_END = 1_000;
 
 export class TransitionLog {
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #digest = new RunDigest();
-  /** undefined: nobody wants the table. */
+  /** undefined if the event log is not kept. */
   readonly #events: EventRow[] | undefined;
 
   constructor(model: Model, store: ClusterStore, keepEvents: boolean) {
@@ -104,15 +113,15 @@ export class TransitionLog {
     );
   }
 
-  door(name: string, words: string, now: Micros): void {
-    this.#digest.addText(words);
+  entryPoint(name: string, description: string, now: Micros): void {
+    this.#digest.addText(description);
     this.#mix(now, "door", 0, 0);
-    this.#events?.push(eventRow(now, "Door", name, words));
+    this.#events?.push(eventRow(now, "Door", name, description));
   }
 
-  share(service: number, share: number, now: Micros): void {
-    this.#mix(now, "share", service, share);
-    this.#events?.push(eventRow(now, "Availability", this.#serviceName(service), share.toFixed(4)));
+  successRate(service: number, successRate: number, now: Micros): void {
+    this.#mix(now, "share", service, successRate);
+    this.#events?.push(eventRow(now, "Availability", this.#serviceName(service), successRate.toFixed(4)));
   }
 
   leader(of: LeaderOf, holder: number, term: number, now: Micros): void {
@@ -148,7 +157,7 @@ export class TransitionLog {
     this.#events?.push(eventRow(now, "Actor", name, step));
   }
 
-  /** Of all transitions so far: sixteen hex digits, and the table, empty where nobody wants it. */
+  /** Returns the digest (16 hex digits) and the event log so far. The log is empty if it is not kept. */
   tables(): { readonly digest: string; readonly events: readonly EventRow[] } {
     return { digest: this.#digest.hex(), events: this.#events ?? [] };
   }

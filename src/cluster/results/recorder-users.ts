@@ -1,35 +1,38 @@
-/** How the users of each service were answered: the share over time, by service and by the workloads behind it, and the totals. */
+/**
+ * Records the success rate of user requests over time, by service and by backing workload, and computes the
+ * totals.
+ */
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterStore } from "../store/store.js";
-import { mergeHistories, type ShareHistory } from "./recovery-time.js";
+import { mergeHistories, type SuccessHistory } from "./recovery-time.js";
 
-/** What the recorder asks of whoever knows the users: totals over the time after the warm-up. */
+/** The request totals after the warm-up, which the traffic or load component provides. */
 export interface TrafficTotals {
-  /** Service ids that somebody asks for. */
+  /** The ids of the services that receive traffic. */
   readonly services: readonly number[];
   ratePerSecond(service: number): number;
   requested(service: number, horizonUs: Micros): number;
   answered(service: number, horizonUs: Micros): number;
 }
 
-/** A service that somebody asks for. */
+/** A service that receives traffic. */
 interface AskedService {
   readonly id: number;
-  /** With its namespace. */
+  /** `namespace/name` */
   readonly name: string;
-  /** Those of the initial objects whose pods it selects. */
+  /** The workloads among the initial objects whose pods the service selects. */
   readonly workloads: readonly string[];
-  /** `shares[i]` of its users are answered from `atUs[i]` on. */
+  /** The success rate is `successRates[i]` from `atUs[i]` on. */
   readonly atUs: Micros[];
   readonly shares: number[];
 }
 
-export class AnsweredUsers {
+export class SuccessRates {
   readonly #traffic: TrafficTotals;
   readonly #services: readonly AskedService[];
 
-  /** After the initial objects are in the store. */
+  /** The initial objects must already be in the store. */
   constructor(store: ClusterStore, traffic: TrafficTotals) {
     this.#traffic = traffic;
     this.#services = traffic.services.map((id) => {
@@ -44,47 +47,53 @@ export class AnsweredUsers {
     });
   }
 
-  /** Names of the services, in the order of their columns. */
+  /** The names of the services, in column order. */
   get services(): string[] {
     return this.#services.map(({ name }) => name);
   }
 
-  /** Workloads behind any of the services. */
+  /** The workloads that back any of the services. */
   get workloads(): string[] {
     return [...new Set(this.#services.flatMap(({ workloads }) => workloads))];
   }
 
-  /** The service's place among {@link services}. */
+  /** Returns the index of the service in {@link services}. */
   columnOf(service: number): number {
     return this.#services.findIndex(({ id }) => id === service);
   }
 
-  /** The users in this column are answered at this share from now on. Returns the share before; 0 at first. */
-  answered(column: number, share: number, now: Micros): number {
+  /**
+   * Records the new success rate of the service in this column. Returns the previous rate, which is 0 at
+   * first.
+   */
+  answered(column: number, successRate: number, now: Micros): number {
     const { atUs, shares } = this.#services[column] as AskedService;
     const before = shares.at(-1) ?? 0;
     atUs.push(now);
-    shares.push(share);
+    shares.push(successRate);
     return before;
   }
 
-  /** Ids of the services that select the workload's pods. */
+  /** Returns the ids of the services that select the workload's pods. */
   servicesOf(workload: string): number[] {
-    return this.#behind(workload).map(({ id }) => id);
+    return this.#servicesBackedBy(workload).map(({ id }) => id);
   }
 
-  /** By the service's name. */
-  histories(): Map<string, ShareHistory> {
+  /** Returns the history of each service, by name. */
+  histories(): Map<string, SuccessHistory> {
     return new Map(this.#services.map((service) => [service.name, this.#historyOf(service)]));
   }
 
-  /** Rate-weighted over the services that select the workload's pods; undefined: nobody asks for it. */
-  historyOf(workload: string): ShareHistory | undefined {
-    const histories = this.#behind(workload).map((service) => this.#historyOf(service));
+  /**
+   * Returns the success rate of the services that select the workload's pods, weighted by request rate;
+   * undefined if it gets no traffic.
+   */
+  historyOf(workload: string): SuccessHistory | undefined {
+    const histories = this.#servicesBackedBy(workload).map((service) => this.#historyOf(service));
     return histories.length > 1 ? mergeHistories(histories) : histories[0];
   }
 
-  /** Availability and lost requests, of the cluster and of each service. */
+  /** Returns the availability of the cluster, and the availability and lost requests of each service. */
   metrics(horizonUs: Micros): Measurement[] {
     const values: Measurement[] = [];
     let allRequested = 0;
@@ -103,16 +112,16 @@ export class AnsweredUsers {
     return [measurement("availability", "cluster", value), ...values];
   }
 
-  #behind(workload: string): AskedService[] {
+  #servicesBackedBy(workload: string): AskedService[] {
     return this.#services.filter(({ workloads }) => workloads.includes(workload));
   }
 
-  #historyOf({ id, atUs, shares }: AskedService): ShareHistory {
+  #historyOf({ id, atUs, shares }: AskedService): SuccessHistory {
     return { atUs, shares, ratePerSecond: this.#traffic.ratePerSecond(id) };
   }
 }
 
-/** Workloads whose pods the service selects. */
+/** Returns the workloads whose pods the service selects. */
 function workloadsBehind(store: ClusterStore, service: number): string[] {
   const { matches, namespace } = store.service(service);
   if (matches === undefined) return [];

@@ -1,7 +1,7 @@
 /**
- * The recorder: hears what happens in a run, tells each of those who keep account of something, and puts their accounts
- * together as the tables of one replication. It watches the store for what the API holds and is told the rest as an
- * {@link Observer}.
+ * The recorder passes everything that happens in a run to the trackers in this folder, and combines their
+ * output into the tables of the run. It watches the store for changes to API objects. Components report
+ * everything else through {@link Observer}.
  */
 
 import { unreachable } from "../../base/assert.js";
@@ -22,12 +22,12 @@ import { Conditions } from "./conditions.js";
 import { EarlyStops } from "./early-stops.js";
 import { PodOutcomes } from "./recorder-pods.js";
 import { TransitionLog } from "./recorder-transitions.js";
-import { AnsweredUsers, type TrafficTotals } from "./recorder-users.js";
+import { SuccessRates, type TrafficTotals } from "./recorder-users.js";
 import { LEADER_STAGES, RecoveryTracker } from "./recovery.js";
-import { recoveryMetrics, type ShareHistory } from "./recovery-time.js";
+import { RecoveryCauses } from "./recovery-causes.js";
+import { recoveryMetrics, type SuccessHistory } from "./recovery-time.js";
 import { SplitBrains } from "./split-brains.js";
 import { Usage } from "./usage.js";
-import { UserTrails } from "./user-trails.js";
 
 /** The cluster's metrics that count events after the warm-up, in the order of their rows. */
 const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings", "leaderChanges"] as const;
@@ -41,10 +41,10 @@ export class ClusterRecorder implements Observer {
   readonly #now: () => Micros;
   readonly #log: TransitionLog;
   readonly #pods: PodOutcomes;
-  readonly #users: AnsweredUsers;
+  readonly #users: SuccessRates;
   readonly #usage: Usage;
   readonly #recovery: RecoveryTracker;
-  readonly #trails: UserTrails;
+  readonly #causes: RecoveryCauses;
   readonly #conditions: Conditions;
   readonly #earlyStops: EarlyStops;
   readonly #splitBrains = new SplitBrains();
@@ -54,8 +54,11 @@ export class ClusterRecorder implements Observer {
   readonly #nodeReady = new Map<number, NodeReady>();
   readonly #nodeTaints = new Map<number, readonly Taint[]>();
   readonly #leaders: Partial<Record<StageName, number>> = {};
-  /** While etcd is restored: the pods that this has taken from each workload, until others come in their places. */
-  #undone: Map<string, PodRecord[]> | undefined;
+  /**
+   * During an etcd restore: the pods that the restore has removed and that have no replacement yet, by
+   * workload.
+   */
+  #removedByRestore: Map<string, PodRecord[]> | undefined;
 
   /** `reaches` returns whether requests from a centre currently get to a node. */
   constructor(
@@ -71,10 +74,10 @@ export class ClusterRecorder implements Observer {
     this.#now = now;
     this.#log = new TransitionLog(model, store, keepEvents);
     this.#pods = new PodOutcomes(model, store);
-    this.#users = new AnsweredUsers(store, traffic);
+    this.#users = new SuccessRates(store, traffic);
     this.#usage = new Usage(model, this.#users.services);
     this.#recovery = new RecoveryTracker(model, this.#users.workloads);
-    this.#trails = new UserTrails(store);
+    this.#causes = new RecoveryCauses(store);
     this.#conditions = new Conditions(model, store, this.#recovery);
     this.#earlyStops = new EarlyStops(model, store, reaches);
     store.listen((change) => this.#onChange(change));
@@ -85,8 +88,8 @@ export class ClusterRecorder implements Observer {
     this.#containerListeners.push(listener);
   }
 
-  /** Before the run: what the store holds already. */
-  takeOver(): void {
+  /** Records the initial contents of the store. Call it before the run starts. */
+  recordInitialState(): void {
     for (const pod of this.#store.livePods) {
       if (isTerminal(pod)) this.#ended.add(pod.id);
       else if (pod.node < 0) this.#usage.podPending(0, 1);
@@ -103,7 +106,7 @@ export class ClusterRecorder implements Observer {
     }
   }
 
-  /** The tables of the run. */
+  /** Returns the tables of the run. */
   finish(
     policy: string,
     replication: number,
@@ -113,17 +116,17 @@ export class ClusterRecorder implements Observer {
     pendingReasons = false,
   ): Replication {
     const { horizonUs } = this.#model;
-    const histories = new Map<string, ShareHistory | undefined>();
-    const historyOf = (workload: string): ShareHistory | undefined => {
+    const histories = new Map<string, SuccessHistory | undefined>();
+    const historyOf = (workload: string): SuccessHistory | undefined => {
       if (!histories.has(workload)) histories.set(workload, this.#users.historyOf(workload));
       return histories.get(workload);
     };
     const failures = this.#recovery.rows(
       historyOf,
-      (workload, fault, rtoUs) => this.#trails.ledger(this.#users.servicesOf(workload), fault, rtoUs),
+      (workload, fault, rtoUs) => this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
       horizonUs,
     );
-    const unfelt = this.#recovery.unfelt();
+    const withoutImpact = this.#recovery.failuresWithoutImpact();
     return {
       policy,
       replication,
@@ -137,7 +140,7 @@ export class ClusterRecorder implements Observer {
         ...recoveryMetrics(failures, horizonUs),
       ],
       failures,
-      ...(unfelt.length === 0 ? {} : { unfelt }),
+      ...(withoutImpact.length === 0 ? {} : { unfelt: withoutImpact }),
       conditions: [
         ...this.#conditions.rows(this.#users.histories()),
         ...this.#earlyStops.rows(),
@@ -155,12 +158,12 @@ export class ClusterRecorder implements Observer {
     return COUNTED.map((metric) => measurement(metric, "cluster", this.#counts.get(metric) ?? 0));
   }
 
-  /** One more, unless it is still the warm-up. */
+  /** Increments a counter, except during the warm-up. */
   #count(name: CountedMetric): void {
     if (this.#now() >= this.#model.warmUpUs) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
   }
 
-  // What the store holds.
+  // Changes to the store
 
   #onChange(change: ApiChange): void {
     const now = this.#now();
@@ -168,7 +171,7 @@ export class ClusterRecorder implements Observer {
       case "podAdded":
         if (change.pod.node < 0) this.#usage.podPending(now, 1);
         else this.#usage.allocate(change.pod, now);
-        this.#takesPlace(change.pod, now);
+        this.#matchRemovedByRestore(change.pod, now);
         this.#recovery.podCreated(change.pod, now);
         this.pod("created", change.pod);
         break;
@@ -203,7 +206,7 @@ export class ClusterRecorder implements Observer {
         this.#nodeRemoved(change.node);
         break;
       case "nodeAdded":
-        this.#usage.machine(change.node, now, true);
+        this.#usage.setNodePresent(change.node, now, true);
         break;
       case "podNominated":
       case "podGates":
@@ -215,10 +218,13 @@ export class ClusterRecorder implements Observer {
     }
   }
 
-  /** Of what etcd's restoration takes only that counts as lost which there is to be again. */
-  #takesPlace({ workload }: PodRecord, now: Micros): void {
-    const before = this.#undone?.get(workload)?.shift();
-    if (before !== undefined) this.#recovery.podUndone(before, now);
+  /**
+   * A pod removed by an etcd restore counts as lost only if the restore brings back another pod of its
+   * workload.
+   */
+  #matchRemovedByRestore({ workload }: PodRecord, now: Micros): void {
+    const before = this.#removedByRestore?.get(workload)?.shift();
+    if (before !== undefined) this.#recovery.podRemovedByRestore(before, now);
   }
 
   #podStatus(pod: PodRecord): void {
@@ -236,9 +242,10 @@ export class ClusterRecorder implements Observer {
     const now = this.#now();
     if (ready) {
       this.#ready.add(pod.id);
-      // Of one on a node without power that is only what the API believes, from an earlier time.
-      if (!this.#recovery.isDark(pod.node)) {
-        this.#recovery.podBack(pod, now);
+      // After a restore, a pod on a powered-off node can be Ready in the API. That status is stale and is no
+      // recovery.
+      if (!this.#recovery.isDown(pod.node)) {
+        this.#recovery.podReady(pod, now);
         this.#recovery.podReached(pod, "started", now);
       }
       if (pod.readyUs === now) this.#pods.started(pod);
@@ -259,8 +266,8 @@ export class ClusterRecorder implements Observer {
   #podRemoved(pod: PodRecord): void {
     const now = this.#now();
     if (pod.deletingUs < 0) {
-      if (!isTerminal(pod)) this.#undo(pod);
-      // Without a grace period its deletion and its end are one.
+      if (!isTerminal(pod)) this.#noteRemovedByRestore(pod);
+      // A pod without a grace period is deleted and removed in a single change.
       this.#deleting(pod);
     }
     if (pod.node < 0 && !isTerminal(pod)) this.#usage.podPending(now, -1);
@@ -269,10 +276,10 @@ export class ClusterRecorder implements Observer {
     this.pod("removed", pod);
   }
 
-  #undo(pod: PodRecord): void {
-    const undone = this.#undone?.get(pod.workload);
-    if (undone === undefined) this.#undone?.set(pod.workload, [pod]);
-    else undone.push(pod);
+  #noteRemovedByRestore(pod: PodRecord): void {
+    const removed = this.#removedByRestore?.get(pod.workload);
+    if (removed === undefined) this.#removedByRestore?.set(pod.workload, [pod]);
+    else removed.push(pod);
   }
 
   #readyChanged(node: number, ready: NodeReady): void {
@@ -306,7 +313,7 @@ export class ClusterRecorder implements Observer {
   #endpointsChanged(service: number, pods: readonly number[]): void {
     const now = this.#now();
     this.#recovery.endpoints(service, pods, (pod) => this.#store.pod(pod).services, now);
-    this.#trails.published(pods, now);
+    this.#causes.published(pods, now);
     this.#log.endpoints(service, pods, now);
   }
 
@@ -315,11 +322,11 @@ export class ClusterRecorder implements Observer {
     if (this.#nodeReady.get(node) === "True") this.#usage.nodeReady(now, -1);
     this.#nodeReady.set(node, "Unknown");
     this.#nodeTaints.set(node, []);
-    this.#usage.machine(node, now, false);
+    this.#usage.setNodePresent(node, now, false);
     this.#log.nodeRemoved(node, now);
   }
 
-  // What the parts of the cluster tell.
+  // Reports from components
 
   pod(transition: PodTransition, pod: PodRecord): void {
     const now = this.#now();
@@ -352,25 +359,26 @@ export class ClusterRecorder implements Observer {
   proxies(service: number, centre: number, pods: readonly number[]): void {
     const now = this.#now();
     this.#recovery.proxies(service, pods, now);
-    this.#trails.synced(service, centre, pods, now);
+    this.#causes.synced(service, centre, pods, now);
     this.#earlyStops.synced(service, centre, pods, now);
     this.#log.proxies(service, centre, pods, now);
   }
 
-  door(name: string, words: string, way: EntryWay): void {
+  entryPoint(name: string, words: string, way: EntryWay): void {
     const now = this.#now();
-    this.#trails.entered(way, now);
-    if (words !== "") this.#log.door(name, words, now);
+    this.#causes.routingChanged(way, now);
+    if (words !== "") this.#log.entryPoint(name, words, now);
   }
 
-  /** The users of a service are answered at this share from now on. */
-  share(service: number, share: number, cause: ShareCause, via = service): void {
+  /** Records the new success rate of a service. */
+  successRate(service: number, successRate: number, cause: ShareCause, via = service): void {
     const now = this.#now();
     const column = this.#users.columnOf(service);
-    this.#usage.share(column, now, share);
-    const before = this.#users.answered(column, share, now);
-    if (share > before && this.#recovery.isWatching) this.#trails.improved(service, cause, now, via);
-    this.#log.share(service, share, now);
+    this.#usage.share(column, now, successRate);
+    const before = this.#users.answered(column, successRate, now);
+    if (successRate > before && this.#recovery.hasOpenFailures)
+      this.#causes.improved(service, cause, now, via);
+    this.#log.successRate(service, successRate, now);
   }
 
   leader(of: LeaderOf, holder: number, term: number): void {
@@ -392,8 +400,8 @@ export class ClusterRecorder implements Observer {
     this.#log.voters(members, this.#now());
   }
 
-  goingBack(isUnderWay: boolean): void {
-    this.#undone = isUnderWay ? new Map() : undefined;
+  restoring(isUnderWay: boolean): void {
+    this.#removedByRestore = isUnderWay ? new Map() : undefined;
   }
 
   process(name: string, action: "exit" | "start"): void {
@@ -411,8 +419,8 @@ export class ClusterRecorder implements Observer {
   ): void {
     const now = this.#now();
     if (action === "begin") {
-      const struck = { failure, occurrence, targets, repairDueUs };
-      this.#recovery.begin(struck, now, this.#store.livePods, this.#leaders);
+      const started = { failure, occurrence, targets, repairDueUs };
+      this.#recovery.begin(started, now, this.#store.livePods, this.#leaders);
       this.#conditions.failureBegan();
     } else this.#recovery.end(failure, occurrence, now);
     this.#log.failure(action, failure, occurrence, now);
@@ -423,6 +431,6 @@ export class ClusterRecorder implements Observer {
   }
 
   condition(key: string, fact: ConditionFact | undefined): void {
-    this.#conditions.told(key, fact, this.#now());
+    this.#conditions.report(key, fact, this.#now());
   }
 }

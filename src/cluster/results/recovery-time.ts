@@ -1,4 +1,4 @@
-/** How long users were without service after a fault, from the share of their requests that was answered. */
+/** Computes the recovery time (RTO) after a fault from the success rate of user requests. */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type FailureRow, STAGES } from "../../base/metrics/replication.js";
@@ -6,63 +6,74 @@ import { subjectOf } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model.js";
 
-/** A workload's level before a fault is its mean over this time. */
+/** The pre-fault level of a workload is its mean success rate over this period. */
 const PRE_FAULT_US = 30 * SECOND;
 
-/** A success share over time: `shares[i]` holds from `atUs[i]` until the next; requests come at `ratePerSecond`. */
-export interface ShareHistory {
+/** A success rate over time. `successRates[i]` applies from `atUs[i]` until the next entry. */
+export interface SuccessHistory {
   readonly atUs: readonly Micros[];
   readonly shares: readonly number[];
   readonly ratePerSecond: number;
 }
 
-/** The recovery of one success share from a fault at `faultUs`. */
+/** How one success rate recovered from a fault. */
 export interface Recovery {
-  /** null: not recovered by the horizon (censored), or nothing was answered before the fault that could come back. */
+  /** null if it did not recover by the horizon (censored), or if no request succeeded before the fault. */
   readonly rtoUs: Micros | null;
-  /** Where it is censored, the RTO is at least this: the last moment below the level, after the fault; else null. */
+  /**
+   * If the RTO is censored, its lower bound: the last time below the threshold, measured from the fault.
+   * Otherwise null.
+   */
   readonly censoredAtUs: Micros | null;
   readonly preShare: number;
   readonly minShare: number;
-  /** Requests that would have been answered at the pre-fault level and were not, until recovery or horizon. */
+  /**
+   * The requests that failed but would have succeeded at the pre-fault level, counted until the recovery or
+   * the horizon.
+   */
   readonly lostRequests: number;
 }
 
 /**
- * RTO: from the fault until the share stays at or above `recoveryShare` of its pre-fault level for `recoveryHoldUs`.
- * A hold that the horizon interrupts is no recovery. A workload of which nothing was answered before the fault has no
- * level to return to, and no RTO. Users may feel a fault late, when the control plane acts on it: a first fall until
- * `feltByUs` is its doing, and the time before that no recovery.
+ * Computes the RTO: the time from the fault until the success rate stays at or above `recoveryShare` of its
+ * pre-fault level for `recoveryHoldUs`. A hold period that the horizon cuts short does not count. If no
+ * request succeeded before the fault, there is no level to return to and no RTO.
+ *
+ * A fault may affect users only later, when the control plane reacts to it. A first drop before
+ * `impactDeadlineUs` is therefore attributed to the fault, and the healthy time before that drop does not
+ * count as a recovery.
  */
 export function recoveryOf(
-  history: ShareHistory,
+  history: SuccessHistory,
   faultUs: Micros,
   horizonUs: Micros,
   metrics: MetricsModel,
-  feltByUs = faultUs,
+  impactDeadlineUs = faultUs,
 ): Recovery {
-  const preShare = meanShare(history, Math.max(0, faultUs - PRE_FAULT_US), faultUs);
-  const needed = metrics.recoveryShare * preShare;
-  const isBelow = (share: number): boolean => share + 1e-12 < needed;
-  const isFeltLate = [...piecesOf(history, faultUs, feltByUs)].some(({ share }) => isBelow(share));
+  const preShare = meanSuccessRate(history, Math.max(0, faultUs - PRE_FAULT_US), faultUs);
+  const threshold = metrics.recoveryShare * preShare;
+  const isBelow = (successRate: number): boolean => successRate + 1e-12 < threshold;
+  const hasImpact = [...intervalsOf(history, faultUs, impactDeadlineUs)].some(({ share: successRate }) =>
+    isBelow(successRate),
+  );
   let since: Micros | null = faultUs;
-  let isFelt = !isFeltLate;
+  let hasImpactBegun = !hasImpact;
   let rtoUs: Micros | null = null;
   let minShare = Number.POSITIVE_INFINITY;
   let missing = 0;
-  for (const { fromUs, toUs, share } of piecesOf(history, faultUs, horizonUs)) {
-    if (isBelow(share)) {
+  for (const { fromUs, toUs, share: successRate } of intervalsOf(history, faultUs, horizonUs)) {
+    if (isBelow(successRate)) {
       since = null;
-      isFelt = true;
-    } else if (isFelt) {
+      hasImpactBegun = true;
+    } else if (hasImpactBegun) {
       since ??= fromUs;
       if (toUs - since >= metrics.recoveryHoldUs) {
         rtoUs = since - faultUs;
         break;
       }
     }
-    minShare = Math.min(minShare, share);
-    missing += Math.max(0, preShare - share) * (toUs - fromUs);
+    minShare = Math.min(minShare, successRate);
+    missing += Math.max(0, preShare - successRate) * (toUs - fromUs);
   }
   const atLeastUs = since === null ? horizonUs - faultUs : since - faultUs;
   return {
@@ -74,8 +85,8 @@ export function recoveryOf(
   };
 }
 
-function* piecesOf(
-  { atUs, shares }: ShareHistory,
+function* intervalsOf(
+  { atUs, shares }: SuccessHistory,
   fromUs: Micros,
   toUs: Micros,
 ): Generator<{ fromUs: Micros; toUs: Micros; share: number }> {
@@ -87,7 +98,7 @@ function* piecesOf(
   }
 }
 
-/** Index of the first time after `at` in an ascending list. */
+/** Returns the index of the first time after `at` in an ascending list. */
 function firstAfter(times: readonly Micros[], at: Micros): number {
   let low = 0;
   let high = times.length;
@@ -99,18 +110,18 @@ function firstAfter(times: readonly Micros[], at: Micros): number {
   return low;
 }
 
-function meanShare(history: ShareHistory, fromUs: Micros, toUs: Micros): number {
+function meanSuccessRate(history: SuccessHistory, fromUs: Micros, toUs: Micros): number {
   let integral = 0;
   let length = 0;
-  for (const piece of piecesOf(history, fromUs, toUs)) {
-    integral += piece.share * (piece.toUs - piece.fromUs);
-    length += piece.toUs - piece.fromUs;
+  for (const interval of intervalsOf(history, fromUs, toUs)) {
+    integral += interval.share * (interval.toUs - interval.fromUs);
+    length += interval.toUs - interval.fromUs;
   }
   return length === 0 ? 0 : integral / length;
 }
 
-/** Rate-weighted over several services. */
-export function mergeHistories(histories: readonly ShareHistory[]): ShareHistory {
+/** Combines the success rates of several services, weighted by request rate. */
+export function mergeHistories(histories: readonly SuccessHistory[]): SuccessHistory {
   const times = [...new Set(histories.flatMap((history) => history.atUs))].sort((a, b) => a - b);
   const ratePerSecond = histories.reduce((sum, history) => sum + history.ratePerSecond, 0);
   const cursors = histories.map(() => -1);
@@ -128,18 +139,22 @@ export function mergeHistories(histories: readonly ShareHistory[]): ShareHistory
 }
 
 /**
- * Each workload's worst RTO of the run, and when its failure reached each stage. A censored one is a lower bound, so
- * the worst is the longest of all, and itself a lower bound where any was still below its level in sight of the horizon.
+ * Returns each workload's worst RTO of the run, the stage times of that failure, and the time to full
+ * capacity. Censored RTOs take part with their lower bounds. The result is itself censored if any failure
+ * with an impact had not recovered by the horizon.
  */
 export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   return [...userMetrics(failures), ...capacityMetrics(failures, horizonUs)];
 }
 
-/** Each workload's longest way back to all its replicas; censored where some are missing at the end. */
+/**
+ * Returns each workload's longest time to full capacity. It is censored if replicas are still missing at the
+ * end.
+ */
 function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   const longest = new Map<string, { readonly us: Micros; readonly censored: boolean }>();
   for (const { workload, atUs, capacity } of failures) {
-    // Nobody makes the bare pods of a stream of arrivals again.
+    // The bare pods of an arrival stream are never replaced.
     if (capacity === undefined || capacity.lostPods === 0 || subjectOf(workload).kind === "arrival") continue;
     const us = capacity.fullUs ?? horizonUs - atUs;
     const before = longest.get(workload);
@@ -154,7 +169,7 @@ function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Me
 function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   const byWorkload = new Map<string, FailureRow[]>();
   for (const row of failures) {
-    if (!row.censored && row.rtoUs === null) continue; // nobody asks for this workload, or it was down already
+    if (!row.censored && row.rtoUs === null) continue; // the workload has no traffic, or was already down
     const rows = byWorkload.get(row.workload);
     if (rows === undefined) byWorkload.set(row.workload, [row]);
     else rows.push(row);
@@ -162,12 +177,13 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   const lengthOf = (row: FailureRow): number => row.rtoUs ?? row.rtoAtLeastUs ?? 0;
   return [...byWorkload].flatMap(([workload, rows]) => {
     const row = rows.reduce((worst, other) => (lengthOf(other) > lengthOf(worst) ? other : worst));
-    // A fault that cost nothing until the horizon, however near that is, says nothing against the others.
-    if (!rows.some(isTouched)) {
+    // Faults without any impact are ignored below, so that one just before the horizon does not censor the
+    // others.
+    if (!rows.some(isAffected)) {
       return [{ ...measurement("rto", workload, 0), untouched: true }];
     }
-    const telling = rows.filter((one) => one.rtoUs !== null || lengthOf(one) > 0);
-    const censored = (telling.length === 0 ? rows : telling).some((one) => one.censored);
+    const informative = rows.filter((one) => one.rtoUs !== null || lengthOf(one) > 0);
+    const censored = (informative.length === 0 ? rows : informative).some((one) => one.censored);
     const rto = measurement("rto", workload, lengthOf(row) / SECOND, censored);
     const stages = STAGES.flatMap((stage): Measurement[] => {
       const at = row.stages[stage];
@@ -178,10 +194,10 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   });
 }
 
-/** Whether the failure took a pod of the workload, or answers from its users. */
-export function isTouched(row: FailureRow): boolean {
+/** Whether the failure cost the workload a pod or lowered its success rate. */
+export function isAffected(row: FailureRow): boolean {
   const { capacity, rtoUs, rtoAtLeastUs = 0, minShare, preShare } = row;
-  // A row that does not tell what was lost is taken at its word.
+  // A row without capacity data is assumed to be affected.
   if (capacity === undefined || capacity.lostPods > 0) return true;
   return (rtoUs ?? rtoAtLeastUs) > 0 || minShare < preShare;
 }

@@ -1,6 +1,21 @@
 /**
- * What a failure did to each workload: when each stage of the recovery was reached, how long users were without
- * service, how many requests were lost. Fed with the store's changes and with each service's success share.
+ * Recovery accounting: what each failure did to each workload (failures.csv and ledgers.csv).
+ *
+ * The problem is attribution. Controllers react to the state of the cluster and do not know which failure
+ * caused it, so no event says "this pod replaces the one lost in that outage". Failures can also overlap, and
+ * their effects can begin after the repair, for example when the node monitor grace period runs out late.
+ *
+ * The tracker therefore keeps a record for each occurrence of a failure. When the failure begins, it notes
+ * the pods on the affected nodes as lost, and the leaders in the affected centres as at risk. Every later
+ * change (a node marked Unknown, a pod evicted, created, bound or Ready, an endpoint update) is offered to
+ * all open occurrences, and each one takes the changes that concern its own pods (workload-loss.ts). An
+ * occurrence is settled once the grace period and one more minute have passed since its repair: pods that are
+ * still Ready then count as back. It is closed when it is settled and all lost pods are back or replaced.
+ *
+ * At the end of the run, each failure and workload gets two recovery breakdowns, because users are often
+ * served again long before all pods are replaced. The `users` breakdown explains the RTO (recovery-time.ts,
+ * recovery-causes.ts), and the `capacity` breakdown the time until all replicas are back. Each is a chain of
+ * stages whose durations add up to the total.
  */
 
 import type { FailureTrait } from "../../base/failures/failure-kind.js";
@@ -18,14 +33,20 @@ import { controlCentresOf, nameOf, nodesOf } from "../failures/failure-targets.j
 import type { FailureModel, FailureTarget, Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import { gracePeriodsOf } from "./grace-periods.js";
-import { recoveryOf, type ShareHistory } from "./recovery-time.js";
-import type { FaultTimes } from "./user-trails.js";
+import type { FaultTimes } from "./recovery-causes.js";
+import { recoveryOf, type SuccessHistory } from "./recovery-time.js";
 import { WorkloadLoss } from "./workload-loss.js";
 
-/** Consequences show up within the grace period and this long after a repair; what happens later has other causes. */
+/**
+ * Effects are attributed to a failure until the node monitor grace period plus this time has passed since its
+ * repair.
+ */
 const AFTERMATH_US = MINUTE;
-/** Without a leader for longer, more than an election was going on. */
-const PAUSE_US = 10 * SECOND;
+/**
+ * If etcd has no leader for longer than this, it counts as a control plane outage and not as a normal
+ * election.
+ */
+const CONTROL_PLANE_OUTAGE_MIN_US = 10 * SECOND;
 
 /** One occurrence of one failure. */
 interface Occurrence {
@@ -35,35 +56,37 @@ interface Occurrence {
   readonly atUs: Micros;
   endedUs: Micros | null;
   readonly repairDueUs: Micros | undefined;
-  readonly struckNodes: ReadonlySet<number>;
-  /** First leader after the fault of each kind; only where the fault took the leader. */
+  readonly affectedNodes: ReadonlySet<number>;
+  /**
+   * For each component whose leader the fault affected: when a new leader was elected, in µs after the fault.
+   */
   readonly leaders: Partial<Record<StageName, Micros>>;
   /**
-   * When the control plane could act again after a pause, in µs after the fault, whatever made it: a new controller
-   * manager counts its nodes' silence anew.
+   * The times at which the control plane resumed after an outage of any cause, in µs after the fault. They
+   * matter because a new controller manager restarts the grace period of every node.
    */
-  readonly returnsUs: Micros[];
-  /** Leaders that were where it struck and may be missed. */
+  readonly resumptionsUs: Micros[];
+  /** The components whose leader was in an affected centre, and may therefore have been lost. */
   readonly lostLeaders: Set<StageName>;
-  /** The time in which its consequences show is over. */
+  /** Whether so much time has passed since the repair that new effects are not attributed to this failure. */
   settled: boolean;
   readonly workloads: Map<string, WorkloadLoss>;
-  /** By struck node: those of them that had pods on it. */
-  readonly onNode: ReadonlyMap<number, ReadonlySet<WorkloadLoss>>;
-  /** By service: those of them with pods behind it, lost ones or new. */
-  readonly behind: Map<number, Set<WorkloadLoss>>;
+  /** For each affected node, the entries of `workloads` that had pods on it. */
+  readonly byNode: ReadonlyMap<number, ReadonlySet<WorkloadLoss>>;
+  /** For each service, the entries of `workloads` whose lost or new pods back it. */
+  readonly byService: Map<number, Set<WorkloadLoss>>;
 }
 
-export interface PresentFailure {
+export interface ActiveFailure {
   readonly model: FailureModel;
-  /** What it struck. */
+  /** The resolved targets of this occurrence. */
   readonly targets: readonly FailureTarget[];
   readonly atUs: Micros;
 }
 
 type ServicesOf = (pod: number) => readonly number[];
 
-/** Which stage a new leader of a component is. */
+/** The recovery stage that a new leader of each component completes. */
 export const LEADER_STAGES = {
   etcd: "etcdLeader",
   "kube-controller-manager": "kcmLeader",
@@ -74,21 +97,27 @@ export class RecoveryTracker {
   readonly #model: Model;
   readonly #longestGraceUs: Micros;
   readonly #occurrences: Occurrence[] = [];
-  /** Those that may still reach stages. */
+  /** The occurrences that can still reach further stages. */
   #open: Occurrence[] = [];
-  /** Repaired ones whose consequences may still show, in order of their repair. */
+  /** The occurrences that are repaired but not yet settled, in order of repair. */
   readonly #aftermath: Occurrence[] = [];
-  readonly #shareWorkloads: readonly string[];
+  readonly #trafficWorkloads: readonly string[];
   #etcdLeaderlessUs: Micros | undefined;
 
-  /** `shareWorkloads`: workloads whose users are watched; they get a row for each failure, struck or not. */
-  constructor(model: Model, shareWorkloads: readonly string[]) {
+  /**
+   * `trafficWorkloads` are the workloads that receive traffic. They get a row for every failure, even if they
+   * lose no pod.
+   */
+  constructor(model: Model, trafficWorkloads: readonly string[]) {
     this.#longestGraceUs = Math.max(...gracePeriodsOf(model));
     this.#model = model;
-    this.#shareWorkloads = shareWorkloads;
+    this.#trafficWorkloads = trafficWorkloads;
   }
 
-  /** A failure strikes: what runs on the struck nodes is lost. `leaderCentres`: where each leader is, by its stage. */
+  /**
+   * Opens an occurrence and records the pods on the affected nodes as lost. `leaderCentres` has the centre of
+   * each current leader.
+   */
   begin(
     {
       failure,
@@ -102,48 +131,48 @@ export class RecoveryTracker {
   ): void {
     this.#settle(now);
     this.#open = this.#open.filter((open) => !isClosed(open));
-    const struckNodes = new Set(targets.flatMap((target) => nodesOf(this.#model.topology, target)));
-    const struckCentres = new Set(targets.flatMap((target) => controlCentresOf(this.#model, target)));
+    const affectedNodes = new Set(targets.flatMap((target) => nodesOf(this.#model.topology, target)));
+    const affectedCentres = new Set(targets.flatMap((target) => controlCentresOf(this.#model, target)));
     const lostLeaders = new Set<StageName>();
     for (const stage of Object.values(LEADER_STAGES)) {
       const centre = leaderCentres[stage];
-      if (centre !== undefined && struckCentres.has(centre)) lostLeaders.add(stage);
+      if (centre !== undefined && affectedCentres.has(centre)) lostLeaders.add(stage);
     }
     const workloads = new Map<string, WorkloadLoss>();
-    const onNode = new Map<number, Set<WorkloadLoss>>();
-    const behind = new Map<number, Set<WorkloadLoss>>();
-    for (const name of this.#shareWorkloads) workloads.set(name, new WorkloadLoss());
+    const byNode = new Map<number, Set<WorkloadLoss>>();
+    const byService = new Map<number, Set<WorkloadLoss>>();
+    for (const name of this.#trafficWorkloads) workloads.set(name, new WorkloadLoss());
     for (const pod of livePods) {
-      if (pod.node < 0 || !struckNodes.has(pod.node)) continue;
-      // What ends anyway is not lost: its replacement is on its way, if there is one.
+      if (pod.node < 0 || !affectedNodes.has(pod.node)) continue;
+      // A pod that is already terminating or finished is not lost to this failure.
       if (!isActive(pod)) continue;
       let loss = workloads.get(pod.workload);
       if (loss === undefined) {
         loss = new WorkloadLoss();
         workloads.set(pod.workload, loss);
       }
-      loss.strike(pod);
-      onNode.set(pod.node, (onNode.get(pod.node) ?? new Set<WorkloadLoss>()).add(loss));
-      putBehind(behind, pod, loss);
+      loss.markLost(pod);
+      byNode.set(pod.node, (byNode.get(pod.node) ?? new Set<WorkloadLoss>()).add(loss));
+      indexByService(byService, pod, loss);
     }
-    const struck: Occurrence = {
+    const record: Occurrence = {
       failure,
       occurrence,
       targets,
       atUs: now,
       endedUs: null,
       repairDueUs,
-      struckNodes,
+      affectedNodes,
       leaders: {},
-      returnsUs: [],
+      resumptionsUs: [],
       lostLeaders,
       settled: false,
       workloads,
-      onNode,
-      behind,
+      byNode,
+      byService,
     };
-    this.#occurrences.push(struck);
-    this.#open.push(struck);
+    this.#occurrences.push(record);
+    this.#open.push(record);
   }
 
   end(failure: number, occurrence: number, now: Micros): void {
@@ -153,17 +182,18 @@ export class RecoveryTracker {
     this.#aftermath.push(found);
   }
 
-  /** Nobody leads etcd from now on. */
+  /** Records that etcd has lost its leader. */
   etcdLeaderless(now: Micros): void {
     this.#etcdLeaderlessUs ??= now;
   }
 
   leader(stage: StageName, now: Micros): void {
     this.#settle(now);
-    const away = stage === "etcdLeader" ? now - (this.#etcdLeaderlessUs ?? now) : Number.POSITIVE_INFINITY;
+    const leaderlessUs =
+      stage === "etcdLeader" ? now - (this.#etcdLeaderlessUs ?? now) : Number.POSITIVE_INFINITY;
     if (stage === "etcdLeader") this.#etcdLeaderlessUs = undefined;
-    if (stage !== "schedulerLeader" && away > PAUSE_US) {
-      for (const open of this.#open) open.returnsUs.push(now - open.atUs);
+    if (stage !== "schedulerLeader" && leaderlessUs > CONTROL_PLANE_OUTAGE_MIN_US) {
+      for (const open of this.#open) open.resumptionsUs.push(now - open.atUs);
     }
     for (const open of this.#open) {
       if (open.lostLeaders.has(stage)) open.leaders[stage] ??= now - open.atUs;
@@ -178,50 +208,56 @@ export class RecoveryTracker {
     this.#onNode(node, "noExecute", now);
   }
 
-  /** Pods of `service` that are in its EndpointSlices now, ascending. */
+  /** Records the pods that are now in the service's EndpointSlices. `pods` is in ascending order. */
   endpoints(service: number, pods: readonly number[], servicesOf: ServicesOf, now: Micros): void {
     this.#settle(now);
     for (const open of this.#open) {
-      for (const loss of open.behind.get(service) ?? []) {
+      for (const loss of open.byService.get(service) ?? []) {
         for (const pod of loss.lostEndpoints) {
-          if (isAmong(pod, pods) || !servicesOf(pod).includes(service)) continue;
+          if (containsSorted(pod, pods) || !servicesOf(pod).includes(service)) continue;
           loss.endpointOut(pod, now - open.atUs);
         }
       }
     }
   }
 
-  /** Some proxies send requests for `service` to these pods now, ascending. */
+  /**
+   * Records the pods to which the proxies of some centre now send the service's requests. `pods` is in
+   * ascending order.
+   */
   proxies(service: number, pods: readonly number[], now: Micros): void {
     for (const open of this.#open) {
-      for (const loss of open.behind.get(service) ?? []) {
-        const came = loss.awaited.filter((pod) => isAmong(pod, pods));
-        for (const pod of came) loss.reach(pod, "endpointsIn", now - open.atUs);
+      for (const loss of open.byService.get(service) ?? []) {
+        const added = loss.podsAwaitingProxies.filter((pod) => containsSorted(pod, pods));
+        for (const pod of added) loss.reach(pod, "endpointsIn", now - open.atUs);
       }
     }
   }
 
-  /** A pod is Ready again: if it was lost, it has come back, and nothing replaces it. */
-  podBack(pod: PodRecord, now: Micros): void {
+  /** Records that a pod is Ready. If it was lost, it has come back and needs no replacement. */
+  podReady(pod: PodRecord, now: Micros): void {
     this.#settle(now);
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
-      if (loss?.lost.has(pod.id) === true) loss.comeBack(pod, now - open.atUs, repairedAfter(open));
+      if (loss?.lost.has(pod.id) === true) loss.markReturned(pod, now - open.atUs, repairedAfter(open));
     }
   }
 
-  /** It has gone because etcd is restored: what made that necessary took it, too. */
-  podUndone(pod: PodRecord, now: Micros): void {
+  /**
+   * Records that an etcd restore removed a pod. The loss is attributed to the open failures, which made the
+   * restore necessary.
+   */
+  podRemovedByRestore(pod: PodRecord, now: Micros): void {
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
-      if (loss === undefined || open.struckNodes.has(pod.node)) continue;
-      loss.strike(pod);
+      if (loss === undefined || open.affectedNodes.has(pod.node)) continue;
+      loss.markLost(pod);
       loss.end(pod, now - open.atUs, undefined);
-      putBehind(open.behind, pod, loss);
+      indexByService(open.byService, pod, loss);
     }
   }
 
-  /** Marked for deletion, or removed at once. */
+  /** Records that a pod was marked for deletion or removed immediately. */
   podDeleting(pod: PodRecord, now: Micros): void {
     this.#settle(now);
     for (const open of this.#open) {
@@ -231,7 +267,7 @@ export class RecoveryTracker {
     this.podEnded(pod, now);
   }
 
-  /** It counts for its owner no more: deleted, or in a terminal phase. */
+  /** Records that a pod no longer counts as a replica, because it is deleted or in a terminal phase. */
   podEnded(pod: PodRecord, now: Micros): void {
     this.#settle(now);
     const noticedUs = pod.ready ? -1 : pod.readyChangedUs;
@@ -243,61 +279,67 @@ export class RecoveryTracker {
 
   podCreated(pod: PodRecord, now: Micros): void {
     this.#settle(now);
-    // A bare pod has no owner to replace it: others of its kind that come later are arrivals of their own.
+    // A bare pod has no controller, so a new one is an independent arrival and not a replacement.
     if (pod.owner.kind === "None") return;
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
       if (loss === undefined) continue;
       loss.create(pod, now - open.atUs, repairedAfter(open));
-      putBehind(open.behind, pod, loss);
+      indexByService(open.byService, pod, loss);
     }
   }
 
-  /** A replacement got further: the last one to do so counts. */
+  /**
+   * Records that a replacement pod reached a stage. The workload's stage time is that of the last pod to
+   * reach it.
+   */
   podReached(pod: PodRecord, stage: "scheduled" | "started", now: Micros): void {
     for (const open of this.#open) open.workloads.get(pod.workload)?.reach(pod.id, stage, now - open.atUs);
   }
 
-  /** A pod's containers run. */
+  /** Records that a pod's containers have started. */
   containersRun(pod: PodRecord, now: Micros): void {
     for (const open of this.#open) open.workloads.get(pod.workload)?.containersRun(pod.id, now - open.atUs);
   }
 
-  /** Whether there is a failure whose consequences are still followed. */
-  get isWatching(): boolean {
+  /** Whether any occurrence is still open. */
+  get hasOpenFailures(): boolean {
     return this.#open.length > 0;
   }
 
-  /** Whether a failure struck the node, and is not over for so long that what happens to it has other causes. */
-  isStruck(node: number, now: Micros): boolean {
+  /** Whether a failure that is not yet settled affects the node. */
+  isAffected(node: number, now: Micros): boolean {
     this.#settle(now);
-    return this.#open.some((open) => !open.settled && open.struckNodes.has(node));
+    return this.#open.some((open) => !open.settled && open.affectedNodes.has(node));
   }
 
-  /** Whether one of those keeps the node's pods from their users; else it is healthy, whatever the API hears of it. */
-  isLost(node: number, now: Micros): boolean {
+  /**
+   * Whether an unsettled failure disrupts the node's pods. If not, the node is healthy, whatever its status
+   * in the API.
+   */
+  isDisrupted(node: number, now: Micros): boolean {
     this.#settle(now);
     return this.#open.some(
-      (open) => !open.settled && open.struckNodes.has(node) && this.#hasTrait(open, "disruptsPods"),
+      (open) => !open.settled && open.affectedNodes.has(node) && this.#hasTrait(open, "disruptsPods"),
     );
   }
 
-  /** Whether one of those set the node's clock wrong. */
-  isClockWrong(node: number): boolean {
+  /** Whether an unsettled failure skews the node's clock. */
+  isClockSkewed(node: number): boolean {
     return this.#open.some(
-      (open) => !open.settled && open.struckNodes.has(node) && this.#hasTrait(open, "skewsClocks"),
+      (open) => !open.settled && open.affectedNodes.has(node) && this.#hasTrait(open, "skewsClocks"),
     );
   }
 
-  /** Whether a failure that is not repaired keeps the node from running. */
-  isDark(node: number): boolean {
+  /** Whether an active failure keeps the node from running. */
+  isDown(node: number): boolean {
     return this.#open.some(
-      (open) => open.endedUs === null && open.struckNodes.has(node) && this.#hasTrait(open, "stopsNodes"),
+      (open) => open.endedUs === null && open.affectedNodes.has(node) && this.#hasTrait(open, "stopsNodes"),
     );
   }
 
-  /** Failures that are not repaired. */
-  get present(): readonly PresentFailure[] {
+  /** The failures that have not been repaired. */
+  get activeFailures(): readonly ActiveFailure[] {
     return this.#open
       .filter(({ endedUs }) => endedUs === null)
       .map(({ failure, targets, atUs }) => ({
@@ -308,32 +350,33 @@ export class RecoveryTracker {
   }
 
   /**
-   * The table. `historyOf`: the success share of a workload's users, undefined where nobody asks for it; `usersOf`: their
-   * ledger until a recovery that long after a fault.
+   * Returns the rows of failures.csv. `historyOf` returns a workload's success rate, or undefined if it has
+   * no traffic. `userBreakdownOf` returns the `users` breakdown of a recovery that took `rtoUs`.
    */
   rows(
-    historyOf: (workload: string) => ShareHistory | undefined,
-    usersOf: (workload: string, fault: FaultTimes, rtoUs: Micros) => readonly LedgerSpan<UserStage>[],
+    historyOf: (workload: string) => SuccessHistory | undefined,
+    userBreakdownOf: (workload: string, fault: FaultTimes, rtoUs: Micros) => readonly LedgerSpan<UserStage>[],
     horizonUs: Micros,
   ): FailureRow[] {
     const nodeMonitorGracePeriodUs = this.#longestGraceUs;
     this.#settle(horizonUs);
     return this.#occurrences.flatMap((open, index) => {
       if (!this.#hasTrait(open, "disruptsPods"))
-        for (const loss of open.workloads.values()) loss.spareReady();
-      // What comes after the next failure may be its doing.
+        for (const loss of open.workloads.values()) loss.excludeReadyPods();
+      // A drop that begins after the next failure may be caused by that failure instead.
       const nextUs = this.#occurrences[index + 1]?.atUs ?? horizonUs;
-      const feltByUs = Math.min(nextUs, open.atUs + nodeMonitorGracePeriodUs + AFTERMATH_US);
-      const leaders = leadersBack(open);
+      const impactDeadlineUs = Math.min(nextUs, open.atUs + nodeMonitorGracePeriodUs + AFTERMATH_US);
+      const leaders = controlPlaneMilestones(open);
       return [...open.workloads].map(([workload, loss]) => {
         const history = historyOf(workload);
-        const recovery = history && recoveryOf(history, open.atUs, horizonUs, this.#model.metrics, feltByUs);
+        const recovery =
+          history && recoveryOf(history, open.atUs, horizonUs, this.#model.metrics, impactDeadlineUs);
         const stages = Object.fromEntries(
           STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
         ) as Record<StageName, Micros | null>;
         stages.recovered = recovery?.rtoUs ?? null;
         return {
-          ...this.#struck(open),
+          ...this.#describe(open),
           workload,
           stages,
           rtoUs: recovery?.rtoUs ?? null,
@@ -347,19 +390,25 @@ export class RecoveryTracker {
           users:
             recovery?.rtoUs == null
               ? []
-              : usersOf(workload, { ...open, leaders, wayOf: (pod) => loss.wayOf(pod) }, recovery.rtoUs),
+              : userBreakdownOf(
+                  workload,
+                  { ...open, leaders, milestonesOfPod: (pod) => loss.milestonesOfPod(pod) },
+                  recovery.rtoUs,
+                ),
           capacity: loss.capacity(leaders),
         };
       });
     });
   }
 
-  /** Those that touched no workload, and so have no row. */
-  unfelt(): StruckFailure[] {
-    return this.#occurrences.filter(({ workloads }) => workloads.size === 0).map((one) => this.#struck(one));
+  /** Returns the occurrences that affected no workload and therefore have no row. */
+  failuresWithoutImpact(): StruckFailure[] {
+    return this.#occurrences
+      .filter(({ workloads }) => workloads.size === 0)
+      .map((one) => this.#describe(one));
   }
 
-  #struck(open: Occurrence): StruckFailure {
+  #describe(open: Occurrence): StruckFailure {
     return {
       failure: this.#nameOf(open),
       kind: (this.#model.failures[open.failure] as FailureModel).kind,
@@ -382,15 +431,15 @@ export class RecoveryTracker {
   #onNode(node: number, stage: StageName, now: Micros): void {
     this.#settle(now);
     for (const open of this.#open) {
-      for (const loss of open.onNode.get(node) ?? []) {
+      for (const loss of open.byNode.get(node) ?? []) {
         if (loss.nodes.has(node)) loss.reached[stage] ??= now - open.atUs;
       }
     }
   }
 
   /**
-   * Repaired failures whose consequences would have shown by now: a leader that is still the same was not lost, a pod
-   * that is still Ready never missed anything.
+   * Settles the repaired failures whose effects would have shown by now. A leader that has not changed was
+   * not lost, and a pod that is still Ready was never out of service.
    */
   #settle(now: Micros): void {
     const nodeMonitorGracePeriodUs = this.#longestGraceUs;
@@ -402,22 +451,22 @@ export class RecoveryTracker {
       first.lostLeaders.clear();
       for (const loss of first.workloads.values()) {
         for (const pod of [...loss.lost.values()]) {
-          if (pod.ready) loss.comeBack(pod, undefined, undefined);
+          if (pod.ready) loss.markReturned(pod, undefined, undefined);
         }
       }
     }
   }
 }
 
-function putBehind(behind: Map<number, Set<WorkloadLoss>>, pod: PodRecord, loss: WorkloadLoss): void {
+function indexByService(byService: Map<number, Set<WorkloadLoss>>, pod: PodRecord, loss: WorkloadLoss): void {
   for (const service of pod.services) {
-    const losses = behind.get(service);
-    if (losses === undefined) behind.set(service, new Set([loss]));
+    const losses = byService.get(service);
+    if (losses === undefined) byService.set(service, new Set([loss]));
     else losses.add(loss);
   }
 }
 
-function isAmong(id: number, ascending: readonly number[]): boolean {
+function containsSorted(id: number, ascending: readonly number[]): boolean {
   let low = 0;
   let high = ascending.length;
   while (low < high) {
@@ -428,25 +477,28 @@ function isAmong(id: number, ascending: readonly number[]): boolean {
   return ascending[low] === id;
 }
 
-/** Nothing more can be reached: all that was lost is back or replaced. */
+/** Whether the occurrence is settled and all its lost pods are back or replaced. */
 function isClosed({ settled, workloads }: Occurrence): boolean {
   if (!settled) return false;
-  for (const loss of workloads.values()) if (!loss.isWhole) return false;
+  for (const loss of workloads.values()) if (!loss.isRecovered) return false;
   return true;
 }
 
-/** When it was repaired, in µs after the fault. */
+/** Returns the time of the repair, in µs after the fault. */
 function repairedAfter({ atUs, endedUs }: Occurrence): Micros | undefined {
   return endedUs === null ? undefined : endedUs - atUs;
 }
 
-/** The way to a control plane that acts: where only the repair brought its leaders back, that is a part of it. */
-function leadersBack(open: Occurrence): Milestone<"repaired" | "controlPlane">[] {
+/**
+ * Returns the milestones up to a working control plane. The repair is one of them if the leaders came back
+ * only after it.
+ */
+function controlPlaneMilestones(open: Occurrence): Milestone<"repaired" | "controlPlane">[] {
   const { etcdLeader, kcmLeader } = open.leaders;
-  const ownUs = Math.max(etcdLeader ?? 0, kcmLeader ?? 0);
+  const electedUs = Math.max(etcdLeader ?? 0, kcmLeader ?? 0);
   const repairedUs = repairedAfter(open) ?? Number.POSITIVE_INFINITY;
   return [
-    ...(repairedUs <= ownUs ? [{ stage: "repaired", atUs: repairedUs } as const] : []),
-    ...[ownUs, ...open.returnsUs].map((atUs) => ({ stage: "controlPlane", atUs }) as const),
+    ...(repairedUs <= electedUs ? [{ stage: "repaired", atUs: repairedUs } as const] : []),
+    ...[electedUs, ...open.resumptionsUs].map((atUs) => ({ stage: "controlPlane", atUs }) as const),
   ];
 }

@@ -1,41 +1,48 @@
-/** Pods of one name whose containers run in two places: the old one goes on, on a node that nobody reaches, and its place is taken. */
+/**
+ * Detects StatefulSet pods that run twice under one name: the old pod keeps running on an unreachable node
+ * while its replacement starts.
+ */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
-import { TOLD_MIN_US } from "./waiting-owners.js";
+import { REPORT_MIN_US } from "./waiting-owners.js";
 
-interface Double {
+interface Duplicate {
   readonly pod: PodRecord;
   readonly fromUs: Micros;
   untilUs: Micros | null;
 }
 
 export class SplitBrains {
-  /** By `namespace/name`: those whose containers run. Controllers but StatefulSets give each pod a name of its own. */
+  /** The pods with running containers, by `namespace/name`. Only StatefulSets reuse pod names. */
   readonly #running = new Map<string, Set<PodRecord>>();
-  readonly #doubles: Double[] = [];
+  readonly #duplicates: Duplicate[] = [];
 
   started(pod: PodRecord, now: Micros): void {
     if (pod.owner.kind !== "StatefulSet") return;
     const key = `${pod.namespace}/${pod.name}`;
     const running = this.#running.get(key) ?? new Set();
     this.#running.set(key, running);
-    if (running.size === 1 && !running.has(pod)) this.#doubles.push({ pod, fromUs: now, untilUs: null });
+    if (running.size === 1 && !running.has(pod)) this.#duplicates.push({ pod, fromUs: now, untilUs: null });
     running.add(pod);
   }
 
   stopped(pod: PodRecord, now: Micros): void {
     const running = this.#running.get(`${pod.namespace}/${pod.name}`);
     if (running?.delete(pod) !== true || running.size > 1) return;
-    for (const double of this.#doubles) {
-      if (double.untilUs === null && double.pod.name === pod.name && double.pod.namespace === pod.namespace)
-        double.untilUs = now;
+    for (const duplicate of this.#duplicates) {
+      if (
+        duplicate.untilUs === null &&
+        duplicate.pod.name === pod.name &&
+        duplicate.pod.namespace === pod.namespace
+      )
+        duplicate.untilUs = now;
     }
   }
 
   rows(horizonUs: Micros): ConditionRow[] {
-    return this.#doubles.flatMap(({ pod, fromUs, untilUs }): ConditionRow[] => {
-      if ((untilUs ?? horizonUs) - fromUs < TOLD_MIN_US) return [];
+    return this.#duplicates.flatMap(({ pod, fromUs, untilUs }): ConditionRow[] => {
+      if ((untilUs ?? horizonUs) - fromUs < REPORT_MIN_US) return [];
       return [
         {
           of: pod.workload,

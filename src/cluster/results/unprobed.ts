@@ -1,4 +1,7 @@
-/** New versions whose pods get requests before they answer, since nothing asks them whether they are ready. */
+/**
+ * Reports rollouts whose new pods get requests before they can serve them, because they have no readiness
+ * probe.
+ */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -8,8 +11,9 @@ import type { ClusterStore } from "../store/store.js";
 import type { PodsByWorkload } from "./conditions-rollouts.js";
 
 /**
- * One row for each roll-out of a workload with users whose containers have no readiness probe: its pods are Ready as soon as
- * they run (kubelet, prober_manager.go), and proxies send requests there.
+ * Returns one row for each rollout of a workload that receives traffic and has no readiness probe. Such pods
+ * are Ready as soon as their containers run (kubelet, prober_manager.go), so proxies send them requests
+ * immediately.
  */
 export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWorkload): ConditionRow[] {
   return model.rollouts.flatMap(({ atUs, kind, namespace, name, change }): ConditionRow[] => {
@@ -19,17 +23,19 @@ export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWo
     if (change.kind !== "template" || object === undefined || !hasNoProbe(object)) return [];
     const workload = subjectOf(object);
     const pods = (podsOf.get(workload) ?? []).filter((pod) => pod.createdUs >= atUs && pod.readyUs >= 0);
-    const asked = pods.filter(({ services }) => services.some((service) => hasUsers(model, store, service)));
-    if (asked.length === 0) return [];
+    const withTraffic = pods.filter(({ services }) =>
+      services.some((service) => hasTraffic(model, store, service)),
+    );
+    if (withTraffic.length === 0) return [];
     return [
       {
         of: workload,
         condition: "unprobed",
         cause: null,
-        amount: asked.length,
+        amount: withTraffic.length,
         unit: "pods",
         fromUs: atUs,
-        untilUs: Math.max(...asked.map(({ readyUs }) => readyUs)),
+        untilUs: Math.max(...withTraffic.map(({ readyUs }) => readyUs)),
         detail: "",
       },
     ];
@@ -41,7 +47,7 @@ function hasNoProbe(object: KubernetesObject): boolean {
   return object.template.spec.containers.every(({ readinessProbe }) => readinessProbe === undefined);
 }
 
-function hasUsers({ traffic }: Model, store: ClusterStore, service: number): boolean {
+function hasTraffic({ traffic }: Model, store: ClusterStore, service: number): boolean {
   const record = store.services[service];
   return traffic.some((one) => one.namespace === record?.namespace && one.service === record?.name);
 }

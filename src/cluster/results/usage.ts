@@ -1,4 +1,7 @@
-/** Levels of the whole cluster over time: pods pending and ready, nodes ready, what is allocated of each resource. */
+/**
+ * Tracks cluster-wide gauges over time: Pending and Ready pods, Ready nodes, and the requested amount of each
+ * resource.
+ */
 
 import { Level } from "../../base/metrics/level.js";
 import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
@@ -18,36 +21,39 @@ const READY = 1;
 const NODES = 2;
 
 export class Usage {
-  /** Resource names that some node has, sorted; "pods" is left out. */
+  /** The sorted names of the resources that any node offers, except "pods". */
   readonly #resources: readonly string[];
   readonly #capacity: number[];
   readonly #nodes: Model["topology"]["nodes"];
-  /** Nodes whose capacity counts. */
-  readonly #machines: Set<number>;
-  /** What is requested of what there is, where machines come and go; undefined: their number stays. */
-  readonly #shares: readonly Level[] | undefined;
+  /** The nodes that count towards the capacity. */
+  readonly #presentNodes: Set<number>;
+  /**
+   * The requested fraction of each resource, if nodes join during the run; undefined if the capacity is
+   * constant.
+   */
+  readonly #utilisation: readonly Level[] | undefined;
   readonly #levels: readonly Level[];
   readonly #allocated: readonly Level[];
   readonly #series: SeriesRecorder;
-  readonly #shareColumns: number;
+  readonly #firstServiceColumn: number;
   readonly #requests = new Map<PodSpec, readonly number[]>();
-  /** Pods whose request is counted. */
+  /** The pods whose requests are currently counted. */
   readonly #counted = new IdSet();
 
-  /** `services`: names of the services whose success share has a column. */
+  /** `services` names the services that get a success rate column. */
   constructor(model: Model, services: readonly string[]) {
     const names = new Set(model.topology.nodes.flatMap((node) => Object.keys(node.allocatable)));
     names.delete("pods");
     this.#resources = [...names].sort((a, b) => (a < b ? -1 : 1));
-    // Machines that are not there yet count from when they join.
-    const machines = model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
-    const grows = machines.length < model.topology.nodes.length;
+    // A node that joins later counts only from then on.
+    const initialNodes = model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
+    const grows = initialNodes.length < model.topology.nodes.length;
     this.#nodes = model.topology.nodes;
-    this.#machines = new Set(machines.map(({ id }) => id));
+    this.#presentNodes = new Set(initialNodes.map(({ id }) => id));
     this.#capacity = this.#resources.map((name) =>
-      machines.reduce((sum, node) => sum + amountOf(name, node.allocatable[name] ?? 0n), 0),
+      initialNodes.reduce((sum, node) => sum + amountOf(name, node.allocatable[name] ?? 0n), 0),
     );
-    this.#shares = grows ? this.#resources.map(() => new Level(model.warmUpUs)) : undefined;
+    this.#utilisation = grows ? this.#resources.map(() => new Level(model.warmUpUs)) : undefined;
     this.#levels = FIXED_COLUMNS.map(() => new Level(model.warmUpUs));
     this.#allocated = this.#resources.map(() => new Level(model.warmUpUs));
     this.#series = new SeriesRecorder(model.metrics.seriesIntervalUs, [
@@ -55,7 +61,7 @@ export class Usage {
       ...this.#resources.map((name) => `utilisation/${name}`),
       ...services.map((name) => `availability/${name}`),
     ]);
-    this.#shareColumns = FIXED_COLUMNS.length + this.#resources.length;
+    this.#firstServiceColumn = FIXED_COLUMNS.length + this.#resources.length;
     this.#add(NODES, 0, model.topology.nodes.length);
   }
 
@@ -71,34 +77,34 @@ export class Usage {
     this.#add(NODES, now, delta);
   }
 
-  /** A machine joined or left: there is more or less to be requested. */
-  machine(id: number, now: Micros, there: boolean): void {
-    if (this.#machines.has(id) === there) return;
-    if (there) this.#machines.add(id);
-    else this.#machines.delete(id);
+  /** Adjusts the capacity when a node joins or leaves the cluster. */
+  setNodePresent(id: number, now: Micros, isPresent: boolean): void {
+    if (this.#presentNodes.has(id) === isPresent) return;
+    if (isPresent) this.#presentNodes.add(id);
+    else this.#presentNodes.delete(id);
     this.#resources.forEach((name, i) => {
       const amount = amountOf(name, this.#nodes[id]?.allocatable[name] ?? 0n);
-      this.#capacity[i] = (this.#capacity[i] as number) + (there ? amount : -amount);
-      this.#noteShare(i, now);
+      this.#capacity[i] = (this.#capacity[i] as number) + (isPresent ? amount : -amount);
+      this.#recordUtilisation(i, now);
     });
   }
 
-  /** A service's success share is this from now on. */
+  /** Records the new success rate of a service. */
   share(service: number, now: Micros, share: number): void {
-    this.#series.set(this.#shareColumns + service, now, share);
+    this.#series.set(this.#firstServiceColumn + service, now, share);
   }
 
-  /** The pod's request counts from now on; asking twice counts once. */
+  /** Starts counting the pod's requests. A second call has no effect. */
   allocate(pod: PodRecord, now: Micros): void {
     if (this.#counted.add(pod.id)) this.#allocate(pod, now, 1);
   }
 
-  /** The pod's request counts no more. */
+  /** Stops counting the pod's requests. */
   release(pod: PodRecord, now: Micros): void {
     if (this.#counted.delete(pod.id)) this.#allocate(pod, now, -1);
   }
 
-  /** Metrics of the whole cluster over the time after the warm-up. */
+  /** Returns the cluster-wide metrics for the time after the warm-up. */
   metrics(horizonUs: Micros): Measurement[] {
     const values: Measurement[] = [];
     const add = (metric: MetricName, value: number): void => {
@@ -111,7 +117,7 @@ export class Usage {
     add("podsReady", ready.mean(horizonUs) ?? 0);
     add("nodesReady", nodes.mean(horizonUs) ?? 0);
     this.#resources.forEach((name, i) => {
-      const share = this.#shares?.[i];
+      const share = this.#utilisation?.[i];
       const capacity = share === undefined ? (this.#capacity[i] as number) : 1;
       const level = share ?? (this.#allocated[i] as Level);
       if (capacity === 0) return;
@@ -139,16 +145,16 @@ export class Usage {
       if (amount === 0) continue;
       const level = this.#allocated[i] as Level;
       level.add(now, sign * amount);
-      this.#noteShare(i, now);
+      this.#recordUtilisation(i, now);
     }
   }
 
-  #noteShare(resource: number, now: Micros): void {
+  #recordUtilisation(resource: number, now: Micros): void {
     const capacity = this.#capacity[resource] as number;
     if (capacity <= 0) return;
     const share = (this.#allocated[resource] as Level).value / capacity;
     this.#series.set(FIXED_COLUMNS.length + resource, now, share);
-    this.#shares?.[resource]?.set(now, share);
+    this.#utilisation?.[resource]?.set(now, share);
   }
 
   #requestsOf(spec: PodSpec): readonly number[] {
@@ -162,7 +168,7 @@ export class Usage {
   }
 }
 
-/** As the scheduler counts: cpu in milli, everything else in whole units. */
+/** Converts to the scheduler's units: millicores for cpu and whole units for everything else. */
 function amountOf(name: string, quantity: Quantity): number {
   return name === "cpu" ? milliValue(quantity) : wholeValue(quantity);
 }

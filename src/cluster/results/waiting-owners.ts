@@ -1,4 +1,7 @@
-/** Owners that have to wait for an old pod on a lost node: for its successor, or for their own last word. */
+/**
+ * Reports controllers that are blocked by an old pod on a failed node: they cannot create its replacement or
+ * mark a Job as Complete.
+ */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { SECOND } from "../../base/units/time.js";
@@ -7,24 +10,33 @@ import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-/** A volume or an ordinary end keeps others waiting for less than this; who waits longer wants to know why. */
-export const TOLD_MIN_US = 60 * SECOND;
-/** So many names are listed. */
+/**
+ * Conditions shorter than this are not reported, because a normal volume move or pod termination can cause
+ * such a wait.
+ */
+export const REPORT_MIN_US = 60 * SECOND;
+/** The maximum number of names in a list. */
 const NAMES_MAX = 3;
 
-/** Whether the owner makes no new pod as long as the old one has not ended (a DaemonSet has no other place for it). */
+/**
+ * Whether the pod's controller creates no replacement until the pod has terminated. DaemonSets are excluded
+ * because their pods cannot move.
+ */
 export function waitsForOldPod(store: ClusterStore, { owner }: PodRecord): boolean {
   if (owner.kind === "StatefulSet") return true;
   return owner.kind === "Job" && store.job(owner.id).replaceFailedOnly;
 }
 
-/** Evicted pods that kept their successor waiting until they had ended on a node that was lost for a time. */
-export function endedWaits(model: Model, store: ClusterStore): ConditionRow[] {
+/**
+ * Reports evicted pods that delayed their replacement until they finally terminated on a temporarily failed
+ * node.
+ */
+export function delayedReplacementRows(model: Model, store: ClusterStore): ConditionRow[] {
   const waits = new Map<string, PodRecord[]>();
   for (const pod of store.pods) {
     if (!pod.removed || pod.deletingUs < 0 || !waitsForOldPod(store, pod)) continue;
     if (pod.disruptionReason !== "DeletionByTaintManager") continue;
-    if (pod.endedUs - pod.deletingUs < pod.gracePeriodUs + TOLD_MIN_US) continue;
+    if (pod.endedUs - pod.deletingUs < pod.gracePeriodUs + REPORT_MIN_US) continue;
     const pods = waits.get(pod.workload);
     if (pods === undefined) waits.set(pod.workload, [pod]);
     else pods.push(pod);
@@ -41,8 +53,10 @@ export function endedWaits(model: Model, store: ClusterStore): ConditionRow[] {
   }));
 }
 
-/** Jobs whose work is done, and which wait for an old pod to end before they are Complete. */
-export function doneJobs(model: Model, store: ClusterStore): ConditionRow[] {
+/**
+ * Reports Jobs that have enough successful pods but are not Complete, because an old pod has not terminated.
+ */
+export function blockedJobRows(model: Model, store: ClusterStore): ConditionRow[] {
   return store.jobs.flatMap(({ finished, completions, succeeded, workload, pods }): ConditionRow[] => {
     if (finished !== "" || completions < 0 || succeeded < completions) return [];
     const lost = [...pods].filter(
@@ -65,13 +79,13 @@ export function doneJobs(model: Model, store: ClusterStore): ConditionRow[] {
   });
 }
 
-/** `a, b, c and 2 more`. */
-export function listed(names: readonly string[]): string {
+/** Formats names as `a, b, c and 2 more`. */
+export function formatNames(names: readonly string[]): string {
   const shown = names.slice(0, NAMES_MAX).join(", ");
   return names.length <= NAMES_MAX ? shown : `${shown} and ${names.length - NAMES_MAX} more`;
 }
 
-/** Where they are, each node once. */
+/** Formats the names of the pods' nodes, without duplicates. */
 export function nodesOfPods({ topology }: Model, pods: readonly PodRecord[]): string {
-  return listed([...new Set(pods.map(({ node }) => topology.nodes[node]?.name ?? ""))]);
+  return formatNames([...new Set(pods.map(({ node }) => topology.nodes[node]?.name ?? ""))]);
 }

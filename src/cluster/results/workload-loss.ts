@@ -1,157 +1,180 @@
-/** What one workload lost to one occurrence of a failure, and how it comes back to all its replicas. */
+/**
+ * Tracks the pods that one workload lost to one occurrence of a failure, until all its replicas are back.
+ *
+ * Kubernetes does not link a new pod to the one that it replaces. Each lost pod that is deleted therefore
+ * leaves a vacancy, and the workload's next new pod fills the oldest vacancy. Each pod collects milestones,
+ * and those of the last pod to return to service become the `capacity` breakdown.
+ */
 import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/ledgers.js";
 import type { CapacityLoss, StageName } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
 
-/** A milestone on a pod's way; all times here are in µs after the fault. */
-type Way = Milestone<CapacityStage>[];
+/** The stages that a pod has reached. All times in this file are in µs after the fault. */
+type Milestones = Milestone<CapacityStage>[];
 
-/** A lost pod or its replacement on the way back into service. */
+/** A lost pod or its replacement that is returning to service. */
 interface Successor {
   readonly pod: PodRecord;
-  /** Each stage counts once for each pod. */
+  /** The stages already recorded, so that each counts only once for this pod. */
   readonly passed: Set<StageName>;
-  readonly way: Way;
-  /** The part of the way that its predecessor went; another one goes on from there if this one ends early. */
-  readonly inherited: Way;
+  readonly milestones: Milestones;
+  /**
+   * The milestones of the pod that it replaces. If this pod ends early, the next replacement inherits them.
+   */
+  readonly inherited: Milestones;
 }
 
 export class WorkloadLoss {
-  /** Pods on struck nodes that have neither come back nor gone. */
+  /** The pods on affected nodes that have neither come back nor ended. */
   readonly lost = new Map<number, PodRecord>();
-  /** Lost pods that were ready endpoints when it struck and still are in the EndpointSlices. */
+  /** The lost pods that were ready endpoints when the fault began and are still in the EndpointSlices. */
   readonly lostEndpoints = new Set<number>();
   readonly nodes = new Set<number>();
   readonly reached: Partial<Record<StageName, Micros>> = {};
   readonly #replacements = new Map<number, Successor>();
-  /** Lost pods that are Ready again and not yet endpoints. */
+  /** The lost pods that are Ready again but not yet endpoints. */
   readonly #returning = new Map<number, Successor>();
-  /** The ways of pods that went and have no replacement yet, in the order in which they went. */
-  readonly #vacant: Way[] = [];
+  /** The milestones of the pods that have ended and have no replacement yet, oldest first. */
+  readonly #vacancies: Milestones[] = [];
   #lostPods = 0;
-  /** Gone, and nobody's to replace. */
-  #forsaken = 0;
-  /** When the last lost endpoint so far left the EndpointSlices. */
+  /** The number of lost pods that have ended and have no controller to replace them. */
+  #lostBarePods = 0;
+  /** When a lost pod most recently left the EndpointSlices. */
   #lastOutUs: Micros | undefined;
-  /** When the last pod so far came back into service, and how. */
-  #restored: { readonly atUs: Micros; readonly way: Way } | undefined;
+  /** The time and the milestones of the pod that most recently returned to service. */
+  #restored: { readonly atUs: Micros; readonly milestones: Milestones } | undefined;
 
-  /** The fault takes a pod. */
-  strike(pod: PodRecord): void {
+  /** Records that the fault affects a pod. */
+  markLost(pod: PodRecord): void {
     this.#lostPods++;
     this.lost.set(pod.id, pod);
     this.nodes.add(pod.node);
     if (pod.ready && pod.services.length > 0) this.lostEndpoints.add(pod.id);
   }
 
-  /** Pods that are Ready still were not lost, as it turned out: nobody took them away. */
-  spareReady(): void {
+  /** Stops counting as lost the pods that stayed Ready and were not deleted. */
+  excludeReadyPods(): void {
     for (const pod of [...this.lost.values()]) {
       if (!pod.ready || pod.deletingUs >= 0) continue;
-      this.comeBack(pod, undefined, undefined);
+      this.markReturned(pod, undefined, undefined);
       this.#lostPods--;
     }
   }
 
-  /** A lost pod left the EndpointSlices; `endpointsOut` is when the last one did. */
+  /**
+   * Records that a lost pod left the EndpointSlices. The `endpointsOut` stage is reached when the last one
+   * has left.
+   */
   endpointOut(pod: number, atUs: Micros): void {
     this.#lastOutUs = atUs;
     this.#endpointSettled(pod);
   }
 
-  /** A lost pod is in service again, as the API sees it; `atUs` undefined: it never was out of it. */
-  comeBack(pod: PodRecord, atUs: Micros | undefined, repairedUs: Micros | undefined): void {
+  /**
+   * Records that a lost pod is Ready again in the API. `atUs` is undefined if it never stopped being Ready.
+   */
+  markReturned(pod: PodRecord, atUs: Micros | undefined, repairedUs: Micros | undefined): void {
     this.lost.delete(pod.id);
-    const kept = this.lostEndpoints.has(pod.id) || pod.services.length === 0;
+    const isInService = this.lostEndpoints.has(pod.id) || pod.services.length === 0;
     this.#endpointSettled(pod.id);
     if (![...this.lost.values()].some((other) => other.node === pod.node)) this.nodes.delete(pod.node);
     if (atUs === undefined) return;
-    const way: Way = [
+    const milestones: Milestones = [
       ...(repairedUs === undefined ? [] : [{ stage: "repaired" as const, atUs: repairedUs }]),
       { stage: "ready", atUs },
     ];
-    if (kept) this.#restored = { atUs, way };
-    else this.#returning.set(pod.id, { pod, passed: new Set(["started"]), way, inherited: [] });
+    if (isInService) this.#restored = { atUs, milestones };
+    else this.#returning.set(pod.id, { pod, passed: new Set(["started"]), milestones, inherited: [] });
   }
 
-  /** A pod counts for its owner no more. `noticedUs`: since when it had been marked not Ready. */
+  /** Records that a pod no longer counts as a replica. `noticedUs` is when it was marked not Ready. */
   end(pod: PodRecord, atUs: Micros, noticedUs: Micros | undefined): void {
     if (this.lost.delete(pod.id) || this.#returning.delete(pod.id)) {
-      if (pod.owner.kind === "None") this.#forsaken++;
+      if (pod.owner.kind === "None") this.#lostBarePods++;
       else {
         const noticed = noticedUs === undefined ? [] : [{ stage: "noticed" as const, atUs: noticedUs }];
-        this.#vacant.push([...noticed, { stage: "decided", atUs }]);
+        this.#vacancies.push([...noticed, { stage: "decided", atUs }]);
       }
     }
     const replacement = this.#replacements.get(pod.id);
     if (replacement === undefined || isDone(replacement)) return;
     this.#replacements.delete(pod.id);
-    this.#vacant.unshift(replacement.inherited);
+    this.#vacancies.unshift(replacement.inherited);
   }
 
-  /** A new pod of the workload: a replacement, if one is due. `repairedUs`: the fault is over since then. */
+  /**
+   * Records a new pod, which is a replacement if there is a vacancy. `repairedUs` is the time of the repair,
+   * if it has happened.
+   */
   create(pod: PodRecord, atUs: Micros, repairedUs: Micros | undefined): void {
-    const inherited = this.#vacant.shift();
+    const inherited = this.#vacancies.shift();
     if (inherited === undefined) return;
-    const way = [...inherited];
-    // Between the decision and the new pod the old one had to go, which took its node's return.
+    const milestones = [...inherited];
+    // If the repair came between the eviction and the new pod, the replacement had to wait for the old pod's
+    // node to return.
     const decidedUs = inherited.at(-1)?.atUs ?? 0;
-    if (repairedUs !== undefined && repairedUs > decidedUs) way.push({ stage: "repaired", atUs: repairedUs });
-    way.push({ stage: "created", atUs });
-    this.#replacements.set(pod.id, { pod, passed: new Set(), way, inherited });
+    if (repairedUs !== undefined && repairedUs > decidedUs)
+      milestones.push({ stage: "repaired", atUs: repairedUs });
+    milestones.push({ stage: "created", atUs });
+    this.#replacements.set(pod.id, { pod, passed: new Set(), milestones, inherited });
     this.reached.replacementCreated = atUs;
   }
 
-  /** A replacement's containers run. */
+  /** Records that the containers of a replacement have started. */
   containersRun(pod: number, atUs: Micros): void {
-    this.#replacements.get(pod)?.way.push({ stage: "started", atUs });
+    this.#replacements.get(pod)?.milestones.push({ stage: "started", atUs });
   }
 
-  /** A replacement got further: the last one to do so counts. */
+  /**
+   * Records that a returning or replacement pod reached a stage. The workload's stage time is that of the
+   * last replacement.
+   */
   reach(pod: number, stage: "scheduled" | "started" | "endpointsIn", atUs: Micros): void {
     const successor = this.#replacements.get(pod) ?? this.#returning.get(pod);
     if (successor === undefined || successor.passed.has(stage)) return;
     successor.passed.add(stage);
-    successor.way.push({ stage: stage === "started" ? "ready" : stage, atUs });
+    successor.milestones.push({ stage: stage === "started" ? "ready" : stage, atUs });
     if (this.#replacements.has(pod)) this.reached[stage] = atUs;
     if (!isDone(successor)) return;
-    this.#restored = { atUs, way: successor.way };
+    this.#restored = { atUs, milestones: successor.milestones };
     this.#returning.delete(pod);
   }
 
-  /** Pods on their way back into service that no proxy sends requests to yet, ascending. */
-  get awaited(): number[] {
+  /**
+   * The ids of the returning and replacement pods to which no proxy sends requests yet, in ascending order.
+   */
+  get podsAwaitingProxies(): number[] {
     const waits = ([, { passed }]: [number, Successor]): boolean => !passed.has("endpointsIn");
     const pods = [...this.#replacements, ...this.#returning].filter(waits).map(([pod]) => pod);
     return pods.sort((a, b) => a - b);
   }
 
-  /** All that was lost is back or replaced. */
-  get isWhole(): boolean {
+  /** Whether all lost pods are back or replaced. */
+  get isRecovered(): boolean {
     return this.#missing() === 0;
   }
 
-  /** The way of a replacement so far; undefined: the pod is none. */
-  wayOf(pod: number): readonly Milestone<CapacityStage>[] | undefined {
-    return this.#replacements.get(pod)?.way;
+  /** Returns the milestones of a replacement so far; undefined if the pod is not a replacement. */
+  milestonesOfPod(pod: number): readonly Milestone<CapacityStage>[] | undefined {
+    return this.#replacements.get(pod)?.milestones;
   }
 
-  /** `leaders`: the way to new leaders, where the fault took them. */
+  /** `leaders` are the milestones up to a working control plane. */
   capacity(leaders: readonly Milestone<CapacityStage>[]): CapacityLoss {
-    const missingPods = this.#missing() + this.#forsaken;
+    const missingPods = this.#missing() + this.#lostBarePods;
     const fullUs = missingPods > 0 ? null : (this.#restored?.atUs ?? 0);
-    const { way } = this.#restored ?? { way: [] };
+    const { milestones } = this.#restored ?? { milestones: [] };
     return {
       lostPods: this.#lostPods,
       missingPods,
       fullUs,
-      spans: fullUs === null ? [] : spansUpTo([...leaders, ...way], fullUs),
+      spans: fullUs === null ? [] : spansUpTo([...leaders, ...milestones], fullUs),
     };
   }
 
   #missing(): number {
-    let missing = this.lost.size + this.#returning.size + this.#vacant.length;
+    let missing = this.lost.size + this.#returning.size + this.#vacancies.length;
     for (const replacement of this.#replacements.values()) if (!isDone(replacement)) missing++;
     return missing;
   }

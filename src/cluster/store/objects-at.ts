@@ -17,7 +17,7 @@ import type { TopologyNode } from "../../topology/topology.js";
 import { Cluster } from "../cluster.js";
 import type { Model, PolicyModel } from "../model.js";
 import { specOf } from "../scheduler/pod-shapes.js";
-import { modelUnder } from "../under-policy.js";
+import { modelForPolicy } from "../under-policy.js";
 import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.js";
 
 /** Plays one replication up to `atUs`, and returns the nodes, pods, ReplicaSets and volumes of that moment, and all else as it was applied. */
@@ -28,7 +28,7 @@ export function objectsAt(
   atUs: Micros,
   shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): KubernetesObject[] {
-  const own = modelUnder(model, policy);
+  const own = modelForPolicy(model, policy);
   const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), {});
   cluster.start();
   cluster.sim.run(atUs);

@@ -1,4 +1,4 @@
-/** Bare pods that users create while the run goes on. */
+/** Creates the bare pods of the scenario's arrival streams during the run. */
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { type Arrival, generateArrivals } from "../../kube/traces/generators.js";
@@ -7,11 +7,17 @@ import type { ApiClient, ClusterCore } from "../core.js";
 import type { ArrivalModel } from "../model.js";
 import type { NewPod } from "../store/writes.js";
 
-/** A refused or unanswered creation is tried again after this. A name that is taken by then was made after all. */
+/**
+ * The delay before a failed or timed-out creation is retried. A conflict on the retry means that the first
+ * request succeeded.
+ */
 const RETRY_US: Micros = SECOND;
-/** One that a quota refuses is tried again after this; assumed. */
+/** The delay before a creation that a quota rejected is retried. The value is an assumption. */
 const REFUSED_RETRY_US: Micros = 10 * SECOND;
-/** An event's detail is 2 × ordinal in the list, +1 for a retry, which schedules no successor. */
+/**
+ * An event's detail is 2 × the index in the list, plus 1 for a retry. A retry does not schedule the next
+ * arrival.
+ */
 const RETRY_BIT = 1;
 
 interface Source {
@@ -33,7 +39,7 @@ export class Arrivals {
     }));
   }
 
-  /** Puts the first arrival of each source on the event list; each brings its successor. */
+  /** Schedules the first arrival of each source. Each arrival then schedules the next one. */
   start(): void {
     for (let source = 0; source < this.#sources.length; source++) this.#schedule(source, 0);
   }
@@ -79,7 +85,10 @@ export class Arrivals {
   }
 }
 
-/** What outlasts the run need not end; a heavy tail may draw times that the clock has no numbers for. */
+/**
+ * Treats a pod that outlasts the run as never finishing, because a heavy-tailed distribution can yield times
+ * that the clock cannot represent.
+ */
 function withinRun(durationUs: Micros | undefined, horizonUs: Micros): Micros {
   return durationUs === undefined || durationUs > horizonUs ? Number.POSITIVE_INFINITY : durationUs;
 }

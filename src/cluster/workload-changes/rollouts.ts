@@ -1,4 +1,4 @@
-/** The author's changes of workloads while the run goes on: scaling and new template revisions. */
+/** Applies the scenario's changes to workloads during the run: scaling and new template revisions. */
 import { assert } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
@@ -8,17 +8,18 @@ import { findRecord } from "../store/scale-targets.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiWrite } from "../store/writes.js";
 
-/** A change that the API did not take is sent again after this. */
+/** The delay before a change is sent again after a timeout or an unavailable API. */
 const RETRY_US = SECOND;
 
 export class Rollouts {
   readonly #core: ClusterCore;
   readonly #client: ApiClient;
-  /** By rollout: the revision it leads to, once known, so that an unanswered change is not made twice. */
+  /** The API write of each rollout. */
   readonly #operations: readonly ApiWrite[];
-  readonly #goals: (number | undefined)[] = [];
+  /** The revision that each rollout creates, once known. It keeps a retry from creating a second revision. */
+  readonly #targetRevisions: (number | undefined)[] = [];
 
-  /** After the initial objects are in the store. */
+  /** The initial objects must already be in the store. */
   constructor(core: ClusterCore) {
     this.#core = core;
     this.#client = core.api.client("kubectl", () => firstCentreWithApi(core), 0, 0);
@@ -46,12 +47,12 @@ export class Rollouts {
     });
   }
 
-  /** An unanswered new revision may have been made all the same. */
+  /** Whether an earlier request has already created the revision, which can happen even if it timed out. */
   #isDone(index: number, operation: ApiWrite): boolean {
     if (operation.type !== "newRevision") return false;
     const revision = revisionOf(this.#core.store, operation.kind, operation.id);
-    this.#goals[index] ??= revision + 1;
-    return revision >= (this.#goals[index] ?? 0);
+    this.#targetRevisions[index] ??= revision + 1;
+    return revision >= (this.#targetRevisions[index] ?? 0);
   }
 }
 

@@ -3,16 +3,16 @@
 import { listLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND } from "../../base/units/time.js";
-import type { NodeSight } from "../../cluster/node-views/node-sights.js";
-import { BELIEVERS, beliefCells } from "../../cluster/node-views/sight-words.js";
+import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-view-text.js";
+import type { NodeView } from "../../cluster/node-views/node-views.js";
 
-export function beliefLines(rows: readonly NodeSight[]): string[] {
-  const cells = beliefCells(rows);
+export function beliefLines(rows: readonly NodeView[]): string[] {
+  const cells = nodeViewCells(rows);
   // Taints that come one after the other may read the same.
   const told = rows.flatMap(({ fromUs }, nth) =>
     cells[nth]?.join("\n") === cells[nth - 1]?.join("\n")
       ? []
       : [[durationText(fromUs, MILLISECOND), ...(cells[nth] ?? [])]],
   );
-  return listLines([["from", ...BELIEVERS], ...told]);
+  return listLines([["from", ...NODE_VIEW_COLUMNS], ...told]);
 }

@@ -1,5 +1,5 @@
 /** People and runbooks of a scenario: what they name is looked up, their steps become the model's. */
-import type { ActorModel, ActorStep, PolicyModel, SightKind } from "../../cluster/model.js";
+import type { ActorModel, ActorStep, PolicyModel, TriggerKind } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import {
   isScalable,
@@ -54,7 +54,7 @@ export function compileActors(
 
 type Sight = Exclude<keyof NonNullable<ActorWritten["when"]>, "rolloutFailed">;
 
-const SIGHTS: Readonly<Record<Sight, SightKind>> = {
+const SIGHTS: Readonly<Record<Sight, TriggerKind>> = {
   nodeNotReadyFor: "nodeNotReady",
   podTerminatingFor: "podTerminating",
   podPendingFor: "podPending",

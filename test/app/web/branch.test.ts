@@ -6,7 +6,7 @@ import { partsAt } from "../../../src/app/web/branch.js";
 import { changedScenario } from "../../../src/app/web/changed-scenario.js";
 import type { Change } from "../../../src/app/web/changes.js";
 import { playbackOf } from "../../../src/app/web/playback.js";
-import { nodeSights } from "../../../src/cluster/node-views/node-sights.js";
+import { simulateNodeViews } from "../../../src/cluster/node-views/node-views.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -92,7 +92,7 @@ describe("beliefs about a thing", () => {
   });
 
   it("are those of each part of the cluster where a node is asked about", () => {
-    const lanes = lanesOfSights(nodeSights(model, policy, inside[0] ?? -1, 0));
+    const lanes = lanesOfSights(simulateNodeViews(model, policy, inside[0] ?? -1, 0));
     const at = (seconds: number) =>
       Object.fromEntries(lanes.map((lane) => [lane.who, textAt(lane, seconds)]));
     expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "takes pods" });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { IsolationAudit } from "../../../src/cluster/isolation/isolation-audit.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { modelUnder } from "../../../src/cluster/under-policy.js";
+import { modelForPolicy } from "../../../src/cluster/under-policy.js";
 import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
 import { LiteralChecker } from "./literal.js";
 import { randomIsolation } from "./random-rules.js";
@@ -18,7 +18,7 @@ function studyOfSeed(seed: number, ideal: boolean): StudyModel {
 function unbound({ model, policies, ...study }: StudyModel): StudyModel {
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
-  return { ...study, policies, model: modelUnder(model, { ...policy, without: ["isolation"] }) };
+  return { ...study, policies, model: modelForPolicy(model, { ...policy, without: ["isolation"] }) };
 }
 
 function auditOf(isolation: IsolationAudit | undefined) {

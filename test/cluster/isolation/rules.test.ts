@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Homes } from "../../../src/cluster/isolation/rules/workloads.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { modelUnder } from "../../../src/cluster/under-policy.js";
+import { modelForPolicy } from "../../../src/cluster/under-policy.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -164,7 +164,8 @@ describe("spec.isolation", () => {
   it("is left out by policies that say so, as a whole or one rule", () => {
     const model = modelOf(withRules(`{ name: a, ${WEB}, apart: rack }`, `{ name: b, ${WEB}, over: centre }`));
     const plain = modelOf(edited("", ""));
-    const under = (...without: string[]) => specOf(modelUnder(model, { name: "x", profiles: [], without }));
+    const under = (...without: string[]) =>
+      specOf(modelForPolicy(model, { name: "x", profiles: [], without }));
     expect(under("isolation")).toEqual(specOf(plain));
     expect(under("isolation/a")).toMatchObject({ topologySpreadConstraints: [{ maxSkew: 1 }] });
     expect(under("isolation/a").affinity).toBeUndefined();

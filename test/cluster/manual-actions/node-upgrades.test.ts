@@ -35,7 +35,7 @@ spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } }
     sim.run((tenths * MINUTE) / 10);
     readyMin = Math.min(readyMin, [...store.livePods].filter(({ ready }) => ready).length);
     outMax = Math.max(outMax, store.nodes.filter(({ unschedulable }) => unschedulable).length);
-    for (const { id } of store.nodes) if (!network.nodeLit(id) && !off.includes(id)) off.push(id);
+    for (const { id } of store.nodes) if (!network.isNodePowered(id) && !off.includes(id)) off.push(id);
   }
   const { conditions = [] } = cluster.recorder.finish("", 0, "", 0, []);
   const isBack = store.nodes.every(({ ready, unschedulable }) => ready === "True" && !unschedulable);

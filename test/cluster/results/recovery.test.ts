@@ -5,7 +5,7 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import {
   recoveryMetrics,
   recoveryOf,
-  type ShareHistory,
+  type SuccessHistory,
 } from "../../../src/cluster/results/recovery-time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { studyOf, threeCentresStudy } from "../scenarios.js";
@@ -13,7 +13,7 @@ import { studyOf, threeCentresStudy } from "../scenarios.js";
 const METRICS = { seriesIntervalUs: SECOND, recoveryShare: 0.99, recoveryHoldUs: 30 * SECOND };
 const WEB = "deployment/shop/web";
 
-function history(...pieces: readonly [seconds: number, share: number][]): ShareHistory {
+function history(...pieces: readonly [seconds: number, share: number][]): SuccessHistory {
   return {
     atUs: pieces.map(([at]) => at * SECOND),
     shares: pieces.map(([, share]) => share),
@@ -35,7 +35,7 @@ function rowOf({ failures }: Replication, failure: string): FailureRow {
 }
 
 describe("the recovery time of a share", () => {
-  const recovery = (shares: ShareHistory, faultAt: number, horizon: number) =>
+  const recovery = (shares: SuccessHistory, faultAt: number, horizon: number) =>
     recoveryOf(shares, faultAt * SECOND, horizon * SECOND, METRICS);
 
   it("counts from the fault until the share is back for good", () => {

@@ -1,4 +1,7 @@
-/** One node as each part of the cluster sees it, from what has reached it: the same moment looks different to each of them. */
+/**
+ * The state of one node as each component observes it. The views can differ at the same instant because
+ * updates take time to arrive.
+ */
 
 import type { Micros } from "../../base/units/time.js";
 import { RandomStreams } from "../../engine/random.js";
@@ -7,68 +10,86 @@ import { registryWith } from "../../policies/registry.js";
 import { Cluster } from "../cluster.js";
 import type { Model, PolicyModel } from "../model.js";
 import type { NodeReady } from "../store/records.js";
-import { modelUnder } from "../under-policy.js";
+import { modelForPolicy } from "../under-policy.js";
 
-export interface NodeSight {
-  /** So it is from then on. */
+export interface NodeView {
+  /** The time from which this view applies. */
   readonly fromUs: Micros;
-  /** `cutOff`: it runs, and reaches nobody; `noApi`: it reaches no API server. */
+  /**
+   * `cutOff`: the kubelet runs but its node is isolated. `noApi`: it reaches no API server. `well`: it is
+   * healthy.
+   */
   readonly kubelet: "off" | "cutOff" | "noApi" | "well";
-  /** What the leading node controller takes the node for, and taints that it knows by key and effect; null: nobody leads. */
+  /**
+   * The node's Ready condition and taints (`key:effect`) in the cache of the leading node controller; null if
+   * there is no leader.
+   */
   readonly nodeController: { readonly ready: NodeReady; readonly taints: readonly string[] } | null;
-  /** Taints that keep new pods off, as the leading scheduler knows them; `known` false: it has no such node. null: nobody leads. */
+  /**
+   * The taints that block scheduling in the cache of the leading scheduler; null if there is no leader.
+   * `known` is false if the node is not in the cache.
+   */
   readonly scheduler: { readonly known: boolean; readonly taints: readonly string[] } | null;
-  /** Centres with power. */
-  readonly centres: readonly CentreSight[];
+  /** One entry for each centre that has power. */
+  readonly centres: readonly CentreView[];
 }
 
-/** What requests from one centre have to do with the node. */
-export interface CentreSight {
+/** How the requests from one centre fare on the node. */
+export interface CentreView {
   readonly centre: string;
-  /** Pods on the node to which the centre's proxies send requests. */
+  /** The number of pods on the node to which the centre's proxies send requests. */
   readonly sentTo: number;
-  /** Those of them that answer. */
+  /** How many of those pods respond. */
   readonly answering: number;
 }
 
-/** Plays one replication and returns how the node was seen, from the end of the warm-up on: a row for each change. */
-export function nodeSights(
+/**
+ * Simulates one replication and returns the views of a node after the warm-up, with one entry for each
+ * change.
+ */
+export function simulateNodeViews(
   model: Model,
   policy: PolicyModel,
   node: number,
   replication: number,
-  shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
-): NodeSight[] {
-  const own = modelUnder(model, policy);
-  const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), {});
-  const rows: NodeSight[] = [];
-  const look = (): void => {
-    const sight = sightOf(cluster, node);
-    // Of several events at one moment the last one counts.
-    if (rows.at(-1)?.fromUs === sight.fromUs) rows.pop();
+  registry: ReadonlyMap<string, PluginFactory> = registryWith(),
+): NodeView[] {
+  const policyModel = modelForPolicy(model, policy);
+  const cluster = new Cluster(
+    policyModel,
+    policy,
+    registry,
+    new RandomStreams(`${model.seed}/${replication}`),
+    {},
+  );
+  const rows: NodeView[] = [];
+  const record = (): void => {
+    const view = viewOf(cluster, node);
+    // If several events happen at one instant, only the state after the last one is kept.
+    if (rows.at(-1)?.fromUs === view.fromUs) rows.pop();
     const before = rows.at(-1);
-    if (before === undefined || !isSame(before, sight)) rows.push(sight);
+    if (before === undefined || !isSame(before, view)) rows.push(view);
   };
   cluster.start();
   cluster.sim.run(model.warmUpUs);
-  look();
-  cluster.sim.observe(look);
+  record();
+  cluster.sim.observe(record);
   cluster.sim.run(model.horizonUs);
   return rows;
 }
 
-function isSame({ fromUs: _, ...before }: NodeSight, { fromUs: __, ...now }: NodeSight): boolean {
+function isSame({ fromUs: _, ...before }: NodeView, { fromUs: __, ...now }: NodeView): boolean {
   return JSON.stringify(before) === JSON.stringify(now);
 }
 
-function sightOf(cluster: Cluster, node: number): NodeSight {
+function viewOf(cluster: Cluster, node: number): NodeView {
   const { scheduler, sim } = cluster;
   const { nodeLifecycle } = cluster.controllerManager;
   const known = nodeLifecycle.observedNode(node);
   const taints = scheduler.observedTaints(node);
   return {
     fromUs: sim.now,
-    kubelet: kubeletOf(cluster, node),
+    kubelet: kubeletStateOf(cluster, node),
     nodeController:
       known === undefined
         ? null
@@ -82,17 +103,17 @@ function sightOf(cluster: Cluster, node: number): NodeSight {
               .filter(({ effect }) => effect !== "PreferNoSchedule")
               .map(({ key }) => key),
           },
-    centres: centresOf(cluster, node),
+    centres: centreViewsOf(cluster, node),
   };
 }
 
-function kubeletOf({ kubelets, network }: Cluster, node: number): NodeSight["kubelet"] {
+function kubeletStateOf({ kubelets, network }: Cluster, node: number): NodeView["kubelet"] {
   if (!kubelets.isRunning(node)) return "off";
   if (!network.nodeOnNetwork(node)) return "cutOff";
   return kubelets.reachesApi(node) ? "well" : "noApi";
 }
 
-function centresOf({ core, store, traffic, network }: Cluster, node: number): CentreSight[] {
+function centreViewsOf({ core, store, traffic, network }: Cluster, node: number): CentreView[] {
   const { answers } = traffic;
   const pods = [...store.node(node).pods].filter(({ services }) => services.length > 0);
   return core.model.topology.centres

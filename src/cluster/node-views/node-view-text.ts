@@ -1,7 +1,7 @@
-/** A node as each part of the cluster sees it, in words. */
-import type { CentreSight, NodeSight } from "./node-sights.js";
+/** Formats the components' views of a node as table cells. */
+import type { CentreView, NodeView } from "./node-views.js";
 
-const KUBELET: Readonly<Record<NodeSight["kubelet"], string>> = {
+const KUBELET: Readonly<Record<NodeView["kubelet"], string>> = {
   off: "off",
   cutOff: "runs, cut off",
   noApi: "runs, no API",
@@ -10,8 +10,8 @@ const KUBELET: Readonly<Record<NodeSight["kubelet"], string>> = {
 
 const READY = { True: "Ready", False: "NotReady", Unknown: "Unknown" } as const;
 
-/** Who has a view of a node, in the order of {@link beliefCells}. */
-export const BELIEVERS = [
+/** The column headings, in the order of {@link nodeViewCells}. */
+export const NODE_VIEW_COLUMNS = [
   "kubelet",
   "node controller",
   "scheduler",
@@ -19,12 +19,12 @@ export const BELIEVERS = [
   "users are answered by",
 ] as const;
 
-/** What each of them takes the node for, a row for each sight. */
-export function beliefCells(rows: readonly NodeSight[]): string[][] {
+/** Returns one row of cells for each view. */
+export function nodeViewCells(rows: readonly NodeView[]): string[][] {
   return rows.map(cellsOf);
 }
 
-function cellsOf({ kubelet, nodeController, scheduler, centres }: NodeSight): string[] {
+function cellsOf({ kubelet, nodeController, scheduler, centres }: NodeView): string[] {
   const isEvicted = nodeController?.taints.some((taint) => taint.endsWith(":NoExecute")) === true;
   return [
     KUBELET[kubelet],
@@ -35,7 +35,7 @@ function cellsOf({ kubelet, nodeController, scheduler, centres }: NodeSight): st
   ];
 }
 
-function schedulerText(scheduler: NodeSight["scheduler"]): string {
+function schedulerText(scheduler: NodeView["scheduler"]): string {
   if (scheduler === null) return "nobody leads";
   if (!scheduler.known) return "knows no such node";
   const keys = [...new Set(scheduler.taints)].map((key) => key.replace(/^node\.kubernetes\.io\//, ""));
@@ -46,8 +46,8 @@ function podsText(count: number): string {
   return count === 0 ? "no pod" : `${count} ${count === 1 ? "pod" : "pods"}`;
 }
 
-/** Once where all centres agree. */
-function byCentre(centres: readonly CentreSight[], text: (centre: CentreSight) => string): string {
+/** Returns one text if it is the same for all centres, and otherwise a text for each centre. */
+function byCentre(centres: readonly CentreView[], text: (centre: CentreView) => string): string {
   const texts = centres.map(text);
   if (new Set(texts).size <= 1) return texts[0] ?? "–";
   return centres.map((centre, nth) => `${centre.centre}: ${texts[nth]}`).join(", ");

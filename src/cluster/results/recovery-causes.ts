@@ -1,0 +1,203 @@
+/**
+ * Builds the `users` recovery breakdown. Which rise in a service's success rate was the recovery is known
+ * only at the end of the run. This file therefore records the chain of causes behind every rise (pod status,
+ * EndpointSlice, proxy sync or entry point), and later turns the chain of the decisive rise into stages.
+ */
+import {
+  type CapacityStage,
+  type LedgerSpan,
+  type Milestone,
+  spansUpTo,
+  type UserStage,
+} from "../../base/metrics/ledgers.js";
+import type { Micros } from "../../base/units/time.js";
+import type { EntryWay } from "../entry-points/entry-way.js";
+import type { ClusterStore } from "../store/store.js";
+import type { ShareCause } from "../traffic/traffic.js";
+
+/**
+ * The causes of one rise in the success rate. Times are absolute, and a step that played no part is
+ * undefined.
+ */
+interface CauseChain {
+  readonly cause: ShareCause;
+  /** When the proxies synced. */
+  readonly syncedUs?: Micros;
+  /** When the EndpointSlices got the endpoints that the proxies synced. */
+  readonly sliceUs?: Micros;
+  /** When the last of the removed pods was marked not Ready or deleted. */
+  readonly noticedUs?: Micros;
+  /** The pod that the sync added, and when it became Ready. */
+  readonly added?: { readonly pod: number; readonly readyUs: Micros };
+  /** The routing change of the entry points. */
+  readonly path?: EntryWay;
+}
+
+interface Sync {
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  readonly atUs: Micros;
+}
+
+/** The times of a fault and of its consequences. */
+export interface FaultTimes {
+  readonly atUs: Micros;
+  /** The absolute time of the repair; null if there was none. */
+  readonly endedUs: Micros | null;
+  /** The milestones up to a working control plane, in µs after the fault. */
+  readonly leaders: readonly Milestone<"repaired" | "controlPlane">[];
+  /**
+   * Returns the milestones of a replacement pod, in µs after the fault; undefined if the pod is not a
+   * replacement.
+   */
+  milestonesOfPod(pod: number): readonly Milestone<CapacityStage>[] | undefined;
+}
+
+/** A service and a centre are encoded as one key: service × CENTRES_END + centre. */
+const CENTRES_END = 1_000;
+
+export class RecoveryCauses {
+  readonly #store: ClusterStore;
+  /** When each list of endpoints was published. */
+  readonly #published = new WeakMap<readonly number[], Micros>();
+  readonly #proxyEndpoints = new Map<number, readonly number[]>();
+  /** For each service, the endpoints before and after the most recent proxy sync. */
+  readonly #synced = new Map<number, Sync>();
+  /** The most recent routing change of the entry points, and its time. */
+  #lastRoutingChange: { readonly path: EntryWay; readonly atUs: Micros } | undefined;
+  /** By service and then by time. */
+  readonly #chains = new Map<number, Map<Micros, CauseChain>>();
+
+  constructor(store: ClusterStore) {
+    this.#store = store;
+  }
+
+  /** Records when a service's EndpointSlices got this list of pods. */
+  published(pods: readonly number[], now: Micros): void {
+    this.#published.set(pods, now);
+  }
+
+  /** Records that the proxies of a centre now send the service's requests to these pods. */
+  synced(service: number, centre: number, pods: readonly number[], now: Micros): void {
+    const key = service * CENTRES_END + centre;
+    this.#synced.set(service, { before: this.#proxyEndpoints.get(key) ?? [], after: pods, atUs: now });
+    this.#proxyEndpoints.set(key, pods);
+  }
+
+  /** Records a routing change of the entry points. */
+  routingChanged(path: EntryWay, now: Micros): void {
+    this.#lastRoutingChange = { path, atUs: now };
+  }
+
+  /**
+   * Records a rise in the service's success rate. `via` is the service whose endpoints changed, which can be
+   * a dependency.
+   */
+  improved(service: number, cause: ShareCause, now: Micros, via = service): void {
+    let chains = this.#chains.get(service);
+    if (chains === undefined) {
+      chains = new Map();
+      this.#chains.set(service, chains);
+    }
+    chains.set(now, { ...this.#chainOf(via, cause), cause });
+  }
+
+  #chainOf(service: number, cause: ShareCause): Omit<CauseChain, "cause"> {
+    // The load model updates the success rate one step later, so the most recent change before it is taken as
+    // the cause.
+    const routingChangedUs = this.#lastRoutingChange?.atUs ?? -1;
+    const isByEntryPoint =
+      cause === "entry" || (cause === "load" && routingChangedUs >= (this.#synced.get(service)?.atUs ?? 0));
+    if (isByEntryPoint && this.#lastRoutingChange !== undefined) {
+      const { path } = this.#lastRoutingChange;
+      return path.service === undefined ? { path } : this.#endpointsChain(path.service);
+    }
+    return cause === "proxies" || cause === "load" || cause === "names" ? this.#endpointsChain(service) : {};
+  }
+
+  /**
+   * Returns the `users` breakdown for a workload that backs these services and recovered `rtoUs` after the
+   * fault.
+   */
+  breakdown(services: readonly number[], fault: FaultTimes, rtoUs: Micros): LedgerSpan<UserStage>[] {
+    const atUs = fault.atUs + rtoUs;
+    const chain = services
+      .map((service) => this.#chains.get(service)?.get(atUs))
+      .find((one) => one !== undefined);
+    return spansUpTo(milestonesOf(chain ?? { cause: "network" }, fault, rtoUs), rtoUs);
+  }
+
+  /**
+   * Attributes the last proxy sync either to the removal of lost pods or to the addition of a new pod,
+   * whichever began later.
+   */
+  #endpointsChain(service: number): Omit<CauseChain, "cause"> {
+    const { before, after, atUs } = this.#synced.get(service) ?? { before: [], after: [], atUs: 0 };
+    const [had, has] = [new Set(before), new Set(after)];
+    let noticedUs: Micros | undefined;
+    for (const id of before) {
+      if (has.has(id)) continue;
+      const pod = this.#store.pod(id);
+      const at = pod.ready ? pod.deletingUs : pod.readyChangedUs;
+      if (noticedUs === undefined || at > noticedUs) noticedUs = at;
+    }
+    let added: CauseChain["added"];
+    for (const id of after) {
+      if (had.has(id)) continue;
+      const { readyChangedUs } = this.#store.pod(id);
+      if (added === undefined || readyChangedUs > added.readyUs) added = { readyUs: readyChangedUs, pod: id };
+    }
+    const sliceUs = this.#published.get(after);
+    const head = { syncedUs: atUs, ...(sliceUs === undefined ? {} : { sliceUs }) };
+    // If some endpoints remain, it was the removal of the lost pods that helped, even if the same sync added
+    // pods.
+    const hasSurvivors = noticedUs !== undefined && before.some((id) => has.has(id));
+    if (added !== undefined && !hasSurvivors && added.readyUs > (noticedUs ?? -1)) return { ...head, added };
+    return noticedUs === undefined ? head : { ...head, noticedUs };
+  }
+}
+
+const LAST_STAGE = {
+  proxies: "proxies",
+  entry: "clients",
+  serving: "podsReady",
+  network: "repaired",
+  load: "load",
+  names: "names",
+  routes: "routes",
+} as const satisfies Record<ShareCause, UserStage>;
+
+function milestonesOf(
+  { cause, syncedUs, sliceUs, noticedUs, added, path }: CauseChain,
+  { atUs, endedUs, leaders, milestonesOfPod }: FaultTimes,
+  rtoUs: Micros,
+): Milestone<UserStage>[] {
+  const milestones: Milestone<UserStage>[] = [];
+  const add = (stage: UserStage, at: Micros | undefined | null): void => {
+    if (at !== undefined && at !== null && at - atUs <= rtoUs) milestones.push({ stage, atUs: at - atUs });
+  };
+  if (path !== undefined) {
+    // If the entry point reacted to something that happened after the fault, it was waiting for the repair.
+    if (path.sinceUs > atUs) add("repaired", endedUs);
+    for (const { stage, atUs: at } of path.milestones) add(stage, at);
+    return [
+      ...milestones,
+      { stage: cause === "load" ? "load" : (path.milestones.at(-1)?.stage ?? "clients"), atUs: rtoUs },
+    ];
+  }
+  const replaced = added && milestonesOfPod(added.pod);
+  if (replaced !== undefined) {
+    // The `capacity` breakdown has the details of a replacement. Only its detection and the repair are
+    // included here.
+    for (const { stage, atUs: at } of replaced)
+      if (stage === "noticed" || stage === "repaired") add(stage, atUs + at);
+  } else if (noticedUs === undefined) add("repaired", endedUs); // the original endpoints are back
+  if (syncedUs !== undefined) {
+    milestones.push(...leaders);
+    add("noticed", noticedUs);
+    add("podsReady", added?.readyUs);
+    add(added === undefined ? "endpointsOut" : "endpointsIn", sliceUs);
+    add("proxies", syncedUs);
+  }
+  return [...milestones, { stage: LAST_STAGE[cause], atUs: rtoUs }];
+}
