@@ -79,7 +79,7 @@ export function anyPhase(random, placed) {
   return { ...placed, status: { ...status, containerStatuses: [container], conditions } };
 }
 
-/** The same pod on a node, running. */
+/** Returns a copy of the pod that is running on the node. */
 export function placed(pod, nodeName, startedSecond = 0) {
   const startTime = new Date(Date.UTC(2026, 0, 1) + startedSecond * 1000).toISOString().replace(".000", "");
   return { ...pod, spec: { ...pod.spec, nodeName }, status: { phase: "Running", startTime } };
@@ -199,7 +199,9 @@ export function affinity(random) {
   return parts;
 }
 
-/** Host ports, extended resources, init containers, sidecars, overhead, resources of the whole pod. */
+/**
+ * Randomly adds host ports, extended resources, init containers, sidecars, overhead and pod-level resources.
+ */
 export function withResources(random, given) {
   const { spec } = given;
   const [container] = spec.containers;

@@ -1,8 +1,8 @@
-/** Pods that wait, each for something else, and things that happen: who is woken by what. */
+/** Generates unschedulable pods followed by cluster events, to record which events requeue which pods. */
 import { APPS, affinity, node, placed, pod, spreadConstraints, withResources } from "./pods.mjs";
 import { volumeCase } from "./volumes.mjs";
 
-/** A pod that hardly fits anywhere, for one reason or several. */
+/** A pod that is likely to be unschedulable for one or more reasons. */
 function waiting(random, name) {
   const whys = [
     { affinity: affinity(random) },
@@ -17,7 +17,7 @@ function waiting(random, name) {
   return withResources(random, pod(random, name, { namespace, labels, spec, most: 8000 }));
 }
 
-/** A small pod that other pods keep out, or that misses their company. */
+/** A small pod that is constrained by pod affinity, anti-affinity or topology spread. */
 function choosy(random, name) {
   const ofZone = "topology.kubernetes.io/zone";
   const term = () => ({
@@ -47,7 +47,7 @@ const TAINTS = [
   [{ key: "new", effect: "NoExecute" }],
 ];
 
-/** One change of one node, as one write to the API. */
+/** A random update of a node, made with a single API write. */
 function nodeChange(random, { metadata: { name }, status }) {
   const ref = { kind: "Node", metadata: { name } };
   const main = [
@@ -97,7 +97,7 @@ export function queueCase(random) {
   return { objects: [...nodes, ...running], steps: [...pods, ...events] };
 }
 
-/** The same for pods with volumes. */
+/** Like `queueCase`, for pods with volumes. */
 export function volumeQueueCase(random) {
   const { objects, steps } = volumeCase(random);
   const nodes = objects.filter(({ kind }) => kind === "Node");

@@ -1,4 +1,4 @@
-/** Draws for cases: the same seed gives the same case. */
+/** A seeded random number generator, so that the same seed gives the same case. */
 export class Random {
   #state;
 
@@ -6,7 +6,7 @@ export class Random {
     this.#state = seed >>> 0;
   }
 
-  /** In [0, 1) (mulberry32). */
+  /** Returns a number in [0, 1), using mulberry32. */
   uniform() {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = this.#state;
@@ -15,7 +15,7 @@ export class Random {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   }
 
-  /** An integer in [from, to]. */
+  /** Returns an integer in [from, to]. */
   between(from, to) {
     return from + Math.floor(this.uniform() * (to - from + 1));
   }
@@ -28,7 +28,7 @@ export class Random {
     return list[this.between(0, list.length - 1)];
   }
 
-  /** Some of them, in their order. */
+  /** Returns a random subset in the original order. */
   some(list, probability = 0.5) {
     return list.filter(() => this.chance(probability));
   }

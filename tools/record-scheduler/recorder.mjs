@@ -1,17 +1,17 @@
-/** Plays cases on a real control plane and writes down what its scheduler said of each pod. */
+/** Runs cases on a real control plane and records the scheduler's decision for each pod. */
 import { availableParallelism, loadavg } from "node:os";
 import { KINDS, keyOf, pathOf, shortened } from "./api.mjs";
 import { sleep, until } from "./control-plane.mjs";
 
-/** Until watches have told the scheduler of a change, ms. */
+/** How long to wait for the scheduler's watches to deliver a change. */
 const HEARD_MS = 100;
-/** Until the volume controller has looked at a claim, ms. */
+/** How long to wait for the volume controller to process a claim. */
 const BOUND_MS = 250;
-/** Until all victims of a preemption have been told to go, ms. */
+/** How long to wait for all victims of a preemption to be deleted. */
 const EVICTED_MS = 300;
-/** Until all that an event woke has been tried again, ms. */
+/** How long to wait for the pods that an event requeued to be retried. */
 const WOKEN_MS = 300;
-/** How long a pod may wait for its decision, ms. */
+/** The timeout for a scheduling decision. */
 const DECIDED_MS = 15_000;
 
 const SELECTED_NODE = "volume.kubernetes.io/selected-node";
@@ -22,17 +22,20 @@ export class Recorder {
   #plane;
   #log;
   #read = 0;
-  /** Where the case's part of the log begins. */
+  /** The index of the current case's first log line. */
   #start = 0;
   #going = new Set();
 
-  /** `log`: the growing lines of the scheduler's log. */
+  /** `log` is the growing array of the scheduler's log lines. */
   constructor(plane, log) {
     this.#plane = plane;
     this.#log = log;
   }
 
-  /** The case as it was played, as far as each pod was decided at once: `{ steps }`, each with the objects that changed before it and what became of its pod. */
+  /**
+   * Runs a case and returns `{ steps }`. Each step has the objects that changed before it and the outcome for
+   * its pod. The case ends early at the first pod that is not decided in a single attempt.
+   */
   async play({ objects, steps }) {
     await this.#clear();
     for (const object of objects) await this.#create(object);
@@ -46,7 +49,8 @@ export class Recorder {
         continue;
       }
       if (!(await this.#create(pod, "?dryRun=All"))) continue;
-      // Claims of ephemeral volumes are made for a pod that is there: it waits behind a gate until they are.
+      // Claims for ephemeral volumes are created only once the pod exists, so a scheduling gate holds the pod
+      // until then.
       const isGated = pod.spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true;
       if (isGated) await this.#create(gated(pod));
       const changes = await this.#changes(known, uids);
@@ -57,17 +61,20 @@ export class Recorder {
       const { decided, object } = outcome;
       const submitted = { kind: "Pod", ...object, status: {} };
       played.push({ ...changes, pod: shortened(submitted, uids), ...decided });
-      // Who waits for victims to end stays, with its nomination, as long as they do.
+      // A preemptor keeps its nomination while its victims terminate, so it is not removed.
       if (decided.node === undefined && decided.nominated === undefined && !stays) await this.#remove([pod]);
     }
     return { steps: played };
   }
 
-  /** What differs from what was known: `set`, objects new or changed, and `gone`, keys. */
+  /**
+   * Returns the changes since the last call: `set` has the new or changed objects, and `gone` the keys of
+   * deleted ones.
+   */
   async #changes(known, uids) {
     await pause(HEARD_MS);
     let seen = await this.#all();
-    // Claims are bound behind our back: wait until nothing moves.
+    // The volume controller binds claims asynchronously, so wait until nothing changes.
     for (
       let before = "";
       seen.some(isPendingClaim) && versionsOf(seen) !== before;
@@ -76,7 +83,7 @@ export class Recorder {
       before = versionsOf(seen);
       await pause(BOUND_MS);
     }
-    // As the scheduler heard of them: equal victims are taken in that order.
+    // Sort in the order in which the scheduler observed the objects, which breaks ties between victims.
     seen.sort((a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion));
     for (const { kind, metadata } of seen) {
       const isGoing = kind === "Pod" && metadata.deletionTimestamp !== undefined;
@@ -127,7 +134,8 @@ export class Recorder {
     if (ended === undefined) return undefined;
     const { object, condition } = ended;
     const { nodeName } = object.spec;
-    // After a write that failed the next attempt finds claims half bound: no case of its own.
+    // After a failed write, the next attempt finds partly bound claims, a state that the recording cannot
+    // describe.
     const tries = this.#log
       .slice(this.#read)
       .filter((line) => line.includes(`"Attempting to schedule pod" pod="${key}"`));
@@ -136,7 +144,7 @@ export class Recorder {
       const isBound = (line) => line.includes(`"Successfully bound pod to node" pod="${key}"`);
       await until(`the log has ${key}`, () => this.#log.slice(this.#read).some(isBound), DECIDED_MS, 5);
       const scores = this.#scoresOf(key);
-      // As it was submitted: without its node.
+      // Record the pod as it was submitted, without its node.
       delete object.spec.nodeName;
       return { object, decided: { node: nodeName, ...(scores === undefined ? {} : { scores }) } };
     }
@@ -151,8 +159,9 @@ export class Recorder {
   }
 
   /**
-   * Makes one write, and tells which waiting pods were moved by which of its events: `{ before, after, waiting }`, the object and by
-   * pod who refused it last and the events. Nobody waits for a write that is refused.
+   * Makes one API write and returns `{ before, after, waiting }`. `before` and `after` are the object's
+   * states. `waiting` gives, for each unschedulable pod, the plugins that last rejected it and the events
+   * that requeued it. It is empty if the API server rejects the write.
    */
   async #happen(event, uids) {
     const object = event.create ?? event.remove ?? event.patch;
@@ -186,7 +195,7 @@ export class Recorder {
     return { ...(before && { before }), ...(after && { after }), waiting };
   }
 
-  /** The plugins that refused each pod that waits, as of now. */
+  /** Returns the plugins that rejected each pod that is currently unschedulable. */
   #refusals() {
     const refusedBy = new Map();
     for (const line of this.#log.slice(this.#start)) {
@@ -194,14 +203,17 @@ export class Recorder {
         line,
       );
       if (refused !== null) refusedBy.set(refused[1], Object.keys(JSON.parse(refused[2])).sort());
-      // It waits no more, unless the attempt fails.
+      // A new attempt takes the pod out of the unschedulable pool, unless that attempt fails too.
       const tried = /"Attempting to schedule pod" pod="(.*?)"/.exec(line);
       if (tried !== null) refusedBy.delete(tried[1]);
     }
     return refusedBy;
   }
 
-  /** Pods of the node told to go that were not before. Who lost its nomination there may have others go elsewhere. */
+  /**
+   * Returns the pods on the node that have newly started terminating. Other nodes are ignored, because a pod
+   * that lost its nomination may be preempting there.
+   */
   async #victims(nodeName) {
     const { items } = await this.#plane.call("GET", "/api/v1/pods");
     const going = items.filter(
@@ -223,7 +235,10 @@ export class Recorder {
     );
   }
 
-  /** What each plugin gave the nodes in the pod's last attempt, weighted; undefined where a single node took it. */
+  /**
+   * Returns the weighted score of each node and plugin in the pod's last attempt. Undefined if only one node
+   * was feasible, because scoring is then skipped.
+   */
   #scoresOf(key) {
     const scores = {};
     for (let line = this.#log[this.#read]; line !== undefined; line = this.#log[++this.#read]) {
@@ -238,7 +253,9 @@ export class Recorder {
     return Object.keys(scores).length === 0 ? undefined : scores;
   }
 
-  /** Plays the provisioner of a CSI driver: a volume in the chosen node's zone for each claim that waits for one. */
+  /**
+   * Acts as a CSI provisioner: creates a volume in the selected node's zone for each claim that needs one.
+   */
   async #provision() {
     const { items } = await this.#plane.call("GET", "/api/v1/persistentvolumeclaims");
     for (const { metadata, spec } of items) {
@@ -270,7 +287,7 @@ export class Recorder {
     }
   }
 
-  /** False where the API server refuses it: such cases say nothing of the scheduler. */
+  /** Returns false if the API server rejects the object. Such an object says nothing about the scheduler. */
   async #create(object, query = "") {
     const { status, isGoing = false, ...rest } = object;
     const { name } = object.metadata;
@@ -311,7 +328,7 @@ export class Recorder {
   }
 }
 
-/** Longer where the machine has more to do than cores to do it. */
+/** Sleeps up to twice as long when the machine's load exceeds its number of cores. */
 function pause(ms) {
   const load = loadavg()[0] / availableParallelism();
   return sleep(ms * Math.min(2, Math.max(1, load)));

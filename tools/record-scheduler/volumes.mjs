@@ -1,9 +1,9 @@
-/** Random claims, volumes and classes, and pods that use them. */
+/** Generates random claims, volumes and storage classes, and pods that use them. */
 import { node, placed, pod, ZONES } from "./pods.mjs";
 
 const ZONE = "topology.kubernetes.io/zone";
 const DRIVER = "csi.example.com";
-/** A driver that tells how much room it has, and where. */
+/** A driver that publishes CSIStorageCapacity objects. */
 const LVM = "lvm.example.com";
 const SIZES = ["1Gi", "2Gi", "5Gi"];
 
@@ -174,7 +174,7 @@ export function volumeCase(random) {
       source: { persistentVolumeName: random.pick(volumes).metadata.name },
     },
   }));
-  // In some cases pods can make room for their betters, and take their time to go.
+  // In half of the cases pods have priorities and a long grace period, so that preemption occurs.
   const isRanked = random.chance(0.5);
   const steps = random.times(6, 10, (i) => {
     const plain = podWithVolumes(random, `p${i}`, claims);
@@ -201,12 +201,15 @@ const EBS = "ebs.csi.aws.com";
 const GCE = "pd.csi.storage.gke.io";
 const GCE_ZONE = "topology.gke.io/zone";
 
-/** Volumes and a class of Kubernetes' own plugins, whose work CSI drivers do; few of them go to a node. */
+/**
+ * Covers in-tree volumes and an in-tree storage class that are migrated to CSI drivers with low attach
+ * limits.
+ */
 export function migratedCase(random) {
   const nodes = random.times(2, 4, (i) => {
     const made = node(random, i, { taints: 0 });
     const { labels } = made.metadata;
-    // As their drivers label them.
+    // Add the zone labels that the CSI drivers would set.
     const own =
       labels[ZONE] === undefined ? {} : { [`topology.${EBS}/zone`]: labels[ZONE], [GCE_ZONE]: labels[ZONE] };
     return { ...made, metadata: { ...made.metadata, labels: { ...labels, ...own } } };

@@ -1,9 +1,10 @@
 /**
- * `npm run conformance -- DIR…`: replays recorded decisions, every corpus file of the folders (and files) given: those of
- * kube-scheduler stepwise from the recorded state and again with our own choices, those of a running kube-scheduler each as
- * `seatrial explain` sees it, those of the autoscalers pass by pass.
+ * `npm run conformance -- PATH…` replays the recorded decisions in the given files and folders.
+ * kube-scheduler recordings are replayed step by step from the recorded state, and again with the simulator's
+ * own choices. Recordings of a running kube-scheduler are replayed as `seatrial explain` would evaluate each
+ * pod. Autoscaler recordings are replayed pass by pass.
  *
- * Exit codes: 0 every decision agrees, 1 one does not, 2 a file or folder cannot be read.
+ * Exit codes: 0 every decision matches, 1 a decision differs, 2 a file or folder cannot be read.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -30,14 +31,14 @@ from its content:
 
 ${LITERAL_SCAN} asks every plugin about every node, in place of the scan by groups and the search for the best node.`;
 
-/** Differences shown in full, of each family and mode. */
+/** How many differences are printed for each family and mode. */
 const SHOWN = 5;
 
-/** The tables printed, in order; one without files is left out. */
+/** The tables in print order. A table without files is omitted. */
 const TABLES = ["stepwise", "own choices", "running scheduler", ...AUTOSCALERS] as const;
 type Table = (typeof TABLES)[number];
 
-/** One way to replay a file. */
+/** One replay mode of a file. */
 interface Replay {
   readonly table: Table;
   readonly family: string;
@@ -45,7 +46,10 @@ interface Replay {
   run(): Differences;
 }
 
-/** What is to be done with a file's content. `referenceScan`: kube-scheduler's steps, node by node. Throws {@link UnreadableRecording}. */
+/**
+ * Returns the replays that apply to a file. `referenceScan` makes the scheduler evaluate every node
+ * individually. Throws {@link UnreadableRecording}.
+ */
 function replaysOf(bytes: Uint8Array, referenceScan: boolean): readonly Replay[] {
   const data = readObject(bytes);
   const autoscaling = autoscalingReplayOf(data);
@@ -64,7 +68,7 @@ function replaysOf(bytes: Uint8Array, referenceScan: boolean): readonly Replay[]
   ];
 }
 
-/** What one mode found in one family. */
+/** The totals of one mode and family. */
 interface Tally {
   files: number;
   steps: number;
@@ -75,7 +79,7 @@ interface Tally {
   readonly first: { readonly file: string; readonly difference: Difference }[];
 }
 
-/** Replays all files of the paths and prints the result; returns the exit code. */
+/** Replays all files under the paths, prints the result and returns the exit code. */
 export function conformance(
   paths: readonly string[],
   out: (line: string) => void,
@@ -83,18 +87,18 @@ export function conformance(
   referenceScan = false,
 ): number {
   let unreadable = 0;
-  const complain = (file: string, message: string) => {
+  const reportError = (file: string, message: string) => {
     unreadable++;
     err(`${file}: ${message}`);
   };
   const tallies = new Map(TABLES.map((table) => [table, new Map<string, Tally>()]));
-  for (const file of paths.flatMap((path) => corpusFiles(path, complain))) {
+  for (const file of paths.flatMap((path) => corpusFiles(path, reportError))) {
     try {
       for (const replay of replaysOf(readFileSync(file), referenceScan))
         addTo(tallies.get(replay.table), file, replay);
     } catch (error) {
       if (!(error instanceof UnreadableRecording) && !isFileError(error)) throw error;
-      complain(file, error.message);
+      reportError(file, error.message);
     }
   }
   for (const [table, tally] of tallies)
@@ -104,19 +108,19 @@ export function conformance(
   return families.some(({ triples }) => triples > 0) ? EXIT.missed : EXIT.fine;
 }
 
-/** A folder's corpus files by name, or the file itself. */
-function corpusFiles(path: string, complain: (file: string, message: string) => void): string[] {
+/** Returns a folder's recordings sorted by name, or the path itself if it is a file. */
+function corpusFiles(path: string, reportError: (file: string, message: string) => void): string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];
     const files = readdirSync(path)
       .filter((name) => name.endsWith(".json.gz") || name.endsWith(".json"))
       .sort()
       .map((name) => join(path, name));
-    if (files.length === 0) complain(path, "expected at least one file *.json.gz or *.json");
+    if (files.length === 0) reportError(path, "expected at least one file *.json.gz or *.json");
     return files;
   } catch (error) {
     if (!isFileError(error)) throw error;
-    complain(path, error.message);
+    reportError(path, error.message);
     return [];
   }
 }
@@ -135,8 +139,8 @@ function addTo(tallies: Map<string, Tally> | undefined, file: string, replay: Re
   tally.triples += differences.triples;
   tally.compared += differences.compared;
   tally.cpuUs += user + system;
-  const room = Math.max(0, SHOWN - tally.first.length);
-  tally.first.push(...differences.all.slice(0, room).map((difference) => ({ file, difference })));
+  const remaining = Math.max(0, SHOWN - tally.first.length);
+  tally.first.push(...differences.all.slice(0, remaining).map((difference) => ({ file, difference })));
 }
 
 function* report(mode: string, tallies: ReadonlyMap<string, Tally>): Iterable<string> {
@@ -171,17 +175,17 @@ function isFileError(error: unknown): error is Error {
 
 function main(args: readonly string[]): number {
   const print = (line: string) => process.stdout.write(`${line}\n`);
-  const complain = (line: string) => process.stderr.write(`${line}\n`);
+  const reportError = (line: string) => process.stderr.write(`${line}\n`);
   if (args.includes("--help")) {
     print(USAGE);
     return EXIT.fine;
   }
   if (args.every((argument) => argument === LITERAL_SCAN)) {
-    complain(USAGE);
+    reportError(USAGE);
     return EXIT.badInput;
   }
   const paths = args.filter((argument) => argument !== LITERAL_SCAN);
-  return conformance(paths, print, complain, paths.length < args.length);
+  return conformance(paths, print, reportError, paths.length < args.length);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) process.exitCode = main(process.argv.slice(2));

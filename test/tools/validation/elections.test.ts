@@ -5,7 +5,7 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import { checkRow, checkSplit, isPlausible } from "../../../tools/validation/elections/checks.js";
 import {
   type ElectionSetting,
-  playElection,
+  simulateElection,
   writesOf,
 } from "../../../tools/validation/elections/election.js";
 import {
@@ -48,17 +48,17 @@ describe("an election", () => {
       logLengths: [1, 1],
       electionTimeout: { fromUs: 10_000, toUs: 60_000 },
     };
-    const outcomes = Array.from({ length: 50 }, (_, trial) => playElection(setting, streams, trial));
+    const outcomes = Array.from({ length: 50 }, (_, trial) => simulateElection(setting, streams, trial));
     const inOneTerm = outcomes.filter((outcome) => outcome.terms === 1);
     expect(inOneTerm.length).toBeGreaterThan(30);
-    for (const { electedUs, heardUs } of inOneTerm) {
+    for (const { electedUs, announcedUs } of inOneTerm) {
       expect(electedUs).toBeGreaterThanOrEqual(10_000 + 2000 + 1000 + 4000 + 1000);
-      expect(heardUs - electedUs).toBe(4000 + 1000);
+      expect(announcedUs - electedUs).toBe(4000 + 1000);
     }
   });
 
   it("never ends if identical timers always fire together", () => {
-    expect(playElection(DETERMINISTIC, new RandomStreams("test"), 0)).toMatchObject({
+    expect(simulateElection(DETERMINISTIC, new RandomStreams("test"), 0)).toMatchObject({
       electedUs: Number.POSITIVE_INFINITY,
       heardUs: Number.POSITIVE_INFINITY,
     });
@@ -67,8 +67,10 @@ describe("an election", () => {
   it("does not depend on earlier trials", () => {
     const { setting } = row(FIGURE_16, "150-155");
     const streams = new RandomStreams("test");
-    playElection(setting, streams, 6);
-    expect(playElection(setting, streams, 7)).toEqual(playElection(setting, new RandomStreams("test"), 7));
+    simulateElection(setting, streams, 6);
+    expect(simulateElection(setting, streams, 7)).toEqual(
+      simulateElection(setting, new RandomStreams("test"), 7),
+    );
   });
 
   it("counts a candidate's term and vote as one write, a voter's as two, and a log change as two", () => {

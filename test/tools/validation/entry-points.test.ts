@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { checkDoor } from "../../../tools/validation/entry-points/check.js";
+import { checkEntryPoint } from "../../../tools/validation/entry-points/check.js";
 import { readHaproxyConfig } from "../../../tools/validation/entry-points/haproxy.js";
 import { readNginxConfig } from "../../../tools/validation/entry-points/nginx.js";
-import { readDoorCase } from "../../../tools/validation/entry-points/recording.js";
+import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.js";
 import { Stalls } from "../../../tools/validation/entry-points/stalls.js";
 import { UnusableFile } from "../../../tools/validation/etcd/fields.js";
 
@@ -40,7 +40,8 @@ function recorded(rulesMs: number, untilMs: number): string {
 
 describe("entry point validation", () => {
   it("passes a recording that matches the model and fails one that does not", () => {
-    const missed = (text: string) => checkDoor(readDoorCase(text), TRIALS).filter(({ pass }) => !pass);
+    const missed = (text: string) =>
+      checkEntryPoint(readEntryPointCase(text), TRIALS).filter(({ pass }) => !pass);
     expect(missed(recorded(2000, 1980))).toEqual([]);
     expect(missed(recorded(1000, 1980)).map(({ what }) => what)).toEqual([
       "new: last failure, range ms",
@@ -53,7 +54,7 @@ describe("entry point validation", () => {
       '{"case":"a","software":1,"event":"kill","settings":{},"trials":[{"new":{"requests":"many"}}]}';
     let lines: readonly string[] = [];
     try {
-      readDoorCase(text);
+      readEntryPointCase(text);
     } catch (error) {
       if (error instanceof UnusableFile) lines = error.lines;
     }
@@ -70,8 +71,8 @@ describe("entry point validation", () => {
   });
 
   it("reports an event that is not modelled instead of passing it", () => {
-    const unknown = { ...readDoorCase(recorded(0, 40)), event: "flood" };
-    expect(checkDoor(unknown, 1)).toMatchObject([{ recorded: 'event "flood"', pass: false }]);
+    const unknown = { ...readEntryPointCase(recorded(0, 40)), event: "flood" };
+    expect(checkEntryPoint(unknown, 1)).toMatchObject([{ recorded: 'event "flood"', pass: false }]);
   });
 
   it("parses HAProxy and nginx configuration", () => {
@@ -101,7 +102,10 @@ describe("entry point validation", () => {
     "l7-haproxy-http-500-http-check",
     "l7-nginx-500",
   ])("matches the recording %s", (name) => {
-    const checks = checkDoor(readDoorCase(readFileSync(join(FOLDER, `${name}.json`), "utf8")), TRIALS);
+    const checks = checkEntryPoint(
+      readEntryPointCase(readFileSync(join(FOLDER, `${name}.json`), "utf8")),
+      TRIALS,
+    );
     expect(checks.filter(({ pass }) => !pass)).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { judge } from "../../../tools/validation/etcd/judge.js";
+import { evaluate } from "../../../tools/validation/etcd/evaluate.js";
 import type { Rule, Statistic } from "../../../tools/validation/etcd/statistic.js";
 
 /** Simulated times: 1000, 1001, …, 1999 ms. */
@@ -10,7 +10,7 @@ function statistic(rule: Rule, measured: readonly (number | null)[], name = "it"
 }
 
 function verdicts(rule: Rule, measured: readonly (number | null)[], simulated: readonly (number | null)[]) {
-  const [evaluated] = judge([statistic(rule, measured)], { it: [...simulated] }, "test");
+  const [evaluated] = evaluate([statistic(rule, measured)], { it: [...simulated] }, "test");
   return evaluated?.checks.map(({ figure, pass }) => `${figure} ${pass ? "passes" : "fails"}`) ?? [];
 }
 
@@ -18,7 +18,7 @@ describe("a measured statistic", () => {
   it("passes if it lies in the band of simulated resamples of the same size", () => {
     // The mean of 25 samples from a uniform range of 1000 has a standard deviation of 57.7, so 99% of the
     // means lie within 149 of 1499.5.
-    const [evaluated] = judge(
+    const [evaluated] = evaluate(
       [
         statistic(
           "time",
@@ -56,8 +56,8 @@ describe("a measured statistic", () => {
   });
 
   it("gets the same verdict every time", () => {
-    const one = judge([statistic("time", [1100, 1900])], { it: SPREAD }, "test");
-    expect(judge([statistic("time", [1100, 1900])], { it: SPREAD }, "test")).toEqual(one);
+    const one = evaluate([statistic("time", [1100, 1900])], { it: SPREAD }, "test");
+    expect(evaluate([statistic("time", [1100, 1900])], { it: SPREAD }, "test")).toEqual(one);
   });
 });
 
@@ -74,7 +74,7 @@ describe("a latency", () => {
         simulated.map((ms) => ms + 32),
       ),
     ).toEqual(["median passes"]);
-    const [evaluated] = judge([statistic("latency", new Array(60).fill(5.05))], { it: simulated }, "test");
+    const [evaluated] = evaluate([statistic("latency", new Array(60).fill(5.05))], { it: simulated }, "test");
     expect(evaluated?.checks[0]?.note).toBe("within 10 % or 1 ms");
   });
 });
@@ -90,7 +90,7 @@ describe("a count", () => {
 });
 
 describe("an invariant", () => {
-  const invariant: Rule = { says: "never", min: 0, max: 0 };
+  const invariant: Rule = { description: "never", min: 0, max: 0 };
 
   it("must hold in every measured and simulated trial", () => {
     expect(verdicts(invariant, [0, 0], [0, 0, 0])).toEqual(["law passes"]);
@@ -116,7 +116,7 @@ describe("multiple statistics in one file", () => {
         return statistic("time", measured, `figure ${index}`);
       });
       const simulated = Object.fromEntries(statistics.map(({ name }) => [name, SPREAD]));
-      const checks = judge(statistics, simulated, `file ${file}`).flatMap((one) => one.checks);
+      const checks = evaluate(statistics, simulated, `file ${file}`).flatMap((one) => one.checks);
       if (checks.some(({ pass }) => !pass)) failed++;
     }
     expect(failed).toBeLessThan(3);
@@ -131,7 +131,7 @@ describe("multiple statistics in one file", () => {
       ),
     );
     const simulated = Object.fromEntries(statistics.map(({ name }) => [name, SPREAD]));
-    const failed = judge(statistics, simulated, "test").filter(({ checks }) =>
+    const failed = evaluate(statistics, simulated, "test").filter(({ checks }) =>
       checks.some(({ pass }) => !pass),
     );
     expect(failed.map(({ name }) => name)).toEqual(["figure 7"]);

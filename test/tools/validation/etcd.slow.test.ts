@@ -24,8 +24,8 @@ function recorded(name: string): Data {
 async function compared(data: Data, trials: number): Promise<FileReport> {
   const file = join(folder, "case.json");
   writeFileSync(file, JSON.stringify(data));
-  const { cases, mistakes } = readCases([file]);
-  expect(mistakes).toEqual([]);
+  const { cases, errors } = readCases([file]);
+  expect(errors).toEqual([]);
   const [report] = await compareCases(cases, { trials, workers: 0 });
   if (report === undefined) throw new Error("nothing was compared");
   return report;
@@ -161,10 +161,10 @@ describe("reading an etcd recording", () => {
   it("names the file if it is not JSON or not an object", () => {
     const file = join(folder, "broken.json");
     writeFileSync(file, "{");
-    expect(readCases([file]).mistakes.join()).toMatch(/broken\.json: expected JSON/);
+    expect(readCases([file]).errors.join()).toMatch(/broken\.json: expected JSON/);
     writeFileSync(file, "[1]");
-    expect(readCases([file]).mistakes.join()).toContain("the file: expected an object, got [1]");
-    expect(readCases([join(folder, "none.json")]).mistakes.join()).toContain("no such file");
+    expect(readCases([file]).errors.join()).toContain("the file: expected an object, got [1]");
+    expect(readCases([join(folder, "none.json")]).errors.join()).toContain("no such file");
   });
 });
 

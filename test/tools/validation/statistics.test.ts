@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { meanInterval, powerOf } from "../../../src/analysis/statistics/statistics.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { normalQuantile } from "../../../src/engine/special-functions.js";
-import { judgeTrials } from "../../../tools/validation/statistics/judge.js";
-import { isDifferent, playTrials } from "../../../tools/validation/statistics/trials.js";
+import { evaluateTrials } from "../../../tools/validation/statistics/evaluate.js";
+import { isDifferent, runTrials } from "../../../tools/validation/statistics/trials.js";
 
 const random = new RandomStreams("statistics").counted("normal");
 const normal = (a: number, b: number): number => normalQuantile(random.uniform(a, b));
@@ -41,7 +41,7 @@ describe("the statistics of a study", () => {
   });
 
   it("also pass in a small sample of simulated studies", () => {
-    const evaluated = judgeTrials([playTrials({ from: 0, to: 1 })]);
+    const evaluated = evaluateTrials([runTrials({ from: 0, to: 1 })]);
     expect(evaluated.map(({ passed, text }) => [passed, text])).toEqual([
       [true, expect.stringContaining("equal policies")],
       [true, expect.stringContaining("planted difference")],

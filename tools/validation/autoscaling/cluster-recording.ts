@@ -1,4 +1,4 @@
-/** Recorded decisions of the Cluster Autoscaler: one cluster a file, format 1. */
+/** Format 1 of recorded Cluster Autoscaler decisions. Each file describes one cluster. */
 
 /** A Kubernetes object as JSON. */
 export type Json = Readonly<Record<string, unknown>>;
@@ -8,7 +8,7 @@ export interface RecordedGroup {
   readonly minSize: number;
   readonly maxSize: number;
   readonly targetSize: number;
-  /** Names of its nodes. */
+  /** The names of the group's nodes. */
   readonly nodes: readonly string[];
   readonly template: Json;
   readonly templatePods: readonly Json[];
@@ -31,7 +31,7 @@ export interface RecordedScaleUp {
     readonly pods: readonly string[];
     readonly similar?: readonly string[];
   }[];
-  /** Expander → groups that it finds equally good. */
+  /** For each expander, the groups that it ranks as equally good. */
   readonly best?: Readonly<Record<string, readonly string[]>>;
   readonly chosen?: string;
   readonly scaleUps: readonly { readonly nodeGroup: string; readonly from: number; readonly to: number }[];
@@ -59,7 +59,7 @@ export interface ScaleUpRecording extends RecordedCluster {
   readonly scaleUp: RecordedScaleUp;
 }
 
-/** One look of the autoscaler, `at` seconds after the first. */
+/** One iteration of the autoscaler, `at` seconds after the first. */
 export interface RecordedScaleDown {
   readonly at: number;
   readonly candidates: readonly string[];

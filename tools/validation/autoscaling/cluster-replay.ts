@@ -60,7 +60,7 @@ function replayScaleUp(recording: ScaleUpRecording, compare: Compare): void {
     pending: readAll<Pod>(pending, "Pod").map((pod) => cluster.pod(pod)),
     factsOf: cluster.factsOf,
     options: settings,
-    // Among equals the real one draws; the recording has the bytewise smallest name.
+    // The real autoscaler breaks ties randomly. The recording picks the bytewise smallest name.
     pick: (best) =>
       present(
         best.reduce((a, b) => (b.group.name < a.group.name ? b : a)),
@@ -103,7 +103,7 @@ function compareScaleUp(
       found.remaining.map(({ pod, rejected }) => [
         pod.name,
         sortedKeys(
-          Object.fromEntries([...rejected].map(([group, reasons]) => [group, reasons.map(newWords)])),
+          Object.fromEntries([...rejected].map(([group, reasons]) => [group, reasons.map(withoutTaintName)])),
         ),
         sortedKeys(skipped),
       ]),
@@ -131,10 +131,10 @@ function replayScaleDown(recording: ScaleDownRecording, compare: Compare): void 
   });
   const { scaleDownUtilizationThreshold, ignoreDaemonSetsUtilization } = options;
   let memory = EMPTY_SCALE_DOWN_MEMORY;
-  recorded.forEach((look, index) => {
+  recorded.forEach((iteration, index) => {
     const found = scaleDown(
       {
-        nowUs: look.at * SECOND_US,
+        nowUs: iteration.at * SECOND_US,
         simulation: cluster.simulation,
         nodes,
         factsOf: cluster.factsOf,
@@ -151,7 +151,7 @@ function replayScaleDown(recording: ScaleDownRecording, compare: Compare): void 
       memory,
     );
     const nameOf = (node: number) => cluster.machines[node]?.facts.name ?? "";
-    compareScaleDown(found, look, nameOf, (field, ours, theirs) => compare(index, field, ours, theirs));
+    compareScaleDown(found, iteration, nameOf, (field, ours, theirs) => compare(index, field, ours, theirs));
     memory = found.memory;
   });
 }
@@ -193,18 +193,18 @@ function compareScaleDown(
   );
 }
 
-/** The scheduler's filters are those of v1.34; since v1.35 TaintToleration no longer names the taint. */
-function newWords(reason: string): string {
+/** The simulated filters follow v1.34, but the recorded TaintToleration message does not name the taint. */
+function withoutTaintName(reason: string): string {
   return reason.replace(/^node\(s\) had untolerated taint \{.*\}$/, "node(s) had untolerated taint(s)");
 }
 
-/** namespace/name of an object. */
+/** Returns the object's namespace/name. */
 function keyOf({ metadata }: Json): string {
   const { namespace, name } = metadata as Json;
   return `${String(namespace)}/${String(name)}`;
 }
 
-/** Pending pods have their owners, though a scale-up's file does not list them. */
+/** Returns the owners of the pending pods, which exist although a scale-up recording does not list them. */
 function ownersOf(pods: readonly Json[]): string[] {
   return readAll<Pod>(pods, "Pod").flatMap(({ metadata }) =>
     metadata.ownerReferences.map(({ name }) => `${metadata.namespace}/${name}`),

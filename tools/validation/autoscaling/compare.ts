@@ -1,2 +1,4 @@
-/** Told of every fact compared: the number of the pass, what it is about, ours and the recorded. */
+/**
+ * Called for each compared value with the reconcile pass, the field, and the simulated and recorded values.
+ */
 export type Compare = (pass: number, field: string, ours: unknown, recorded: unknown) => void;

@@ -1,9 +1,11 @@
-/** Recorded passes of the HorizontalPodAutoscaler's controller: one timeline a file, format 1. */
+/**
+ * Format 1 of recorded reconcile passes of the HorizontalPodAutoscaler controller. Each file is one timeline.
+ */
 import type { PodPhase } from "../../../src/kube/api/objects.js";
 
 export interface RecordedPod {
   readonly phase: PodPhase;
-  /** Milliseconds, like all times of a recording. */
+  /** In milliseconds, like all times in a recording. */
   readonly start?: number;
   readonly ready?: boolean;
   readonly readyAt?: number;
@@ -26,7 +28,7 @@ export interface RecordedPass {
   readonly specReplicas: number;
   readonly statusReplicas: number;
   readonly pods?: ByName<RecordedPod | null>;
-  /** Pod → container → resource. */
+  /** Usage by pod, container and resource. */
   readonly usage?: ByName<ByName<{ readonly cpu?: number; readonly memory?: number }>>;
   readonly usageAt?: number;
   readonly usageWindow?: number;

@@ -1,4 +1,7 @@
-/** Replays the recorded passes of a HorizontalPodAutoscaler: each pass from the recorded inputs, the memory our own. */
+/**
+ * Replays the reconcile passes of a HorizontalPodAutoscaler. Each pass uses the recorded inputs, and the
+ * simulated controller keeps its own state between passes.
+ */
 
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
 import {
@@ -29,7 +32,7 @@ import type {
 const MS_US = 1_000;
 const SECOND_US = 1_000_000;
 
-/** Throws an Error that says so where a recorded spec is none. */
+/** Throws {@link UnreadableRecording} if a recorded spec is invalid. */
 export function replayHorizontal(recording: HorizontalRecording, compare: Compare): void {
   const flags = flagsOf(recording);
   const requests = recording.podTemplates.map(requestsOf);
@@ -86,7 +89,7 @@ function requestsOf({ containers, podCpu, podMemory }: RecordedTemplate): PodReq
   };
 }
 
-/** Millicores and bytes in thousandths. */
+/** Converts millicores and bytes to milli-units. */
 function amounts(cpu: number | undefined, memory: number | undefined): Record<string, number> {
   return {
     ...(cpu === undefined ? {} : { cpu }),
@@ -130,7 +133,10 @@ function metricsOf(step: RecordedPass): MetricsApi {
   };
 }
 
-/** Thousandths; "unknown" where a container does not report the resource; undefined where the container is not there. */
+/**
+ * Returns the usage in milli-units, "unknown" if a container does not report the resource, or undefined if
+ * the container does not exist.
+ */
 function usageOf(
   containers: NonNullable<RecordedPass["usage"]>[string],
   resource: string,
@@ -149,7 +155,7 @@ function usageOf(
   return sum;
 }
 
-/** All fields but the texts for people and status.currentMetrics. */
+/** Compares all fields except human-readable messages and status.currentMetrics. */
 function comparePass(
   pass: HorizontalPass,
   { out }: RecordedPass,

@@ -1,4 +1,4 @@
-/** Recorded autoscalers told apart by their content, checked, and replayed. */
+/** Recognises autoscaler recordings by their content, validates them and replays them. */
 import { Differences } from "../decisions/differences.js";
 import { FORMAT_VERSION, type Json, UnreadableRecording } from "../decisions/recording.js";
 import type { ClusterRecording } from "./cluster-recording.js";
@@ -12,13 +12,16 @@ export const AUTOSCALERS = ["HorizontalPodAutoscaler", "Cluster Autoscaler"] as 
 export interface AutoscalingReplay {
   readonly table: (typeof AUTOSCALERS)[number];
   readonly family: string;
-  /** Passes recorded. */
+  /** The number of recorded passes. */
   readonly steps: number;
-  /** Throws {@link UnreadableRecording} where a part of the file cannot be understood. */
+  /** Throws {@link UnreadableRecording} if part of the file is invalid. */
   run(): Differences;
 }
 
-/** undefined: the object is no recording of an autoscaler. Throws {@link UnreadableRecording} where it is a broken one. */
+/**
+ * Returns undefined if the data is not an autoscaler recording. Throws {@link UnreadableRecording} if it is a
+ * malformed one.
+ */
 export function autoscalingReplayOf(data: Json): AutoscalingReplay | undefined {
   if (data.hpaSpec !== undefined) {
     const whole = checked(data, ["controllerFlags", "hpaSpec"], ["podTemplates", "steps"]);
@@ -51,13 +54,13 @@ export function autoscalingReplayOf(data: Json): AutoscalingReplay | undefined {
   return undefined;
 }
 
-/** What each kind of decision has besides the cluster. */
+/** The fields that each kind of decision needs in addition to the cluster. */
 const CLUSTER_FIELDS = new Map<unknown, { objects: readonly string[]; lists: readonly string[] }>([
   ["scale-up", { objects: ["options", "scaleUp"], lists: ["pending"] }],
   ["scale-down", { objects: ["options"], lists: ["podDisruptionBudgets", "replicaSets", "scaleDown"] }],
 ]);
 
-/** The recording with its empty lists, which Go writes as null or leaves out. */
+/** Validates the fields and restores empty lists, which Go serialises as null or omits. */
 function checked(data: Json, objects: readonly string[], lists: readonly string[]): Json {
   if (data.formatVersion !== FORMAT_VERSION) {
     const found = JSON.stringify(data.formatVersion) ?? "none";
@@ -86,7 +89,7 @@ function replay(name: string, run: (compare: Compare) => void): Differences {
   const differences = new Differences();
   run((pass, field, ours, recorded) => {
     differences.at(pass, name);
-    // Fields are told apart as plugins are in a scheduler's recording.
+    // Pass the field as the plugin name, so that differences are counted per field.
     differences.same(field, ours, recorded, "", field);
   });
   return differences;

@@ -1,4 +1,4 @@
-/** A recorded cluster in the Cluster Autoscaler's simulation, its objects read as Seatrial reads manifests. */
+/** Loads a recorded cluster into the Cluster Autoscaler's simulation, using Seatrial's manifest reader. */
 
 import { present } from "../../../src/base/assert.js";
 import { parseQuantity } from "../../../src/base/units/quantity.js";
@@ -25,15 +25,15 @@ import { registryWith } from "../../../src/policies/registry.js";
 import { UnreadableRecording } from "../decisions/recording.js";
 import type { ClusterRecording, Json, RecordedGroup } from "./cluster-recording.js";
 
-/** The clock of a recording starts here: 2025-06-01T00:00:00Z. */
+/** Time zero of a recording: 2025-06-01T00:00:00Z. */
 const EPOCH_MS = 1_748_736_000_000;
-/** The one DaemonSet that every recorded cluster has. */
+/** The DaemonSet that every recorded cluster has. */
 const DAEMON_SET = "kube-system/agent";
 
 export class SimulatedCluster {
   readonly simulation: ClusterSimulation;
   readonly groups: readonly NodeGroup[];
-  /** The machine of each node, in order. */
+  /** The machine of each node, indexed by node ID. */
   readonly machines: readonly NodeTemplate[];
   readonly ready: readonly boolean[];
   readonly annotations: readonly Readonly<Record<string, string>>[];
@@ -62,7 +62,7 @@ export class SimulatedCluster {
     this.simulation = new ClusterSimulation(this.#cache, filters, read.keys());
   }
 
-  /** Pods of the same namespace, labels and spec share a shape. */
+  /** Compiles a pod. Pods with the same namespace, labels and spec share a shape. */
   pod(pod: Pod): PodInfo {
     const { namespace, name, labels } = pod.metadata;
     const { nodeName: _bound, ...spec } = pod.spec;
@@ -106,14 +106,16 @@ export class SimulatedCluster {
     };
   }
 
-  /** Only the kinds that the autoscaler looks up can be gone. */
+  /** Only ReplicaSet and DaemonSet owners are looked up. Other kinds are assumed to exist. */
   #ownerOf({ kind, name, uid }: { kind: string; name: string; uid: string }, namespace: string): PodOwner {
     const isKnown = kind !== "ReplicaSet" && kind !== "DaemonSet";
     return { kind, uid, exists: isKnown || this.#owners.has(`${namespace}/${name}`) };
   }
 }
 
-/** The reader of nodes keeps what a node has to give; the autoscaler also asks for the whole machine. */
+/**
+ * The manifest reader keeps only a node's allocatable resources, but the autoscaler also needs its capacity.
+ */
 function machineOf(node: Node, { status }: Json): Omit<NodeTemplate, "pods"> {
   const { metadata, taints, unschedulable, allocatable, images } = node;
   const { name, labels } = metadata;

@@ -1,34 +1,43 @@
-/** What a lost centre does to a highly available control plane, and its return (family `three-centres`). */
+/**
+ * Quantities that describe how a highly available control plane loses a centre and recovers (family
+ * `three-centres`).
+ */
 import type { CentresRecording, CentresRun } from "./centres-run.js";
 import { zoneOf } from "./centres-run.js";
-import type { Rules } from "./compare.js";
+import type { ControllerSettings } from "./compare.js";
 import { nodeOf } from "./fail-overs.js";
-import type { Course, Figure } from "./figures.js";
 import type { ElectionTimes } from "./flags.js";
+import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { TimelineRow } from "./recording.js";
 import { processOf } from "./script.js";
 
 const NO_EXECUTE = "unreachable:NoExecute";
 const LEADERS = ["kube-controller-manager", "kube-scheduler"] as const;
 /**
- * A new leader of etcd comes 10 to 19 ticks after the last heartbeat of the old one, which was up to a tick before the cut,
- * and two rounds of messages; writes go on within 0.4 s.
+ * A new etcd leader is elected 10 to 19 ticks plus two round trips after the old leader's last heartbeat,
+ * which was up to one tick before the partition. Writes resume within 0.4 s of the election.
  */
 const ELECTION_MS = [900, 2200] as const;
 const WRITE_MS = [0, 400] as const;
-/** Two cores for two clusters of 60 nodes: a burst over 20 nodes takes up to 3 s. */
+/**
+ * The recording machine ran two clusters of 60 nodes on two cores, so a burst of updates to 20 nodes took up
+ * to 3 s.
+ */
 const BURST_MS = 4000;
-/** Two rows may be heard so much apart from how they were written. */
-const HEARD_MS = 50;
-/** From the heal: a centre's watches move after 17 s at most, its nodes are Ready a status loop later, or a minute where it stays degraded. */
-const MOVES_MS = 17_000;
-const DEGRADED_MS = 60_000 + MOVES_MS;
+/** The error in the observed time between two rows that watch latency can cause. */
+const WATCH_JITTER_MS = 50;
+/**
+ * After the partition heals, the centre's watches resume within 17 s. Its nodes are Ready one status loop
+ * later, or a minute later if the centre stays degraded.
+ */
+const WATCH_RESUME_MS = 17_000;
+const DEGRADED_MS = 60_000 + WATCH_RESUME_MS;
 
-export function centreLossFigures(
+export function centreLossQuantities(
   recording: CentresRecording,
   run: CentresRun,
-  { graceMs, periodMs, tolerationMs, evictionRate, elections }: Rules,
-): (Figure | Course)[] {
+  { graceMs, periodMs, tolerationMs, evictionRate, elections }: ControllerSettings,
+): (NumericQuantity | TextQuantity)[] {
   const { lost, healMs } = recording;
   const { rows, newEtcdLeadersMs, firstWriteMs, backMs } = run;
   const during = rows.filter(({ ms }) => ms > 0 && ms < healMs);
@@ -58,7 +67,7 @@ export function centreLossFigures(
           : [firstWriteMs - (elected.findLast((ms) => ms <= firstWriteMs) ?? 0)],
       tolerance: { between: WRITE_MS, count: 0 },
     },
-    ...LEADERS.flatMap((name): Figure[] => [
+    ...LEADERS.flatMap((name): NumericQuantity[] => [
       {
         quantity: `cut → new ${name}`,
         values: leaders.filter((row) => row.name === name).map(({ ms }) => ms),
@@ -101,13 +110,13 @@ export function centreLossFigures(
     {
       quantity: "NoExecute + toleration → pod deleted",
       values: deletions(rows, tainted).map((ms) => ms - tolerationMs),
-      tolerance: { between: [-HEARD_MS, 300] },
+      tolerance: { between: [-WATCH_JITTER_MS, 300] },
     },
     ...replacements(during),
     {
       quantity: "heal → the centre writes again",
       values: backMs === undefined ? [] : [backMs - healMs],
-      tolerance: { between: [0, MOVES_MS] },
+      tolerance: { between: [0, WATCH_RESUME_MS] },
     },
     {
       quantity: "heal → nodes Ready",
@@ -119,7 +128,9 @@ export function centreLossFigures(
   ];
 }
 
-/** A scheduler tries to give its lease back, and that request hangs for half the renew deadline. */
+/**
+ * A scheduler tries to release its lease before it exits, and that request hangs for half the renew deadline.
+ */
 function exitTimes(
   name: (typeof LEADERS)[number],
   { exit: [low, high], release }: ElectionTimes,
@@ -136,11 +147,11 @@ function exitsOf(during: readonly TimelineRow[], process: string): number[] {
     .map(({ ms }) => ms);
 }
 
-/** Of pods on nodes that turned Unknown. */
+/** For pods on nodes that became Unknown, the delays until they were removed from the endpoints. */
 function endpointsOut(during: readonly TimelineRow[], unknown: readonly TimelineRow[]): number[] {
-  const silent = new Map(unknown.map(({ ms, name }) => [name, ms]));
+  const unknownSince = new Map(unknown.map(({ ms, name }) => [name, ms]));
   return during.flatMap(({ ms, kind, name, what, detail }) => {
-    const from = silent.get(nodeOf(detail));
+    const from = unknownSince.get(nodeOf(detail));
     if (kind !== "pod" || what !== "notready" || from === undefined) return [];
     const out = during.find(
       (row) => row.ms >= ms - 300 && row.kind === "ep" && row.name === name && !row.what.startsWith("R"),
@@ -158,7 +169,7 @@ function deletions(rows: readonly TimelineRow[], tainted: readonly TimelineRow[]
   });
 }
 
-function replacements(during: readonly TimelineRow[]): Figure[] {
+function replacements(during: readonly TimelineRow[]): NumericQuantity[] {
   const created = during.filter(({ kind, what }) => kind === "pod" && what === "created");
   const later = (name: string, what: string): number | undefined =>
     during.find((row) => row.kind === "pod" && row.name === name && row.what === what)?.ms;

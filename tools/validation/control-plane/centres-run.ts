@@ -1,6 +1,7 @@
 /**
- * A control plane over several centres, one of which was cut off for a while (family `three-centres`): read from its
- * file, rebuilt as a scenario, and simulated. Times of the file are milliseconds since the cut.
+ * Reads, rebuilds and simulates a recording of a multi-centre control plane in which one centre was
+ * temporarily partitioned (family `three-centres`). Times in the file are milliseconds since the start of the
+ * partition.
  */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
@@ -8,7 +9,7 @@ import { Cluster } from "../../../src/cluster/cluster.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { flagFields, schedulerFields } from "./flags.js";
-import { type PassRhythm, passRhythm } from "./passes.js";
+import { inferPassSchedule, type PassSchedule } from "./passes.js";
 import { compileRecorded, MACHINE, nodeObject, type Rebuilt } from "./rebuild.js";
 import {
   fieldsOf,
@@ -24,9 +25,9 @@ import { pinPasses } from "./timeline.js";
 import { everyRow } from "./watcher.js";
 import { type InitialPod, ownedWorkloads } from "./workload-objects.js";
 
-/** The simulated cluster runs for so long before the cut: its leaders are chosen, its heartbeats in their rhythm. */
+/** The warm-up before the partition, during which leaders are elected and heartbeats reach a steady state. */
 const BEFORE_MS = 90_000;
-/** Leases are renewed 10.0 to 10.4 s apart. */
+/** Leases are renewed every 10.0 to 10.4 s. */
 const RENEW_MS = 10_000;
 
 export interface NodeBefore {
@@ -39,13 +40,13 @@ export interface NodeBefore {
 export interface CentresRecording {
   readonly name: string;
   readonly centres: readonly string[];
-  /** The one that was cut off. */
+  /** The centre that was partitioned. */
   readonly lost: string;
-  /** Whose API server was watched. */
+  /** The centre whose API server was watched. */
   readonly observer: string;
   readonly healMs: number;
   readonly endMs: number;
-  /** Between two centres, as `A-B`. */
+  /** The one-way latency of each pair of centres, keyed as `A-B`. */
   readonly oneWayMs: ReadonlyMap<string, number>;
   readonly instances: {
     readonly controllerManager: readonly string[];
@@ -61,10 +62,10 @@ export interface CentresRecording {
   readonly terminationMs: number;
   readonly restartMs: number;
   readonly nodes: readonly NodeBefore[];
-  /** New leaders of etcd, and the first write answered in the observer's centre. */
+  /** When new etcd leaders were elected, and when the first write succeeded in the observer's centre. */
   readonly newEtcdLeadersMs: readonly number[];
   readonly firstWriteMs: number | undefined;
-  /** The first write that was begun in the lost centre after the heal, and answered. */
+  /** When the first write succeeded that the lost centre began after the partition healed. */
   readonly backMs: number | undefined;
   readonly timeline: readonly TimelineRow[];
 }
@@ -77,7 +78,7 @@ export function readCentres(data: unknown): CentresRecording {
   const timeline = rowsOf(file.timeline);
   const observer = textOf(file.observer, "observer");
   const write = probesOf(file, observer);
-  refuseDeeds(timeline);
+  rejectOtherActions(timeline);
   const leaders = fieldsOf(file.etcd_raft, "etcd_raft").new_leaders;
   const deployment = fieldsOf(parameters.deployment, "parameters.deployment");
   return {
@@ -90,9 +91,9 @@ export function readCentres(data: unknown): CentresRecording {
       numberOf(file.heal_ms, "heal_ms") +
       numberOf(parameters.watched_after_heal_ms, "parameters.watched_after_heal_ms"),
     oneWayMs: new Map(
-      Object.entries(fieldsOf(parameters.one_way_ms, "parameters.one_way_ms")).map(([line, ms]) => [
-        line,
-        numberOf(ms, `parameters.one_way_ms.${line}`),
+      Object.entries(fieldsOf(parameters.one_way_ms, "parameters.one_way_ms")).map(([link, ms]) => [
+        link,
+        numberOf(ms, `parameters.one_way_ms.${link}`),
       ]),
     ),
     instances: {
@@ -123,8 +124,8 @@ export function readCentres(data: unknown): CentresRecording {
   };
 }
 
-/** One cut of all lines, and its end, is what is simulated. */
-function refuseDeeds(timeline: readonly TimelineRow[]): void {
+/** Only one full partition and its healing are simulated, so any other injected action is rejected. */
+function rejectOtherActions(timeline: readonly TimelineRow[]): void {
   for (const { kind, what } of timeline) {
     if (kind === "inj" && !/cut off|healed/.test(what))
       throw new UnusableRecording(`not yet compared: ${what}`);
@@ -133,7 +134,7 @@ function refuseDeeds(timeline: readonly TimelineRow[]): void {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Write probes against the API server of a centre. */
+/** Returns the write probes against a centre's API server. */
 function probesOf(file: Fields, centre: string): Fields {
   return fieldsOf(fieldsOf(fieldsOf(file.api, "api")[centre], `api.${centre}`).write, `api.${centre}.write`);
 }
@@ -167,7 +168,7 @@ export function rebuildCentres(recording: CentresRecording, seed: string): Rebui
 
 function scenarioOf(recording: CentresRecording, seed: string): object {
   const { lost, healMs, endMs, restartMs, instances, etcdLeader } = recording;
-  // The first listed member leads at the start.
+  // The member listed first is the initial leader.
   const members = [etcdLeader, ...recording.etcdMembers.filter((centre) => centre !== etcdLeader)];
   return {
     apiVersion: "seatrial.dev/v1alpha1",
@@ -178,8 +179,8 @@ function scenarioOf(recording: CentresRecording, seed: string): object {
       horizon: `${Math.ceil(BEFORE_MS + endMs)}ms`,
       topology: {
         latency: { withinCentre: "10us", sameSite: "10us", otherSite: "10us" },
-        links: [...recording.oneWayMs].map(([line, ms]) => ({
-          between: line.split("-").map(zoneOf),
+        links: [...recording.oneWayMs].map(([link, ms]) => ({
+          between: link.split("-").map(zoneOf),
           oneWay: `${ms}ms`,
         })),
       },
@@ -189,7 +190,7 @@ function scenarioOf(recording: CentresRecording, seed: string): object {
       controlPlane: {
         etcd: { members: counts(members), fsync: MACHINE.fsync },
         apiServers: counts(recording.apiServers),
-        // Everybody in a centre talks to its own API server, and that to its own etcd member.
+        // Clients use the API server of their own centre, and each API server uses its local etcd member.
         apiServer: {
           request: MACHINE.request,
           watch: MACHINE.watch,
@@ -223,7 +224,7 @@ function scenarioOf(recording: CentresRecording, seed: string): object {
   };
 }
 
-/** Centres have capital names, their zones and nodes small ones. */
+/** Centre names are upper case in the recordings, and zone and node names are lower case. */
 export function zoneOf(centre: string): string {
   return centre.toLowerCase();
 }
@@ -242,20 +243,26 @@ function workloads({ nodes, tolerationSeconds }: CentresRecording): object[] {
   return ownedWorkloads(pods, { replicas, tolerationSeconds });
 }
 
-/** When the controller began its passes, in ms of the simulated run; undefined: another one took over. */
-function rhythmOf({ timeline, endMs, nodes }: CentresRecording, periodMs: number): PassRhythm | undefined {
+/**
+ * Returns the start times of the controller's monitor passes in simulated milliseconds, or undefined if
+ * another controller manager took over.
+ */
+function passScheduleOf(
+  { timeline, endMs, nodes }: CentresRecording,
+  periodMs: number,
+): PassSchedule | undefined {
   if (timeline.some(({ kind, name }) => kind === "leader" && name === "kube-controller-manager"))
     return undefined;
   const moved = timeline.map((row) => ({ ...row, ms: row.ms + BEFORE_MS }));
-  return passRhythm({ timeline: moved, endMs: endMs + BEFORE_MS }, periodMs, nodes.length);
+  return inferPassSchedule({ timeline: moved, endMs: endMs + BEFORE_MS }, periodMs, nodes.length);
 }
 
-/** What was seen of one run, in ms since the cut. */
+/** The observations of one run, in milliseconds since the start of the partition. */
 export interface CentresRun {
   readonly rows: readonly TimelineRow[];
   readonly newEtcdLeadersMs: readonly number[];
   readonly firstWriteMs: number | undefined;
-  /** When the lost centre can write again. */
+  /** When the lost centre could write again. */
   readonly backMs: number | undefined;
 }
 
@@ -271,22 +278,25 @@ export function simulateCentres(
   for (const { name, lastRenewMs, lastStatusMs } of recording.nodes) {
     const node = ids.get(name);
     if (node === undefined || !name.startsWith(`${zoneOf(recording.lost)}-`)) continue;
-    // One that was due before the cut was written, though its answer was lost.
+    // A renewal that was due before the partition was written, although its response was lost.
     const renewedMs = lastRenewMs + RENEW_MS < 0 ? lastRenewMs + RENEW_MS : lastRenewMs;
     cluster.leases.pinLease(node, { atUs: Math.round((BEFORE_MS + renewedMs) * MILLISECOND), silentUntilUs });
     const reportedUs = Math.round((BEFORE_MS + lastStatusMs) * MILLISECOND);
     if (reportedUs > 0) cluster.leases.pinReport(node, { atUs: reportedUs, silentUntilUs });
   }
-  const rhythm = rhythmOf(recording, model.controlPlane.controllerManager.nodeMonitorPeriodUs / MILLISECOND);
-  if (rhythm !== undefined) pinPasses(cluster, rhythm, 0);
+  const schedule = passScheduleOf(
+    recording,
+    model.controlPlane.controllerManager.nodeMonitorPeriodUs / MILLISECOND,
+  );
+  if (schedule !== undefined) pinPasses(cluster, schedule, 0);
   const rows = everyRow(cluster);
   const centreOf = (name: string): number =>
     model.topology.centres.find((centre) => centre.name === zoneOf(name))?.id ?? -1;
-  const sinceCut = (): number => cluster.sim.now / MILLISECOND - BEFORE_MS;
+  const sincePartitionMs = (): number => cluster.sim.now / MILLISECOND - BEFORE_MS;
   const writable = new Map<string, number[]>([recording.observer, recording.lost].map((name) => [name, []]));
   cluster.api.onAvailability(() => {
     for (const [name, moments] of writable)
-      if (cluster.api.writable(centreOf(name))) moments.push(sinceCut());
+      if (cluster.api.writable(centreOf(name))) moments.push(sincePartitionMs());
   });
   cluster.start();
   cluster.sim.run(model.horizonUs);

@@ -1,70 +1,73 @@
 /**
- * A recording against simulations of it, quantity by quantity, with the tolerances that its authors ask for. The
- * phase of the recorded passes is given; everything else is drawn anew with every seed.
+ * Compares a recording of node crashes with its simulations, using the tolerances in the recordings'
+ * documentation. The phase of the monitor passes is taken from the recording, and everything else is random
+ * for each seed.
  */
 import type { ElectionTimes } from "./flags.js";
 import type { Recording } from "./recording.js";
 import { EVERY_RANK, meanOf, median, ranksApart, spread } from "./samples.js";
 import type { CrashStages, Replacement, Stages } from "./stages.js";
 
-/** One quantity, compared. Figures in seconds where not said otherwise. */
+/** The formatted comparison of one quantity. Values are in seconds unless stated otherwise. */
 export interface Check {
   readonly quantity: string;
   readonly tolerance: string;
   readonly measured: string;
   readonly simulated: string;
-  /** How far off. */
+  /** The deviation between the measured and simulated values. */
   readonly off: string;
   readonly pass: boolean;
 }
 
-/** What the recorded controllers were told. */
-export interface Rules {
+/** The settings of the recorded controllers. */
+export interface ControllerSettings {
   readonly periodMs: number;
   readonly graceMs: number;
-  /** By component. */
   readonly elections: Readonly<Record<"kube-controller-manager" | "kube-scheduler", ElectionTimes>>;
   readonly evictionRate: number;
   readonly secondaryEvictionRate: number;
   readonly tolerationMs: number;
 }
 
-/** An EndpointSlice sync that had to come again is this late, give or take {@link STEP_MS}. */
+/** An EndpointSlice sync that needs a retry is delayed by this much, plus or minus {@link STEP_MS}. */
 const LATE_MS = 1000;
 const LATE_FROM_MS = 700;
-/** Single steps: the recording machine's noise. */
+/** The tolerance for a single step, which covers the noise of the recording machine. */
 const STEP_MS = 300;
 const MEDIAN_STEP_MS = 100;
 /**
- * Where one pass marks many nodes, requests of some twenty workers wait for the controller's client in an order that
- * the machine's noise decides: the medians are asked for, and the bulk of the rest more loosely.
+ * When one pass marks many nodes, about twenty workers queue for the controller's API client in an order that
+ * depends on machine noise. The median then has a tight tolerance and the other quantiles a looser one.
  */
 const MEDIAN_MS = 300;
-const WINGS: readonly number[] = [0.1, 0.25, 0.75, 0.9];
-const WINGS_MS = 500;
-/** Asked for by the recordings of whole centres that return: NoSchedule goes within 2 s. */
+const OUTER_QUANTILES: readonly number[] = [0.1, 0.25, 0.75, 0.9];
+const OUTER_QUANTILES_MS = 500;
+/** When a whole centre recovers, the recordings allow 2 s for the removal of the NoSchedule taints. */
 const TOGETHER_NODES = 20;
 const TOGETHER_MS = 2000;
-/** A crash whose last renewal lies at the edge of a pass may be seen by this one or the next; so many seeds must agree. */
+/**
+ * If a crashed node's grace period ends close to the start of a pass, either that pass or the next may detect
+ * it. At least this fraction of the seeds must match the recording.
+ */
 const AGREEING_SEEDS = 0.1;
 const UNKNOWN_MS = 500;
-/** Order of stops and resumptions: so many seeds must show the recorded one. */
+/** The fraction of the seeds that must show the recorded order of eviction stops and resumptions. */
 const SAME_ORDER_SEEDS = 0.9;
 
 interface Runs {
   readonly recording: Recording;
   readonly measured: Stages;
   readonly simulated: readonly Stages[];
-  readonly rules: Rules;
+  readonly rules: ControllerSettings;
   readonly zones: boolean;
 }
 
-/** All checks of a recording of single crashes or of zones. */
+/** Returns all checks for a recording of single node crashes or zone failures. */
 export function compare(
   recording: Recording,
   measured: Stages,
   simulated: readonly Stages[],
-  rules: Rules,
+  rules: ControllerSettings,
 ): Check[] {
   const zones = recording.family === "zones";
   const runs: Runs = {
@@ -95,8 +98,8 @@ export function compare(
 }
 
 /**
- * A node that crashed alone: its own Unknown. Nodes that crashed together: the first of them, the second and so on,
- * since the order within a pass is that of a hash map and their turns wait for each other.
+ * Compares the times at which nodes became Unknown. Nodes that crashed together are matched by rank instead
+ * of by name, because a pass processes them sequentially in hash map order.
  */
 function unknownByCrash(measured: Stages, simulated: readonly Stages[]): Check {
   let worst = 0;
@@ -105,15 +108,15 @@ function unknownByCrash(measured: Stages, simulated: readonly Stages[]): Check {
   for (const indices of crashedTogether(measured)) {
     const unknowns = (stages: Stages): number[] =>
       indices.flatMap((index) => stages.crashes[index]?.unknown ?? []).sort((a, b) => a - b);
-    const own = unknowns(measured);
+    const recorded = unknowns(measured);
     const found = simulated.map(unknowns);
     for (let rank = 0; rank < indices.length; rank++) {
-      const at = own[rank];
+      const at = recorded[rank];
       const near = found.flatMap((times) => times.slice(rank, rank + 1)).filter((time) => isNear(time, at));
       const agreeing = at === undefined ? found.filter((times) => times.length <= rank).length : near.length;
-      const share = agreeing / simulated.length;
-      if (share < AGREEING_SEEDS) misses++;
-      else if (share < 1 - AGREEING_SEEDS) edges++;
+      const fraction = agreeing / simulated.length;
+      if (fraction < AGREEING_SEEDS) misses++;
+      else if (fraction < 1 - AGREEING_SEEDS) edges++;
       if (at !== undefined && near.length > 0) worst = Math.max(worst, Math.abs(median(near) - at));
     }
   }
@@ -133,7 +136,7 @@ function isNear(time: number, at: number | undefined): boolean {
   return at !== undefined && Math.abs(time - at) <= UNKNOWN_MS;
 }
 
-/** Indices of crashes of one moment and zone. */
+/** Groups the indexes of the crashes by time and zone. */
 function crashedTogether(stages: Stages): number[][] {
   const groups = new Map<string, number[]>();
   stages.crashes.forEach((crash, index) => {
@@ -159,7 +162,7 @@ function unknownMean(measured: Stages, simulated: readonly Stages[]): Check {
   };
 }
 
-/** A step after each crash. */
+/** Compares the duration of one step that follows each crash. */
 function steps(
   quantity: string,
   { measured, simulated, zones }: Runs,
@@ -177,28 +180,29 @@ function ranked(
   together: boolean,
   toleranceMs: number,
 ): Check | undefined {
-  // Something that happened once, and rarely happens, cannot be compared.
+  // A rare event that was recorded only once cannot be compared.
   const rare = simulated.filter((values) => values.length > 0).length * 2 < simulated.length;
   if (measured.length === 0 || (measured.length === 1 && rare)) return undefined;
-  const figures = { quantity, measured: spread(measured), simulated: spread(simulated.flat()) };
+  const columns = { quantity, measured: spread(measured), simulated: spread(simulated.flat()) };
   if (!together || toleranceMs > STEP_MS) {
     const off = ranksApart(measured, simulated, EVERY_RANK);
     const tolerance = `±${seconds(toleranceMs)}, rank by rank`;
-    return { ...figures, tolerance, off: `${seconds(off)} at most`, pass: off <= toleranceMs };
+    return { ...columns, tolerance, off: `${seconds(off)} at most`, pass: off <= toleranceMs };
   }
   const middle = ranksApart(measured, simulated, [0.5]);
-  const wings = ranksApart(measured, simulated, WINGS);
+  const outer = ranksApart(measured, simulated, OUTER_QUANTILES);
   return {
-    ...figures,
-    tolerance: `median ±${seconds(MEDIAN_MS)}; 10 % to 90 % ±${seconds(WINGS_MS)}`,
-    off: `${seconds(middle)}; ${seconds(wings)}`,
-    pass: middle <= MEDIAN_MS && wings <= WINGS_MS,
+    ...columns,
+    tolerance: `median ±${seconds(MEDIAN_MS)}; 10 % to 90 % ±${seconds(OUTER_QUANTILES_MS)}`,
+    off: `${seconds(middle)}; ${seconds(outer)}`,
+    pass: middle <= MEDIAN_MS && outer <= OUTER_QUANTILES_MS,
   };
 }
 
 /**
- * A zone's first taint finds its token waiting, but whether the worker's 100 ms tick comes before or after the marking
- * has used up the client's burst decides between a tenth of a second and more than one: the simulated range counts.
+ * A zone's first taint does not wait for a rate limiter token. It takes either 0.1 s or more than 1 s,
+ * depending on whether the worker's 100 ms tick comes before or after marking the pods has used up the API
+ * client's burst. The recorded value must therefore only lie within the simulated range.
  */
 function firstNoExecute(measured: Stages, simulated: readonly Stages[]): Check {
   const first = (stages: Stages, zone: string): number[] => {
@@ -208,14 +212,16 @@ function firstNoExecute(measured: Stages, simulated: readonly Stages[]): Check {
     ]);
   };
   const zones = zonesOf(measured);
-  const own = zones.flatMap((zone) => first(measured, zone));
+  const recorded = zones.flatMap((zone) => first(measured, zone));
   const found = simulated.flatMap((stages) => zones.flatMap((zone) => first(stages, zone)));
-  const outside = own.map((delay) => Math.max(Math.min(...found) - delay, delay - Math.max(...found), 0));
+  const outside = recorded.map((delay) =>
+    Math.max(Math.min(...found) - delay, delay - Math.max(...found), 0),
+  );
   const off = Math.max(0, ...outside);
   return {
     quantity: "first Unknown → first NoExecute, by zone",
     tolerance: `simulated range ±${seconds(STEP_MS)}`,
-    measured: spread(own),
+    measured: spread(recorded),
     simulated: spread(found),
     off: `${seconds(off)} outside`,
     pass: off <= STEP_MS,
@@ -225,32 +231,32 @@ function firstNoExecute(measured: Stages, simulated: readonly Stages[]): Check {
 function endpoints({ zones, measured, simulated }: Runs): Check[] {
   const all = (stages: Stages): number[] =>
     stages.crashes.flatMap((crash) => crash.pods.flatMap((pod) => since(pod.notReady, [pod.endpointOut])));
-  const own = all(measured);
+  const recorded = all(measured);
   const found = simulated.map(all);
   const soon = (delays: readonly number[]): number[] => delays.filter((delay) => delay < LATE_FROM_MS);
   const late = (delays: readonly number[]): number[] => delays.filter((delay) => delay >= LATE_FROM_MS);
   const checks: Check[] = [];
-  const prompt = ranked("pod NotReady → endpoint out", soon(own), found.map(soon), zones, STEP_MS);
+  const prompt = ranked("pod NotReady → endpoint out", soon(recorded), found.map(soon), zones, STEP_MS);
   if (prompt !== undefined) checks.push(prompt);
-  if (own.length === 0) return checks;
-  const lateOwn = late(own);
+  if (recorded.length === 0) return checks;
+  const lateOwn = late(recorded);
   const lateFound = late(found.flat());
-  const share = lateFound.length / found.flat().length;
-  // A recording with next to none of them asks for no more, and a single one may be chance.
-  const least = zones || lateOwn.length < 2 ? 0 : Math.min(0.02, lateOwn.length / own.length / 2);
+  const fraction = lateFound.length / found.flat().length;
+  // No minimum applies if the recording has fewer than two retries, because a single one may be coincidence.
+  const min = zones || lateOwn.length < 2 ? 0 : Math.min(0.02, lateOwn.length / recorded.length / 2);
   const off = lateFound.length === 0 ? 0 : Math.abs(median(lateFound) - LATE_MS);
   checks.push({
     quantity: "... of which late by a retry",
-    tolerance: `${percent(least)} to 20 %, at 1.0 ± 0.3 s`,
-    measured: `${percent(lateOwn.length / own.length)}, ${spread(lateOwn)}`,
-    simulated: `${percent(share)}, ${spread(lateFound)}`,
+    tolerance: `${percent(min)} to 20 %, at 1.0 ± 0.3 s`,
+    measured: `${percent(lateOwn.length / recorded.length)}, ${spread(lateOwn)}`,
+    simulated: `${percent(fraction)}, ${spread(lateFound)}`,
     off: `${seconds(off)} from 1 s in the median`,
-    pass: share >= least && share <= 0.2 && off <= STEP_MS,
+    pass: fraction >= min && fraction <= 0.2 && off <= STEP_MS,
   });
   return checks;
 }
 
-/** Many pods of one node are held up by the controller's client. */
+/** With more pods than this on a node, the controller's API rate limit delays their deletion. */
 const DENSE_PODS = 10;
 
 function deletions(runs: Runs): Check | undefined {
@@ -269,15 +275,15 @@ function deletions(runs: Runs): Check | undefined {
 
 function replacements({ recording, measured, simulated }: Runs): Check[] {
   const check = (quantity: string, of: (one: Replacement) => number[], target?: number): Check[] => {
-    const own = measured.replacements.flatMap(of);
+    const recorded = measured.replacements.flatMap(of);
     const found = simulated.flatMap((stages) => stages.replacements.flatMap(of));
-    if (own.length === 0) return [];
-    const off = Math.abs(median(found) - (target ?? median(own)));
+    if (recorded.length === 0) return [];
+    const off = Math.abs(median(found) - (target ?? median(recorded)));
     return [
       {
         quantity,
         tolerance: target === undefined ? "median ±0.1 s" : `median ${seconds(target)} ±0.1 s`,
-        measured: spread(own),
+        measured: spread(recorded),
         simulated: spread(found),
         off: seconds(off),
         pass: found.length > 0 && off <= MEDIAN_STEP_MS,
@@ -292,7 +298,7 @@ function replacements({ recording, measured, simulated }: Runs): Check[] {
   ];
 }
 
-/** Taints of each zone: how many, when, in which rhythm. */
+/** Compares the number, times and spacing of each zone's NoExecute taints. */
 function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
   const startMs = recording.crashes[0]?.ms ?? 0;
   const passMs = rules.periodMs + UNKNOWN_MS;
@@ -302,30 +308,33 @@ function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
         .filter((crash) => zoneOf(crash) === zone)
         .flatMap((crash) => since(startMs, [crash.noExecute]))
         .sort((a, b) => a - b);
-    const own = taints(measured);
-    // What the recording's end cut off is not asked for, and what came within a pass of it may be missing.
+    const recorded = taints(measured);
+    // Ignore taints after the end of the recording. Those within one pass of the end may be missing.
     const endMs = recording.endMs - startMs;
-    const sure = own.filter((at) => at < endMs - passMs).length;
+    const sure = recorded.filter((at) => at < endMs - passMs).length;
     const found = simulated.map(taints);
-    // One more or less: the token that escapes a stop may go to a node that comes back, or to one that does not.
+    // Allow one taint more or fewer: the last token before evictions stop may or may not go to a node that
+    // recovers.
     const counted = found.filter((times) => {
       const before = times.filter((at) => at <= endMs).length;
-      return before >= sure - 1 && times.filter((at) => at < endMs - passMs).length <= own.length + 1;
+      return before >= sure - 1 && times.filter((at) => at < endMs - passMs).length <= recorded.length + 1;
     });
     const off = Math.max(
       0,
-      ...own.slice(0, sure).map((at, rank) => {
+      ...recorded.slice(0, sure).map((at, rank) => {
         const there = found.flatMap((times) => times.slice(rank, rank + 1));
         return there.length === 0 ? Number.POSITIVE_INFINITY : Math.abs(median(there) - at);
       }),
     );
-    const order = rhythm(own.slice(0, Math.max(sure, 1)), rules);
-    const same = found.filter((times) => rhythm(times.slice(0, Math.max(sure, 1)), rules) === order).length;
+    const order = gapPattern(recorded.slice(0, Math.max(sure, 1)), rules);
+    const same = found.filter(
+      (times) => gapPattern(times.slice(0, Math.max(sure, 1)), rules) === order,
+    ).length;
     return [
       {
         quantity: `zone ${zone}: NoExecute taints`,
         tolerance: `number ±1; each ±1 pass (${seconds(passMs)})`,
-        measured: `${own.length}: ${spread(own)}`,
+        measured: `${recorded.length}: ${spread(recorded)}`,
         simulated: `${spreadOfCounts(found)}: ${spread(found.flat())}`,
         off: `${seconds(off)} at most; number as recorded in ${counted.length} of ${found.length} seeds`,
         pass: off <= passMs && counted.length >= SAME_ORDER_SEEDS * found.length,
@@ -334,31 +343,34 @@ function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
         quantity: `zone ${zone}: order of taints, stops and resumptions`,
         tolerance: "as recorded",
         measured: order,
-        simulated: mostCommon(found.map((times) => rhythm(times.slice(0, Math.max(sure, 1)), rules))),
+        simulated: mostCommon(found.map((times) => gapPattern(times.slice(0, Math.max(sure, 1)), rules))),
         off: `the same in ${same} of ${found.length} seeds`,
         pass: same >= SAME_ORDER_SEEDS * found.length,
       },
-      ...tokenGaps(zone, own, found, rules),
+      ...tokenGaps(zone, recorded, found, rules),
     ];
   });
 }
 
-/** Gaps of about one token at the normal and at the secondary rate. */
+/**
+ * Compares the gaps between taints that last about one token interval, at the normal and the secondary
+ * eviction rate.
+ */
 function tokenGaps(
   zone: string,
-  own: readonly number[],
+  recorded: readonly number[],
   found: readonly (readonly number[])[],
-  rules: Rules,
+  rules: ControllerSettings,
 ): Check[] {
   const rates = [
     { rate: rules.evictionRate, toleranceMs: 200, shareMax: 1.05 },
     { rate: rules.secondaryEvictionRate, toleranceMs: 2000, shareMax: 1.07 },
   ];
-  return rates.flatMap(({ rate, toleranceMs, shareMax }) => {
+  return rates.flatMap(({ rate, toleranceMs, shareMax: maxRatio }) => {
     const tokenMs = 1000 / rate;
     const regular = (times: readonly number[]): number[] =>
-      gapsOf(times).filter((gap) => gap > 0.98 * tokenMs && gap < shareMax * tokenMs);
-    const ownGaps = regular(own);
+      gapsOf(times).filter((gap) => gap > 0.98 * tokenMs && gap < maxRatio * tokenMs);
+    const ownGaps = regular(recorded);
     const foundGaps = found.flatMap(regular);
     if (ownGaps.length === 0) return [];
     const off = Math.abs(median(foundGaps) - median(ownGaps));
@@ -375,8 +387,11 @@ function tokenGaps(
   });
 }
 
-/** Gaps in words: `10` about a token at the normal rate, `slow` about one at the secondary rate, `stop` anything else. */
-function rhythm(times: readonly number[], rules: Rules): string {
+/**
+ * Summarises the gaps between taints: `token` is about one interval at the normal rate, `slow` about one at
+ * the secondary rate, and `stop` anything else.
+ */
+function gapPattern(times: readonly number[], rules: ControllerSettings): string {
   const words: { word: string; count: number }[] = [];
   const fast = 1000 / rules.evictionRate;
   const slow = 1000 / rules.secondaryEvictionRate;
@@ -389,7 +404,7 @@ function rhythm(times: readonly number[], rules: Rules): string {
   return ["taint", ...words.map(({ word, count }) => (count === 1 ? word : `${count} × ${word}`))].join(", ");
 }
 
-/** So many nodes at once keep the recording machine busy for a second or two. */
+/** Whether enough nodes recover at once to keep the recording machine busy for a second or two. */
 function returnTogether({ crashes }: Stages): boolean {
   const moments = crashes.flatMap(({ recovered }) => recovered ?? []);
   return moments.some(
@@ -438,9 +453,9 @@ function zonesOf(stages: Stages): string[] {
 
 function spreadOfCounts(found: readonly (readonly number[])[]): string {
   const counts = found.map((times) => times.length);
-  const least = Math.min(...counts);
-  const most = Math.max(...counts);
-  return least === most ? `${least}` : `${least} to ${most}`;
+  const min = Math.min(...counts);
+  const max = Math.max(...counts);
+  return min === max ? `${min}` : `${min} to ${max}`;
 }
 
 function mostCommon(texts: readonly string[]): string {
@@ -451,8 +466,8 @@ function mostCommon(texts: readonly string[]): string {
   return best;
 }
 
-function percent(share: number): string {
-  return `${Math.round(share * 100)} %`;
+function percent(fraction: number): string {
+  return `${Math.round(fraction * 100)} %`;
 }
 
 function seconds(ms: number): string {

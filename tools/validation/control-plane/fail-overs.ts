@@ -1,25 +1,26 @@
 /**
- * What a control plane does after its leaders are killed: who takes over when, what it does first, and what becomes of
- * nodes that were being given up (family `failover`, and zones that lose a controller manager).
+ * Quantities that describe a control plane after its leaders are killed: when a standby takes over, what it
+ * does first, and what happens to nodes that were already failing. Used for the family `failover` and for
+ * zone failures that include a controller manager.
  */
-import type { Rules } from "./compare.js";
-import type { Course, Figure } from "./figures.js";
+import type { ControllerSettings } from "./compare.js";
+import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Recording, TimelineRow } from "./recording.js";
 
 const NO_EXECUTE = "unreachable:NoExecute";
-/** The medians of eleven trials lie so close; those of fewer, less. */
+/** The tolerance for the median of eleven trials. It is widened for fewer trials. */
 const MEDIAN_MS = 1500;
 const MEDIAN_OF = 11;
 const COMPONENTS = ["kube-controller-manager", "kube-scheduler"] as const;
 
-export function failOverFigures(
+export function failoverQuantities(
   recording: Recording,
   rows: readonly TimelineRow[],
-  { periodMs: passMs, graceMs, elections }: Rules,
-): Figure[] {
+  { periodMs: passMs, graceMs, elections }: ControllerSettings,
+): NumericQuantity[] {
   const takeOvers = COMPONENTS.flatMap((component) => {
     const trials = trialsOf(recording, rows, component);
-    const given = recording.killedInOrder && component === "kube-scheduler";
+    const given = recording.killedGracefully && component === "kube-scheduler";
     const waits = trials.map(({ killMs, leaderMs }) => leaderMs - killMs);
     const middle = { median: MEDIAN_MS * Math.max(1, Math.sqrt(MEDIAN_OF / waits.length)) };
     return [
@@ -63,9 +64,9 @@ interface Trial {
   readonly leaderMs: number;
 }
 
-/** Kills of this component's leader, with the moment at which another one led. */
-export function trialsOf({ acts }: Recording, rows: readonly TimelineRow[], component: string): Trial[] {
-  return acts.flatMap(({ ms, name, what }) => {
+/** Returns each kill of the component's leader with the time at which another instance took over. */
+export function trialsOf({ actions }: Recording, rows: readonly TimelineRow[], component: string): Trial[] {
+  return actions.flatMap(({ ms, name, what }) => {
     if (what !== "kill-leader" || name !== component) return [];
     const leader = rows.find(
       (row) => row.ms > ms && row.kind === "leader" && row.name === component && row.what !== "",
@@ -74,21 +75,21 @@ export function trialsOf({ acts }: Recording, rows: readonly TimelineRow[], comp
   });
 }
 
-/** A bare pod that was created while nobody led. */
+/** The delay until the new leader binds the first bare pod that was created while there was no leader. */
 function firstBound(rows: readonly TimelineRow[], killMs: number, leaderMs: number): number[] {
   const waiting = new Set(created(rows, killMs, leaderMs).filter((name) => !name.startsWith("web-")));
   const bound = rows.find((row) => row.ms >= leaderMs && row.what === "bound" && waiting.has(row.name));
   return bound === undefined ? [] : [bound.ms - leaderMs];
 }
 
-/** A pod of the Deployment that was deleted while nobody led. */
+/** The delay until the new leader replaces a Deployment pod that was deleted while there was no leader. */
 function firstReplacement(
-  { acts }: Recording,
+  { actions }: Recording,
   rows: readonly TimelineRow[],
   killMs: number,
   leaderMs: number,
 ): number[] {
-  if (!acts.some(({ ms, what }) => what === "delete-pod" && ms > killMs && ms < leaderMs)) return [];
+  if (!actions.some(({ ms, what }) => what === "delete-pod" && ms > killMs && ms < leaderMs)) return [];
   const [first] = rows.filter(
     (row) => row.ms >= leaderMs && row.what === "created" && row.name.startsWith("web-"),
   );
@@ -101,7 +102,10 @@ function created(rows: readonly TimelineRow[], fromMs: number, toMs: number): st
     .map(({ name }) => name);
 }
 
-/** Nodes that were silent when the leader was killed, and not yet Unknown: everybody gets a fresh grace. */
+/**
+ * The delays until the new leader marks nodes Unknown that had crashed before the kill. It gives every node a
+ * fresh grace period.
+ */
 function freshGrace(
   { crashes }: Recording,
   rows: readonly TimelineRow[],
@@ -114,12 +118,14 @@ function freshGrace(
   });
 }
 
-/** Taints that the new leader found: it takes them away and gives them again, and tolerations count anew. */
+/**
+ * The new leader removes existing NoExecute taints and adds them again, which restarts the toleration timers.
+ */
 function renewedTolerations(
   recording: Recording,
   rows: readonly TimelineRow[],
   trials: readonly Trial[],
-): Figure[] {
+): NumericQuantity[] {
   const off: number[] = [];
   const again: number[] = [];
   const deleted: number[] = [];
@@ -146,7 +152,7 @@ function renewedTolerations(
   const single = new Set(recording.crashes.map(({ ms }) => ms)).size === recording.crashes.length;
   return [
     { quantity: "new controller manager → NoExecute off", values: off, tolerance: { ranks: 500 } },
-    // Of several nodes each waits for its turn, in a new order.
+    // With several nodes, the taints are rate limited in a new order, so they are not compared.
     { quantity: "... and on again", values: single ? again : [], tolerance: { ranks: 300 } },
     { quantity: "NoExecute again + toleration → pod deleted", values: deleted, tolerance: { ranks: 300 } },
   ];
@@ -158,12 +164,12 @@ export function nodeOf(detail: unknown): string {
     : String(detail);
 }
 
-/** All taints of a zone that is given up while its controller manager changes. */
-export function taintFigures(
+/** The NoExecute taints of a failed zone during a controller manager failover. */
+export function taintQuantities(
   recording: Recording,
   rows: readonly TimelineRow[],
   tokenMs: number,
-): (Figure | Course)[] {
+): (NumericQuantity | TextQuantity)[] {
   const startMs = recording.crashes[0]?.ms ?? 0;
   const added = rows.filter(
     ({ ms, kind, what }) => ms > startMs && kind === "taint" && what === `+${NO_EXECUTE}`,
@@ -174,7 +180,7 @@ export function taintFigures(
   const after = added.filter(({ ms }) => ms > leaderMs).map(({ ms }) => ms - leaderMs);
   const gaps = after.slice(1).map((ms, index) => ms - (after[index] ?? 0));
   return [
-    // Whether a token escapes before the zone counts as disrupted is a matter of passes.
+    // Whether a taint is added before the zone counts as disrupted depends on the timing of the passes.
     {
       quantity: "NoExecute taints before the new leader",
       values: before,

@@ -1,54 +1,64 @@
-/** Recordings that are read as figures of their rows, family by family. */
-import type { Check, Rules } from "./compare.js";
-import { failOverFigures, taintFigures } from "./fail-overs.js";
-import { type Course, compareFigures, type Figure } from "./figures.js";
-import { lostWorkloadFigures } from "./lost-workloads.js";
-import { notReadyFigures } from "./not-ready.js";
-import { outageFigures } from "./outages.js";
-import { type PassRhythm, passRhythm } from "./passes.js";
-import { pauseFigures } from "./pauses.js";
+/** Maps each family of recordings to the function that extracts its quantities from a timeline. */
+import type { Check, ControllerSettings } from "./compare.js";
+import { failoverQuantities, taintQuantities } from "./fail-overs.js";
+import { lostWorkloadQuantities } from "./lost-workloads.js";
+import { notReadyQuantities } from "./not-ready.js";
+import { outageQuantities } from "./outages.js";
+import { inferPassSchedule, type PassSchedule } from "./passes.js";
+import { pauseQuantities } from "./pauses.js";
+import { compareQuantities, type NumericQuantity, type TextQuantity } from "./quantities.js";
 import { nodeNames, rebuild } from "./rebuild.js";
 import type { Recording, TimelineRow } from "./recording.js";
-import { rollOutFigures } from "./roll-outs.js";
-import { playScript } from "./script.js";
+import { rolloutQuantities } from "./roll-outs.js";
+import { simulateScript } from "./script.js";
 
-type Reader = (recording: Recording, rows: readonly TimelineRow[], rules: Rules) => (Figure | Course)[];
+type Reader = (
+  recording: Recording,
+  rows: readonly TimelineRow[],
+  rules: ControllerSettings,
+) => (NumericQuantity | TextQuantity)[];
 
 const READERS: Readonly<Record<string, Reader>> = {
-  failover: failOverFigures,
+  failover: failoverQuantities,
   zones: (recording, rows, rules) => [
-    ...failOverFigures(recording, rows, rules),
-    ...taintFigures(recording, rows, 1000 / rules.evictionRate),
+    ...failoverQuantities(recording, rows, rules),
+    ...taintQuantities(recording, rows, 1000 / rules.evictionRate),
   ],
-  notready: notReadyFigures,
-  etcd: outageFigures,
-  pauseact: pauseFigures,
-  roll: rollOutFigures,
-  work: lostWorkloadFigures,
+  notready: notReadyQuantities,
+  etcd: outageQuantities,
+  pauseact: pauseQuantities,
+  roll: rolloutQuantities,
+  work: lostWorkloadQuantities,
 };
 
-/** Who leads after an outage, and when, has several outcomes, the rarest in one of ten: so many times the seeds. */
-const OUTCOMES: Readonly<Record<string, number>> = { etcd: 4 };
+/**
+ * A multiplier for the number of seeds. Leadership after an outage has several outcomes, and the rarest
+ * occurs in one run out of ten.
+ */
+const SEED_FACTORS: Readonly<Record<string, number>> = { etcd: 4 };
 
 export const SCRIPTED_FAMILIES: readonly string[] = Object.keys(READERS);
 
-/** All checks of a recording in which more was done than nodes crashed. */
-export function compareScripted(recording: Recording, rules: Rules, seeds: number): Check[] {
+/** Returns all checks for a recording that has injected actions other than node crashes. */
+export function compareScripted(recording: Recording, rules: ControllerSettings, seeds: number): Check[] {
   const read = READERS[recording.family] as Reader;
   const rebuilt = rebuild(recording, "validation");
-  const rhythm = firstRhythm(recording, rules);
-  const length = seeds * (OUTCOMES[recording.family] ?? 1);
+  const schedule = firstPassSchedule(recording, rules);
+  const length = seeds * (SEED_FACTORS[recording.family] ?? 1);
   const simulated = Array.from({ length }, (_, seed) =>
-    read(recording, playScript(recording, rebuilt, seed, rhythm), rules),
+    read(recording, simulateScript(recording, rebuilt, seed, schedule), rules),
   );
-  return compareFigures(read(recording, recording.timeline, rules), simulated);
+  return compareQuantities(read(recording, recording.timeline, rules), simulated);
 }
 
-/** The passes of the first leader, where they can be read: from nodes that turned Unknown before anything else was done. */
-function firstRhythm(recording: Recording, { periodMs }: Rules): PassRhythm | undefined {
-  const untilMs = recording.acts[0]?.ms ?? Number.POSITIVE_INFINITY;
+/**
+ * Infers the first leader's monitor passes from nodes that became Unknown before any other action. Undefined
+ * if there were none.
+ */
+function firstPassSchedule(recording: Recording, { periodMs }: ControllerSettings): PassSchedule | undefined {
+  const untilMs = recording.actions[0]?.ms ?? Number.POSITIVE_INFINITY;
   const timeline = recording.timeline.filter(({ ms }) => ms < untilMs);
-  const rhythm = passRhythm({ ...recording, timeline }, periodMs, nodeNames(recording).length);
-  if (rhythm.seen === 0) return undefined;
-  return { ...rhythm, startsMs: rhythm.startsMs.filter((at) => at < untilMs) };
+  const schedule = inferPassSchedule({ ...recording, timeline }, periodMs, nodeNames(recording).length);
+  if (schedule.seen === 0) return undefined;
+  return { ...schedule, startsMs: schedule.startsMs.filter((at) => at < untilMs) };
 }

@@ -1,4 +1,4 @@
-/** Flags of recorded processes, as fields of a scenario; what they mean for elections. */
+/** Translates the flags of recorded processes to scenario fields and leader election times. */
 import { parseDuration } from "../../../src/base/units/time.js";
 import { type Recording, UnusableRecording } from "./recording.js";
 
@@ -21,10 +21,10 @@ const ELECTION: Readonly<Record<string, string>> = {
   "leader-elect-retry-period": "retryPeriod",
 };
 
-/** Change nothing that is compared. */
-const SILENT = ["v", "leader-elect"];
+/** Flags that do not affect any compared quantity. */
+const IGNORED = ["v", "leader-elect"];
 
-/** Of controlPlane.controllerManager. */
+/** Returns the fields of controlPlane.controllerManager. */
 export function flagFields({ controllerManagerFlags }: Pick<Recording, "controllerManagerFlags">): object {
   const fields: Record<string, unknown> = {};
   const election: Record<string, string> = {};
@@ -33,12 +33,12 @@ export function flagFields({ controllerManagerFlags }: Pick<Recording, "controll
     const timer = ELECTION[flag];
     if (known !== undefined) fields[known.field] = known.number ? Number(value) : value;
     else if (timer !== undefined) election[timer] = value;
-    else if (!SILENT.includes(flag)) throw new UnusableRecording(`flag --${flag} is not modelled`);
+    else if (!IGNORED.includes(flag)) throw new UnusableRecording(`flag --${flag} is not modelled`);
   }
   return Object.keys(election).length === 0 ? fields : { ...fields, leaderElection: election };
 }
 
-/** Of controlPlane.scheduler. */
+/** Returns the fields of controlPlane.scheduler. */
 export function schedulerFields(flags: Flags): object {
   const leaderElection: Record<string, string> = {};
   const clientConnection: Record<string, number> = {};
@@ -47,7 +47,7 @@ export function schedulerFields(flags: Flags): object {
     if (timer !== undefined) leaderElection[timer] = value;
     else if (flag === "kube-api-qps") clientConnection.qps = Number(value);
     else if (flag === "kube-api-burst") clientConnection.burst = Number(value);
-    else if (!SILENT.includes(flag))
+    else if (!IGNORED.includes(flag))
       throw new UnusableRecording(`flag --${flag} of the scheduler is not modelled`);
   }
   if (Object.keys(leaderElection).length + Object.keys(clientConnection).length === 0) return {};
@@ -55,17 +55,23 @@ export function schedulerFields(flags: Flags): object {
   return { configuration: { ...kind, leaderElection, clientConnection } };
 }
 
-/** How long elections take, in ms: from a leader's end to the next one, and from its last chance to renew to its exit. */
+/**
+ * Expected ranges in milliseconds. `takeOver` runs from a leader's failure until the next one leads, and
+ * `exit` from a leader's loss of API access until it exits.
+ */
 export interface ElectionTimes {
   readonly takeOver: readonly [number, number];
   readonly exit: readonly [number, number];
-  /** A request that hangs is given up after so long. */
+  /** The timeout of a hanging request to release the lease. */
   readonly release: number;
 }
 
 const DEFAULT_MS = { leaseDuration: 15_000, renewDeadline: 10_000, retryPeriod: 2000 };
-/** A candidate looks each 1 to 2.2 retry periods: once before it notices that the lease is old, and once until then. */
-const LOOKS = 4.5;
+/**
+ * The retry periods that a takeover can add. A candidate polls every 1 to 2.2 periods, and may need one poll
+ * to see the last renewal and one to see that it has expired.
+ */
+const MAX_RETRY_PERIODS = 4.5;
 const NOISE_MS = 100;
 
 export function electionTimes(flags: Flags): ElectionTimes {
@@ -79,7 +85,7 @@ export function electionTimes(flags: Flags): ElectionTimes {
   const deadlineMs = of("leader-elect-renew-deadline", DEFAULT_MS.renewDeadline);
   const retryMs = of("leader-elect-retry-period", DEFAULT_MS.retryPeriod);
   return {
-    takeOver: [leaseMs - retryMs, leaseMs + LOOKS * retryMs],
+    takeOver: [leaseMs - retryMs, leaseMs + MAX_RETRY_PERIODS * retryMs],
     exit: [deadlineMs - NOISE_MS, deadlineMs + retryMs + NOISE_MS],
     release: deadlineMs / 2,
   };

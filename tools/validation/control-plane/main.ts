@@ -1,8 +1,9 @@
 /**
- * `npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…`: rebuilds the cluster of each recorded timeline from the file's
- * own fields, simulates it with many seeds, and prints measured against simulated.
+ * `npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…` rebuilds the cluster of each recorded
+ * timeline from the fields of its file, simulates it with many seeds, and prints the measured and simulated
+ * values.
  *
- * Exit codes: 0 all within tolerance, 1 something is not, 2 a file cannot be compared.
+ * Exit codes: 0 everything is within tolerance, 1 a check failed, 2 a file cannot be compared.
  */
 
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
@@ -10,13 +11,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { listLines } from "../../../src/base/text-table.js";
 import { parseDuration } from "../../../src/base/units/time.js";
-import { centreLossFigures } from "./centre-losses.js";
+import { centreLossQuantities } from "./centre-losses.js";
 import { readCentres, rebuildCentres, simulateCentres } from "./centres-run.js";
-import { type Check, compare, type Rules } from "./compare.js";
+import { type Check, type ControllerSettings, compare } from "./compare.js";
 import { compareScripted, SCRIPTED_FAMILIES } from "./families.js";
-import { compareFigures } from "./figures.js";
 import { electionTimes } from "./flags.js";
-import { passRhythm } from "./passes.js";
+import { inferPassSchedule } from "./passes.js";
+import { compareQuantities } from "./quantities.js";
 import { nodeNames, rebuild } from "./rebuild.js";
 import { jsonOf, type Recording, readRecording, UnusableRecording } from "./recording.js";
 import { compareSched } from "./sched-compare.js";
@@ -27,11 +28,14 @@ import { stagesOf } from "./stages.js";
 import { simulateTimeline } from "./timeline.js";
 
 const SEEDS = 20;
-/** Where those miss a figure: its median is placed better by these, which decide. */
+/**
+ * If a check fails with the default seeds, the file is evaluated again with this many, which estimate the
+ * medians better.
+ */
 const MORE_SEEDS = 100;
 const FAMILIES: readonly string[] = ["single", "zones"];
 const CENTRES_FAMILY = "three-centres";
-/** Admission's tolerationSeconds for not-ready and unreachable. */
+/** The tolerationSeconds that admission adds for the not-ready and unreachable taints. */
 const DEFAULT_TOLERATION_SECONDS = 300;
 
 const EXIT_FINE = 0;
@@ -43,14 +47,14 @@ const USAGE = `Usage: npm run validate:control-plane -- [--seeds N] FILE-OR-FOLD
 Rebuilds the cluster of each recorded control-plane timeline, simulates it with N seeds (at least 1; without it ${SEEDS},
 and ${MORE_SEEDS} where these miss a figure) and prints measured against simulated. Compares the families ${[...new Set([...FAMILIES, ...SCHED_FAMILIES, ...SCRIPTED_FAMILIES, CENTRES_FAMILY])].join(", ")}.`;
 
-/** One recording compared: its name, what it holds in one line, and every quantity. */
+/** The result for one recording: its name, a one-line summary and all checks. */
 export interface Validation {
   readonly name: string;
   readonly summary: string;
   readonly checks: readonly Check[];
 }
 
-/** Compares one recording; throws {@link UnusableRecording} where it cannot be compared. */
+/** Compares one recording. Throws {@link UnusableRecording} if it cannot be compared. */
 export function validate(text: string, seeds: number): Validation {
   const data = jsonOf(text);
   const family = familyOf(data);
@@ -64,17 +68,17 @@ function familyOf(data: unknown): string {
 
 function validateCentres(data: unknown, seeds: number): Validation {
   const recording = readCentres(data);
-  const rules = rulesOf(recording);
+  const rules = settingsOf(recording);
   const rebuilt = rebuildCentres(recording, "validation");
   const { name, lost, healMs, newEtcdLeadersMs, firstWriteMs, backMs, timeline } = recording;
   const simulated = Array.from({ length: seeds }, (_, seed) =>
-    centreLossFigures(recording, simulateCentres(recording, rebuilt, seed), rules),
+    centreLossQuantities(recording, simulateCentres(recording, rebuilt, seed), rules),
   );
   const measured = { rows: timeline, newEtcdLeadersMs, firstWriteMs, backMs };
   return {
     name,
     summary: `centre ${lost} cut off for ${Math.round(healMs / 1000)} s`,
-    checks: compareFigures(centreLossFigures(recording, measured, rules), simulated),
+    checks: compareQuantities(centreLossQuantities(recording, measured, rules), simulated),
   };
 }
 
@@ -94,40 +98,40 @@ function validateSched(data: unknown, seeds: number): Validation {
 
 function validateCrashes(text: string, seeds: number): Validation {
   const recording = readRecording(text);
-  const rules = rulesOf(recording);
-  if (SCRIPTED_FAMILIES.includes(recording.family) && recording.acts.length > 0) {
-    const { name, crashes, acts } = recording;
-    const summary = `${crashes.length} crashes, ${acts.length} other acts`;
+  const rules = settingsOf(recording);
+  if (SCRIPTED_FAMILIES.includes(recording.family) && recording.actions.length > 0) {
+    const { name, crashes, actions } = recording;
+    const summary = `${crashes.length} crashes, ${actions.length} other acts`;
     return { name, summary, checks: compareScripted(recording, rules, seeds) };
   }
-  refuse(recording);
-  const rhythm = passRhythm(recording, rules.periodMs, nodeNames(recording).length);
+  rejectUnsupported(recording);
+  const schedule = inferPassSchedule(recording, rules.periodMs, nodeNames(recording).length);
   const rebuilt = rebuild(recording, "validation");
   const measured = stagesOf(recording, recording.timeline);
   const simulated = Array.from({ length: seeds }, (_, seed) =>
-    stagesOf(recording, simulateTimeline(recording, rebuilt, rhythm, seed)),
+    stagesOf(recording, simulateTimeline(recording, rebuilt, schedule, seed)),
   );
   return {
     name: recording.name,
-    summary: `${recording.crashes.length} crashes, ${rhythm.seen} marking passes`,
+    summary: `${recording.crashes.length} crashes, ${schedule.seen} marking passes`,
     checks: compare(recording, measured, simulated, rules),
   };
 }
 
-function refuse(recording: Recording): void {
+function rejectUnsupported(recording: Recording): void {
   if (!FAMILIES.includes(recording.family)) {
     throw new UnusableRecording(`family "${recording.family}" is not yet compared`);
   }
-  if (recording.acts.length > 0) {
-    const what = [...new Set(recording.acts.map((act) => act.what))];
+  if (recording.actions.length > 0) {
+    const what = [...new Set(recording.actions.map((act) => act.what))];
     throw new UnusableRecording(`not yet compared: ${what.join(", ")}`);
   }
   if (recording.crashes.length === 0) throw new UnusableRecording("expected at least one crash");
 }
 
-function rulesOf(
+function settingsOf(
   recording: Pick<Recording, "controllerManagerFlags" | "schedulerFlags" | "tolerationSeconds">,
-): Rules {
+): ControllerSettings {
   const flag = (name: string, fallback: string): string =>
     recording.controllerManagerFlags.get(name) ?? fallback;
   const periodUs = parseDuration(flag("node-monitor-period", "5s"));
@@ -168,11 +172,11 @@ function main(args: readonly string[]): number {
   return exit;
 }
 
-/** A folder stands for the JSON files in it. */
+/** Expands a folder to its JSON files. */
 function recordingsIn(path: string): string[] {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
   const files = readdirSync(path).filter((name) => name.endsWith(".json"));
-  // An empty folder is no success: it is refused like a file that cannot be read.
+  // An empty folder must not pass, so it is reported like an unreadable file.
   return files.length === 0 ? [path] : files.sort().map((name) => join(path, name));
 }
 

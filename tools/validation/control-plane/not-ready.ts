@@ -1,26 +1,26 @@
-/** Kubelets that say that their nodes are not ready (family `notready`). */
-import type { Rules } from "./compare.js";
+/** Quantities for nodes whose kubelet reports NotReady (family `notready`). */
+import type { ControllerSettings } from "./compare.js";
 import { nodeOf } from "./fail-overs.js";
-import type { Course, Figure } from "./figures.js";
+import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Recording, TimelineRow } from "./recording.js";
 
 const STEP_MS = 300;
 const NO_SCHEDULE = "not-ready:NoSchedule";
 const NO_EXECUTE = "not-ready:NoExecute";
 
-export function notReadyFigures(
+export function notReadyQuantities(
   recording: Recording,
   rows: readonly TimelineRow[],
-  { periodMs, tolerationMs }: Rules,
-): (Figure | Course)[] {
+  { periodMs, tolerationMs }: ControllerSettings,
+): (NumericQuantity | TextQuantity)[] {
   const passMs = periodMs + STEP_MS;
-  const spells = spellsOf(recording, rows);
-  const from = (first: keyof Spell, then: keyof Spell): number[] =>
-    spells.flatMap((spell) => {
-      const [a, b] = [spell[first], spell[then]];
+  const periods = periodsOf(recording, rows);
+  const from = (first: keyof NotReadyPeriod, then: keyof NotReadyPeriod): number[] =>
+    periods.flatMap((period) => {
+      const [a, b] = [period[first], period[then]];
       return typeof a === "number" && typeof b === "number" ? [b - a] : [];
     });
-  const deletions = spells.flatMap(({ noExecute, deleted }) =>
+  const deletions = periods.flatMap(({ noExecute, deleted }) =>
     noExecute === undefined ? [] : deleted.map((ms) => ms - noExecute - tolerationMs),
   );
   return [
@@ -56,14 +56,14 @@ export function notReadyFigures(
     },
     {
       quantity: "pods out of service before they were deleted",
-      values: [spells.reduce((sum, { outEarly }) => sum + outEarly, 0)],
+      values: [periods.reduce((sum, { outEarly }) => sum + outEarly, 0)],
       tolerance: { ranks: 0 },
       plain: true,
     },
   ];
 }
 
-interface Spell {
+interface NotReadyPeriod {
   readonly postedMs: number;
   readonly notReady: number | undefined;
   readonly noSchedule: number | undefined;
@@ -75,11 +75,12 @@ interface Spell {
   readonly outEarly: number;
 }
 
-function spellsOf({ acts, endMs }: Recording, rows: readonly TimelineRow[]): Spell[] {
-  return acts.flatMap(({ ms, name, what }) => {
+function periodsOf({ actions, endMs }: Recording, rows: readonly TimelineRow[]): NotReadyPeriod[] {
+  return actions.flatMap(({ ms, name, what }) => {
     if (what !== "kubelet-posts-NotReady") return [];
     const backMs =
-      acts.find((act) => act.ms > ms && act.name === name && act.what === "kubelet-posts-Ready")?.ms ?? endMs;
+      actions.find((act) => act.ms > ms && act.name === name && act.what === "kubelet-posts-Ready")?.ms ??
+      endMs;
     const own = rows.filter((row) => row.name === name);
     const first = (text: string, fromMs: number | undefined): number | undefined =>
       fromMs === undefined ? undefined : own.find((row) => row.ms >= fromMs && row.what === text)?.ms;
@@ -109,7 +110,7 @@ function spellsOf({ acts, endMs }: Recording, rows: readonly TimelineRow[]): Spe
   });
 }
 
-/** Pods on the node at that moment. */
+/** Returns the pods on the node at the given time. */
 export function podsOn(rows: readonly TimelineRow[], node: string, atMs: number): string[] {
   const pods = new Set<string>();
   for (const { ms, kind, name, what, detail } of rows) {

@@ -1,28 +1,39 @@
-/** etcd, the API server or a leader stopped for a while, with all nodes well (family `etcd`). */
-import type { Course, Figure } from "./figures.js";
-import type { Act, Recording, TimelineRow } from "./recording.js";
+/**
+ * Quantities for a temporary outage of etcd, the API server or a leader while all nodes are healthy (family
+ * `etcd`).
+ */
+import type { NumericQuantity, TextQuantity } from "./quantities.js";
+import type { Action, Recording, TimelineRow } from "./recording.js";
 import { processOf } from "./script.js";
 
-/** Asked for by the recordings: connections come back when their back-off says so. */
+/** The tolerance that the recordings specify, because reconnection times depend on backoff. */
 const TIMES_MS = 3000;
-/** Which of two leaders comes first is a matter of chance, and so is whether a standby saw the last renewal. */
+/**
+ * It is random which of two leaders recovers first and whether a standby saw the last renewal, so few seeds
+ * need to match.
+ */
 const SOME_SEEDS = 0.01;
 const STEP_MS = 300;
-/** Single steps are late by up to so much on the recording's machine (README of the recordings). */
+/** The recording machine delays single steps by up to this much (see the recordings' README). */
 const NOISE_MS = 100;
 
 const LEADERS = ["kube-controller-manager", "kube-scheduler"] as const;
 
-export function outageFigures(recording: Recording, rows: readonly TimelineRow[]): (Figure | Course)[] {
+export function outageQuantities(
+  recording: Recording,
+  rows: readonly TimelineRow[],
+): (NumericQuantity | TextQuantity)[] {
   return stopsOf(recording).flatMap((stop, nth) => {
     const name = `${nth}, ${stop.name} ${stop.what === "kill" ? "killed" : "stopped"} for ${Math.round((stop.backMs - stop.ms) / 1000)} s`;
     const during = rows.filter(({ ms }) => ms > stop.ms && ms < stop.endMs);
     const target = processOf(stop.name);
     const exits = during.filter(
-      ({ kind, what, name: who }) => kind === "proc" && what === "exit" && processOf(who) !== target,
+      ({ kind, what, name: component }) =>
+        kind === "proc" && what === "exit" && processOf(component) !== target,
     );
     const own = during.filter(
-      ({ kind, what, name: who }) => kind === "proc" && what === "exit" && processOf(who) === target,
+      ({ kind, what, name: component }) =>
+        kind === "proc" && what === "exit" && processOf(component) === target,
     );
     const leaders = LEADERS.flatMap((component) =>
       during.filter((row) => row.kind === "leader" && row.name === component && row.what !== "").slice(0, 1),
@@ -30,10 +41,10 @@ export function outageFigures(recording: Recording, rows: readonly TimelineRow[]
     const pod = podSteps(recording, during, stop);
     const isLeader = target === "kube-controller-manager" || target === "kube-scheduler";
     const sinceMs = isLeader ? stop.ms : stop.backMs;
-    const figures: (Figure | Course)[] = [
+    const quantities: (NumericQuantity | TextQuantity)[] = [
       {
         quantity: `${name}: nodes, taints, pods and endpoints that changed`,
-        course: flips(recording, during),
+        course: objectChanges(recording, during),
         seeds: 1,
       },
       {
@@ -53,66 +64,71 @@ export function outageFigures(recording: Recording, rows: readonly TimelineRow[]
       })),
       {
         quantity: `${name}: order of recovery`,
-        course: orderOf([...leaders.filter(({ name: who }) => who === "kube-scheduler"), ...pod]),
+        course: orderOf([...leaders.filter(({ name: component }) => component === "kube-scheduler"), ...pod]),
         seeds: SOME_SEEDS,
       },
-      ...podFigures(name, pod, leaders, sinceMs),
+      ...podQuantities(name, pod, leaders, sinceMs),
     ];
     if (isLeader) {
       const woken = own.map(({ ms }) => ms - stop.backMs);
-      figures.push({ quantity: `${name}: woken → exit`, values: woken, tolerance: { near: STEP_MS } });
+      quantities.push({ quantity: `${name}: woken → exit`, values: woken, tolerance: { near: STEP_MS } });
     }
-    return figures;
+    return quantities;
   });
 }
 
-/** The pod can be bound once it is there and a scheduler leads. */
-function podFigures(
+/** Times the probe pod. It can be bound once it exists and a scheduler is the leader. */
+function podQuantities(
   name: string,
   pod: readonly TimelineRow[],
   leaders: readonly TimelineRow[],
   sinceMs: number,
-): Figure[] {
+): NumericQuantity[] {
   const [created, bound] = pod;
-  const scheduler = leaders.find(({ name: who }) => who === "kube-scheduler");
+  const scheduler = leaders.find(({ name: component }) => component === "kube-scheduler");
   if (created === undefined) return [];
-  const figures: Figure[] = [
+  const quantities: NumericQuantity[] = [
     { quantity: `${name}: pod created`, values: [created.ms - sinceMs], tolerance: { near: TIMES_MS } },
   ];
-  if (bound === undefined) return figures;
+  if (bound === undefined) return quantities;
   const readyMs =
     scheduler === undefined || scheduler.ms > bound.ms ? created.ms : Math.max(created.ms, scheduler.ms);
   const quantity = `${name}: a scheduler leads, the pod is there → bound`;
-  return [...figures, { quantity, values: [bound.ms - readyMs], tolerance: { near: TIMES_MS } }];
+  return [...quantities, { quantity, values: [bound.ms - readyMs], tolerance: { near: TIMES_MS } }];
 }
 
-interface Stop extends Act {
+interface Stop extends Action {
   readonly backMs: number;
-  /** The next stop, or the end. */
+  /** The start of the next outage, or the end of the recording. */
   readonly endMs: number;
 }
 
-export function stopsOf({ acts, endMs }: Recording): Stop[] {
-  const stops = acts.filter(({ what }) => what === "stop" || what === "kill");
+export function stopsOf({ actions, endMs }: Recording): Stop[] {
+  const stops = actions.filter(({ what }) => what === "stop" || what === "kill");
   return stops.map((stop, nth) => ({
     ...stop,
     backMs:
-      acts.find((act) => act.ms > stop.ms && act.name === stop.name && act.what === "back")?.ms ?? endMs,
+      actions.find((act) => act.ms > stop.ms && act.name === stop.name && act.what === "back")?.ms ?? endMs,
     endMs: stops[nth + 1]?.ms ?? endMs,
   }));
 }
 
-/** The pod that a client insists on creating. */
-function podSteps({ acts }: Recording, during: readonly TimelineRow[], { ms, endMs }: Stop): TimelineRow[] {
-  const name = acts.find((act) => act.what === "pod-create-ok" && act.ms > ms && act.ms < endMs)?.name ?? "";
+/** Returns the "created" and "bound" rows of the probe pod, which a client keeps trying to create. */
+function podSteps(
+  { actions }: Recording,
+  during: readonly TimelineRow[],
+  { ms, endMs }: Stop,
+): TimelineRow[] {
+  const name =
+    actions.find((act) => act.what === "pod-create-ok" && act.ms > ms && act.ms < endMs)?.name ?? "";
   const own = during.filter((row) => row.kind === "pod" && row.name === name);
   const steps = ["created", "bound"].flatMap((what) => own.filter((row) => row.what === what).slice(0, 1));
   return steps;
 }
 
-/** Of everything but the pods that the client creates. */
-function flips({ acts }: Recording, during: readonly TimelineRow[]): string {
-  const own = new Set(acts.filter(({ what }) => what === "pod-create-ok").map(({ name }) => name));
+/** Summarises the changes to all objects except the probe pods. */
+function objectChanges({ actions }: Recording, during: readonly TimelineRow[]): string {
+  const own = new Set(actions.filter(({ what }) => what === "pod-create-ok").map(({ name }) => name));
   const changes = during.filter(
     ({ kind, name }) => ["node", "taint", "pod", "ep"].includes(kind) && !own.has(name),
   );
@@ -120,7 +136,7 @@ function flips({ acts }: Recording, during: readonly TimelineRow[]): string {
   return [...new Set(changes.map(({ kind, what }) => `${kind} ${what}`))].slice(0, 3).join(", ");
 }
 
-/** In order of time, where they are further apart than a step; else as listed. */
+/** Lists the rows in time order. Rows that are less than STEP_MS apart keep their given order. */
 function orderOf(rows: readonly TimelineRow[]): string {
   const order: TimelineRow[] = [];
   for (const row of rows) {
@@ -132,7 +148,9 @@ function orderOf(rows: readonly TimelineRow[]): string {
     .join(", ");
 }
 
-/** Names of processes by their exits; of those that come as close as the machine's noise the order says nothing. */
+/**
+ * Lists the processes in order of exit. Exits within the machine's noise of each other are sorted by name.
+ */
 function inOrder(exits: readonly TimelineRow[]): string[] {
   const groups: TimelineRow[][] = [];
   for (const exit of exits) {

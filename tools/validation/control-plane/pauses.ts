@@ -1,13 +1,20 @@
-/** A leader that was paused and overtaken, while pods are deleted: two leaders at work (family `pauseact`). */
-import type { Course, Figure } from "./figures.js";
-import { outageFigures, stopsOf } from "./outages.js";
+/**
+ * Quantities for a paused leader that resumes after a standby has taken over, so that two leaders react to
+ * pod deletions (family `pauseact`).
+ */
+
+import { outageQuantities, stopsOf } from "./outages.js";
+import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Recording, TimelineRow } from "./recording.js";
 
-/** Replacements and what is deleted again come within this much of a deletion. */
+/** Replacements and deletions of surplus pods occur within this time after a deletion. */
 const REACTION_MS = 400;
 
-export function pauseFigures(recording: Recording, rows: readonly TimelineRow[]): (Figure | Course)[] {
-  const deletions = recording.acts.filter(({ what }) => what === "delete-pod");
+export function pauseQuantities(
+  recording: Recording,
+  rows: readonly TimelineRow[],
+): (NumericQuantity | TextQuantity)[] {
+  const deletions = recording.actions.filter(({ what }) => what === "delete-pod");
   const exits = stopsOf(recording).map(({ ms, backMs, endMs }) => ({
     backMs,
     exitMs:
@@ -27,7 +34,7 @@ export function pauseFigures(recording: Recording, rows: readonly TimelineRow[])
   );
   const doubled = during.filter(({ ms }) => after(ms, "created") >= 2).length;
   return [
-    ...outageFigures(recording, rows).filter(
+    ...outageQuantities(recording, rows).filter(
       ({ quantity }) => !quantity.includes("that changed") && !quantity.includes("order"),
     ),
     {
@@ -51,7 +58,7 @@ export function pauseFigures(recording: Recording, rows: readonly TimelineRow[])
   ];
 }
 
-/** The deletion that is answered, not one that answers. */
+/** Whether this is the injected forced deletion rather than a controller's reaction to it. */
 function isForced({ detail }: TimelineRow): boolean {
   return typeof detail === "object" && detail !== null && "grace" in detail && detail.grace === 0;
 }

@@ -1,6 +1,6 @@
 /**
- * The recorded cluster, rebuilt as a scenario: its nodes, its Deployment with pods where they were, its flags, its
- * fake kubelets, what was done to it, and the noise of its machine.
+ * Rebuilds a recorded cluster as a scenario, with its nodes, workloads and pod placement, flags, fake
+ * kubelets, injected failures, and the latency of the recording machine.
  */
 
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -11,13 +11,13 @@ import { IDLE_PER_NODE_MS } from "./passes.js";
 import { type Recording, UnusableRecording } from "./recording.js";
 import { initialPods, ownedWorkloads } from "./workload-objects.js";
 
-/** A scenario has no other file than itself. */
+/** The name of the in-memory scenario, which refers to no other files. */
 const FILE = "recording.yaml";
 const REGION = "r1";
 
 /**
- * Noise of the recording machine (two cores, shared with another job), chosen to fit the small steps of the recordings
- * of one node's crash: a request takes 18 ± 7 ms, a watching client hears of a change after 3 ± 1.4 ms.
+ * The latencies of the recording machine (two cores, shared with another job), fitted to the short steps in
+ * the single-crash recordings. A request takes 18 ± 7 ms, and a watch event arrives after 3 ± 1.4 ms.
  */
 export const MACHINE = {
   request: { gamma: { shape: 6, scale: "3ms" } },
@@ -25,14 +25,17 @@ export const MACHINE = {
   fsync: { logNormal: { median: "500us", p99: "5ms" } },
 };
 
-/** The same machine where it had next to nothing to do: pods were replaced within 9 to 34 ms. */
-const QUIET_MACHINE = {
+/** The same machine when it was nearly idle and replaced pods within 9 to 34 ms. */
+const IDLE_MACHINE = {
   request: { gamma: { shape: 6, scale: "1ms" } },
   sync: { logNormal: { median: "2ms", p99: "10ms" } },
 };
-const QUIET_LOAD = 0.5;
+const IDLE_LOAD = 0.5;
 
-/** Its two cores work on so many requests before they slow each other down, chosen to fit the recordings of zones. */
+/**
+ * How many requests the machine handles concurrently before they slow each other down, fitted to the zone
+ * recordings.
+ */
 export const MACHINE_PARALLEL_REQUESTS = 6;
 
 export interface Rebuilt {
@@ -40,13 +43,13 @@ export interface Rebuilt {
   readonly policy: PolicyModel;
 }
 
-/** Throws {@link UnusableRecording} where something of the recording is not modelled. */
+/** Throws {@link UnusableRecording} if the recording uses something that is not modelled. */
 export function rebuild(recording: Recording, seed: string): Rebuilt {
   const { model, policy } = compileRecorded(scenarioOf(recording, seed));
   return { model: { ...model, failures: failuresOf(recording, model) }, policy };
 }
 
-/** A scenario made from a recording, compiled, on the recording machine. */
+/** Compiles a scenario built from a recording and applies the recording machine's concurrency limit. */
 export function compileRecorded(scenario: object): Rebuilt {
   const text = JSON.stringify(scenario);
   const { study, problems } = loadScenario(FILE, {
@@ -67,7 +70,7 @@ function scenarioOf(recording: Recording, seed: string): object {
   const nodes = nodeNames(recording);
   const zones = [...recording.zones.keys()];
   const [first = ""] = zones;
-  const quiet = recording.loadMax < QUIET_LOAD;
+  const isIdle = recording.loadMax < IDLE_LOAD;
   const restart = `${recording.supervisorRestartMs ?? 0}ms`;
   return {
     apiVersion: "seatrial.dev/v1alpha1",
@@ -83,11 +86,11 @@ function scenarioOf(recording: Recording, seed: string): object {
       controlPlane: {
         etcd: { members: { [first]: 1 }, fsync: MACHINE.fsync },
         apiServers: { [first]: 1 },
-        apiServer: { request: quiet ? QUIET_MACHINE.request : MACHINE.request, watch: MACHINE.watch },
+        apiServer: { request: isIdle ? IDLE_MACHINE.request : MACHINE.request, watch: MACHINE.watch },
         controllerManager: {
           instances: instancesIn(zones, recording.instances.controllerManager),
           restart,
-          ...(quiet ? { sync: QUIET_MACHINE.sync } : {}),
+          ...(isIdle ? { sync: IDLE_MACHINE.sync } : {}),
           monitorPassPerNode: `${IDLE_PER_NODE_MS}ms`,
           ...flagFields(recording),
         },
@@ -110,7 +113,10 @@ function scenarioOf(recording: Recording, seed: string): object {
   };
 }
 
-/** All ran on one machine; here each has a zone of its own, 10 µs from the others, so that one of them can be struck. */
+/**
+ * All instances ran on one machine. The model gives each its own zone, 10 µs from the others, so that a
+ * failure can target just one.
+ */
 function instancesIn(zones: readonly string[], count: number): readonly string[] {
   if (count > zones.length)
     throw new UnusableRecording(`expected at least ${count} zones for ${count} processes`);
@@ -129,7 +135,7 @@ export interface RecordedNode {
   readonly taints?: readonly object[];
 }
 
-/** A node of the recordings: 8 CPU, 32 GiB, in the zone that its name says, where nothing else is given. */
+/** Builds a recorded node. By default it has 8 CPUs and 32 GiB, and its zone is the prefix of its name. */
 export function nodeObject(name: string, given: RecordedNode = {}): object {
   return {
     apiVersion: "v1",
@@ -147,13 +153,13 @@ export function nodeObject(name: string, given: RecordedNode = {}): object {
   };
 }
 
-/** The workloads as they stood before anything was done: each pod on its node. */
+/** Returns the workloads with each pod on its node, as they were before the first injected action. */
 function workloadObjects(recording: Recording): object[] {
-  const { timeline, crashes, acts, replicas, tolerationSeconds } = recording;
-  const [first] = [...crashes, ...acts].sort((a, b) => a.ms - b.ms);
+  const { timeline, crashes, actions, replicas, tolerationSeconds } = recording;
+  const [first] = [...crashes, ...actions].sort((a, b) => a.ms - b.ms);
   const pods = initialPods(timeline, first?.ms ?? Number.POSITIVE_INFINITY, boundTo);
-  // Deployments that are scaled later on begin with one pod.
-  const scaled = new Set(acts.filter(({ what }) => what === "to").map(({ name }) => name));
+  // Deployments that are scaled later start with one pod.
+  const scaled = new Set(actions.filter(({ what }) => what === "to").map(({ name }) => name));
   return ownedWorkloads(pods, { replicas, tolerationSeconds, others: [...scaled] });
 }
 
@@ -163,7 +169,9 @@ function boundTo(detail: unknown): string {
   throw new UnusableRecording("expected a bound pod to name its node");
 }
 
-/** A fake kubelet that starts anew was powered off; one that goes on was cut off. */
+/**
+ * A fake kubelet that restarts is modelled as a power failure, and one that continues as a network partition.
+ */
 function failuresOf(recording: Recording, model: Model): FailureModel[] {
   const ids = new Map(model.topology.nodes.map((node) => [node.name, node.id]));
   return recording.crashes.map((crash, index): FailureModel => {
@@ -184,7 +192,7 @@ function failuresOf(recording: Recording, model: Model): FailureModel[] {
   });
 }
 
-/** The whole of a recording in µs, with room for the last steps. */
+/** The duration of the recording plus a margin for its last steps. */
 export function horizonUs(recording: Recording): number {
   return Math.ceil(recording.endMs * MILLISECOND) + SECOND;
 }

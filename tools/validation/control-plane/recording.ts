@@ -1,9 +1,9 @@
 /**
- * A recorded timeline of a real control plane, read from its file: what was set up, what was done to it, what was seen.
- * Times are milliseconds from the start of the recording.
+ * Reads the recorded timeline of a real control plane: its setup, the injected actions and the observed
+ * changes. Times are milliseconds from the start of the recording.
  */
 
-/** `[ms, kind, name, what, detail]`, as a watching client noted it. */
+/** One row `[ms, kind, name, what, detail]`, as logged by a watching client. */
 export interface TimelineRow {
   readonly ms: number;
   readonly kind: string;
@@ -22,14 +22,14 @@ export interface Crash {
 export interface Recovery {
   readonly ms: number;
   readonly node: string;
-  /** `restart`: the kubelet starts anew; `partition-heal`: its old loops go on. */
+  /** With `restart` the kubelet starts again, and with `partition-heal` its existing loops continue. */
   readonly mode: "restart" | "partition-heal";
 }
 
-/** Something that was done to the cluster. */
-export interface Act {
+/** An action that was injected into the cluster. */
+export interface Action {
   readonly ms: number;
-  /** What it was done to. */
+  /** The target of the action. */
   readonly name: string;
   readonly what: string;
   readonly detail: unknown;
@@ -38,41 +38,43 @@ export interface Act {
 export interface Recording {
   readonly name: string;
   readonly family: string;
-  /** Zone name → nodes, named `<zone>-<two digits>`. */
+  /** The number of nodes in each zone. Nodes are named `<zone>-<two digits>`. */
   readonly zones: ReadonlyMap<string, number>;
   readonly replicas: number;
-  /** tolerationSeconds of the Deployment's pods; undefined: admission's default. */
+  /** The tolerationSeconds of the Deployment's pods, or undefined for the admission default. */
   readonly tolerationSeconds: number | undefined;
-  /** Flag without dashes → value. */
+  /** Flag values by name, without the leading dashes. */
   readonly controllerManagerFlags: ReadonlyMap<string, string>;
   readonly schedulerFlags: ReadonlyMap<string, string>;
   readonly startDelayMs: number;
   readonly terminationMs: number;
   readonly crashes: readonly Crash[];
   readonly recoveries: readonly Recovery[];
-  /** Everything else that was done, in order. */
-  readonly acts: readonly Act[];
-  /** How many processes of each there were. */
+  /** All injected actions other than crashes and recoveries, in order. */
+  readonly actions: readonly Action[];
+  /** The number of instances of each component. */
   readonly instances: { readonly controllerManager: number; readonly scheduler: number };
-  /** Leaders were killed with SIGTERM, not SIGKILL. */
-  readonly killedInOrder: boolean;
-  /** A process that ended was started again after this; undefined: by hand. */
+  /** Whether leaders were killed with SIGTERM instead of SIGKILL. */
+  readonly killedGracefully: boolean;
+  /**
+   * The delay after which a supervisor restarted an exited process, or undefined if restarts were scripted.
+   */
   readonly supervisorRestartMs: number | undefined;
-  /** Highest load of the machine in its last minute. */
+  /** The highest one-minute load average of the recording machine. */
   readonly loadMax: number;
   readonly endMs: number;
   readonly timeline: readonly TimelineRow[];
 }
 
-/** Why a file cannot be compared. */
+/** The file cannot be compared. The message says why. */
 export class UnusableRecording extends Error {
   override readonly name = "UnusableRecording";
 }
 
-/** What the script noted, and did not do. */
+/** Rows that the recording script logged as observations rather than actions. */
 const OBSERVED = ["up", "ready", "t0", "rolled", "done"];
 
-/** Reads a recording; throws {@link UnusableRecording} with what was expected. */
+/** Throws {@link UnusableRecording} if the recording is invalid. */
 export function readRecording(text: string): Recording {
   const data = jsonOf(text);
   const file = fieldsOf(data, "the file");
@@ -81,12 +83,12 @@ export function readRecording(text: string): Recording {
   const timeline = rowsOf(file.timeline);
   const crashes: Crash[] = [];
   const recoveries: Recovery[] = [];
-  const acts: Act[] = [];
+  const actions: Action[] = [];
   for (const row of timeline) {
     if (row.kind !== "inj") continue;
     if (row.what === "crash") crashes.push(crashOf(row));
     else if (row.what === "recover") recoveries.push(recoveryOf(row));
-    else if (!OBSERVED.includes(row.what) && row.name !== "roles") acts.push(row);
+    else if (!OBSERVED.includes(row.what) && row.name !== "roles") actions.push(row);
   }
   const tolerated = parameters.tol;
   return {
@@ -104,12 +106,12 @@ export function readRecording(text: string): Recording {
     terminationMs: numberOf(kubelet.termination_ms, "fake_kubelet.termination_ms"),
     crashes,
     recoveries,
-    acts,
+    actions,
     instances: {
       controllerManager: numberOf(file.kcm_instances ?? 1, "kcm_instances"),
       scheduler: numberOf(file.scheduler_instances ?? 1, "scheduler_instances"),
     },
-    killedInOrder: parameters.sig === "SIGTERM",
+    killedGracefully: parameters.sig === "SIGTERM",
     supervisorRestartMs:
       file.supervisor_restart_ms === null || file.supervisor_restart_ms === undefined
         ? undefined
@@ -129,7 +131,7 @@ function zonesGiven(data: unknown): Map<string, number> {
   );
 }
 
-/** Zones by the names of their nodes, in the order of those names. */
+/** Infers the zones from the node names, in name order. */
 function zonesSeen(timeline: readonly TimelineRow[]): Map<string, number> {
   const nodes = timeline.filter(({ kind, what }) => kind === "node" && what === "created");
   if (nodes.length === 0) throw new UnusableRecording("expected parameters.zones, or nodes that are created");
@@ -141,7 +143,7 @@ function zonesSeen(timeline: readonly TimelineRow[]): Map<string, number> {
   return zones;
 }
 
-/** Pods that were there when the recording says that the Deployment was ready. */
+/** Returns the number of pods when the recording logged the Deployment as ready. */
 function replicasSeen(timeline: readonly TimelineRow[]): number {
   const ready = timeline.find(({ kind, what }) => kind === "inj" && what === "ready");
   return numberOf(fieldsOf(ready?.detail, "the moment at which the Deployment was ready").n, "its pods");

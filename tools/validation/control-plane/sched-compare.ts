@@ -1,14 +1,17 @@
-/** A recording of the scheduler against simulations of it, with the tolerances that its authors ask for. */
+/**
+ * Compares a recording of scheduler timing with its simulations, using the tolerances in the recordings'
+ * documentation.
+ */
 import type { Check } from "./compare.js";
 import { median, spread } from "./samples.js";
 import { type CreatedAndBound, SCHEDULER_BURST, SCHEDULER_QPS, type SchedStages } from "./sched-stages.js";
 
-/** Single steps: the recording machine's noise. */
+/** The tolerance for a single step, which covers the noise of the recording machine. */
 const STEP_MS = 100;
-/** Where the machine decides how long something takes, the recorded one lies within the simulated range, and this. */
+/** A duration that depends on the machine must lie within the simulated range plus this margin. */
 const RANGE_MS = 300;
-const RATE_SHARE = 0.1;
-/** Tokens that a controller has before it is held to its rate. */
+const RELATIVE_TOLERANCE = 0.1;
+/** The burst of a controller's API client, after which its rate limit applies. */
 const CONTROLLER_BURST = 30;
 const STALL_MS = 1000;
 
@@ -44,7 +47,7 @@ function burstChecks(
       simulated.map(({ bound }) => bound),
       0.5,
     ),
-    share(`${name}: first created → last bound`, whole(measured), simulated.map(whole)),
+    withinRelative(`${name}: first created → last bound`, whole(measured), simulated.map(whole)),
     atOnce(`${name}: first ${SCHEDULER_BURST} bound`, measured, simulated, SCHEDULER_BURST),
   ];
 }
@@ -68,7 +71,7 @@ function deploymentChecks({ deployment: measured }: SchedStages, simulated: read
       found.map(({ created }) => created),
       afterBurst,
     ),
-    share(`${name}: first → last created`, whole(measured), found.map(whole)),
+    withinRelative(`${name}: first → last created`, whole(measured), found.map(whole)),
     near(`${name}: created → bound, median`, [lag(measured)], found.map(lag), STEP_MS),
   ];
 }
@@ -112,9 +115,9 @@ function retryChecks({ retries: measured }: SchedStages, simulated: readonly Sch
   const found = simulated.flatMap(({ retries }) => retries ?? []);
   const late = (delays: readonly number[]): number => delays.filter((delay) => delay > STEP_MS).length;
   const lateFound = found.map(({ attemptAfter }) => late(attemptAfter) / Math.max(1, attemptAfter.length));
-  const shareLate = median(lateFound);
+  const lateFraction = median(lateFound);
   return [
-    share(
+    withinRelative(
       "useless nodes: attempts",
       measured.attempts,
       found.map(({ attempts }) => attempts),
@@ -130,9 +133,9 @@ function retryChecks({ retries: measured }: SchedStages, simulated: readonly Sch
       quantity: "... attempts held back",
       tolerance: `later than ${STEP_MS} ms: at most 5 %`,
       measured: `${late(measured.attemptAfter)} of ${measured.attemptAfter.length}`,
-      simulated: `${(100 * shareLate).toFixed(1)} %`,
+      simulated: `${(100 * lateFraction).toFixed(1)} %`,
       off: "",
-      pass: shareLate <= 0.05,
+      pass: lateFraction <= 0.05,
     },
   ];
 }
@@ -181,7 +184,7 @@ function preemptionChecks(
   ];
 }
 
-/** As long as the binds before it take: what was queued, at the client's rate. */
+/** A stall must last as long as the API client needs to send the binds queued before it. */
 function stallChecks({ stalls: measured }: SchedStages, simulated: readonly SchedStages[]): Check[] {
   const text = ({ length, queuedBinds }: { length: number; queuedBinds: number }): string =>
     `${(length / 1000).toFixed(2)} s behind ${queuedBinds}`;
@@ -201,7 +204,7 @@ function stallChecks({ stalls: measured }: SchedStages, simulated: readonly Sche
       pass:
         found.length === simulated.length &&
         off <= STALL_MS &&
-        apart <= Math.max(STALL_MS, RATE_SHARE * stall.length),
+        apart <= Math.max(STALL_MS, RELATIVE_TOLERANCE * stall.length),
     };
   });
 }
@@ -224,7 +227,7 @@ function steps(
   ];
 }
 
-/** Medians next to each other. */
+/** Checks that the medians differ by at most `ms`. */
 function near(
   quantity: string,
   measured: readonly number[],
@@ -277,7 +280,7 @@ function withinCounts(quantity: string, measured: readonly number[], simulated: 
   };
 }
 
-/** The same number in every simulation. */
+/** Checks that every simulation gives exactly the measured number. */
 function counted(quantity: string, measured: number, simulated: readonly number[]): Check {
   const other = simulated.filter((one) => one !== measured).length;
   return {
@@ -298,8 +301,8 @@ function everyPod(name: string, measured: CreatedAndBound, simulated: readonly C
   );
 }
 
-/** ±10 % of a length of time or a number. */
-function share(
+/** Checks that a duration or count is within 10%. */
+function withinRelative(
   quantity: string,
   measured: number,
   simulated: readonly number[],
@@ -313,11 +316,11 @@ function share(
     measured: text(measured),
     simulated: text(median(simulated)),
     off: `${(100 * off).toFixed(1)} %`,
-    pass: off <= RATE_SHARE,
+    pass: off <= RELATIVE_TOLERANCE,
   };
 }
 
-/** Events a second from this share of them on. */
+/** Compares the events per second, skipping the first fraction `from` of the events. */
 function rate(
   quantity: string,
   measured: readonly number[],
@@ -337,12 +340,15 @@ function rate(
     measured: own.toFixed(1),
     simulated: found.toFixed(1),
     off: `${(100 * off).toFixed(1)} %`,
-    // Too few to have a rate.
-    pass: off <= RATE_SHARE || (Number.isNaN(own) && Number.isNaN(found)),
+    // Both have too few events to compute a rate.
+    pass: off <= RELATIVE_TOLERANCE || (Number.isNaN(own) && Number.isNaN(found)),
   };
 }
 
-/** The client's burst is bound as soon as it is created; the recording machine may have been too busy for that. */
+/**
+ * Pods within the API client's burst must be bound right after creation, or no later than on the busy
+ * recording machine.
+ */
 function atOnce(
   quantity: string,
   measured: CreatedAndBound,

@@ -1,6 +1,6 @@
 /**
- * Recordings of the scheduler at work (families `sched` and `backoff`): what was done to the cluster, as a script, and
- * what was seen of it. Times are milliseconds from the start of the recording.
+ * Reads recordings of scheduler timing (families `sched` and `backoff`): the scripted actions and the
+ * observed changes. Times are milliseconds from the start of the recording.
  */
 import {
   fieldsOf,
@@ -12,13 +12,13 @@ import {
   UnusableRecording,
 } from "./recording.js";
 
-/** Bare pods created together. */
+/** Bare pods that were created together. */
 export interface Burst {
   readonly name: string;
   readonly startMs: number;
-  /** Moments at which a watching client saw them, ascending. */
+  /** When the watching client saw each pod created, in ascending order. */
   readonly createdMs: readonly number[];
-  /** Seen bound, ascending; empty where the file does not say. */
+  /** When it saw each pod bound, in ascending order. Empty if the file does not record this. */
   readonly boundMs: readonly number[];
   readonly deletedMs: number | undefined;
 }
@@ -30,28 +30,34 @@ export interface ScheduledDeployment {
   readonly boundMs: readonly number[];
 }
 
-/** A node that appears while the recording goes on. */
+/** A node that joins during the recording. */
 export interface JoiningNode {
   readonly name: string;
   readonly addedMs: number;
-  /** Keys of NoSchedule taints that it brings along. */
+  /** The keys of the NoSchedule taints with which it joins. */
   readonly taints: readonly string[];
   readonly removedMs: number | undefined;
 }
 
-/** A bare pod of the timeline. */
+/** A bare pod that appears in the timeline. */
 export interface ScriptedPod {
   readonly name: string;
   readonly kind: "gated" | "big" | "low" | "high";
   readonly createdMs: number;
 }
 
-/** Pods that fit nowhere wait among many: which number each had among the new leader's attempts. */
+/**
+ * A backlog that a new leader finds, with a few unschedulable pods among many others. `unschedulable` gives
+ * the position of each in the leader's attempts.
+ */
 export interface Backlog {
   readonly pods: number;
   readonly leadMs: number;
-  readonly misfits: readonly { readonly name: string; readonly attempt: number }[];
-  /** Times since the lead: last attempt before the stall, and the next one. */
+  readonly unschedulable: readonly { readonly name: string; readonly attempt: number }[];
+  /**
+   * The last attempt before each stall and the first one after it, in milliseconds since the scheduler became
+   * leader.
+   */
   readonly stalls: readonly { readonly name: string; readonly fromMs: number; readonly toMs: number }[];
   readonly attemptsMs: readonly number[];
   readonly boundMs: readonly number[];
@@ -63,7 +69,7 @@ export interface SchedRecording {
   readonly controllerManagerFlags: ReadonlyMap<string, string>;
   readonly startDelayMs: number;
   readonly terminationMs: number;
-  /** How long the victims of preemption took to end. */
+  /** How long the victims of preemption took to terminate. */
   readonly victimsEndMs: number;
   readonly bursts: readonly Burst[];
   readonly deployment: ScheduledDeployment | undefined;
@@ -71,7 +77,7 @@ export interface SchedRecording {
   readonly pods: readonly ScriptedPod[];
   readonly nodes: readonly JoiningNode[];
   readonly backlog: Backlog | undefined;
-  /** Moments of every attempt, by pod, as the scheduler logged them. */
+  /** The times of each pod's scheduling attempts, from the scheduler's log. */
   readonly attemptsMs: ReadonlyMap<string, readonly number[]>;
   readonly timeline: readonly TimelineRow[];
   readonly endMs: number;
@@ -79,7 +85,7 @@ export interface SchedRecording {
 
 export const SCHED_FAMILIES: readonly string[] = ["sched", "backoff"];
 
-/** Reads a recording of one of {@link SCHED_FAMILIES}; throws {@link UnusableRecording} with what was expected. */
+/** Reads a recording of one of {@link SCHED_FAMILIES}. Throws {@link UnusableRecording} if it is invalid. */
 export function readSchedRecording(data: unknown): SchedRecording {
   const file = fieldsOf(data, "the file");
   const parameters = fieldsOf(file.parameters, "parameters");
@@ -92,7 +98,7 @@ export function readSchedRecording(data: unknown): SchedRecording {
       numberOf(nodes, `parameters.zones.${zone}`),
     ]),
   );
-  refuseFlags(flagsOf(file.scheduler_flags));
+  rejectFlags(flagsOf(file.scheduler_flags));
   const backlog = backlogOf(file, timeline);
   return {
     name: textOf(file.case, "case"),
@@ -113,14 +119,17 @@ export function readSchedRecording(data: unknown): SchedRecording {
   };
 }
 
-/** How much the scheduler logs changes nothing. */
-function refuseFlags(flags: ReadonlyMap<string, string>): void {
+/** Only the log verbosity flag is allowed, because it does not affect the results. */
+function rejectFlags(flags: ReadonlyMap<string, string>): void {
   for (const flag of flags.keys()) {
     if (flag !== "v") throw new UnusableRecording(`scheduler flag --${flag} is not modelled`);
   }
 }
 
-/** Big pods that waited when the node joined: those since the last node that fitted any. */
+/**
+ * Returns the big pods that were pending when the node joined, which are those created since the previous
+ * untainted node joined.
+ */
 export function waitingFor({ pods, nodes }: SchedRecording, node: JoiningNode): ScriptedPod[] {
   const earlier = nodes.filter(({ taints, addedMs }) => taints.length === 0 && addedMs < node.addedMs);
   const since = Math.max(0, ...earlier.map(({ addedMs }) => addedMs));
@@ -169,7 +178,7 @@ function deploymentOf(
   };
 }
 
-/** Bare pods whose rows the timeline kept; those of bursts and of the Deployment it left out. */
+/** Returns the bare pods in the timeline, which omits the pods of bursts and of the Deployment. */
 function podsOf(timeline: readonly TimelineRow[]): ScriptedPod[] {
   const up = injected(timeline, "cluster", "up")?.ms ?? 0;
   return timeline.flatMap((row): ScriptedPod[] => {
@@ -186,7 +195,10 @@ function kindOf(name: string): ScriptedPod["kind"] | undefined {
   return group === "low" || group === "high" ? group : undefined;
 }
 
-/** Nodes that are not of a zone. Those that a script added say so; others show when they were seen. */
+/**
+ * Returns the nodes that do not belong to a zone. A node's join time is that of the script's "add" row if
+ * there is one, and otherwise when it was first seen.
+ */
 function nodesOf(timeline: readonly TimelineRow[], zones: ReadonlyMap<string, number>): JoiningNode[] {
   return timeline.flatMap((row): JoiningNode[] => {
     const isOfZone = zones.has(/^(.+)-\d\d$/.exec(row.name)?.[1] ?? "");
@@ -235,7 +247,7 @@ function backlogOf(
   return {
     pods: numberOf(detail.n, "n of the start of burst-0"),
     leadMs: numberOf(file.scheduler_lead_ms, "scheduler_lead_ms"),
-    misfits: pairs("unschedulable_attempts").map(([ms, name]) => ({
+    unschedulable: pairs("unschedulable_attempts").map(([ms, name]) => ({
       name,
       attempt: attemptsMs.filter((at) => at <= ms).length,
     })),

@@ -1,6 +1,6 @@
 /**
- * A recording of the scheduler, rebuilt and simulated. The recording does not say how large pods and nodes were, only
- * what fitted where: the sizes here are chosen so that the same pods fit on the same nodes.
+ * Rebuilds and simulates a recording of scheduler timing. The recording shows which pods fitted on which
+ * nodes but not their sizes, so the sizes here are chosen to give the same fits.
  */
 
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -17,19 +17,19 @@ import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recor
 import { watchRows } from "./watcher.js";
 
 const ZONE_CPU = 8;
-/** Too large for nodes of the zones. */
+/** Too large for the nodes of the zones. */
 const BIG_CPU = 9;
 const LOW_CPU = 9;
 const PREEMPTED_NODES = "pre-";
-/** From a request's sending to the watching client's word of it, on the recording machine. */
-const HEARD_AFTER_MS = 20;
-const ROOM_US = 10 * SECOND;
+/** The delay on the recording machine from sending a request until the watching client sees the change. */
+const OBSERVATION_DELAY_MS = 20;
+const MARGIN_US = 10 * SECOND;
 const REMOVED = { key: "removed", value: "", effect: "NoSchedule" } as const;
 
-/** Everything that was seen of one run. */
+/** The observations of one run. */
 export interface SchedRun {
   readonly rows: readonly TimelineRow[];
-  /** Moments of each attempt in ms, by pod. */
+  /** The times of each pod's scheduling attempts. */
   readonly attemptsMs: ReadonlyMap<string, readonly number[]>;
   readonly attempts: readonly { readonly ms: number; readonly name: string }[];
 }
@@ -69,7 +69,7 @@ function scenarioOf(recording: SchedRecording, seed: string): object {
     metadata: { name: recording.name },
     spec: {
       seed,
-      horizon: `${Math.ceil(recording.endMs + ROOM_US / MILLISECOND)}ms`,
+      horizon: `${Math.ceil(recording.endMs + MARGIN_US / MILLISECOND)}ms`,
       topology: { latency: { withinCentre: "10us", sameSite: "10us", otherSite: "10us" } },
       workload: {
         objects: [
@@ -99,20 +99,23 @@ function scenarioOf(recording: SchedRecording, seed: string): object {
   };
 }
 
-/** A preemptor needs the whole of a node that is full of low pods. */
+/** A preemptor needs an entire node that is full of low-priority pods. */
 function highCpu({ pods, nodes }: SchedRecording): number {
   const low = pods.filter(({ kind }) => kind === "low").length;
   const full = nodes.filter(({ name }) => name.startsWith(PREEMPTED_NODES)).length;
   return LOW_CPU * Math.max(1, Math.floor(low / Math.max(1, full)));
 }
 
-/** Room for exactly those big pods that wait for the node, or for one preemptor; otherwise as all nodes. */
+/**
+ * A node has exactly enough CPU for the big pods that wait for it, or for one preemptor. Other nodes have the
+ * default size.
+ */
 function cpuOf(recording: SchedRecording, node: JoiningNode): number {
   if (node.name.startsWith(PREEMPTED_NODES)) return highCpu(recording);
   return Math.max(ZONE_CPU, BIG_CPU * waitingFor(recording, node).length);
 }
 
-/** What pods are made of, as Deployments of no replicas; `dep` is the one that is scaled. */
+/** Pod templates, defined as Deployments with no replicas. Only `dep` is scaled. */
 function templates(recording: SchedRecording): object[] {
   const graceSeconds = Math.ceil(recording.terminationMs / 1000);
   const lowGraceSeconds = Math.ceil(recording.victimsEndMs / 1000);
@@ -127,35 +130,35 @@ function templates(recording: SchedRecording): object[] {
 }
 
 /**
- * Pods that the new leader finds waiting. It takes them in the order of a hash map: misfits come where the recording
- * had them.
+ * Returns the pending pods that the new leader finds. The real scheduler takes them in hash map order, so the
+ * unschedulable pods are placed at their recorded positions.
  */
 function backlogPods({ backlog, terminationMs }: SchedRecording): object[] {
   if (backlog === undefined) return [];
   const graceSeconds = Math.ceil(terminationMs / 1000);
-  const misfitAt = new Map(backlog.misfits.map(({ name, attempt }) => [attempt, name]));
-  return Array.from({ length: backlog.pods + backlog.misfits.length }, (_, n) => {
-    const misfit = misfitAt.get(n + 1);
-    const cpu = misfit === undefined ? "100m" : String(BIG_CPU);
+  const unschedulableAt = new Map(backlog.unschedulable.map(({ name, attempt }) => [attempt, name]));
+  return Array.from({ length: backlog.pods + backlog.unschedulable.length }, (_, n) => {
+    const unschedulableName = unschedulableAt.get(n + 1);
+    const cpu = unschedulableName === undefined ? "100m" : String(BIG_CPU);
     return {
       apiVersion: "v1",
       kind: "Pod",
-      metadata: { name: misfit ?? `b0-${n}` },
+      metadata: { name: unschedulableName ?? `b0-${n}` },
       spec: podSpec("small", { cpu, graceSeconds }),
     };
   });
 }
 
-interface PodLook {
+interface PodOptions {
   readonly cpu: string;
   readonly graceSeconds: number;
   readonly priority?: number;
   readonly gates?: readonly object[];
 }
 
-function deployment(name: string, look: PodLook): object {
+function deployment(name: string, options: PodOptions): object {
   const labels = { app: name };
-  const template = { metadata: { labels }, spec: podSpec(name, look) };
+  const template = { metadata: { labels }, spec: podSpec(name, options) };
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -164,7 +167,7 @@ function deployment(name: string, look: PodLook): object {
   };
 }
 
-function podSpec(name: string, { cpu, graceSeconds, priority, gates }: PodLook): object {
+function podSpec(name: string, { cpu, graceSeconds, priority, gates }: PodOptions): object {
   return {
     terminationGracePeriodSeconds: graceSeconds,
     ...(priority === undefined ? {} : { priority }),
@@ -178,7 +181,7 @@ interface Step {
   run(user: User): void;
 }
 
-/** Simulates replication `replication` of the rebuilt cluster. */
+/** Simulates one replication of the rebuilt cluster. */
 export function simulateSched(
   recording: SchedRecording,
   { model, policy }: Rebuilt,
@@ -197,8 +200,8 @@ export function simulateSched(
     cluster.sim.run(Math.round(step.ms * MILLISECOND));
     step.run(user);
   }
-  // A stall that ends the recording may take a little longer here.
-  cluster.sim.run(Math.round(recording.endMs * MILLISECOND) + ROOM_US);
+  // A stall at the end of the recording may take slightly longer in the simulation.
+  cluster.sim.run(Math.round(recording.endMs * MILLISECOND) + MARGIN_US);
   return { rows, attempts, attemptsMs: byPod(attempts) };
 }
 
@@ -212,7 +215,7 @@ function byPod(attempts: readonly { ms: number; name: string }[]): Map<string, n
   return times;
 }
 
-/** What was done to the cluster, in order of time. */
+/** Returns the recorded actions in time order. */
 function scriptOf(recording: SchedRecording): Step[] {
   const steps: Step[] = [];
   const at = (ms: number, run: Step["run"]): void => {
@@ -221,7 +224,7 @@ function scriptOf(recording: SchedRecording): Step[] {
   const { deployment, gatesRemovedMs, backlog } = recording;
   for (const { name, createdMs, deletedMs } of recording.bursts) {
     for (const [n, ms] of createdMs.entries()) {
-      at(ms - HEARD_AFTER_MS, (user) => user.create(`${name}-${n}`, "small"));
+      at(ms - OBSERVATION_DELAY_MS, (user) => user.create(`${name}-${n}`, "small"));
     }
     if (deletedMs !== undefined) at(deletedMs, (user) => user.deleteAll(`${name}-`));
   }
@@ -232,7 +235,7 @@ function scriptOf(recording: SchedRecording): Step[] {
   }
   if (backlog === undefined) {
     for (const { name, kind, createdMs } of recording.pods) {
-      at(createdMs - HEARD_AFTER_MS, (user) => user.create(name, kind));
+      at(createdMs - OBSERVATION_DELAY_MS, (user) => user.create(name, kind));
     }
   } else at(backlog.leadMs, (user) => user.startScheduler());
   if (gatesRemovedMs !== undefined) at(gatesRemovedMs, (user) => user.removeGates());
@@ -242,7 +245,7 @@ function scriptOf(recording: SchedRecording): Step[] {
   return steps.sort((a, b) => a.ms - b.ms);
 }
 
-/** Who does what the script says. */
+/** The API client that performs the scripted actions. */
 class User {
   readonly #cluster: Cluster;
   readonly #client: ApiClient;
@@ -286,7 +289,7 @@ class User {
     for (const pod of this.#livePods()) if (pod.name.startsWith(prefix)) this.#delete(pod);
   }
 
-  /** Nodes stay in the model: one that was removed loses its pods and takes no more. */
+  /** The model cannot remove a node, so it deletes the node's pods and taints it instead. */
   empty(name: string): void {
     const id = this.#cluster.core.model.topology.nodes.find((node) => node.name === name)?.id;
     if (id === undefined) return;

@@ -1,49 +1,49 @@
-/** What a run of the scheduler's recordings shows, read in the same way from the recorded and from a simulated one. */
+/** Extracts the same scheduler timings from a recording and from a simulated run. */
 import type { TimelineRow } from "./recording.js";
 import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recording.js";
 import type { SchedRun } from "./sched-run.js";
 
-/** The client's limit: clientConnection's defaults. */
+/** The default rate limit of the scheduler's API client (clientConnection). */
 export const SCHEDULER_QPS = 50;
 export const SCHEDULER_BURST = 100;
 
-/** Moments in ms, ascending. */
+/** Times in milliseconds, in ascending order. */
 export interface CreatedAndBound {
   readonly created: readonly number[];
   readonly bound: readonly number[];
 }
 
-/** A node that fits joined while pods waited for one. Delays in ms. */
+/** A node joined that fits some pending pods. Delays are in milliseconds. */
 export interface NodeAdded {
-  /** From its creation until it lost its not-ready taint. */
+  /** From the node's creation until its not-ready taint was removed. */
   readonly untaintedAfter: number | undefined;
-  /** From then until each pod was bound. */
+  /** From the removal of the taint until each pod was bound. */
   readonly boundAfter: readonly number[];
   readonly podsWaiting: number;
   readonly attemptsByPod: readonly number[];
 }
 
-/** A pod that fits nowhere while useless nodes join. */
+/** The retries of an unschedulable pod while nodes join that it cannot use. */
 export interface Retries {
   readonly attempts: number;
-  /** From each node's creation, and from each loss of its not-ready taint, to the next attempt. */
+  /** From each node's creation, and from each removal of a not-ready taint, to the next attempt. */
   readonly attemptAfter: readonly number[];
 }
 
 export interface Preemptions {
   /** From each preemptor's creation to its nomination. */
   readonly nominatedAfter: readonly number[];
-  /** From the nomination to the deletion of each of its victims. */
+  /** From the nomination to the deletion of each victim. */
   readonly deletedAfter: readonly number[];
   readonly victims: number;
-  /** From the end of its last victim to its bind. */
+  /** From the termination of the last victim until the preemptor was bound. */
   readonly boundAfter: readonly number[];
   readonly attempts: readonly number[];
 }
 
 export interface Stall {
   readonly length: number;
-  /** Binds of earlier decisions that still waited for a token of the client. */
+  /** The binds of earlier decisions that were still waiting for the API client's rate limiter. */
   readonly queuedBinds: number;
 }
 
@@ -59,7 +59,7 @@ export interface SchedStages {
 
 type Attempts = ReadonlyMap<string, readonly number[]>;
 
-/** As recorded. Bursts and the Deployment have lists of their own in the file. */
+/** Bursts and the Deployment come from their own lists in the file, and the rest from the timeline. */
 export function recordedStages(recording: SchedRecording): SchedStages {
   const { bursts, deployment, timeline, attemptsMs, backlog } = recording;
   return {
@@ -77,7 +77,6 @@ export function recordedStages(recording: SchedRecording): SchedStages {
   };
 }
 
-/** As simulated. */
 export function simulatedStages(recording: SchedRecording, run: SchedRun): SchedStages {
   const { bursts, deployment } = recording;
   const seen = (prefix: string): CreatedAndBound => ({
@@ -110,7 +109,7 @@ function momentsOf(rows: readonly TimelineRow[], prefix: string, what: string): 
     .sort((a, b) => a - b);
 }
 
-/** Untainted nodes that big pods were waiting for. */
+/** Returns the untainted nodes for which big pods were waiting. */
 function fittingNodes(recording: SchedRecording): JoiningNode[] {
   return recording.nodes.filter((node) => node.taints.length === 0 && waitingFor(recording, node).length > 0);
 }
@@ -138,16 +137,16 @@ function retriesOf(
   rows: readonly TimelineRow[],
   attempts: Attempts,
 ): Retries | undefined {
-  const useless = recording.nodes.filter(({ taints }) => taints.length > 0);
+  const unusable = recording.nodes.filter(({ taints }) => taints.length > 0);
   const pod = recording.pods.find(({ name }) => name.startsWith("retry-"));
   const times = attempts.get(pod?.name ?? "");
-  if (useless.length === 0 || times === undefined) return undefined;
-  const events = useless.flatMap(({ name }) => [
+  if (unusable.length === 0 || times === undefined) return undefined;
+  const events = unusable.flatMap(({ name }) => [
     firstOf(rows, name, "created"),
     firstOf(rows, name, "-not-ready:NoSchedule"),
   ]);
   const attemptAfter = events.flatMap((ms) => {
-    // The scheduler's own watch may be a little ahead of the one that noted the event.
+    // The scheduler's watch may be slightly ahead of the watch that recorded the event.
     const next = ms === undefined ? undefined : times.find((at) => at >= ms - WATCHES_APART_MS);
     return ms === undefined ? [] : [Math.max(0, (next ?? Number.POSITIVE_INFINITY) - ms)];
   });
@@ -197,12 +196,12 @@ function isEnd(what: string): boolean {
   return what === "phase=Succeeded" || what === "phase=Failed";
 }
 
-/** Where the pod was bound. */
+/** Returns the node to which the pod was bound. */
 function nodeOf(rows: readonly TimelineRow[], pod: string): unknown {
   return rows.find(({ name, what }) => name === pod && what === "bound")?.detail;
 }
 
-/** Between a misfit's attempt and the next of any pod. */
+/** A stall lasts from an unschedulable pod's attempt until the next attempt of any pod. */
 function stallsOf({ backlog }: SchedRecording, run: SchedRun): Stall[] {
   if (backlog === undefined) return [];
   return backlog.stalls.flatMap(({ name }): Stall[] => {
@@ -214,13 +213,15 @@ function stallsOf({ backlog }: SchedRecording, run: SchedRun): Stall[] {
   });
 }
 
-/** Each decision takes a token, for its bind or its status patch. */
+/**
+ * Estimates the queued requests. Each decision uses one rate limiter token, for its bind or its status patch.
+ */
 function queuedAfter(decisions: number, msSinceLead: number): number {
   const tokens = SCHEDULER_BURST + (SCHEDULER_QPS * msSinceLead) / 1000;
   return Math.max(0, Math.round(decisions - tokens));
 }
 
-/** How many of these moments had come. */
+/** Counts the times at or before `by`. */
 function count(moments: readonly number[], by: number): number {
   return moments.filter((ms) => ms <= by).length;
 }

@@ -1,6 +1,7 @@
 /**
- * What was done to a recorded cluster, done to a simulated one: processes killed, paused and started again, pods created
- * and deleted. Crashes of nodes are failures of the rebuilt model.
+ * Replays the injected actions of a recording on a simulated cluster: it kills, pauses and restarts
+ * processes, and creates and deletes pods. Node crashes are handled separately, as failures of the rebuilt
+ * model.
  */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
@@ -10,10 +11,10 @@ import type { LeaderElection } from "../../../src/cluster/leader-election/leader
 import { RandomStreams } from "../../../src/engine/random.js";
 import { TAINT_OUT_OF_SERVICE } from "../../../src/kube/api/well-known.js";
 import { registryWith } from "../../../src/policies/registry.js";
-import type { PassRhythm } from "./passes.js";
+import type { PassSchedule } from "./passes.js";
 import { horizonUs, type Rebuilt } from "./rebuild.js";
 import {
-  type Act,
+  type Action,
   fieldsOf,
   numberOf,
   type Recording,
@@ -23,15 +24,18 @@ import {
 import { pinHeartbeats, pinPasses } from "./timeline.js";
 import { everyRow } from "./watcher.js";
 
-/** From a request's sending to the watching client's word of it, on the recording machine. */
-const HEARD_AFTER_MS = 20;
-/** The client that tried to create a pod through an outage: from so long before its end on, with this pause. */
+/** The delay on the recording machine from sending a request until the watching client sees the change. */
+const OBSERVATION_DELAY_MS = 20;
+/**
+ * The client that creates a probe pod during an outage starts this long before the outage ends, and retries
+ * at this interval.
+ */
 const TRIES_BEFORE_MS = 5000;
 const TRIES_APART_MS = 300;
-/** It goes on for so long after it succeeded in the recording. */
+/** The client keeps retrying for this long after the recorded attempt succeeded. */
 const TRIES_UNTIL_MS = 60_000;
-/** What ends the recording may take a little longer here. */
-const ROOM_MS = 10_000;
+/** The last steps of the recording may take slightly longer in the simulation. */
+const MARGIN_MS = 10_000;
 
 interface Step {
   readonly ms: number;
@@ -39,20 +43,20 @@ interface Step {
 }
 
 /**
- * Simulates replication `replication` of the rebuilt cluster with all that was done to it; rows in order of time.
- * `rhythm`: when the recorded controller began its passes, as far as that is known.
+ * Simulates one replication with all injected actions and returns its rows in time order. `schedule` gives
+ * the recorded controller's monitor passes, if they are known.
  */
-export function playScript(
+export function simulateScript(
   recording: Recording,
   { model, policy }: Rebuilt,
   replication: number,
-  rhythm?: PassRhythm,
+  schedule?: PassSchedule,
 ): TimelineRow[] {
   const streams = new RandomStreams(`${model.seed}/${replication}`);
-  const study = { ...model, horizonUs: horizonUs(recording) + ROOM_MS * MILLISECOND };
+  const study = { ...model, horizonUs: horizonUs(recording) + MARGIN_MS * MILLISECOND };
   const cluster = new Cluster(study, policy, registryWith(), streams, { events: true });
   pinHeartbeats(recording, cluster);
-  if (rhythm !== undefined) pinPasses(cluster, rhythm, 0);
+  if (schedule !== undefined) pinPasses(cluster, schedule, 0);
   const rows = everyRow(cluster);
   cluster.start();
   const script = new Script(recording, cluster);
@@ -60,11 +64,11 @@ export function playScript(
     cluster.sim.run(Math.max(cluster.sim.now, Math.round(step.ms * MILLISECOND)));
     step.run();
   }
-  cluster.sim.run(Math.max(cluster.sim.now, Math.ceil((recording.endMs + ROOM_MS) * MILLISECOND)));
+  cluster.sim.run(Math.max(cluster.sim.now, Math.ceil((recording.endMs + MARGIN_MS) * MILLISECOND)));
   return [...rows, ...processRows(cluster)].sort((a, b) => a.ms - b.ms);
 }
 
-/** Leaders and processes, as the recordings note them. */
+/** Returns leader changes and process events in the recordings' row format. */
 export function processRows(cluster: Cluster): TimelineRow[] {
   const { events } = cluster.recorder.finish("", 0, "", 0, []);
   return events.flatMap(({ atUs, kind, subject, detail }): TimelineRow[] => {
@@ -75,7 +79,7 @@ export function processRows(cluster: Cluster): TimelineRow[] {
   });
 }
 
-/** `kube-scheduler/za` and `sch-0` are schedulers. */
+/** Maps an instance name such as `kube-scheduler/za` or `sch-0` to its component. */
 export function processOf(name: string): string {
   if (/^(kcm|kube-controller-manager)/.test(name)) return "kube-controller-manager";
   if (/^(sch|kube-scheduler)/.test(name)) return "kube-scheduler";
@@ -84,40 +88,40 @@ export function processOf(name: string): string {
   throw new UnusableRecording(`no process is named ${name}`);
 }
 
-/** The deeds of a recording, in order of time. */
+/** The injected actions of a recording as steps in time order. */
 class Script {
   readonly steps: readonly Step[];
   readonly #recording: Recording;
   readonly #cluster: Cluster;
   readonly #client: ApiClient;
-  /** Centres of struck processes, by the recording's name. */
-  readonly #struck = new Map<string, number>();
+  /** The centre of each killed or paused process, keyed by its name in the recording. */
+  readonly #stoppedCentres = new Map<string, number>();
 
   constructor(recording: Recording, cluster: Cluster) {
     this.#recording = recording;
     this.#cluster = cluster;
     this.#client = cluster.api.client("script", () => 0, 0, 0);
-    const steps = recording.acts.flatMap((act) => this.#stepsOf(act));
+    const steps = recording.actions.flatMap((action) => this.#stepsOf(action));
     const within = [...steps, ...this.#barePods()].filter(({ ms }) => ms < recording.endMs);
     this.steps = within.sort((a, b) => a.ms - b.ms);
   }
 
-  #stepsOf(act: Act): Step[] {
-    const { ms, name, what } = act;
+  #stepsOf(action: Action): Step[] {
+    const { ms, name, what } = action;
     switch (what) {
       case "stop":
         return [{ ms, run: () => this.#pause(name) }];
       case "kill":
-        return [{ ms, run: () => this.#kill(act) }];
+        return [{ ms, run: () => this.#kill(action) }];
       case "back":
-        return [{ ms, run: () => this.#back(name) }];
+        return [{ ms, run: () => this.#restore(name) }];
       case "kill-leader":
-        return this.#killLeader(act);
+        return this.#killLeader(action);
       case "force delete":
       case "delete-pod":
         return [{ ms, run: () => this.#deletePod(name) }];
       case "pod-create-ok":
-        return this.#insist(act);
+        return this.#createWithRetries(action);
       case "kubelet-posts-NotReady":
       case "kubelet-posts-Ready":
         return [
@@ -134,7 +138,7 @@ class Script {
       case "roll":
         return [{ ms, run: () => this.#client.submit({ type: "newRevision", ...this.#deployment(name) }) }];
       case "to": {
-        const replicas = numberOf(fieldsOf(act.detail, `the scaling of ${name}`).n, "its pods");
+        const replicas = numberOf(fieldsOf(action.detail, `the scaling of ${name}`).n, "its pods");
         return [
           { ms, run: () => this.#client.submit({ type: "scale", ...this.#deployment(name), replicas }) },
         ];
@@ -151,15 +155,15 @@ class Script {
     else {
       const election = this.#election(name);
       const centre = leaderOf(election);
-      this.#struck.set(name, centre);
+      this.#stoppedCentres.set(name, centre);
       election.pause(centre);
     }
   }
 
-  /** What nobody starts again is the supervisor's. */
-  #kill({ ms, name }: Act): void {
-    const started = this.#recording.acts.some(
-      (act) => act.ms > ms && act.name === name && act.what === "back",
+  /** Kills the process. Unless a later action restarts it, a leader is restarted as its supervisor would. */
+  #kill({ ms, name }: Action): void {
+    const started = this.#recording.actions.some(
+      (action) => action.ms > ms && action.name === name && action.what === "back",
     );
     const { etcd, api } = this.#cluster;
     const kind = processOf(name);
@@ -168,17 +172,17 @@ class Script {
     else {
       const election = this.#election(name);
       const centre = leaderOf(election);
-      this.#struck.set(name, centre);
+      this.#stoppedCentres.set(name, centre);
       election.crash(centre);
       if (!started) election.restart(centre);
     }
   }
 
-  /** A paused process goes on; a killed one starts. */
-  #back(name: string): void {
+  /** Resumes a paused process or restarts a killed one. */
+  #restore(name: string): void {
     const { etcd, api } = this.#cluster;
     const kind = processOf(name);
-    const killed = this.#recording.acts.some((act) => act.name === name && act.what === "kill");
+    const killed = this.#recording.actions.some((action) => action.name === name && action.what === "kill");
     if (kind === "etcd" && killed) etcd.restart(0);
     else if (kind === "etcd") etcd.resume(0);
     else if (kind === "kube-apiserver" && killed) api.restart(0);
@@ -187,8 +191,8 @@ class Script {
     else this.#election(name).resume(this.#centreOf(name));
   }
 
-  /** The process that leads at this moment is killed, and started when the recording has one start again. */
-  #killLeader({ ms, name }: Act): Step[] {
+  /** Kills the current leader, and restarts it when the recording shows that component starting again. */
+  #killLeader({ ms, name }: Action): Step[] {
     const election = this.#election(name);
     const back = this.#recording.timeline.find(
       (row) =>
@@ -197,28 +201,28 @@ class Script {
     let centre = -1;
     const kill = (): void => {
       centre = leaderOf(election);
-      if (this.#recording.killedInOrder) election.terminate(centre);
+      if (this.#recording.killedGracefully) election.terminate(centre);
       else election.crash(centre);
     };
     const restart = { ms: back?.ms ?? 0, run: () => election.restart(centre) };
     return [{ ms, run: kill }, ...(back === undefined ? [] : [restart])];
   }
 
-  /** That pod, or where a simulated one has another name, one of its kind. */
+  /** Deletes the named pod, or a Ready pod of the same workload if the simulated names differ. */
   #deletePod(name: string): void {
-    const living = [...this.#cluster.store.livePods];
+    const livePods = [...this.#cluster.store.livePods];
     const workload = name.slice(0, name.indexOf("-"));
     const pod =
-      living.find((one) => one.name === name) ??
-      living.find((one) => one.name.startsWith(`${workload}-`) && one.ready && one.deletingUs < 0);
+      livePods.find((one) => one.name === name) ??
+      livePods.find((one) => one.name.startsWith(`${workload}-`) && one.ready && one.deletingUs < 0);
     if (pod !== undefined) this.#client.submit({ type: "deletePod", pod: pod.id, gracePeriodUs: 0 });
   }
 
-  /** The client began before the outage's end. */
-  #firstTryMs({ ms, detail }: Act): number {
+  /** The time of the client's first attempt, which precedes the end of the outage. */
+  #firstTryMs({ ms, detail }: Action): number {
     const start = fieldsOf(detail, "pod-create-ok").start;
-    const back = this.#recording.acts.find(
-      (act) => act.what === "back" && act.ms > Number(start) - TRIES_BEFORE_MS,
+    const back = this.#recording.actions.find(
+      (action) => action.what === "back" && action.ms > Number(start) - TRIES_BEFORE_MS,
     );
     return Math.min(
       typeof start === "number" ? start : ms,
@@ -226,34 +230,36 @@ class Script {
     );
   }
 
-  /** A client that tries until it has created the pod, one request at a time. */
-  #insist(act: Act): Step[] {
+  /** Retries creating the pod, one request at a time, until it succeeds. */
+  #createWithRetries(action: Action): Step[] {
     let isBusy = false;
     const run = (): void => {
       if (isBusy) return;
       isBusy = true;
-      this.#create(act.name, (ok) => {
+      this.#create(action.name, (ok) => {
         isBusy = ok;
       });
     };
     const steps: Step[] = [];
-    for (let ms = this.#firstTryMs(act); ms < act.ms + TRIES_UNTIL_MS; ms += TRIES_APART_MS)
+    for (let ms = this.#firstTryMs(action); ms < action.ms + TRIES_UNTIL_MS; ms += TRIES_APART_MS)
       steps.push({ ms, run });
     return steps;
   }
 
-  /** Bare pods that were created beside the script's other deeds. */
+  /** Returns steps for bare pods that appear in the timeline without an action of their own. */
   #barePods(): Step[] {
-    const { timeline, acts } = this.#recording;
-    const from = acts[0]?.ms ?? Number.POSITIVE_INFINITY;
-    const insisted = new Set(acts.filter(({ what }) => what === "pod-create-ok").map(({ name }) => name));
+    const { timeline, actions } = this.#recording;
+    const from = actions[0]?.ms ?? Number.POSITIVE_INFINITY;
+    const retried = new Set(actions.filter(({ what }) => what === "pod-create-ok").map(({ name }) => name));
     return timeline
       .filter(({ ms, kind, what }) => ms > from && kind === "pod" && what === "created")
       .filter(
-        ({ name, detail }) =>
-          !insisted.has(name) && !("owner" in fieldsOf(detail, `the creation of ${name}`)),
+        ({ name, detail }) => !retried.has(name) && !("owner" in fieldsOf(detail, `the creation of ${name}`)),
       )
-      .map(({ ms, name }) => ({ ms: ms - HEARD_AFTER_MS, run: () => this.#create(name, () => undefined) }));
+      .map(({ ms, name }) => ({
+        ms: ms - OBSERVATION_DELAY_MS,
+        run: () => this.#create(name, () => undefined),
+      }));
   }
 
   #create(name: string, done: (ok: boolean) => void): void {
@@ -294,7 +300,7 @@ class Script {
   }
 
   #centreOf(name: string): number {
-    const centre = this.#struck.get(name);
+    const centre = this.#stoppedCentres.get(name);
     if (centre === undefined) throw new UnusableRecording(`${name} comes back before it was struck`);
     return centre;
   }
@@ -306,7 +312,10 @@ class Script {
   }
 }
 
-/** Centre of the leader; -1 where a simulated one is not there yet, so that nobody is struck. */
+/**
+ * Returns the leader's centre, or -1 if the simulation has no leader yet, in which case the action has no
+ * effect.
+ */
 function leaderOf(election: LeaderElection): number {
   return election.leaders()[0] ?? -1;
 }

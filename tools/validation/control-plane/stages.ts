@@ -1,7 +1,7 @@
-/** What followed each crash, read from a timeline: the same reading for the recorded and for a simulated one. */
+/** Extracts the stages that followed each node crash from a recorded or simulated timeline. */
 import type { Crash, Recording, TimelineRow } from "./recording.js";
 
-/** Moments in ms; undefined: not reached within the recording. */
+/** Times in milliseconds. A stage is undefined if it was not reached during the recording. */
 export interface PodStages {
   readonly notReady: number | undefined;
   readonly endpointOut: number | undefined;
@@ -79,7 +79,7 @@ export function stagesOf(recording: Recording, rows: readonly TimelineRow[]): St
   return { crashes, replacements: replacementsOf(recording, rows, find) };
 }
 
-/** Pods on the node when it crashed, and not already on their way out. */
+/** Returns the pods that were on the node when it crashed, excluding terminating ones. */
 function podsOn(rows: readonly TimelineRow[], crash: Crash): string[] {
   const pods = new Set<string>();
   for (const row of rows) {
@@ -96,7 +96,9 @@ function nodeOf(detail: unknown): string {
   return String(detail);
 }
 
-/** A ReplicaSet's pods have no names of their own, so the n-th pod made after the n-th deletion replaces it. */
+/**
+ * ReplicaSet pods have no stable identity, so the n-th pod created is taken to replace the n-th pod deleted.
+ */
 function replacementsOf(
   recording: Recording,
   rows: readonly TimelineRow[],

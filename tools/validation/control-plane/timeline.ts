@@ -1,22 +1,24 @@
-/** One simulated run of a recording, noted down as a watching client of the same kind would note it. */
+/** Simulates a recording of node crashes and logs the run as the recording's watching client would. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { Cluster } from "../../../src/cluster/cluster.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { registryWith } from "../../../src/policies/registry.js";
-import { movedTo, type PassRhythm } from "./passes.js";
+import { alignedStartMs, type PassSchedule } from "./passes.js";
 import { horizonUs, type Rebuilt } from "./rebuild.js";
 import type { Recording, TimelineRow } from "./recording.js";
 import { watchRows } from "./watcher.js";
 
-/** The beginnings of passes are known to about so much: steps between them and their first word are noisy. */
+/**
+ * The uncertainty of the inferred pass start times, caused by noise between a pass and its first watch event.
+ */
 const PHASE_KNOWN_TO_MS = 100;
 
-/** Simulates replication `replication` of the rebuilt cluster; rows in ms, initial objects included. */
+/** Simulates one replication of the rebuilt cluster. The rows include the initial objects. */
 export function simulateTimeline(
   recording: Recording,
   { model, policy }: Rebuilt,
-  rhythm: PassRhythm,
+  schedule: PassSchedule,
   replication: number,
 ): readonly TimelineRow[] {
   const streams = new RandomStreams(`${model.seed}/${replication}`);
@@ -28,14 +30,14 @@ export function simulateTimeline(
     {},
   );
   pinHeartbeats(recording, cluster);
-  pinPasses(cluster, rhythm, (2 * streams.stream("validation/phase").uniform() - 1) * PHASE_KNOWN_TO_MS);
+  pinPasses(cluster, schedule, (2 * streams.stream("validation/phase").uniform() - 1) * PHASE_KNOWN_TO_MS);
   const rows = watchRows(cluster);
   cluster.start();
   cluster.sim.run(Math.ceil(recording.endMs * MILLISECOND));
   return rows;
 }
 
-/** Crashed nodes keep to the last renewal and the last report that the recording gives. */
+/** Pins the last lease renewal and status report of each crashed node to the recorded times. */
 export function pinHeartbeats(recording: Recording, cluster: Cluster): void {
   const ids = new Map(cluster.core.model.topology.nodes.map((node) => [node.name, node.id]));
   for (const crash of recording.crashes) {
@@ -47,15 +49,15 @@ export function pinHeartbeats(recording: Recording, cluster: Cluster): void {
   }
 }
 
-export function pinPasses(cluster: Cluster, recorded: PassRhythm, shiftMs: number): void {
+export function pinPasses(cluster: Cluster, recorded: PassSchedule, shiftMs: number): void {
   const periodMs = cluster.core.model.controlPlane.controllerManager.nodeMonitorPeriodUs / MILLISECOND;
-  const rhythm = { ...recorded, startsMs: recorded.startsMs.map((at) => at + shiftMs) };
+  const schedule = { ...recorded, startsMs: recorded.startsMs.map((at) => at + shiftMs) };
   let pinned = false;
   cluster.controllerManager.nodeLifecycle.adjustPassStart = (naturalUs) => {
-    if (pinned) return Math.round(movedTo(rhythm, naturalUs / MILLISECOND, periodMs) * MILLISECOND);
-    // The first pass waits for the first recorded one.
+    if (pinned) return Math.round(alignedStartMs(schedule, naturalUs / MILLISECOND, periodMs) * MILLISECOND);
+    // Delay the first pass until the next recorded one.
     pinned = true;
     const naturalMs = naturalUs / MILLISECOND;
-    return Math.round((rhythm.startsMs.find((at) => at >= naturalMs) ?? naturalMs) * MILLISECOND);
+    return Math.round((schedule.startsMs.find((at) => at >= naturalMs) ?? naturalMs) * MILLISECOND);
   };
 }

@@ -1,4 +1,4 @@
-/** A watching client in a simulated cluster: it notes the rows that one of a recorded cluster would note. */
+/** A watching client for a simulated cluster that logs the same rows as the one in the recordings. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -7,24 +7,27 @@ import type { ApiChange } from "../../../src/cluster/store/writes.js";
 import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.js";
 import type { TimelineRow } from "./recording.js";
 
-/** Notes every change when it is made: a client that no outage keeps from watching. */
+/** Logs every change when it is stored, regardless of outages and watch latency. */
 export function everyRow(cluster: Cluster): readonly TimelineRow[] {
   const watcher = new Watcher(cluster);
-  for (const change of cluster.store.changes) watcher.see(change);
-  cluster.store.listen((change) => watcher.see(change));
+  for (const change of cluster.store.changes) watcher.observe(change);
+  cluster.store.listen((change) => watcher.observe(change));
   return watcher.rows;
 }
 
-/** Notes from now on what the watchers of `centre` hear. The list grows as the run goes on. */
+/**
+ * Logs the changes that watchers in `centre` receive from this point on. The returned array grows during the
+ * run.
+ */
 export function watchRows(cluster: Cluster, centre = 0): readonly TimelineRow[] {
   const watcher = new Watcher(cluster);
   cluster.api.onDispatch((where, change) => {
-    if (where === centre) watcher.see(change);
+    if (where === centre) watcher.observe(change);
   });
   return watcher.rows;
 }
 
-/** Turns changes into rows: the differences to what was seen before. */
+/** Converts API changes to rows by comparing them with the previously observed state. */
 class Watcher {
   readonly rows: TimelineRow[] = [];
   readonly #cluster: Cluster;
@@ -37,40 +40,40 @@ class Watcher {
     this.#cluster = cluster;
   }
 
-  see(change: ApiChange): void {
+  observe(change: ApiChange): void {
     switch (change.type) {
       case "nodeAdded":
-        this.#note("node", this.#nodeName(change.node), "created");
+        this.#addRow("node", this.#nodeName(change.node), "created");
         this.#taintsOf(change.node);
         break;
       case "nodeRemoved":
-        this.#note("node", this.#nodeName(change.node), "gone");
+        this.#addRow("node", this.#nodeName(change.node), "gone");
         break;
       case "nodeReady":
-        this.#note("node", this.#nodeName(change.node), `Ready=${change.ready}`);
+        this.#addRow("node", this.#nodeName(change.node), `Ready=${change.ready}`);
         break;
       case "nodeTaints":
         this.#taintsOf(change.node);
         break;
       case "podAdded":
-        this.#note("pod", change.pod.name, "created");
+        this.#addRow("pod", change.pod.name, "created");
         break;
       case "podBound":
-        this.#note("pod", change.pod.name, "bound", this.#nodeName(change.pod.node));
+        this.#addRow("pod", change.pod.name, "bound", this.#nodeName(change.pod.node));
         break;
       case "podNominated":
-        this.#note("pod", change.pod.name, "nominated", this.#nodeName(change.pod.nominatedNode));
+        this.#addRow("pod", change.pod.name, "nominated", this.#nodeName(change.pod.nominatedNode));
         break;
       case "podStatus":
         this.#status(change.pod);
         break;
       case "podDeleting":
         if (change.pod.disruptionReason !== "")
-          this.#note("pod", change.pod.name, `disruption=${change.pod.disruptionReason}`);
-        this.#note("pod", change.pod.name, "deleting", { node: this.#nodeName(change.pod.node) });
+          this.#addRow("pod", change.pod.name, `disruption=${change.pod.disruptionReason}`);
+        this.#addRow("pod", change.pod.name, "deleting", { node: this.#nodeName(change.pod.node) });
         break;
       case "podRemoved":
-        this.#note("pod", change.pod.name, "gone");
+        this.#addRow("pod", change.pod.name, "gone");
         break;
       case "endpoints":
         this.#endpointsOf(change.pods);
@@ -84,18 +87,18 @@ class Watcher {
     const { taints } = this.#cluster.store.node(node);
     const now = new Set(taints.map(({ key, effect }) => `${key.replace(NODE_TAINT_PREFIX, "")}:${effect}`));
     const before = this.#taints.get(node) ?? new Set<string>();
-    for (const taint of before) if (!now.has(taint)) this.#note("taint", this.#nodeName(node), `-${taint}`);
-    for (const taint of now) if (!before.has(taint)) this.#note("taint", this.#nodeName(node), `+${taint}`);
+    for (const taint of before) if (!now.has(taint)) this.#addRow("taint", this.#nodeName(node), `-${taint}`);
+    for (const taint of now) if (!before.has(taint)) this.#addRow("taint", this.#nodeName(node), `+${taint}`);
     this.#taints.set(node, now);
   }
 
   #status({ id, name, phase, ready, node }: PodRecord): void {
-    if (this.#phases.get(id) !== phase) this.#note("pod", name, `phase=${phase}`);
+    if (this.#phases.get(id) !== phase) this.#addRow("pod", name, `phase=${phase}`);
     this.#phases.set(id, phase);
     if (this.#ready.has(id) === ready) return;
     if (ready) this.#ready.add(id);
     else this.#ready.delete(id);
-    this.#note("pod", name, ready ? "ready" : "notready", { node: this.#nodeName(node) });
+    this.#addRow("pod", name, ready ? "ready" : "notready", { node: this.#nodeName(node) });
   }
 
   #endpointsOf(pods: readonly number[]): void {
@@ -103,16 +106,16 @@ class Watcher {
     for (const pod of [...this.#endpoints]) {
       if (now.has(pod)) continue;
       this.#endpoints.delete(pod);
-      this.#note("ep", this.#cluster.store.pod(pod).name, "---");
+      this.#addRow("ep", this.#cluster.store.pod(pod).name, "---");
     }
     for (const pod of now) {
       if (this.#endpoints.has(pod)) continue;
       this.#endpoints.add(pod);
-      this.#note("ep", this.#cluster.store.pod(pod).name, "RS-");
+      this.#addRow("ep", this.#cluster.store.pod(pod).name, "RS-");
     }
   }
 
-  #note(kind: string, name: string, what: string, detail?: unknown): void {
+  #addRow(kind: string, name: string, what: string, detail?: unknown): void {
     this.rows.push({ ms: this.#cluster.sim.now / MILLISECOND, kind, name, what, detail });
   }
 

@@ -1,19 +1,20 @@
 /**
- * The workloads of a recording beside its Deployment `web`, rebuilt from the pods that were there and their owners'
- * names: StatefulSets have pods with ordinals, Jobs say so, a Deployment's ReplicaSet ends in a hash.
+ * Rebuilds the workloads of a recording from its initial pods and their owners' names. Apart from the
+ * Deployment `web`, an owner is a StatefulSet if its pods have ordinals, a Job if its name starts with "job",
+ * and otherwise a DaemonSet.
  */
 import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.js";
 import type { TimelineRow } from "./recording.js";
 
-/** A pod that ran before anything was done to the cluster. */
+/** A pod that was running before the first injected action. */
 export interface InitialPod {
   readonly name: string;
   readonly node: string;
-  /** undefined: a bare one. */
+  /** Undefined for a bare pod. */
   readonly owner: string | undefined;
 }
 
-/** Pods bound before `fromMs`, with their owners. */
+/** Returns the pods that were bound before `fromMs`, with their owners. */
 export function initialPods(
   timeline: readonly TimelineRow[],
   fromMs: number,
@@ -32,15 +33,15 @@ export function initialPods(
 }
 
 export interface WorkloadOptions {
-  /** Of the Deployment `web`. */
+  /** The replicas of the Deployment `web`. */
   readonly replicas: number;
-  /** For nodes that are not ready or unreachable; undefined: admission's default. */
+  /** For the not-ready and unreachable taints. Undefined means the admission default. */
   readonly tolerationSeconds: number | undefined;
-  /** Deployments with one pod each, beside those that the pods tell of. */
+  /** Additional Deployments with one replica each. */
   readonly others?: readonly string[];
 }
 
-/** The Deployment `web` and whatever else owns a pod, with these pods on their nodes. */
+/** Returns the Deployment `web`, the other owners, and the pods on their nodes. */
 export function ownedWorkloads(pods: readonly InitialPod[], options: WorkloadOptions): object[] {
   const { tolerationSeconds, others = [] } = options;
   const podSpec = {
@@ -111,7 +112,7 @@ function runningPod(name: string, labels: object, ownerReferences: readonly obje
 
 function ownedObjects(name: string, pods: readonly InitialPod[], given: object): object[] {
   const kind = kindOf(name, pods);
-  // A DaemonSet's pods stay on silent nodes: its controller tolerates for them.
+  // The DaemonSet controller adds tolerations that keep its pods on unreachable nodes.
   const podSpec = kind === "DaemonSet" ? { ...given, tolerations: daemonTolerations() } : given;
   const apiVersion = kind === "Job" ? "batch/v1" : "apps/v1";
   const metadata = { name, uid: name };

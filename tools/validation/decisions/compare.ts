@@ -1,4 +1,4 @@
-/** One recorded step against what we say of the same state. */
+/** Compares one recorded scheduling step with the simulator's result for the same state. */
 import { createHash } from "node:crypto";
 import type { SchedulerCache } from "../../../src/policies/framework/cache.js";
 import type { Diagnosis, NodeDiagnosis } from "../../../src/policies/framework/diagnosis.js";
@@ -11,7 +11,7 @@ import {
 import type { Differences } from "./differences.js";
 import type { RecordedNode, RecordedPreemption, RecordedRejection, RecordedStep } from "./recording.js";
 
-/** Who was feasible, who refused the others and how, the scores, and the best. */
+/** Compares the feasible nodes, the rejections of the other nodes, the scores and the best nodes. */
 export function compareDiagnosis(
   diagnosis: Diagnosis,
   step: RecordedStep,
@@ -28,7 +28,7 @@ export function compareDiagnosis(
     "",
     step.preFilter?.plugin ?? preFilter?.plugin,
   );
-  // Not recorded where the nominated node was all that was looked at.
+  // This is not recorded if only the nominated node was evaluated.
   if (step.nominatedOnly !== true) {
     differences.same("preFilterNodes", limited?.nodeNames, step.preFilterNodes, "", limited?.plugins[0]);
   }
@@ -89,7 +89,7 @@ function compareTotals(
   if (step.bestHash !== undefined) differences.same("bestHash", hashOf(best), step.bestHash);
 }
 
-/** The format's hash: SHA-256 over the sorted lines, its first 16 hex digits. */
+/** The hash that the recordings use: the first 16 hex digits of the SHA-256 of the sorted lines. */
 function hashOf(lines: string[]): string {
   return createHash("sha256").update(lines.sort().join("\n")).digest("hex").slice(0, 16);
 }
@@ -109,7 +109,7 @@ function compareNodes(
   }
   for (const name of missing) {
     const theirs = recorded[name] as RecordedNode;
-    // Nodes that PreFilter left out are recorded; ours are not looked at.
+    // The recording lists the nodes that PreFilter excluded, but the simulator never evaluates them.
     if (limited && "plugin" in theirs && theirs.plugin === "PreFilterResult") continue;
     differences.same("node", undefined, theirs, name, "plugin" in theirs ? theirs.plugin : "");
   }
@@ -138,7 +138,7 @@ function compareNode(
   differences.same("total", ours.total, recorded.total, name);
 }
 
-/** What was decided: where to, or why not and what preemption would do. */
+/** Compares the chosen node, or else the failure message and the preemption result. */
 export function compareDecision(
   decision: Decision,
   step: RecordedStep,
@@ -180,12 +180,12 @@ function comparePreemption(
     differences.same("nominated", undefined, recorded.nominated, "", plugin);
     const text = recorded.message ?? recorded.reason;
     if (text !== undefined) {
-      differences.same("preemption's message", bare(message), bare(text), "", plugin);
+      differences.same("preemption's message", withoutPrefix(message), withoutPrefix(text), "", plugin);
     }
   }
 }
 
-/** Every node that preemption could use, its victims in order, and the best of them. */
+/** Compares every preemption candidate, its victims in order, and the best candidates. */
 export function compareDryRun(
   found: DryRun,
   recorded: RecordedPreemption,
@@ -218,8 +218,8 @@ export function keyOf(pod: PodInfo): string {
   return `${pod.shape.namespace}/${pod.name}`;
 }
 
-/** Texts of a preemption that may not be have no prefix in some places of the format. */
-function bare(text: string): string {
+/** Strips the prefix, which some fields of the recording omit from preemption messages. */
+function withoutPrefix(text: string): string {
   return text.replace(/^preemption: /, "");
 }
 

@@ -1,15 +1,18 @@
-/** What differs between a recorded decision and ours, as triples of step, node and plugin. */
+/**
+ * Differences between recorded and simulated decisions. They are counted as distinct (step, node, plugin)
+ * triples.
+ */
 
 export interface Difference {
-  /** Index of the step; -1 for what concerns the whole recording. */
+  /** The index of the step, or -1 if the difference concerns the whole recording. */
   readonly step: number;
-  /** namespace/name of the step's pod. */
+  /** The namespace/name of the step's pod. */
   readonly pod: string;
-  /** "" for what concerns all nodes. */
+  /** Empty if the difference is not specific to a node. */
   readonly node: string;
-  /** "" for what no single plugin answers for. */
+  /** Empty if the difference is not specific to a plugin. */
   readonly plugin: string;
-  /** What was compared. */
+  /** The name of the compared value. */
   readonly what: string;
   readonly ours: unknown;
   readonly recorded: unknown;
@@ -18,14 +21,14 @@ export interface Difference {
 /** Collects the differences of one replay, step by step. */
 export class Differences {
   readonly all: Difference[] = [];
-  /** Single facts compared. */
+  /** The number of values compared. */
   compared = 0;
   #step = -1;
   #pod = "";
   readonly #differingSteps = new Set<number>();
   readonly #triples = new Set<string>();
 
-  /** What follows belongs to this step. */
+  /** Attributes subsequent comparisons to this step. */
   at(step: number, pod: string): void {
     this.#step = step;
     this.#pod = pod;
@@ -35,7 +38,7 @@ export class Differences {
     return this.#differingSteps.size;
   }
 
-  /** Distinct (step, node, plugin). */
+  /** The number of distinct (step, node, plugin) triples that differ. */
   get triples(): number {
     return this.#triples.size;
   }
@@ -50,7 +53,7 @@ export class Differences {
   }
 }
 
-/** One difference in full, on one line. */
+/** Formats a difference as one line. */
 export function formatDifference({ step, pod, node, plugin, what, ours, recorded }: Difference): string {
   const where = [step < 0 ? "" : `step ${step}`, pod, node, plugin].filter((part) => part !== "");
   return `${[...where, what].join(", ")}: ours ${json(ours)}, recorded ${json(recorded)}`;

@@ -1,4 +1,4 @@
-/** Preemption that also tells what it could have chosen from. */
+/** A preemption plugin that also reports all its candidates. */
 import { present } from "../../../src/base/assert.js";
 import type { PluginFactory } from "../../../src/policies/framework/types.js";
 import {
@@ -7,10 +7,13 @@ import {
   dryRun,
 } from "../../../src/policies/kubernetes/default-preemption.js";
 
-/** All candidates are asked for: which of them upstream finds first depends on a random offset. */
+/** Evaluates all candidates, because the ones that upstream finds first depend on a random offset. */
 export const ALL_CANDIDATES = { minCandidateNodesPercentage: 100, minCandidateNodesAbsolute: 100 };
 
-/** DefaultPreemption, at the price of looking twice; `onDryRun` hears of each attempt that it looked at. */
+/**
+ * Wraps DefaultPreemption and passes the candidates of each attempt to `onDryRun`. This runs the search
+ * twice.
+ */
 export function watchedPreemption(onDryRun: (found: DryRun) => void): PluginFactory {
   return {
     ...defaultPreemption,

@@ -1,4 +1,4 @@
-/** A recording's objects, read as Seatrial reads manifests, in a scheduler cache. */
+/** Loads a recording's objects into a scheduler cache, using Seatrial's manifest reader. */
 import type { LabelSelector, Pod, PodDisruptionBudget, Service } from "../../../src/kube/api/objects.js";
 import { allOf, compileLabelSelector, compileMatchLabels } from "../../../src/kube/api/selectors.js";
 import { readManifests } from "../../../src/kube/read/manifests.js";
@@ -57,13 +57,13 @@ export class RecordedCluster {
 
   evict(pod: PodInfo): void {
     const node = this.nodeOf.get(pod);
-    // A victim that our own choices put elsewhere may be gone already.
+    // If the simulator's choices have diverged, the victim may already be gone.
     if (node === undefined) return;
     this.nodeOf.delete(pod);
     this.cache.removePod(pod, node);
   }
 
-  /** The pod of this namespace/name. */
+  /** Returns the pod with this namespace/name. */
   pod(key: string): PodInfo {
     const pod = this.pods.get(key);
     if (pod === undefined)
@@ -95,7 +95,9 @@ export class RecordedCluster {
     return info;
   }
 
-  /** Selectors of the services that select the pod and of its controller (helper.DefaultSelector). */
+  /**
+   * Combines the selectors of the pod's Services and its controller, like upstream's helper.DefaultSelector.
+   */
   #defaultSpreadSelector(pod: Pod): LabelPredicate | undefined {
     const { namespace, labels, ownerReferences } = pod.metadata;
     const parts: LabelPredicate[] = [];
@@ -117,7 +119,7 @@ export class RecordedCluster {
   }
 }
 
-/** Of a controller only the selector counts, so that the rest of the object need not be whole. */
+/** Reads only the controller's selector, so the rest of the object may be incomplete. */
 function selectorOf(owners: readonly Json[], namespace: string, name: string | undefined): unknown {
   const found = owners.find(({ metadata }) => {
     const { name: itsName, namespace: itsNamespace } = metadata as Json;
@@ -154,7 +156,8 @@ function objects(items: readonly Json[]) {
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
   const read = readManifests([document], problems, { isSnapshot: true });
-  // The corpus was not validated: with hostNetwork it has host ports that the API server would refuse.
+  // The recorded pods were not validated. Some with hostNetwork have host ports that the API server would
+  // reject.
   const errors = problems
     .list()
     .filter(({ severity, path }) => severity === "error" && !path.endsWith(".hostPort"));

@@ -1,6 +1,6 @@
 /**
- * Recorded decisions of kube-scheduler: the public format of the golden corpora, version 1, one scenario a file.
- * Fields that are not named here are not looked at.
+ * Format 1 of recorded kube-scheduler decisions, with one scenario per file. Fields that are not declared
+ * here are ignored.
  */
 import { gunzipSync } from "node:zlib";
 
@@ -14,7 +14,7 @@ export interface RecordedRejection {
 
 export interface RecordedScores {
   readonly total: number;
-  /** Normalised, not yet weighted; plugins skipped in PreScore are missing. */
+  /** Normalised scores before weighting. Plugins that skipped in PreScore are omitted. */
   readonly scores: Readonly<Record<string, number>>;
 }
 
@@ -23,9 +23,9 @@ export type RecordedNode = RecordedRejection | RecordedScores;
 export interface RecordedPreemption {
   readonly eligible: boolean;
   readonly reason?: string;
-  /** Full detail only. */
+  /** Present only if the recording's `detail` is "full". */
   readonly candidates?: Readonly<Record<string, RecordedCandidate>>;
-  /** Nodes equal on all documented criteria. */
+  /** The nodes that tie on all documented criteria. */
   readonly best?: readonly string[];
   readonly nominated?: string;
   readonly victims?: readonly string[];
@@ -34,7 +34,7 @@ export interface RecordedPreemption {
 }
 
 export interface RecordedCandidate {
-  /** Victims, namespace/name, in order. */
+  /** The victims in order, as namespace/name. */
   readonly pods: readonly string[];
   readonly pdbViolations: number;
 }
@@ -43,7 +43,7 @@ export const OUTCOMES = ["scheduled", "unschedulable", "nominated", "gated"] as 
 
 export interface RecordedStep {
   readonly index: number;
-  /** namespace/name. */
+  /** The pod's namespace/name. */
   readonly pod: string;
   readonly attempt: number;
   readonly outcome: (typeof OUTCOMES)[number];
@@ -75,7 +75,7 @@ export interface Recording {
   readonly name: string;
   readonly family: string;
   readonly detail: "full" | "summary";
-  /** After how many further arrivals a nominated pod is tried again. */
+  /** The number of further arrivals after which a nominated pod is retried. */
   readonly preemptionRetry: number;
   readonly schedulerConfig: Json;
   readonly cluster: {
@@ -93,24 +93,24 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
 }
 
-/** A file that is no recording, or one of a format that this version cannot replay; the message says what is wrong. */
+/** The file is not a recording or has an unsupported format. */
 export class UnreadableRecording extends Error {
   override readonly name = "UnreadableRecording";
 }
 
-/** Reads one file's bytes, gzip or plain JSON. Throws {@link UnreadableRecording}. */
+/** Reads a gzipped or plain JSON file. Throws {@link UnreadableRecording}. */
 export function readRecording(bytes: Uint8Array): Recording {
   return recordingOf(readObject(bytes));
 }
 
-/** The JSON object of a file, gzipped or not, whatever was recorded. Throws {@link UnreadableRecording}. */
+/** Parses a gzipped or plain JSON file of any kind of recording. Throws {@link UnreadableRecording}. */
 export function readObject(bytes: Uint8Array): Json {
   const data = parse(bytes);
   if (!isObject(data)) throw new UnreadableRecording("expected a JSON object");
   return data;
 }
 
-/** The recorded scheduling decisions that the object holds. Throws {@link UnreadableRecording}. */
+/** Reads scheduling decisions from parsed JSON. Throws {@link UnreadableRecording}. */
 export function recordingOf(data: Json): Recording {
   const { formatVersion, kubernetesVersion } = data;
   if (formatVersion !== FORMAT_VERSION) {
@@ -160,7 +160,7 @@ function parse(bytes: Uint8Array): unknown {
   }
 }
 
-/** What decides how a step is applied must be there; all else is compared where it is. */
+/** Validates the fields that are needed to apply a step. The others are optional and compared if present. */
 function stepOf(step: unknown, position: number): RecordedStep {
   const at = `steps[${position}]`;
   if (!isObject(step)) throw new UnreadableRecording(`${at}: expected an object`);
@@ -176,7 +176,10 @@ function stepOf(step: unknown, position: number): RecordedStep {
   return step as unknown as RecordedStep;
 }
 
-/** Items of a List or of an array; none where the field is missing or null. An item without a kind gets the one given. */
+/**
+ * Returns the items of a List or array, or none if the field is missing or null. `kind` is the default for
+ * items without one.
+ */
 function objects(parent: Json, key: string, kind: string): Json[] {
   const value = parent[key];
   if (value === undefined || value === null) return [];

@@ -1,6 +1,7 @@
 /**
- * The two ways to replay a recording (the corpus' README, "Comparing"): every step from the recorded state, comparing
- * everything; and once more with our own choices, which must stay the recorded ones to the end.
+ * The two ways to replay a recording (see "Comparing" in the recordings' README). The stepwise replay starts
+ * each step from the recorded state and compares everything. The other applies the simulator's own choices,
+ * which must match the recorded ones to the end.
  */
 import type { Decision, PodInfo } from "../../../src/policies/framework/types.js";
 import { compareDecision, compareDiagnosis, compareDryRun, keyOf } from "./compare.js";
@@ -9,7 +10,7 @@ import type { RecordedStep, Recording } from "./recording.js";
 import { UnreadableRecording } from "./recording.js";
 import { LAST_ATTEMPT, RecordedScheduler } from "./scheduler.js";
 
-/** Each step from the recorded state: whatever we decide, what was recorded is done. */
+/** Compares each step and then applies the recorded decision, whatever the simulator decided. */
 export function replayStepwise(recording: Recording, referenceScan = false): Differences {
   const scheduler = new RecordedScheduler(recording, { dryRuns: true, referenceScan });
   const differences = new Differences();
@@ -71,10 +72,10 @@ function applyRecorded(
     if (postFilter?.eligible !== false) nominator.denominate(pod);
   } else {
     const node = nodeOf(scheduler, postFilter?.nominated);
-    const weaker = nominator.lowerPriorityOn(node, pod.shape.priority).map(keyOf);
+    const lowerPriority = nominator.lowerPriorityOn(node, pod.shape.priority).map(keyOf);
     differences.same(
       "clearedNominations",
-      weaker.sort(),
+      lowerPriority.sort(),
       [...(postFilter?.clearedNominations ?? [])].sort(),
       "",
       "DefaultPreemption",
@@ -91,15 +92,18 @@ function nodeOf({ cluster }: RecordedScheduler, name: string | undefined): numbe
   return node;
 }
 
-/** A nominated pod waiting to be tried again. */
+/** A nominated pod that is waiting to be retried. */
 interface Retry {
   readonly pod: PodInfo;
   readonly attempt: number;
-  /** The arrival after which it is its turn. */
+  /** The index of the arrival after which the retry is due. */
   readonly due: number;
 }
 
-/** Our own choices from the first arrival to the last retry. Stops where the order of attempts is another one. */
+/**
+ * Applies the simulator's own choices from the first arrival to the last retry. Stops if the order of
+ * attempts diverges.
+ */
 export function replayOwn(recording: Recording, referenceScan = false): Differences {
   return new OwnReplay(recording, referenceScan).run();
 }
@@ -132,7 +136,7 @@ class OwnReplay {
     return this.#differences;
   }
 
-  /** False where the recording goes on with another pod or attempt. */
+  /** Returns false if the recording continues with a different pod or attempt. */
   #attempt(pod: PodInfo, attempt: number, arrival: number): boolean {
     const step = this.#recording.steps[this.#next++];
     const ours = `${keyOf(pod)} attempt ${attempt}`;

@@ -1,4 +1,4 @@
-/** Our scheduler set up as a recording's was: its objects, its configuration, its rule for ties. */
+/** Sets up the simulated scheduler with a recording's objects, configuration and tie-breaking rule. */
 import { RandomStreams } from "../../../src/engine/random.js";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
@@ -12,36 +12,37 @@ import { ALL_CANDIDATES, watchedPreemption } from "./dry-runs.js";
 import { RecordedCluster } from "./recorded-cluster.js";
 import { type Recording, UnreadableRecording } from "./recording.js";
 
-/** 2025-06-01T00:00:00Z in seconds: the epoch of start times given by the replay. */
+/** 2025-06-01T00:00:00Z in seconds, the base of the start times that the replay assigns. */
 const START_SECONDS = 1_748_736_000;
 
-/** A nomination in this attempt is the pod's last. */
+/** A pod that is nominated in this attempt is not retried. */
 export const LAST_ATTEMPT = 4;
 
 export class RecordedScheduler {
   readonly cluster: RecordedCluster;
   readonly nominator = new Nominator();
   readonly framework: SchedulingFramework;
-  /** Of the last attempt that preemption looked at, where `dryRuns` is on. */
+  /** The candidates of the latest preemption attempt, if `dryRuns` is set. */
   dryRun: DryRun | undefined;
 
   /**
-   * `dryRuns`: keep what preemption found, at the price of looking twice. `referenceScan`: ask each plugin about each node;
-   * otherwise the best node is searched for wherever it can be, however small the cluster.
+   * `dryRuns` keeps the preemption candidates, which runs that search twice. `referenceScan` runs each plugin
+   * on each node. Without it, the optimised best-node search is used wherever it applies, even in small
+   * clusters.
    */
   constructor(
     recording: Recording,
     { dryRuns, referenceScan }: { readonly dryRuns: boolean; readonly referenceScan: boolean },
   ) {
     this.cluster = new RecordedCluster(recording);
-    const shelf = new Map(registryWith());
+    const registry = new Map(registryWith());
     if (dryRuns) {
       const watched = watchedPreemption((found) => {
         this.dryRun = found;
       });
-      shelf.set(watched.name, watched);
+      registry.set(watched.name, watched);
     }
-    this.framework = new SchedulingFramework(profileOf(recording), shelf, {
+    this.framework = new SchedulingFramework(profileOf(recording), registry, {
       cache: this.cluster.cache,
       nominator: this.nominator,
       streams: new RandomStreams("conformance"),
@@ -52,14 +53,17 @@ export class RecordedScheduler {
     });
   }
 
-  /** Binds the pod in step `index`. */
+  /** Binds the pod, with a start time derived from the step `index`. */
   bind(pod: PodInfo, node: number, index: number): void {
     this.nominator.denominate(pod);
     pod.startTimeUs = (START_SECONDS + index) * 1_000_000;
     this.cluster.bind(pod, node);
   }
 
-  /** Deletes the victims, clears weaker nominations and nominates the pod unless this was its last attempt. */
+  /**
+   * Deletes the victims, clears lower-priority nominations, and nominates the pod unless this was its last
+   * attempt.
+   */
   preempt(pod: PodInfo, node: number, victims: readonly PodInfo[], attempt: number): void {
     for (const victim of victims) this.cluster.evict(victim);
     for (const other of this.nominator.lowerPriorityOn(node, pod.shape.priority)) {
@@ -70,7 +74,10 @@ export class RecordedScheduler {
   }
 }
 
-/** The recording's own configuration, with the corpus' tie rule: the bytewise smallest name. */
+/**
+ * Returns the recorded profile with the recordings' tie-breaking rule, which picks the bytewise smallest
+ * name.
+ */
 function profileOf(recording: Recording): ProfileSpec {
   const problems = new Problems();
   const place = {
@@ -82,7 +89,7 @@ function profileOf(recording: Recording): ProfileSpec {
   const [profile] = configuration?.profiles ?? [];
   if (profile === undefined) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));
   const args = { ...profile.args, [defaultPreemption.name]: ALL_CANDIDATES };
-  // The recorded texts leave out what it adds to each of them.
+  // The recorded messages omit the text that DynamicResources adds to each of them.
   const plugins = profile.plugins.filter(({ name }) => name !== dynamicResources.name);
   return { ...profile, plugins, args, tieBreak: "name" };
 }

@@ -1,25 +1,25 @@
-/** Plays the published experiments and says how far the figures lie apart. */
+/** Simulates the published election experiments and compares the results with the published values. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { incompleteBeta } from "../../../src/engine/special-functions.js";
-import { playElection } from "./election.js";
+import { simulateElection } from "./election.js";
 import { type PublishedRow, type PublishedSplit, splitSetting } from "./published.js";
 import { splitVoteProbability } from "./split-vote.js";
 
-/** Relative distances allowed. */
+/** The allowed relative deviations. */
 export interface Tolerance {
   readonly mean: number;
   readonly tail: number;
 }
 
-export interface FigureCheck {
+export interface StatisticCheck {
   readonly statistic: string;
-  /** ms */
+  /** In milliseconds. */
   readonly published: number;
-  /** ms; Infinity where an election in question was given up. */
+  /** In milliseconds. Infinity if an election that determines the statistic timed out. */
   readonly simulated: number;
-  /** "8 %", or "above" where only a bound was published. */
+  /** The tolerance, such as "8 %", or "above" if only a lower bound was published. */
   readonly rule: string;
   readonly pass: boolean;
 }
@@ -27,19 +27,19 @@ export interface FigureCheck {
 export interface RowResult {
   readonly name: string;
   readonly trials: number;
-  readonly checks: readonly FigureCheck[];
+  readonly checks: readonly StatisticCheck[];
 }
 
 export function checkRow(row: PublishedRow, trials: number, tolerance: Tolerance): RowResult {
   const samples = sampleMs(row, trials);
-  const checks: FigureCheck[] = [];
+  const checks: StatisticCheck[] = [];
   if (row.meanMs !== undefined) {
     const mean = samples.reduce((sum, value) => sum + value, 0) / trials;
     checks.push(within("mean", row.meanMs, mean, tolerance.mean));
   }
   if (row.tail !== undefined) {
-    const { share, ms } = row.tail;
-    checks.push(within(`${share * 100} %`, ms, quantile(samples, share), tolerance.tail));
+    const { fraction, ms } = row.tail;
+    checks.push(within(`${fraction * 100} %`, ms, quantile(samples, fraction), tolerance.tail));
   }
   if (row.medianAboveMs !== undefined) {
     const published = row.medianAboveMs;
@@ -49,23 +49,23 @@ export function checkRow(row: PublishedRow, trials: number, tolerance: Tolerance
   return { name: row.name, trials, checks };
 }
 
-/** The row's elections, ascending, in ms. */
+/** Returns the election durations in ascending order. */
 function sampleMs(row: PublishedRow, trials: number): Float64Array {
   const streams = new RandomStreams(`raft-paper/${row.name}`);
   const samples = new Float64Array(trials);
   for (let trial = 0; trial < trials; trial++) {
-    const { electedUs, heardUs } = playElection(row.setting, streams, trial);
-    samples[trial] = (row.until === "heard" ? heardUs : electedUs) / MILLISECOND;
+    const { electedUs, announcedUs } = simulateElection(row.setting, streams, trial);
+    samples[trial] = (row.until === "heard" ? announcedUs : electedUs) / MILLISECOND;
   }
   return samples.sort();
 }
 
-/** By rank, without interpolation: some samples may be infinite. */
+/** Uses the nearest rank instead of interpolating, because samples may be infinite. */
 function quantile(samples: Float64Array, share: number): number {
   return samples[Math.max(0, Math.ceil(share * samples.length) - 1)] as number;
 }
 
-function within(statistic: string, published: number, simulated: number, tolerance: number): FigureCheck {
+function within(statistic: string, published: number, simulated: number, tolerance: number): StatisticCheck {
   return {
     statistic,
     published,
@@ -84,7 +84,7 @@ export interface SplitResult {
   readonly pass: boolean;
 }
 
-/** Confidence of the two-sided interval in which the formula must lie. */
+/** The confidence level of the two-sided interval that must contain the formula's value. */
 const CONFIDENCE = 0.99;
 
 export function checkSplit(split: PublishedSplit, trials: number): SplitResult {
@@ -94,7 +94,7 @@ export function checkSplit(split: PublishedSplit, trials: number): SplitResult {
   const setting = splitSetting(split);
   let count = 0;
   for (let trial = 0; trial < trials; trial++) {
-    const { electedUs, terms } = playElection(setting, streams, trial);
+    const { electedUs, terms } = simulateElection(setting, streams, trial);
     if (electedUs === Number.POSITIVE_INFINITY || terms > 1) count += 1;
   }
   const formula = splitVoteProbability(split);
@@ -102,8 +102,8 @@ export function checkSplit(split: PublishedSplit, trials: number): SplitResult {
 }
 
 /**
- * Whether `p` lies in the exact (Clopper-Pearson) interval of `count` in `trials`: neither so many nor so few are
- * less likely than half of what the confidence leaves.
+ * Whether `p` lies in the exact (Clopper-Pearson) confidence interval for `count` successes in `trials`,
+ * which means that both tail probabilities exceed half the significance level.
  */
 export function isPlausible(count: number, trials: number, p: number): boolean {
   const atLeast = count === 0 ? 1 : incompleteBeta(count, trials - count + 1, p);

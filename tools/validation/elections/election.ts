@@ -1,11 +1,12 @@
 /**
- * One leader election among RaftNodes and nothing else: no clients, no log traffic. The host of the published election
- * experiments (Raft paper §9.3, dissertation chapter 9), on the engine's clock.
+ * Simulates a single leader election among RaftNodes without clients or log traffic, as in the published
+ * election experiments (Raft paper §9.3, dissertation chapter 9).
  *
- * RaftNode counts ticks and, as etcd's library does, starts its timer anew at every change of term. The paper's servers
- * have continuous timers and start them anew on three occasions only: on hearing the current leader, on granting a vote,
- * on starting an election (figure 2, "Rules for Servers"). So the timers are the host's. It never ticks its nodes, reads
- * the three occasions off their inputs and effects, and calls {@link RaftNode.campaign} when a timer of its own fires.
+ * RaftNode counts ticks and, like etcd's library, resets its timer at every term change. The paper's servers
+ * have continuous timers and reset them only when they receive a message from the current leader, grant a
+ * vote or start an election (figure 2, "Rules for Servers"). This module therefore owns the timers. It never
+ * ticks the nodes, detects the three events from their inputs and effects, and calls {@link
+ * RaftNode.campaign} when a timer fires.
  */
 import { assert, present } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
@@ -16,93 +17,102 @@ import { RaftNode } from "../../../src/raft/node.js";
 import type { Effects, Entry, MemberId, Message, RaftConfig, Role } from "../../../src/raft/types.js";
 import { ETCD_RAFT_DEFAULTS, NONE } from "../../../src/raft/types.js";
 
-/** A span to draw from, uniformly, both ends within. */
+/** An inclusive range that is sampled uniformly. */
 export interface Span {
   readonly fromUs: Micros;
   readonly toUs: Micros;
 }
 
-/** What one election is played with. */
+/** The parameters of one election. */
 export interface ElectionSetting {
-  /** Members of the group. */
+  /** The number of members in the cluster. */
   readonly servers: number;
-  /** Of each member that is up: the entries in its log, all of one term. The longer log is the more up to date (§5.4.1). */
+  /**
+   * The log length of each running member. All entries have the same term, so a longer log is more up to date
+   * (§5.4.1).
+   */
   readonly logLengths: readonly number[];
   readonly electionTimeout: Span;
-  /** Timeouts are rounded to a multiple of this; 1 for none. */
+  /** Timeouts are rounded to a multiple of this. 1 disables rounding. */
   readonly timerStepUs: Micros;
-  /** Of each message, drawn anew. */
+  /** The one-way latency, sampled for each message. */
   readonly oneWay: Span;
   /**
-   * One durable write; see {@link writesOf} for how many each step takes. A server does nothing else meanwhile, and what
-   * it has to send waits. 0: no disk.
+   * The duration of one durable write, or 0 for no disk. {@link writesOf} gives the writes per step. While a
+   * server writes, it processes no input and sends no messages.
    */
   readonly diskWriteUs: Micros;
   /**
-   * Before the crash the leader broadcasts one heartbeat, and crashes at a uniform moment of this interval after it.
-   * Undefined: there was no leader, all timers start at the beginning.
+   * The leader broadcasts one heartbeat and crashes at a uniformly random time within this interval. If
+   * undefined, there was no leader and all timers start at time zero.
    */
   readonly heartbeatIntervalUs: Micros | undefined;
-  /** Elections that last longer are given up. */
+  /** Elections that last longer than this are abandoned. */
   readonly limitUs: Micros;
 }
 
-/** Times count from the crash, or from the beginning where there was no leader. */
+/** Times are measured from the crash, or from time zero if there was no leader. */
 export interface ElectionOutcome {
-  /** The leader of the last term becomes one. Infinity: given up. */
+  /** When the final leader was elected, or Infinity if the election was abandoned. */
   readonly electedUs: Micros;
-  /** All other members that are up have heard it. Infinity: given up. */
-  readonly heardUs: Micros;
-  /** Terms begun since the start, through the leader's. */
+  /** When all other running members knew the new leader, or Infinity if the election was abandoned. */
+  readonly announcedUs: Micros;
+  /** The number of new terms, up to and including the leader's. */
   readonly terms: number;
 }
 
-type Happening = "timer" | "arrival" | "diskFree";
-const HAPPENINGS: readonly Happening[] = ["timer", "arrival", "diskFree"];
+type ElectionEvent = "timer" | "arrival" | "diskFree";
+const EVENT_KINDS: readonly ElectionEvent[] = ["timer", "arrival", "diskFree"];
 
-/** The term before the election, in which the crashed leader led and all entries were made. */
+/** The term of the crashed leader, in which all log entries were created. */
 const TERM_BEFORE = 1;
-/** Keeps the addresses of the members' draws apart. */
+/** An upper bound on member IDs, used to give each member distinct random stream counters. */
 const MEMBERS_MAX = 16;
 /** RaftNode's own timer is never used. */
 const UNUSED_TIMER = { electionTicks: 2, heartbeatTicks: 1, sampleElectionTicks: () => 2 } as const;
 
 interface Server {
   readonly node: RaftNode;
-  /** Raised whenever the timer is set or stopped; an older timer event is stale. */
+  /** Incremented whenever the timer is set or stopped, which invalidates older timer events. */
   timerGeneration: number;
   timersSet: number;
-  /** Writing until the event `diskFree`. */
+  /** True until the `diskFree` event. */
   isWriting: boolean;
-  /** What came in meanwhile, in order: a message, or the generation of a timer that fired. */
+  /**
+   * The inputs that arrived during a write, in order. Each is a message or the generation of a timer that
+   * fired.
+   */
   readonly waiting: (Message | number)[];
-  /** What may leave when the write ends. */
+  /** The messages to send when the write completes. */
   readonly outbox: Message[];
 }
 
-/** Plays the `trial`-th election. Draws are addressed by (trial, member, how often), so trials do not depend on each other. */
-export function playElection(
+/**
+ * Simulates one election. Random numbers are indexed by trial, member and sample count, so trials are
+ * independent.
+ */
+export function simulateElection(
   setting: ElectionSetting,
   streams: RandomStreams,
   trial: number,
 ): ElectionOutcome {
-  return new Election(setting, streams, trial).play();
+  return new Election(setting, streams, trial).run();
 }
 
 class Election {
   readonly #setting: ElectionSetting;
   readonly #streams: RandomStreams;
   readonly #trial: number;
-  readonly #simulation = new Simulation<Happening>(HAPPENINGS);
+  readonly #simulation = new Simulation<ElectionEvent>(EVENT_KINDS);
   readonly #messages = new SlotTable<Message>();
-  /** By id - 1; ids beyond are of members that are down. */
+  /** Indexed by ID - 1. Higher IDs belong to members that are down. */
   readonly #servers: readonly Server[];
   readonly #crashedAt: Micros;
   #messagesSent = 0;
   #leader: MemberId = NONE;
   #leaderTerm = 0;
   #electedAt = Number.POSITIVE_INFINITY;
-  #heardAt = Number.POSITIVE_INFINITY;
+  #announcedAt = Number.POSITIVE_INFINITY;
 
   constructor(setting: ElectionSetting, streams: RandomStreams, trial: number) {
     this.#setting = setting;
@@ -116,15 +126,15 @@ class Election {
     this.#crashedAt =
       setting.heartbeatIntervalUs === undefined
         ? 0
-        : this.#draw("crash", { fromUs: 0, toUs: setting.heartbeatIntervalUs }, 0, 0);
+        : this.#sample("crash", { fromUs: 0, toUs: setting.heartbeatIntervalUs }, 0, 0);
     this.#simulation.handle({
-      timer: (member, generation) => this.#take(this.#server(member), generation),
-      arrival: (member, handle) => this.#take(this.#server(member), this.#messages.take(handle)),
+      timer: (member, generation) => this.#receive(this.#server(member), generation),
+      arrival: (member, handle) => this.#receive(this.#server(member), this.#messages.take(handle)),
       diskFree: (member) => this.#onDiskFree(this.#server(member)),
     });
   }
 
-  play(): ElectionOutcome {
+  run(): ElectionOutcome {
     const { heartbeatIntervalUs, servers, limitUs } = this.#setting;
     for (const server of this.#servers) {
       if (heartbeatIntervalUs === undefined) this.#setTimer(server);
@@ -133,12 +143,12 @@ class Election {
     this.#simulation.run(this.#crashedAt + limitUs);
     return {
       electedUs: this.#electedAt - this.#crashedAt,
-      heardUs: this.#heardAt - this.#crashedAt,
+      announcedUs: this.#announcedAt - this.#crashedAt,
       terms: this.#leaderTerm - TERM_BEFORE,
     };
   }
 
-  #take(server: Server, input: Message | number): void {
+  #receive(server: Server, input: Message | number): void {
     if (server.isWriting) server.waiting.push(input);
     else this.#step(server, input);
   }
@@ -151,17 +161,20 @@ class Election {
       const isFromLeader = input.type === "AppendEntries" || input.type === "Heartbeat";
       if (isFromLeader && input.term === node.term) {
         this.#setTimer(server);
-        this.#checkHeard();
+        this.#checkAnnounced();
       }
-      this.#follow(server, effects, role, term);
+      this.#applyEffects(server, effects, role, term);
     } else if (input === server.timerGeneration) {
       this.#setTimer(server);
-      this.#follow(server, node.campaign(), role, term);
+      this.#applyEffects(server, node.campaign(), role, term);
     }
   }
 
-  /** Carries out the effects of a step that began in this role and term: timers, the write, and what leaves after it. */
-  #follow(server: Server, effects: Effects, roleBefore: Role, termBefore: number): void {
+  /**
+   * Applies the effects of a step that began in the given role and term: resets timers, starts the write, and
+   * sends messages after it.
+   */
+  #applyEffects(server: Server, effects: Effects, roleBefore: Role, termBefore: number): void {
     const { node, outbox } = server;
     let grantsVote = false;
     for (const message of effects.messages) {
@@ -169,7 +182,7 @@ class Election {
       outbox.push(message);
     }
     const becomesLeader = node.role === "leader" && roleBefore !== "leader";
-    if (becomesLeader) this.#lead(server);
+    if (becomesLeader) this.#becomeLeader(server);
     else if (grantsVote || (roleBefore === "leader" && node.role !== "leader")) this.#setTimer(server);
     if (effects.writeSequence === node.durableSequence) {
       this.#flush(server);
@@ -184,7 +197,7 @@ class Election {
     this.#simulation.after(us, this.#simulation.kinds.diskFree, node.id);
   }
 
-  #lead(server: Server): void {
+  #becomeLeader(server: Server): void {
     server.timerGeneration += 1;
     this.#leader = server.node.id;
     this.#leaderTerm = server.node.term;
@@ -194,7 +207,7 @@ class Election {
   #written(server: Server): void {
     const { node } = server;
     const { role, term } = node;
-    this.#follow(server, node.persisted(node.writeSequence), role, term);
+    this.#applyEffects(server, node.persisted(node.writeSequence), role, term);
   }
 
   #onDiskFree(server: Server): void {
@@ -214,27 +227,27 @@ class Election {
 
   #send(message: Message): void {
     if (message.to > this.#servers.length) return;
-    const us = this.#draw("network", this.#setting.oneWay, this.#messagesSent++, 0);
+    const us = this.#sample("network", this.#setting.oneWay, this.#messagesSent++, 0);
     this.#simulation.after(us, this.#simulation.kinds.arrival, message.to, this.#messages.put(message));
   }
 
   #setTimer(server: Server): void {
     const { electionTimeout, timerStepUs } = this.#setting;
     server.timerGeneration += 1;
-    const us = this.#draw("timeout", electionTimeout, server.timersSet++, server.node.id);
+    const us = this.#sample("timeout", electionTimeout, server.timersSet++, server.node.id);
     const roundedUs = Math.round(us / timerStepUs) * timerStepUs;
     this.#simulation.after(roundedUs, this.#simulation.kinds.timer, server.node.id, server.timerGeneration);
   }
 
-  #checkHeard(): void {
+  #checkAnnounced(): void {
     for (const { node } of this.#servers) {
       if (node.leader !== this.#leader || node.term !== this.#leaderTerm) return;
     }
-    this.#heardAt = this.#simulation.now;
+    this.#announcedAt = this.#simulation.now;
     this.#simulation.stop();
   }
 
-  #draw(purpose: string, span: Span, nth: number, member: MemberId): Micros {
+  #sample(purpose: string, span: Span, nth: number, member: MemberId): Micros {
     const width = span.toUs - span.fromUs;
     if (width === 0) return span.fromUs;
     const u = this.#streams.counted(purpose).uniform(this.#trial, nth * MEMBERS_MAX + member);
@@ -247,9 +260,9 @@ class Election {
 }
 
 /**
- * The durable writes of one step at `node`, as LogCabin's servers made them when the paper's figures were taken: a
- * candidate writes term and own vote in one; a follower writes a new term, and then the vote it grants; what changes the
- * log writes the entry, and then the list of entries.
+ * Returns the number of durable writes in one step, as LogCabin made them when the paper's data was measured.
+ * A candidate writes its term and vote together. A follower writes a new term and a granted vote separately.
+ * A log change writes the entry and then the list of entries.
  */
 export function writesOf(node: Pick<RaftNode, "role">, isNewTerm: boolean, grantsVote: boolean): number {
   if (isNewTerm && node.role === "candidate") return 1;
@@ -257,7 +270,7 @@ export function writesOf(node: Pick<RaftNode, "role">, isNewTerm: boolean, grant
   return 2;
 }
 
-/** An AppendEntries without entries, as the paper's heartbeats are (§5.2). */
+/** A heartbeat in the paper is an AppendEntries without entries (§5.2). */
 function lastHeartbeat(from: MemberId, to: MemberId): Message {
   return {
     type: "AppendEntries",

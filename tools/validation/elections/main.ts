@@ -1,8 +1,9 @@
 /**
- * `npm run validate:raft-paper [-- --trials N]`: plays the published election experiments of Raft (figure 16 of the
- * paper, the simulated WAN and the split-vote rates of the dissertation) and prints published against simulated.
+ * `npm run validate:raft-paper [-- --trials N]` simulates Raft's published election experiments and prints
+ * the published and simulated values. It covers figure 16 of the paper, and the simulated WAN and split-vote
+ * rates of the dissertation.
  *
- * Exit codes: 0 all within tolerance, 1 something is not, 2 the arguments make no sense.
+ * Exit codes: 0 everything is within tolerance, 1 a check failed, 2 invalid arguments.
  */
 
 import { realpathSync } from "node:fs";
@@ -10,17 +11,20 @@ import { fileURLToPath } from "node:url";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { listLines } from "../../../src/base/text-table.js";
 import { MILLISECOND } from "../../../src/base/units/time.js";
-import { checkRow, checkSplit, type FigureCheck, type RowResult, type SplitResult } from "./checks.js";
+import { checkRow, checkSplit, type RowResult, type SplitResult, type StatisticCheck } from "./checks.js";
 import { BROADCAST_US, FIGURE_16, type PublishedRow, SPLIT_VOTES, WAN } from "./published.js";
 
 const TRIALS = 10_000;
-/** The 99.9th percentile needs more, for its own sampling error to stay well below its tolerance. */
+/** The 99.9th percentile needs more trials to keep its sampling error well below its tolerance. */
 const WAN_TRIALS_FACTOR = 5;
-/** A row that shows only that elections do not end takes long; the paper had a tenth of its usual trials there. */
+/**
+ * The row in which elections rarely end is slow to simulate. The paper also used a tenth of its usual trials
+ * for it.
+ */
 const ENDLESS_TRIALS_DIVISOR = 10;
 
 const FIGURE_16_TOLERANCE = { mean: 0.08, tail: 0.15 };
-/** That one is a simulation itself. */
+/** This tolerance is tighter because the published WAN results are themselves simulated. */
 const WAN_TOLERANCE = { mean: 0.02, tail: 0.1 };
 
 const USAGE = `Usage: npm run validate:raft-paper [-- --trials N]
@@ -28,7 +32,10 @@ const USAGE = `Usage: npm run validate:raft-paper [-- --trials N]
 Plays Raft's published election experiments, N elections a row (default ${TRIALS}, at least 1000), and prints published
 against simulated.`;
 
-/** All rows; `trials` of figure 16 and of the split votes, more for the WAN, fewer for 150-150. */
+/**
+ * Checks all rows. `trials` applies to figure 16 and the split votes. The WAN rows use more, and the 150-150
+ * row fewer.
+ */
 export function validateRaftPaper(trials: number): {
   figure16: RowResult[];
   wan: RowResult[];
@@ -108,14 +115,14 @@ function ms(value: number): string {
   return Number.isFinite(value) ? value.toFixed(1) : "did not end";
 }
 
-function off(check: FigureCheck): string {
+function off(check: StatisticCheck): string {
   if (check.rule === "above") return "";
-  const share = check.simulated / check.published - 1;
-  return Number.isFinite(share) ? `${share < 0 ? "" : "+"}${(share * 100).toFixed(1)} %` : "";
+  const fraction = check.simulated / check.published - 1;
+  return Number.isFinite(fraction) ? `${fraction < 0 ? "" : "+"}${(fraction * 100).toFixed(1)} %` : "";
 }
 
-function percent(share: number): string {
-  return `${(share * 100).toFixed(2)} %`;
+function percent(fraction: number): string {
+  return `${(fraction * 100).toFixed(2)} %`;
 }
 
 function print(text: string): void {

@@ -1,36 +1,37 @@
 /**
- * The published election experiments: figure 16 of the Raft paper (extended version, §9.3), the simulated WAN and the
- * split-vote rates of Ongaro's dissertation (chapter 9), with what each is played with. Quantiles of the figures were
- * read off the vector drawings in the dissertation's source.
+ * The settings and results of the published election experiments: figure 16 of the Raft paper (extended
+ * version, §9.3), and the simulated WAN and split-vote rates of Ongaro's dissertation (chapter 9). The
+ * quantiles were extracted from the vector graphics in the dissertation's source.
  */
 import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.js";
 import type { ElectionSetting, Span } from "./election.js";
 import type { SplitVoteCase } from "./split-vote.js";
 
-/** One published line. Times in ms. */
+/** One published curve. Times are in milliseconds. */
 export interface PublishedRow {
   readonly name: string;
   readonly setting: ElectionSetting;
-  /** What is timed: until the leader is elected, or until the others have heard it. */
+  /** Whether the measured time ends when the leader is elected or when the other members know of it. */
   readonly until: "elected" | "heard";
   readonly meanMs: number | undefined;
-  /** An upper quantile. */
-  readonly tail: { readonly share: number; readonly ms: number } | undefined;
-  /** The paper's "consistently over". */
+  /** An upper quantile and its value. */
+  readonly tail: { readonly fraction: number; readonly ms: number } | undefined;
+  /** A lower bound on the median, for the result that the paper describes as "consistently over". */
   readonly medianAboveMs: number | undefined;
 }
 
 /**
- * The paper's broadcast time, "network round trip plus disk write of roughly 15 ms", is the one constant fitted to its
- * figures: here, what lies between a candidate's timer and the others' hearing it as leader, where nobody interferes.
+ * The paper's broadcast time, "network round trip plus disk write of roughly 15 ms", is the only constant
+ * fitted to its results. Here it is the time from a candidate's timeout until the others know it as leader,
+ * in an uncontested election.
  */
 export const BROADCAST_US: Micros = 13 * MILLISECOND;
 
-/** Gigabit Ethernet and a remote procedure call. Assumed; small beside the disk. */
+/** An assumed latency for an RPC over Gigabit Ethernet. It is small compared with a disk write. */
 const LAN: Span = { fromUs: 50, toUs: 150 };
-/** RequestVote, its answer, the first AppendEntries. */
+/** RequestVote, its response and the first AppendEntries. */
 const MESSAGES_PER_ELECTION = 3;
-/** Candidate's term and vote; voter's term, voter's vote; new leader's entry and list of entries (see `writesOf`). */
+/** One write by the candidate, two by the voter and two by the new leader (see `writesOf`). */
 const WRITES_PER_ELECTION = 5;
 const LAN_DISK_WRITE_US: Micros = Math.round(
   (BROADCAST_US - (MESSAGES_PER_ELECTION * (LAN.fromUs + LAN.toUs)) / 2) / WRITES_PER_ELECTION,
@@ -39,11 +40,11 @@ const LAN_DISK_WRITE_US: Micros = Math.round(
 function lanSetting(fromMs: number, toMs: number, limitUs: Micros): ElectionSetting {
   return {
     servers: 5,
-    // Four different logs: the longest can win with any two of the others, the second with both shorter ones, the
-    // other two not at all.
+    // The four logs differ. The longest can win with any two other votes, the second needs both shorter ones,
+    // and the other two cannot win.
     logLengths: [4, 3, 2, 1],
     electionTimeout: { fromUs: fromMs * MILLISECOND, toUs: toMs * MILLISECOND },
-    // LogCabin's RaftConsensus::setElectionTimer rounds its draw to whole ms.
+    // LogCabin's RaftConsensus::setElectionTimer rounds the timeout to whole milliseconds.
     timerStepUs: MILLISECOND,
     oneWay: LAN,
     diskWriteUs: LAN_DISK_WRITE_US,
@@ -58,12 +59,12 @@ function lanRow(fromMs: number, toMs: number, meanMs: number, p95Ms: number): Pu
     setting: lanSetting(fromMs, toMs, 60 * SECOND),
     until: "heard",
     meanMs,
-    tail: { share: 0.95, ms: p95Ms },
+    tail: { fraction: 0.95, ms: p95Ms },
     medianAboveMs: undefined,
   };
 }
 
-/** Both halves of figure 16; 150-300 stands in both with the same line. */
+/** Both graphs of figure 16. The curve for 150-300 appears in both. */
 export const FIGURE_16: readonly PublishedRow[] = [
   {
     name: "150-150",
@@ -99,15 +100,15 @@ function wanRow(failed: number, meanMs: number, p999Ms: number): PublishedRow {
     },
     until: "elected",
     meanMs,
-    tail: { share: 0.999, ms: p999Ms },
+    tail: { fraction: 0.999, ms: p999Ms },
     medianAboveMs: undefined,
   };
 }
 
 /**
- * The dissertation's simulated WAN. The last line leaves the left-hand drawing at 2.3 s; its mean is the one marked on
- * the curve, its 99.9 % is read off the right-hand drawing, whose axis is logarithmic. The text rounds them to "about
- * 650 ms" and "3 s".
+ * The dissertation's simulated WAN. The last curve leaves the left-hand plot at 2.3 s. Its mean is the value
+ * marked on the curve, and its 99.9th percentile comes from the logarithmic right-hand plot. The text rounds
+ * these to "about 650 ms" and "3 s".
  */
 export const WAN: readonly PublishedRow[] = [
   wanRow(0, 429.9, 1021.7),
@@ -115,7 +116,7 @@ export const WAN: readonly PublishedRow[] = [
   wanRow(2, 631.6, 2853.3),
 ];
 
-/** A split-vote rate with its published share, which is rounded. */
+/** A split-vote case with its published probability, which is rounded. */
 export interface PublishedSplit extends SplitVoteCase {
   readonly published: number;
 }
@@ -131,7 +132,10 @@ export const SPLIT_VOTES: readonly PublishedSplit[] = [
 
 const SPLIT_RANGE_US: Micros = SECOND;
 
-/** One term of `split`: whoever has not won it by the end of the first timeouts does not. */
+/**
+ * A setting that simulates a single term. It ends once the votes that follow the first timeouts have had time
+ * to arrive.
+ */
 export function splitSetting({ servers, alive, latency }: SplitVoteCase): ElectionSetting {
   const oneWayUs = Math.round(latency * SPLIT_RANGE_US);
   return {

@@ -1,6 +1,9 @@
-/** Split votes under a fixed one-way latency (Ongaro's dissertation, §9.2). */
+/** The probability of a split vote with a fixed one-way latency (Ongaro's dissertation, §9.2). */
 
-/** A group of `servers`, of which `alive`, with uniform timeouts; `latency` as a fraction of the timeout range, at most 1. */
+/**
+ * A cluster of `servers` members, of which `alive` are running with uniform timeouts. `latency` is a fraction
+ * of the timeout range, at most 1.
+ */
 export interface SplitVoteCase {
   readonly servers: number;
   readonly alive: number;
@@ -8,8 +11,8 @@ export interface SplitVoteCase {
 }
 
 /**
- * The probability that a term ends without a leader: so many time out within one latency of the earliest that the rest
- * are too few to make it a majority.
+ * Returns the probability that a term ends without a leader. This happens when enough members time out within
+ * one latency of the first that the remaining votes cannot give it a majority.
  */
 export function splitVoteProbability({ servers, alive, latency }: SplitVoteCase): number {
   const candidatesMin = alive - Math.floor(servers / 2) + 1;
@@ -26,7 +29,7 @@ function choose(n: number, k: number): number {
   return product;
 }
 
-/** By multiplication: the last bit of Math.pow depends on the engine. */
+/** Uses multiplication because the last bit of Math.pow depends on the JavaScript engine. */
 function power(base: number, exponent: number): number {
   let product = 1;
   for (let i = 0; i < exponent; i++) product *= base;

@@ -1,109 +1,122 @@
-/** An address that several hosts serve in turn or together: what its clients see while it moves. */
-import { type Chance, type Door, playClients, type Reply, stallsOf } from "./client.js";
-import type { DoorPlay } from "./play.js";
-import type { DoorCase } from "./recording.js";
+/** Simulates what clients observe when an address that several hosts can serve moves between them. */
+import { type EntryPoint, type RandomSource, type Reply, simulateClients, stallsOf } from "./client.js";
+import type { EntryPointModel } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 import type { Stalls } from "./stalls.js";
 
-/** Where packets to the address go in one trial. */
-export interface Whereabouts {
-  /** The host that a flow's packets reach at a moment; "": none. A flow is a point in [0, 1). */
+/** Where packets to the address are delivered during one trial. */
+export interface AddressRouting {
+  /**
+   * Returns the host that a flow's packets reach at the given time, or "" if they are dropped. A flow is
+   * identified by its hash in [0, 1).
+   */
   holder(flow: number, atMs: number): string;
-  /** From when on the host's server process is dead, while the host lives. */
+  /** A host that stays up while its server process is dead from `fromMs` on. */
   refuses?: { readonly host: string; readonly fromMs: number };
-  /** All flows of a client are one to the router. */
+  /** Whether the router hashes all of a client's connections to the same next hop. */
   readonly oneFlow?: boolean;
   /**
-   * What is sent again is hashed anew. So it is on one Linux machine, where the router takes the hash that the sending socket gave a packet and
-   * changes at each repetition; routers of their own hash addresses and ports, which stay.
+   * Whether retransmissions are hashed again. This happens when sender and router share one Linux machine,
+   * because the router reuses the socket's hash, which changes with each retransmission. A separate router
+   * hashes addresses and ports, which do not change.
    */
   readonly rehashes?: boolean;
   readonly marks: Readonly<Record<string, number | undefined>>;
 }
 
 const CONNECT_TIMEOUT_MS = 1000;
-/** Linux sends a lost SYN again when the client gives up. It wins by chance, and always where the client notices late. */
+/**
+ * Linux retransmits a lost SYN at the moment when the client times out. This is the probability that the
+ * retransmission wins the race. It always wins if the client is stalled.
+ */
 const RACE_WON = 0.02;
-/** When Linux sends an unanswered request again: 200 ms later, and then after twice the wait each time. */
+/**
+ * When Linux transmits an unacknowledged request: immediately, after 200 ms, and then with exponential
+ * backoff.
+ */
 const RESENT_MS = [0, 200, 600, 1400, 3000] as const;
 
-interface Link {
+interface Connection {
   readonly host: string;
   readonly flow: number;
 }
 
-export function addressPlay(
-  recorded: DoorCase,
-  marks: DoorPlay["marks"],
-  whereabouts: (chance: Chance) => Whereabouts,
-): DoorPlay {
+export function addressModel(
+  recorded: EntryPointCase,
+  marks: EntryPointModel["marks"],
+  routingOf: (chance: RandomSource) => AddressRouting,
+): EntryPointModel {
   const { intervalMs, observeMs, serviceMs: normalMs } = recorded;
   return {
     marks,
     random: true,
     intervalMs,
     observeMs,
-    play: (chance) => {
-      const where = whereabouts(chance);
+    simulate: (chance) => {
+      const routing = routingOf(chance);
       const stalls = stallsOf(observeMs, chance);
-      const door = addressDoor(recorded, where, stalls, chance);
+      const entryPoint = addressEntryPoint(recorded, routing, stalls, chance);
       return {
-        ...playClients(door, { intervalMs, observeMs, normalMs, kept: true, stalls }, chance),
-        marks: where.marks,
+        ...simulateClients(entryPoint, { intervalMs, observeMs, normalMs, kept: true, stalls }, chance),
+        marks: routing.marks,
       };
     },
   };
 }
 
-function addressDoor(
-  { serviceMs, answerTimeoutMs }: DoorCase,
-  where: Whereabouts,
+function addressEntryPoint(
+  { serviceMs, answerTimeoutMs }: EntryPointCase,
+  routing: AddressRouting,
   stalls: Stalls,
-  chance: Chance,
-): Door<Link> {
+  chance: RandomSource,
+): EntryPoint<Connection> {
   const clientFlow = chance();
-  const failed = (letter: string, endMs: number): Reply<Link> => ({
+  const failed = (letter: string, endMs: number): Reply<Connection> => ({
     letter,
     endMs,
     server: "",
     link: undefined,
   });
   const refuses = (host: string, atMs: number) =>
-    host === where.refuses?.host && atMs >= where.refuses.fromMs;
-  /** A request on a connection to a host: answered by it, reset by another, sent again while nobody hears. */
-  const again = (link: Link, atMs: number): Reply<Link> => {
+    host === routing.refuses?.host && atMs >= routing.refuses.fromMs;
+  /**
+   * Sends a request on an established connection. It is answered by the connection's host, reset by any other
+   * host, and retransmitted while packets are dropped.
+   */
+  const reuse = (link: Connection, atMs: number): Reply<Connection> => {
     if (refuses(link.host, atMs + serviceMs))
-      return failed("x", Math.max(atMs, where.refuses?.fromMs ?? atMs));
+      return failed("x", Math.max(atMs, routing.refuses?.fromMs ?? atMs));
     for (const waitMs of RESENT_MS) {
       if (waitMs >= answerTimeoutMs) break;
-      const heardMs = atMs + waitMs;
-      const flow = waitMs > 0 && where.rehashes === true ? chance() : link.flow;
-      const holder = where.holder(flow, heardMs);
+      const sentMs = atMs + waitMs;
+      const flow = waitMs > 0 && routing.rehashes === true ? chance() : link.flow;
+      const holder = routing.holder(flow, sentMs);
       if (holder === "") continue;
-      if (holder !== link.host) return failed("R", heardMs);
-      const endMs = heardMs + serviceMs;
-      const then = where.holder(flow, endMs);
+      if (holder !== link.host) return failed("R", sentMs);
+      const endMs = sentMs + serviceMs;
+      const then = routing.holder(flow, endMs);
       if (then === link.host) return { letter: "o", endMs, server: link.host, link };
     }
     return failed("t", atMs + answerTimeoutMs);
   };
-  const connect = (flow: number, atMs: number): Reply<Link> | undefined => {
-    const host = where.holder(flow, atMs);
+  const connect = (flow: number, atMs: number): Reply<Connection> | undefined => {
+    const host = routing.holder(flow, atMs);
     if (host === "") return undefined;
-    return refuses(host, atMs) ? failed("r", atMs) : again({ host, flow }, atMs);
+    return refuses(host, atMs) ? failed("r", atMs) : reuse({ host, flow }, atMs);
   };
   return {
     open: (atMs) => {
-      const flow = where.oneFlow === true ? clientFlow : chance();
+      const flow = routing.oneFlow === true ? clientFlow : chance();
       const reply = connect(flow, atMs);
       if (reply !== undefined) return reply;
       const givenUpMs = atMs + CONNECT_TIMEOUT_MS;
       const isLate = stalls.heldMs(givenUpMs) > givenUpMs || chance() < RACE_WON;
-      const second = isLate ? connect(where.rehashes === true ? chance() : flow, givenUpMs) : undefined;
+      const second = isLate ? connect(routing.rehashes === true ? chance() : flow, givenUpMs) : undefined;
       return second ?? failed("c", givenUpMs);
     },
-    again,
+    reuse,
     closedMs: ({ host }, sinceMs) => {
-      const { refuses } = where;
+      const { refuses } = routing;
       return refuses !== undefined && refuses.host === host && refuses.fromMs > sinceMs
         ? refuses.fromMs
         : Infinity;

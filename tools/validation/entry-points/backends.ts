@@ -1,8 +1,8 @@
-/** What the recordings' events do to the servers b1, b2, … behind a door. */
+/** Models how a recording's event affects the backend servers b1, b2, … of an entry point. */
 import type { Condition, Spell } from "../../../src/cluster/entry-points/rules/backend.js";
-import type { Chance } from "./client.js";
-import { NotModelled } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import type { RandomSource } from "./client.js";
+import { NotModelled } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 
 const CONDITION_OF: Readonly<Record<string, Condition>> = {
   kill: "killed",
@@ -12,46 +12,48 @@ const CONDITION_OF: Readonly<Record<string, Condition>> = {
   "500": "erring",
 };
 
-/** Long before the clients start. */
+/** A time long before the clients start. */
 const LONG_AGO_MS = -1_000_000;
 
-const LATE_SHARE = 1 / 6;
+const LATE_PROBABILITY = 1 / 6;
 const LATE_MS = 800;
 
-/** On the recordings' busy machine killed processes now and then took a while to close their sockets. */
-export function lateDeathMs(chance: Chance): number {
-  return chance() < LATE_SHARE ? LATE_MS * chance() : 0;
+/**
+ * Samples the delay with which killed processes sometimes closed their sockets on the busy recording machine.
+ */
+export function lateDeathMs(chance: RandomSource): number {
+  return chance() < LATE_PROBABILITY ? LATE_MS * chance() : 0;
 }
 
-/** Lives of so many servers in one trial; b1 is always among those that change. */
-export function livesOf(
-  { event, graceMs, downForMs }: DoorCase,
+/** Returns the state timeline of each of `count` backends for one trial. The event always affects b1. */
+export function backendTimelines(
+  { event, graceMs, downForMs }: EntryPointCase,
   count: number,
-  chance: Chance,
+  chance: RandomSource,
 ): readonly (readonly Spell[])[] {
-  const lives = (first: () => readonly Spell[], others: () => readonly Spell[] = () => []) =>
+  const timelines = (first: () => readonly Spell[], others: () => readonly Spell[] = () => []) =>
     Array.from({ length: count }, (_, index) => (index === 0 ? first() : others()));
   const [what = "", back] = event.split(", ");
   if (event === "return") {
-    return lives(() => [
+    return timelines(() => [
       { fromMs: LONG_AGO_MS, condition: "killed" },
       { fromMs: 0, condition: "well" },
     ]);
   }
-  if (event.endsWith("then stop")) return lives(() => [{ fromMs: graceMs, condition: "stopped" }]);
+  if (event.endsWith("then stop")) return timelines(() => [{ fromMs: graceMs, condition: "stopped" }]);
   const all = what === "kill all" || what === "all killed";
   const condition = all ? "killed" : CONDITION_OF[what];
   if (condition === undefined || (back !== undefined && back !== "back")) {
     throw new NotModelled(`event "${event}"`);
   }
   const lateMs = lateDeathMs(chance);
-  const life = (): Spell[] => {
-    const spells: Spell[] = [{ fromMs: 0, condition }];
+  const timeline = (): Spell[] => {
+    const periods: Spell[] = [{ fromMs: 0, condition }];
     if (condition === "killed" && lateMs > 0) {
-      spells.splice(0, 1, { fromMs: 0, condition: "hanging" }, { fromMs: lateMs, condition });
+      periods.splice(0, 1, { fromMs: 0, condition: "hanging" }, { fromMs: lateMs, condition });
     }
-    if (back !== undefined) spells.push({ fromMs: downForMs, condition: "well" });
-    return spells;
+    if (back !== undefined) periods.push({ fromMs: downForMs, condition: "well" });
+    return periods;
   };
-  return lives(life, all ? life : undefined);
+  return timelines(timeline, all ? timeline : undefined);
 }

@@ -1,4 +1,6 @@
-/** An address announced by BGP from d1, d2, … to a router that shares flows among them. */
+/**
+ * Models an address that the hosts d1, d2, … announce by BGP to a router, which distributes flows among them.
+ */
 import {
   closingMs,
   DEFAULT_HOLD_MS,
@@ -8,35 +10,39 @@ import {
   routeGoneMs,
 } from "../../../src/cluster/entry-points/rules/bgp.js";
 import { nextHop } from "../../../src/cluster/entry-points/rules/ecmp.js";
-import { addressPlay, type Whereabouts } from "./address.js";
+import { type AddressRouting, addressModel } from "./address.js";
 import { lateDeathMs } from "./backends.js";
-import type { Chance } from "./client.js";
-import { type DoorPlay, NotModelled } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import type { RandomSource } from "./client.js";
+import { type EntryPointModel, NotModelled } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 
-/** A killed or stopped routing process closes its TCP session: the route goes within so long. */
+/**
+ * A killed or stopped routing process closes its TCP session, and the route is withdrawn within this time.
+ */
 const CLOSED_MS = 50;
-/** The recordings' machine held one process in some 24 up for half a second between two lines of its log. */
-const LATE_SHARE = 1 / 24;
+/** In about one trial out of 24, the recording machine stalled the process for up to half a second. */
+const LATE_PROBABILITY = 1 / 24;
 const LATE_MS = 500;
 /** BIRD's default `scan time`. */
 const SCAN_S = 60;
-/** How long BIRD keeps the routes of a neighbour that announced a graceful restart and vanished. */
+/** How long BIRD by default keeps the routes of a failed neighbour that supports graceful restart. */
 const DEFAULT_RESTART_S = 120;
 
-export function birdPlay(recorded: DoorCase): DoorPlay {
+export function birdModel(recorded: EntryPointCase): EntryPointModel {
   const marks = { "route gone": /^d1: State changed to flush/, "session up": /^d1: State changed to up/ };
-  return addressPlay(recorded, marks, (chance) => whereaboutsOf(recorded, chance));
+  return addressModel(recorded, marks, (chance) => routingOf(recorded, chance));
 }
 
-/** `graceful restart time` of a door whose BIRD has `graceful restart on`; undefined without. */
+/**
+ * Returns the announcing host's `graceful restart time`, or undefined unless it has `graceful restart on`.
+ */
 function gracefulMs(config: string): number | undefined {
-  const door = config.slice(config.indexOf("# door"));
-  if (!/graceful restart on/.test(door)) return undefined;
-  return 1000 * Number(/graceful restart time (\d+)/.exec(door)?.[1] ?? DEFAULT_RESTART_S);
+  const host = config.slice(config.indexOf("# door"));
+  if (!/graceful restart on/.test(host)) return undefined;
+  return 1000 * Number(/graceful restart time (\d+)/.exec(host)?.[1] ?? DEFAULT_RESTART_S);
 }
 
-/** How often the router looks at devices and at the kernel's routes. */
+/** Returns the intervals at which the router scans devices and kernel routes. */
 function scansOf(config: string): number[] {
   const [router = ""] = config.split("# door");
   return ["device", "kernel"].map((protocol) => {
@@ -45,11 +51,14 @@ function scansOf(config: string): number[] {
   });
 }
 
-function whereaboutsOf({ event, settings, config, downForMs }: DoorCase, chance: Chance): Whereabouts {
-  const doors = Array.from({ length: settings.numberOr("doors", 2) }, (_, index) => `d${index + 1}`);
-  const others = doors.slice(1);
+function routingOf(
+  { event, settings, config, downForMs }: EntryPointCase,
+  chance: RandomSource,
+): AddressRouting {
+  const hosts = Array.from({ length: settings.numberOr("doors", 2) }, (_, index) => `d${index + 1}`);
+  const others = hosts.slice(1);
   const oneFlow = settings.numberOr("hash_policy", 1) === 0;
-  const holdMs = settings.isNothing("hold_s") ? DEFAULT_HOLD_MS : 1000 * settings.number("hold_s");
+  const holdMs = settings.isAbsent("hold_s") ? DEFAULT_HOLD_MS : 1000 * settings.number("hold_s");
   const router: RouterLife = { holdMs, otherSessions: others.length, scansMs: scansOf(config) };
   const expiresMs = () => holdExpiresMs(holdMs, chance(), chance(), chance());
   const route =
@@ -57,35 +66,36 @@ function whereaboutsOf({ event, settings, config, downForMs }: DoorCase, chance:
       nextHop(atMs < changeMs ? before : after, flow) ?? "";
   switch (event) {
     case "cut": {
-      const bfd = settings.isNothing("bfd_ms")
+      const bfd = settings.isAbsent("bfd_ms")
         ? undefined
         : { intervalMs: settings.number("bfd_ms"), multiplier: settings.numberOr("bfd_multiplier", 5) };
       const expiredMs = routeGoneMs({ ...router, ...(bfd && { bfd }) }, "cut", chance);
-      const goneMs = expiredMs + (bfd !== undefined && chance() < LATE_SHARE ? LATE_MS * chance() : 0);
-      const routed = route(doors, goneMs, others);
+      const goneMs = expiredMs + (bfd !== undefined && chance() < LATE_PROBABILITY ? LATE_MS * chance() : 0);
+      const routed = route(hosts, goneMs, others);
       const holder = (flow: number, atMs: number) => {
-        const door = routed(flow, atMs);
-        return door === "d1" && atMs >= 0 ? "" : door;
+        const host = routed(flow, atMs);
+        return host === "d1" && atMs >= 0 ? "" : host;
       };
       return { holder, oneFlow, rehashes: !oneFlow, marks: { "route gone": goneMs } };
     }
     case "kill routing process":
     case "stop routing process": {
-      // An orderly stop says that it is no restart.
+      // An orderly shutdown notifies the peer, so graceful restart does not apply.
       const keptMs = event.startsWith("kill") ? gracefulMs(config) : undefined;
       const closedMs = CLOSED_MS * chance() + (event.startsWith("kill") ? lateDeathMs(chance) : 0);
       const goneMs = keptMs === undefined ? closedMs : keptMs + closingMs(router, chance);
-      return { holder: route(doors, goneMs, others), oneFlow, marks: { "route gone": goneMs } };
+      return { holder: route(hosts, goneMs, others), oneFlow, marks: { "route gone": goneMs } };
     }
     case "kill door process":
-      return { holder: route(doors, 0, doors), refuses: { host: "d1", fromMs: 0 }, oneFlow, marks: {} };
+      return { holder: route(hosts, 0, hosts), refuses: { host: "d1", fromMs: 0 }, oneFlow, marks: {} };
     case "heal": {
-      // The network came back so long after the router had given the session up; the door's own side ended around the same time.
+      // The network recovered `downForMs` after the router dropped the session. The announcing host dropped
+      // it at about the same time.
       const routerMs = -downForMs;
-      const doorMs = routerMs + expiresMs() - expiresMs();
+      const hostMs = routerMs + expiresMs() - expiresMs();
       const side = (lostMs: number) => ({ lostMs, wait: chance() });
-      const upMs = reconnectMs(side(routerMs), side(doorMs), chance);
-      return { holder: route(others, upMs, doors), oneFlow, marks: { "session up": upMs } };
+      const upMs = reconnectMs(side(routerMs), side(hostMs), chance);
+      return { holder: route(others, upMs, hosts), oneFlow, marks: { "session up": upMs } };
     }
     default:
       throw new NotModelled(`event "${event}"`);

@@ -1,46 +1,46 @@
-/** One recorded case, rebuilt from its fields, played and judged. */
+/** Rebuilds a recorded case from its fields, simulates it and compares the results. */
 import { RandomStreams } from "../../../src/engine/random.js";
-import { birdPlay } from "./bird.js";
-import type { Chance } from "./client.js";
-import { dnatPlay } from "./dnat.js";
-import { dnsPlay } from "./dns.js";
+import { birdModel } from "./bird.js";
+import type { RandomSource } from "./client.js";
+import { dnatModel } from "./dnat.js";
+import { dnsModel } from "./dns.js";
+import { type EntryPointCheck, evaluateTrials } from "./evaluate.js";
 import { checkFlows } from "./flows.js";
-import { haproxyPlay } from "./haproxy.js";
-import { type DoorCheck, judgeDoor } from "./judge.js";
-import { keepalivedPlay } from "./keepalived.js";
-import { nginxPlay } from "./nginx.js";
-import { type DoorPlay, NotModelled } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import { haproxyModel } from "./haproxy.js";
+import { keepalivedModel } from "./keepalived.js";
+import { type EntryPointModel, NotModelled } from "./model.js";
+import { nginxModel } from "./nginx.js";
+import type { EntryPointCase } from "./recording.js";
 
-/** Whose name is in a recording's `software`, and who plays it; the first that fits. */
-const PLAYS: readonly (readonly [RegExp, (recorded: DoorCase) => DoorPlay])[] = [
-  [/^haproxy/, haproxyPlay],
-  [/^nginx/, nginxPlay],
-  [/^(?:nftables|iptables)/, dnatPlay],
-  [/^keepalived/, keepalivedPlay],
-  [/^bird/, birdPlay],
-  [/^(?:glibc|unbound|dnsmasq)/, dnsPlay],
+/** Selects the model by the recording's `software` field. The first match wins. */
+const MODELS: readonly (readonly [RegExp, (recorded: EntryPointCase) => EntryPointModel])[] = [
+  [/^haproxy/, haproxyModel],
+  [/^nginx/, nginxModel],
+  [/^(?:nftables|iptables)/, dnatModel],
+  [/^keepalived/, keepalivedModel],
+  [/^bird/, birdModel],
+  [/^(?:glibc|unbound|dnsmasq)/, dnsModel],
 ];
 
-/** What a trial draws first are the phases of its timers. */
-const SPREAD = 16;
+/** How many of a trial's first random numbers are stratified. They determine the phases of its timers. */
+const STRATIFIED_SAMPLES = 16;
 
 /**
- * Draws for each trial, of which the first ones are spread evenly over all trials (a Latin hypercube), so that few trials place a median as well as
- * many would.
+ * Returns a random source for each trial. The first numbers are stratified across the trials (a Latin
+ * hypercube), so that fewer trials estimate a median accurately.
  */
-function spreadDraws(trials: number, chance: Chance): (trial: number) => Chance {
-  const places = Array.from({ length: SPREAD }, () => shuffled(trials, chance));
+function stratifiedRandom(trials: number, chance: RandomSource): (trial: number) => RandomSource {
+  const strata = Array.from({ length: STRATIFIED_SAMPLES }, () => shuffled(trials, chance));
   return (trial) => {
-    let drawn = 0;
+    let used = 0;
     return () => {
-      const place = places[drawn++]?.[trial];
-      return place === undefined ? chance() : (place + chance()) / trials;
+      const stratum = strata[used++]?.[trial];
+      return stratum === undefined ? chance() : (stratum + chance()) / trials;
     };
   };
 }
 
-function shuffled(count: number, chance: Chance): Uint32Array {
+function shuffled(count: number, chance: RandomSource): Uint32Array {
   const order = Uint32Array.from({ length: count }, (_, index) => index);
   for (let left = count; left > 1; left--) {
     const other = Math.floor(chance() * left);
@@ -51,19 +51,22 @@ function shuffled(count: number, chance: Chance): Uint32Array {
   return order;
 }
 
-/** Plays so many trials and compares. What is not modelled is a failed check that says so. */
-export function checkDoor(recorded: DoorCase, trials: number): DoorCheck[] {
+/**
+ * Simulates the trials and returns the checks. A feature that is not modelled gives a failed check that names
+ * it.
+ */
+export function checkEntryPoint(recorded: EntryPointCase, trials: number): EntryPointCheck[] {
   const chance = (use: string) => {
     const stream = new RandomStreams("validate/doors").stream(`${recorded.name}/${use}`);
     return () => stream.uniform();
   };
   try {
     if (/ECMP/.test(recorded.software)) return checkFlows(recorded, trials, chance("flows"));
-    const play = PLAYS.find(([software]) => software.test(recorded.software))?.[1](recorded);
-    if (play === undefined) throw new NotModelled(`software "${recorded.software}"`);
-    const drawsOf = spreadDraws(trials, chance("play"));
-    const played = Array.from({ length: trials }, (_, trial) => play.play(drawsOf(trial)));
-    return judgeDoor(play, recorded.trials, played, chance("judge"));
+    const model = MODELS.find(([software]) => software.test(recorded.software))?.[1](recorded);
+    if (model === undefined) throw new NotModelled(`software "${recorded.software}"`);
+    const randomOf = stratifiedRandom(trials, chance("play"));
+    const simulated = Array.from({ length: trials }, (_, trial) => model.simulate(randomOf(trial)));
+    return evaluateTrials(model, recorded.trials, simulated, chance("judge"));
   } catch (error) {
     if (!(error instanceof NotModelled)) throw error;
     return [{ what: "not modelled", recorded: error.message, simulated: "", pass: false }];

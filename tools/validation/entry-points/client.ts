@@ -1,54 +1,61 @@
 /**
- * The recordings' client: one request in each slot at a random moment of it, never waiting for earlier ones. `new` opens a connection for each
- * request, `kept` takes the least recently used of a pool of ten. Both ask the same door.
+ * Simulates the two open-loop clients of the recordings. Each sends one request at a random time in every
+ * interval, without waiting for earlier ones. `new` opens a connection for each request, and `kept` reuses
+ * the least recently used of a pool of ten. Both use the same entry point.
  */
 import { Stalls } from "./stalls.js";
 
-/** Uniform in [0, 1). */
-export type Chance = () => number;
+/** Returns a uniform random number in [0, 1). */
+export type RandomSource = () => number;
 
-/** How a request ended. Letters of the recordings: o ok, r refused, R reset, c connect time-out, t answer time-out, x closed, … */
-export interface Reply<Link> {
+/**
+ * The result of a request. `letter` is the recordings' code, such as o (ok), r (refused), R (reset), c
+ * (connect timeout), t (response timeout) or x (closed).
+ */
+export interface Reply<Connection> {
   readonly letter: string;
   readonly endMs: number;
-  /** Who answered, "" if nobody. */
+  /** The server that responded, or "" if none did. */
   readonly server: string;
-  /** The connection, if it lives on. */
-  readonly link: Link | undefined;
+  /** The connection, if it is still open. */
+  readonly link: Connection | undefined;
 }
 
-/** A door in one trial. Asked in order of time. */
-export interface Door<Link> {
-  /** A new connection and its first request. */
-  open(atMs: number): Reply<Link>;
-  /** One more request over a kept connection. */
-  again(link: Link, atMs: number): Reply<Link>;
-  /** When the other side closes the connection that idles since `sinceMs`; Infinity: never. */
-  closedMs(link: Link, sinceMs: number): number;
+/** An entry point during one trial. Calls must be made in time order. */
+export interface EntryPoint<Connection> {
+  /** Opens a connection and sends its first request. */
+  open(atMs: number): Reply<Connection>;
+  /** Sends another request on an open connection. */
+  reuse(link: Connection, atMs: number): Reply<Connection>;
+  /**
+   * Returns when the peer closes a connection that has been idle since `sinceMs`, or Infinity if it never
+   * does.
+   */
+  closedMs(link: Connection, sinceMs: number): number;
 }
 
 export interface ClientSettings {
   readonly intervalMs: number;
   readonly observeMs: number;
-  /** Median answer time before the event. */
+  /** The median response time before the event. */
   readonly normalMs: number;
   readonly kept: boolean;
-  /** When the machine stands still; drawn if the door needs not know. */
+  /** The machine's stalls. They are sampled here unless the entry point also depends on them. */
   readonly stalls?: Stalls;
 }
 
-/** What the recordings say of one client in one trial. */
-export interface Seen {
+/** The results of one client in one trial, as the recordings report them. */
+export interface ClientResult {
   readonly requests: number;
   readonly failed: number;
-  /** By letter, failures that ended after the event. */
+  /** The failures that ended after the event, counted by result code. */
   readonly kinds: Readonly<Record<string, number>>;
   readonly firstFailMs: number | undefined;
   readonly lastFailMs: number | undefined;
   readonly slow: number;
-  /** Successes after the event by server. */
+  /** The successes after the event, counted by server. */
   readonly okBy: Readonly<Record<string, number>>;
-  /** End of the last success by server. */
+  /** The time of each server's last successful response. */
   readonly lastOkMs: Readonly<Record<string, number>>;
 }
 
@@ -56,68 +63,69 @@ const POOL = 10;
 /** How long before the event the clients start. */
 const WARM_UP_MS = 400;
 const SLOW_MS = 100;
-/** After a stall a client sends what is due one by one. */
+/** After a stall, a client sends its overdue requests at this interval. */
 const APART_MS = 1;
 
-/** When the machine of a trial stands still, from before the clients start. */
-export function stallsOf(observeMs: number, chance: Chance): Stalls {
+/** Samples the machine's stalls for one trial, starting before the clients do. */
+export function stallsOf(observeMs: number, chance: RandomSource): Stalls {
   return new Stalls(-2 * WARM_UP_MS, observeMs, chance);
 }
 
-/** Plays both clients through one trial. */
-export function playClients<Link>(
-  door: Door<Link>,
+/** Simulates both clients for one trial. */
+export function simulateClients<Connection>(
+  entryPoint: EntryPoint<Connection>,
   settings: ClientSettings,
-  chance: Chance,
-): { readonly new: Seen; readonly kept: Seen | undefined } {
+  chance: RandomSource,
+): { readonly new: ClientResult; readonly kept: ClientResult | undefined } {
   const { intervalMs, observeMs, normalMs, kept } = settings;
   const stalls = settings.stalls ?? stallsOf(observeMs, chance);
-  const ledgers = [new Ledger(normalMs), new Ledger(normalMs)] as const;
-  const pool = new Pool(door);
-  const late = (reply: Reply<Link>): Reply<Link> => {
+  const counters = [new ResultCounter(normalMs), new ResultCounter(normalMs)] as const;
+  const pool = new Pool(entryPoint);
+  const late = (reply: Reply<Connection>): Reply<Connection> => {
     const endMs = stalls.heldMs(reply.endMs);
     return endMs === reply.endMs ? reply : { ...reply, endMs };
   };
   const startMs = -intervalMs * Math.ceil(WARM_UP_MS / intervalMs);
-  if (kept) for (let n = 0; n < POOL; n++) pool.give(door.open(startMs - POOL + n).link, startMs - POOL + n);
+  if (kept)
+    for (let n = 0; n < POOL; n++) pool.release(entryPoint.open(startMs - POOL + n).link, startMs - POOL + n);
   let [lastNewMs, lastKeptMs] = [-Infinity, -Infinity];
   for (let slotMs = startMs; slotMs < observeMs; slotMs += intervalMs) {
     const newMs = Math.max(stalls.heldMs(slotMs + chance() * intervalMs), lastNewMs + APART_MS);
     lastNewMs = newMs;
-    const askNew = () => ledgers[0].note(newMs, late(door.open(newMs)));
+    const sendNew = () => counters[0].record(newMs, late(entryPoint.open(newMs)));
     if (!kept) {
-      askNew();
+      sendNew();
       continue;
     }
     const keptMs = Math.max(stalls.heldMs(slotMs + chance() * intervalMs), lastKeptMs + APART_MS);
     lastKeptMs = keptMs;
-    if (newMs < keptMs) askNew();
+    if (newMs < keptMs) sendNew();
     const link = pool.take(keptMs);
-    const reply = late(link === undefined ? door.open(keptMs) : door.again(link, keptMs));
-    pool.give(reply.link, reply.endMs);
-    ledgers[1].note(keptMs, reply);
-    if (newMs >= keptMs) askNew();
+    const reply = late(link === undefined ? entryPoint.open(keptMs) : entryPoint.reuse(link, keptMs));
+    pool.release(reply.link, reply.endMs);
+    counters[1].record(keptMs, reply);
+    if (newMs >= keptMs) sendNew();
   }
-  return { new: ledgers[0].seen(), kept: kept ? ledgers[1].seen() : undefined };
+  return { new: counters[0].result(), kept: kept ? counters[1].result() : undefined };
 }
 
-class Pool<Link> {
-  readonly #door: Door<Link>;
-  /** By the moment since when they idle. */
-  #idle: { readonly link: Link; readonly sinceMs: number }[] = [];
+class Pool<Connection> {
+  readonly #entryPoint: EntryPoint<Connection>;
+  /** Sorted by the time at which each connection became idle. */
+  #idle: { readonly link: Connection; readonly sinceMs: number }[] = [];
 
-  constructor(door: Door<Link>) {
-    this.#door = door;
+  constructor(entryPoint: EntryPoint<Connection>) {
+    this.#entryPoint = entryPoint;
   }
 
-  give(link: Link | undefined, sinceMs: number): void {
+  release(link: Connection | undefined, sinceMs: number): void {
     if (link === undefined) return;
     let place = this.#idle.length;
     while (place > 0 && (this.#idle[place - 1]?.sinceMs ?? 0) > sinceMs) place--;
     this.#idle.splice(place, 0, { link, sinceMs });
   }
 
-  take(atMs: number): Link | undefined {
+  take(atMs: number): Connection | undefined {
     for (;;) {
       const first = this.#idle[0];
       if (first === undefined || first.sinceMs > atMs) return undefined;
@@ -125,12 +133,12 @@ class Pool<Link> {
       const idling = back < 0 ? this.#idle.length : back;
       if (idling > POOL) this.#idle.splice(POOL, idling - POOL);
       this.#idle.shift();
-      if (this.#door.closedMs(first.link, first.sinceMs) > atMs) return first.link;
+      if (this.#entryPoint.closedMs(first.link, first.sinceMs) > atMs) return first.link;
     }
   }
 }
 
-class Ledger {
+class ResultCounter {
   readonly #normalMs: number;
   readonly #kinds: Record<string, number> = {};
   readonly #okBy: Record<string, number> = {};
@@ -145,7 +153,7 @@ class Ledger {
     this.#normalMs = normalMs;
   }
 
-  note(startMs: number, { letter, endMs, server }: Reply<unknown>): void {
+  record(startMs: number, { letter, endMs, server }: Reply<unknown>): void {
     if (startMs >= 0) this.#requests++;
     if (endMs < 0) return;
     if (letter === "o") {
@@ -160,7 +168,7 @@ class Ledger {
     this.#lastFailMs = Math.max(startMs, this.#lastFailMs ?? startMs);
   }
 
-  seen(): Seen {
+  result(): ClientResult {
     return {
       requests: this.#requests,
       failed: this.#failed,

@@ -1,4 +1,4 @@
-/** A Service of three endpoints behind the kernel's DNAT rules. */
+/** Models a Service whose endpoints are selected by the kernel's DNAT rules. */
 import {
   answerOf,
   conditionAt,
@@ -7,14 +7,14 @@ import {
 } from "../../../src/cluster/entry-points/rules/backend.js";
 import { pickEndpoint, staleEntryChance } from "../../../src/cluster/entry-points/rules/dnat.js";
 import { fullAllowance, maySendIcmp } from "../../../src/cluster/entry-points/rules/refusals.js";
-import { livesOf } from "./backends.js";
-import { type Chance, type Door, playClients, type Reply } from "./client.js";
-import type { DoorPlay } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import { backendTimelines } from "./backends.js";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
+import type { EntryPointModel } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
 
-export function dnatPlay(recorded: DoorCase): DoorPlay {
+export function dnatModel(recorded: EntryPointCase): EntryPointModel {
   const targets = new Set(
     [...recorded.config.matchAll(/(?:dnat to|--to-destination) (\S+?)[;\s]/g)].map(([, to]) => to),
   );
@@ -24,9 +24,9 @@ export function dnatPlay(recorded: DoorCase): DoorPlay {
     random: true,
     intervalMs,
     observeMs,
-    play: (chance) => ({
-      ...playClients(
-        serviceDoor(recorded, livesOf(recorded, targets.size, chance), chance),
+    simulate: (chance) => ({
+      ...simulateClients(
+        serviceEntryPoint(recorded, backendTimelines(recorded, targets.size, chance), chance),
         { intervalMs, observeMs, normalMs, kept: true },
         chance,
       ),
@@ -35,11 +35,15 @@ export function dnatPlay(recorded: DoorCase): DoorPlay {
   };
 }
 
-/** Links are endpoints. */
-function serviceDoor(recorded: DoorCase, lives: readonly (readonly Spell[])[], chance: Chance): Door<number> {
+/** A connection is represented by the index of its endpoint. */
+function serviceEntryPoint(
+  recorded: EntryPointCase,
+  timelines: readonly (readonly Spell[])[],
+  chance: RandomSource,
+): EntryPoint<number> {
   const { event, settings, serviceMs, answerTimeoutMs } = recorded;
   const changeMs = settings.numberOr("rules_after_ms", 0);
-  const all = lives.map((_, endpoint) => endpoint);
+  const all = timelines.map((_, endpoint) => endpoint);
   const changed =
     event === "return" ? [] : event.startsWith("all") || event.startsWith("kill all") ? all : [0];
   const after = all.filter((endpoint) => !changed.includes(endpoint));
@@ -52,8 +56,8 @@ function serviceDoor(recorded: DoorCase, lives: readonly (readonly Spell[])[], c
     server: "",
     link: undefined,
   });
-  const again = (endpoint: number, atMs: number): Reply<number> => {
-    const { kind, atMs: endMs } = answerOf(lives[endpoint] ?? [], atMs, serviceMs);
+  const reuse = (endpoint: number, atMs: number): Reply<number> => {
+    const { kind, atMs: endMs } = answerOf(timelines[endpoint] ?? [], atMs, serviceMs);
     if (kind === "nothing" || endMs > atMs + answerTimeoutMs) return failed("t", atMs + answerTimeoutMs);
     if (kind === "closed") return failed("x", endMs);
     return { letter: kind === "error" ? "A" : "o", endMs, server: `b${endpoint + 1}`, link: endpoint };
@@ -65,13 +69,13 @@ function serviceDoor(recorded: DoorCase, lives: readonly (readonly Spell[])[], c
       if (endpoint === undefined) {
         return maySendIcmp(allowance, atMs) ? failed("r", atMs) : failed("c", atMs + CONNECT_TIMEOUT_MS);
       }
-      const condition = conditionAt(lives[endpoint] ?? [], atMs);
+      const condition = conditionAt(timelines[endpoint] ?? [], atMs);
       if (condition === "killed" || condition === "stopped") return failed("r", atMs);
-      if (condition !== "silent") return again(endpoint, atMs);
+      if (condition !== "silent") return reuse(endpoint, atMs);
       timedOut++;
       return failed("c", atMs + CONNECT_TIMEOUT_MS);
     },
-    again,
-    closedMs: (endpoint, sinceMs) => idleClosedMs(lives[endpoint] ?? [], sinceMs),
+    reuse,
+    closedMs: (endpoint, sinceMs) => idleClosedMs(timelines[endpoint] ?? [], sinceMs),
   };
 }

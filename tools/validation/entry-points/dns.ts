@@ -1,4 +1,4 @@
-/** Names that change, and resolvers that die, as the recordings' client meets them. */
+/** Models what a client observes when a DNS record changes or a resolver fails. */
 import {
   answerKeptMs,
   lookUp,
@@ -6,37 +6,42 @@ import {
   readResolvConf,
 } from "../../../src/cluster/entry-points/rules/dns.js";
 import { fullAllowance, maySendIcmp } from "../../../src/cluster/entry-points/rules/refusals.js";
-import { type Chance, type Door, playClients, type Reply } from "./client.js";
-import { type DoorPlay, NotModelled } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
+import { type EntryPointModel, NotModelled } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 
-export function dnsPlay(recorded: DoorCase): DoorPlay {
+export function dnsModel(recorded: EntryPointCase): EntryPointModel {
   const client = {
     intervalMs: recorded.intervalMs,
     observeMs: recorded.observeMs,
     normalMs: recorded.serviceMs,
     kept: recorded.trials.some(({ kept }) => kept !== undefined),
   };
-  const doorOf = /^resolver/.test(recorded.event) ? deadResolver : changedRecord;
+  const entryPointOf = /^resolver/.test(recorded.event) ? deadResolver : changedRecord;
   return {
     marks: {},
     random: false,
     intervalMs: recorded.intervalMs,
     observeMs: recorded.observeMs,
-    play: (chance) => ({ ...playClients(doorOf(recorded, chance), client, chance), marks: {} }),
+    simulate: (chance) => ({ ...simulateClients(entryPointOf(recorded, chance), client, chance), marks: {} }),
   };
 }
 
-function changedRecord({ software, event, settings, serviceMs }: DoorCase, chance: Chance): Door<string> {
+function changedRecord(
+  { software, event, settings, serviceMs }: EntryPointCase,
+  chance: RandomSource,
+): EntryPoint<string> {
   const created = event === "record created";
   if (!created && !/^record changed, old address (?:dead|alive)$/.test(event))
     throw new NotModelled(`event "${event}"`);
   const oldDies = event.endsWith("dead");
   const ttlMs = 1000 * settings.number(created ? "negative_ttl_s" : "ttl_s");
-  // The clients asked before the event too, and had each answer fetched anew as it ran out.
+  // The clients were already querying before the event, so the cached answer has a uniformly random remaining
+  // lifetime.
   const staleMs = answerKeptMs(ttlMs, 0, /dnsmasq/.test(software) ? "dnsmasq" : "unbound") * chance();
-  // Whoever dies with requests that it has not read resets their connections. Several are in flight only after a stall, and share their fate.
-  const cutOff = chance() < 0.5 ? "R" : "x";
+  // A server that dies with unread requests resets their connections. Several are in flight only after a
+  // stall, and then all fail in the same way.
+  const failureCode = chance() < 0.5 ? "R" : "x";
   const answer = (server: string, atMs: number): Reply<string> => ({
     letter: "o",
     endMs: atMs + serviceMs,
@@ -49,15 +54,19 @@ function changedRecord({ software, event, settings, serviceMs }: DoorCase, chanc
       if (atMs >= staleMs) return answer(newServer, atMs);
       if (created) return { letter: "n", endMs: atMs, server: "", link: undefined };
       if (oldDies && atMs >= 0) return { letter: "r", endMs: atMs, server: "", link: undefined };
-      if (oldDies && atMs + serviceMs > 0) return { letter: cutOff, endMs: 0, server: "", link: undefined };
+      if (oldDies && atMs + serviceMs > 0)
+        return { letter: failureCode, endMs: 0, server: "", link: undefined };
       return answer("b1", atMs);
     },
-    again: answer,
+    reuse: answer,
     closedMs: () => Infinity,
   };
 }
 
-function deadResolver({ event, config, serviceMs }: DoorCase, chance: Chance): Door<string> {
+function deadResolver(
+  { event, config, serviceMs }: EntryPointCase,
+  chance: RandomSource,
+): EntryPoint<string> {
   const killed = event === "resolver killed";
   if (!killed && event !== "resolver cut") throw new NotModelled(`event "${event}"`);
   const options = readResolvConf(config);
@@ -72,5 +81,5 @@ function deadResolver({ event, config, serviceMs }: DoorCase, chance: Chance): D
     if (!found) return { letter: "d", endMs: atMs + tookMs, server: "", link: undefined };
     return { letter: "o", endMs: atMs + tookMs + serviceMs, server: "b1", link: "b1" };
   };
-  return { open, again: (_, atMs) => open(atMs), closedMs: () => Infinity };
+  return { open, reuse: (_, atMs) => open(atMs), closedMs: () => Infinity };
 }

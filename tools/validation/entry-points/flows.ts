@@ -1,32 +1,43 @@
-/** Open connections when a next hop leaves or comes: how many on the others break. */
+/**
+ * Checks how many connections through the unchanged next hops break when an ECMP next hop is added or
+ * removed.
+ */
 import { fillBuckets, nextHop, rebalance } from "../../../src/cluster/entry-points/rules/ecmp.js";
-import type { Chance } from "./client.js";
-import type { DoorCheck } from "./judge.js";
-import type { DoorCase } from "./recording.js";
+import type { RandomSource } from "./client.js";
+import type { EntryPointCheck } from "./evaluate.js";
+import type { EntryPointCase } from "./recording.js";
 
-/** How far a share may be off where a hash decides. */
+/** The allowed difference in the fraction of broken connections, which depends on a hash. */
 const SLACK = 0.1;
 
-/** Compares by door that changed, as the place in the order decides. */
-export function checkFlows(recorded: DoorCase, trials: number, chance: Chance): DoorCheck[] {
-  const changed = [...new Set(recorded.trials.flatMap(({ flows }) => flows?.door ?? []))].sort(
+/** Compares separately for each changed next hop, because the result depends on its position in the list. */
+export function checkFlows(
+  recorded: EntryPointCase,
+  trials: number,
+  chance: RandomSource,
+): EntryPointCheck[] {
+  const changed = [...new Set(recorded.trials.flatMap(({ flows }) => flows?.nextHop ?? []))].sort(
     (a, b) => a - b,
   );
   return changed.map((door) => {
-    const theirs = recorded.trials.flatMap(({ flows }) => (flows?.door === door ? flows.broken : []));
+    const theirs = recorded.trials.flatMap(({ flows }) => (flows?.nextHop === door ? flows.broken : []));
     let sum = 0;
-    for (let trial = 0; trial < trials; trial++) sum += brokenShare(recorded, door, chance);
+    for (let trial = 0; trial < trials; trial++) sum += brokenFraction(recorded, door, chance);
     const ours = sum / trials;
     return {
       what: `share broken when d${door} changes`,
       recorded: `${Math.min(...theirs).toFixed(2)} to ${Math.max(...theirs).toFixed(2)}`,
       simulated: ours.toFixed(2),
-      pass: theirs.every((share) => Math.abs(share - ours) <= SLACK),
+      pass: theirs.every((fraction) => Math.abs(fraction - ours) <= SLACK),
     };
   });
 }
 
-function brokenShare({ event, settings, quietMs }: DoorCase, changed: number, chance: Chance): number {
+function brokenFraction(
+  { event, settings, quietMs }: EntryPointCase,
+  changed: number,
+  chance: RandomSource,
+): number {
   const all = Array.from({ length: settings.number("doors") }, (_, index) => index + 1);
   const fewer = all.filter((door) => door !== changed);
   const [before, after] = event === "next hop added" ? [fewer, all] : [all, fewer];
@@ -50,7 +61,7 @@ function brokenShare({ event, settings, quietMs }: DoorCase, changed: number, ch
       };
     }
     const buckets = fillBuckets(before, settings.numberOr("buckets", 128));
-    // Flows pause for quiet_ms before the change; without a pause every bucket is in use.
+    // Flows pause for quiet_ms before the change. Without a pause, every bucket is in use.
     const idle = settings.numberOr("idle_timer_s", 120) * 1000 < quietMs;
     const moved = rebalance(buckets, after, () => idle);
     return {

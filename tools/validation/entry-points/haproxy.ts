@@ -1,4 +1,4 @@
-/** HAProxy before three servers, in tcp and in http mode. */
+/** Models HAProxy in front of the backend servers, in TCP and HTTP mode. */
 import {
   answerOf,
   idleClosedMs,
@@ -15,21 +15,20 @@ import {
   serveByHaproxy,
   slowStartShare,
 } from "../../../src/cluster/entry-points/rules/haproxy.js";
-import { livesOf } from "./backends.js";
-import { type Chance, type Door, playClients, type Reply } from "./client.js";
+import { backendTimelines } from "./backends.js";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
 import { durationMs, wordAfter } from "./config.js";
-import { type DoorPlay, NotModelled } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import { type EntryPointModel, NotModelled } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 
 const LETTER = { answer: "o", error: "A", 502: "B", 503: "C", 504: "D", closed: "x", nothing: "t" } as const;
 
-/** A stretch in which a server is not in rotation. */
-interface Out {
+/** A period during which a server is out of rotation. */
+interface DownPeriod {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Reads the text that HAProxy was given. */
 export function readHaproxyConfig(config: string): HaproxySettings {
   const ms = (words: string) => {
     const word = wordAfter(config, words);
@@ -59,7 +58,7 @@ export function readHaproxyConfig(config: string): HaproxySettings {
   };
 }
 
-export function haproxyPlay(recorded: DoorCase): DoorPlay {
+export function haproxyModel(recorded: EntryPointCase): EntryPointModel {
   const settings = readHaproxyConfig(recorded.config);
   const count = [...recorded.config.matchAll(/^\s*server /gm)].length;
   const { intervalMs, observeMs, serviceMs: normalMs } = recorded;
@@ -68,94 +67,94 @@ export function haproxyPlay(recorded: DoorCase): DoorPlay {
     random: false,
     intervalMs,
     observeMs,
-    play: (chance) => {
-      const trial = new HaproxyTrial(recorded, settings, livesOf(recorded, count, chance), chance);
-      const seen = playClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance);
-      return { ...seen, marks: trial.marks };
+    simulate: (chance) => {
+      const trial = new HaproxyTrial(recorded, settings, backendTimelines(recorded, count, chance), chance);
+      const results = simulateClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance);
+      return { ...results, marks: trial.marks };
     },
   };
 }
 
-interface Link {
+interface Connection {
   readonly server: number;
 }
 
-class HaproxyTrial implements Door<Link>, HaproxyWorld {
-  readonly #case: DoorCase;
+class HaproxyTrial implements EntryPoint<Connection>, HaproxyWorld {
+  readonly #case: EntryPointCase;
   readonly #settings: HaproxySettings;
-  readonly #lives: readonly (readonly Spell[])[];
-  /** First check after the event. */
+  readonly #timelines: readonly (readonly Spell[])[];
+  /** The time of each server's first health check after the event. */
   readonly #checksMs: readonly number[];
-  readonly #outs: Out[][];
+  readonly #downPeriods: DownPeriod[][];
   readonly #credits: number[];
   readonly #errors: number[];
 
   constructor(
-    recorded: DoorCase,
+    recorded: EntryPointCase,
     settings: HaproxySettings,
     lives: readonly (readonly Spell[])[],
-    chance: Chance,
+    chance: RandomSource,
   ) {
     this.#case = recorded;
     this.#settings = settings;
-    this.#lives = lives;
+    this.#timelines = lives;
     const phase = chance();
     this.#checksMs = lives.map((_, index) => ((phase + index / lives.length) % 1) * settings.interMs);
-    this.#outs = lives.map((life, index) => this.#outsOf(life, index));
+    this.#downPeriods = lives.map((life, index) => this.#downPeriodsOf(life, index));
     this.#credits = lives.map(() => 0);
     this.#errors = lives.map(() => 0);
     for (let turn = Math.floor(chance() * lives.length); turn > 0; turn--) this.pick(-Infinity);
   }
 
   get marks(): Record<string, number | undefined> {
-    const [out] = this.#outs[0] ?? [];
+    const [out] = this.#downPeriods[0] ?? [];
     if (this.#case.event.startsWith("drain")) return {};
     const down = out !== undefined && out.fromMs >= 0 ? out.fromMs : undefined;
     return { down, up: out !== undefined && out.toMs < Infinity ? out.toMs : undefined };
   }
 
-  /** The first check at or after a moment. */
+  /** Returns the time of the server's first health check at or after `fromMs`. */
   #checkMs(server: number, fromMs: number): number {
     const { interMs } = this.#settings;
     const first = this.#checksMs[server] ?? 0;
     return first + Math.ceil((fromMs - first) / interMs) * interMs;
   }
 
-  #outsOf(life: readonly Spell[], index: number): Out[] {
+  #downPeriodsOf(life: readonly Spell[], index: number): DownPeriod[] {
     const { event } = this.#case;
     if (index === 0 && event.startsWith("drain")) return [{ fromMs: 0, toMs: Infinity }];
     const spells: readonly { fromMs: number; condition: Health }[] =
       index === 0 && event.startsWith("unready") ? [{ fromMs: 0, condition: "unready" }] : life;
-    const outs: Out[] = [];
+    const downPeriods: DownPeriod[] = [];
     for (const [place, { fromMs, condition }] of spells.entries()) {
       const notice = noticeMs(this.#settings, condition);
       const endMs = spells[place + 1]?.fromMs ?? Infinity;
       if (notice === undefined) continue;
       const downMs = this.#checkMs(index, fromMs) + notice;
       if (downMs > endMs) continue;
-      outs.push({
+      downPeriods.push({
         fromMs: downMs,
         toMs: endMs === Infinity ? Infinity : this.#checkMs(index, endMs) + comeBackMs(this.#settings),
       });
     }
-    return outs;
+    return downPeriods;
   }
 
   life(server: number): readonly Spell[] {
-    return this.#lives[server] ?? [];
+    return this.#timelines[server] ?? [];
   }
 
   pick(atMs: number, but?: number): number | undefined {
-    const weights = this.#outs.map((outs, server) => {
-      if (server === but || outs.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)) return 0;
-      const upMs = outs.findLast(({ toMs }) => toMs <= atMs)?.toMs;
+    const weights = this.#downPeriods.map((downPeriods, server) => {
+      if (server === but || downPeriods.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)) return 0;
+      const upMs = downPeriods.findLast(({ toMs }) => toMs <= atMs)?.toMs;
       return upMs === undefined ? 1 : slowStartShare(this.#settings, atMs - upMs);
     });
     return takeTurn(this.#credits, weights);
   }
 
   markedDownMs(server: number, afterMs: number): number {
-    return this.#outs[server]?.find(({ fromMs }) => fromMs > afterMs)?.fromMs ?? Infinity;
+    return this.#downPeriods[server]?.find(({ fromMs }) => fromMs > afterMs)?.fromMs ?? Infinity;
   }
 
   answered(server: number, atMs: number, good: boolean): void {
@@ -163,34 +162,34 @@ class HaproxyTrial implements Door<Link>, HaproxyWorld {
     if (errorLimit === 0) return;
     const errors = good ? 0 : (this.#errors[server] ?? 0) + 1;
     this.#errors[server] = errors % errorLimit;
-    const outs = this.#outs[server];
-    if (errors < errorLimit || outs?.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)) return;
-    // The checks pass all the while, or the server would be out already.
-    outs?.push({ fromMs: atMs, toMs: this.#checkMs(server, atMs) + (rise - 1) * interMs });
+    const downPeriods = this.#downPeriods[server];
+    if (errors < errorLimit || downPeriods?.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)) return;
+    // The health checks must be passing, or the server would already be out of rotation.
+    downPeriods?.push({ fromMs: atMs, toMs: this.#checkMs(server, atMs) + (rise - 1) * interMs });
   }
 
-  open(atMs: number): Reply<Link> {
+  open(atMs: number): Reply<Connection> {
     return this.#serve(atMs, false);
   }
 
-  again(link: Link, atMs: number): Reply<Link> {
+  reuse(link: Connection, atMs: number): Reply<Connection> {
     if (this.#settings.mode === "http") return this.#serve(atMs, true);
     const { kind, atMs: endMs } = answerOf(this.life(link.server), atMs, this.#case.serviceMs);
     const letter = kind === "answer" ? "o" : kind === "error" ? "A" : kind === "closed" ? "x" : "t";
     return this.#reply(letter, atMs, endMs, link.server);
   }
 
-  closedMs(link: Link, sinceMs: number): number {
+  closedMs(link: Connection, sinceMs: number): number {
     return this.#settings.mode === "http" ? Infinity : idleClosedMs(this.life(link.server), sinceMs);
   }
 
-  #serve(atMs: number, reused: boolean): Reply<Link> {
+  #serve(atMs: number, reused: boolean): Reply<Connection> {
     const { kind, atMs: endMs, server } = serveByHaproxy(this.#settings, this, atMs, this.#case.serviceMs);
-    // A client that was answered before is not told 502, but closed.
+    // On a reused connection, HAProxy closes the connection instead of returning 502.
     return this.#reply(kind === 502 && reused ? "x" : LETTER[kind], atMs, endMs, server ?? -1);
   }
 
-  #reply(letter: string, atMs: number, endMs: number, server: number): Reply<Link> {
+  #reply(letter: string, atMs: number, endMs: number, server: number): Reply<Connection> {
     const limitMs = atMs + this.#case.answerTimeoutMs;
     if (endMs >= limitMs) return { letter: "t", endMs: limitMs, server: "", link: undefined };
     const lives = letter === "o" || /[A-D]/.test(letter);

@@ -1,8 +1,8 @@
 /**
- * `npm run validate:doors -- FOLDER [--only PATTERN] [--trials N]`: rebuilds each recorded failure of a front door from its fields, plays it many
- * times and compares.
+ * `npm run validate:entry-points -- FOLDER [--only PATTERN] [--trials N]` rebuilds each recorded entry point
+ * failure from its fields, simulates it many times and compares the results.
  *
- * Exit codes: 0 all within the tolerances, 1 something is not, 2 the arguments or files make no sense.
+ * Exit codes: 0 everything is within tolerance, 1 a check failed, 2 invalid arguments or files.
  */
 
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
@@ -13,9 +13,9 @@ import { EXIT } from "../../../src/app/cli/exit.js";
 import { namePattern } from "../../../src/base/name-pattern.js";
 import { listLines } from "../../../src/base/text-table.js";
 import { UnusableFile } from "../etcd/fields.js";
-import { checkDoor } from "./check.js";
-import type { DoorCheck } from "./judge.js";
-import { type DoorCase, readDoorCase } from "./recording.js";
+import { checkEntryPoint } from "./check.js";
+import type { EntryPointCheck } from "./evaluate.js";
+import { type EntryPointCase, readEntryPointCase } from "./recording.js";
 
 const TRIALS = 2000;
 
@@ -27,10 +27,13 @@ Compares what real front doors did under failure (*.json) with what Seatrial sim
   --trials N      simulated trials of each file (default ${TRIALS}, 1 to 100000)
   --all           every figure, not only those missed`;
 
-/** A miss that so many samples of the simulation itself show is put down to the few recorded trials. */
-const CHANCE = 0.01;
+/**
+ * A failed check is attributed to sampling error if at least this fraction of simulated samples deviate as
+ * much.
+ */
+const SAMPLING_ERROR_LEVEL = 0.01;
 
-interface Asked {
+interface Options {
   readonly help: boolean;
   readonly all: boolean;
   readonly trials: number;
@@ -39,47 +42,47 @@ interface Asked {
 }
 
 function main(args: readonly string[]): number {
-  const asked = read(args);
-  if (asked === undefined) return EXIT.badInput;
-  if (asked.help) {
+  const options = read(args);
+  if (options === undefined) return EXIT.badInput;
+  if (options.help) {
     print(USAGE);
     return EXIT.fine;
   }
-  const cases = readCases(asked);
+  const cases = readCases(options);
   if (cases === undefined) return EXIT.badInput;
   let missed = 0;
-  let byChance = 0;
+  let withinSamplingError = 0;
   for (const { file, recorded } of cases) {
-    const checks = checkDoor(recorded, asked.trials);
+    const checks = checkEntryPoint(recorded, options.trials);
     const misses = checks.filter(({ pass }) => !pass);
-    const chance = misses.length > 0 && misses.every((check) => (check.chance ?? 0) >= CHANCE);
+    const chance = misses.length > 0 && misses.every((check) => (check.chance ?? 0) >= SAMPLING_ERROR_LEVEL);
     if (misses.length > 0) missed++;
-    if (chance) byChance++;
+    if (chance) withinSamplingError++;
     print(
       `${misses.length === 0 ? "ok    " : "MISSED"}  ${file}${chance ? "  (medians within chance)" : ""}`,
     );
-    const shown = asked.all ? checks : misses;
+    const shown = options.all ? checks : misses;
     if (shown.length > 0) for (const line of listLines(shown.map(rowOf))) print(`    ${line}`);
   }
   print("");
   print(
-    `${cases.length - missed} of ${cases.length} cases within the tolerances, ${asked.trials} trials each`,
+    `${cases.length - missed} of ${cases.length} cases within the tolerances, ${options.trials} trials each`,
   );
-  if (byChance > 0) {
+  if (withinSamplingError > 0) {
     print(
-      `${byChance} of the others miss only medians that the recorded trials are too few to place so closely`,
+      `${withinSamplingError} of the others miss only medians that the recorded trials are too few to place so closely`,
     );
   }
   return missed === 0 ? EXIT.fine : EXIT.missed;
 }
 
-function rowOf({ what, recorded, simulated, pass, chance }: DoorCheck): string[] {
+function rowOf({ what, recorded, simulated, pass, chance }: EntryPointCheck): string[] {
   const note =
     chance === undefined ? "" : `${(100 * chance).toFixed(1)} % of simulated samples are as far off`;
   return [pass ? "ok" : "missed", what, `recorded ${recorded}`, `simulated ${simulated}`, note];
 }
 
-function read(args: readonly string[]): Asked | undefined {
+function read(args: readonly string[]): Options | undefined {
   try {
     const { values, positionals } = parseArgs({
       args: [...args],
@@ -103,29 +106,29 @@ function read(args: readonly string[]): Asked | undefined {
   return undefined;
 }
 
-/** All cases asked for, or undefined after all mistakes were said. */
-function readCases({ paths, only }: Asked): { file: string; recorded: DoorCase }[] | undefined {
-  const mistakes: string[] = [];
-  const cases: { file: string; recorded: DoorCase }[] = [];
+/** Returns the selected cases, or prints all errors and returns undefined. */
+function readCases({ paths, only }: Options): { file: string; recorded: EntryPointCase }[] | undefined {
+  const errors: string[] = [];
+  const cases: { file: string; recorded: EntryPointCase }[] = [];
   const pattern = namePattern(`*${only}*`);
-  for (const path of paths.flatMap((path) => filesOf(path, mistakes))) {
+  for (const path of paths.flatMap((path) => filesOf(path, errors))) {
     const file = basename(path);
     if (!pattern.test(file)) continue;
     try {
-      cases.push({ file, recorded: readDoorCase(readFileSync(path, "utf8")) });
+      cases.push({ file, recorded: readEntryPointCase(readFileSync(path, "utf8")) });
     } catch (error) {
-      if (error instanceof UnusableFile) mistakes.push(...error.lines.map((line) => `${path}: ${line}`));
-      else mistakes.push(`${path}: expected a file that can be read`);
+      if (error instanceof UnusableFile) errors.push(...error.lines.map((line) => `${path}: ${line}`));
+      else errors.push(`${path}: expected a file that can be read`);
     }
   }
-  if (cases.length === 0 && mistakes.length === 0) {
-    mistakes.push(`${paths.join(", ")}: expected *.json files${only === "" ? "" : ` that fit "${only}"`}`);
+  if (cases.length === 0 && errors.length === 0) {
+    errors.push(`${paths.join(", ")}: expected *.json files${only === "" ? "" : ` that fit "${only}"`}`);
   }
-  for (const mistake of mistakes) process.stderr.write(`${mistake}\n`);
-  return mistakes.length === 0 ? cases : undefined;
+  for (const message of errors) process.stderr.write(`${message}\n`);
+  return errors.length === 0 ? cases : undefined;
 }
 
-function filesOf(path: string, mistakes: string[]): string[] {
+function filesOf(path: string, errors: string[]): string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];
     return readdirSync(path)
@@ -133,7 +136,7 @@ function filesOf(path: string, mistakes: string[]): string[] {
       .sort()
       .map((name) => join(path, name));
   } catch {
-    mistakes.push(`${path}: expected a folder or file that can be read`);
+    errors.push(`${path}: expected a folder or file that can be read`);
     return [];
   }
 }

@@ -1,4 +1,4 @@
-/** nginx before three servers. */
+/** Models nginx in front of the backend servers. */
 import type { Spell } from "../../../src/cluster/entry-points/rules/backend.js";
 import {
   attempt,
@@ -11,13 +11,12 @@ import {
   noteFailure,
   pickPeer,
 } from "../../../src/cluster/entry-points/rules/nginx.js";
-import { livesOf } from "./backends.js";
-import { type Chance, type Door, playClients, type Reply } from "./client.js";
+import { backendTimelines } from "./backends.js";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
 import { durationMs, wordAfter } from "./config.js";
-import { type DoorPlay, NotModelled } from "./play.js";
-import type { DoorCase } from "./recording.js";
+import { type EntryPointModel, NotModelled } from "./model.js";
+import type { EntryPointCase } from "./recording.js";
 
-/** Reads the text that nginx was given. */
 export function readNginxConfig(config: string): NginxSettings {
   const ms = (word: string, fallback: number) => {
     const found = wordAfter(config, word);
@@ -38,76 +37,79 @@ export function readNginxConfig(config: string): NginxSettings {
   };
 }
 
-export function nginxPlay(recorded: DoorCase): DoorPlay {
+export function nginxModel(recorded: EntryPointCase): EntryPointModel {
   const { config, intervalMs, observeMs, serviceMs: normalMs } = recorded;
   const settings = readNginxConfig(config);
   const count = [...config.matchAll(/^\s*server \d/gm)].length;
-  // With a zone all workers believe the same.
+  // With a shared memory zone, all workers have the same view of the backends.
   const workers = /[;{\s]zone\s/.test(config) ? 1 : Number(wordAfter(config, "worker_processes") ?? 1);
   return {
     marks: {},
     random: false,
     intervalMs,
     observeMs,
-    play: (chance) => {
-      const lives = livesOf(recorded, count, chance);
-      const trial = new NginxTrial(recorded, settings, lives, workers, chance);
-      return { ...playClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance), marks: {} };
+    simulate: (chance) => {
+      const timelines = backendTimelines(recorded, count, chance);
+      const trial = new NginxTrial(recorded, settings, timelines, workers, chance);
+      return {
+        ...simulateClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance),
+        marks: {},
+      };
     },
   };
 }
 
-/** Links are workers. */
-class NginxTrial implements Door<number> {
-  readonly #case: DoorCase;
+/** A connection is represented by the index of its worker. */
+class NginxTrial implements EntryPoint<number> {
+  readonly #case: EntryPointCase;
   readonly #settings: NginxSettings;
-  readonly #lives: readonly (readonly Spell[])[];
-  readonly #chance: Chance;
+  readonly #timelines: readonly (readonly Spell[])[];
+  readonly #random: RandomSource;
   readonly #workers: readonly (readonly NginxPeer[])[];
-  /** Where the worker's second stands at the event. */
+  /** The workers' clock at the time of the event. nginx counts failures in whole seconds. */
   readonly #clockMs: number;
-  /** Failures to come, by time: an attempt counts when it fails. */
+  /** Pending failures in time order. An attempt counts against its peer only at the moment when it fails. */
   readonly #failing: { readonly atMs: number; readonly peer: NginxPeer }[] = [];
 
   constructor(
-    recorded: DoorCase,
+    recorded: EntryPointCase,
     settings: NginxSettings,
-    lives: readonly (readonly Spell[])[],
+    timelines: readonly (readonly Spell[])[],
     workers: number,
-    chance: Chance,
+    chance: RandomSource,
   ) {
     this.#case = recorded;
     this.#settings = settings;
-    this.#lives = lives;
-    this.#chance = chance;
-    this.#workers = Array.from({ length: workers }, () => lives.map(freshPeer));
+    this.#timelines = timelines;
+    this.#random = chance;
+    this.#workers = Array.from({ length: workers }, () => timelines.map(freshPeer));
     this.#clockMs = 1000 * (100 + chance());
     for (const peers of this.#workers) {
-      for (let turn = Math.floor(chance() * lives.length); turn > 0; turn--) {
+      for (let turn = Math.floor(chance() * timelines.length); turn > 0; turn--) {
         pickPeer(settings, peers, new Set(), 0);
       }
     }
   }
 
   open(atMs: number): Reply<number> {
-    return this.again(Math.floor(this.#chance() * this.#workers.length), atMs);
+    return this.reuse(Math.floor(this.#random() * this.#workers.length), atMs);
   }
 
-  again(worker: number, atMs: number): Reply<number> {
-    this.#settle(atMs);
+  reuse(worker: number, atMs: number): Reply<number> {
+    this.#applyDueFailures(atMs);
     const { post, serviceMs, answerTimeoutMs } = this.#case;
     const peers = this.#workers[worker] ?? [];
     const limitMs = atMs + answerTimeoutMs;
     const tried = new Set<NginxPeer>();
-    const most = this.#settings.tries === 0 ? peers.length : this.#settings.tries;
+    const maxTries = this.#settings.tries === 0 ? peers.length : this.#settings.tries;
     let now = atMs;
     for (;;) {
       const peer = pickPeer(this.#settings, peers, tried, this.#second(now));
       if (peer === undefined) return { letter: "B", endMs: now, server: "", link: worker };
       tried.add(peer);
       const index = peers.indexOf(peer);
-      const tries = attempt(this.#settings, this.#lives[index] ?? [], now, serviceMs);
-      // The client gives up: the attempt is dropped and counts for nothing.
+      const tries = attempt(this.#settings, this.#timelines[index] ?? [], now, serviceMs);
+      // The client times out first, so nginx drops the attempt without counting it.
       if (tries.atMs >= limitMs) return { letter: "t", endMs: limitMs, server: "", link: undefined };
       now = tries.atMs;
       const server = `b${index + 1}`;
@@ -115,7 +117,7 @@ class NginxTrial implements Door<number> {
         noteAnswer(peer);
         return { letter: "o", endMs: now, server, link: worker };
       }
-      const passesOn = tried.size < most && mayPassOn(this.#settings, tries, post);
+      const passesOn = tried.size < maxTries && mayPassOn(this.#settings, tries, post);
       if (tries.kind === "http_500" && !passesOn) {
         noteAnswer(peer);
         return { letter: "A", endMs: now, server, link: worker };
@@ -143,7 +145,7 @@ class NginxTrial implements Door<number> {
     this.#failing.splice(place < 0 ? this.#failing.length : place, 0, { atMs, peer });
   }
 
-  #settle(nowMs: number): void {
+  #applyDueFailures(nowMs: number): void {
     for (let next = this.#failing[0]; next !== undefined && next.atMs <= nowMs; next = this.#failing[0]) {
       this.#failing.shift();
       noteFailure(this.#settings, next.peer, this.#second(next.atMs));

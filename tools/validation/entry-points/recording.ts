@@ -1,28 +1,30 @@
-/** The recorded failures of real front doors, as their files have them. Times in ms since the event. */
+/** Reads recorded failures of real entry points. Times are in milliseconds since the event. */
 import { Fields } from "../etcd/fields.js";
-import type { Seen } from "./client.js";
+import type { ClientResult } from "./client.js";
 
-/** One trial of a recording. */
 export interface RecordedTrial {
-  readonly new: RecordedSeen | undefined;
-  readonly kept: RecordedSeen | undefined;
+  readonly new: RecordedClientResult | undefined;
+  readonly kept: RecordedClientResult | undefined;
   readonly log: readonly (readonly [ms: number, text: string])[];
-  /** Of a change of next hops: which door left or came, and what share of the flows on the others broke. */
-  readonly flows: { readonly door: number; readonly broken: number } | undefined;
+  /**
+   * For a change of next hops, the hop that was added or removed and the fraction of flows through the other
+   * hops that broke.
+   */
+  readonly flows: { readonly nextHop: number; readonly broken: number } | undefined;
 }
 
-export interface RecordedSeen extends Seen {
+export interface RecordedClientResult extends ClientResult {
   readonly slowestMs: number;
   readonly normalMs: number;
 }
 
-/** One file: one setting of one piece of software, one event. */
-export interface DoorCase {
+/** One file, which records one event for one configuration of one program. */
+export interface EntryPointCase {
   readonly name: string;
   readonly software: string;
   readonly event: string;
   readonly settings: Fields;
-  /** The text that the software was given. */
+  /** The program's configuration file. */
   readonly config: string;
   readonly observeMs: number;
   readonly intervalMs: number;
@@ -32,13 +34,13 @@ export interface DoorCase {
   readonly downForMs: number;
   readonly answerTimeoutMs: number;
   readonly ignoresGratuitousArp: boolean;
-  /** Of a change of next hops: how long the open connections had been idle. */
+  /** For a change of next hops, how long the open connections had been idle. */
   readonly quietMs: number;
   readonly trials: readonly RecordedTrial[];
 }
 
-/** Reads a file; throws an UnusableFile with all its mistakes. */
-export function readDoorCase(text: string): DoorCase {
+/** Throws an UnusableFile with all validation errors. */
+export function readEntryPointCase(text: string): EntryPointCase {
   return Fields.read(text, (file) => ({
     name: file.text("case"),
     software: file.text("software"),
@@ -60,33 +62,33 @@ export function readDoorCase(text: string): DoorCase {
 
 function readTrial(trial: Fields): RecordedTrial {
   return {
-    new: trial.isNothing("new") ? undefined : readSeen(trial.fields("new")),
-    kept: trial.isNothing("kept") ? undefined : readSeen(trial.fields("kept")),
+    new: trial.isAbsent("new") ? undefined : readClientResult(trial.fields("new")),
+    kept: trial.isAbsent("kept") ? undefined : readClientResult(trial.fields("kept")),
     log: readLog(trial.raw("log")),
-    flows: trial.isNothing("broken_on_unchanged_doors")
+    flows: trial.isAbsent("broken_on_unchanged_doors")
       ? undefined
-      : { door: trial.number("door_changed"), broken: trial.number("broken_on_unchanged_doors") },
+      : { nextHop: trial.number("door_changed"), broken: trial.number("broken_on_unchanged_doors") },
   };
 }
 
-function readSeen(seen: Fields): RecordedSeen {
+function readClientResult(result: Fields): RecordedClientResult {
   return {
-    requests: seen.number("requests"),
-    failed: seen.numberOr("failed", 0),
-    kinds: counts(seen, "kinds"),
-    firstFailMs: seen.maybe("first_fail_ms") ?? undefined,
-    lastFailMs: seen.maybe("last_fail_ms") ?? undefined,
-    slow: seen.numberOr("slow_ok", 0),
-    slowestMs: seen.numberOr("slow_max_ms", 0),
-    okBy: counts(seen, "ok_by"),
-    lastOkMs: counts(seen, "last_ok_by_ms"),
-    normalMs: seen.numberOr("normal_ms", 0),
+    requests: result.number("requests"),
+    failed: result.numberOr("failed", 0),
+    kinds: counts(result, "kinds"),
+    firstFailMs: result.numberOrNull("first_fail_ms") ?? undefined,
+    lastFailMs: result.numberOrNull("last_fail_ms") ?? undefined,
+    slow: result.numberOr("slow_ok", 0),
+    slowestMs: result.numberOr("slow_max_ms", 0),
+    okBy: counts(result, "ok_by"),
+    lastOkMs: counts(result, "last_ok_by_ms"),
+    normalMs: result.numberOr("normal_ms", 0),
   };
 }
 
-function counts(seen: Fields, key: string): Record<string, number> {
-  if (seen.isNothing(key)) return {};
-  const fields = seen.fields(key);
+function counts(result: Fields, key: string): Record<string, number> {
+  if (result.isAbsent(key)) return {};
+  const fields = result.fields(key);
   return Object.fromEntries(fields.keys().map((name) => [name, fields.number(name)]));
 }
 

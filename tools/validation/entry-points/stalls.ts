@@ -1,11 +1,12 @@
 /**
- * The recordings' machine stood still now and then, clients and servers alike: what was due meanwhile comes in one burst afterwards, and time-outs
- * are noticed late. So pools of connections run out, and a few lost attempts succeed after all.
+ * The recording machine sometimes stalled, pausing clients and servers alike. Work that was due during a
+ * stall happens in a burst afterwards, and timeouts are detected late. As a result, connection pools run out
+ * and a few attempts succeed that would have timed out.
  */
-import type { Chance } from "./client.js";
+import type { RandomSource } from "./client.js";
 
-const EACH_MS = 4000;
-/** Mostly up to 150 ms; gaps below 250 ms are noise, the recordings say. */
+const MEAN_INTERVAL_MS = 4000;
+/** Most stalls last up to 150 ms. The recordings' documentation treats gaps below 250 ms as noise. */
 const SHORTEST_MS = 50;
 const LONGEST_MS = 230;
 
@@ -13,20 +14,20 @@ export class Stalls {
   readonly #fromMs: number[] = [];
   readonly #toMs: number[] = [];
 
-  /** Draws those of one trial. */
-  constructor(fromMs: number, toMs: number, chance: Chance) {
+  /** Samples the stalls of one trial. */
+  constructor(fromMs: number, toMs: number, chance: RandomSource) {
     let atMs = fromMs;
     for (;;) {
-      atMs -= EACH_MS * Math.log(1 - chance());
+      atMs -= MEAN_INTERVAL_MS * Math.log(1 - chance());
       if (atMs >= toMs) break;
-      const draw = chance();
+      const uniform = chance();
       this.#fromMs.push(atMs);
-      atMs += SHORTEST_MS + draw * draw * (LONGEST_MS - SHORTEST_MS);
+      atMs += SHORTEST_MS + uniform * uniform * (LONGEST_MS - SHORTEST_MS);
       this.#toMs.push(atMs);
     }
   }
 
-  /** When something happens that is due at `ms`. */
+  /** Returns when an event that is due at `ms` actually happens. */
   heldMs(ms: number): number {
     let low = 0;
     let high = this.#toMs.length;

@@ -1,15 +1,18 @@
-/** What a case of the measurements is to this command: what was measured, and how to play it. */
+/** The interface of a measured etcd experiment: its measurements and the plan for simulating it. */
 import type { Columns, Statistic } from "./statistic.js";
 
-/** A file that can be compared. `plan` is plain data, sent to worker threads; the case's own `play` knows its shape. */
+/**
+ * A file that can be compared. `plan` is serialisable, because it is sent to worker threads. Its shape
+ * depends on `kind`.
+ */
 export interface MeasuredCase<Plan = unknown> {
-  /** Which harness plays it. */
+  /** Selects the function that simulates the case. */
   readonly kind: CaseKind;
   readonly plan: Plan;
   readonly statistics: readonly Statistic[];
-  /** Trials that one life gives, for the number of lives. */
-  readonly trialsPerLife: number;
-  /** Lives for a thousand trials, where a life is longer than is worth repeating; absent: by `trialsPerLife`. */
+  /** The number of trials that one run produces, which determines how many runs are needed. */
+  readonly trialsPerRun: number;
+  /** A one-line description for the report. */
   readonly summary: string;
 }
 
@@ -25,5 +28,5 @@ export type CaseKind =
   | "move-leader"
   | "flapping";
 
-/** Plays one life and returns the values of its trials by statistic. */
-export type Play<Plan> = (plan: Plan, seed: string) => Columns;
+/** Simulates one run and returns the values of its trials by statistic. */
+export type Simulator<Plan> = (plan: Plan, seed: string) => Columns;

@@ -1,20 +1,20 @@
-/** A follower is killed, falls so many entries behind, and is started again. */
+/** The experiment in which a follower is killed, falls behind by a number of entries and is restarted. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { ConcurrentWriters } from "../../../src/etcd/clients/workloads.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
-import { Life } from "./life.js";
+import { Harness } from "./harness.js";
 import { memberOf, readSetup, type Setup, toUs } from "./setup.js";
 import { addTrial, type Columns } from "./statistic.js";
 import { BUSY_LOAD, column } from "./trials.js";
 
 interface CatchUpRun {
-  /** Entries behind. */
+  /** The number of entries that the follower misses. */
   readonly entries: number;
-  /** How long the measuring program took to write them, at least. */
+  /** How long the measuring program took to write them. The simulation waits at least this long. */
   readonly bulkMs: number;
-  /** Waited before. */
+  /** The pause before the follower is killed. */
   readonly restMs: number;
 }
 
@@ -24,21 +24,25 @@ export interface CatchUpPlan {
   readonly follower: number;
   readonly valueBytes: number;
   readonly runs: readonly CatchUpRun[];
-  /** Each run on a group of its own, so that no run finds the database of those before. */
+  /** Whether each run uses a new cluster, so that it does not inherit the database of earlier runs. */
   readonly isFresh: boolean;
 }
 
 const POLL_MS = 2;
 /**
- * From the kill to the new process where nothing is written between: the old one's exit is waited for. The peers' redials,
- * 100 ms apart since the kill, are met at that phase: with it a member that missed nothing answers 187 ms after its start.
+ * The time from the kill to the restart when nothing is written in between, spent waiting for the old process
+ * to exit. It fixes the phase of the peers' redials, which occur every 100 ms after the kill. With this
+ * value, a member that missed nothing responds 187 ms after its start.
  */
 const START_MS = 13.5;
-/** After a bulk of writes, whose duration nobody knows beforehand, any phase is met. */
+/**
+ * The duration of a bulk write is unpredictable, so the restart after it has a random phase relative to the
+ * redials.
+ */
 const REDIAL_MS = 100;
 const REST_MS = 31_000;
-const PATIENCE_MS = 60_000;
-/** The bulk of writes comes from so many writers at once. */
+const TIMEOUT_MS = 60_000;
+/** The number of concurrent writers in the bulk write. */
 const WRITERS = 50;
 const WRITER_TIMEOUT_MS = 5000;
 
@@ -56,14 +60,15 @@ export function readCatchUp(fields: Fields): MeasuredCase<CatchUpPlan> {
       : memberOf(leaderName, setup, fields, "leader");
   const behind = runs.map((run) => run.number("entries_behind"));
   const levels = [...new Set(behind)];
-  // A database takes the disk and the processor: on a busy machine its times are those of single requests.
+  // Transferring a snapshot is bound by disk and CPU, so times from a busy machine get the tolerance of
+  // latencies.
   const isBusy = runs.some((run) => run.flagOr("by_snapshot", false) && run.numberOr("load", 0) > BUSY_LOAD);
   const rule = isBusy ? "latency" : "time";
   const statistics = levels.flatMap((level) => {
     const chosen = runs.filter((_, index) => behind[index] === level);
     return [
-      column(`${level} behind: API answers`, rule, chosen, (run) => run.maybe("api_up_ms")),
-      column(`${level} behind: caught up`, rule, chosen, (run) => run.maybe("caught_up_ms")),
+      column(`${level} behind: API answers`, rule, chosen, (run) => run.numberOrNull("api_up_ms")),
+      column(`${level} behind: caught up`, rule, chosen, (run) => run.numberOrNull("caught_up_ms")),
       column(`${level} behind: by snapshot`, "share", chosen, (run) =>
         run.flagOr("by_snapshot", false) ? 1 : 0,
       ),
@@ -80,14 +85,14 @@ export function readCatchUp(fields: Fields): MeasuredCase<CatchUpPlan> {
       isFresh: /\bfresh\b/i.test(fields.textOr("note", "")),
     },
     statistics,
-    trialsPerLife: Math.min(...levels.map((level) => behind.filter((one) => one === level).length)),
+    trialsPerRun: Math.min(...levels.map((level) => behind.filter((one) => one === level).length)),
     summary: `${setup.members[follower]?.name} behind by ${levels.join(", ")}, ${runs.length} runs`,
   };
 }
 
 /**
- * The log is not compacted for 30 s after a snapshot has been sent (etcd's releaseDelayAfterSnapshot), so that two runs
- * by snapshot in a row had so much time between them.
+ * etcd does not compact the log for 30 s after sending a snapshot (releaseDelayAfterSnapshot). Two
+ * consecutive runs that both used a snapshot must therefore have been at least that far apart.
  */
 function plansOf(runs: readonly Fields[], behind: readonly number[]): CatchUpRun[] {
   const isBySnapshot = runs.map((run) => run.flagOr("by_snapshot", false));
@@ -98,56 +103,56 @@ function plansOf(runs: readonly Fields[], behind: readonly number[]): CatchUpRun
   }));
 }
 
-export function playCatchUp(plan: CatchUpPlan, seed: string): Columns {
+export function simulateCatchUp(plan: CatchUpPlan, seed: string): Columns {
   const { setup, leader, follower, isFresh } = plan;
   let received = 0;
-  const begin = (address: string): Life =>
-    new Life(setup, address, {
+  const begin = (address: string): Harness =>
+    new Harness(setup, address, {
       sent: (_, message) => {
         if (message.type === "InstallSnapshot" && message.to === follower + 1) received++;
       },
     });
-  let life = begin(seed);
+  let harness = begin(seed);
   const columns: Columns = {};
   for (const [nth, { entries, bulkMs, restMs }] of plan.runs.entries()) {
-    if (isFresh && nth > 0) life = begin(`${seed}/${nth}`);
-    life.settle(leader);
-    if (!isFresh) life.run(restMs);
-    life.kill([follower]);
-    const bulkUs = life.nowUs + toUs(bulkMs);
-    write(life, plan, entries);
-    life.runUntil(bulkUs);
-    life.run(START_MS + (entries === 0 ? 0 : life.uniform(0, REDIAL_MS)));
-    const goal = life.world.group.member(leader).appliedIndex;
+    if (isFresh && nth > 0) harness = begin(`${seed}/${nth}`);
+    harness.settle(leader);
+    if (!isFresh) harness.run(restMs);
+    harness.kill([follower]);
+    const bulkUs = harness.nowUs + toUs(bulkMs);
+    write(harness, plan, entries);
+    harness.runUntil(bulkUs);
+    harness.run(START_MS + (entries === 0 ? 0 : harness.uniform(0, REDIAL_MS)));
+    const goal = harness.world.group.member(leader).appliedIndex;
     received = 0;
-    const startUs = life.nowUs;
-    life.start(follower);
+    const startUs = harness.nowUs;
+    harness.start(follower);
     let apiUp: number | null = null;
-    const isCaughtUp = life.waitFor(
+    const isCaughtUp = harness.waitFor(
       () => {
-        const member = life.world.group.member(follower);
-        if (member.isReady && apiUp === null) apiUp = (life.nowUs - startUs) / MILLISECOND;
+        const member = harness.world.group.member(follower);
+        if (member.isReady && apiUp === null) apiUp = (harness.nowUs - startUs) / MILLISECOND;
         return apiUp !== null && member.appliedIndex >= goal;
       },
-      PATIENCE_MS,
+      TIMEOUT_MS,
       POLL_MS,
     );
     addTrial(columns, {
       [`${entries} behind: API answers`]: apiUp,
-      [`${entries} behind: caught up`]: isCaughtUp ? (life.nowUs - startUs) / MILLISECOND : null,
+      [`${entries} behind: caught up`]: isCaughtUp ? (harness.nowUs - startUs) / MILLISECOND : null,
       [`${entries} behind: by snapshot`]: received > 0 ? 1 : 0,
     });
   }
   return columns;
 }
 
-/** So many puts, many at a time, at the leader from its own centre. */
-function write(life: Life, { leader, valueBytes }: CatchUpPlan, entries: number): void {
+/** Sends `entries` concurrent puts to the leader from its own centre. */
+function write(harness: Harness, { leader, valueBytes }: CatchUpPlan, entries: number): void {
   if (entries === 0) return;
   let left = entries;
-  const writers = new ConcurrentWriters(life.client(life.centreOf(leader)), {
-    client: `bulk@${life.nowUs}`,
-    target: life.target(leader),
+  const writers = new ConcurrentWriters(harness.client(harness.centreOf(leader)), {
+    client: `bulk@${harness.nowUs}`,
+    target: harness.target(leader),
     sink: {
       ended: ({ ok }) => {
         if (ok) left--;
@@ -159,5 +164,5 @@ function write(life: Life, { leader, valueBytes }: CatchUpPlan, entries: number)
     timeoutUs: toUs(WRITER_TIMEOUT_MS),
     pauseAfterFailureUs: MILLISECOND,
   });
-  life.waitFor(() => writers.writers.every((writer) => writer.isFinished));
+  harness.waitFor(() => writers.writers.every((writer) => writer.isFinished));
 }

@@ -1,11 +1,14 @@
-/** A whole centre is cut off and its members killed; later it is healed and they are restarted. */
+/**
+ * The experiment in which a centre is partitioned and its members are killed. The partition is later healed
+ * and the members restarted.
+ */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { MeasuredCase } from "./case.js";
+import { summaryOf } from "./evaluate.js";
 import type { Fields } from "./fields.js";
-import { summaryOf } from "./judge.js";
+import { Harness } from "./harness.js";
 import { countsOfRounds, electionOf, winners } from "./leader-kill.js";
-import { Life } from "./life.js";
 import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from "./setup.js";
 import { addTrial, type Columns } from "./statistic.js";
 import {
@@ -26,18 +29,21 @@ export interface CentreLossPlan {
   readonly clients: readonly MeasuredClient[];
   readonly attemptTimeoutMs: number;
   readonly holdMs: number;
-  /** Measured write latencies before the event, by client: how busy the measuring machine was, see {@link slowness}. */
+  /**
+   * Each client's measured write latency before the event, which shows how busy the measuring machine was
+   * (see {@link machineDelayMs}).
+   */
   readonly beforeMs: readonly number[];
   readonly trials: number;
 }
 
-/** From the cut to the heal and the restarts, where the file does not say. */
+/** The default time from the partition until it is healed and the members restart. */
 const HOLD_MS = 3800;
-/** The clients of this case rest as long after a success as after a failure. */
+/** In this experiment, clients pause equally long after a success and after a failure. */
 const PAUSE_MS = 5;
-/** Writes before the event, whose latencies were taken. */
+/** How long the clients write before the event to measure the baseline latency. */
 const BEFORE_MS = 1200;
-/** The event came at a random moment after them. */
+/** The event occurs at a random time within this window after the baseline. */
 const MOMENT_MS = 300;
 
 export function readCentreLoss(fields: Fields): MeasuredCase<CentreLossPlan> {
@@ -50,7 +56,7 @@ export function readCentreLoss(fields: Fields): MeasuredCase<CentreLossPlan> {
     : membersAt(fields.text("lost_dc"), setup);
   const before = columnsByClient("latency before", "latency", trials, "latency_before_ms", clients);
   if (lost.length === 0 || lost.length === setup.members.length)
-    fields.mistake("lost", "expected some of the members");
+    fields.addError("lost", "expected some of the members");
   return {
     kind: "centre-loss",
     plan: {
@@ -66,58 +72,64 @@ export function readCentreLoss(fields: Fields): MeasuredCase<CentreLossPlan> {
     statistics: [
       column("first pre-candidate", "time", trials, (trial) => lineTime(trial, "preCandidate")),
       column("new leader", "time", trials, (trial) => lineTime(trial, "leader")),
-      column("first write, any client", "time", trials, (trial) => trial.maybe("first_ok_any_ms")),
+      column("first write, any client", "time", trials, (trial) => trial.numberOrNull("first_ok_any_ms")),
       ...columnsByClient("first write", "time", trials, "first_ok_ms", clients),
       ...columnsByClient("longest gap", "time", trials, "max_gap_between_ok_ms", clients),
       ...before,
       ...columnsByClient("latency after", "latency", trials, "latency_after_ms", clients),
-      column("all members back and equal", "time", trials, (trial) => trial.maybe("return_to_healthy_ms")),
+      column("all members back and equal", "time", trials, (trial) =>
+        trial.numberOrNull("return_to_healthy_ms"),
+      ),
       ...countsOfRounds(trials),
       ...winners(trials, setup),
     ],
-    trialsPerLife: trials.length,
+    trialsPerRun: trials.length,
     summary: `${lost.map((member) => setup.members[member]?.name).join(", ")} lost, ${trials.length} trials`,
   };
 }
 
 /**
- * How much longer the measured writes took than they do here on an untroubled group, ms, the least of all clients (what
- * one of them takes beyond that is etcd's own). The clients rest so much longer here: a write every so many ms is what
- * the requests between members, which carry a restarted member's messages for some seconds, have to cope with.
+ * Returns how much slower the measured writes were than simulated writes on a healthy cluster. It takes the
+ * minimum over the clients, because any further delay is due to etcd. The simulated clients pause this much
+ * longer so that their write rate matches. The rate matters because a restarted member's messages travel as
+ * individual peer requests for several seconds.
  */
-function slowness(life: Life, { leader, clients, attemptTimeoutMs, beforeMs }: CentreLossPlan): number {
-  life.settle(leader);
-  const calm = startRetryClients(life, clients, attemptTimeoutMs, PAUSE_MS);
-  const startUs = life.nowUs;
-  life.run(BEFORE_MS);
-  stopAll(calm);
-  const excesses = calm.map(({ seen }, index) => {
-    const here = seen.medianLatency(startUs, life.nowUs);
+function machineDelayMs(
+  harness: Harness,
+  { leader, clients, attemptTimeoutMs, beforeMs }: CentreLossPlan,
+): number {
+  harness.settle(leader);
+  const baseline = startRetryClients(harness, clients, attemptTimeoutMs, PAUSE_MS);
+  const startUs = harness.nowUs;
+  harness.run(BEFORE_MS);
+  stopAll(baseline);
+  const excesses = baseline.map(({ seen }, index) => {
+    const here = seen.medianLatency(startUs, harness.nowUs);
     const measured = beforeMs[index];
     return here === null || measured === undefined || Number.isNaN(measured) ? 0 : measured - here;
   });
   return Math.max(0, Math.min(...excesses));
 }
 
-export function playCentreLoss(plan: CentreLossPlan, seed: string): Columns {
+export function simulateCentreLoss(plan: CentreLossPlan, seed: string): Columns {
   const { setup, leader, lost } = plan;
-  const life = new Life(setup, seed);
-  const links = life.linksAround(lost);
-  const left = life.members.filter((member) => !lost.includes(member));
+  const harness = new Harness(setup, seed);
+  const links = harness.linksAround(lost);
+  const left = harness.members.filter((member) => !lost.includes(member));
   const columns: Columns = {};
-  const pauseMs = PAUSE_MS + slowness(life, plan);
+  const pauseMs = PAUSE_MS + machineDelayMs(harness, plan);
   for (let trial = 0; trial < plan.trials; trial++) {
-    life.settle(leader);
-    const clients = startRetryClients(life, plan.clients, plan.attemptTimeoutMs, pauseMs);
-    const startUs = life.nowUs;
-    life.run(BEFORE_MS + life.uniform(0, MOMENT_MS));
-    const eventUs = life.nowUs;
-    life.log = [];
-    life.cut(links);
-    life.kill(lost);
-    life.run(plan.holdMs);
+    harness.settle(leader);
+    const clients = startRetryClients(harness, plan.clients, plan.attemptTimeoutMs, pauseMs);
+    const startUs = harness.nowUs;
+    harness.run(BEFORE_MS + harness.uniform(0, MOMENT_MS));
+    const eventUs = harness.nowUs;
+    harness.log = [];
+    harness.partition(links);
+    harness.kill(lost);
+    harness.run(plan.holdMs);
     stopAll(clients);
-    const healUs = life.nowUs;
+    const healUs = harness.nowUs;
     const firstOk = Math.max(0, ...clients.map(({ seen }) => seen.firstAfter(eventUs) ?? plan.holdMs));
     const byClient = clients.map(({ client, seen }) => [
       [`longest gap ${client.name}`, seen.longestGap(eventUs, healUs)],
@@ -125,16 +137,16 @@ export function playCentreLoss(plan: CentreLossPlan, seed: string): Columns {
       [`latency after ${client.name}`, seen.medianLatency(eventUs + firstOk * MILLISECOND, healUs)],
     ]);
     const values = {
-      ...electionOf(life, left, eventUs, healUs),
+      ...electionOf(harness, left, eventUs, healUs),
       ...firstWrites(clients, eventUs),
       ...Object.fromEntries(byClient.flat()),
     };
-    life.heal(links);
-    for (const member of lost) life.start(member);
-    const isBack = life.waitFor(() => life.isHealthy());
+    harness.heal(links);
+    for (const member of lost) harness.start(member);
+    const isBack = harness.waitFor(() => harness.isHealthy());
     addTrial(columns, {
       ...values,
-      "all members back and equal": isBack ? (life.nowUs - healUs) / MILLISECOND : null,
+      "all members back and equal": isBack ? (harness.nowUs - healUs) / MILLISECOND : null,
     });
   }
   return columns;

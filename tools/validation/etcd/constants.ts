@@ -1,6 +1,7 @@
 /**
- * What is not in the files. Two constants are fitted, on the latency cases alone ({@link COSTS}: request handling and
- * fsync); the others follow from recorded figures as said beside them. All are kept for every case.
+ * Model parameters that the recordings do not contain. Request handling and fsync ({@link COSTS}) are fitted
+ * to the latency cases only, and the others are derived from recorded values. All cases use the same
+ * parameters.
  */
 
 import type { Micros } from "../../../src/base/units/time.js";
@@ -8,9 +9,10 @@ import { MEASURED_COSTS } from "../../../src/etcd/defaults.js";
 import type { EtcdCosts } from "../../../src/etcd/model.js";
 
 /**
- * What the emulator and the kernels add to a nominal one-way delay, µs: half of the TCP connect times recorded, less the
- * nominal delay. Inside a centre 0.33 ms round trip, 2.5 ms for 1 ms one way, 30.7 ms for 15 ms; linear between them,
- * constant beyond.
+ * Returns the overhead that the network emulator and the kernels add to a nominal one-way delay: half the
+ * recorded TCP connect time minus the nominal delay. The recorded round trips are 0.33 ms within a centre,
+ * 2.5 ms for a 1 ms delay and 30.7 ms for a 15 ms delay. The result is linear between these points and
+ * constant beyond them.
  */
 export function overheadUs(nominalMs: number): Micros {
   const points: readonly (readonly [number, number])[] = [
@@ -21,13 +23,13 @@ export function overheadUs(nominalMs: number): Micros {
   let [belowMs, belowUs] = points[0] as readonly [number, number];
   for (const [ms, us] of points) {
     if (nominalMs <= ms) {
-      const share = ms === belowMs ? 1 : (nominalMs - belowMs) / (ms - belowMs);
-      return Math.round(belowUs + share * (us - belowUs));
+      const fraction = ms === belowMs ? 1 : (nominalMs - belowMs) / (ms - belowMs);
+      return Math.round(belowUs + fraction * (us - belowUs));
     }
     [belowMs, belowUs] = [ms, us];
   }
   return belowUs;
 }
 
-/** Fitted here, kept where studies of etcd find them too. */
+/** The fitted values are defined in the library, so that etcd studies can use them too. */
 export const COSTS: EtcdCosts = MEASURED_COSTS;

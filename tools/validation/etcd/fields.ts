@@ -1,6 +1,6 @@
-/** Reads plain JSON data field by field; every mistake is noted with its path, and reading goes on. */
+/** Reads JSON data field by field and collects every validation error with its path. */
 
-/** Why a file cannot be compared: one line a mistake. */
+/** The file cannot be compared. Each line is one validation error. */
 export class UnusableFile extends Error {
   override readonly name = "UnusableFile";
 
@@ -9,22 +9,23 @@ export class UnusableFile extends Error {
   }
 }
 
-/** One object of a file. What is missing or of the wrong kind is noted and read as a harmless stand-in. */
+/**
+ * One object of a file. A missing or mistyped field is recorded as an error and read as a placeholder value.
+ */
 export class Fields {
   readonly #data: Readonly<Record<string, unknown>>;
   readonly #path: string;
-  readonly #mistakes: string[];
+  readonly #errors: string[];
 
-  private constructor(data: unknown, path: string, mistakes: string[]) {
+  private constructor(data: unknown, path: string, errors: string[]) {
     this.#path = path;
-    this.#mistakes = mistakes;
+    this.#errors = errors;
     const isObject = typeof data === "object" && data !== null && !Array.isArray(data);
-    if (!isObject)
-      mistakes.push(`${path === "" ? "the file" : path}: expected an object, got ${shown(data)}`);
+    if (!isObject) errors.push(`${path === "" ? "the file" : path}: expected an object, got ${shown(data)}`);
     this.#data = isObject ? (data as Readonly<Record<string, unknown>>) : {};
   }
 
-  /** Parses `text` and reads it with `read`; throws {@link UnusableFile} with all mistakes. */
+  /** Parses `text` and passes it to `read`. Throws {@link UnusableFile} with all validation errors. */
   static read<T>(text: string, read: (fields: Fields) => T): T {
     let data: unknown;
     try {
@@ -32,23 +33,23 @@ export class Fields {
     } catch (error) {
       throw new UnusableFile([`expected JSON: ${error instanceof Error ? error.message : "unreadable"}`]);
     }
-    const mistakes: string[] = [];
-    const result = read(new Fields(data, "", mistakes));
-    if (mistakes.length > 0) throw new UnusableFile(mistakes);
+    const errors: string[] = [];
+    const result = read(new Fields(data, "", errors));
+    if (errors.length > 0) throw new UnusableFile(errors);
     return result;
   }
 
-  /** Notes a mistake of meaning at a field. */
-  mistake(key: string, expected: string): void {
-    this.#mistakes.push(`${this.#at(key)}: ${expected}, got ${shown(this.#data[key])}`);
+  /** Records a validation error for a field. */
+  addError(key: string, expected: string): void {
+    this.#errors.push(`${this.#at(key)}: ${expected}, got ${shown(this.#data[key])}`);
   }
 
   has(key: string): boolean {
     return this.#data[key] !== undefined;
   }
 
-  /** Absent or null. */
-  isNothing(key: string): boolean {
+  /** Whether the field is absent or null. */
+  isAbsent(key: string): boolean {
     return this.#data[key] === undefined || this.#data[key] === null;
   }
 
@@ -60,25 +61,27 @@ export class Fields {
     return Object.keys(this.#data);
   }
 
-  /** A finite number. */
+  /** Reads a finite number. */
   number(key: string): number {
     return this.#number(this.#data[key], this.#at(key), "a number");
   }
 
-  /** A finite number above 0. */
+  /** Reads a finite number above 0. */
   positive(key: string): number {
     const value = this.number(key);
-    if (value <= 0) this.mistake(key, "expected a number above 0");
+    if (value <= 0) this.addError(key, "expected a number above 0");
     return value;
   }
 
   numberOr(key: string, fallback: number): number {
-    return this.isNothing(key) ? fallback : this.number(key);
+    return this.isAbsent(key) ? fallback : this.number(key);
   }
 
-  /** A number, or null where it is null or absent: the thing did not happen. */
-  maybe(key: string): number | null {
-    return this.isNothing(key) ? null : this.number(key);
+  /**
+   * Reads a number, or returns null if the field is null or absent, which means that the event did not occur.
+   */
+  numberOrNull(key: string): number | null {
+    return this.isAbsent(key) ? null : this.number(key);
   }
 
   text(key: string): string {
@@ -86,13 +89,13 @@ export class Fields {
   }
 
   textOr(key: string, fallback: string): string {
-    return this.isNothing(key) ? fallback : this.text(key);
+    return this.isAbsent(key) ? fallback : this.text(key);
   }
 
   flagOr(key: string, fallback: boolean): boolean {
     const value = this.#data[key];
     if (value === undefined || value === null) return fallback;
-    if (typeof value !== "boolean") this.mistake(key, "expected true or false");
+    if (typeof value !== "boolean") this.addError(key, "expected true or false");
     return value === true;
   }
 
@@ -106,36 +109,36 @@ export class Fields {
     return this.#list(key).map((value, index) => this.#text(value, `${this.#at(key)}[${index}]`));
   }
 
-  /** An object in this one. */
+  /** Reads a nested object. */
   fields(key: string): Fields {
-    return new Fields(this.#data[key], this.#at(key), this.#mistakes);
+    return new Fields(this.#data[key], this.#at(key), this.#errors);
   }
 
-  /** The objects of a list, which must not be empty. */
+  /** Reads each object of a non-empty list. */
   each<T>(key: string, read: (item: Fields, index: number) => T): T[] {
     const list = this.#list(key);
-    if (Array.isArray(this.#data[key]) && list.length === 0) this.mistake(key, "expected at least one item");
+    if (Array.isArray(this.#data[key]) && list.length === 0) this.addError(key, "expected at least one item");
     return list.map((item, index) =>
-      read(new Fields(item, `${this.#at(key)}[${index}]`, this.#mistakes), index),
+      read(new Fields(item, `${this.#at(key)}[${index}]`, this.#errors), index),
     );
   }
 
   #list(key: string): readonly unknown[] {
     const value = this.#data[key];
     if (Array.isArray(value)) return value;
-    this.mistake(key, "expected a list");
+    this.addError(key, "expected a list");
     return [];
   }
 
   #number(value: unknown, at: string, expected: string): number {
     if (typeof value === "number" && Number.isFinite(value)) return value;
-    this.#mistakes.push(`${at}: expected ${expected}, got ${shown(value)}`);
+    this.#errors.push(`${at}: expected ${expected}, got ${shown(value)}`);
     return 1;
   }
 
   #text(value: unknown, at: string): string {
     if (typeof value === "string") return value;
-    this.#mistakes.push(`${at}: expected a text, got ${shown(value)}`);
+    this.#errors.push(`${at}: expected a text, got ${shown(value)}`);
     return "";
   }
 

@@ -1,27 +1,27 @@
-/** From a file's text to its case. */
-import type { CaseKind, MeasuredCase, Play } from "./case.js";
-import { playCatchUp, readCatchUp } from "./catch-up.js";
-import { playCentreLoss, readCentreLoss } from "./centre-loss.js";
+/** Selects the reader and the simulator for an etcd recording. */
+import type { CaseKind, MeasuredCase, Simulator } from "./case.js";
+import { readCatchUp, simulateCatchUp } from "./catch-up.js";
+import { readCentreLoss, simulateCentreLoss } from "./centre-loss.js";
 import { Fields } from "./fields.js";
-import { playFlapping, readFlapping } from "./flapping.js";
-import { playLatency, readLatency } from "./latency.js";
-import { playLeaderIsolated, readLeaderIsolated } from "./leader-isolated.js";
-import { playLeaderKill, readLeaderKill } from "./leader-kill.js";
-import { playMoveLeader, readMoveLeader } from "./move-leader.js";
-import { playOneWay, readOneWay } from "./one-way.js";
-import { playQuorumLoss, readQuorumLoss } from "./quorum-loss.js";
-import { playSlowFollower, readSlowFollower } from "./slow-follower.js";
+import { readFlapping, simulateFlapping } from "./flapping.js";
+import { readLatency, simulateLatency } from "./latency.js";
+import { readLeaderIsolated, simulateLeaderIsolated } from "./leader-isolated.js";
+import { readLeaderKill, simulateLeaderKill } from "./leader-kill.js";
+import { readMoveLeader, simulateMoveLeader } from "./move-leader.js";
+import { readOneWay, simulateOneWay } from "./one-way.js";
+import { readQuorumLoss, simulateQuorumLoss } from "./quorum-loss.js";
+import { readSlowFollower, simulateSlowFollower } from "./slow-follower.js";
 import type { Columns } from "./statistic.js";
 
-/** A file of the folder: a case that can be compared, or why it is none. */
+/** A case that can be compared, or the reason why the file is not one. */
 export type FileContent =
   | { readonly type: "case"; readonly measured: MeasuredCase }
-  /** Data of something else than etcd. */
+  /** The file is not about etcd. */
   | { readonly type: "other"; readonly about: string }
-  /** Measured on etcd, but of a case that is not known here. */
+  /** The file is an etcd measurement of an unknown case. */
   | { readonly type: "unknown"; readonly about: string };
 
-/** What a file's `case` holds, and who reads it; the first that fits. */
+/** Selects the reader by the file's `case` field. The first match wins. */
 const READERS: readonly (readonly [RegExp, (fields: Fields) => MeasuredCase])[] = [
   [/^centre-loss/, readCentreLoss],
   [/^quorum-loss/, readQuorumLoss],
@@ -31,27 +31,27 @@ const READERS: readonly (readonly [RegExp, (fields: Fields) => MeasuredCase])[] 
   [/slow-follower|asymmetric|lossy|packet-loss/, readSlowFollower],
   [/write-read-latency|^latency/, readLatency],
   [/^leader-kill/, readLeaderKill],
-  // Several variants on one group, or one kind of cut.
+  // The file has either several variants on one cluster or a single kind of partition.
   [
     /isolated|one-way|partition/,
     (fields) => (fields.has("variants") ? readOneWay(fields) : readLeaderIsolated(fields)),
   ],
 ];
 
-const PLAYS: { readonly [Kind in CaseKind]: Play<never> } = {
-  latency: playLatency,
-  "leader-kill": playLeaderKill,
-  "leader-isolated": playLeaderIsolated,
-  "one-way": playOneWay,
-  "centre-loss": playCentreLoss,
-  "quorum-loss": playQuorumLoss,
-  "slow-follower": playSlowFollower,
-  "catch-up": playCatchUp,
-  "move-leader": playMoveLeader,
-  flapping: playFlapping,
+const SIMULATORS: { readonly [Kind in CaseKind]: Simulator<never> } = {
+  latency: simulateLatency,
+  "leader-kill": simulateLeaderKill,
+  "leader-isolated": simulateLeaderIsolated,
+  "one-way": simulateOneWay,
+  "centre-loss": simulateCentreLoss,
+  "quorum-loss": simulateQuorumLoss,
+  "slow-follower": simulateSlowFollower,
+  "catch-up": simulateCatchUp,
+  "move-leader": simulateMoveLeader,
+  flapping: simulateFlapping,
 };
 
-/** Reads a file; throws an UnusableFile with all its mistakes. */
+/** Throws an UnusableFile with all validation errors. */
 export function readFile(text: string): FileContent {
   return Fields.read(text, (fields): FileContent => {
     const name = fields.text("case");
@@ -63,7 +63,7 @@ export function readFile(text: string): FileContent {
   });
 }
 
-/** Plays one life of a case. `plan` is the case's own, as its kind says. */
-export function playLife(kind: CaseKind, plan: unknown, seed: string): Columns {
-  return PLAYS[kind](plan as never, seed);
+/** Simulates one run of a case. `plan` must be the plan of a case of this `kind`. */
+export function simulateRun(kind: CaseKind, plan: unknown, seed: string): Columns {
+  return SIMULATORS[kind](plan as never, seed);
 }

@@ -1,10 +1,10 @@
-/** Links that come and go for a minute while clients write at fixed times. */
+/** The experiment in which links go down and up repeatedly while clients write at a fixed rate. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { OpenLoopWriter } from "../../../src/etcd/clients/workloads.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
-import { Attempts, Life } from "./life.js";
+import { Attempts, Harness } from "./harness.js";
 import { clientOf, type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.js";
 import { addTrial, type Columns } from "./statistic.js";
 import { column, initialLeader } from "./trials.js";
@@ -12,7 +12,7 @@ import { column, initialLeader } from "./trials.js";
 export interface FlappingPlan {
   readonly setup: Setup;
   readonly leader: number;
-  /** Whose links flap; null: those of whoever leads at each cut. */
+  /** The member whose links flap, or null for the leader at the time of each partition. */
   readonly member: number | null;
   readonly upMs: number;
   readonly downMs: number;
@@ -21,11 +21,11 @@ export interface FlappingPlan {
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly trials: number;
-  /** When the links went down and up in each measured trial, ms, in turn; empty: not recorded. */
+  /** The alternating down and up times of each measured trial, or an empty list if they were not recorded. */
   readonly phasesMs: readonly (readonly number[])[];
 }
 
-/** How often the measuring program asked who leads, where it waited for a leader before a cut. */
+/** How often the measuring program polled for a leader before a partition. */
 const LEADER_POLL_MS = 10;
 
 export function readFlapping(fields: Fields): MeasuredCase<FlappingPlan> {
@@ -35,7 +35,7 @@ export function readFlapping(fields: Fields): MeasuredCase<FlappingPlan> {
   const clients = names.map((name) => clientOf(name, setup, trials[0] ?? fields, "clients"));
   const byClient = (key: string) => (name: string) => (trial: Fields) => {
     const seen = trial.fields("clients");
-    return seen.has(name) ? seen.fields(name).maybe(key) : null;
+    return seen.has(name) ? seen.fields(name).numberOrNull(key) : null;
   };
   return {
     kind: "flapping",
@@ -57,20 +57,23 @@ export function readFlapping(fields: Fields): MeasuredCase<FlappingPlan> {
         const elections = trial.raw("leader_elections");
         return Array.isArray(elections) ? elections.length : trial.number("leader_elections");
       }),
-      column("pre-candidacies", "count", trials, (trial) => trial.maybe("pre_candidates")),
-      column("candidacies", "printed", trials, (trial) => trial.maybe("candidates")),
-      column("leaders that stepped down", "printed", trials, (trial) => trial.maybe("stepdowns")),
+      column("pre-candidacies", "count", trials, (trial) => trial.numberOrNull("pre_candidates")),
+      column("candidacies", "printed", trials, (trial) => trial.numberOrNull("candidates")),
+      column("leaders that stepped down", "printed", trials, (trial) => trial.numberOrNull("stepdowns")),
       ...names.map((name) => column(`writes answered, ${name}`, "count", trials, byClient("fraction")(name))),
       ...names.map((name) =>
         column(`longest gap, ${name}`, "count", trials, byClient("longest_gap_ms")(name)),
       ),
     ],
-    trialsPerLife: trials.length,
+    trialsPerRun: trials.length,
     summary: `${fields.textOr("mode", "")} ${fields.positive("down_ms")} ms down, ${fields.positive("up_ms")} ms up, ${trials.length} trials`,
   };
 }
 
-/** Times of `[[ms, "down" | "up", member], …]`, where they begin with a cut and take turns. */
+/**
+ * Returns the times of `[[ms, "down" | "up", member], …]` if they start with "down" and alternate, and
+ * otherwise an empty list.
+ */
 function phasesOf(trial: Fields): number[] {
   const phases = trial.raw("phases");
   if (!Array.isArray(phases)) return [];
@@ -81,7 +84,7 @@ function phasesOf(trial: Fields): number[] {
   return times.every((ms, index) => ms >= (times[index - 1] ?? 0)) ? times : [];
 }
 
-/** By the phases that were recorded (`[ms, "down", member]`), else by the mode. */
+/** Determines the member from the recorded phases (`[ms, "down", member]`), or else from the mode. */
 function flappingMember(fields: Fields, trials: readonly Fields[], setup: Setup): number | null {
   const mode = fields.textOr("mode", "");
   if (/follow/i.test(mode)) return null;
@@ -95,53 +98,54 @@ function flappingMember(fields: Fields, trials: readonly Fields[], setup: Setup)
   const [only] = targets;
   if (targets.size > 1) return null;
   if (only !== undefined) return memberOf(only, setup, fields, "trials");
-  if (!/fixed/i.test(mode)) fields.mistake("mode", "expected fixed or follow, or the phases of the trials");
+  if (!/fixed/i.test(mode)) fields.addError("mode", "expected fixed or follow, or the phases of the trials");
   return 0;
 }
 
-export function playFlapping(plan: FlappingPlan, seed: string): Columns {
-  const life = new Life(plan.setup, seed);
+export function simulateFlapping(plan: FlappingPlan, seed: string): Columns {
+  const harness = new Harness(plan.setup, seed);
   const columns: Columns = {};
   for (let trial = 0; trial < plan.trials; trial++) {
-    life.settle(plan.leader);
-    life.run(life.uniform(200, 1500));
-    addTrial(columns, playTrial(life, plan, plan.phasesMs[trial] ?? []));
+    harness.settle(plan.leader);
+    harness.run(harness.uniform(200, 1500));
+    addTrial(columns, simulateTrial(harness, plan, plan.phasesMs[trial] ?? []));
   }
   return columns;
 }
 
-function playTrial(life: Life, plan: FlappingPlan, phasesMs: readonly number[]) {
-  life.log = [];
-  const startUs = life.nowUs;
+function simulateTrial(harness: Harness, plan: FlappingPlan, phasesMs: readonly number[]) {
+  harness.log = [];
+  const startUs = harness.nowUs;
   const endUs = startUs + toUs(plan.durationMs);
-  const clients = startClients(life, plan);
-  // The measuring program fell behind by some ms each phase, so that cuts met the writes at all their moments.
+  const clients = startClients(harness, plan);
+  // Prefer the recorded times. The measuring program drifted a few milliseconds per phase, so partitions hit
+  // writes at every stage.
   const scheduleMs = phasesMs.length > 0 ? phasesMs : regularPhases(plan);
   let lateUs = 0;
   for (let phase = 0; phase < scheduleMs.length; phase += 2) {
-    life.runUntil(Math.min(endUs, startUs + toUs(scheduleMs[phase] ?? 0) + lateUs));
-    const waitedFromUs = life.nowUs;
-    const target = plan.member ?? leaderNow(life, endUs);
-    if (target === undefined || life.nowUs >= endUs) break;
-    // A cut that had to wait for a leader moves what follows.
-    lateUs += life.nowUs - waitedFromUs;
-    const links = life.linksAround([target]);
-    life.cut(links);
+    harness.runUntil(Math.min(endUs, startUs + toUs(scheduleMs[phase] ?? 0) + lateUs));
+    const waitedFromUs = harness.nowUs;
+    const target = plan.member ?? leaderNow(harness, endUs);
+    if (target === undefined || harness.nowUs >= endUs) break;
+    // Waiting for a leader delays all later phases.
+    lateUs += harness.nowUs - waitedFromUs;
+    const links = harness.linksAround([target]);
+    harness.partition(links);
     const upMs = scheduleMs[phase + 1];
-    life.runUntil(upMs === undefined ? endUs : Math.min(endUs, startUs + toUs(upMs) + lateUs));
-    life.heal(links);
+    harness.runUntil(upMs === undefined ? endUs : Math.min(endUs, startUs + toUs(upMs) + lateUs));
+    harness.heal(links);
   }
-  life.runUntil(endUs);
+  harness.runUntil(endUs);
   const count = (what: string): number =>
-    life.log.filter((line) => line.what === what && line.us < endUs).length;
+    harness.log.filter((line) => line.what === what && line.us < endUs).length;
   const counts = {
     "leader elections": count("leader"),
     "pre-candidacies": count("pre-candidate"),
     candidacies: count("candidate"),
     "leaders that stepped down": count("stepped down"),
   };
-  // What was asked in the last second is still waited for.
-  life.waitFor(() => clients.every(({ writer }) => writer.isFinished));
+  // Wait for the requests that are still in flight.
+  harness.waitFor(() => clients.every(({ writer }) => writer.isFinished));
   const byClient = clients.flatMap(({ client, seen }) => [
     [`writes answered, ${client.name}`, seen.successes.length / seen.count],
     [`longest gap, ${client.name}`, longestSilence(seen, startUs, endUs)],
@@ -155,12 +159,12 @@ function regularPhases({ durationMs, downMs, upMs }: FlappingPlan): number[] {
   return phases;
 }
 
-function startClients(life: Life, { clients, intervalMs, timeoutMs, durationMs }: FlappingPlan) {
+function startClients(harness: Harness, { clients, intervalMs, timeoutMs, durationMs }: FlappingPlan) {
   return clients.map((client) => {
     const seen = new Attempts();
-    const writer = new OpenLoopWriter(life.client(client.centre), {
-      client: `${client.name}@${life.nowUs}`,
-      target: life.target(client.member),
+    const writer = new OpenLoopWriter(harness.client(client.centre), {
+      client: `${client.name}@${harness.nowUs}`,
+      target: harness.target(client.member),
       sink: seen,
       intervalUs: toUs(intervalMs),
       timeoutUs: toUs(timeoutMs),
@@ -171,17 +175,17 @@ function startClients(life: Life, { clients, intervalMs, timeoutMs, durationMs }
   });
 }
 
-function leaderNow(life: Life, endUs: number): number | undefined {
-  const { group } = life.world;
-  const sees = (): number | undefined => {
+function leaderNow(harness: Harness, endUs: number): number | undefined {
+  const { group } = harness.world;
+  const currentLeader = (): number | undefined => {
     const leader = group.leader();
     return leader !== undefined && group.member(leader).role === "leader" ? leader : undefined;
   };
-  while (sees() === undefined && life.nowUs < endUs) life.run(LEADER_POLL_MS);
-  return sees();
+  while (currentLeader() === undefined && harness.nowUs < endUs) harness.run(LEADER_POLL_MS);
+  return currentLeader();
 }
 
-/** Longest time without an answer, from the start to the end. */
+/** Returns the longest time without a successful response between `startUs` and `endUs`. */
 function longestSilence(seen: Attempts, startUs: number, endUs: number): number {
   const ends = seen.successes.map((one) => one.endUs).sort((a, b) => a - b);
   let before = startUs;

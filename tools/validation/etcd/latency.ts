@@ -1,10 +1,13 @@
-/** Write and read latencies of clients in each centre, one request at a time, nothing else going on. */
+/**
+ * The experiment that measures write and read latencies from each centre, one request at a time on an idle
+ * cluster.
+ */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { LatencyProbe } from "../../../src/etcd/clients/workloads.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
-import { Life } from "./life.js";
+import { Harness } from "./harness.js";
 import { clientOf, type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.js";
 import type { Columns, Value } from "./statistic.js";
 
@@ -21,7 +24,10 @@ export interface LatencyPlan {
   }[];
 }
 
-/** From an answer to the next request: backend commits (one each 100 ms with writes) tell how long the puts took in all. */
+/**
+ * The pause between a response and the next request. It is inferred from the number of backend commits, which
+ * occur every 100 ms while there are writes.
+ */
 const PAUSE_MS = 10;
 const TIMEOUT_MS = 5000;
 
@@ -42,7 +48,7 @@ export function readLatency(fields: Fields): MeasuredCase<LatencyPlan> {
       samples: read.map(({ name, client, op, measured }) => ({ name, client, op, count: measured.length })),
     },
     statistics: read.map(({ name, measured }) => ({ name, rule: "latency", measured })),
-    trialsPerLife: Math.min(...read.map(({ measured }) => Math.max(1, measured.length))),
+    trialsPerRun: Math.min(...read.map(({ measured }) => Math.max(1, measured.length))),
     summary: `leader ${setup.members[leader]?.name}, ${read.length} series`,
   };
 }
@@ -50,36 +56,40 @@ export function readLatency(fields: Fields): MeasuredCase<LatencyPlan> {
 function operationOf(sample: Fields): RequestKind {
   const op = sample.text("op");
   if (op === "put" || op === "lin" || op === "ser") return op;
-  sample.mistake("op", "expected put, lin or ser");
+  sample.addError("op", "expected put, lin or ser");
   return "put";
 }
 
-export function playLatency({ setup, leader, samples }: LatencyPlan, seed: string): Columns {
-  const life = new Life(setup, seed);
-  life.settle(leader);
-  life.run(life.uniform(200, 1500));
+export function simulateLatency({ setup, leader, samples }: LatencyPlan, seed: string): Columns {
+  const harness = new Harness(setup, seed);
+  harness.settle(leader);
+  harness.run(harness.uniform(200, 1500));
   const columns: Columns = {};
-  for (const { name, client, op, count } of samples) columns[name] = probe(life, client, op, count, PAUSE_MS);
+  for (const { name, client, op, count } of samples)
+    columns[name] = probe(harness, client, op, count, PAUSE_MS);
   return columns;
 }
 
-/** So many requests one after the other; null: no answer within 5 s. */
+/**
+ * Sends `count` sequential requests and returns their latencies. A latency is null if there was no response
+ * within 5 s.
+ */
 export function probe(
-  life: Life,
+  harness: Harness,
   client: MeasuredClient,
   op: RequestKind,
   count: number,
   pauseMs: number,
 ): Value[] {
-  const series = new LatencyProbe(life.client(client.centre), {
-    client: `${client.name}-${op}-${life.nowUs}`,
-    target: life.target(client.member),
+  const series = new LatencyProbe(harness.client(client.centre), {
+    client: `${client.name}-${op}-${harness.nowUs}`,
+    target: harness.target(client.member),
     op,
     count,
     pauseUs: toUs(pauseMs),
     timeoutUs: toUs(TIMEOUT_MS),
     key: "latency",
   });
-  life.waitFor(() => series.isFinished, count * (TIMEOUT_MS + pauseMs) + TIMEOUT_MS);
+  harness.waitFor(() => series.isFinished, count * (TIMEOUT_MS + pauseMs) + TIMEOUT_MS);
   return series.latenciesUs.map((us) => (us < 0 ? null : us / MILLISECOND));
 }

@@ -1,13 +1,13 @@
 /**
- * Links between the leader and the others dropped, both ways or one way, for a while, then healed: clients write at the
- * others, and read at the leader.
+ * The experiment in which the links between the leader and the other members go down temporarily, in one or
+ * both directions. Clients write to the other members and read from the leader.
  */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
+import { firstLine, Harness, type Link } from "./harness.js";
 import { countsOfRounds, electionOf, PAUSE_AFTER_OK_MS, winners } from "./leader-kill.js";
-import { firstLine, Life, type Link } from "./life.js";
 import { retryReader } from "./readers.js";
 import { type MeasuredClient, membersAt, readSetup, type Setup } from "./setup.js";
 import { addTrial, type Columns, type Rule } from "./statistic.js";
@@ -26,7 +26,7 @@ import {
 export interface IsolatedPlan {
   readonly setup: Setup;
   readonly leader: number;
-  /** What is dropped. */
+  /** The links that go down. */
   readonly links: readonly Link[];
   readonly clients: readonly MeasuredClient[];
   readonly attemptTimeoutMs: number;
@@ -34,11 +34,14 @@ export interface IsolatedPlan {
   readonly trials: number;
 }
 
-/** The old leader was watched this long after it first heard the new one. */
+/** How long the old leader was observed after it learned of the new leader. */
 const WATCHED_AFTER_REJOIN_MS = 2500;
-/** Given up when it hears nobody for this long. */
-const REJOIN_PATIENCE_MS = 60_000;
-/** The readers at the old leader: about 12 linearizable and 90 serializable attempts in 4 s of a cut. */
+/** How long to wait for the old leader to rejoin. */
+const REJOIN_TIMEOUT_MS = 60_000;
+/**
+ * Settings of the readers at the old leader, which give about 12 linearizable and 90 serializable attempts in
+ * a 4 s partition.
+ */
 const LIN_TIMEOUT_MS = 300;
 const LIN_PAUSE_MS = 20;
 const SER_PAUSE_MS = 40;
@@ -48,12 +51,12 @@ export function readLeaderIsolated(fields: Fields): MeasuredCase<IsolatedPlan> {
   const trials = fields.each("trials", (trial) => trial);
   const leader = initialLeader(fields, trials, setup);
   const clients = clientsOf(trials, "first_ok_ms", setup);
-  const { links, isIsolated, isBothWays } = cutOf(fields, leader, setup);
-  const never: Rule = { says: "no linearizable read at an isolated leader", min: 0, max: 0 };
+  const { links, isIsolated, isBothWays } = partitionOf(fields, leader, setup);
+  const never: Rule = { description: "no linearizable read at an isolated leader", min: 0, max: 0 };
   const changes = isBothWays ? leaderChanges(setup) : "count";
   const has = (key: string): boolean => trials.some((trial) => trial.has(key));
   const optional = (name: string, rule: Rule, key: string) =>
-    has(key) ? [column(name, rule, trials, (trial) => trial.maybe(key))] : [];
+    has(key) ? [column(name, rule, trials, (trial) => trial.numberOrNull(key))] : [];
   return {
     kind: "leader-isolated",
     plan: {
@@ -70,7 +73,7 @@ export function readLeaderIsolated(fields: Fields): MeasuredCase<IsolatedPlan> {
         ? [column("first pre-candidate", "time", trials, (trial) => lineTime(trial, "preCandidate"))]
         : [column("first candidate", "time", trials, (trial) => lineTime(trial, "candidate"))]),
       column("new leader", "time", trials, (trial) => lineTime(trial, "leader")),
-      column("first write, any client", "time", trials, (trial) => trial.maybe("first_ok_any_ms")),
+      column("first write, any client", "time", trials, (trial) => trial.numberOrNull("first_ok_any_ms")),
       ...columnsByClient("first write", "time", trials, "first_ok_ms", clients),
       ...optional("old leader steps down", "time", "old_leader_stepdown_ms"),
       ...optional("old leader hears the new one, after the heal", "time", "rejoin_after_heal_ms"),
@@ -88,54 +91,60 @@ export function readLeaderIsolated(fields: Fields): MeasuredCase<IsolatedPlan> {
       ...countsOfRounds(trials),
       ...winners(trials, setup),
     ],
-    trialsPerLife: trials.length,
+    trialsPerRun: trials.length,
     summary: `leader ${setup.members[leader]?.name} cut off for ${fields.positive("hold_ms")} ms (${fields.textOr("direction", "both")}), ${trials.length} trials`,
   };
 }
 
-/** With pre-vote nobody loses the lead by a heal; without it the one who comes back with a higher term takes it away. */
+/**
+ * With pre-vote, healing never deposes the leader. Without it, a member that returns with a higher term does.
+ */
 function leaderChanges(setup: Setup): Rule {
-  return setup.preVote ? { says: "no leader change on heal with pre-vote", min: 0, max: 0 } : "count";
+  return setup.preVote ? { description: "no leader change on heal with pre-vote", min: 0, max: 0 } : "count";
 }
 
-/** What is dropped, and whether the leader can certainly reach no majority and come back: all links, one or both ways. */
-interface Cut {
+/**
+ * The links that go down. `isIsolated` means that all the leader's links are down in at least one direction,
+ * so it cannot complete a round trip to a majority.
+ */
+interface Partition {
   readonly links: Link[];
   readonly isIsolated: boolean;
   readonly isBothWays: boolean;
 }
 
 /**
- * From explicit links (`[["m1", "m2"], …]` or `[{from, to}, …]`), else from `direction`: "both", a pair ("m1->m2",
- * "leader->followers", centres too), or a word for from ("out") or to ("in") the leader.
+ * Reads explicit links (`[["m1", "m2"], …]` or `[{from, to}, …]`), or else `direction`. That is "both", a
+ * pair of members or centres ("m1->m2", "leader->followers"), or a word such as "out" or "in", relative to
+ * the leader.
  */
-function cutOf(fields: Fields, leader: number, setup: Setup): Cut {
+function partitionOf(fields: Fields, leader: number, setup: Setup): Partition {
   const others = [...setup.members.keys()].filter((member) => member !== leader);
   const outward = others.map((to) => ({ from: leader, to }));
   const inward = others.map((from) => ({ from, to: leader }));
-  const cut = (links: Link[]): Cut => {
+  const toPartition = (links: Link[]): Partition => {
     const has = (wanted: readonly Link[]): boolean =>
       wanted.every((one) => links.some(({ from, to }) => from === one.from && to === one.to));
     return { links, isIsolated: has(outward) || has(inward), isBothWays: has(outward) && has(inward) };
   };
   for (const key of ["links", "cut", "cuts", "drop", "dropped", "blocked"]) {
-    if (Array.isArray(fields.raw(key))) return cut(explicitLinks(fields, key, setup));
+    if (Array.isArray(fields.raw(key))) return toPartition(explicitLinks(fields, key, setup));
   }
   const direction = fields.textOr("direction", "both");
-  if (/^both/i.test(direction)) return cut([...outward, ...inward]);
+  if (/^both/i.test(direction)) return toPartition([...outward, ...inward]);
   const [, fromName, toName] = /^(.+?)\s*(?:->|→|_to_|-to-| to )\s*(.+)$/.exec(direction) ?? [];
   const side = (name: string): number[] =>
     LEADER.test(name) ? [leader] : OTHERS.test(name) ? others : membersAt(name, setup);
   const pairs = side(fromName ?? "").flatMap((from) => side(toName ?? "").map((to) => ({ from, to })));
   const links = pairs.filter(({ from, to }) => from !== to);
-  if (links.length > 0) return cut(links);
-  if (OUTWARD.test(direction)) return cut(outward);
-  if (INWARD.test(direction)) return cut(inward);
-  fields.mistake(
+  if (links.length > 0) return toPartition(links);
+  if (OUTWARD.test(direction)) return toPartition(outward);
+  if (INWARD.test(direction)) return toPartition(inward);
+  fields.addError(
     "direction",
     'expected "both", a pair like "m1->m2", or a direction from ("out") or to ("in") the leader',
   );
-  return cut(outward);
+  return toPartition(outward);
 }
 
 const LEADER = /^(the )?(old[-_ ]?)?leader$/i;
@@ -154,64 +163,65 @@ function explicitLinks(fields: Fields, key: string, setup: Setup): Link[] {
     const links = membersAt(String(from), setup).flatMap((a) =>
       membersAt(String(to), setup).map((b) => ({ from: a, to: b })),
     );
-    if (links.length === 0) fields.mistake(key, "expected pairs of members");
+    if (links.length === 0) fields.addError(key, "expected pairs of members");
     return links;
   });
 }
 
-export function playLeaderIsolated(plan: IsolatedPlan, seed: string): Columns {
+export function simulateLeaderIsolated(plan: IsolatedPlan, seed: string): Columns {
   const { setup, leader } = plan;
-  const life = new Life(setup, seed);
-  const others = life.members.filter((member) => member !== leader);
+  const harness = new Harness(setup, seed);
+  const others = harness.members.filter((member) => member !== leader);
   const columns: Columns = {};
   for (let trial = 0; trial < plan.trials; trial++) {
-    life.settle(leader);
+    harness.settle(leader);
     if (setup.randomPhases) {
-      life.restartFollowers(leader);
-      life.settle(leader);
+      harness.restartFollowers(leader);
+      harness.settle(leader);
     }
-    const clients = startRetryClients(life, plan.clients, plan.attemptTimeoutMs, PAUSE_AFTER_OK_MS);
-    const lin = retryReader(life, leader, false, LIN_TIMEOUT_MS, LIN_PAUSE_MS);
-    const ser = retryReader(life, leader, true, LIN_TIMEOUT_MS, SER_PAUSE_MS);
-    life.run(life.uniform(...WRITES_BEFORE_MS));
-    const cutUs = life.nowUs;
-    life.log = [];
-    life.cut(plan.links);
-    life.run(plan.holdMs);
-    const healUs = life.nowUs;
-    life.heal(plan.links);
-    const rejoined = (): number | null => firstLine(life.log, "elected", [leader], healUs);
-    // Who never lost the lead has nobody to hear.
+    const clients = startRetryClients(harness, plan.clients, plan.attemptTimeoutMs, PAUSE_AFTER_OK_MS);
+    const lin = retryReader(harness, leader, false, LIN_TIMEOUT_MS, LIN_PAUSE_MS);
+    const ser = retryReader(harness, leader, true, LIN_TIMEOUT_MS, SER_PAUSE_MS);
+    harness.run(harness.uniform(...WRITES_BEFORE_MS));
+    const partitionUs = harness.nowUs;
+    harness.log = [];
+    harness.partition(plan.links);
+    harness.run(plan.holdMs);
+    const healUs = harness.nowUs;
+    harness.heal(plan.links);
+    const rejoined = (): number | null => firstLine(harness.log, "elected", [leader], healUs);
+    // A leader that was never deposed has no new leader to discover.
     const keptLead = (): boolean =>
-      life.log.every(({ what, member }) => member !== leader || what !== "lost");
-    life.waitFor(() => rejoined() !== null || keptLead(), REJOIN_PATIENCE_MS);
-    life.run(WATCHED_AFTER_REJOIN_MS);
-    // The recordings go on until the group was fit for the next trial.
-    life.waitFor(() => life.isAgreed(), REJOIN_PATIENCE_MS);
-    const elected = life.log.filter(
+      harness.log.every(({ what, member }) => member !== leader || what !== "lost");
+    harness.waitFor(() => rejoined() !== null || keptLead(), REJOIN_TIMEOUT_MS);
+    harness.run(WATCHED_AFTER_REJOIN_MS);
+    // The recordings continue until the cluster is ready for the next trial.
+    harness.waitFor(() => harness.isAgreed(), REJOIN_TIMEOUT_MS);
+    const elected = harness.log.filter(
       (line) => line.what === "elected" && line.member === leader && line.us >= healUs,
     );
     const last = elected.at(-1);
     addTrial(columns, {
-      ...electionOf(life, others, cutUs, healUs),
-      ...firstWrites(clients, cutUs),
-      "old leader steps down": firstLine(life.log, "stepped down", [leader], cutUs),
+      ...electionOf(harness, others, partitionUs, healUs),
+      ...firstWrites(clients, partitionUs),
+      "old leader steps down": firstLine(harness.log, "stepped down", [leader], partitionUs),
       "old leader hears the new one, after the heal": rejoined(),
       "old leader follows for good, after the cut":
-        last === undefined ? null : (last.us - cutUs) / MILLISECOND,
-      "linearizable reads at the old leader": lin.seen.startedWithin(cutUs, healUs),
-      "serializable reads at the old leader": ser.seen.startedWithin(cutUs, healUs),
-      "leader changes after the heal": life.log.filter((line) => line.what === "leader" && line.us >= healUs)
-        .length,
+        last === undefined ? null : (last.us - partitionUs) / MILLISECOND,
+      "linearizable reads at the old leader": lin.seen.startedWithin(partitionUs, healUs),
+      "serializable reads at the old leader": ser.seen.startedWithin(partitionUs, healUs),
+      "leader changes after the heal": harness.log.filter(
+        (line) => line.what === "leader" && line.us >= healUs,
+      ).length,
       ...Object.fromEntries(
         clients.map(({ client, seen }) => [
           `gap around the heal ${client.name}`,
-          seen.longestGap(healUs, life.nowUs),
+          seen.longestGap(healUs, harness.nowUs),
         ]),
       ),
     });
     stopAll([...clients, lin, ser]);
-    life.waitFor(() => clients.every(({ writer }) => writer.isFinished), 2 * plan.attemptTimeoutMs);
+    harness.waitFor(() => clients.every(({ writer }) => writer.isFinished), 2 * plan.attemptTimeoutMs);
   }
   return columns;
 }

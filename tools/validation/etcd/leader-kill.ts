@@ -1,8 +1,11 @@
-/** kill -9 of the leader while clients write: what is in flight still arrives. */
+/**
+ * The experiment in which the leader is killed with SIGKILL while clients write. Messages already in flight
+ * still arrive.
+ */
 import { OpenLoopWriter } from "../../../src/etcd/clients/workloads.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
-import { Attempts, firstLine, Life } from "./life.js";
+import { Attempts, firstLine, Harness } from "./harness.js";
 import { type MeasuredClient, readSetup, type Setup, toUs } from "./setup.js";
 import { addTrial, type Columns } from "./statistic.js";
 import {
@@ -24,7 +27,7 @@ export interface LeaderKillPlan {
   readonly clients: readonly MeasuredClient[];
   readonly attemptTimeoutMs: number;
   readonly pauseMs: number;
-  /** The client that fires without waiting. */
+  /** An open-loop client, which sends without waiting for responses. */
   readonly dense: {
     readonly client: MeasuredClient;
     readonly intervalMs: number;
@@ -33,9 +36,12 @@ export interface LeaderKillPlan {
   readonly trials: number;
 }
 
-/** From a success to the next attempt, in all cases but the loss of a centre. */
+/** The pause after a successful write in every experiment except the loss of a centre. */
 export const PAUSE_AFTER_OK_MS = 10;
-/** Looked at this long after the last client's first success, so that the trial's own end disturbs nothing. */
+/**
+ * The trial continues this long after the last client's first success, so that ending it does not affect the
+ * results.
+ */
 const AFTER_MS = 500;
 
 export function readLeaderKill(fields: Fields): MeasuredCase<LeaderKillPlan> {
@@ -71,23 +77,27 @@ export function readLeaderKill(fields: Fields): MeasuredCase<LeaderKillPlan> {
         lineTime(trial, "candidate"),
       ),
       column("new leader", "time", trials, (trial) => lineTime(trial, "leader")),
-      column("first write, any client", "time", trials, (trial) => trial.maybe("first_ok_any_ms")),
+      column("first write, any client", "time", trials, (trial) => trial.numberOrNull("first_ok_any_ms")),
       ...columnsByClient("first write", "time", trials, "first_ok_ms", clients),
       ...(isDense
-        ? [column("first write, dense client", "time", trials, (trial) => trial.maybe("first_ok_dense_ms"))]
+        ? [
+            column("first write, dense client", "time", trials, (trial) =>
+              trial.numberOrNull("first_ok_dense_ms"),
+            ),
+          ]
         : []),
       ...countsOfRounds(trials),
       ...winners(trials, setup),
     ],
-    trialsPerLife: trials.length,
+    trialsPerRun: trials.length,
     summary: `leader ${setup.members[leader]?.name} killed, ${trials.length} trials`,
   };
 }
 
 export function countsOfRounds(trials: readonly Fields[]) {
   return [
-    column("pre-votes begun", "printed", trials, (trial) => trial.maybe("preVoteRounds")),
-    column("votes begun", "printed", trials, (trial) => trial.maybe("voteRounds")),
+    column("pre-votes begun", "printed", trials, (trial) => trial.numberOrNull("preVoteRounds")),
+    column("votes begun", "printed", trials, (trial) => trial.numberOrNull("voteRounds")),
   ];
 }
 
@@ -97,46 +107,46 @@ export function winners(trials: readonly Fields[], setup: Setup) {
   );
 }
 
-export function playLeaderKill(plan: LeaderKillPlan, seed: string): Columns {
+export function simulateLeaderKill(plan: LeaderKillPlan, seed: string): Columns {
   const { setup, leader } = plan;
-  const life = new Life(setup, seed);
+  const harness = new Harness(setup, seed);
   const columns: Columns = {};
   for (let trial = 0; trial < plan.trials; trial++) {
-    life.settle(leader);
+    harness.settle(leader);
     if (setup.randomPhases) {
-      life.restartFollowers(leader);
-      life.settle(leader);
+      harness.restartFollowers(leader);
+      harness.settle(leader);
     }
-    const clients = startRetryClients(life, plan.clients, plan.attemptTimeoutMs, plan.pauseMs);
-    const dense = startDense(life, plan);
-    life.run(life.uniform(...WRITES_BEFORE_MS));
-    const eventUs = life.nowUs;
-    life.log = [];
-    life.kill([leader]);
+    const clients = startRetryClients(harness, plan.clients, plan.attemptTimeoutMs, plan.pauseMs);
+    const dense = startDense(harness, plan);
+    harness.run(harness.uniform(...WRITES_BEFORE_MS));
+    const eventUs = harness.nowUs;
+    harness.log = [];
+    harness.kill([leader]);
     const all = dense === undefined ? clients : [...clients, dense];
-    life.waitFor(() => all.every(({ seen }) => seen.firstAfter(eventUs) !== null));
-    life.run(AFTER_MS);
+    harness.waitFor(() => all.every(({ seen }) => seen.firstAfter(eventUs) !== null));
+    harness.run(AFTER_MS);
     stopAll(all);
     addTrial(columns, {
       ...electionOf(
-        life,
-        life.members.filter((member) => member !== leader),
+        harness,
+        harness.members.filter((member) => member !== leader),
         eventUs,
       ),
       ...firstWrites(clients, eventUs),
       ...(dense === undefined ? {} : { "first write, dense client": dense.seen.firstAfter(eventUs) }),
     });
-    life.start(leader);
+    harness.start(leader);
   }
   return columns;
 }
 
-function startDense(life: Life, { dense }: LeaderKillPlan) {
+function startDense(harness: Harness, { dense }: LeaderKillPlan) {
   if (dense === null) return undefined;
   const seen = new Attempts();
-  const writer = new OpenLoopWriter(life.client(dense.client.centre), {
-    client: `dense@${life.nowUs}`,
-    target: life.target(dense.client.member),
+  const writer = new OpenLoopWriter(harness.client(dense.client.centre), {
+    client: `dense@${harness.nowUs}`,
+    target: harness.target(dense.client.member),
     sink: seen,
     intervalUs: toUs(dense.intervalMs),
     timeoutUs: toUs(dense.timeoutMs),
@@ -145,9 +155,9 @@ function startDense(life: Life, { dense }: LeaderKillPlan) {
   return { seen, writer };
 }
 
-/** What these members' logs say of the election after the event. */
-export function electionOf(life: Life, members: readonly number[], eventUs: number, toUs?: number) {
-  const { log, setup } = life;
+/** Extracts the statistics of the election after the event from these members' logs. */
+export function electionOf(harness: Harness, members: readonly number[], eventUs: number, toUs?: number) {
+  const { log, setup } = harness;
   const count = (what: string): number =>
     log.filter((line) => line.what === what && members.includes(line.member) && line.us <= (toUs ?? Infinity))
       .length;

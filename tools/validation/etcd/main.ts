@@ -1,8 +1,10 @@
 /**
- * `npm run validate:etcd -- [options] DIR…`: for each case measured on a real etcd builds the same group, timers, clients
- * and event, plays a thousand trials or more, and prints measured against simulated.
+ * `npm run validate:etcd -- [options] DIR…` rebuilds the cluster, timers, clients and failure of each
+ * experiment that was measured on a real etcd. It simulates at least a thousand trials and prints the
+ * measured and simulated statistics.
  *
- * Exit codes: 0 all within their bands, 1 something is not (or a case is not known), 2 a file or argument makes no sense.
+ * Exit codes: 0 everything is within its band, 1 a check failed or a case is unknown, 2 an invalid file or
+ * argument.
  */
 
 import { readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
@@ -15,12 +17,12 @@ import { runJobs } from "../../../src/analysis/runner/pool.js";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
 import type { MeasuredCase } from "./case.js";
+import { evaluate } from "./evaluate.js";
 import { UnusableFile } from "./fields.js";
 import { readFile } from "./files.js";
-import { judge } from "./judge.js";
 import { type FileReport, markdownOf, missed, tableOf } from "./report.js";
 import type { Columns } from "./statistic.js";
-import { type CasePlan, type LifeJob, runJob } from "./task.js";
+import { type CasePlan, type RunJob, runJob } from "./task.js";
 
 const TRIALS = 1000;
 
@@ -46,7 +48,6 @@ interface Options {
   readonly write: string | undefined;
 }
 
-/** A file to be compared. */
 export interface CaseFile {
   readonly file: string;
   readonly measured: MeasuredCase;
@@ -54,16 +55,16 @@ export interface CaseFile {
 
 interface Reading {
   readonly cases: CaseFile[];
-  /** Not of etcd. */
+  /** Messages about files that are not about etcd. */
   readonly skipped: string[];
-  /** Of etcd, and not known here. */
+  /** Messages about etcd files with an unknown case. */
   readonly unknown: string[];
-  readonly mistakes: string[];
+  readonly errors: string[];
 }
 
-/** Reads files in order; all mistakes of all files are collected. */
+/** Reads the files in order and collects all their validation errors. */
 export function readCases(files: readonly string[]): Reading {
-  const reading: Reading = { cases: [], skipped: [], unknown: [], mistakes: [] };
+  const reading: Reading = { cases: [], skipped: [], unknown: [], errors: [] };
   for (const path of files) {
     const file = basename(path);
     try {
@@ -74,45 +75,45 @@ export function readCases(files: readonly string[]): Reading {
       else reading.unknown.push(`${file}: case "${content.about}" is not comparable`);
     } catch (error) {
       if (error instanceof UnusableFile)
-        reading.mistakes.push(...error.lines.map((line) => `${path}: ${line}`));
-      else if (isFileError(error)) reading.mistakes.push(`${path}: ${error.message}`);
+        reading.errors.push(...error.lines.map((line) => `${path}: ${line}`));
+      else if (isFileError(error)) reading.errors.push(`${path}: ${error.message}`);
       else throw error;
     }
   }
   return reading;
 }
 
-/** Lives that give so many trials. */
-export function livesOf({ trialsPerLife }: MeasuredCase, trials: number): number {
-  return Math.max(1, Math.ceil(trials / Math.max(1, trialsPerLife)));
+/** Returns the number of runs needed for at least `trials` trials. */
+export function runCountOf({ trialsPerRun }: MeasuredCase, trials: number): number {
+  return Math.max(1, Math.ceil(trials / Math.max(1, trialsPerRun)));
 }
 
-/** Plays all cases, on so many threads, and judges each as soon as its lives are over. */
+/** Simulates all cases on worker threads, and evaluates each case as soon as its runs have finished. */
 export async function compareCases(
   cases: readonly CaseFile[],
   options: { readonly trials: number; readonly workers: number },
-  told: {
+  listener: {
     readonly progress?: (finished: number, total: number) => void;
     readonly report?: (report: FileReport) => void;
   } = {},
 ): Promise<FileReport[]> {
   const jobs = cases.flatMap(({ measured }, file) =>
-    Array.from({ length: livesOf(measured, options.trials) }, (_, life): LifeJob => ({ file, life })),
+    Array.from({ length: runCountOf(measured, options.trials) }, (_, run): RunJob => ({ file, run })),
   );
-  const lives = cases.map(
-    ({ measured }) => new Array<Columns | undefined>(livesOf(measured, options.trials)),
+  const runs = cases.map(
+    ({ measured }) => new Array<Columns | undefined>(runCountOf(measured, options.trials)),
   );
-  const left = cases.map(({ measured }) => livesOf(measured, options.trials));
+  const left = cases.map(({ measured }) => runCountOf(measured, options.trials));
   const reports = new Array<FileReport | undefined>(cases.length);
   const errors = cases.map((): string[] => []);
   let finished = 0;
   let next = 0;
-  const settle = (file: number): void => {
-    reports[file] = reportOf(cases[file] as CaseFile, lives[file] as Columns[], errors[file] as string[]);
-    for (; reports[next] !== undefined; next++) told.report?.(reports[next] as FileReport);
+  const finishCase = (file: number): void => {
+    reports[file] = reportOf(cases[file] as CaseFile, runs[file] as Columns[], errors[file] as string[]);
+    for (; reports[next] !== undefined; next++) listener.report?.(reports[next] as FileReport);
   };
   const plans = cases.map(({ measured }): CasePlan => ({ kind: measured.kind, plan: measured.plan }));
-  await runJobs<readonly CasePlan[], LifeJob, Columns>(
+  await runJobs<readonly CasePlan[], RunJob, Columns>(
     {
       common: plans,
       jobs,
@@ -120,13 +121,13 @@ export async function compareCases(
       task: new URL("./task.js", import.meta.url).href,
       load: async () => ({ runJob }),
       onOutcome: (index, outcome) => {
-        const job = jobs[index] as LifeJob;
-        told.progress?.(++finished, jobs.length);
-        if (outcome.status === "done") (lives[job.file] as Columns[])[job.life] = outcome.result;
+        const job = jobs[index] as RunJob;
+        listener.progress?.(++finished, jobs.length);
+        if (outcome.status === "done") (runs[job.file] as Columns[])[job.run] = outcome.result;
         if (outcome.status === "failed")
-          (errors[job.file] as string[]).push(`life ${job.life}: ${outcome.error}`);
+          (errors[job.file] as string[]).push(`life ${job.run}: ${outcome.error}`);
         left[job.file] = (left[job.file] as number) - 1;
-        if (left[job.file] === 0) settle(job.file);
+        if (left[job.file] === 0) finishCase(job.file);
       },
     },
     { workers: options.workers },
@@ -136,17 +137,17 @@ export async function compareCases(
 
 function reportOf(
   { file, measured }: CaseFile,
-  played: readonly (Columns | undefined)[],
+  results: readonly (Columns | undefined)[],
   errors: readonly string[],
 ): FileReport {
-  const lives = [...played].filter((life) => life !== undefined);
+  const runs = [...results].filter((run) => run !== undefined);
   const simulated: Columns = {};
-  for (const { name } of measured.statistics) simulated[name] = lives.flatMap((life) => life[name] ?? []);
+  for (const { name } of measured.statistics) simulated[name] = runs.flatMap((run) => run[name] ?? []);
   return {
     file,
     summary: measured.summary,
-    simulatedTrials: lives.length * measured.trialsPerLife,
-    judgements: judge(measured.statistics, simulated, file),
+    simulatedTrials: runs.length * measured.trialsPerRun,
+    judgements: evaluate(measured.statistics, simulated, file),
     errors,
   };
 }
@@ -165,8 +166,8 @@ async function main(args: readonly string[]): Promise<number> {
   const files = filesOf(options, terminal);
   if (files === undefined) return EXIT.badInput;
   const reading = readCases(files);
-  for (const line of reading.mistakes) terminal.err(line);
-  if (reading.mistakes.length > 0) return EXIT.badInput;
+  for (const line of reading.errors) terminal.err(line);
+  if (reading.errors.length > 0) return EXIT.badInput;
   for (const line of [...reading.skipped, ...reading.unknown])
     (options.json ? terminal.err : terminal.out)(line);
   if (options.trials < TRIALS) terminal.err(`Fewer than ${TRIALS} trials: a quick look, no verdict.`);
@@ -214,7 +215,10 @@ function optionsOf(args: readonly string[]): Options | string {
   }
 }
 
-/** The files of the paths given, by name within each folder; undefined: something cannot be read. */
+/**
+ * Expands folders to their JSON files in name order. Returns undefined if a path is unreadable or no file
+ * matches.
+ */
 function filesOf({ paths, only }: Options, terminal: Terminal): string[] | undefined {
   const files: string[] = [];
   try {

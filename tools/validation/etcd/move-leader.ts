@@ -1,10 +1,10 @@
-/** The lead is handed over by request while a client writes back to back. */
+/** The experiment in which leadership is transferred on request while a client writes continuously. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { SequentialWriter } from "../../../src/etcd/clients/workloads.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
-import { Attempts, firstLine, Life } from "./life.js";
+import { Attempts, firstLine, Harness } from "./harness.js";
 import { type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.js";
 import { addTrial, type Columns } from "./statistic.js";
 import { column } from "./trials.js";
@@ -16,11 +16,11 @@ export interface MoveLeaderPlan {
   readonly moves: readonly { readonly from: number; readonly to: number; readonly trials: number }[];
 }
 
-/** Time limit of the writer for each write. */
+/** The default timeout of each write. */
 const ATTEMPT_TIMEOUT_MS = 1000;
 const BEFORE_MS = [500, 1000] as const;
 const AFTER_MS = 1500;
-const PATIENCE_MS = 10_000;
+const TRANSFER_TIMEOUT_MS = 10_000;
 
 export function readMoveLeader(fields: Fields): MeasuredCase<MoveLeaderPlan> {
   const setup = readSetup(fields);
@@ -30,13 +30,13 @@ export function readMoveLeader(fields: Fields): MeasuredCase<MoveLeaderPlan> {
     const to = memberOf(move.text("to"), setup, move, "to");
     const name = `${move.text("from")} to ${move.text("to")}`;
     const statistics = [
-      column(`${name}: new leader`, "latency", trials, (trial) => trial.maybe("became_leader_ms")),
-      column(`${name}: API call`, "latency", trials, (trial) => trial.maybe("api_ms")),
-      column(`${name}: normal write`, "latency", trials, (trial) => trial.maybe("normal_write_ms")),
-      // A lost write's gap is its timeout: left out, and its share judged. Of the others' it is a maximum of small
-      // latencies, which holds the measuring machine's stalls.
+      column(`${name}: new leader`, "latency", trials, (trial) => trial.numberOrNull("became_leader_ms")),
+      column(`${name}: API call`, "latency", trials, (trial) => trial.numberOrNull("api_ms")),
+      column(`${name}: normal write`, "latency", trials, (trial) => trial.numberOrNull("normal_write_ms")),
+      // The gap after a lost write is just its timeout, so only the fraction of lost writes is tested. The
+      // other gaps are maxima of small latencies and mostly reflect stalls of the measuring machine.
       column(`${name}: longest gap between writes`, "printed", trials, (trial) =>
-        trial.flagOr("write_lost", false) ? null : trial.maybe("max_write_gap_ms"),
+        trial.flagOr("write_lost", false) ? null : trial.numberOrNull("max_write_gap_ms"),
       ),
       column(`${name}: a write lost`, "share", trials, (trial) =>
         trial.flagOr("write_lost", false) ? 1 : 0,
@@ -53,75 +53,80 @@ export function readMoveLeader(fields: Fields): MeasuredCase<MoveLeaderPlan> {
       moves: read.map(({ from, to, trials }) => ({ from, to, trials })),
     },
     statistics: read.flatMap(({ statistics }) => statistics),
-    trialsPerLife: Math.min(...read.map(({ trials }) => trials)),
+    trialsPerRun: Math.min(...read.map(({ trials }) => trials)),
     summary: `${read.length} moves, ${read.reduce((sum, { trials }) => sum + trials, 0)} trials`,
   };
 }
 
-/** The writer: in the second centre, at its first member, unless the file says. */
+/** By default the writer is in the second centre and uses that centre's first member. */
 function writerOf(fields: Fields, setup: Setup): MeasuredClient {
   const centre = fields.textOr("client_dc", setup.centres[1] ?? setup.centres[0] ?? "");
-  const named = fields.isNothing("client_member") ? undefined : fields.text("client_member");
+  const named = fields.isAbsent("client_member") ? undefined : fields.text("client_member");
   const member = setup.members.findIndex((one) =>
     named === undefined ? one.centre === centre : one.name === named,
   );
-  if (member < 0) fields.mistake("client_dc", `expected one of ${setup.centres.join(", ")}`);
+  if (member < 0) fields.addError("client_dc", `expected one of ${setup.centres.join(", ")}`);
   return { name: `${centre}->${setup.members[member]?.name}`, centre, member: Math.max(0, member) };
 }
 
-export function playMoveLeader(plan: MoveLeaderPlan, seed: string): Columns {
+export function simulateMoveLeader(plan: MoveLeaderPlan, seed: string): Columns {
   const { setup } = plan;
-  const life = new Life(setup, seed);
+  const harness = new Harness(setup, seed);
   const columns: Columns = {};
   for (const { from, to, trials } of plan.moves) {
     const name = `${setup.members[from]?.name} to ${setup.members[to]?.name}`;
     for (let trial = 0; trial < trials; trial++) {
-      life.settle(from);
-      addTrial(columns, playTrial(life, plan, name, from, to));
+      harness.settle(from);
+      addTrial(columns, simulateTrial(harness, plan, name, from, to));
     }
   }
   return columns;
 }
 
-function playTrial(
-  life: Life,
+function simulateTrial(
+  harness: Harness,
   { client, attemptTimeoutMs }: MoveLeaderPlan,
   name: string,
   from: number,
   to: number,
 ) {
   const seen = new Attempts();
-  const writer = new SequentialWriter(life.client(client.centre), {
-    client: `writer@${life.nowUs}`,
-    target: life.target(client.member),
+  const writer = new SequentialWriter(harness.client(client.centre), {
+    client: `writer@${harness.nowUs}`,
+    target: harness.target(client.member),
     sink: seen,
     timeoutUs: toUs(attemptTimeoutMs),
     pauseAfterOkUs: 0,
     pauseAfterFailureUs: MILLISECOND,
     keyFor: () => "move",
   });
-  const startUs = life.nowUs;
-  life.run(life.uniform(...BEFORE_MS));
-  const eventUs = life.nowUs;
-  life.log = [];
+  const startUs = harness.nowUs;
+  harness.run(harness.uniform(...BEFORE_MS));
+  const eventUs = harness.nowUs;
+  harness.log = [];
   let answeredUs: number | undefined;
   let isMoved = false;
-  life
-    .client(life.centreOf(from))
-    .call(life.target(from).host, { type: "moveLeader", target: to }, PATIENCE_MS * MILLISECOND, (result) => {
-      answeredUs = life.nowUs;
-      isMoved = result.type === "response" && result.response.outcome.type !== "error";
-    });
-  life.waitFor(() => answeredUs !== undefined, PATIENCE_MS);
-  life.runUntil(eventUs + AFTER_MS * MILLISECOND);
+  harness
+    .client(harness.centreOf(from))
+    .call(
+      harness.target(from).host,
+      { type: "moveLeader", target: to },
+      TRANSFER_TIMEOUT_MS * MILLISECOND,
+      (result) => {
+        answeredUs = harness.nowUs;
+        isMoved = result.type === "response" && result.response.outcome.type !== "error";
+      },
+    );
+  harness.waitFor(() => answeredUs !== undefined, TRANSFER_TIMEOUT_MS);
+  harness.runUntil(eventUs + AFTER_MS * MILLISECOND);
   writer.stop();
-  life.waitFor(() => writer.isFinished, 2 * attemptTimeoutMs);
+  harness.waitFor(() => writer.isFinished, 2 * attemptTimeoutMs);
   const isLost = seen.failures > 0;
   return {
-    [`${name}: new leader`]: firstLine(life.log, "leader", [to], eventUs),
+    [`${name}: new leader`]: firstLine(harness.log, "leader", [to], eventUs),
     [`${name}: API call`]: isMoved && answeredUs !== undefined ? (answeredUs - eventUs) / MILLISECOND : null,
     [`${name}: normal write`]: seen.medianLatency(startUs, eventUs),
-    [`${name}: longest gap between writes`]: isLost ? null : seen.longestGap(eventUs, life.nowUs),
+    [`${name}: longest gap between writes`]: isLost ? null : seen.longestGap(eventUs, harness.nowUs),
     [`${name}: a write lost`]: isLost ? 1 : 0,
   };
 }

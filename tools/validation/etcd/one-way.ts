@@ -1,9 +1,12 @@
-/** One direction of some links drops everything for a while, then carries again: variant after variant on one group. */
+/**
+ * The experiment in which some links temporarily drop all packets in one direction. The variants run in
+ * sequence on one cluster.
+ */
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { MeasuredCase } from "./case.js";
 import type { Fields } from "./fields.js";
+import { firstLine, Harness, type Link } from "./harness.js";
 import { PAUSE_AFTER_OK_MS } from "./leader-kill.js";
-import { firstLine, Life, type Link } from "./life.js";
 import { type MeasuredClient, membersAt, readSetup, type Setup } from "./setup.js";
 import { addTrial, type Columns, type Statistic, type Value } from "./statistic.js";
 import {
@@ -32,9 +35,9 @@ export interface OneWayPlan {
   readonly holdMs: number;
 }
 
-/** All members have followed one leader for so long when the next trial begins. */
+/** All members must have followed the same leader for this long before the next trial starts. */
 const SETTLED_MS = 2500;
-const PATIENCE_MS = 60_000;
+const SETTLE_TIMEOUT_MS = 60_000;
 
 export function readOneWay(fields: Fields): MeasuredCase<OneWayPlan> {
   const setup = readSetup(fields);
@@ -61,7 +64,7 @@ export function readOneWay(fields: Fields): MeasuredCase<OneWayPlan> {
       holdMs,
     },
     statistics: read.flatMap(({ label, trials }) => statisticsOf(label, trials, clients, isBusy(trials))),
-    trialsPerLife: Math.min(...variants.map(({ trials }) => trials)),
+    trialsPerRun: Math.min(...variants.map(({ trials }) => trials)),
     summary: `one direction dropped for ${holdMs} ms: ${variants.map(({ label }) => label).join(", ")}`,
   };
 }
@@ -78,30 +81,30 @@ function statisticsOf(
 ): Statistic[] {
   const of = (name: string, rule: Statistic["rule"], read: (trial: Fields) => Value): Statistic =>
     column(`${label}: ${name}`, rule, trials, read);
-  const hasElection = trials.some((trial) => !trial.isNothing("leader"));
+  const hasElection = trials.some((trial) => !trial.isAbsent("leader"));
   return [
     of("first pre-candidate", "time", (trial) => lineTime(trial, "preCandidate")),
     of("new leader", "time", (trial) => lineTime(trial, "leader")),
     of("old leader steps down", "time", stepDownOf),
-    of("leader changes", "count", (trial) => trial.maybe("leaders")),
-    of("pre-votes begun until the heal", "count", (trial) => trial.maybe("preVoteRounds")),
-    of("pre-votes begun in all", "printed", (trial) => trial.maybe("pre_candidates")),
+    of("leader changes", "count", (trial) => trial.numberOrNull("leaders")),
+    of("pre-votes begun until the heal", "count", (trial) => trial.numberOrNull("preVoteRounds")),
+    of("pre-votes begun in all", "printed", (trial) => trial.numberOrNull("pre_candidates")),
     ...clients.flatMap(({ name }) => {
       const own = (trial: Fields): Fields => trial.fields("clients").fields(name);
-      const isServed = (trial: Fields): Value => (own(trial).isNothing("first_ok_ms") ? 0 : 1);
+      const isServed = (trial: Fields): Value => (own(trial).isAbsent("first_ok_ms") ? 0 : 1);
       return [
         of(`${name} is served`, "share", isServed),
-        // An election decides when; else it is the latency of one write.
+        // If there is an election, it determines this time. Otherwise this is the latency of one write.
         of(`first write ${name}`, hasElection ? "time" : busy ? "printed" : "latency", (trial) =>
-          own(trial).maybe("first_ok_ms"),
+          own(trial).numberOrNull("first_ok_ms"),
         ),
-        of(`${name} answered`, "printed", (trial) => own(trial).maybe("ok")),
+        of(`${name} answered`, "printed", (trial) => own(trial).numberOrNull("ok")),
       ];
     }),
   ];
 }
 
-/** `stepdown`: [[ms, member], …]. */
+/** Reads the first time in `stepdown`, which has the form [[ms, member], …]. */
 function stepDownOf(trial: Fields): Value {
   const lines = trial.raw("stepdown");
   const first = Array.isArray(lines) ? (lines[0] as unknown) : undefined;
@@ -109,64 +112,67 @@ function stepDownOf(trial: Fields): Value {
   return typeof ms === "number" ? ms : null;
 }
 
-/** `from` and `to` name a member, a centre or several; one that is missing means all others. */
+/**
+ * `from` and `to` each name one or more members or centres. If one is missing, it means all other members.
+ */
 function linksOf(variant: Fields, setup: Setup): Link[] {
   const side = (key: string): number[] | undefined => {
-    if (variant.isNothing(key)) return undefined;
+    if (variant.isAbsent(key)) return undefined;
     const names = Array.isArray(variant.raw(key)) ? variant.texts(key) : [variant.text(key)];
     const members = names.flatMap((name) => membersAt(name, setup));
-    if (members.length === 0) variant.mistake(key, "expected members");
+    if (members.length === 0) variant.addError(key, "expected members");
     return members;
   };
   const [from, to] = [side("from"), side("to")];
   const all = [...setup.members.keys()];
-  if (from === undefined && to === undefined) variant.mistake("from", "expected a member in from or to");
+  if (from === undefined && to === undefined) variant.addError("from", "expected a member in from or to");
   return (from ?? all).flatMap((a) => (to ?? all).flatMap((b) => (a === b ? [] : [{ from: a, to: b }])));
 }
 
-export function playOneWay(plan: OneWayPlan, seed: string): Columns {
-  const life = new Life(plan.setup, seed);
+export function simulateOneWay(plan: OneWayPlan, seed: string): Columns {
+  const harness = new Harness(plan.setup, seed);
   const columns: Columns = {};
   for (const variant of plan.variants) {
-    for (let trial = 0; trial < variant.trials; trial++) addTrial(columns, playTrial(life, plan, variant));
+    for (let trial = 0; trial < variant.trials; trial++)
+      addTrial(columns, simulateTrial(harness, plan, variant));
   }
   return columns;
 }
 
-function playTrial(life: Life, plan: OneWayPlan, { label, links }: Variant): Record<string, Value> {
+function simulateTrial(harness: Harness, plan: OneWayPlan, { label, links }: Variant): Record<string, Value> {
   const { leader, clients: measured, attemptTimeoutMs, holdMs } = plan;
-  life.settle(leader);
-  const clients = startRetryClients(life, measured, attemptTimeoutMs, PAUSE_AFTER_OK_MS);
-  life.run(life.uniform(...WRITES_BEFORE_MS));
-  const cutUs = life.nowUs;
-  life.log = [];
-  life.cut(links);
-  life.run(holdMs);
-  const healUs = life.nowUs;
-  life.heal(links);
+  harness.settle(leader);
+  const clients = startRetryClients(harness, measured, attemptTimeoutMs, PAUSE_AFTER_OK_MS);
+  harness.run(harness.uniform(...WRITES_BEFORE_MS));
+  const partitionUs = harness.nowUs;
+  harness.log = [];
+  harness.partition(links);
+  harness.run(holdMs);
+  const healUs = harness.nowUs;
+  harness.heal(links);
   stopAll(clients);
-  // Until the group is whole again, and stays so.
-  let sinceUs = life.nowUs;
-  life.waitFor(() => {
-    if (!life.isAgreed()) sinceUs = life.nowUs;
-    return life.nowUs - sinceUs >= SETTLED_MS * MILLISECOND;
-  }, PATIENCE_MS);
+  // Wait until all members have agreed on a leader for SETTLED_MS.
+  let sinceUs = harness.nowUs;
+  harness.waitFor(() => {
+    if (!harness.isAgreed()) sinceUs = harness.nowUs;
+    return harness.nowUs - sinceUs >= SETTLED_MS * MILLISECOND;
+  }, SETTLE_TIMEOUT_MS);
   const count = (what: string, untilUs: number): number =>
-    life.log.filter((line) => line.what === what && line.us <= untilUs).length;
+    harness.log.filter((line) => line.what === what && line.us <= untilUs).length;
   const values: Record<string, Value> = {
-    "first pre-candidate": firstLine(life.log, "pre-candidate", life.members, cutUs, healUs),
-    "new leader": firstLine(life.log, "leader", life.members, cutUs, healUs),
-    "old leader steps down": firstLine(life.log, "stepped down", [leader], cutUs, healUs),
+    "first pre-candidate": firstLine(harness.log, "pre-candidate", harness.members, partitionUs, healUs),
+    "new leader": firstLine(harness.log, "leader", harness.members, partitionUs, healUs),
+    "old leader steps down": firstLine(harness.log, "stepped down", [leader], partitionUs, healUs),
     "leader changes": count("leader", healUs),
     "pre-votes begun until the heal": count("pre-candidate", healUs),
-    "pre-votes begun in all": count("pre-candidate", life.nowUs),
+    "pre-votes begun in all": count("pre-candidate", harness.nowUs),
   };
   for (const { client, seen } of clients) {
-    const first = seen.firstAfter(cutUs);
-    const isServed = first !== null && cutUs + first * MILLISECOND <= healUs;
+    const first = seen.firstAfter(partitionUs);
+    const isServed = first !== null && partitionUs + first * MILLISECOND <= healUs;
     values[`${client.name} is served`] = isServed ? 1 : 0;
     values[`first write ${client.name}`] = isServed ? first : null;
-    values[`${client.name} answered`] = seen.startedWithin(cutUs, healUs);
+    values[`${client.name} answered`] = seen.startedWithin(partitionUs, healUs);
   }
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [`${label}: ${name}`, value]));
 }

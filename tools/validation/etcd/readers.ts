@@ -1,21 +1,19 @@
-/** Readers beside a member that try again. */
-
 import { SequentialReader } from "../../../src/etcd/clients/workloads.js";
-import { Attempts, type Life } from "./life.js";
+import { Attempts, type Harness } from "./harness.js";
 import { toUs } from "./setup.js";
 
-/** A reader in the member's own centre. */
+/** Starts a reader in the member's centre that keeps reading after failures. */
 export function retryReader(
-  life: Life,
+  harness: Harness,
   member: number,
   isSerializable: boolean,
   timeoutMs: number,
   pauseMs: number,
 ): { readonly seen: Attempts; readonly writer: SequentialReader } {
   const seen = new Attempts();
-  const writer = new SequentialReader(life.client(life.centreOf(member)), {
-    client: `${isSerializable ? "ser" : "lin"}@${life.nowUs}`,
-    target: life.target(member),
+  const writer = new SequentialReader(harness.client(harness.centreOf(member)), {
+    client: `${isSerializable ? "ser" : "lin"}@${harness.nowUs}`,
+    target: harness.target(member),
     sink: seen,
     timeoutUs: toUs(timeoutMs),
     pauseAfterOkUs: toUs(pauseMs),

@@ -1,14 +1,14 @@
-/** What the command prints and what goes into the documentation. */
+/** Formats the results for the terminal and for the documentation. */
 import { tableLines } from "../../../src/base/text-table.js";
-import type { Check, Judgement, Summary } from "./judge.js";
+import type { Check, Evaluation, Summary } from "./evaluate.js";
 
-/** A file compared. */
+/** The result for one file. This type is the --json output, so the field names must not change. */
 export interface FileReport {
   readonly file: string;
   readonly summary: string;
   readonly simulatedTrials: number;
-  readonly judgements: readonly Judgement[];
-  /** Lives that did not come to their end: each is a miss. */
+  readonly judgements: readonly Evaluation[];
+  /** The errors of runs that did not finish. Each counts as a failed check. */
   readonly errors: readonly string[];
 }
 
@@ -33,13 +33,13 @@ const HEAD = [
   "judged: figure in band (p)",
 ];
 
-/** One file's table for the terminal. */
+/** Formats one file's results as a text table. */
 export function tableOf({ judgements }: FileReport): string {
   const rows = judgements.map((one) => rowOf(one));
   return tableLines({ header: HEAD, rows, labelColumns: 2, endsWithText: true }).join("\n");
 }
 
-/** One file's table for the documentation. */
+/** Formats one file's results as a Markdown table. */
 export function markdownOf(report: FileReport): string {
   const rows = report.judgements.map((one) => `| ${rowOf(one).join(" | ")} |`);
   const head = HEAD.map((cell) => (cell === "" ? " " : cell));
@@ -55,13 +55,13 @@ export function markdownOf(report: FileReport): string {
   ].join("\n");
 }
 
-function rowOf({ name, rule, measured, simulated, checks }: Judgement): string[] {
+function rowOf({ name, rule, measured, simulated, checks }: Evaluation): string[] {
   const verdict = checks.length === 0 ? "" : checks.every(({ pass }) => pass) ? "ok" : "MISSED";
-  const judged = rule === "printed" ? "printed only" : checks.map(checkText).join("; ");
-  return [verdict, name, ...figures(measured), ...figures(simulated), judged];
+  const checksText = rule === "printed" ? "printed only" : checks.map(checkText).join("; ");
+  return [verdict, name, ...summaryColumns(measured), ...summaryColumns(simulated), checksText];
 }
 
-function figures(summary: Summary): string[] {
+function summaryColumns(summary: Summary): string[] {
   const count = summary.nulls === 0 ? String(summary.n) : `${summary.n} of ${summary.n + summary.nulls}`;
   return [count, ...[summary.median, summary.p5, summary.p95, summary.mean].map(number)];
 }
@@ -69,16 +69,16 @@ function figures(summary: Summary): string[] {
 function checkText({ figure, measured, low, high, p, pass, note }: Check): string {
   if (figure === "law") return note ?? "";
   const mark = pass ? "" : " MISSED";
-  const told = note === undefined ? "" : `, ${note}`;
-  if (Number.isNaN(low)) return `${figure}${told}${mark}`;
-  return `${figure} ${number(measured)} in ${number(low)} to ${number(high)} (${pText(p)}${told})${mark}`;
+  const suffix = note === undefined ? "" : `, ${note}`;
+  if (Number.isNaN(low)) return `${figure}${suffix}${mark}`;
+  return `${figure} ${number(measured)} in ${number(low)} to ${number(high)} (${pText(p)}${suffix})${mark}`;
 }
 
 function pText(p: number): string {
   return p < 0.001 ? "p < 0.001" : `p ${p.toFixed(3)}`;
 }
 
-/** Three digits that matter; a dash where there is none. */
+/** Formats a number with about three significant digits, or as a dash if it is not finite. */
 export function number(value: number): string {
   if (!Number.isFinite(value)) return "-";
   const size = Math.abs(value);

@@ -1,4 +1,4 @@
-/** The measured group of a file, and the model that is simulated for it. */
+/** Reads the measured cluster from a file and builds the model to simulate. */
 
 import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
 import {
@@ -15,34 +15,38 @@ import type { Fields } from "./fields.js";
 export interface MeasuredMember {
   readonly name: string;
   readonly centre: string;
-  /** Of its ticks against the first member's, where it was seen; undefined: unknown. */
+  /**
+   * The offset of the member's ticks from those of a reference member, or undefined if it was not recorded.
+   */
   readonly phaseUs: Micros | undefined;
 }
 
-/** Plain data: it is sent to worker threads. */
+/** Must be serialisable, because it is sent to worker threads. */
 export interface Setup {
   readonly members: readonly MeasuredMember[];
-  /** Of members, in order of appearance. */
+  /** The members' centres in order of first appearance. */
   readonly centres: readonly string[];
-  /** One-way delay from centre to centre, µs, by place in `centres`: measured or nominal with overhead. */
+  /**
+   * The one-way delays between centres, indexed like `centres`. Each is measured, or nominal plus overhead.
+   */
   readonly oneWayUs: readonly (readonly Micros[])[];
   readonly heartbeatUs: Micros;
   readonly electionUs: Micros;
   readonly preVote: boolean;
-  /** Every follower is restarted at a moment of its own before each trial. */
+  /** Whether each follower is restarted at a random time before each trial. */
   readonly randomPhases: boolean;
   readonly snapshotCount: number;
   readonly snapshotCatchUpEntries: number;
 }
 
-/** A client as files name it: `P->m1`. */
+/** A client, which the files name by its centre and member, such as `P->m1`. */
 export interface MeasuredClient {
   readonly name: string;
   readonly centre: string;
   readonly member: number;
 }
 
-/** Reads what all files have. */
+/** Reads the fields that all etcd recordings share. */
 export function readSetup(fields: Fields): Setup {
   const named = fields.each("members", (member) => ({
     name: member.text("name"),
@@ -56,7 +60,7 @@ export function readSetup(fields: Fields): Setup {
   const centres = [...new Set(named.map(({ centre }) => centre))];
   const heartbeatMs = fields.positive("heartbeat_ms");
   const electionMs = fields.positive("election_ms");
-  if (electionMs < heartbeatMs) fields.mistake("election_ms", "expected at least one heartbeat");
+  if (electionMs < heartbeatMs) fields.addError("election_ms", "expected at least one heartbeat");
   const options = optionsOf(fields);
   return {
     members,
@@ -67,7 +71,7 @@ export function readSetup(fields: Fields): Setup {
     preVote: fields.flagOr("pre_vote", options.get("pre-vote") !== "false"),
     randomPhases: /random/i.test(fields.textOr("tick_phases", "")),
     snapshotCount: Number(options.get("snapshot-count") ?? ETCD_MODEL_DEFAULTS.snapshotCount),
-    // The flag lost its first word with 3.6.
+    // etcd 3.6 dropped the "experimental-" prefix from this flag.
     snapshotCatchUpEntries: Number(
       options.get("experimental-snapshot-catchup-entries") ??
         options.get("snapshot-catchup-entries") ??
@@ -76,7 +80,7 @@ export function readSetup(fields: Fields): Setup {
   };
 }
 
-/** Options of etcd: "--name=value", or "--name" and "value". */
+/** Parses etcd flags written as "--name=value" or as "--name" followed by the value. */
 function optionsOf(fields: Fields): Map<string, string> {
   const options = new Map<string, string>();
   if (!fields.has("options")) return options;
@@ -88,26 +92,26 @@ function optionsOf(fields: Fields): Map<string, string> {
   return options;
 }
 
-/** "P->m1"; a mistake is noted at `key`. */
+/** Parses a client name such as "P->m1". An error is recorded at `key`. */
 export function clientOf(name: string, setup: Setup, fields: Fields, key: string): MeasuredClient {
   const [, centre, memberName] = /^(.+)->(.+)$/.exec(name) ?? [];
   const member = setup.members.findIndex((one) => one.name === memberName);
   if (centre === undefined || member < 0 || !setup.centres.includes(centre)) {
-    fields.mistake(key, `expected clients like "${setup.centres[0]}->${setup.members[0]?.name}"`);
+    fields.addError(key, `expected clients like "${setup.centres[0]}->${setup.members[0]?.name}"`);
     return { name, centre: setup.centres[0] ?? "", member: 0 };
   }
   return { name, centre, member };
 }
 
-/** Place of the member of this name; a mistake is noted at `key`. */
+/** Returns the index of the named member. An error is recorded at `key`. */
 export function memberOf(name: string, setup: Setup, fields: Fields, key: string): number {
   const member = setup.members.findIndex((one) => one.name === name);
   if (member < 0)
-    fields.mistake(key, `expected a member, one of ${setup.members.map((one) => one.name).join(", ")}`);
+    fields.addError(key, `expected a member, one of ${setup.members.map((one) => one.name).join(", ")}`);
   return Math.max(0, member);
 }
 
-/** Members of this name, or of the centre of this name. */
+/** Returns the member with this name, or the members of the centre with this name. */
 export function membersAt(name: string, setup: Setup): number[] {
   return [...setup.members.keys()].filter((index) => {
     const member = setup.members[index];
@@ -116,12 +120,12 @@ export function membersAt(name: string, setup: Setup): number[] {
 }
 
 /**
- * Delays by centre: half the median of the round trips that the file measured, else the nominal delay and what the
- * emulator and two kernels add to it.
+ * Returns the delays between centres. Each is half the measured median round trip if the file has one, and
+ * otherwise the nominal delay plus the overhead of the emulator and the kernels.
  */
 function delaysOf(fields: Fields, centres: readonly string[]): Micros[][] {
   const nominal = fields.fields("one_way_ms");
-  const measured = fields.isNothing("rtt_ms") ? undefined : roundTripsOf(fields.fields("rtt_ms"));
+  const measured = fields.isAbsent("rtt_ms") ? undefined : roundTripsOf(fields.fields("rtt_ms"));
   return centres.map((from) =>
     centres.map((to) => {
       const seen = [measured?.get(`${from}>${to}`), measured?.get(`${to}>${from}`)]
@@ -135,7 +139,10 @@ function delaysOf(fields: Fields, centres: readonly string[]): Micros[][] {
   );
 }
 
-/** Medians of round trips by "from>to", centres; keys of the file are `P->m1(P)`. */
+/**
+ * Returns the median round trips, keyed by the centres as "from>to". The file's keys have the form
+ * `P->m1(P)`.
+ */
 function roundTripsOf(fields: Fields): Map<string, number[]> {
   const trips = new Map<string, number[]>();
   for (const key of fields.keys()) {
@@ -153,17 +160,17 @@ function nominalMs(nominal: Fields, from: string, to: string): number {
   for (const key of [`${from}${to}`, `${from}-${to}`, `${from}->${to}`, `${to}${from}`, `${to}-${from}`]) {
     if (nominal.has(key)) return nominal.number(key);
   }
-  nominal.mistake(`${from}${to}`, "expected the one-way delay in ms");
+  nominal.addError(`${from}${to}`, "expected the one-way delay in ms");
   return 1;
 }
 
 /**
- * Offsets of the members' ticks against the first one for which something is known, by the medians of the recorded
- * differences ("m1-m2": how much later m2 ticks than m1, modulo a tick).
+ * Returns each member's tick offset from the first member with recorded data, using the medians of the
+ * recorded differences. The key "m1-m2" gives how much later m2 ticks than m1, modulo the tick interval.
  */
 function phasesOf(fields: Fields, names: readonly string[]): (Micros | undefined)[] {
   const phases: (Micros | undefined)[] = names.map(() => undefined);
-  if (fields.isNothing("tick_phase_difference_ms") || /random/i.test(fields.textOr("tick_phases", "")))
+  if (fields.isAbsent("tick_phase_difference_ms") || /random/i.test(fields.textOr("tick_phases", "")))
     return phases;
   const differences = fields.fields("tick_phase_difference_ms");
   const edges = differences.keys().flatMap((key) => {
@@ -177,7 +184,7 @@ function phasesOf(fields: Fields, names: readonly string[]): (Micros | undefined
   });
   if (edges[0] === undefined) return phases;
   phases[edges[0].from] = 0;
-  // As many rounds as there are members reach whoever is linked to the first.
+  // One round per member is enough to reach every member that is connected to the reference.
   for (const _ of names) {
     for (const { from, to, us } of edges) {
       const [a, b] = [phases[from], phases[to]];
@@ -189,12 +196,14 @@ function phasesOf(fields: Fields, names: readonly string[]): (Micros | undefined
   return phases.map((phase) => (phase === undefined ? undefined : ((phase % tickUs) + tickUs) % tickUs));
 }
 
-/** Hosts of a model: members first, then one of clients per centre. */
+/**
+ * Returns the host of a centre's clients. A model has the members' hosts first, then one client host per
+ * centre.
+ */
 export function clientHostOf(setup: Setup, centre: string): number {
   return setup.members.length + Math.max(0, setup.centres.indexOf(centre));
 }
 
-/** The model that is simulated. */
 export function modelOf(setup: Setup, costs: EtcdCosts = COSTS): EtcdModel {
   const hosts: HostModel[] = [
     ...setup.members.map(({ name, centre }) => ({ name, centre })),
@@ -220,7 +229,7 @@ export function modelOf(setup: Setup, costs: EtcdCosts = COSTS): EtcdModel {
   };
 }
 
-/** Whole µs. */
+/** Rounds to whole microseconds. */
 export function toUs(ms: number): Micros {
   return Math.round(ms * MILLISECOND);
 }

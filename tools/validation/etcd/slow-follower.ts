@@ -1,15 +1,18 @@
-/** Delays, losses and deaths of followers: what a client in the leader's centre sees. One variant after the other. */
+/**
+ * The experiment that measures latency in the leader's centre while followers are delayed, lose packets or
+ * are killed. The variants run in sequence.
+ */
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { MeasuredCase } from "./case.js";
 import { overheadUs } from "./constants.js";
 import type { Fields } from "./fields.js";
+import { Harness, type Link } from "./harness.js";
 import { probe } from "./latency.js";
-import { Life, type Link } from "./life.js";
 import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from "./setup.js";
 import type { Columns, Statistic, Value } from "./statistic.js";
 
 interface PathChange extends Link {
-  /** Null: as it was. */
+  /** Null leaves the delay unchanged. */
   readonly oneWayUs: number | null;
   readonly loss: number;
 }
@@ -30,8 +33,8 @@ export interface SlowFollowerPlan {
 }
 
 const PAUSE_MS = 10;
-const TRIALS_PER_LIFE = 5;
-/** Between a variant's changes and its first put. */
+const TRIALS_PER_RUN = 5;
+/** The time between applying a variant's changes and its first put. */
 const SETTLE_MS = 1000;
 
 export function readSlowFollower(fields: Fields): MeasuredCase<SlowFollowerPlan> {
@@ -50,26 +53,26 @@ export function readSlowFollower(fields: Fields): MeasuredCase<SlowFollowerPlan>
     kind: "slow-follower",
     plan: { setup, leader, client, variants },
     statistics,
-    // The counts of a variant are one to a life.
-    trialsPerLife: Math.min(requests, TRIALS_PER_LIFE),
+    // Each run gives only one sample of a variant's counts, so it counts as only a few trials.
+    trialsPerRun: Math.min(requests, TRIALS_PER_RUN),
     summary: `leader ${leaderName}, ${variants.length} variants`,
   };
 }
 
 function readVariant(variant: Fields, index: number, setup: Setup, statistics: Statistic[]): Variant {
   const label = variant.textOr("label", `variant ${index}`);
-  const changes = variant.isNothing("set")
+  const changes = variant.isAbsent("set")
     ? []
     : variant.each("set", (change) => changesOf(change, setup)).flat();
-  const killed = variant.isNothing("kill")
+  const killed = variant.isAbsent("kill")
     ? []
     : variant.texts("kill").map((name) => memberOf(name, setup, variant, "kill"));
   const series = (key: string): Value[] =>
-    variant.isNothing(key) ? [] : variant.numbers(key).map((ms) => (ms < 0 ? null : ms));
+    variant.isAbsent(key) ? [] : variant.numbers(key).map((ms) => (ms < 0 ? null : ms));
   const puts = series("raw_put_ms");
   const reads = series("raw_lin_ms");
-  // Where a request went unanswered it was because nobody led any more: when that came about is one event, told by the
-  // count of requests before it, and no sample of anything.
+  // A request goes unanswered only after the cluster has lost its leader. That is a single event rather than
+  // a latency sample, so it is tested through the number of unanswered requests.
   const isSettled = [...puts, ...reads].every((value) => value !== null);
   const latency = isSettled ? "latency" : "printed";
   statistics.push(
@@ -85,7 +88,11 @@ function readVariant(variant: Fields, index: number, setup: Setup, statistics: S
       rule: "count",
       measured: [failed(variant, "lin_failed", reads)],
     },
-    { name: `${label}: campaigns and leaders`, rule: "count", measured: [variant.maybe("elections") ?? 0] },
+    {
+      name: `${label}: campaigns and leaders`,
+      rule: "count",
+      measured: [variant.numberOrNull("elections") ?? 0],
+    },
   );
   const answered = puts.filter((one) => one !== null);
   if (!isSettled && answered.length > 0) {
@@ -95,18 +102,21 @@ function readVariant(variant: Fields, index: number, setup: Setup, statistics: S
 }
 
 function failed(variant: Fields, key: string, values: readonly Value[]): number {
-  return variant.maybe(key) ?? values.filter((value) => value === null).length;
+  return variant.numberOrNull(key) ?? values.filter((value) => value === null).length;
 }
 
-/** One-way changes by member or centre: `ms` of delay, `loss` of packets (a fraction). */
+/**
+ * Reads one-way changes between members or centres. `ms` is the delay and `loss` the fraction of packets
+ * lost.
+ */
 function changesOf(change: Fields, setup: Setup): PathChange[] {
-  const ms = change.maybe("ms");
+  const ms = change.numberOrNull("ms");
   const loss = change.numberOr("loss", 0);
-  if (loss < 0 || loss > 1) change.mistake("loss", "expected a fraction from 0 to 1");
-  if (ms !== null && ms < 0) change.mistake("ms", "expected a delay of at least 0");
+  if (loss < 0 || loss > 1) change.addError("loss", "expected a fraction from 0 to 1");
+  if (ms !== null && ms < 0) change.addError("ms", "expected a delay of at least 0");
   const at = (key: string): number[] => {
     const found = membersAt(change.text(key), setup);
-    if (found.length === 0) change.mistake(key, "expected a member or a centre");
+    if (found.length === 0) change.addError(key, "expected a member or a centre");
     return found;
   };
   const oneWayUs = ms === null ? null : Math.round(ms * MILLISECOND + overheadUs(ms));
@@ -117,24 +127,24 @@ function changesOf(change: Fields, setup: Setup): PathChange[] {
   );
 }
 
-export function playSlowFollower(
+export function simulateSlowFollower(
   { setup, leader, client, variants }: SlowFollowerPlan,
   seed: string,
 ): Columns {
-  const life = new Life(setup, seed);
+  const harness = new Harness(setup, seed);
   const columns: Columns = {};
   for (const variant of variants) {
-    life.settle(leader);
+    harness.settle(leader);
     for (const change of variant.changes) {
       const nominal = setup.oneWayUs[placeOf(setup, change.from)]?.[placeOf(setup, change.to)] ?? 0;
-      life.setPath(change, change.oneWayUs ?? nominal, change.loss);
+      harness.setPath(change, change.oneWayUs ?? nominal, change.loss);
     }
-    life.kill(variant.killed);
-    life.run(SETTLE_MS);
-    life.log = [];
-    const puts = probe(life, client, "put", variant.puts, PAUSE_MS);
-    const reads = probe(life, client, "lin", variant.reads, PAUSE_MS);
-    const elections = life.log.filter(({ what }) => CAMPAIGNS.includes(what)).length;
+    harness.kill(variant.killed);
+    harness.run(SETTLE_MS);
+    harness.log = [];
+    const puts = probe(harness, client, "put", variant.puts, PAUSE_MS);
+    const reads = probe(harness, client, "lin", variant.reads, PAUSE_MS);
+    const elections = harness.log.filter(({ what }) => CAMPAIGNS.includes(what)).length;
     const unanswered = (values: readonly Value[]): number => values.filter((value) => value === null).length;
     columns[`${variant.label}: put`] = puts;
     columns[`${variant.label}: linearizable read`] = reads;
@@ -142,8 +152,8 @@ export function playSlowFollower(
     columns[`${variant.label}: puts not answered in 5 s`] = [unanswered(puts)];
     columns[`${variant.label}: reads not answered in 5 s`] = [unanswered(reads)];
     columns[`${variant.label}: campaigns and leaders`] = [elections];
-    for (const change of variant.changes) life.resetPath(change);
-    for (const member of variant.killed) life.start(member);
+    for (const change of variant.changes) harness.resetPath(change);
+    for (const member of variant.killed) harness.start(member);
   }
   return columns;
 }

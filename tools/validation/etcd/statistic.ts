@@ -1,23 +1,28 @@
 /**
- * What is measured in a trial, trial by trial, and how it is judged. A case's reader gives the measured values, its
- * harness the simulated ones under the same names.
+ * The per-trial statistics of an experiment and the rules for testing them. A case's reader provides the
+ * measured values, and its simulator provides values under the same names. The names seed the resampling and
+ * appear in the --json output, so they must not change.
  */
 
 /**
- * "time": set by timers; mean and median are judged. "latency": the median is judged, and may be off by 10 % or 1 ms.
- * "count": mean and extremes are judged. "share": of trials in which something happened (values 0 and 1).
- * "printed": shown only. {@link Law}: every value, measured and simulated, must obey.
+ * How a statistic is tested:
+ * - "time": a duration set by timers. The mean and median are tested.
+ * - "latency": the median is tested, and may differ by 10% or 1 ms.
+ * - "count": the mean, minimum and maximum are tested.
+ * - "share": the values are 0 or 1, and the fraction of ones is tested.
+ * - "printed": the statistic is shown but not tested.
+ * - {@link Invariant}: every measured and simulated value must satisfy it.
  */
-export type Rule = "time" | "latency" | "count" | "share" | "printed" | Law;
+export type Rule = "time" | "latency" | "count" | "share" | "printed" | Invariant;
 
-/** No value below `min` or above `max`. */
-export interface Law {
-  readonly says: string;
+/** Requires every value to lie between `min` and `max` inclusive. */
+export interface Invariant {
+  readonly description: string;
   readonly min: number;
   readonly max: number;
 }
 
-/** A trial's value; null: it did not happen (while somebody looked). */
+/** A trial's value, or null if the event did not occur during the observation. */
 export type Value = number | null;
 
 export interface Statistic {
@@ -26,10 +31,10 @@ export interface Statistic {
   readonly measured: readonly Value[];
 }
 
-/** Values by a statistic's name, in the order of trials. */
+/** The values of each statistic in trial order. */
 export type Columns = Record<string, Value[]>;
 
-/** Adds a trial's values. */
+/** Appends one trial's values. */
 export function addTrial(columns: Columns, values: Readonly<Record<string, Value>>): void {
   for (const [name, value] of Object.entries(values)) {
     const column = columns[name];

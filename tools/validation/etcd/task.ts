@@ -1,12 +1,12 @@
-/** What worker threads run: one life of one file's case. */
+/** The job that a worker thread executes: one run of one case. */
 import type { CaseKind } from "./case.js";
-import { playLife } from "./files.js";
+import { simulateRun } from "./files.js";
 import type { Columns } from "./statistic.js";
 
-export interface LifeJob {
-  /** Place of the case among those given to all workers. */
+export interface RunJob {
+  /** The index of the case in the list that all workers share. */
   readonly file: number;
-  readonly life: number;
+  readonly run: number;
 }
 
 export interface CasePlan {
@@ -14,9 +14,9 @@ export interface CasePlan {
   readonly plan: unknown;
 }
 
-/** The same life of the same case is the same whatever file it was read from, and wherever it runs. */
-export async function runJob(cases: readonly CasePlan[], { file, life }: LifeJob): Promise<Columns> {
+/** The result depends only on the case's plan and the run number, not on the file name or the worker. */
+export async function runJob(cases: readonly CasePlan[], { file, run }: RunJob): Promise<Columns> {
   const chosen = cases[file];
   if (chosen === undefined) throw new RangeError(`there is no case ${file}`);
-  return playLife(chosen.kind, chosen.plan, `validate-etcd/${life}`);
+  return simulateRun(chosen.kind, chosen.plan, `validate-etcd/${run}`);
 }

@@ -1,29 +1,32 @@
-/** What the cases with an outage have in common: their trials' fields, and clients that try again. */
+/** Helpers that the outage experiments share: readers for trial fields, and clients that retry. */
 
 import type { Micros } from "../../../src/base/units/time.js";
 import { retryWriter, type SequentialWriter } from "../../../src/etcd/clients/workloads.js";
 import type { Fields } from "./fields.js";
-import { Attempts, type Life } from "./life.js";
+import { Attempts, type Harness } from "./harness.js";
 import { clientOf, type MeasuredClient, type Setup, toUs } from "./setup.js";
 import type { Rule, Statistic, Value } from "./statistic.js";
 
-/** Writes before the event: at least this long, then a drawn time more. */
+/** The range of times for which clients write before the event. */
 export const WRITES_BEFORE_MS = [200, 1500] as const;
 
-/** Above this load of the measuring machine (1-minute average) single requests carry its stalls. */
+/** Above this one-minute load average, stalls of the measuring machine distort individual requests. */
 export const BUSY_LOAD = 8;
 
-/** The clients that a trial's field has a value for (`{"M->m2": 1344.01, …}`), in the order of the first trial. */
+/**
+ * Returns the clients named in a per-client field such as `{"M->m2": 1344.01, …}`, in order of first
+ * appearance.
+ */
 export function clientsOf(trials: readonly Fields[], key: string, setup: Setup): MeasuredClient[] {
   const names = new Set<string>();
   for (const trial of trials)
-    for (const name of trial.isNothing(key) ? [] : trial.fields(key).keys()) names.add(name);
+    for (const name of trial.isAbsent(key) ? [] : trial.fields(key).keys()) names.add(name);
   const first = trials[0];
   if (first === undefined) return [];
   return [...names].map((name) => clientOf(name, setup, first, key));
 }
 
-/** A statistic of each trial. */
+/** Builds a statistic with one value per trial. */
 export function column(
   name: string,
   rule: Rule,
@@ -33,7 +36,7 @@ export function column(
   return { name, rule, measured: trials.map(read) };
 }
 
-/** One per client, from a field with a value for each. */
+/** Builds one statistic per client from a per-client field. */
 export function columnsByClient(
   name: string,
   rule: Rule,
@@ -43,31 +46,31 @@ export function columnsByClient(
 ): Statistic[] {
   return clients.map((client) =>
     column(`${name} ${client.name}`, rule, trials, (trial) =>
-      trial.isNothing(key) ? null : trial.fields(key).maybe(client.name),
+      trial.isAbsent(key) ? null : trial.fields(key).numberOrNull(client.name),
     ),
   );
 }
 
-/** The time of `{t, m}`, null where it did not happen. */
+/** Reads the time `t` of a field `{t, m}`, or returns null if the event did not occur. */
 export function lineTime(trial: Fields, key: string): Value {
-  return trial.isNothing(key) ? null : trial.fields(key).number("t");
+  return trial.isAbsent(key) ? null : trial.fields(key).number("t");
 }
 
-/** 1 where the field names this member. */
+/** Returns 1 if the field names this member, and otherwise 0. */
 export function isMember(trial: Fields, key: string, name: string): Value {
-  return trial.isNothing(key) ? 0 : trial.text(key) === name ? 1 : 0;
+  return trial.isAbsent(key) ? 0 : trial.text(key) === name ? 1 : 0;
 }
 
 /**
- * The member that leads before the event: as the file says, else whom the members' logs say they lost, else the one
- * whose clients are left out, else the first.
+ * Returns the leader before the event. This is the one that the file names, or else the one in a "lost
+ * leader" log line, or else the first member.
  */
 export function initialLeader(fields: Fields, trials: readonly Fields[], setup: Setup): number {
   for (const key of ["leader", "initial_leader", "old_leader"]) {
     if (typeof fields.raw(key) !== "string") continue;
     const named = setup.members.findIndex(({ name }) => name === fields.raw(key));
     if (named >= 0) return named;
-    fields.mistake(key, "expected a member");
+    fields.addError(key, "expected a member");
   }
   for (const trial of trials) {
     const lost = /lost leader (\S+)/.exec(JSON.stringify(trial.raw("timeline") ?? ""))?.[1];
@@ -77,7 +80,7 @@ export function initialLeader(fields: Fields, trials: readonly Fields[], setup: 
   return 0;
 }
 
-/** A client that writes one key after the other and tries again, and what it saw. */
+/** A client that writes sequentially and retries, with its results. */
 export interface RetryClient {
   readonly client: MeasuredClient;
   readonly seen: Attempts;
@@ -85,16 +88,16 @@ export interface RetryClient {
 }
 
 export function startRetryClients(
-  life: Life,
+  harness: Harness,
   clients: readonly MeasuredClient[],
   timeoutMs: number,
   pauseAfterOkMs: number,
 ): RetryClient[] {
   return clients.map((client) => {
     const seen = new Attempts();
-    const writer = retryWriter(life.client(client.centre), {
-      client: `${client.name}@${life.nowUs}`,
-      target: life.target(client.member),
+    const writer = retryWriter(harness.client(client.centre), {
+      client: `${client.name}@${harness.nowUs}`,
+      target: harness.target(client.member),
       sink: seen,
       timeoutUs: toUs(timeoutMs),
       pauseAfterOkUs: toUs(pauseAfterOkMs),
@@ -108,7 +111,9 @@ export function stopAll(clients: readonly { readonly writer: { stop(): void } }[
   for (const { writer } of clients) writer.stop();
 }
 
-/** First success of each client after the event, and of any: the values of `first write …`. */
+/**
+ * Returns the `first write …` values: the first success after the event, for each client and for any client.
+ */
 export function firstWrites(clients: readonly RetryClient[], eventUs: Micros): Record<string, Value> {
   const values: Record<string, Value> = {};
   let any: number | null = null;

@@ -1,4 +1,4 @@
-/** Recorded runs of the GPU packing experiment, played again and compared placement by placement. */
+/** Reproduces recorded runs of the GPU packing experiment and compares every placement. */
 import { createHash } from "node:crypto";
 import { GPU_MILLI_PER_GPU } from "../../../src/kube/api/well-known.js";
 import { gpuMilliInUse, type PackedPod, packPods } from "./packing-run.js";
@@ -6,11 +6,10 @@ import { type Checkpoint, type PackingRecording, type PackingTrace, POLICY_OF } 
 
 export interface CheckedRun extends Checkpoint {
   readonly ours: { readonly scheduled: number; readonly usedGpuMilli: number; readonly sha256: string };
-  /** Every pod on the same node and the same cards. */
+  /** Whether every pod was placed on the same node and GPUs. */
   readonly equal: boolean;
 }
 
-/** Plays one recorded run again. */
 export function checkRun(run: Checkpoint, recording: PackingRecording, trace: PackingTrace): CheckedRun {
   const order = recording.orders.get(run.seed) ?? [];
   const input = { ...trace, order, nodeRanks: recording.ranks.get(run.seed) ?? {}, seed: run.seed };
@@ -29,16 +28,16 @@ function hashOf(placed: readonly PackedPod[]): string {
 }
 
 /**
- * Share of all GPU in use at the end under Random, in percent, mean over `draws` runs that take turns with the recorded
- * orders. The published runs can't be repeated draw by draw.
+ * Returns the percentage of GPU capacity in use at the end under the Random policy, averaged over `runs` runs
+ * that cycle through the recorded arrival orders. The published runs' random numbers cannot be reproduced.
  */
-export function randomAllocation(recording: PackingRecording, trace: PackingTrace, draws: number): number {
+export function randomAllocation(recording: PackingRecording, trace: PackingTrace, runs: number): number {
   const orders = [...recording.orders.values()];
   const capacity = trace.nodes.reduce((sum, { gpus }) => sum + gpus * GPU_MILLI_PER_GPU, 0);
   let sum = 0;
-  for (let draw = 0; draw < draws; draw++) {
-    const input = { ...trace, order: orders[draw % orders.length] ?? [], seed: `draw-${draw}` };
+  for (let run = 0; run < runs; run++) {
+    const input = { ...trace, order: orders[run % orders.length] ?? [], seed: `draw-${run}` };
     sum += gpuMilliInUse(input, packPods("FgdRandom", input));
   }
-  return (100 * sum) / draws / capacity;
+  return (100 * sum) / runs / capacity;
 }

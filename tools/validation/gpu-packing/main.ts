@@ -1,8 +1,8 @@
 /**
- * `npm run validate:gpu-packing -- FOLDER... --traces FOLDER [--random N]`: plays the recorded runs of the published GPU
- * packing experiment again and compares every placement.
+ * `npm run validate:gpu-packing -- FOLDER... --traces FOLDER [--random N]` reproduces the recorded runs of
+ * the published GPU packing experiment and compares every placement.
  *
- * Exit codes: 0 all equal, 1 something is not, 2 the arguments or files make no sense.
+ * Exit codes: 0 everything matches, 1 a run differs, 2 invalid arguments or files.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -16,8 +16,8 @@ import { readOpenbNodes, readOpenbPods } from "../../../src/kube/traces/openb.js
 import { type CheckedRun, checkRun, randomAllocation } from "./check.js";
 import { type PackingRecording, type PackingTrace, readPackingRecording } from "./recording.js";
 
-/** Draws for the mean of the random policy, and how far it may be off, in percentage points. */
-const RANDOM_DRAWS = 10;
+/** The number of runs for the mean of the Random policy, and its tolerance in percentage points. */
+const RANDOM_RUNS = 10;
 const RANDOM_TOLERANCE = 0.3;
 const PUBLISHED = "expected_all_workloads.csv";
 
@@ -25,26 +25,27 @@ const USAGE = `Usage: npm run validate:gpu-packing -- FOLDER... --traces FOLDER 
 
 FOLDER      has arrival_order.csv, node_rank.csv and checkpoints.csv, or folders that do; its name is the trace's variant
 --traces    folder with openb_node_list_gpu_node.csv and openb_pod_list_<variant>.csv
---random N  runs for the mean of the random policy, 0 for none (default ${RANDOM_DRAWS})`;
+--random N  runs for the mean of the random policy, 0 for none (default ${RANDOM_RUNS})`;
 
 function main(args: readonly string[]): number {
-  const asked = read(args);
-  if (asked === undefined) return EXIT.badInput;
-  if (asked.help) {
+  const options = read(args);
+  if (options === undefined) return EXIT.badInput;
+  if (options.help) {
     print(USAGE);
     return EXIT.fine;
   }
   const problems = new Problems();
   let missed = 0;
-  for (const folder of asked.folders) {
-    const trace = traceOf(asked.traces, basename(folder), problems);
+  for (const folder of options.folders) {
+    const trace = traceOf(options.traces, basename(folder), problems);
     const recording = recordingOf(folder, problems);
     if (problems.hasErrors) break;
     const runs = recording.checkpoints.map((run) => checkRun(run, recording, trace));
     missed += runs.filter(({ equal }) => !equal).length;
     print(`${basename(folder)}: ${runs.length} recorded runs`);
     for (const line of listLines([HEADER, ...runs.map(rowOf)])) print(line);
-    if (asked.draws > 0 && !randomAgrees(folder, recording, trace, asked.draws, problems)) missed++;
+    if (options.randomRuns > 0 && !randomAgrees(folder, recording, trace, options.randomRuns, problems))
+      missed++;
     print("");
   }
   if (problems.hasErrors) {
@@ -55,24 +56,24 @@ function main(args: readonly string[]): number {
   return missed === 0 ? EXIT.fine : EXIT.missed;
 }
 
-interface Asked {
+interface Options {
   readonly help: boolean;
   readonly folders: readonly string[];
   readonly traces: string;
-  readonly draws: number;
+  readonly randomRuns: number;
 }
 
-function read(args: readonly string[]): Asked | undefined {
+function read(args: readonly string[]): Options | undefined {
   try {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
       options: { traces: { type: "string" }, random: { type: "string" }, help: { type: "boolean" } },
     });
-    const { traces = "", random = String(RANDOM_DRAWS), help = false } = values;
+    const { traces = "", random = String(RANDOM_RUNS), help = false } = values;
     const folders = positionals.flatMap(recordingFolders);
     if (help || (folders.length > 0 && traces !== "" && /^\d{1,4}$/.test(random))) {
-      return { help, folders, traces, draws: Number(random) };
+      return { help, folders, traces, randomRuns: Number(random) };
     }
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
@@ -81,7 +82,7 @@ function read(args: readonly string[]): Asked | undefined {
   return undefined;
 }
 
-/** The folder itself, or those in it that hold recordings. */
+/** Returns the folder if it holds a recording, and otherwise its subfolders that do. */
 function recordingFolders(folder: string): string[] {
   const holds = (path: string) => existsSync(join(path, "checkpoints.csv"));
   if (holds(folder) || !existsSync(folder)) return [folder];
@@ -127,12 +128,12 @@ function rowOf({ policy, seed, scheduled, usedGpuMilli, ours, equal }: CheckedRu
   return [equal ? "ok" : "MISSED", policy, seed, ...counts];
 }
 
-/** Compares with the published mean, where the table of it lies beside the recordings. */
+/** Compares with the published mean if its table is next to the recordings, and otherwise returns true. */
 function randomAgrees(
   folder: string,
   recording: PackingRecording,
   trace: PackingTrace,
-  draws: number,
+  randomRuns: number,
   problems: Problems,
 ): boolean {
   const file = join(folder, "..", PUBLISHED);
@@ -143,11 +144,11 @@ function randomAgrees(
   );
   if (row === undefined) return true;
   const published = Number(row.text("alloc130_mean"));
-  const ours = randomAllocation(recording, trace, draws);
+  const ours = randomAllocation(recording, trace, randomRuns);
   const agrees = Math.abs(ours - published) <= RANDOM_TOLERANCE;
-  const figures = `${ours.toFixed(2)} % of GPU in use at the end, published ${published.toFixed(2)} %`;
+  const values = `${ours.toFixed(2)} % of GPU in use at the end, published ${published.toFixed(2)} %`;
   print(
-    `${agrees ? "ok" : "MISSED"}  Random, mean of ${draws}: ${figures} (tolerance ${RANDOM_TOLERANCE} points)`,
+    `${agrees ? "ok" : "MISSED"}  Random, mean of ${randomRuns}: ${values} (tolerance ${RANDOM_TOLERANCE} points)`,
   );
   return agrees;
 }

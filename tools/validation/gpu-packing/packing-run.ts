@@ -1,6 +1,6 @@
 /**
- * The GPU packing experiment (Weng et al., USENIX ATC'23) with the simulator's own scheduler: pods of a trace arrive one
- * after the other, none leaves, and one that fits nowhere is given up. There is no clock in it.
+ * Runs the GPU packing experiment (Weng et al., USENIX ATC'23) with the simulator's scheduler. The pods of a
+ * trace arrive in sequence and never leave, and an unschedulable pod is dropped. No time is simulated.
  */
 
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -28,21 +28,24 @@ import type { GpuPlugin, GpuPolicyArgs } from "../../../src/policies/research/gp
 export interface PackingInput {
   readonly nodes: readonly OpenbNode[];
   readonly pods: readonly OpenbPod[];
-  /** Indices into `pods`, in order of arrival; a pod may come several times. */
+  /** Indexes into `pods` in order of arrival. A pod may appear several times. */
   readonly order: readonly number[];
-  /** By node name; the lowest wins among equal scores. Absent: drawn from the seed. */
+  /**
+   * The rank of each node by name. The lowest rank breaks ties. By default the ranks are derived from the
+   * seed.
+   */
   readonly nodeRanks?: Readonly<Record<string, number>>;
-  /** Root of the draws. */
+  /** Seeds the random streams. */
   readonly seed: string;
 }
 
-/** Where a pod went: index into the nodes (-1: nowhere) and its cards, ascending. */
+/** A placement: the index of the node (-1 if unschedulable) and its GPUs in ascending order. */
 export interface PackedPod {
   readonly node: number;
   readonly cards: readonly number[];
 }
 
-/** Filters that decide anything about a trace's pods, and the policy that scores. */
+/** A profile with the scoring policy and only the filters that affect a trace's pods. */
 function profileOf(policy: string, args: GpuPolicyArgs): ProfileSpec {
   const plugins = ["NodeAffinity", "NodeResourcesFit", policy].map((name) => ({
     name,
@@ -59,7 +62,7 @@ function profileOf(policy: string, args: GpuPolicyArgs): ProfileSpec {
   };
 }
 
-/** Plays the experiment under one of the GPU policies of the shelf. */
+/** Runs the experiment with one of the built-in GPU policies. */
 export function packPods(policy: string, input: PackingInput): PackedPod[] {
   const resources = new ResourceTable();
   const cache = new SchedulerCache(resources);
@@ -73,7 +76,7 @@ export function packPods(policy: string, input: PackingInput): PackedPod[] {
     profileOf(policy, { typicalPods, ...(nodeRanks === undefined ? {} : { nodeRanks }) }),
     new Map(registryWith()).set(
       policy,
-      seen(registryWith().get(policy), (made) => {
+      capturing(registryWith().get(policy), (made) => {
         plugin = made;
       }),
     ),
@@ -94,13 +97,13 @@ export function packPods(policy: string, input: PackingInput): PackedPod[] {
   });
 }
 
-function seen(factory: PluginFactory | undefined, take: (plugin: GpuPlugin) => void): PluginFactory {
+function capturing(factory: PluginFactory | undefined, onCreate: (plugin: GpuPlugin) => void): PluginFactory {
   if (factory === undefined) throw new Error("the policy is on no shelf");
   return {
     ...factory,
     create: (args, context) => {
       const plugin = factory.create(args, context) as GpuPlugin;
-      take(plugin);
+      onCreate(plugin);
       return plugin;
     },
   };

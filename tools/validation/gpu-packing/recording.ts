@@ -1,12 +1,12 @@
 /**
- * Recorded runs of the published GPU packing experiment, a folder a trace: in which order the pods arrived, the nodes'
- * ranks, and for each policy and seed what became of them, as a hash over all placements.
+ * Reads recorded runs of the published GPU packing experiment. Each trace has a folder with the pods' arrival
+ * order, the nodes' ranks, and a hash of all placements for each policy and seed.
  */
 import { readCsv } from "../../../src/kube/read/csv.js";
 import type { Problems } from "../../../src/kube/read/problems.js";
 import type { OpenbNode, OpenbPod } from "../../../src/kube/traces/openb.js";
 
-/** Texts of one folder's files. */
+/** The contents of one folder's files. */
 export interface RecordingFiles {
   readonly arrivalOrder: string;
   readonly nodeRank: string;
@@ -16,31 +16,33 @@ export interface RecordingFiles {
 /** One recorded run. */
 export interface Checkpoint {
   readonly trace: string;
-  /** As the recording calls it: FGD, BestFit, ... */
+  /** The policy's name in the recording, such as FGD or BestFit. */
   readonly policy: string;
   readonly seed: string;
   readonly scheduled: number;
   readonly unscheduled: number;
   readonly usedGpuMilli: number;
-  /** Of a line a pod: `node row:card-card` and a newline, the row -1 where it fitted nowhere. */
+  /**
+   * The hash of one line per pod, `node row:card-card` followed by a newline. The row is -1 for an
+   * unschedulable pod.
+   */
   readonly sha256: string;
 }
 
 export interface PackingRecording {
   readonly checkpoints: readonly Checkpoint[];
-  /** By seed: rows of the pod list in order of arrival. */
+  /** For each seed, the rows of the pod list in order of arrival. */
   readonly orders: ReadonlyMap<string, readonly number[]>;
-  /** By seed: rank by node name. */
+  /** For each seed, the rank of each node by name. */
   readonly ranks: ReadonlyMap<string, Readonly<Record<string, number>>>;
 }
 
-/** What the experiment is played on. */
 export interface PackingTrace {
   readonly nodes: readonly OpenbNode[];
   readonly pods: readonly OpenbPod[];
 }
 
-/** Policies of the shelf by their name in recordings. */
+/** Maps the policy names in recordings to built-in policies. */
 export const POLICY_OF: Readonly<Record<string, string>> = {
   FGD: "Fgd",
   BestFit: "FgdBestFit",
@@ -89,7 +91,7 @@ export function readPackingRecording(
     new Map(seeds.map((seed) => [seed, make(`seed${seed}`)]));
   return {
     checkpoints,
-    // The seeds' sequences are not equally long.
+    // The sequences of different seeds have different lengths.
     orders: bySeed((column) =>
       order.flatMap((row) => {
         const at = row.optionalCount(column);

@@ -1,58 +1,64 @@
 /**
- * What a running kube-scheduler decided, as `npm run record:scheduler` writes it: small clusters as the API server shows them, and
- * what became of each pod. One family a file.
+ * The format that `npm run record:scheduler` writes: small clusters as the API server shows them, and a
+ * running kube-scheduler's decision for each pod. Each file holds one family.
  */
 import { isObject, type Json, UnreadableRecording } from "../decisions/recording.js";
 
-/** What a file of this kind has under `kind`. */
+/** The `kind` of these files. */
 export const RUNNING_SCHEDULER = "SchedulerRecording";
 
 const FORMAT_VERSION = 1;
 
 export interface RunningRecording {
   readonly family: string;
-  /** KubeSchedulerConfiguration. */
+  /** A KubeSchedulerConfiguration. */
   readonly configuration: Json;
   readonly namespaces: readonly Json[];
   readonly cases: readonly RecordedCase[];
 }
 
 export interface RecordedCase {
-  /** Makes the same case again. */
+  /** The seed that regenerates this case. */
   readonly seed: number;
   readonly steps: readonly (RecordedAttempt | RecordedEvent)[];
 }
 
 interface Step {
-  /** Objects that are new or changed since the step before. */
+  /** Objects that were created or changed since the previous step. */
   readonly set?: readonly Json[];
-  /** Objects that are gone: `Kind/name` or `Kind/namespace/name`. */
+  /** Deleted objects, as `Kind/name` or `Kind/namespace/name`. */
   readonly gone?: readonly string[];
 }
 
-/** One pod's first attempt. */
+/** A pod's first scheduling attempt. */
 export interface RecordedAttempt extends Step {
-  /** The pod as the API server has it, without a status. */
+  /** The pod as stored by the API server, without its status. */
   readonly pod: Json;
-  /** Where it went. */
+  /** The node to which the pod was bound. */
   readonly node?: string;
-  /** By node and plugin, weighted; missing where a single node took the pod, which is not scored then. */
+  /**
+   * The weighted scores by node and plugin. Absent if only one node was feasible, because scoring is then
+   * skipped.
+   */
   readonly scores?: Readonly<Record<string, Readonly<Record<string, number>>>>;
-  /** The message of its condition PodScheduled, where no node took it. */
+  /** The message of the PodScheduled condition, if the pod was unschedulable. */
   readonly message?: string;
   /** status.nominatedNodeName after the attempt. */
   readonly nominated?: string;
-  /** Pods that were told to go for it: `namespace/name`, sorted. */
+  /** The preempted pods as sorted `namespace/name` keys. */
   readonly victims?: readonly string[];
 }
 
-/** A write to one object, while pods waited in the unschedulable pool. */
+/** A write to one object while pods were in the unschedulable pool. */
 export interface RecordedEvent extends Step {
-  /** Missing where it was made. */
+  /** Absent if the object was created. */
   readonly before?: Json;
-  /** Missing where it was deleted. */
+  /** Absent if the object was deleted. */
   readonly after?: Json;
-  /** By pod: the plugins that had refused it, and which of the events moved it; one that no plugin listens to is not named. */
+  /**
+   * For each pod, the plugins that had rejected it and whether each event requeued it. Events for which no
+   * plugin is registered are omitted.
+   */
   readonly waiting: Readonly<
     Record<
       string,
@@ -61,7 +67,7 @@ export interface RecordedEvent extends Step {
   >;
 }
 
-/** The recording in a file's JSON. Throws {@link UnreadableRecording}. */
+/** Reads a recording from parsed JSON. Throws {@link UnreadableRecording}. */
 export function runningRecordingOf(data: Json): RunningRecording {
   if (data.formatVersion !== FORMAT_VERSION) {
     throw new UnreadableRecording(

@@ -1,6 +1,6 @@
 /**
- * Recorded decisions of a running kube-scheduler against ours: each pod is explained, as by `seatrial explain`, in the cluster that the
- * API server showed before it came.
+ * Compares the recorded decisions of a running kube-scheduler with the simulator's. Each pod is evaluated as
+ * by `seatrial explain`, in the cluster that the API server showed before the pod was created.
  */
 
 import { keyOfInfo, PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
@@ -16,10 +16,10 @@ import { Differences } from "../decisions/differences.js";
 import { watchedPreemption } from "../decisions/dry-runs.js";
 import { type Json, UnreadableRecording } from "../decisions/recording.js";
 import type { RecordedAttempt, RecordedEvent, RunningRecording } from "./recording.js";
-import { compareWakes } from "./wakes.js";
+import { compareRequeues } from "./requeues.js";
 import { withoutTaintNames } from "./wording.js";
 
-/** Steps are numbered through all cases. Throws {@link UnreadableRecording}. */
+/** Steps are numbered consecutively across all cases. Throws {@link UnreadableRecording}. */
 export function replayRunning(recording: RunningRecording): Differences {
   const differences = new Differences();
   const replay = new Replay(recording, differences);
@@ -28,7 +28,7 @@ export function replayRunning(recording: RunningRecording): Differences {
     const objects = new Map(recording.namespaces.map((namespace) => [keyOf(namespace), namespace]));
     for (const step of steps) {
       for (const object of step.set ?? []) {
-        // A changed pod becomes the last of its node, as in the scheduler's cache.
+        // A changed pod moves to the end of its node's list, as in the scheduler's cache.
         if (object.kind === "Pod") objects.delete(keyOf(object));
         objects.set(keyOf(object), object);
       }
@@ -43,8 +43,8 @@ export function replayRunning(recording: RunningRecording): Differences {
 class Replay {
   readonly #differences: Differences;
   readonly #profiles: readonly ProfileSpec[];
-  readonly #shelf = new Map(registryWith());
-  /** Of the last attempt, where preemption looked for victims. */
+  readonly #registry = new Map(registryWith());
+  /** The preemption candidates of the latest attempt, if it searched for victims. */
   #dryRun: DryRun | undefined;
 
   constructor({ configuration }: RunningRecording, differences: Differences) {
@@ -53,7 +53,7 @@ class Replay {
     const watched = watchedPreemption((found) => {
       this.#dryRun = found;
     });
-    this.#shelf.set(watched.name, watched);
+    this.#registry.set(watched.name, watched);
   }
 
   attempt(step: RecordedAttempt, objects: readonly Json[], index: number): void {
@@ -75,15 +75,18 @@ class Replay {
     this.#differences.at(index, keyOf(changed));
     const [old] = before === undefined ? [] : objectsOf([before]);
     const [made] = after === undefined ? [] : objectsOf([after]);
-    compareWakes(this.#clusterOf(objects), old, made, waiting, this.#differences);
+    compareRequeues(this.#clusterOf(objects), old, made, waiting, this.#differences);
   }
 
   #clusterOf(items: readonly Json[]): PlacementCluster {
-    return PlacementCluster.of(objectsOf(items), { profiles: this.#profiles, shelf: this.#shelf });
+    return PlacementCluster.of(objectsOf(items), { profiles: this.#profiles, shelf: this.#registry });
   }
 }
 
-/** The recorded node is among our best; all nodes that take the pod are the same, with the same scores. */
+/**
+ * Checks that the recorded node is one of the simulator's best, and that the feasible nodes and their scores
+ * match.
+ */
 function compareScores(
   { verdict, nodes }: Explanation,
   node: string,
@@ -94,7 +97,7 @@ function compareScores(
   differences.same("best", best.includes(node) ? node : best, node);
   const feasible = nodes.flatMap((answer) => (answer.kind === "feasible" ? [answer] : []));
   differences.same("feasible", feasible.map((answer) => answer.node).sort(), Object.keys(recorded).sort());
-  // A node that is alone is not scored.
+  // A single feasible node is not scored.
   if (feasible.length === 1) return;
   for (const { node: name, scores } of feasible) {
     const theirs = recorded[name] ?? {};
@@ -105,7 +108,9 @@ function compareScores(
   }
 }
 
-/** The recorded nomination is one of those that we count as least harmful, and has the same victims. */
+/**
+ * Checks that the nominated node is one of the simulator's least harmful candidates and has the same victims.
+ */
 function comparePreemption(
   { verdict }: Explanation,
   dryRun: DryRun | undefined,
@@ -119,9 +124,9 @@ function comparePreemption(
   const nodes = least.map(({ node }) => cluster.cache.node(node).name);
   const at = nodes.indexOf(nominated ?? "");
   differences.same("nominated", at < 0 ? nodes.join(" or ") : nominated, nominated ?? "", "", plugin);
-  // Those that are on their way already are not told again.
-  const told = least[at]?.victims.filter(({ terminating }) => !terminating).map(keyOfInfo);
-  differences.same("victims", told?.sort(), victims, nominated, plugin);
+  // Victims that are already terminating are not deleted again.
+  const deleted = least[at]?.victims.filter(({ terminating }) => !terminating).map(keyOfInfo);
+  differences.same("victims", deleted?.sort(), victims, nominated, plugin);
 }
 
 function objectsOf(items: readonly Json[]): readonly KubernetesObject[] {

@@ -1,11 +1,11 @@
-/** Where the words of one release of Kubernetes v1.34 differ from those of another. */
+/** Normalises messages that differ between patch releases of Kubernetes v1.34. */
 import { failureParts } from "../../../src/policies/framework/failure.js";
 
 const TAINT = /^node\(s\) had untolerated taint \{.*\}$/;
 
 /**
- * A FailedScheduling message as v1.34.2 and later write it: they name no taint, so that nodes with different ones are counted
- * together. Ours names them, as v1.34.1 does.
+ * Converts a FailedScheduling message to the format of v1.34.2 and later, which omits taint names and so
+ * counts nodes with different taints together. The simulator names the taints, as v1.34.1 does.
  */
 export function withoutTaintNames(message: string): string {
   const [refusals, postFilter] = failureParts(message);

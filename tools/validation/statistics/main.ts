@@ -1,8 +1,8 @@
 /**
- * `npm run validate:statistics -- [--studies N] [--first N]`: plays studies whose right answer is known and counts how often the
- * statistics give it.
+ * `npm run validate:statistics -- [--studies N] [--first N]` simulates studies with known answers and counts
+ * how often the statistical tests are correct.
  *
- * Exit codes: 0 as often as promised, 1 not so, 2 the arguments make no sense.
+ * Exit codes: 0 the rates are as expected, 1 they are not, 2 invalid arguments.
  */
 import { availableParallelism } from "node:os";
 import { Command, CommanderError } from "commander";
@@ -10,7 +10,7 @@ import { runJobs } from "../../../src/analysis/runner/pool.js";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { wholeNumber } from "../../../src/app/cli/options.js";
 import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
-import { judgeTrials } from "./judge.js";
+import { evaluateTrials } from "./evaluate.js";
 import type { TrialBatch, TrialCounts } from "./trials.js";
 
 const STUDIES = 1_000;
@@ -55,9 +55,9 @@ async function main(args: readonly string[], terminal: Terminal): Promise<number
     terminal.err(errors[0]);
     return EXIT.internal;
   }
-  const judged = judgeTrials([...jobs.keys()].flatMap((index) => batches.get(index) ?? []));
-  for (const { passed, text } of judged) terminal.out(`${passed ? "ok    " : "MISSED"}  ${text}`);
-  return judged.every(({ passed }) => passed) ? EXIT.fine : EXIT.missed;
+  const checks = evaluateTrials([...jobs.keys()].flatMap((index) => batches.get(index) ?? []));
+  for (const { passed, text } of checks) terminal.out(`${passed ? "ok    " : "MISSED"}  ${text}`);
+  return checks.every(({ passed }) => passed) ? EXIT.fine : EXIT.missed;
 }
 
 process.exitCode = await main(process.argv.slice(2), processTerminal());

@@ -1,6 +1,6 @@
-/** A batch of trials in a worker thread. */
-import { playTrials, type TrialBatch, type TrialCounts } from "./trials.js";
+/** Runs a batch of trials in a worker thread. */
+import { runTrials, type TrialBatch, type TrialCounts } from "./trials.js";
 
 export async function runJob(_: null, batch: TrialBatch): Promise<TrialCounts> {
-  return playTrials(batch);
+  return runTrials(batch);
 }

@@ -1,6 +1,6 @@
 /**
- * Studies whose right answer is known, to see how often the statistics give it: two policies that are equal in
- * distribution, the same with a planted difference, and a queue whose mean a formula gives.
+ * Studies with known answers for testing the statistics: two policies with identical distributions, the same
+ * pair with an injected difference, and a queue whose mean length is given by a formula.
  */
 
 import type { StudyPlan } from "../../../src/analysis/experiments/study-plan.js";
@@ -17,16 +17,16 @@ import { definePolicy } from "../../../src/policies/policy.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
-/** What the studies of a batch came to. */
+/** The totals of a batch of studies. */
 export interface TrialCounts {
   readonly studies: number;
-  /** Equal policies called different. */
+  /** The number of studies that reported a difference between the identical policies. */
   readonly falseAlarms: number;
-  /** Intervals of the queue that hold the formula's mean. */
+  /** The number of confidence intervals that contain the queue's theoretical mean. */
   readonly covered: number;
-  /** Sums over all runs, for the spread of the declared metric and the queue's own mean. */
+  /** The sum of the mean queue lengths of all runs. */
   readonly queueSum: number;
-  /** The declared metric of the first policy, then of the second, run by run. */
+  /** The primary metric of the first and the second policy in each replication. */
   readonly values: readonly (readonly [number, number])[];
 }
 
@@ -35,27 +35,27 @@ export interface TrialBatch {
   readonly to: number;
 }
 
-/** Replications of a study of policies, and of a study of the queue. */
+/** The number of replications in a policy study and in a queue study. */
 export const POLICY_REPLICATIONS = 8;
 export const QUEUE_REPLICATIONS = 10;
 const PRIMARY = "podsPending";
 
 const SERVERS = 2;
 const UTILISATION = 0.3;
-/** Mean length of an M/M/c queue: ρ/(1 − ρ) of the probability to wait (Erlang C). */
+/** The mean length of an M/M/c queue is ρ/(1 − ρ) times the probability of waiting (Erlang C). */
 export const QUEUE_MEAN = (waitingShare(SERVERS, UTILISATION) * UTILISATION) / (1 - UTILISATION);
 
-/** Plays the studies with these numbers; each has a seed of its own. */
-export function playTrials({ from, to }: TrialBatch): TrialCounts {
+/** Runs the studies numbered `from` to `to` - 1, each with its own seed. */
+export function runTrials({ from, to }: TrialBatch): TrialCounts {
   let [falseAlarms, covered, queueSum] = [0, 0, 0];
   const values: [number, number][] = [];
   const coins = compiled(COINS);
   const queue = compiled(QUEUE);
-  const shelf = registryWith([coin("Coin-a"), coin("Coin-b")]);
+  const registry = registryWith([coin("Coin-a"), coin("Coin-b")]);
   for (let study = from; study < to; study++) {
     const pairs = Array.from({ length: POLICY_REPLICATIONS }, (_, replication): [number, number] => {
       const [a, b] = coins.policies.map((policy) =>
-        primaryOf(simulate(seeded(coins, study), policy, replication, {}, shelf)),
+        primaryOf(simulate(seeded(coins, study), policy, replication, {}, registry)),
       );
       return [a ?? 0, b ?? 0];
     });
@@ -83,7 +83,7 @@ const PLAN: StudyPlan = {
   replications: POLICY_REPLICATIONS,
 };
 
-/** Whether a study calls its two policies different, by the metric that it has declared. */
+/** Whether a study reports a significant difference in its primary metric between the two policies. */
 export function isDifferent(pairs: readonly (readonly [number, number])[]): boolean {
   const summariser = new StudySummariser(PLAN);
   const runs = PLAN.policies.flatMap((policy, side) =>
@@ -108,7 +108,10 @@ function primaryOf({ metrics }: ReturnType<typeof simulate>): number {
   ).value;
 }
 
-/** A coin for each pod and node; two of them follow one rule with draws of their own. */
+/**
+ * A policy that scores each pod and node randomly. Two instances have the same distribution but independent
+ * random streams.
+ */
 function coin(name: string): PluginFactory {
   return definePolicy({
     name,
@@ -126,7 +129,7 @@ const centre = (count: number, cpu: number): string =>
   topology:
     sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: web, count: ${count}, allocatable: { cpu: "${cpu}", memory: 16Gi } }] }] }]`;
 
-/** Large pods among small ones on few nodes: where a pod goes decides whether the next one fits. */
+/** Large and small pods on few nodes, so that each placement affects whether the next pod fits. */
 const COINS = `${HEAD}metadata: { name: coins }
 spec:
   warmUp: 5m
@@ -143,8 +146,9 @@ ${centre(8, 4)}
 `;
 
 /**
- * Long enough for means that are nearly normal: the length of a queue is skewed, and Student's interval covers less of it
- * in short runs. Hours rather than seconds, so that a scheduler's back-off of seconds does not count.
+ * The horizon is long enough for the means to be nearly normal. Queue length is skewed, so Student's t
+ * interval has too little coverage in short runs. Jobs last hours so that the scheduler's backoff is
+ * negligible.
  */
 const QUEUE = `${HEAD}metadata: { name: queue }
 spec:

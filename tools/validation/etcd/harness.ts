@@ -1,6 +1,7 @@
 /**
- * One life of a group, as the measuring program led it: members started together, then trial after trial on the same
- * processes, connections and disks. Times of this file are ms unless they say otherwise.
+ * Drives a simulated etcd cluster as the measuring program drove the real one. In one run the members start
+ * together, and successive trials reuse the same processes, connections and disks. Times are in milliseconds
+ * unless a name says otherwise.
  */
 
 import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
@@ -18,31 +19,31 @@ import type { Request } from "../../../src/etcd/requests.js";
 import { EtcdSimulation } from "../../../src/etcd/simulation.js";
 import { clientHostOf, modelOf, pathOf, type Setup, toUs } from "./setup.js";
 
-/** A line of a member's own log. "stepped down" only for a leader that lost its quorum. */
+/** A line of a member's log. "stepped down" means that a leader became a follower. */
 export interface LogLine {
   readonly us: Micros;
   readonly member: MemberNumber;
   readonly what: "pre-candidate" | "candidate" | "leader" | "stepped down" | "elected" | "lost";
-  /** "elected": whom. */
+  /** The new leader, in an "elected" line. */
   readonly leader: MemberNumber | undefined;
   readonly term: number;
 }
 
-/** How often the measuring program looked whether something had come about. */
+/** The polling interval of the measuring program. */
 const POLL_MS = 10;
-/** Nothing is waited for longer. */
-const PATIENCE_MS = 120_000;
+/** The default timeout of `waitFor`. */
+const WAIT_TIMEOUT_MS = 120_000;
 const CALL_TIMEOUT_US = 2000 * MILLISECOND;
 
-export class Life {
+export class Harness {
   readonly world: EtcdSimulation;
   readonly model: EtcdModel;
   readonly setup: Setup;
-  /** Since it was last cleared. */
+  /** The lines since the caller last cleared the log. */
   log: LogLine[] = [];
-  readonly #draws: CounterBasedStream;
+  readonly #random: CounterBasedStream;
   readonly #clients = new Map<string, ClientHost>();
-  #drawn = 0;
+  #sampleCount = 0;
 
   constructor(setup: Setup, seed: string, observer: Pick<EtcdObserver, "sent"> = {}) {
     this.setup = setup;
@@ -50,13 +51,13 @@ export class Life {
     this.world = new EtcdSimulation(this.model, seed, {
       role: (member, role, before, term) => {
         if (role === "follower" && before !== "leader") return;
-        this.#note(member, role === "follower" ? "stepped down" : role, undefined, term);
+        this.#addLine(member, role === "follower" ? "stepped down" : role, undefined, term);
       },
       ...observer,
       leader: (member, leader, term) =>
-        this.#note(member, leader === undefined ? "lost" : "elected", leader, term),
+        this.#addLine(member, leader === undefined ? "lost" : "elected", leader, term),
     });
-    this.#draws = new RandomStreams(`${seed}/harness`).counted("uniform");
+    this.#random = new RandomStreams(`${seed}/harness`).counted("uniform");
     this.world.group.start();
   }
 
@@ -64,9 +65,9 @@ export class Life {
     return this.world.simulation.now;
   }
 
-  /** Uniform in [from, to). */
+  /** Returns a uniform random number in [from, to). */
   uniform(from: number, to: number): number {
-    return from + (to - from) * this.#draws.uniform(this.#drawn++);
+    return from + (to - from) * this.#random.uniform(this.#sampleCount++);
   }
 
   run(ms: number): void {
@@ -77,9 +78,9 @@ export class Life {
     if (us > this.nowUs) this.world.run(us);
   }
 
-  /** Runs until the condition holds, looking every so often; false: it did not within `patienceMs`. */
-  waitFor(condition: () => boolean, patienceMs = PATIENCE_MS, pollMs = POLL_MS): boolean {
-    const until = this.nowUs + toUs(patienceMs);
+  /** Runs the simulation and polls until the condition holds. Returns false on timeout. */
+  waitFor(condition: () => boolean, timeoutMs = WAIT_TIMEOUT_MS, pollMs = POLL_MS): boolean {
+    const until = this.nowUs + toUs(timeoutMs);
     while (!condition()) {
       if (this.nowUs >= until) return false;
       this.run(pollMs);
@@ -87,7 +88,7 @@ export class Life {
     return true;
   }
 
-  /** The client process of a centre. */
+  /** Returns the client process of a centre. */
   client(centre: string): ClientHost {
     let client = this.#clients.get(centre);
     if (client === undefined) {
@@ -109,7 +110,7 @@ export class Life {
     return [...this.setup.members.keys()];
   }
 
-  /** One call from a client, waited for. */
+  /** Sends one request and runs the simulation until it completes. */
   call(
     centre: string,
     member: MemberNumber,
@@ -117,14 +118,14 @@ export class Life {
     timeoutMs = CALL_TIMEOUT_US / MILLISECOND,
   ): CallResult {
     let result: CallResult | undefined;
-    this.client(centre).call(this.target(member).host, request, toUs(timeoutMs), (told) => {
-      result = told;
+    this.client(centre).call(this.target(member).host, request, toUs(timeoutMs), (response) => {
+      result = response;
     });
     this.waitFor(() => result !== undefined, 2 * timeoutMs, 1);
     return result ?? { type: "timeout", isSent: true };
   }
 
-  /** All members answer, follow one leader and have applied as much as each other. */
+  /** Whether all members are ready, follow the same leader and have the same applied index. */
   isHealthy(): boolean {
     const { group } = this.world;
     const leader = group.leader();
@@ -136,14 +137,14 @@ export class Life {
     });
   }
 
-  /** All members follow one leader. */
+  /** Whether all members follow the same leader. */
   isAgreed(): boolean {
     const { group } = this.world;
     const leader = group.leader();
     return leader !== undefined && this.members.every((member) => group.member(member).leader === leader);
   }
 
-  /** As before each trial: all members equal, this one leads. */
+  /** Prepares a trial by waiting for a healthy cluster and moving the leadership to this member. */
   settle(leader: MemberNumber): void {
     const { group } = this.world;
     for (let tries = 0; tries < 20; tries++) {
@@ -157,7 +158,7 @@ export class Life {
     );
   }
 
-  /** Every member but the leader restarts at a moment of its own, so that ticks have any phase. */
+  /** Restarts each follower after a random delay, which randomises the phases of the ticks. */
   restartFollowers(leader: MemberNumber): void {
     for (const member of this.members) {
       if (member === leader) continue;
@@ -177,8 +178,8 @@ export class Life {
     else this.world.group.startMember(member, options);
   }
 
-  /** Cuts or heals directed links between members. */
-  cut(links: readonly Link[]): void {
+  /** Takes directed links between members down. */
+  partition(links: readonly Link[]): void {
     for (const { from, to } of links) this.world.network.partition(from, to);
   }
 
@@ -186,7 +187,7 @@ export class Life {
     for (const { from, to } of links) this.world.network.heal(from, to);
   }
 
-  /** Both directions between these members and all others. */
+  /** Returns the links in both directions between these members and all others. */
   linksAround(members: readonly MemberNumber[]): Link[] {
     return [
       ...this.linksFrom(members),
@@ -194,7 +195,7 @@ export class Life {
     ];
   }
 
-  /** From these members to all others. */
+  /** Returns the links from these members to all others. */
   linksFrom(members: readonly MemberNumber[]): Link[] {
     const others = this.members.filter((member) => !members.includes(member));
     return members.flatMap((from) => others.map((to) => ({ from, to })));
@@ -209,20 +210,25 @@ export class Life {
     if (path !== undefined) this.world.network.setPath(from, to, path);
   }
 
-  #note(member: MemberNumber, what: LogLine["what"], leader: MemberNumber | undefined, term: number): void {
+  #addLine(
+    member: MemberNumber,
+    what: LogLine["what"],
+    leader: MemberNumber | undefined,
+    term: number,
+  ): void {
     this.log.push({ us: this.nowUs, member, what, leader, term });
   }
 }
 
-/** A direction between two members (their hosts have their numbers). */
+/** A directed link between two members. A member's host has the same number as the member. */
 export interface Link {
   readonly from: MemberNumber;
   readonly to: MemberNumber;
 }
 
-/** What a client of the trials saw: its successes, as they came. */
+/** Collects the results of one client's requests. */
 export class Attempts implements RecordSink {
-  /** Start, end of each success, µs. */
+  /** The successful requests in order of completion. */
   readonly successes: { readonly startUs: Micros; readonly endUs: Micros }[] = [];
   begun(): void {
     this.count++;
@@ -236,18 +242,24 @@ export class Attempts implements RecordSink {
     else this.failures++;
   }
 
-  /** End of the first success that started at or after `us`, ms after it. */
+  /**
+   * Returns the milliseconds from `us` to the end of the first successful request that started at or after
+   * it.
+   */
   firstAfter(us: Micros): number | null {
     for (const { startUs, endUs } of this.successes) if (startUs >= us) return (endUs - us) / MILLISECOND;
     return null;
   }
 
-  /** Successes that started in [from, to). */
+  /** Counts the successful requests that started in [fromUs, toUs). */
   startedWithin(fromUs: Micros, toUs: Micros): number {
     return this.successes.filter(({ startUs }) => startUs >= fromUs && startUs < toUs).length;
   }
 
-  /** Longest time between the ends of two successes in a row, from the last before `fromUs` to the first after `toUs`. */
+  /**
+   * Returns the longest gap in milliseconds between consecutive successes, from the last one before `fromUs`
+   * to the first one after `toUs`.
+   */
   longestGap(fromUs: Micros, toUs: Micros): number | null {
     const ends = this.successes.map(({ endUs }) => endUs).sort((a, b) => a - b);
     let longest: number | null = null;
@@ -259,7 +271,7 @@ export class Attempts implements RecordSink {
     return longest;
   }
 
-  /** Median latency of successes that started in [from, to), ms. */
+  /** Returns the median latency in milliseconds of the successful requests that started in [fromUs, toUs). */
   medianLatency(fromUs: Micros, toUs: Micros): number | null {
     const latencies = this.successes
       .filter(({ startUs }) => startUs >= fromUs && startUs < toUs)
@@ -271,7 +283,10 @@ export class Attempts implements RecordSink {
   }
 }
 
-/** First line of this kind by one of these members from `fromUs` to `toUs`, ms after `sinceUs`. */
+/**
+ * Returns the milliseconds from `sinceUs` to the first line of this kind that one of the members logged by
+ * `toUs`.
+ */
 export function firstLine(
   log: readonly LogLine[],
   what: LogLine["what"],

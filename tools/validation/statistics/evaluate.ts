@@ -1,4 +1,4 @@
-/** Whether the statistics were right as often as they promise. */
+/** Checks that the statistical tests achieve their nominal error rates. */
 import {
   isDifferent,
   POLICY_REPLICATIONS,
@@ -7,29 +7,32 @@ import {
   type TrialCounts,
 } from "./trials.js";
 
-export interface Judged {
+export interface RateCheck {
   readonly passed: boolean;
-  /** What was asked, how often the answer was so, and how often it should be. */
+  /** The check, the observed rate and the expected rate. */
   readonly text: string;
 }
 
-/** Shares that a thousand studies have to keep to; fewer are given room for four standard deviations. */
+/**
+ * The expected rates and their tolerances for a thousand studies. With fewer studies the tolerance widens to
+ * four standard deviations.
+ */
 const [FALSE_ALARMS, FALSE_ALARMS_OFF] = [0.05, 0.02];
 const [COVERED, COVERED_OFF] = [0.95, 0.015];
 const FOUND_MIN = 0.95;
 
-/** `batches` in the order of their studies. */
-export function judgeTrials(batches: readonly TrialCounts[]): Judged[] {
+/** `batches` must be in study order. */
+export function evaluateTrials(batches: readonly TrialCounts[]): RateCheck[] {
   const sum = (of: (batch: TrialCounts) => number): number =>
     batches.reduce((total, batch) => total + of(batch), 0);
   const studies = sum((batch) => batch.studies);
   const alarms = sum((batch) => batch.falseAlarms) / studies;
   const covered = sum((batch) => batch.covered) / studies;
-  const found = plantedFound(batches.flatMap(({ values }) => values)) / studies;
+  const found = countDetected(batches.flatMap(({ values }) => values)) / studies;
   const queue = sum((batch) => batch.queueSum) / (studies * QUEUE_REPLICATIONS);
-  const isNear = (share: number, wanted: number, off: number): boolean =>
-    Math.abs(share - wanted) <= Math.max(off, 4 * Math.sqrt((wanted * (1 - wanted)) / studies));
-  const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
+  const isNear = (fraction: number, wanted: number, off: number): boolean =>
+    Math.abs(fraction - wanted) <= Math.max(off, 4 * Math.sqrt((wanted * (1 - wanted)) / studies));
+  const percent = (fraction: number): string => `${(100 * fraction).toFixed(1)} %`;
   return [
     {
       passed: isNear(alarms, FALSE_ALARMS, FALSE_ALARMS_OFF),
@@ -46,15 +49,18 @@ export function judgeTrials(batches: readonly TrialCounts[]): Judged[] {
   ];
 }
 
-/** Studies that see the second policy's values, each larger by one standard deviation of the first's. */
-function plantedFound(values: readonly (readonly [number, number])[]): number {
+/**
+ * Counts the studies that detect a difference after the second policy's values are increased by one standard
+ * deviation of the first's.
+ */
+function countDetected(values: readonly (readonly [number, number])[]): number {
   const mean = values.reduce((total, [first]) => total + first, 0) / values.length;
   const variance =
     values.reduce((total, [first]) => total + (first - mean) * (first - mean), 0) / (values.length - 1);
-  const planted = values.map(([first, second]): [number, number] => [first, second + Math.sqrt(variance)]);
+  const shifted = values.map(([first, second]): [number, number] => [first, second + Math.sqrt(variance)]);
   let found = 0;
-  for (let from = 0; from < planted.length; from += POLICY_REPLICATIONS) {
-    if (isDifferent(planted.slice(from, from + POLICY_REPLICATIONS))) found += 1;
+  for (let from = 0; from < shifted.length; from += POLICY_REPLICATIONS) {
+    if (isDifferent(shifted.slice(from, from + POLICY_REPLICATIONS))) found += 1;
   }
   return found;
 }

@@ -1,4 +1,7 @@
-/** Which waiting pods an event moved out of the unschedulable pool, by our plugins' queueing hints. */
+/**
+ * Compares the pods that an event moved out of the unschedulable pool with the queueing hints of the
+ * simulated plugins.
+ */
 
 import { type PlacementCluster, podKey } from "../../../src/analysis/snapshot/cluster.js";
 import type { KubernetesObject, Node, Pod } from "../../../src/kube/api/objects.js";
@@ -8,7 +11,7 @@ import type { EventNode, PodInfo, QueueEvent } from "../../../src/policies/frame
 import type { Differences } from "../decisions/differences.js";
 import type { RecordedEvent } from "./recording.js";
 
-/** Our name of each event that is looked at, by kube-scheduler's. */
+/** Maps kube-scheduler's names of node update events to the simulator's. */
 const NODE_UPDATES = {
   NodeUpdateNodeAllocatable: "NodeAllocatableUpdate",
   NodeUpdateNodeLabel: "NodeLabelUpdate",
@@ -16,10 +19,10 @@ const NODE_UPDATES = {
 } as const;
 
 /**
- * Asks each waiting pod's plugins about the events that the change made, until one has moved it. An event that the real queue does not
- * name for a pod did not.
+ * Evaluates each waiting pod's queueing hints for the events that the change produced, until one requeues it.
+ * An event that the recording does not list for a pod did not requeue it.
  */
-export function compareWakes(
+export function compareRequeues(
   cluster: PlacementCluster,
   before: KubernetesObject | undefined,
   after: KubernetesObject | undefined,
@@ -29,7 +32,7 @@ export function compareWakes(
   const happened = eventsOf(cluster, before, after);
   for (const [key, { refusedBy, events }] of Object.entries(waiting)) {
     const pod = cluster.find(key)?.info;
-    // A preemptor is held back for other reasons.
+    // Skip preemptors, which are held back for other reasons.
     if (pod === undefined || pod.nominatedNode >= 0) continue;
     for (const [label, event] of happened) {
       const ours = cluster.framework(pod)?.mayRequeue(pod, refusedBy, event);
@@ -66,8 +69,8 @@ function eventsOf(
   }
   const pod = infoOf(cluster, object);
   if (before === undefined) return [["AssignedPodAdd", { kind: "AssignedPodAdd", pod }]];
-  const isGoing = pod.terminating && before.metadata.deletionTimestamp === undefined;
-  return isGoing ? [["AssignedPodUpdate", { kind: "AssignedPodUpdate", pod }]] : [];
+  const startedTerminating = pod.terminating && before.metadata.deletionTimestamp === undefined;
+  return startedTerminating ? [["AssignedPodUpdate", { kind: "AssignedPodUpdate", pod }]] : [];
 }
 
 function hasChanged(
@@ -93,7 +96,7 @@ function eventNode(
   );
 }
 
-/** The pod as it is from now on. */
+/** Replaces the pod in the cluster with its new state. */
 function infoOf(cluster: PlacementCluster, pod: Pod): PodInfo {
   const key = podKey(pod);
   if (cluster.find(key) !== undefined) cluster.removePod(key);

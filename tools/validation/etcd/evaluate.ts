@@ -1,21 +1,28 @@
 /**
- * Measured against simulated. A statistic of n measured trials must lie in the band that holds the same statistic of n
- * trials drawn (with replacement) from the simulated ones 99 times in 100; the many comparisons of one file are taken
- * together by Holm's method (Scandinavian Journal of Statistics 6, 1979), so that a true model fails a file once in a hundred.
+ * Compares measured and simulated trials with a bootstrap test. A statistic of n measured trials must lie in
+ * the band that contains 99% of the same statistic over resamples of n simulated trials. The comparisons of
+ * one file are corrected together by Holm's method (Scandinavian Journal of Statistics 6, 1979), so a correct
+ * model fails a file at most once in a hundred.
  */
 
 import { holmCorrected } from "../../../src/analysis/statistics/statistics.js";
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
 import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
-import type { Columns, Law, Rule, Statistic, Value } from "./statistic.js";
+import type { Columns, Invariant, Rule, Statistic, Value } from "./statistic.js";
 
-/** Share of true models that fail a file by chance. */
+/** The probability that a correct model fails a file. */
 const ALPHA = 0.01;
 const RESAMPLES = 10_000;
-/** More where a file has so many figures that the smallest p of 10,000 could not fail any. */
+/**
+ * A file with many statistics needs more resamples, or even the smallest possible p-value could not fail
+ * after the correction.
+ */
 const RESAMPLES_PER_STATISTIC = 600;
-/** A latency's median may be off by so much, whichever is larger: measuring adds a client and a busy machine. */
-const LATENCY_SHARE = 0.1;
+/**
+ * A median latency may differ by the larger of these, because the measurement includes a client and a busy
+ * machine.
+ */
+const LATENCY_FRACTION = 0.1;
 const LATENCY_MS = 1;
 
 export interface Summary {
@@ -27,21 +34,24 @@ export interface Summary {
   readonly p95: number;
 }
 
-/** One judged figure of a statistic. */
+/**
+ * The test of one aggregate (`figure`) of a statistic. "share" is a fraction of trials and "law" is an
+ * invariant. This type is part of the --json output.
+ */
 export interface Check {
   readonly figure: "mean" | "median" | "share" | "min" | "max" | "law";
   readonly measured: number;
-  /** The band of 99 %, without correction. */
+  /** The bounds of the 99% band before the correction. */
   readonly low: number;
   readonly high: number;
-  /** Two-sided, of the resamples; 1 for a law. */
+  /** The two-sided p-value from the resamples, or 1 for an invariant. */
   readonly p: number;
   readonly pass: boolean;
-  /** Why it passes outside of the band, or what the law says. */
+  /** Why the check passes outside the band, or the description of the invariant. */
   readonly note?: string;
 }
 
-export interface Judgement {
+export interface Evaluation {
   readonly name: string;
   readonly rule: string;
   readonly measured: Summary;
@@ -49,61 +59,65 @@ export interface Judgement {
   readonly checks: readonly Check[];
 }
 
-/** Judges all statistics of a file. `address` names the draws. */
-export function judge(statistics: readonly Statistic[], simulated: Columns, address: string): Judgement[] {
+/** Evaluates all statistics of a file. `address` seeds the resampling. */
+export function evaluate(
+  statistics: readonly Statistic[],
+  simulated: Columns,
+  address: string,
+): Evaluation[] {
   const draws = new RandomStreams(`validate/${address}`);
   const count = Math.max(RESAMPLES, RESAMPLES_PER_STATISTIC * statistics.length);
-  const judged = statistics.map((statistic) => {
+  const evaluated = statistics.map((statistic) => {
     const values = simulated[statistic.name] ?? [];
-    const chance = { draws: draws.counted(statistic.name), count };
-    const checks = checksOf(statistic, values, chance);
+    const resampling = { draws: draws.counted(statistic.name), count };
+    const checks = checksOf(statistic, values, resampling);
     return { statistic, values, checks };
   });
-  const passes = withinBand(judged.flatMap(({ checks }) => checks));
-  return judged.map(({ statistic, values, checks }) => ({
+  const passes = withinBand(evaluated.flatMap(({ checks }) => checks));
+  return evaluated.map(({ statistic, values, checks }) => ({
     name: statistic.name,
     rule: typeof statistic.rule === "string" ? statistic.rule : "law",
     measured: summaryOf(statistic.measured),
     simulated: summaryOf(values),
-    checks: checks.map((check) => settled(check, passes)),
+    checks: checks.map((check) => finalCheck(check, passes)),
   }));
 }
 
-/** Draws of one statistic, and how many resamples. */
+/** The random stream and the number of resamples for one statistic. */
 interface Chance {
   readonly draws: CounterBasedStream;
   readonly count: number;
 }
 
-/** A check before the correction; `allowed`: it passes whatever its p. */
+/** A check before the correction. If `allowed` is set, it passes regardless of its p-value. */
 interface Draft extends Omit<Check, "pass"> {
   readonly allowed: boolean;
-  /** Fails whatever its p. */
+  /** If set, the check fails regardless of its p-value. */
   readonly refused: boolean;
 }
 
-function checksOf(statistic: Statistic, simulated: readonly Value[], chance: Chance): Draft[] {
+function checksOf(statistic: Statistic, simulated: readonly Value[], resampling: Chance): Draft[] {
   const { rule, measured } = statistic;
   if (rule === "printed" || measured.length === 0) return [];
-  if (typeof rule !== "string") return [lawCheck(rule, measured, simulated)];
+  if (typeof rule !== "string") return [invariantCheck(rule, measured, simulated)];
   if (simulated.length === 0) return [absent(rule, measured)];
   const drafts: Draft[] = [];
   const happened = present(measured);
   const simulatedHappened = present(simulated);
   if (happened.length < measured.length || simulatedHappened.length < simulated.length) {
     const indicator = (value: Value): number => (value === null ? 0 : 1);
-    drafts.push(compared("share", measured.map(indicator), simulated.map(indicator), chance, 1));
+    drafts.push(compared("share", measured.map(indicator), simulated.map(indicator), resampling, 1));
   }
   if (happened.length === 0 || simulatedHappened.length === 0) return drafts;
-  for (const [index, figure] of FIGURES[rule].entries()) {
-    const check = compared(figure, happened, simulatedHappened, chance, index + 2);
+  for (const [index, figure] of AGGREGATES[rule].entries()) {
+    const check = compared(figure, happened, simulatedHappened, resampling, index + 2);
     drafts.push(rule === "latency" ? withAllowance(check, simulatedHappened) : check);
   }
   return drafts;
 }
 
-const FIGURES: Record<
-  Exclude<Rule, Law | "printed">,
+const AGGREGATES: Record<
+  Exclude<Rule, Invariant | "printed">,
   readonly ("mean" | "median" | "share" | "min" | "max")[]
 > = {
   time: ["mean", "median"],
@@ -112,9 +126,9 @@ const FIGURES: Record<
   share: ["share"],
 };
 
-function absent(rule: Exclude<Rule, Law | "printed">, measured: readonly Value[]): Draft {
-  const figure = FIGURES[rule][0] ?? "mean";
-  const value = figureOf(figure, Float64Array.from(present(measured)).sort());
+function absent(rule: Exclude<Rule, Invariant | "printed">, measured: readonly Value[]): Draft {
+  const figure = AGGREGATES[rule][0] ?? "mean";
+  const value = aggregate(figure, Float64Array.from(present(measured)).sort());
   const none = Number.NaN;
   return {
     figure,
@@ -128,23 +142,30 @@ function absent(rule: Exclude<Rule, Law | "printed">, measured: readonly Value[]
   };
 }
 
-function lawCheck(law: Law, measured: readonly Value[], simulated: readonly Value[]): Draft {
-  const breaks = [...measured, ...simulated].filter(
-    (value) => value !== null && !(value >= law.min && value <= law.max),
+function invariantCheck(
+  invariant: Invariant,
+  measured: readonly Value[],
+  simulated: readonly Value[],
+): Draft {
+  const violations = [...measured, ...simulated].filter(
+    (value) => value !== null && !(value >= invariant.min && value <= invariant.max),
   );
   const worst = present(measured).reduce(
-    (a, b) => (b > law.max || b < law.min || b > a ? b : a),
+    (a, b) => (b > invariant.max || b < invariant.min || b > a ? b : a),
     Number.NEGATIVE_INFINITY,
   );
   return {
     figure: "law",
     measured: worst,
-    low: law.min,
-    high: law.max,
+    low: invariant.min,
+    high: invariant.max,
     p: 1,
-    allowed: breaks.length === 0,
-    refused: breaks.length > 0,
-    note: breaks.length === 0 ? law.says : `${law.says}: broken ${breaks.length} times`,
+    allowed: violations.length === 0,
+    refused: violations.length > 0,
+    note:
+      violations.length === 0
+        ? invariant.description
+        : `${invariant.description}: broken ${violations.length} times`,
   };
 }
 
@@ -152,15 +173,15 @@ function compared(
   figure: "mean" | "median" | "share" | "min" | "max",
   measured: readonly number[],
   simulated: readonly number[],
-  chance: Chance,
+  resampling: Chance,
   salt: number,
 ): Draft {
-  const value = figureOf(figure, Float64Array.from(measured).sort());
-  const resampled = resamples(figure, measured.length, simulated, chance, salt);
+  const value = aggregate(figure, Float64Array.from(measured).sort());
+  const resampled = resamples(figure, measured.length, simulated, resampling, salt);
   let below = 0;
   let above = 0;
   for (const one of resampled) {
-    // A sum of the same values in another order may differ in its last digits.
+    // Summing the same values in a different order can change the last digits.
     if (one <= value + TIE) below++;
     if (one >= value - TIE) above++;
   }
@@ -172,7 +193,7 @@ function compared(
 
 const TIE = 1e-9;
 
-/** The figure in each resample of n, ascending. */
+/** Returns the aggregate of each resample of size n, in ascending order. */
 function resamples(
   figure: "mean" | "median" | "share" | "min" | "max",
   n: number,
@@ -188,57 +209,57 @@ function resamples(
     for (let k = 0; k < n; k++) {
       sample[k] = simulated[Math.floor(draws.uniform(i * n + k, salt) * size)] as number;
     }
-    results[i] = figureOf(figure, sorts ? sample.sort() : sample);
+    results[i] = aggregate(figure, sorts ? sample.sort() : sample);
   }
   return results.sort();
 }
 
-/** `values` ascending for a median, in any order else. */
-function figureOf(figure: "mean" | "median" | "share" | "min" | "max", values: Float64Array): number {
+/** `values` must be sorted for a median. */
+function aggregate(figure: "mean" | "median" | "share" | "min" | "max", values: Float64Array): number {
   if (figure === "median") return quantileSorted(values, 0.5) ?? Number.NaN;
   let sum = 0;
-  let least = Number.POSITIVE_INFINITY;
-  let most = Number.NEGATIVE_INFINITY;
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
   for (const value of values) {
     sum += value;
-    if (value < least) least = value;
-    if (value > most) most = value;
+    if (value < min) min = value;
+    if (value > max) max = value;
   }
-  if (figure === "min") return least;
-  if (figure === "max") return most;
+  if (figure === "min") return min;
+  if (figure === "max") return max;
   return sum / values.length;
 }
 
 function withAllowance(check: Draft, simulated: readonly number[]): Draft {
-  const median = figureOf("median", Float64Array.from(simulated).sort());
+  const median = aggregate("median", Float64Array.from(simulated).sort());
   const off = Math.abs(check.measured - median);
-  const allowed = off <= Math.max(LATENCY_MS, LATENCY_SHARE * check.measured);
+  const allowed = off <= Math.max(LATENCY_MS, LATENCY_FRACTION * check.measured);
   return { ...check, allowed, ...(allowed ? { note: "within 10 % or 1 ms" } : {}) };
 }
 
-/** The checks whose p-value, corrected for the whole family by Holm's method, is above alpha. */
+/** Returns the checks whose Holm-corrected p-value is above ALPHA. */
 function withinBand(drafts: readonly Draft[]): ReadonlySet<Draft> {
   const family = drafts.filter((draft) => draft.figure !== "law" && !draft.refused);
   const corrected = holmCorrected(family.map(({ p }) => p));
   return new Set(family.filter((_, index) => (corrected[index] ?? 0) > ALPHA));
 }
 
-function settled(draft: Draft, passes: ReadonlySet<Draft>): Check {
+function finalCheck(draft: Draft, passes: ReadonlySet<Draft>): Check {
   const { allowed, refused, note, ...check } = draft;
   const inBand = passes.has(draft);
   const pass = !refused && (allowed || inBand);
-  const told = inBand && note === "within 10 % or 1 ms" ? undefined : note;
-  return { ...check, pass, ...(told === undefined ? {} : { note: told }) };
+  const shownNote = inBand && note === "within 10 % or 1 ms" ? undefined : note;
+  return { ...check, pass, ...(shownNote === undefined ? {} : { note: shownNote }) };
 }
 
-/** Figures of those values that are there. */
+/** Summarises the non-null values. */
 export function summaryOf(values: readonly Value[]): Summary {
   const sorted = Float64Array.from(present(values)).sort();
   const at = (p: number): number => quantileSorted(sorted, p) ?? Number.NaN;
   return {
     n: sorted.length,
     nulls: values.length - sorted.length,
-    mean: figureOf("mean", sorted),
+    mean: aggregate("mean", sorted),
     p5: at(0.05),
     median: at(0.5),
     p95: at(0.95),

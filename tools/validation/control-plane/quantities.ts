@@ -1,0 +1,150 @@
+/**
+ * Quantities extracted from a timeline, with the tolerances that a simulation must meet. The same function
+ * extracts them from the recorded and the simulated rows.
+ */
+import type { Check } from "./compare.js";
+import { median, ranksApart, spread } from "./samples.js";
+
+/** Every condition that is set must hold. Times are in milliseconds. */
+export interface Tolerance {
+  /** The maximum distance from each recorded value to the nearest simulated value. */
+  readonly near?: number;
+  /** The maximum difference between the medians. */
+  readonly median?: number;
+  /** The maximum difference at any rank, using the median over the seeds. */
+  readonly ranks?: number;
+  /** The range that must contain every recorded and simulated value. */
+  readonly between?: readonly [number, number];
+  /** The maximum difference in the number of values. It must hold for 90% of the seeds. */
+  readonly count?: number;
+  /** The maximum difference between the medians, as a fraction of the recorded median. */
+  readonly relative?: number;
+}
+
+export interface NumericQuantity {
+  /** Unique within a recording. */
+  readonly quantity: string;
+  readonly values: readonly number[];
+  readonly tolerance: Tolerance;
+  /** Set if the values are not durations. */
+  readonly plain?: true;
+}
+
+/** A textual outcome, which must equal the recorded one in at least the fraction `seeds` of the seeds. */
+export interface TextQuantity {
+  readonly quantity: string;
+  readonly course: string;
+  readonly seeds: number;
+}
+
+const SAME_COUNT_SEEDS = 0.9;
+
+/** Returns one check for each recorded quantity. `simulated` holds the quantities of each seed. */
+export function compareQuantities(
+  measured: readonly (NumericQuantity | TextQuantity)[],
+  simulated: readonly (readonly (NumericQuantity | TextQuantity)[])[],
+): Check[] {
+  return measured.flatMap((recorded) => {
+    const found = simulated.flatMap((quantities) =>
+      quantities.filter(({ quantity }) => quantity === recorded.quantity),
+    );
+    if ("course" in recorded) return [textCheck(recorded, found, simulated.length)];
+    const values = simulated.map((quantities) =>
+      found.filter((one) => quantities.includes(one)).flatMap((one) => ("values" in one ? one.values : [])),
+    );
+    return recorded.values.length === 0 && values.every((list) => list.length === 0)
+      ? []
+      : [numericCheck(recorded, values)];
+  });
+}
+
+function textCheck(
+  recorded: TextQuantity,
+  found: readonly (NumericQuantity | TextQuantity)[],
+  seeds: number,
+): Check {
+  const outcomes = found.map((one) => ("course" in one ? one.course : ""));
+  const same = outcomes.filter((outcome) => outcome === recorded.course).length;
+  return {
+    quantity: recorded.quantity,
+    tolerance: `as recorded in ${Math.round(100 * recorded.seeds)} % of the seeds`,
+    measured: recorded.course,
+    simulated: mostCommon(outcomes),
+    off: `the same in ${same} of ${seeds} seeds`,
+    pass: same > 0 && same >= recorded.seeds * seeds,
+  };
+}
+
+function numericCheck(
+  { quantity, values, tolerance, plain }: NumericQuantity,
+  found: readonly (readonly number[])[],
+): Check {
+  const all = found.flat();
+  const text = plain === true ? numbers : spread;
+  const unit = (value: number): string =>
+    plain === true ? String(Math.round(100 * value) / 100) : seconds(value);
+  const conditions: string[] = [];
+  const off: string[] = [];
+  let pass = true;
+  const requireWithin = (what: string, distance: number, limit: number): void => {
+    conditions.push(what);
+    off.push(unit(distance));
+    pass &&= distance <= limit;
+  };
+  const { near, ranks, between, count, relative } = tolerance;
+  if (near !== undefined) {
+    const distances = values.map((value) => Math.min(...all.map((other) => Math.abs(other - value))));
+    requireWithin(`each ±${unit(near)} from a simulated one`, Math.max(0, ...distances), near);
+  }
+  if (tolerance.median !== undefined) {
+    requireWithin(
+      `median ±${unit(tolerance.median)}`,
+      Math.abs(median(all) - median(values)),
+      tolerance.median,
+    );
+  }
+  if (ranks !== undefined)
+    requireWithin(`±${unit(ranks)}, rank by rank`, ranksApart(values, found, "every rank"), ranks);
+  if (between !== undefined) {
+    const [low, high] = between;
+    const outside = [...values, ...all].map((value) => Math.max(low - value, value - high, 0));
+    requireWithin(`each in ${unit(low)} to ${unit(high)}`, Math.max(0, ...outside), 0);
+  }
+  if (relative !== undefined) {
+    const apart = Math.abs(median(all) / median(values) - 1);
+    conditions.push(`median ±${Math.round(100 * relative)} %`);
+    off.push(`${(100 * apart).toFixed(1)} %`);
+    pass &&= apart <= relative;
+  }
+  if (count !== undefined) {
+    const same = found.filter((list) => Math.abs(list.length - values.length) <= count).length;
+    conditions.push(count === 0 ? "as many" : `as many ±${count}`);
+    off.push(`in ${same} of ${found.length} seeds`);
+    pass &&= same >= SAME_COUNT_SEEDS * found.length;
+  }
+  return {
+    quantity,
+    tolerance: conditions.join("; "),
+    measured: text(values),
+    simulated: text(all),
+    off: off.join("; "),
+    pass,
+  };
+}
+
+function mostCommon(texts: readonly string[]): string {
+  const counts = new Map<string, number>();
+  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
+  let best = "";
+  for (const [text, count] of counts) if (count > (counts.get(best) ?? 0)) best = text;
+  return best;
+}
+
+function numbers(values: readonly number[]): string {
+  if (values.length === 0) return "none";
+  return `${Math.min(...values)} / ${median(values)} / ${Math.max(...values)} (${values.length})`;
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(2)} s`;
+}
