@@ -100,7 +100,7 @@ export class Cluster extends ClusterBase {
     createRecorder(this.core, this.traffic, this.load, this.options.events === true),
   );
   readonly quotas = QuotaAdmission.of(this.store, this.model.objects);
-  readonly webhooks = this.provide("webhooks", Webhooks.of(this.core, this.traffic.answers));
+  readonly webhooks = this.provide("webhooks", Webhooks.of(this.core, this.traffic.outcomes));
   readonly cores = this.provide(
     "cores",
     this.model.kubelet.cores && new CoreAdmission(this.model, this.model.kubelet.cores),
@@ -145,7 +145,7 @@ export class Cluster extends ClusterBase {
         etcd: this.etcd,
         leases: this.leases,
         kubelets: this.kubelets,
-        entryPoints: this.traffic.doors,
+        entryPoints: this.traffic.entryPoints,
         controllerElection: this.controllerElection,
         schedulerElection: this.schedulerElection,
         kubectl: this.kubectl,

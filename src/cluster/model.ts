@@ -19,7 +19,7 @@ import type { AutoscalingModel } from "./autoscaling/rules/model.js";
 import type { PodAddressing } from "./container-network/rules/cni/addresses.js";
 import type { ContainerNetwork, PathMode } from "./container-network/rules/cni/types.js";
 import type { DiscoveryModel } from "./discovery/rules/model.js";
-import type { DoorModel } from "./entry-points/rules/model.js";
+import type { EntryPointModel } from "./entry-points/rules/model.js";
 import type { TopologyPolicy } from "./isolation/rules/cores.js";
 import type { DeschedulerSettings } from "./isolation/rules/descheduler.js";
 import type { IsolationModel } from "./isolation/rules/model.js";
@@ -291,7 +291,7 @@ export interface NetworkModel {
    */
   readonly entryFailoverUs: Variate;
   /** The entry points of user traffic, outermost first. If set, they replace `entryFailoverUs`. */
-  readonly doors?: readonly DoorModel[];
+  readonly doors?: readonly EntryPointModel[];
   /**
    * The centres that have a standby cluster, which serves all users who enter there; undefined if there are
    * none.

@@ -4,7 +4,7 @@
  */
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { Micros } from "../base/units/time.js";
-import type { EntryWay } from "./entry-points/entry-way.js";
+import type { PathChange } from "./entry-points/path-change.js";
 import type { FailureTarget } from "./model.js";
 import type { PodRecord } from "./store/records.js";
 
@@ -38,7 +38,7 @@ export interface Observer {
    * An entry point has changed its routing. `description` is its new state for the event log, or "" if there
    * is nothing new to log.
    */
-  entryPoint(name: string, description: string, path: EntryWay): void;
+  entryPoint(name: string, description: string, path: PathChange): void;
   /** An operator or runbook begins a step. */
   actor(name: string, step: string): void;
   /**

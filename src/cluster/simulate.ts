@@ -31,7 +31,7 @@ export function simulate(
       etcd: cluster.etcd,
       elections: [cluster.controllerElection, cluster.schedulerElection],
       now: () => cluster.sim.now,
-      pods: { addresses: cluster.kubelets.addresses, routes: cluster.traffic.answers.routes },
+      pods: { addresses: cluster.kubelets.addresses, routes: cluster.traffic.outcomes.routes },
       parts: cluster,
     });
     cluster.sim.observe(() => invariants.check());

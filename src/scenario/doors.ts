@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { MILLISECOND } from "../base/units/time.js";
-import type { DoorHost, DoorModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
+import type { EntryPointHost, EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
 import type { PassiveHealth } from "../cluster/entry-points/rules/passive.js";
 import { compileMatchLabels } from "../kube/api/selectors.js";
 import type { Problems } from "../kube/read/problems.js";
@@ -137,7 +137,7 @@ export function compileDoors(
   objects: ScenarioObjects,
   place: Place,
   problems: Problems,
-): DoorModel[] {
+): EntryPointModel[] {
   const names = new Set<string>();
   return written.flatMap((one, index) => {
     const at = placeBelow(place, index);
@@ -163,12 +163,12 @@ function compileDoor(
   objects: ScenarioObjects,
   at: Place,
   problems: Problems,
-): DoorModel[] {
+): EntryPointModel[] {
   const { kind, name } = one;
   const centres = (key: "in" | "to"): number[] =>
     centresNamed(one[key], topology, placeBelow(at, key), problems);
   const capacity = one.hostCapacity === undefined ? {} : { hostCapacity: ratePerSecond(one.hostCapacity) };
-  const base = { name, hosts: [] as readonly DoorHost[], ...capacity };
+  const base = { name, hosts: [] as readonly EntryPointHost[], ...capacity };
   switch (kind) {
     case "dns":
       return [
@@ -284,7 +284,7 @@ function hostsOfDoor(
   topology: Topology,
   place: Place,
   problems: Problems,
-): DoorHost[] {
+): EntryPointHost[] {
   if (nodes === undefined) {
     return centres.map((centre, index) => {
       const ordinal = centres.slice(0, index).filter((other) => other === centre).length;

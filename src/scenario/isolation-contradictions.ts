@@ -1,13 +1,13 @@
 /** Rules that no cluster of this shape can keep: named before anything runs, with the numbers that speak against them. */
 
+import { type Domain, TOPOLOGY_KEYS } from "../cluster/isolation/rules/dimensions.js";
 import { collides, fieldsOf, isSame } from "../cluster/isolation/rules/fields.js";
 import {
-  type ComputePromise,
+  type ComputeGuarantee,
   fewestDomains,
   type IsolationRule,
-  leastOf,
+  minSurvivors,
 } from "../cluster/isolation/rules/rules.js";
-import { type Domain, TOPOLOGY_KEYS } from "../cluster/isolation/rules/words.js";
 import type { Workload } from "../cluster/isolation/rules/workloads.js";
 import { hasOwnCores, isGuaranteed } from "../kube/api/qos.js";
 import { whyBelow } from "../kube/api/security.js";
@@ -49,7 +49,7 @@ export function contradictions(
       const counting = allowed.filter(({ labels }) => keys.every((name) => labels[name] !== undefined));
       const domains = domainsOf(counting, demand.over);
       const needed = fewestDomains(demand.least, replicas);
-      const least = leastOf(demand.least, replicas);
+      const least = minSurvivors(demand.least, replicas);
       if (replicas === 0) return [];
       if (needed === undefined)
         return [`${pods}: ${least} cannot be left when one ${demand.over} with some is lost`];
@@ -73,7 +73,7 @@ export function contradictions(
   }
 }
 
-function computeProblems(promise: ComputePromise, { key, spec }: Workload, coreManager: boolean): string[] {
+function computeProblems(promise: ComputeGuarantee, { key, spec }: Workload, coreManager: boolean): string[] {
   if (!isGuaranteed(spec)) return [`${key} has a container without requests of cpu and memory`];
   if (promise === "guaranteed") return [];
   if (!hasOwnCores(spec)) return [`${key} has a container without whole cores: a part of one is shared`];

@@ -1,7 +1,7 @@
 /** Who a rule means: patterns over the workloads of the manifests and the pods that arrive. */
 
 import { namePattern } from "../base/name-pattern.js";
-import type { Others } from "../cluster/isolation/rules/rules.js";
+import type { PodSelection } from "../cluster/isolation/rules/rules.js";
 import type { Workload } from "../cluster/isolation/rules/workloads.js";
 import type { RuntimeClass } from "../kube/api/objects.js";
 import type { Problems } from "../kube/read/problems.js";
@@ -43,18 +43,18 @@ export class Subjects {
   }
 
   /** The same as pods that others are to keep away from. */
-  others(written: SubjectsWritten, place: Place): Others[] {
+  others(written: SubjectsWritten, place: Place): PodSelection[] {
     const found = this.find(written, place);
     const patterns = typeof written === "string" ? [written] : Array.isArray(written) ? written : [];
     const whole = this.#namespaces.filter((namespace) =>
       patterns.some((pattern) => namePattern(pattern).test(`${NAMESPACE}${namespace}`)),
     );
-    const everybody = whole.map((namespace): Others => {
+    const everybody = whole.map((namespace): PodSelection => {
       return { namespaces: [namespace], selector: { matchLabels: {}, matchExpressions: [] } };
     });
     const single = found
       .filter(({ namespace }) => !whole.includes(namespace))
-      .flatMap(({ key, namespace, selector }): Others[] => {
+      .flatMap(({ key, namespace, selector }): PodSelection[] => {
         if (selector !== undefined) return [{ namespaces: [namespace], selector }];
         const message = `the pods of ${key} have no labels: nothing tells them from others`;
         addProblem(place, [], { message }, this.#problems);

@@ -3,7 +3,7 @@ import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metri
 import { METRICS, type Metric, type MetricTable } from "../base/metrics/metric-table.js";
 import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.js";
-import { DOMAINS } from "../cluster/isolation/rules/words.js";
+import { DOMAINS } from "../cluster/isolation/rules/dimensions.js";
 import { closestOf } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { workloadPrefixes } from "../kube/rules/workload-kinds.js";

@@ -1,11 +1,11 @@
 /** `workload.traffic`: users of a Service by its name, or of a host and a path that the proxies' rules lead to Services. */
 
 import {
-  almostMet,
-  type RoutedShare,
-  restOf,
+  backendFractions,
+  describeConditions,
+  nearMissFor,
+  type RoutedFraction,
   ruleFor,
-  sharesOfRule,
 } from "../cluster/traffic/rules/routes.js";
 import type { RouteObject, Service } from "../kube/api/objects.js";
 import type { Problems } from "../kube/read/problems.js";
@@ -77,15 +77,15 @@ export function usersOfServices(
     if (!hasProxies)
       return refuse("host", "expected a front door of kind ingress: only proxies know hosts", host);
     const met = ruleFor(routes, asked);
-    const shares = met === undefined ? [] : sharesOfRule(met, (name) => services.get(name));
+    const shares = met === undefined ? [] : backendFractions(met, (name) => services.get(name));
     if (met === undefined || shares.length === 0) {
       const status = met === undefined ? 404 : 500;
       const wanted = `an Ingress or HTTPRoute that leads ${path} of this host to a Service`;
-      const other = met === undefined ? almostMet(routes, asked) : undefined;
+      const other = met === undefined ? nearMissFor(routes, asked) : undefined;
       const taken =
         other === undefined
           ? ""
-          : `; ${other.route.kind} ${other.route.metadata.namespace}/${other.route.metadata.name} takes those with ${restOf(other.rule)}`;
+          : `; ${other.route.kind} ${other.route.metadata.namespace}/${other.route.metadata.name} takes those with ${describeConditions(other.rule)}`;
       return refuse("host", `expected ${wanted}: the proxies answer ${status}${taken}`, host);
     }
     return shares.map(({ backend, share, refusal }) => {
@@ -109,7 +109,7 @@ function refusalOf(
 ): string {
   const leading = routes.flatMap((route) =>
     route.rules.flatMap((rule) =>
-      sharesOfRule({ route, rule }, (name) => services.get(name)).filter(
+      backendFractions({ route, rule }, (name) => services.get(name)).filter(
         ({ backend }) => backend.service === service,
       ),
     ),
@@ -123,9 +123,9 @@ function refusalOf(
 
 function warningOf(
   { kind, metadata }: RouteObject,
-  { service, port }: RoutedShare["backend"],
+  { service, port }: RoutedFraction["backend"],
   share: number,
-  { status, missing }: NonNullable<RoutedShare["refusal"]>,
+  { status, missing }: NonNullable<RoutedFraction["refusal"]>,
 ): { readonly message: string; readonly severity: "warning" } {
   const who = `${kind} ${metadata.namespace}/${metadata.name}`;
   const what = missing === "Service" ? `Service ${service}` : `port ${port} of Service ${service}`;

@@ -40,7 +40,7 @@ export function clusterOf(
     etcd: cluster.etcd,
     elections: [cluster.controllerElection, cluster.schedulerElection],
     now: () => cluster.sim.now,
-    pods: { addresses: cluster.kubelets.addresses, routes: cluster.traffic.answers.routes },
+    pods: { addresses: cluster.kubelets.addresses, routes: cluster.traffic.outcomes.routes },
     parts: cluster,
   });
   if (check) cluster.sim.observe(() => invariants.check());

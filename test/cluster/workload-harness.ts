@@ -24,7 +24,7 @@ import {
   type RequestOutcome,
 } from "../../src/cluster/core.js";
 import type { DiscoveryModel } from "../../src/cluster/discovery/rules/model.js";
-import type { DoorModel } from "../../src/cluster/entry-points/rules/model.js";
+import type { EntryPointModel } from "../../src/cluster/entry-points/rules/model.js";
 import { EVENT_NAMES, type EventName } from "../../src/cluster/events.js";
 import type {
   ArrivalModel,
@@ -61,7 +61,7 @@ export interface HarnessOptions {
   readonly endpointRetryShare?: number;
   readonly proxySyncUs?: Variate;
   readonly entryFailoverUs?: Variate;
-  readonly doors?: readonly DoorModel[];
+  readonly doors?: readonly EntryPointModel[];
   readonly container?: ContainerModel;
   readonly discovery?: DiscoveryModel;
   readonly warmUpUs?: Micros;

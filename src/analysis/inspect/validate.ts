@@ -3,7 +3,7 @@
 import { extname } from "node:path";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
-import { givenUpBy } from "../../cluster/traffic/rules/given-up.js";
+import { principleExceptions } from "../../cluster/traffic/rules/principle-exceptions.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { loadManifests } from "../../kube/read/manifests.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -79,7 +79,7 @@ async function checkScenarioFile(
     counted(study.replications, "replication"),
   ];
   const peers = scenario?.scenario.spec.network?.addresses?.peers ?? [];
-  const notes = givenUpBy({
+  const notes = principleExceptions({
     objects,
     hasPolicies: study.model.network.container?.network.policies !== undefined,
     unrouted: peers.filter(({ routed }) => routed === false).map(({ name }) => name),

@@ -2,7 +2,7 @@
 
 import { formatQuantity } from "../../base/units/quantity.js";
 import { taintOf } from "../../cluster/isolation/rules/fields.js";
-import { changed, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.js";
+import { applyChanges, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.js";
 import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { apiVersionOf } from "../../kube/read/unmodelled.js";
@@ -96,7 +96,8 @@ export class IsolationExport {
     const manifests = this.#all
       .map(({ object, raw, changes }) => {
         const identity = { apiVersion: raw.apiVersion ?? apiVersionOf(object.kind), kind: object.kind };
-        const whole = changes.length === 0 ? raw : withSpec(object, raw, (spec) => changed(spec, changes));
+        const whole =
+          changes.length === 0 ? raw : withSpec(object, raw, (spec) => applyChanges(spec, changes));
         return writeYaml(this.#named({ ...identity, ...whole }));
       })
       .join("---\n");

@@ -13,7 +13,7 @@ import type { Webhook, WebhookConfiguration } from "../../kube/api/objects.js";
 import { compileLabelSelector, type LabelsMatcher } from "../../kube/api/selectors.js";
 import type { ClusterCore, WebhookAnswer } from "../core.js";
 import type { NewPod } from "../store/writes.js";
-import type { Answers } from "../traffic/answers.js";
+import type { RequestOutcomes } from "../traffic/request-outcomes.js";
 
 /** The label that holds a namespace's name (NamespaceDefaultLabelName). */
 const NAMESPACE_NAME = "kubernetes.io/metadata.name";
@@ -32,13 +32,13 @@ interface PodWebhook {
 
 export class Webhooks {
   readonly #core: ClusterCore;
-  readonly #answers: Answers;
+  readonly #answers: RequestOutcomes;
   readonly #webhooks: readonly PodWebhook[];
   /** The number of rejected pod creations since the last successful one, by workload. */
   readonly #rejectionCounts = new Map<string, number>();
 
   /** Returns undefined if no webhook in the cluster intercepts pod creation. */
-  static of(core: ClusterCore, answers: Answers): Webhooks | undefined {
+  static of(core: ClusterCore, answers: RequestOutcomes): Webhooks | undefined {
     const namespaces = new Map(
       core.model.objects.flatMap((object) =>
         object.kind === "Namespace" ? [[object.metadata.name, object.metadata.labels] as const] : [],
@@ -73,7 +73,7 @@ export class Webhooks {
     return podWebhooks.length === 0 ? undefined : new Webhooks(core, answers, podWebhooks);
   }
 
-  private constructor(core: ClusterCore, answers: Answers, podWebhooks: readonly PodWebhook[]) {
+  private constructor(core: ClusterCore, answers: RequestOutcomes, podWebhooks: readonly PodWebhook[]) {
     this.#core = core;
     this.#answers = answers;
     this.#webhooks = podWebhooks;

@@ -6,8 +6,8 @@
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { Draw } from "../entry-points/rules/absence.js";
-import { Beliefs } from "../traffic/beliefs.js";
+import type { RandomSource } from "../entry-points/rules/host-failures.js";
+import { DelayedViews } from "../traffic/delayed-views.js";
 import { detectionDelayMs, recoveryDelayMs } from "./rules/cni/convergence.js";
 import type { PathMode } from "./rules/cni/types.js";
 
@@ -17,7 +17,7 @@ export class PodRoutes {
   readonly #core: ClusterCore;
   /** Undefined if routes are static, in which case every working link is used. */
   readonly #mode: PathMode | undefined;
-  readonly #views: Beliefs;
+  readonly #views: DelayedViews;
   /**
    * The route views by pair of centres and by node. Each view is created when its link or node first fails.
    */
@@ -35,13 +35,13 @@ export class PodRoutes {
     this.#core = core;
     const mode = core.model.network.container?.mode;
     this.#mode = mode?.convergence.kind === "static" ? undefined : mode;
-    this.#views = new Beliefs(core, "route-belief");
+    this.#views = new DelayedViews(core, "route-belief");
   }
 
   readonly handlers = {
     "route-belief": () => {
       this.#affectedNodes.clear();
-      this.#views.turn();
+      this.#views.applyDue();
       const nodes = this.#affectedNodes.has(ANY) ? undefined : this.#affectedNodes;
       for (const listener of this.#listeners) listener(nodes);
     },
@@ -121,10 +121,10 @@ export class PodRoutes {
     }
     const view = index;
     const { sim, streams } = this.#core;
-    this.#views.follow(view, isUp, () => {
+    this.#views.setActual(view, isUp, () => {
       const stream = streams.counted(`route/${name}`);
       let nth = 0;
-      const random: Draw = () => stream.uniform(sim.now, nth++);
+      const random: RandomSource = () => stream.uniform(sim.now, nth++);
       if (isUp) {
         const lostMs = (sim.now - (this.#withdrawnUs.get(view) ?? 0)) / MILLISECOND;
         return recoveryDelayMs(mode.convergence, lostMs, random) * MILLISECOND;
@@ -136,7 +136,7 @@ export class PodRoutes {
   }
 
   #isUsed(index: number | undefined): boolean {
-    return index === undefined || this.#views.believes(index);
+    return index === undefined || this.#views.isObservedUp(index);
   }
 
   #key(a: number, b: number): number {

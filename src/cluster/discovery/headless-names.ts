@@ -5,7 +5,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { BelievedEndpoints } from "../traffic/endpoints.js";
+import type { ObservedEndpoints } from "../traffic/endpoints.js";
 import { CACHE_US, staleFraction } from "./rules/dns-cache.js";
 
 /** The number of steps in which a change reaches the clients. */
@@ -29,7 +29,7 @@ export class HeadlessNames {
   readonly #versions = new Map<number, Version[]>();
   readonly #listeners: ((service: number, centre: number) => void)[] = [];
 
-  constructor(core: ClusterCore, proxies: BelievedEndpoints) {
+  constructor(core: ClusterCore, proxies: ObservedEndpoints) {
     this.#core = core;
     const { nodeLocal = false, cacheUs = CACHE_US } = core.model.discovery?.dns ?? {};
     this.#nodeLocal = nodeLocal;
@@ -42,7 +42,7 @@ export class HeadlessNames {
   }
 
   /** Must be called before the run starts, after the proxies have loaded the initial endpoints. */
-  start(proxies: BelievedEndpoints): void {
+  start(proxies: ObservedEndpoints): void {
     const { store, model } = this.#core;
     for (const { id, headless } of store.services) {
       if (!headless) continue;

@@ -1,67 +1,70 @@
-/** Which machines run: one that gets its power back boots first, a door's own as much as a node of the cluster. */
+/**
+ * Tracks which machines are up. After its power returns, a machine must boot first, whether it is a dedicated
+ * entry point host or a cluster node.
+ */
 import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
-import type { Beliefs } from "../traffic/beliefs.js";
-import type { DoorHost } from "./rules/model.js";
+import type { DelayedViews } from "../traffic/delayed-views.js";
+import type { EntryPointHost } from "./rules/model.js";
 
 export class Machines {
   readonly #core: ClusterCore;
-  readonly #beliefs: Beliefs;
+  readonly #views: DelayedViews;
   readonly #changed: () => void;
-  /** By name, made when it loses its power for the first time. */
+  /** View indices by machine name. Each view is created when its machine first loses power. */
   readonly #boots = new Map<string, number>();
 
-  /** Nodes that ever lost their power. */
-  readonly #dark = new Set<number>();
+  /** The nodes that have lost power at least once. */
+  readonly #everLostPower = new Set<number>();
 
-  /** `changed`: a machine has booted. */
-  constructor(core: ClusterCore, beliefs: Beliefs, changed: () => void) {
+  /** `changed` is called when a machine has gone down or finished booting. */
+  constructor(core: ClusterCore, views: DelayedViews, changed: () => void) {
     this.#core = core;
-    this.#beliefs = beliefs;
+    this.#views = views;
     this.#changed = changed;
   }
 
-  /** The power of some may have gone or come back. */
-  look(hosts: readonly DoorHost[], withNodes: boolean): void {
+  /** Must be called when machines may have lost or regained power. */
+  refresh(hosts: readonly EntryPointHost[], withNodes: boolean): void {
     const { network, model } = this.#core;
     for (const { name, centre, node } of hosts) {
-      if (centre >= 0 && node < 0) this.#follow(`machine/${name}`, network.isCentrePowered(centre));
+      if (centre >= 0 && node < 0) this.#trackPower(`machine/${name}`, network.isCentrePowered(centre));
     }
     if (!withNodes && hosts.every(({ node }) => node < 0)) return;
     for (const { id, name } of model.topology.nodes) {
-      if (network.isNodePowered(id) && !this.#dark.has(id)) continue;
-      this.#dark.add(id);
-      this.#follow(`node/${name}`, network.isNodePowered(id));
+      if (network.isNodePowered(id) && !this.#everLostPower.has(id)) continue;
+      this.#everLostPower.add(id);
+      this.#trackPower(`node/${name}`, network.isNodePowered(id));
     }
   }
 
-  hostRuns({ name, centre, node }: DoorHost): boolean {
-    if (node >= 0) return this.nodeRuns(node);
+  isHostUp({ name, centre, node }: EntryPointHost): boolean {
+    if (node >= 0) return this.isNodeUp(node);
     return centre < 0 || (this.#core.network.isCentrePowered(centre) && this.#hasBooted(`machine/${name}`));
   }
 
-  /** Lit, up again, and on the network. */
-  nodeRuns(node: number): boolean {
+  /** Whether the node is powered, booted and on the network. */
+  isNodeUp(node: number): boolean {
     const { network, model } = this.#core;
     if (!network.nodeOnNetwork(node)) return false;
-    return !this.#dark.has(node) || this.#hasBooted(`node/${model.topology.nodes[node]?.name}`);
+    return !this.#everLostPower.has(node) || this.#hasBooted(`node/${model.topology.nodes[node]?.name}`);
   }
 
   #hasBooted(name: string): boolean {
     const index = this.#boots.get(name);
-    return index === undefined || this.#beliefs.believes(index);
+    return index === undefined || this.#views.isObservedUp(index);
   }
 
-  #follow(name: string, isLit: boolean): void {
+  #trackPower(name: string, isPowered: boolean): void {
     let index = this.#boots.get(name);
     if (index === undefined) {
-      if (isLit) return;
-      index = this.#beliefs.add(() => this.#changed());
+      if (isPowered) return;
+      index = this.#views.add(() => this.#changed());
       this.#boots.set(name, index);
     }
     const { model, streams, sim } = this.#core;
-    this.#beliefs.follow(index, isLit, () =>
-      isLit ? quantile(model.kubelet.bootUs, streams.counted(`door/boot/${name}`).uniform(sim.now)) : 0,
+    this.#views.setActual(index, isPowered, () =>
+      isPowered ? quantile(model.kubelet.bootUs, streams.counted(`door/boot/${name}`).uniform(sim.now)) : 0,
     );
   }
 }

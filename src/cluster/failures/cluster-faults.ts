@@ -5,7 +5,7 @@
 import { assert, fail, present } from "../../base/assert.js";
 import type { ClockSkew, FaultInjector, Slowdown } from "../../base/failures/fault-injector.js";
 import type { ClusterCore } from "../core.js";
-import type { Doors } from "../entry-points/doors.js";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
 import type { Kubelets } from "../kubelets/kubelet.js";
 import type { Kubectl } from "../manual-actions/kubectl.js";
@@ -39,7 +39,7 @@ export interface FallibleParts {
   readonly kubelets: Kubelets;
   readonly leases: NodeLeases;
   /** undefined: the scenario has no entry points. */
-  readonly entryPoints: Doors | undefined;
+  readonly entryPoints: EntryPointChain | undefined;
   readonly kubectl: Kubectl;
 }
 

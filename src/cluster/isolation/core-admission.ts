@@ -1,4 +1,7 @@
-/** Kubelets that give pods cores of their own: who gets which, and who is refused. */
+/**
+ * Models kubelet admission with the static CPU manager: assigns exclusive cores to pods, and rejects the pods
+ * that cannot get them.
+ */
 
 import { milliValue } from "../../base/units/quantity.js";
 import { exclusiveCores } from "../../kube/api/qos.js";
@@ -18,12 +21,17 @@ export class CoreAdmission {
     this.#policy = policy;
   }
 
-  /** `listener` hears of pods whose cores lie on more NUMA nodes than they need, as they come (1) and go (-1). */
+  /**
+   * `listener` is called when a pod whose cores span more NUMA nodes than necessary is admitted (1) or
+   * released (-1).
+   */
   onScattered(listener: (pod: PodRecord, delta: 1 | -1) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** False: its node refuses the pod, which has failed then. A pod that has its cores keeps them. */
+  /**
+   * Returns false if the kubelet rejects the pod, which then fails. A pod that already has cores keeps them.
+   */
   admit(pod: PodRecord): boolean {
     if (this.#assigned.has(pod.id)) return true;
     const { spec } = pod.template;
@@ -36,7 +44,7 @@ export class CoreAdmission {
     return true;
   }
 
-  /** Its containers have ended for good; asking twice changes nothing. */
+  /** Releases the cores of a pod whose containers have terminated permanently. Idempotent. */
   release(pod: PodRecord): void {
     const assignment = this.#assigned.get(pod.id);
     if (assignment === undefined) return;
@@ -49,7 +57,7 @@ export class CoreAdmission {
     let cores = this.#nodes.get(id);
     if (cores === undefined) {
       const node = this.#model.topology.nodes[id];
-      // What is not a whole core is nobody's own.
+      // Only whole cores can be assigned exclusively.
       const whole = Math.floor(milliValue(node?.allocatable.cpu ?? 0n) / 1000);
       cores = new NodeCores(whole, node?.numaNodes ?? 1);
       this.#nodes.set(id, cores);

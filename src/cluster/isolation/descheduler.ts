@@ -1,6 +1,6 @@
 /**
- * Hosts the descheduler: a pod of its own that looks at the API once in a while and asks for evictions. Those that a budget
- * refuses wait for its next round.
+ * Runs the descheduler, which periodically reads the cluster state from the API and requests evictions. An
+ * eviction that a PodDisruptionBudget refuses is not retried until the next round.
  */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -25,7 +25,7 @@ export class Descheduler {
 
   readonly handlers = { descheduler: () => this.round() };
 
-  /** Before the run. */
+  /** Schedules the first round. */
   start(): void {
     const { sim } = this.#core;
     sim.after(this.#model.everyUs, sim.kinds.descheduler, 0);
@@ -35,17 +35,17 @@ export class Descheduler {
     return [measurement("descheduled", "cluster", this.#evictions)];
   }
 
-  /** It looks, and asks for evictions. */
+  /** Runs one descheduling round and schedules the next. */
   round(): void {
     const { sim, store, model, observer } = this.#core;
     sim.after(this.#model.everyUs, sim.kinds.descheduler, 0);
     if (firstCentreWithApi(this.#core) < 0) return;
     const nodes: NodeInfo[] = [];
     const pods: RunningPod[] = [];
-    for (const { id, exists, ready, taints, unschedulable, pods: there } of store.nodes) {
+    for (const { id, exists, ready, taints, unschedulable, pods: nodePods } of store.nodes) {
       const node = model.topology.nodes[id];
       if (!exists || ready !== "True" || node === undefined) continue;
-      for (const pod of there) {
+      for (const pod of nodePods) {
         if (pod.deletingUs >= 0 || isTerminal(pod)) continue;
         const { owner, namespace, template } = pod;
         pods.push({

@@ -1,6 +1,7 @@
 /**
- * Hosts the audit of isolation: tells it what the API's objects and the failures do, notes when rules break and hold
- * again, and hands the tables over at the end. It changes nothing, and is there only where something is to be audited.
+ * Runs the isolation audit during a simulation. It feeds API changes and failures into the audit, records
+ * when each rule is violated and satisfied again, and produces the result tables. It only observes, and
+ * exists only if there is something to audit.
  */
 
 import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.js";
@@ -17,45 +18,45 @@ import type { ApiChange, ScalableKind } from "../store/writes.js";
 import type { CoreAdmission } from "./core-admission.js";
 import { isolationMetrics } from "./isolation-metrics.js";
 import { Audit } from "./rules/audit/audit.js";
-import type { Carried } from "./rules/audit/carried.js";
 import type { Check, PodKind } from "./rules/audit/check.js";
-import { BreachLedger, WorstLedger } from "./rules/ledger.js";
-import { DOMAINS } from "./rules/words.js";
+import type { PodDistribution } from "./rules/audit/pod-distribution.js";
+import { DOMAINS } from "./rules/dimensions.js";
+import { PeakTracker, ViolationLog } from "./rules/violation-log.js";
 import { arrivingWorkload, workloadsOf } from "./rules/workloads.js";
 
-/** The fullest place of one kind, when it was looked at. */
-interface Fullest {
+/** The failure domain with the most pods of a workload, at one point in time. */
+interface FullestDomain {
   readonly pods: number;
   readonly place: string;
   readonly left: number;
 }
 
-const NOBODY: Fullest = { pods: 0, place: "", left: 0 };
+const NO_PODS: FullestDomain = { pods: 0, place: "", left: 0 };
 
 export class IsolationAudit {
   readonly #core: ClusterCore;
   readonly audit: Audit;
-  readonly #breaches: readonly BreachLedger[];
-  readonly #radii = new Map<Carried, readonly WorstLedger<Fullest>[]>();
-  readonly #nodesUsed: WorstLedger<undefined>;
+  readonly #violationLogs: readonly ViolationLog[];
+  readonly #blastRadii = new Map<PodDistribution, readonly PeakTracker<FullestDomain>[]>();
+  readonly #nodesUsed: PeakTracker<undefined>;
   readonly #kinds = new Map<PodTemplate, PodKind>();
   #used = 0;
-  /** Pods for which others were evicted. */
+  /** The pods that have preempted others. */
   readonly #preemptors = new Set<number>();
-  /** Nodes that a failure has struck: how many hold each. */
-  readonly #struck = new Map<number, number>();
-  /** The failure that struck last, or -1. */
+  /** For each node affected by an active failure, the number of such failures. */
+  readonly #affectedNodes = new Map<number, number>();
+  /** The index of the most recently injected failure, or -1. */
   #cause = -1;
   #finalTables: IsolationTables | undefined;
 
-  /** Undefined where no rule is set and no workload of the manifests has constraints of its own. */
+  /** Returns undefined if the scenario has no isolation rules and no workload has placement constraints. */
   static of(
     core: ClusterCore,
     recorder: ClusterRecorder,
     cores: CoreAdmission | undefined,
   ): IsolationAudit | undefined {
     const { model, store } = core;
-    if (model.isolation === undefined && !model.objects.some(asksForPlaces)) return undefined;
+    if (model.isolation === undefined && !model.objects.some(hasPlacementConstraints)) return undefined;
     const written = workloadsOf(model.isolation?.plain?.objects ?? model.objects);
     const labels = new Map(
       model.objects.flatMap(({ kind, metadata }) =>
@@ -63,7 +64,7 @@ export class IsolationAudit {
       ),
     );
     const rules = model.isolation?.rules ?? [];
-    // Of a stream that a rule names one kind of pod stands for all.
+    // For an arrival stream that a rule names, the first pod class represents the whole stream.
     const arriving = model.arrivals.flatMap(({ name, classes: [first] }) => {
       if (first === undefined || !rules.some(({ of }) => of.includes(`arrival/${name}`))) return [];
       return [arrivingWorkload(name, first.namespace, first.template)];
@@ -84,7 +85,7 @@ export class IsolationAudit {
       coreManager: model.kubelet.cores !== undefined,
     });
     const component = new IsolationAudit(core, audit);
-    recorder.onContainers((pod, delta) => component.runs(pod, delta));
+    recorder.onContainers((pod, delta) => component.containersChanged(pod, delta));
     cores?.onScattered((pod, delta) => component.scattered(pod, delta));
     return component;
   }
@@ -93,49 +94,49 @@ export class IsolationAudit {
     const { warmUpUs } = core.model;
     this.#core = core;
     this.audit = audit;
-    this.#nodesUsed = new WorstLedger<undefined>(warmUpUs, undefined);
-    this.#breaches = audit.checks.map(() => new BreachLedger(warmUpUs));
-    for (const carried of audit.carried.values()) {
-      this.#radii.set(
-        carried,
-        DOMAINS.map(() => new WorstLedger<Fullest>(warmUpUs, NOBODY)),
+    this.#nodesUsed = new PeakTracker<undefined>(warmUpUs, undefined);
+    this.#violationLogs = audit.checks.map(() => new ViolationLog(warmUpUs));
+    for (const distribution of audit.distributions.values()) {
+      this.#blastRadii.set(
+        distribution,
+        DOMAINS.map(() => new PeakTracker<FullestDomain>(warmUpUs, NO_PODS)),
       );
     }
-    for (const pod of core.store.livePods) if (pod.node >= 0) this.#see(pod);
-    this.#note();
+    for (const pod of core.store.livePods) if (pod.node >= 0) this.#addPod(pod);
+    this.#record();
     core.store.listen((change) => this.#onChange(change));
   }
 
   failureBegan(failure: number): void {
     this.#cause = failure;
-    this.#hold(failure, 1);
+    this.#countFailure(failure, 1);
   }
 
-  /** After the repair. */
+  /** Called after the failure has been repaired. */
   failureEnded(failure: number): void {
-    this.#hold(failure, -1);
+    this.#countFailure(failure, -1);
   }
 
-  /** Power or network of struck nodes may be another. */
+  /** Called when the power or connectivity of affected nodes may have changed. */
   networkChanged(): void {
     const { network, model } = this.#core;
-    for (const node of this.#struck.keys()) {
+    for (const node of this.#affectedNodes.keys()) {
       const centre = model.topology.nodes[node]?.centre ?? -1;
       this.audit.nodeUp(node, network.nodeOnNetwork(node) && network.isCentrePowered(centre));
     }
-    this.#note();
+    this.#record();
   }
 
-  /** Containers of the pod started (1), or have ended (-1). */
-  runs(pod: PodRecord, delta: 1 | -1): void {
-    this.audit.runs(pod.name, this.#kindOf(pod), delta);
-    this.#note();
+  /** Records that the pod's containers have started (1) or terminated (-1). */
+  containersChanged(pod: PodRecord, delta: 1 | -1): void {
+    this.audit.containersChanged(pod.name, this.#kindOf(pod), delta);
+    this.#record();
   }
 
-  /** The pod's cores lie on more NUMA nodes than they need (1), or no more (-1). */
+  /** Records that the pod's cores span more NUMA nodes than necessary (1), or no longer do (-1). */
   scattered(pod: PodRecord, delta: 1 | -1): void {
     this.audit.scattered(this.#kindOf(pod), delta);
-    this.#note();
+    this.#record();
   }
 
   /** There are metrics only if the scenario has isolation rules. */
@@ -150,13 +151,13 @@ export class IsolationAudit {
     return this.#finalTables;
   }
 
-  #hold(failure: number, delta: 1 | -1): void {
+  #countFailure(failure: number, delta: 1 | -1): void {
     const { topology, failures } = this.#core.model;
     for (const target of failures[failure]?.targets ?? []) {
       for (const node of nodesOf(topology, target)) {
-        const holders = (this.#struck.get(node) ?? 0) + delta;
-        if (holders === 0) this.#struck.delete(node);
-        else this.#struck.set(node, holders);
+        const failureCount = (this.#affectedNodes.get(node) ?? 0) + delta;
+        if (failureCount === 0) this.#affectedNodes.delete(node);
+        else this.#affectedNodes.set(node, failureCount);
       }
     }
   }
@@ -165,7 +166,7 @@ export class IsolationAudit {
     const { store } = this.#core;
     switch (change.type) {
       case "podBound":
-        this.#see(change.pod);
+        this.#addPod(change.pod);
         break;
       case "podNominated":
         if (change.pod.nominatedNode < 0 || this.#preemptors.has(change.pod.id)) return;
@@ -174,11 +175,11 @@ export class IsolationAudit {
         break;
       case "podDeleting":
       case "podRemoved":
-        this.#leave(change.pod);
+        this.#removePod(change.pod);
         break;
       case "podStatus":
         if (!isTerminal(change.pod)) return;
-        this.#leave(change.pod);
+        this.#removePod(change.pod);
         break;
       case "nodeAdded":
       case "nodeRemoved":
@@ -189,23 +190,23 @@ export class IsolationAudit {
       }
       case "workload":
         if (change.kind === "Job") return;
-        this.#ask(change.kind, change.id);
+        this.#updateDesired(change.kind, change.id);
         break;
       case "replicaSet":
-        this.#ask("ReplicaSet", change.replicaSet);
+        this.#updateDesired("ReplicaSet", change.replicaSet);
         break;
       default:
         return;
     }
-    this.#note();
+    this.#record();
   }
 
-  #leave(pod: PodRecord): void {
-    this.audit.leave(pod.id);
+  #removePod(pod: PodRecord): void {
+    this.audit.remove(pod.id);
     if (this.#preemptors.delete(pod.id)) this.audit.preempts(this.#kindOf(pod), -1);
   }
 
-  #see(pod: PodRecord): void {
+  #addPod(pod: PodRecord): void {
     if (pod.deletingUs >= 0 || isTerminal(pod)) return;
     this.audit.place(pod.id, this.#kindOf(pod), pod.node);
   }
@@ -221,21 +222,21 @@ export class IsolationAudit {
     return kind;
   }
 
-  #ask(kind: ScalableKind, id: number): void {
+  #updateDesired(kind: ScalableKind, id: number): void {
     const { store } = this.#core;
     if (kind === "DaemonSet") return;
     if (kind === "ReplicaSet") {
       const replicaSet = store.replicaSet(id);
-      // A Deployment's says nothing of how many it wants.
-      if (replicaSet.deployment < 0) this.audit.ask(replicaSet.workload, replicaSet.replicas);
+      // A ReplicaSet owned by a Deployment does not determine the workload's desired replica count.
+      if (replicaSet.deployment < 0) this.audit.setDesired(replicaSet.workload, replicaSet.replicas);
       return;
     }
     const { workload, replicas } = kind === "Deployment" ? store.deployment(id) : store.statefulSet(id);
-    this.audit.ask(workload, replicas);
+    this.audit.setDesired(workload, replicas);
   }
 
-  /** What the last change has made of the rules. */
-  #note(): void {
+  /** Records the effect of the latest change in the violation logs and the blast radius trackers. */
+  #record(): void {
     const { now } = this.#core.sim;
     const { touched, moved, checks, nodesUsed } = this.audit;
     if (nodesUsed !== this.#used) {
@@ -243,16 +244,16 @@ export class IsolationAudit {
       this.#nodesUsed.set(now, nodesUsed, () => undefined);
     }
     for (const index of touched) {
-      (this.#breaches[index] as BreachLedger).set(now, (checks[index] as Check).extent, this.#cause);
+      (this.#violationLogs[index] as ViolationLog).set(now, (checks[index] as Check).extent, this.#cause);
     }
     touched.clear();
-    for (const carried of moved) {
-      const radii = this.#radii.get(carried) ?? [];
+    for (const distribution of moved) {
+      const radii = this.#blastRadii.get(distribution) ?? [];
       for (let i = 0; i < radii.length; i++) {
         const domain = DOMAINS[i] as (typeof DOMAINS)[number];
-        (radii[i] as WorstLedger<Fullest>).set(now, carried.share(domain), () => {
-          const pods = carried.most(domain);
-          return { pods, place: carried.fullest(domain), left: carried.total - pods };
+        (radii[i] as PeakTracker<FullestDomain>).set(now, distribution.share(domain), () => {
+          const pods = distribution.maxPods(domain);
+          return { pods, place: distribution.fullest(domain), left: distribution.total - pods };
         });
       }
     }
@@ -262,11 +263,18 @@ export class IsolationAudit {
   #tables(): IsolationTables {
     const { horizonUs, warmUpUs, failures } = this.#core.model;
     const rules = this.audit.checks.flatMap(({ ruling }, index): IsolationRow[] => {
-      const ledger = this.#breaches[index] as BreachLedger;
-      ledger.finish(horizonUs);
-      const held = { after: "", violations: 0, violatedUs: 0, worstPods: 0, fromUs: null, untilUs: null };
-      if (ledger.breaches.size === 0) return [{ ...ruling, ...held }];
-      return [...ledger.breaches].map(([cause, { violations, lastedUs, worst, fromUs, untilUs }]) => ({
+      const log = this.#violationLogs[index] as ViolationLog;
+      log.finish(horizonUs);
+      const noViolations = {
+        after: "",
+        violations: 0,
+        violatedUs: 0,
+        worstPods: 0,
+        fromUs: null,
+        untilUs: null,
+      };
+      if (log.byCause.size === 0) return [{ ...ruling, ...noViolations }];
+      return [...log.byCause].map(([cause, { violations, lastedUs, worst, fromUs, untilUs }]) => ({
         ...ruling,
         after: failures[cause]?.name ?? "",
         violations,
@@ -276,7 +284,7 @@ export class IsolationAudit {
         untilUs: untilUs < 0 ? null : untilUs,
       }));
     });
-    const blastRadius = [...this.#radii].flatMap(([{ workload }, radii]) =>
+    const blastRadius = [...this.#blastRadii].flatMap(([{ workload }, radii]) =>
       radii.flatMap((radius, i): BlastRadiusRow[] => {
         radius.finish(horizonUs);
         const { mean, worstShare, worstUs, worst } = radius;
@@ -300,8 +308,8 @@ export class IsolationAudit {
   }
 }
 
-/** Does the object's manifest say where its pods may stand, besides taints? */
-function asksForPlaces(object: KubernetesObject): boolean {
+/** Whether the object's pods have topology spread constraints, pod anti-affinity or required node labels. */
+function hasPlacementConstraints(object: KubernetesObject): boolean {
   const { topologySpreadConstraints = [], affinity, nodeSelector = {} } = podSpecOf(object) ?? {};
   return (
     topologySpreadConstraints.length > 0 ||

@@ -1,4 +1,4 @@
-/** The audit's tables as figures that objectives can bound. */
+/** Converts the audit's tables into metrics that objectives can refer to. */
 
 import type { IsolationTables } from "../../base/metrics/isolation.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -10,17 +10,17 @@ export function isolationMetrics(
   declared: readonly IsolationRule[],
 ): Measurement[] {
   const values = declared.flatMap(({ name, level }): Measurement[] => {
-    const own = rules.filter(({ rule, source }) => source === "scenario" && rule === name);
+    const rows = rules.filter(({ rule, source }) => source === "scenario" && rule === name);
     const of = `isolation/${name}`;
-    const seconds = own.reduce((sum, { violatedUs }) => sum + violatedUs, 0) / SECOND;
+    const seconds = rows.reduce((sum, { violatedUs }) => sum + violatedUs, 0) / SECOND;
     if (level === "preferred") {
-      // Its workloads are looked at for the whole time, each by itself.
-      const workloads = new Set(own.map(({ workload }) => workload)).size;
+      // Each of the rule's workloads is observed separately for the whole period.
+      const workloads = new Set(rows.map(({ workload }) => workload)).size;
       const observed = (workloads * observedUs) / SECOND;
       const value = observed === 0 ? 1 : 1 - seconds / observed;
       return [measurement("preferenceKept", of, value)];
     }
-    const worst = Math.max(0, ...own.map(({ worstPods }) => worstPods));
+    const worst = Math.max(0, ...rows.map(({ worstPods }) => worstPods));
     return [measurement("violation", of, seconds), measurement("violationWorst", of, worst)];
   });
   const radii = blastRadius.map(({ workload, over, worstShare }): Measurement => {

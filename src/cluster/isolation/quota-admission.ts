@@ -1,6 +1,6 @@
 /**
- * ResourceQuotas while the run goes on: the API server makes no pod that would pass a bound of its namespace, and counts
- * those that are there (plugin/pkg/admission/resourcequota).
+ * Enforces ResourceQuotas during a run (plugin/pkg/admission/resourcequota). It tracks the usage of existing
+ * pods, and rejects any new pod that would exceed a quota of its namespace.
  */
 
 import { IdSet } from "../../engine/id-set.js";
@@ -27,7 +27,7 @@ export class QuotaAdmission {
     this.#quotas = new Quotas(quotas);
     for (const pod of store.livePods) if (!isTerminal(pod)) this.#count(pod);
     store.admitPods((pod) => this.#admits(pod));
-    store.listen((change) => this.#see(change));
+    store.listen((change) => this.#onChange(change));
   }
 
   #admits({ template, namespace }: NewPod): boolean {
@@ -39,7 +39,7 @@ export class QuotaAdmission {
     this.#quotas.take(template.spec, namespace);
   }
 
-  #see(change: ApiChange): void {
+  #onChange(change: ApiChange): void {
     if (change.type === "podAdded") this.#counted.add(change.pod.id);
     const ended = change.type === "podRemoved" || (change.type === "podStatus" && isTerminal(change.pod));
     if (ended && this.#counted.delete(change.pod.id)) {

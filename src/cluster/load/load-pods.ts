@@ -1,44 +1,44 @@
-/** What pods can take: the CPU that their limits and their node leave them, and the queue that each of them has. */
+/** Tracks each pod's request queue, and the capacity that its CPU limit and its node allow. */
 
 import { milliValue } from "../../base/units/quantity.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
-import { CPU_LIMITLESS, cpuLimitOf, cpuRequestOf } from "./load-amounts.js";
+import { cpuLimitOf, cpuRequestOf, UNLIMITED_CORES } from "./pod-resources.js";
 import { capacityOf, coresUsed, memoryUsed, type RequestCost } from "./rules/cost.js";
 import { QueueCurve, type QueueState } from "./rules/queue.js";
 import type { Responses } from "./rules/responses.js";
 
-/** A pod's requests of one service. */
-export interface Part {
+/** The requests in a pod that belong to one Service. */
+export interface ServiceRequests {
   readonly service: number;
   inSystem: number;
   arrivals: number;
-  /** As of the last step in which it had requests. */
+  /** The response times from the last step in which it had requests. */
   responses: Responses | undefined;
 }
 
 export interface PodLoad {
   readonly pod: PodRecord;
-  /** undefined: it answers any number of requests at once. */
+  /** Undefined if the pod has no cost model, in which case it serves any number of requests instantly. */
   readonly cost: RequestCost | undefined;
-  readonly parts: Part[];
-  /** Cores that it requests, and that it may use at most. */
+  readonly parts: ServiceRequests[];
+  /** The pod's CPU request and limit, in cores. */
   readonly requestCores: number;
   readonly limitCores: number;
-  /** Of the last step: CPU in use, bytes, requests served a second. */
+  /** The CPU usage, memory usage and throughput in the last step. */
   cores: number;
   bytes: number;
   servedPerSecond: number;
-  /** CPU time since the containers started, µs. */
+  /** The CPU time used since the containers started. */
   cpuUs: number;
-  /** When the first request came to these containers. */
+  /** When these containers received their first request. */
   readonly sinceUs: Micros;
-  /** As the last step left it; undefined before the first. */
+  /** The state after the last step, or undefined before the first. */
   queue: QueueState | undefined;
 }
 
-/** A pod's queue for one step. */
+/** The parameters of a pod's queue for one step. */
 export interface Queue {
   readonly curve: QueueCurve;
   readonly perSecond: number;
@@ -48,16 +48,16 @@ export class PodLoads {
   readonly #model: Model;
   readonly #pods = new Map<number, PodLoad>();
   readonly #curves = new Map<number, QueueCurve>();
-  /** By node: what it has for pods. */
+  /** The allocatable cores of each node. */
   readonly #cores: Float64Array;
-  /** By node: cores in use by pods with a cost, and what they request of CPU, as of the last step. */
+  /** For each node, the cores used and requested by pods with a cost model in the last step. */
   readonly #used: Float64Array;
   readonly #requested: Float64Array;
 
   constructor(model: Model) {
     this.#model = model;
     this.#cores = Float64Array.from(model.topology.nodes, ({ allocatable: { cpu } }) =>
-      cpu === undefined ? CPU_LIMITLESS : milliValue(cpu) / 1_000,
+      cpu === undefined ? UNLIMITED_CORES : milliValue(cpu) / 1_000,
     );
     this.#used = new Float64Array(model.topology.nodes.length);
     this.#requested = new Float64Array(model.topology.nodes.length);
@@ -97,7 +97,7 @@ export class PodLoads {
     this.#pods.delete(pod);
   }
 
-  partOf(load: PodLoad, service: number): Part {
+  partOf(load: PodLoad, service: number): ServiceRequests {
     let part = load.parts.find((one) => one.service === service);
     if (part === undefined) {
       part = { service, inSystem: 0, arrivals: 0, responses: undefined };
@@ -106,27 +106,30 @@ export class PodLoads {
     return part;
   }
 
-  /** What a pod with this cost can do now; a neighbour's idle CPU is its own, up to its limit. */
+  /**
+   * Returns the pod's current queue parameters. Up to its limit, a pod can use CPU that other pods on the
+   * node leave idle.
+   */
   queueOf({ pod, cores, requestCores: request, limitCores }: PodLoad, cost: RequestCost): Queue {
-    const node = this.#cores[pod.node] ?? CPU_LIMITLESS;
+    const node = this.#cores[pod.node] ?? UNLIMITED_CORES;
     const limit = Math.min(limitCores, node);
     const requested = this.#requested[pod.node] ?? 0;
-    const fairShare = requested > 0 ? (node * request) / Math.max(requested, request) : node;
+    const fairCores = requested > 0 ? (node * request) / Math.max(requested, request) : node;
     const free = node - ((this.#used[pod.node] ?? 0) - cores);
     const full = capacityOf(cost, limit);
-    const now = capacityOf(cost, Math.min(limit, Math.max(fairShare, free)));
+    const now = capacityOf(cost, Math.min(limit, Math.max(fairCores, free)));
     return { curve: this.#curveOf(full.servers), perSecond: now.perSecond };
   }
 
-  /** Takes note of what a pod has used in a step of so many seconds. */
-  used(load: PodLoad, cost: RequestCost, served: number, seconds: number, inSystem: number): void {
+  /** Records the pod's resource usage in a step of the given length. */
+  recordUsage(load: PodLoad, cost: RequestCost, served: number, seconds: number, inSystem: number): void {
     load.servedPerSecond = served / seconds;
     load.cores = coresUsed(cost, load.servedPerSecond);
     load.cpuUs += served * cost.cpuUs;
     load.bytes = memoryUsed(cost, inSystem);
   }
 
-  /** Sums up the nodes for the next step. */
+  /** Totals the usage per node, for use in the next step. */
   endStep(): void {
     this.#used.fill(0);
     this.#requested.fill(0);

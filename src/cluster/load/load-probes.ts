@@ -1,7 +1,7 @@
 /**
- * Probes of pods that are busy: a probe waits in the queue like everybody else, and fails where it takes longer than its
- * timeout or finds the queue full. So an overload can take pods out of service, or restart them, and leave more to the
- * others. What probes make of a container that starts is the kubelet's.
+ * Simulates the probes of pods under load. A probe waits in the same queue as other requests, and fails if it
+ * times out or finds the queue full. An overload can therefore make pods unready or restart them, which
+ * increases the load on the rest. Probes during container start-up are handled by the kubelet model.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -10,18 +10,18 @@ import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { Load } from "./load.js";
 import type { PodLoad } from "./load-pods.js";
-import { afterProbe, type ProbeRule, type ProbeState, WELL } from "./rules/probes.js";
+import { afterProbe, HEALTHY, type ProbeRule, type ProbeState } from "./rules/probes.js";
 import { responseTime } from "./rules/queue.js";
 
-/** What a kubelet does about the verdicts. */
+/** The kubelet's reactions to probe results. */
 export interface ProbedPods {
-  /** Its readiness probe says so: it keeps running. */
+  /** Applies a readiness probe result. The containers keep running. */
   setWell(pod: PodRecord, ready: boolean): void;
-  /** Its liveness probe has it restarted. */
+  /** Restarts the pod's containers after a failed liveness probe. */
   restart(pod: PodRecord): void;
 }
 
-interface Watched {
+interface TrackedProbe {
   readonly kind: "readiness" | "liveness";
   readonly rule: ProbeRule;
   state: ProbeState;
@@ -30,31 +30,31 @@ interface Watched {
 export class LoadProbes {
   readonly #core: ClusterCore;
   readonly #kubelets: ProbedPods;
-  readonly #watched = new WeakMap<PodLoad, readonly Watched[]>();
+  readonly #probes = new WeakMap<PodLoad, readonly TrackedProbe[]>();
   restarts = 0;
 
   constructor(core: ClusterCore, load: Load, kubelets: ProbedPods) {
     this.#core = core;
     this.#kubelets = kubelets;
     load.onStep((atUs, stepUs) => {
-      // A restart takes the pod out of the list that is being walked.
-      for (const pod of [...load.pods.all]) this.#look(pod, atUs, stepUs);
+      // Iterate over a copy, because a restart removes the pod from the collection.
+      for (const pod of [...load.pods.all]) this.#runProbes(pod, atUs, stepUs);
     });
   }
 
-  #look(load: PodLoad, atUs: Micros, stepUs: Micros): void {
+  #runProbes(load: PodLoad, atUs: Micros, stepUs: Micros): void {
     if (load.queue === undefined) return;
-    for (const [nth, probe] of this.#probesOf(load).entries()) {
+    for (const [index, probe] of this.#probesOf(load).entries()) {
       const { periodUs } = probe.rule;
-      // Ticks of a period since the containers began to answer.
+      // A probe runs at each multiple of its period since the containers received their first request.
       const since = atUs - load.sinceUs;
       if (Math.floor(since / periodUs) === Math.floor((since - stepUs) / periodUs)) continue;
-      const answered = this.#isAnswered(load, probe.rule, atUs, nth);
-      const before = probe.state.well;
-      probe.state = afterProbe(probe.state, probe.rule, answered);
-      if (probe.state.well === before) continue;
-      if (probe.kind === "readiness") this.#kubelets.setWell(load.pod, probe.state.well);
-      else if (!probe.state.well) {
+      const succeeded = this.#probeSucceeds(load, probe.rule, atUs, index);
+      const before = probe.state.healthy;
+      probe.state = afterProbe(probe.state, probe.rule, succeeded);
+      if (probe.state.healthy === before) continue;
+      if (probe.kind === "readiness") this.#kubelets.setWell(load.pod, probe.state.healthy);
+      else if (!probe.state.healthy) {
         if (atUs > this.#core.model.warmUpUs) this.restarts++;
         this.#kubelets.restart(load.pod);
         return;
@@ -62,34 +62,34 @@ export class LoadProbes {
     }
   }
 
-  #isAnswered({ queue, pod }: PodLoad, { timeoutUs }: ProbeRule, atUs: Micros, nth: number): boolean {
+  #probeSucceeds({ queue, pod }: PodLoad, { timeoutUs }: ProbeRule, atUs: Micros, index: number): boolean {
     if (queue === undefined) return true;
     const { curve, inSystem, load, serviceUs, refusedShare } = queue;
     const { late } = responseTime(curve, inSystem, load, serviceUs, timeoutUs);
     const failing = 1 - (1 - late) * (1 - refusedShare);
     if (failing < 1e-6 || failing > 1 - 1e-6) return failing < 0.5;
-    const draws = this.#core.streams.counted(`load/probes/${pod.workload}/${nth}`);
-    return draws.uniform(pod.id, atUs) >= failing;
+    const stream = this.#core.streams.counted(`load/probes/${pod.workload}/${index}`);
+    return stream.uniform(pod.id, atUs) >= failing;
   }
 
-  #probesOf(load: PodLoad): readonly Watched[] {
-    let watched = this.#watched.get(load);
-    if (watched === undefined) {
-      watched = load.pod.template.spec.containers.flatMap(watchedOf);
-      this.#watched.set(load, watched);
+  #probesOf(load: PodLoad): readonly TrackedProbe[] {
+    let probes = this.#probes.get(load);
+    if (probes === undefined) {
+      probes = load.pod.template.spec.containers.flatMap(trackedProbesOf);
+      this.#probes.set(load, probes);
     }
-    return watched;
+    return probes;
   }
 }
 
-function watchedOf({ readinessProbe, livenessProbe }: Container): Watched[] {
+function trackedProbesOf({ readinessProbe, livenessProbe }: Container): TrackedProbe[] {
   return [
     ...(readinessProbe === undefined
       ? []
-      : [{ kind: "readiness" as const, rule: ruleOf(readinessProbe), state: WELL }]),
+      : [{ kind: "readiness" as const, rule: ruleOf(readinessProbe), state: HEALTHY }]),
     ...(livenessProbe === undefined
       ? []
-      : [{ kind: "liveness" as const, rule: ruleOf(livenessProbe), state: WELL }]),
+      : [{ kind: "liveness" as const, rule: ruleOf(livenessProbe), state: HEALTHY }]),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** What a run says of load: series over time, and metrics since the warm-up. */
+/** Records the load results: time series, and metrics for the period after the warm-up. */
 import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
@@ -7,7 +7,7 @@ import type { Model } from "../model.js";
 import type { Load } from "./load.js";
 import type { LoadProbes } from "./load-probes.js";
 
-/** Columns of timeseries.csv for each service, as `<word>/<namespace>/<name>`. */
+/** The columns of timeseries.csv for each Service, named `<column>/<namespace>/<name>`. */
 const COLUMNS = ["offered", "answered", "capacity", "responseTime"] as const;
 
 export class LoadResults {
@@ -24,7 +24,7 @@ export class LoadResults {
       model.metrics.seriesIntervalUs,
       load.services.flatMap(({ name }) => COLUMNS.map((column) => `${column}/${name}`)),
     );
-    load.onStep((atUs) => this.#note(atUs, atUs > model.warmUpUs));
+    load.onStep((atUs) => this.#recordStep(atUs, atUs > model.warmUpUs));
   }
 
   metrics(): Measurement[] {
@@ -46,8 +46,8 @@ export class LoadResults {
     return this.#series.table(horizonUs);
   }
 
-  /** Levels of the step that ends now hold until the next one does. */
-  #note(atUs: Micros, warm: boolean): void {
+  /** The values of the step that has just ended are recorded as holding until the next step ends. */
+  #recordStep(atUs: Micros, warm: boolean): void {
     this.#load.services.forEach(({ offered, answered, capacity, responseUs }, i) => {
       const levels = [offered, answered, capacity, responseUs / SECOND];
       levels.forEach((level, column) => {

@@ -1,53 +1,57 @@
 /**
- * Requests that cost something: once a step they are dealt out to the endpoints that the proxies believe in, wait there
- * in the pods' queues, and are answered, refused, too late or lost. A fluid, so a step costs the same whatever comes.
+ * Simulates requests that consume resources. In each step, requests are distributed over the endpoints in the
+ * proxies' view and join the pods' queues. They then succeed, are refused, time out or are lost. Traffic is
+ * modelled as a fluid, so the cost of a step does not depend on the request rate.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { AsksNext } from "../entry-points/door.js";
-import { lostInAll } from "../entry-points/rules/passive.js";
+import type { AsksNext } from "../entry-points/entry-point.js";
+import { allTriesFailFraction } from "../entry-points/rules/passive.js";
 import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
-import { KEPT, type ShareListener, type Traffic } from "../traffic/traffic.js";
-import { type Part, type PodLoad, PodLoads } from "./load-pods.js";
+import { KEEP_ALIVE, type SuccessRateListener, type Traffic } from "../traffic/traffic.js";
+import { type PodLoad, PodLoads, type ServiceRequests } from "./load-pods.js";
 import { Attempts } from "./rules/attempts.js";
 import { type Demand, demandAt } from "./rules/demand.js";
 import { ResponseTimes } from "./rules/histogram.js";
-import { type LoadModel, PLAIN_USERS, type UsersModel } from "./rules/model.js";
+import { DEFAULT_USERS, type LoadModel, type UsersModel } from "./rules/model.js";
 import type { QueueState } from "./rules/queue.js";
 import { Responses } from "./rules/responses.js";
 
-/** Where the users of each centre get in, and what becomes of those who meet a dead pod. */
-export type UserEntry = Pick<Traffic, "entriesOf" | "asksNext" | "answers">;
+/** The parts of the traffic model that determine where users enter and how failed requests are retried. */
+export type LoadRouting = Pick<Traffic, "entriesOf" | "retryPolicy" | "outcomes">;
 
-/** What became of the users of one service in the last step, and since the warm-up. */
+/** The load state of one Service: the results of the last step, and the totals since the warm-up. */
 export interface ServiceLoad {
   readonly service: number;
   readonly name: string;
   readonly users: UsersModel;
   readonly demand: Demand;
-  /** Requests a second by home centre, as written. */
+  /** The configured requests per second, by the users' home centre. */
   readonly rates: readonly number[];
-  /** Share of them on connections that stay open. */
-  readonly kept: number;
+  /** The fraction of requests that use keep-alive connections. */
+  readonly keepAliveFraction: number;
   readonly attempts: Attempts;
   readonly times: ResponseTimes;
-  /** The last that were computed for one of its pods. */
+  /** The response times computed most recently for any of its pods, kept for reuse. */
   responses: Responses | undefined;
-  /** Requests a second: of users, answered, and that the believed endpoints could answer. */
+  /**
+   * In requests per second: the new user requests, the successful requests, and the capacity of the pods
+   * behind the Service.
+   */
   offered: number;
   answered: number;
   capacity: number;
-  /** Mean of the last step, µs. */
+  /** The mean response time in the last step. */
   responseUs: number;
   share: number;
-  /** Of this step: requests answered in time, and that came to nothing. */
+  /** The number of requests that succeeded in time, and (`bad`) that failed, in the current step. */
   good: number;
   bad: number;
   sumUs: number;
   served: number;
-  /** Totals at the warm-up's end. */
+  /** The totals at the end of the warm-up. */
   before: { arrived: number; answered: number };
 }
 
@@ -56,49 +60,61 @@ export class Load {
   readonly services: readonly ServiceLoad[];
   readonly #core: ClusterCore;
   readonly #stepUs: Micros;
-  readonly #entries: UserEntry;
-  readonly #shareListeners: ShareListener[] = [];
+  readonly #routing: LoadRouting;
+  readonly #successRateListeners: SuccessRateListener[] = [];
   readonly #stepListeners: ((atUs: Micros, stepUs: Micros) => void)[] = [];
   readonly #byId: ReadonlyMap<number, ServiceLoad>;
-  readonly #literal: boolean;
+  readonly #isReference: boolean;
 
-  /** After the initial objects are in the store. `literal`: response times are computed for each pod in each step. */
+  /**
+   * Must be called after the initial objects are in the store. With `isReference`, response times are
+   * recomputed for every pod in every step.
+   */
   constructor(
     core: ClusterCore,
     model: LoadModel,
     serving: ServingPods,
-    entries: UserEntry,
-    literal = false,
+    routing: LoadRouting,
+    isReference = false,
   ) {
-    this.#literal = literal;
+    this.#isReference = isReference;
     this.#core = core;
     this.#stepUs = model.stepUs;
-    this.#entries = entries;
+    this.#routing = routing;
     this.pods = new PodLoads(core.model);
-    this.services = core.model.traffic.flatMap(({ namespace, service, ratePerSecond, kept = 0 }) => {
-      const record = core.store.services.find((one) => one.namespace === namespace && one.name === service);
-      const name = `${namespace}/${service}`;
-      const users = model.users.get(name) ?? PLAIN_USERS;
-      return record === undefined ? [] : [this.#serviceOf(record.id, name, users, ratePerSecond, kept)];
-    });
-    this.#byId = new Map(this.services.map((one) => [one.service, one]));
+    this.services = core.model.traffic.flatMap(
+      ({ namespace, service, ratePerSecond, kept: keepAliveFraction = 0 }) => {
+        const record = core.store.services.find(
+          (target) => target.namespace === namespace && target.name === service,
+        );
+        const name = `${namespace}/${service}`;
+        const users = model.users.get(name) ?? DEFAULT_USERS;
+        return record === undefined
+          ? []
+          : [this.#serviceOf(record.id, name, users, ratePerSecond, keepAliveFraction)];
+      },
+    );
+    this.#byId = new Map(this.services.map((target) => [target.service, target]));
     serving.onServing((pod) => {
-      // Whoever was being served by containers that ended has lost the connection.
-      if (!serving.isServing(pod)) this.#loseAll(pod);
+      // When a pod's containers terminate, all its requests in flight fail.
+      if (!serving.isServing(pod)) this.#failInFlight(pod);
     });
   }
 
   readonly handlers = { "load-step": () => this.step() };
 
-  /** Before the run; listeners hear that all is well until the first step says otherwise. */
+  /**
+   * Called before the run starts. Listeners are notified of a success rate of 1, which holds until the first
+   * step.
+   */
   start(): void {
     const { sim } = this.#core;
-    for (const { service, share } of this.services) this.#tell(service, share);
+    for (const { service, share } of this.services) this.#notify(service, share);
     sim.after(this.#stepUs, sim.kinds["load-step"], 0);
   }
 
-  onShare(listener: ShareListener): void {
-    this.#shareListeners.push(listener);
+  onSuccessRate(listener: SuccessRateListener): void {
+    this.#successRateListeners.push(listener);
   }
 
   /** `listener` is called at the end of each step. */
@@ -106,7 +122,7 @@ export class Load {
     this.#stepListeners.push(listener);
   }
 
-  // ── totals for the results ──
+  // ── Totals for the results ──
 
   ratePerSecond(service: number): number {
     const { warmUpUs } = this.#core.model;
@@ -114,15 +130,15 @@ export class Load {
     return spanUs > 0 ? (this.requested(service) * SECOND) / spanUs : 0;
   }
 
-  /** Users' requests since the warm-up. */
+  /** Returns the number of user requests since the warm-up. */
   requested(service: number): number {
-    const one = this.#byId.get(service);
-    return one === undefined ? 0 : one.attempts.totals.arrived - one.before.arrived;
+    const target = this.#byId.get(service);
+    return target === undefined ? 0 : target.attempts.totals.arrived - target.before.arrived;
   }
 
   answered(service: number): number {
-    const one = this.#byId.get(service);
-    return one === undefined ? 0 : one.attempts.totals.answered - one.before.answered;
+    const target = this.#byId.get(service);
+    return target === undefined ? 0 : target.attempts.totals.answered - target.before.answered;
   }
 
   #serviceOf(
@@ -130,7 +146,7 @@ export class Load {
     name: string,
     users: UsersModel,
     rates: readonly number[],
-    kept: number,
+    keepAliveFraction: number,
   ): ServiceLoad {
     return {
       service,
@@ -138,7 +154,7 @@ export class Load {
       users,
       demand: { ...users.demand, bursts: [...(users.demand.bursts ?? []), ...this.#bursts(name, users)] },
       rates,
-      kept,
+      keepAliveFraction,
       attempts: new Attempts(users.retries),
       times: new ResponseTimes(),
       responses: undefined,
@@ -155,114 +171,130 @@ export class Load {
     };
   }
 
-  /** All bursts of the run, drawn once: gaps between them are exponential. */
+  /** Generates all bursts of the run in advance. The gaps between them are exponentially distributed. */
   #bursts(name: string, { bursts }: UsersModel): NonNullable<Demand["bursts"]>[number][] {
     if (bursts === undefined) return [];
     const { streams, model } = this.#core;
-    const draws = streams.counted(`load/bursts/${name}`);
+    const stream = streams.counted(`load/bursts/${name}`);
     const found: NonNullable<Demand["bursts"]>[number][] = [];
     let fromUs = 0;
     for (let nth = 0; ; nth++) {
-      fromUs += Math.round(-Math.log(1 - draws.uniform(nth)) * bursts.everyUs);
+      fromUs += Math.round(-Math.log(1 - stream.uniform(nth)) * bursts.everyUs);
       if (fromUs >= model.horizonUs) return found;
       found.push({ fromUs, toUs: fromUs + bursts.forUs, times: bursts.times });
       fromUs += bursts.forUs;
     }
   }
 
-  /** Settles the time since the last step. */
+  /** Simulates the interval since the last step. */
   step(): void {
     const { sim, model } = this.#core;
     const seconds = this.#stepUs / SECOND;
     for (const service of this.services) this.#send(service, sim.now - this.#stepUs / 2, seconds);
     for (const load of this.pods.all) this.#serve(load, seconds);
     this.pods.endStep();
-    for (const service of this.services) this.#conclude(service, seconds);
+    for (const service of this.services) this.#finishStep(service, seconds);
     for (const listener of this.#stepListeners) listener(sim.now, this.#stepUs);
     if (sim.now + this.#stepUs <= model.horizonUs) sim.after(this.#stepUs, sim.kinds["load-step"], 0);
   }
 
-  /** Deals the step's requests out to the endpoints that the proxies of each entry centre believe in. */
-  #send(one: ServiceLoad, atUs: Micros, seconds: number): void {
-    const base = one.rates.reduce((sum, rate) => sum + rate, 0);
-    one.offered = base * demandAt(one.demand, atUs);
-    one.capacity = 0;
-    const all = one.attempts.send(one.offered * seconds);
+  /**
+   * Distributes the step's requests over the entry centres, and from there over the endpoints in the proxies'
+   * view.
+   */
+  #send(target: ServiceLoad, atUs: Micros, seconds: number): void {
+    const base = target.rates.reduce((sum, rate) => sum + rate, 0);
+    target.offered = base * demandAt(target.demand, atUs);
+    target.capacity = 0;
+    const all = target.attempts.send(target.offered * seconds);
     if (base <= 0) return;
-    const entering = one.rates.map(() => 0);
-    for (const [home, rate] of one.rates.entries()) {
+    const entering = target.rates.map(() => 0);
+    for (const [home, rate] of target.rates.entries()) {
       const requests = (all * rate) / base;
       let lost = 1;
-      for (const { centre, share } of this.#entries.entriesOf(home)) {
+      for (const { centre, share } of this.#routing.entriesOf(home)) {
         entering[centre] = (entering[centre] ?? 0) + requests * share;
         lost -= share;
       }
-      if (lost > 0) one.bad += requests * lost;
+      if (lost > 0) target.bad += requests * lost;
     }
-    const { asksNext } = this.#entries;
+    const { retryPolicy } = this.#routing;
     for (const [entry, requests] of entering.entries()) {
       if (requests <= 0) continue;
-      if (one.kept < 1) this.#enter(one, entry, requests * (1 - one.kept), asksNext);
-      if (one.kept > 0) this.#enter(one, entry, requests * one.kept, KEPT);
+      if (target.keepAliveFraction < 1)
+        this.#enter(target, entry, requests * (1 - target.keepAliveFraction), retryPolicy);
+      if (target.keepAliveFraction > 0)
+        this.#enter(target, entry, requests * target.keepAliveFraction, KEEP_ALIVE);
     }
   }
 
-  #enter(one: ServiceLoad, entry: number, requests: number, asksNext: AsksNext): void {
-    const { answers } = this.#entries;
-    const { discovery, headless } = answers;
-    if (answers.isStandby(entry)) {
-      one.good += requests;
+  #enter(target: ServiceLoad, entry: number, requests: number, retryPolicy: AsksNext): void {
+    const { outcomes } = this.#routing;
+    const { discovery, headless } = outcomes;
+    if (outcomes.isStandby(entry)) {
+      target.good += requests;
       return;
     }
-    const held = headless.cachedEndpoints(one.service, entry);
-    if (discovery?.isCreated(one.service) === false) one.bad += requests;
-    else if (held === undefined) {
-      const pods = answers.endpointsFor(one.service, entry, true);
-      this.#deal(one, entry, requests, asksNext, asksNext.asked?.(one.service, entry, pods) ?? pods);
-    } else for (const { pods, share } of held) this.#deal(one, entry, requests * share, asksNext, pods);
+    const cached = headless.cachedEndpoints(target.service, entry);
+    if (discovery?.isCreated(target.service) === false) target.bad += requests;
+    else if (cached === undefined) {
+      const pods = outcomes.endpointsFor(target.service, entry, true);
+      this.#distribute(
+        target,
+        entry,
+        requests,
+        retryPolicy,
+        retryPolicy.asked?.(target.service, entry, pods) ?? pods,
+      );
+    } else
+      for (const { pods, share } of cached)
+        this.#distribute(target, entry, requests * share, retryPolicy, pods);
   }
 
-  /** Sends requests to these pods alike. */
-  #deal(
-    one: ServiceLoad,
+  /** Distributes requests evenly over these pods. */
+  #distribute(
+    target: ServiceLoad,
     entry: number,
     requests: number,
-    asksNext: AsksNext,
+    retryPolicy: AsksNext,
     pods: readonly number[],
   ): void {
     const { store, model } = this.#core;
     const centreOf = ({ node }: PodRecord): number => model.topology.nodes[node]?.centre ?? -1;
-    const { answers } = this.#entries;
-    const isAsked = (pod: PodRecord): boolean =>
-      answers.reaches(entry, pod) || !answers.passesOn(asksNext, entry, pod);
-    const asked = asksNext.refused ? pods.filter((id) => isAsked(store.pod(id))) : pods;
-    if (asked.length === 0) {
-      one.bad += requests;
+    const { outcomes } = this.#routing;
+    const isTried = (pod: PodRecord): boolean =>
+      outcomes.reaches(entry, pod) || !outcomes.passesOn(retryPolicy, entry, pod);
+    const tried = retryPolicy.refused ? pods.filter((id) => isTried(store.pod(id))) : pods;
+    if (tried.length === 0) {
+      target.bad += requests;
       return;
     }
-    const lost = requests * lostInAll(asksNext.tries, pods.length - asked.length, pods.length);
-    const each = (requests - lost) / asked.length;
-    one.bad += lost;
-    for (const id of asked) {
+    const lost = requests * allTriesFailFraction(retryPolicy.tries, pods.length - tried.length, pods.length);
+    const each = (requests - lost) / tried.length;
+    target.bad += lost;
+    for (const id of tried) {
       const pod = store.pod(id);
       const centre = centreOf(pod);
-      const arriving = answers.reaches(entry, pod) ? each * (1 - answers.routes.loss(entry, centre)) : 0;
-      one.bad += each - arriving;
+      const arriving = outcomes.reaches(entry, pod) ? each * (1 - outcomes.routes.loss(entry, centre)) : 0;
+      target.bad += each - arriving;
       if (arriving > 0)
-        this.pods.partOf(this.pods.of(pod, this.#core.sim.now), one.service).arrivals += arriving;
+        this.pods.partOf(this.pods.of(pod, this.#core.sim.now), target.service).arrivals += arriving;
     }
   }
 
   #serve(load: PodLoad, seconds: number): void {
     const { parts, cost, pod } = load;
-    // What a pod asks others for costs those nothing here; what it does not get, its users do not either.
-    const got = this.#entries.answers.onward(pod, this.#core.model.topology.nodes[pod.node]?.centre ?? -1);
+    // Calls to other Services add no load to the callees, but a failed call fails the user's request.
+    const callSuccessRate = this.#routing.outcomes.callSuccessRate(
+      pod,
+      this.#core.model.topology.nodes[pod.node]?.centre ?? -1,
+    );
     if (cost === undefined) {
       for (const part of parts) {
-        const one = this.#byId.get(part.service);
-        if (one !== undefined) {
-          one.good += part.arrivals * got;
-          one.bad += part.arrivals * (1 - got);
+        const target = this.#byId.get(part.service);
+        if (target !== undefined) {
+          target.good += part.arrivals * callSuccessRate;
+          target.bad += part.arrivals * (1 - callSuccessRate);
         }
         part.arrivals = 0;
       }
@@ -277,13 +309,13 @@ export class Load {
     const { curve, perSecond } = this.pods.queueOf(load, cost);
     const capacity = perSecond * seconds;
     const step = curve.step(inSystem, arrivals, capacity, curve.servers + cost.queue);
-    this.pods.used(load, cost, step.served, seconds, step.inSystem);
+    this.pods.recordUsage(load, cost, step.served, seconds, step.inSystem);
     const all = inSystem + arrivals;
     if (all <= 0) {
       load.queue = { curve, inSystem: 0, load: 0, serviceUs: cost.serviceUs, refusedShare: 0 };
       const [only] = parts;
-      const one = only === undefined ? undefined : this.#byId.get(only.service);
-      if (one !== undefined) one.capacity += perSecond;
+      const target = only === undefined ? undefined : this.#byId.get(only.service);
+      if (target !== undefined) target.capacity += perSecond;
       return;
     }
     const serviceUs = perSecond > 0 ? (curve.servers * SECOND) / perSecond : cost.serviceUs;
@@ -291,72 +323,81 @@ export class Load {
     const refusedShare = arrivals > 0 ? Math.min(1, step.refused / arrivals) : 0;
     load.queue = { curve, inSystem: step.inSystem, load: busy, serviceUs, refusedShare };
     for (const part of parts) {
-      const one = this.#byId.get(part.service);
+      const target = this.#byId.get(part.service);
       const share = (part.inSystem + part.arrivals) / all;
       part.inSystem = step.inSystem * share;
       part.arrivals = 0;
-      if (one === undefined) continue;
+      if (target === undefined) continue;
       const served = step.served * share;
-      const time = this.#responsesOf(one, part, load.queue);
-      const late = got === 1 ? time.late : 1 - (1 - time.late) * got;
-      one.good += served * (1 - late);
-      one.bad += served * late + step.refused * share;
-      one.served += served;
-      one.sumUs += served * time.spread.meanUs;
-      one.capacity += perSecond * share;
-      if (this.#core.sim.now > this.#core.model.warmUpUs) one.times.add(served, time.spread);
+      const time = this.#responsesOf(target, part, load.queue);
+      const late = callSuccessRate === 1 ? time.late : 1 - (1 - time.late) * callSuccessRate;
+      target.good += served * (1 - late);
+      target.bad += served * late + step.refused * share;
+      target.served += served;
+      target.sumUs += served * time.spread.meanUs;
+      target.capacity += perSecond * share;
+      if (this.#core.sim.now > this.#core.model.warmUpUs) target.times.add(served, time.spread);
     }
   }
 
-  /** A steady load leaves a queue as it was; one that changes does the same to pods that are alike. */
-  #responsesOf(one: ServiceLoad, part: Part, queue: QueueState): Responses {
-    if (this.#literal) return new Responses(queue, one.users.timeoutUs);
-    if (part.responses?.holdFor(queue) === true) return part.responses;
-    if (one.responses?.holdFor(queue) !== true) one.responses = new Responses(queue, one.users.timeoutUs);
-    part.responses = one.responses;
+  /**
+   * Reuses earlier results where possible. Under steady load a queue's state does not change, and under
+   * changing load identical pods have identical states.
+   */
+  #responsesOf(target: ServiceLoad, part: ServiceRequests, queue: QueueState): Responses {
+    if (this.#isReference) return new Responses(queue, target.users.timeoutUs);
+    if (part.responses?.isValidFor(queue) === true) return part.responses;
+    if (target.responses?.isValidFor(queue) !== true)
+      target.responses = new Responses(queue, target.users.timeoutUs);
+    part.responses = target.responses;
     return part.responses;
   }
 
-  #conclude(one: ServiceLoad, seconds: number): void {
+  #finishStep(target: ServiceLoad, seconds: number): void {
     const { sim, model } = this.#core;
-    const { attempts, good, bad } = one;
+    const { attempts, good, bad } = target;
     const before = { ...attempts.totals };
-    // While the cluster starts nobody insists: otherwise the first seconds without a pod would be a storm of retries.
+    // Retries are disabled during the warm-up, because the first seconds without pods would otherwise cause a
+    // retry storm.
     attempts.settle(good, bad, sim.now > model.warmUpUs);
-    one.answered = good / seconds;
-    one.responseUs = one.served > 0 ? one.sumUs / one.served : 0;
-    // By users, not by attempts; what is neither answered nor given up yet says nothing.
+    target.answered = good / seconds;
+    target.responseUs = target.served > 0 ? target.sumUs / target.served : 0;
+    // The success rate counts user requests rather than attempts, and ignores those that are still in
+    // progress.
     const answered = attempts.totals.answered - before.answered;
     const ended = answered + attempts.totals.failed - before.failed;
-    const share = ended > 0 ? answered / ended : one.share;
-    if (Math.abs(share - one.share) > SHARE_STEP || (share !== one.share && (share === 0 || share === 1))) {
-      one.share = share;
-      this.#tell(one.service, share);
+    const share = ended > 0 ? answered / ended : target.share;
+    if (
+      Math.abs(share - target.share) > SUCCESS_RATE_STEP ||
+      (share !== target.share && (share === 0 || share === 1))
+    ) {
+      target.share = share;
+      this.#notify(target.service, share);
     }
-    one.good = 0;
-    one.bad = 0;
-    one.sumUs = 0;
-    one.served = 0;
+    target.good = 0;
+    target.bad = 0;
+    target.sumUs = 0;
+    target.served = 0;
     if (sim.now <= model.warmUpUs) {
       const { arrived, answered } = attempts.totals;
-      one.before = { arrived, answered };
+      target.before = { arrived, answered };
     }
   }
 
-  #loseAll(pod: PodRecord): void {
+  #failInFlight(pod: PodRecord): void {
     const load = this.pods.find(pod.id);
     if (load === undefined) return;
     for (const { service, inSystem, arrivals } of load.parts) {
-      const one = this.#byId.get(service);
-      if (one !== undefined) one.bad += inSystem + arrivals;
+      const target = this.#byId.get(service);
+      if (target !== undefined) target.bad += inSystem + arrivals;
     }
     this.pods.forget(pod.id);
   }
 
-  #tell(service: number, share: number): void {
-    for (const listener of this.#shareListeners) listener(service, this.#core.sim.now, share, "load");
+  #notify(service: number, share: number): void {
+    for (const listener of this.#successRateListeners) listener(service, this.#core.sim.now, share, "load");
   }
 }
 
-/** Smaller changes of the share answered are not told. */
-const SHARE_STEP = 1e-3;
+/** Listeners are not notified of smaller changes in the success rate. */
+const SUCCESS_RATE_STEP = 1e-3;

@@ -1,6 +1,7 @@
 /**
- * Pods that use too much memory, where a scenario says what they use: the kernel kills containers above their limit and, on a node
- * that has nothing left, those with the highest score; every 10 s the kubelet looks and evicts one pod where little is left.
+ * Simulates memory pressure for pods whose memory usage the scenario specifies. The kernel OOM-kills
+ * containers that exceed their limit and, when a node runs out of memory, those with the highest OOM score.
+ * Every 10 s, the kubelet evicts one pod from a node that is below its eviction threshold.
  */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -11,20 +12,20 @@ import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import type { Load } from "./load.js";
-import { memoryLimitOf, memoryRequestOf } from "./load-amounts.js";
+import { memoryLimitOf, memoryRequestOf } from "./pod-resources.js";
 import { EVICTION_HARD_BYTES, evictionOrder, type MemoryUser, oomVictim } from "./rules/node-memory.js";
 
-/** The eviction manager's rhythm (pkg/kubelet, evictionMonitoringPeriod). */
+/** The eviction manager's polling interval (pkg/kubelet, evictionMonitoringPeriod). */
 const MONITORING_US: Micros = 10 * SECOND;
 
-/** What becomes of pods that have to go. */
+/** The kubelet operations that memory pressure triggers. */
 export interface KilledPods {
-  /** Their containers end at once and are started again. */
+  /** Kills the pod's containers immediately. They are then restarted. */
   crash(pod: PodRecord, withSandbox: boolean): void;
-  /** They have failed, and leave the node for good. */
+  /** Marks the pod as Failed and stops it permanently. */
   evict(pod: PodRecord): void;
-  /** What the kubelets found at one of their looks: nodes with too little left. */
-  lookedAtMemory(short: ReadonlySet<number>): void;
+  /** Reports the nodes that are under memory pressure at an eviction manager poll. */
+  lookedAtMemory(underPressure: ReadonlySet<number>): void;
 }
 
 interface User extends MemoryUser {
@@ -50,10 +51,11 @@ export class MemoryShortage {
     this.#load = load;
     this.#pods = pods;
     load.onStep((atUs, stepUs) => {
-      const looks = Math.floor(atUs / MONITORING_US) !== Math.floor((atUs - stepUs) / MONITORING_US);
-      const short = new Set<number>();
-      for (const [node, users] of this.#users()) if (this.#relieve(node, users, looks)) short.add(node);
-      if (looks) pods.lookedAtMemory(short);
+      const isPoll = Math.floor(atUs / MONITORING_US) !== Math.floor((atUs - stepUs) / MONITORING_US);
+      const underPressure = new Set<number>();
+      for (const [node, users] of this.#users())
+        if (this.#relieve(node, users, isPoll)) underPressure.add(node);
+      if (isPoll) pods.lookedAtMemory(underPressure);
     });
   }
 
@@ -64,27 +66,30 @@ export class MemoryShortage {
     ];
   }
 
-  /** True: the kubelet looks, and finds less left than its threshold. */
-  #relieve(node: number, users: readonly User[], looks: boolean): boolean {
+  /**
+   * Applies OOM kills and evictions on one node. Returns true if the kubelet polls in this step and finds
+   * memory pressure.
+   */
+  #relieve(node: number, users: readonly User[], isPoll: boolean): boolean {
     const memory = this.#core.model.topology.nodes[node]?.allocatable.memory;
     const allocatable = memory === undefined ? Number.POSITIVE_INFINITY : wholeValue(memory);
-    // What pods may use in all is allocatable and what the kubelet keeps for its threshold.
+    // Pods can use the allocatable memory plus the amount reserved for the eviction threshold.
     const capacity = allocatable + EVICTION_HARD_BYTES;
-    const left: User[] = [];
+    const survivors: User[] = [];
     for (const user of users) {
       if (user.usedBytes > memoryLimitOf(user.pod.template.spec)) this.#kill(user.pod);
-      else left.push(user);
+      else survivors.push(user);
     }
-    let used = left.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
+    let used = survivors.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
     while (used > capacity) {
-      const victim = oomVictim(left, capacity);
+      const victim = oomVictim(survivors, capacity);
       if (victim === undefined) break;
-      left.splice(left.indexOf(victim), 1);
+      survivors.splice(survivors.indexOf(victim), 1);
       used -= victim.usedBytes;
       this.#kill(victim.pod);
     }
-    if (!looks || used <= allocatable) return false;
-    const [first] = evictionOrder(left);
+    if (!isPoll || used <= allocatable) return false;
+    const [first] = evictionOrder(survivors);
     if (first !== undefined) {
       if (this.#isCounted()) this.#evictions++;
       this.#pods.evict(first.pod);
@@ -101,7 +106,7 @@ export class MemoryShortage {
     return this.#core.sim.now > this.#core.model.warmUpUs;
   }
 
-  /** Running pods of which the scenario says what they use, by node, in order of creation. */
+  /** Returns the running pods with a specified memory usage, by node and in order of creation. */
   #users(): Map<number, User[]> {
     const { store, model } = this.#core;
     const byNode = new Map<number, User[]>();

@@ -114,15 +114,15 @@ function kubeletStateOf({ kubelets, network }: Cluster, node: number): NodeView[
 }
 
 function centreViewsOf({ core, store, traffic, network }: Cluster, node: number): CentreView[] {
-  const { answers } = traffic;
+  const { outcomes } = traffic;
   const pods = [...store.node(node).pods].filter(({ services }) => services.length > 0);
   return core.model.topology.centres
     .filter(({ id }) => network.isCentrePowered(id))
     .map(({ id, name }) => {
       const sentTo = pods.filter((pod) =>
-        pod.services.some((service) => answers.endpointsFor(service, id, true).includes(pod.id)),
+        pod.services.some((service) => outcomes.endpointsFor(service, id, true).includes(pod.id)),
       );
-      const answering = sentTo.filter((pod) => answers.reaches(id, pod)).length;
+      const answering = sentTo.filter((pod) => outcomes.reaches(id, pod)).length;
       return { centre: name, sentTo: sentTo.length, answering };
     });
 }

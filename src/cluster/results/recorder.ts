@@ -11,13 +11,13 @@ import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import type { Taint } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
-import type { EntryWay } from "../entry-points/entry-way.js";
+import type { PathChange } from "../entry-points/path-change.js";
 import type { FailureTarget, Model } from "../model.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition } from "../observer.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange } from "../store/writes.js";
-import type { ShareCause } from "../traffic/traffic.js";
+import type { SuccessRateCause } from "../traffic/traffic.js";
 import { Conditions } from "./conditions.js";
 import { EarlyStops } from "./early-stops.js";
 import { PodOutcomes } from "./recorder-pods.js";
@@ -364,14 +364,14 @@ export class ClusterRecorder implements Observer {
     this.#log.proxies(service, centre, pods, now);
   }
 
-  entryPoint(name: string, words: string, way: EntryWay): void {
+  entryPoint(name: string, words: string, way: PathChange): void {
     const now = this.#now();
     this.#causes.routingChanged(way, now);
     if (words !== "") this.#log.entryPoint(name, words, now);
   }
 
   /** Records the new success rate of a service. */
-  successRate(service: number, successRate: number, cause: ShareCause, via = service): void {
+  successRate(service: number, successRate: number, cause: SuccessRateCause, via = service): void {
     const now = this.#now();
     const column = this.#users.columnOf(service);
     this.#usage.share(column, now, successRate);

@@ -11,16 +11,16 @@ import {
   type UserStage,
 } from "../../base/metrics/ledgers.js";
 import type { Micros } from "../../base/units/time.js";
-import type { EntryWay } from "../entry-points/entry-way.js";
+import type { PathChange } from "../entry-points/path-change.js";
 import type { ClusterStore } from "../store/store.js";
-import type { ShareCause } from "../traffic/traffic.js";
+import type { SuccessRateCause } from "../traffic/traffic.js";
 
 /**
  * The causes of one rise in the success rate. Times are absolute, and a step that played no part is
  * undefined.
  */
 interface CauseChain {
-  readonly cause: ShareCause;
+  readonly cause: SuccessRateCause;
   /** When the proxies synced. */
   readonly syncedUs?: Micros;
   /** When the EndpointSlices got the endpoints that the proxies synced. */
@@ -30,7 +30,7 @@ interface CauseChain {
   /** The pod that the sync added, and when it became Ready. */
   readonly added?: { readonly pod: number; readonly readyUs: Micros };
   /** The routing change of the entry points. */
-  readonly path?: EntryWay;
+  readonly path?: PathChange;
 }
 
 interface Sync {
@@ -64,7 +64,7 @@ export class RecoveryCauses {
   /** For each service, the endpoints before and after the most recent proxy sync. */
   readonly #synced = new Map<number, Sync>();
   /** The most recent routing change of the entry points, and its time. */
-  #lastRoutingChange: { readonly path: EntryWay; readonly atUs: Micros } | undefined;
+  #lastRoutingChange: { readonly path: PathChange; readonly atUs: Micros } | undefined;
   /** By service and then by time. */
   readonly #chains = new Map<number, Map<Micros, CauseChain>>();
 
@@ -85,7 +85,7 @@ export class RecoveryCauses {
   }
 
   /** Records a routing change of the entry points. */
-  routingChanged(path: EntryWay, now: Micros): void {
+  routingChanged(path: PathChange, now: Micros): void {
     this.#lastRoutingChange = { path, atUs: now };
   }
 
@@ -93,7 +93,7 @@ export class RecoveryCauses {
    * Records a rise in the service's success rate. `via` is the service whose endpoints changed, which can be
    * a dependency.
    */
-  improved(service: number, cause: ShareCause, now: Micros, via = service): void {
+  improved(service: number, cause: SuccessRateCause, now: Micros, via = service): void {
     let chains = this.#chains.get(service);
     if (chains === undefined) {
       chains = new Map();
@@ -102,7 +102,7 @@ export class RecoveryCauses {
     chains.set(now, { ...this.#chainOf(via, cause), cause });
   }
 
-  #chainOf(service: number, cause: ShareCause): Omit<CauseChain, "cause"> {
+  #chainOf(service: number, cause: SuccessRateCause): Omit<CauseChain, "cause"> {
     // The load model updates the success rate one step later, so the most recent change before it is taken as
     // the cause.
     const routingChangedUs = this.#lastRoutingChange?.atUs ?? -1;
@@ -165,7 +165,7 @@ const LAST_STAGE = {
   load: "load",
   names: "names",
   routes: "routes",
-} as const satisfies Record<ShareCause, UserStage>;
+} as const satisfies Record<SuccessRateCause, UserStage>;
 
 function milestonesOf(
   { cause, syncedUs, sliceUs, noticedUs, added, path }: CauseChain,

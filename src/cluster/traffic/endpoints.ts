@@ -1,13 +1,13 @@
 /** The two views of a Service: the endpoints that the proxies know, and the pods that really serve. */
 import type { PodRecord } from "../store/records.js";
 
-/** The proxies' belief. */
-export interface BelievedEndpoints {
+/** The endpoints in the proxies' view, which lags behind the real state. */
+export interface ObservedEndpoints {
   endpoints(service: number, centre: number): readonly number[];
   onChange(listener: (service: number, centre: number) => void): void;
 }
 
-/** The kubelets' truth. */
+/** The real state of the pods, as the kubelets know it. */
 export interface ServingPods {
   isServing(pod: PodRecord): boolean;
   onServing(listener: (pod: PodRecord) => void): void;

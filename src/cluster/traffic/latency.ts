@@ -1,182 +1,195 @@
 /**
- * How long the network keeps users waiting, by service and home centre: lines, hops, doors, lookups, and the calls that a pod
- * makes before it answers. Which ways were used, and how much, is summed up while the run goes on; the times are drawn at its end.
+ * Estimates network latency by Service and home centre, including links, hops, entry points, DNS lookups and
+ * the calls that a pod makes before it responds. During the run it only accumulates how much each request
+ * path is used. Latencies are sampled from those weights at the end.
  */
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import { PathTimes, RequestRandom } from "./path-times.js";
 import type { Traffic } from "./traffic.js";
-import { RequestDraws, WayTimes } from "./way-times.js";
 
-/** Requests drawn for each service and home. */
+/** The number of requests sampled for each Service and home centre. */
 const SAMPLES = 1000;
 
-/** Answered request-time by key; a key is a small number. */
+/** The time integral of each path's fraction of successful requests, indexed by path key. */
 type Sums = Float64Array;
 
-interface Way {
+interface WeightedPath {
   readonly key: number;
   readonly share: number;
 }
 
-/** How requests to a service go now, and since when. */
-interface Ways {
+/** The current request paths of a Service, and since when they have applied. */
+interface ServicePaths {
   sinceUs: Micros;
-  entries: readonly Way[];
-  pods: readonly Way[];
+  entries: readonly WeightedPath[];
+  pods: readonly WeightedPath[];
 }
 
 export class Latency {
   readonly #core: ClusterCore;
   readonly #traffic: Traffic;
   readonly #centres: number;
-  readonly #times: WayTimes;
-  /** By service × home × entry: where users got in. By service × entry × pod's centre: who answered. */
+  readonly #times: PathTimes;
+  /**
+   * `#entries` is keyed by Service, home centre and entry centre. `#pods` is keyed by Service, entry centre
+   * and the pod's centre.
+   */
   readonly #entries: Sums;
   readonly #pods: Sums;
-  /** By service: those that users ask, and what is called for them. */
-  readonly #ways = new Map<number, Ways>();
+  /** The paths of each Service that receives user requests, directly or through calls. */
+  readonly #paths = new Map<number, ServicePaths>();
 
-  /** After the initial objects are in the store. */
+  /** Must be called after the initial objects are in the store. */
   constructor(core: ClusterCore, traffic: Traffic) {
     this.#core = core;
     this.#traffic = traffic;
     this.#centres = core.model.topology.centres.length;
-    this.#times = new WayTimes(core.model, core.store.services.length);
+    this.#times = new PathTimes(core.model, core.store.services.length);
     const keys = core.store.services.length * this.#centres * this.#centres;
     this.#entries = new Float64Array(keys);
     this.#pods = new Float64Array(keys);
   }
 
-  /** Before the run. */
+  /** Starts tracking request paths. Called before the run starts. */
   start(): void {
-    const { discovery } = this.#traffic.answers;
+    const { discovery } = this.#traffic.outcomes;
     const used = new Set(this.#traffic.services);
     for (const service of used) {
       for (const { callee } of discovery?.callsOf(service) ?? []) used.add(callee);
     }
-    const asked = new Set(this.#traffic.services);
+    const userFacing = new Set(this.#traffic.services);
     for (const service of used) {
-      this.#ways.set(service, { sinceUs: this.#core.sim.now, entries: [], pods: [] });
+      this.#paths.set(service, { sinceUs: this.#core.sim.now, entries: [], pods: [] });
     }
-    const look = (service: number, hasOtherPods: boolean): void => {
-      const ways = this.#ways.get(service);
-      if (ways === undefined) return;
-      this.#settle(ways);
-      if (asked.has(service)) ways.entries = this.#entriesOf(service);
-      if (hasOtherPods) ways.pods = this.#podsOf(service);
+    const update = (service: number, podsChanged: boolean): void => {
+      const paths = this.#paths.get(service);
+      if (paths === undefined) return;
+      this.#accumulate(paths);
+      if (userFacing.has(service)) paths.entries = this.#entriesOf(service);
+      if (podsChanged) paths.pods = this.#podsOf(service);
     };
-    const lookAll = (hasOtherPods: boolean): void => {
-      for (const service of used) look(service, hasOtherPods);
+    const updateAll = (podsChanged: boolean): void => {
+      for (const service of used) update(service, podsChanged);
     };
-    lookAll(true);
-    this.#traffic.onWays((service, hasOtherPods) => {
+    updateAll(true);
+    this.#traffic.onPathsChanged((service, podsChanged) => {
       if (service === undefined) {
-        lookAll(hasOtherPods);
+        updateAll(podsChanged);
         return;
       }
-      look(service, hasOtherPods);
-      for (const caller of discovery?.callersOf(service) ?? []) if (caller !== service) look(caller, false);
+      update(service, podsChanged);
+      for (const caller of discovery?.callersOf(service) ?? []) if (caller !== service) update(caller, false);
     });
   }
 
-  /** Until now requests went the ways that were looked at last. */
-  #settle(ways: Ways): void {
+  /** Adds the time since the last update to the weights of the current paths. */
+  #accumulate(paths: ServicePaths): void {
     const { sim, model } = this.#core;
-    const spanUs = sim.now - Math.max(ways.sinceUs, model.warmUpUs);
-    ways.sinceUs = sim.now;
+    const spanUs = sim.now - Math.max(paths.sinceUs, model.warmUpUs);
+    paths.sinceUs = sim.now;
     if (spanUs <= 0) return;
-    for (const { key, share } of ways.entries)
+    for (const { key, share } of paths.entries)
       this.#entries[key] = (this.#entries[key] ?? 0) + share * spanUs;
-    for (const { key, share } of ways.pods) this.#pods[key] = (this.#pods[key] ?? 0) + share * spanUs;
+    for (const { key, share } of paths.pods) this.#pods[key] = (this.#pods[key] ?? 0) + share * spanUs;
   }
 
-  #entriesOf(service: number): readonly Way[] {
-    const entries: Way[] = [];
+  #entriesOf(service: number): readonly WeightedPath[] {
+    const entries: WeightedPath[] = [];
     for (let home = 0; home < this.#centres; home++) {
       for (const entry of this.#traffic.entriesOf(home)) {
-        const share = entry.share * this.#traffic.shareAt(service, entry.centre);
+        const share = entry.share * this.#traffic.successRateAt(service, entry.centre);
         if (share > 0) entries.push({ key: this.#key(service, home, entry.centre), share });
       }
     }
     return entries;
   }
 
-  #podsOf(service: number): readonly Way[] {
-    const pods: Way[] = [];
-    for (const [entry, shares] of this.#traffic.answers.byCentre(service).entries()) {
-      for (const [centre, share] of shares.entries()) {
+  #podsOf(service: number): readonly WeightedPath[] {
+    const pods: WeightedPath[] = [];
+    for (const [entry, fractions] of this.#traffic.outcomes.byCentre(service).entries()) {
+      for (const [centre, share] of fractions.entries()) {
         if (share > 0) pods.push({ key: this.#key(service, entry, centre), share });
       }
     }
     return pods;
   }
 
-  /** Median and 99th percentile of the answered requests, for each service and for each home centre of its users. */
+  /**
+   * Returns the median and 99th percentile latency of successful requests, per Service and per home centre.
+   */
   metrics(): Measurement[] {
-    for (const ways of this.#ways.values()) this.#settle(ways);
+    for (const paths of this.#paths.values()) this.#accumulate(paths);
     const { model, store } = this.#core;
-    return model.traffic.flatMap(({ namespace, service, ratePerSecond, kept = 0 }) => {
+    return model.traffic.flatMap(({ namespace, service, ratePerSecond, kept: keepAliveFraction = 0 }) => {
       const id = store.services.find((one) => one.namespace === namespace && one.name === service)?.id ?? -1;
       const of = `service/${namespace}/${service}`;
       const all: Samples[] = [];
       const homes = ratePerSecond.flatMap((rate, home) => {
         if (rate === 0) return [];
-        const draws = new RequestDraws(this.#core.streams.counted(`latency/${of}/${home}`));
-        const sorted = this.#samples(id, home, kept, draws).sort();
+        const random = new RequestRandom(this.#core.streams.counted(`latency/${of}/${home}`));
+        const sorted = this.#samples(id, home, keepAliveFraction, random).sort();
         all.push({ sorted, weight: rate });
-        return figures(`${of}/${model.topology.centres[home]?.name}`, [{ sorted, weight: 1 }]);
+        return percentileMetrics(`${of}/${model.topology.centres[home]?.name}`, [{ sorted, weight: 1 }]);
       });
-      return [...figures(of, all), ...homes];
+      return [...percentileMetrics(of, all), ...homes];
     });
   }
 
-  #samples(service: number, home: number, kept: number, draws: RequestDraws): Float64Array {
+  #samples(service: number, home: number, keepAliveFraction: number, random: RequestRandom): Float64Array {
     const samples = new Float64Array(SAMPLES);
     for (let nth = 0; nth < SAMPLES; nth++) {
-      draws.begin(nth);
-      const entry = this.#pick(this.#entries, service, home, draws);
+      random.begin(nth);
+      const entry = this.#pick(this.#entries, service, home, random);
       if (entry < 0) return samples.subarray(0, nth);
-      samples[nth] = this.#askedUs(service, home, entry, kept, draws);
+      samples[nth] = this.#requestUs(service, home, entry, keepAliveFraction, random);
     }
     return samples;
   }
 
-  /** From the entry to the answer; a new connection goes there and back once before. */
-  #askedUs(service: number, home: number, entry: number, kept: number, draws: RequestDraws): Micros {
-    const { doors = [] } = this.#core.model.network;
-    const trips = draws.happens(kept) ? 1 : 2;
-    const pod = this.#pick(this.#pods, service, entry, draws);
+  /** Samples the latency of one request. A new connection needs one extra round trip for the handshake. */
+  #requestUs(
+    service: number,
+    home: number,
+    entry: number,
+    keepAliveFraction: number,
+    random: RequestRandom,
+  ): Micros {
+    const { doors: entryPoints = [] } = this.#core.model.network;
+    const trips = random.happens(keepAliveFraction) ? 1 : 2;
+    const pod = this.#pick(this.#pods, service, entry, random);
     let us = 0;
     for (let trip = 0; trip < trips; trip++) {
-      // Who is sent to another centre than his own goes there first.
+      // Users who enter at another centre first cross the link from their home centre.
       us +=
-        (home === entry ? 0 : this.#times.lineUs(home, entry, draws)) + this.#times.tripUs(entry, pod, draws);
-      for (const { kind } of doors) {
+        (home === entry ? 0 : this.#times.linkUs(home, entry, random)) +
+        this.#times.tripUs(entry, pod, random);
+      for (const { kind } of entryPoints) {
         if (kind === "balancer" || kind === "nginx" || kind === "ingress")
-          us += this.#times.tripUs(entry, entry, draws);
+          us += this.#times.tripUs(entry, entry, random);
       }
     }
-    return us + this.#callsUs(service, pod, draws);
+    return us + this.#callsUs(service, pod, random);
   }
 
-  /** What the pods behind a service ask others for, one after the other. */
-  #callsUs(service: number, centre: number, draws: RequestDraws): Micros {
-    const { discovery } = this.#traffic.answers;
+  /** Samples the total latency of the calls that the Service's pods make, which run sequentially. */
+  #callsUs(service: number, centre: number, random: RequestRandom): Micros {
+    const { discovery } = this.#traffic.outcomes;
     if (discovery === undefined) return 0;
     let us = 0;
     for (const { callee, share, by } of discovery.callsOf(service)) {
-      if (!draws.happens(share)) continue;
-      const pod = this.#pick(this.#pods, callee, centre, draws);
+      if (!random.happens(share)) continue;
+      const pod = this.#pick(this.#pods, callee, centre, random);
       if (pod < 0) continue;
-      if (by === "dns") us += this.#times.tripUs(centre, centre, draws);
-      us += 2 * this.#times.tripUs(centre, pod, draws) + this.#callsUs(callee, pod, draws);
+      if (by === "dns") us += this.#times.tripUs(centre, centre, random);
+      us += 2 * this.#times.tripUs(centre, pod, random) + this.#callsUs(callee, pod, random);
     }
     return us;
   }
 
-  /** One of the centres that `sums` have for a service and a place, by their weights; -1: none. */
-  #pick(sums: Sums, service: number, from: number, draws: RequestDraws): number {
+  /** Picks a destination centre at random, weighted by `sums`. Returns -1 if all weights are 0. */
+  #pick(sums: Sums, service: number, from: number, random: RequestRandom): number {
     const first = this.#key(service, from, 0);
     let total = 0;
     let found = 0;
@@ -189,10 +202,10 @@ export class Latency {
       last = to;
     }
     if (found < 2) {
-      draws.skip();
+      random.skip();
       return last;
     }
-    let left = draws.next() * total;
+    let left = random.next() * total;
     for (let to = 0; to < last; to++) {
       const weight = sums[first + to] ?? 0;
       left -= weight;
@@ -206,19 +219,22 @@ export class Latency {
   }
 }
 
-/** Answer times of one home's users, ascending, each with its weight. */
+/** The sampled latencies for one home centre in ascending order, and the weight of each sample. */
 interface Samples {
   readonly sorted: Float64Array;
   readonly weight: number;
 }
 
-function figures(of: string, samples: readonly Samples[]): Measurement[] {
+function percentileMetrics(of: string, samples: readonly Samples[]): Measurement[] {
   const [p50, p99] = quantilesOf(samples, 0.5, 0.99);
   if (p50 === undefined || p99 === undefined) return [];
   return [measurement("latencyP50", of, p50 / SECOND), measurement("latencyP99", of, p99 / SECOND)];
 }
 
-/** For each of two ascending shares the smallest value up to which there is so much of all weight; none without values. */
+/**
+ * Returns the weighted quantiles `low` and `high`, where `low` is the smaller, or an empty list if there are
+ * no samples.
+ */
 function quantilesOf(samples: readonly Samples[], low: number, high: number): readonly Micros[] {
   const [only, another] = samples;
   if (only !== undefined && another === undefined) {
@@ -233,9 +249,9 @@ function quantilesOf(samples: readonly Samples[], low: number, high: number): re
   for (;;) {
     let first = -1;
     let us = Infinity;
-    for (let place = 0; place < samples.length; place++) {
-      const value = samples[place]?.sorted[next[place] ?? 0] ?? Infinity;
-      if (value < us) [first, us] = [place, value];
+    for (let index = 0; index < samples.length; index++) {
+      const value = samples[index]?.sorted[next[index] ?? 0] ?? Infinity;
+      if (value < us) [first, us] = [index, value];
     }
     if (first < 0) return [];
     next[first] = (next[first] ?? 0) + 1;

@@ -1,35 +1,40 @@
 /**
- * kube-proxy, by centre: the endpoints that a centre's nodes send requests to. They follow the EndpointSlices as the
- * centre's watchers see them, one sync later; a centre that hears nothing keeps what it believes.
+ * Models kube-proxy per centre: the endpoints to which a centre's nodes send requests. They follow the
+ * EndpointSlices that the centre's watches deliver, one sync later. A centre that receives no updates keeps
+ * its stale endpoints.
  *
- * A proxy has one runner for all services (pkg/proxy/runner): the first change after a quiet time is written at once;
- * what comes within `minSyncPeriod` of the last sync's end waits for the rest of it, and is written together.
+ * kube-proxy has one sync runner for all Services (pkg/proxy/runner). The first change after an idle period
+ * is synced immediately. Changes within `minSyncPeriod` of the last sync's end wait for the rest of that
+ * period and are synced together.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 
 interface Belief {
-  /** What requests are sent to, ascending pod ids. */
+  /** The pods in the current rules, as ascending ids. */
   pods: readonly number[];
-  /** What the watch showed last. */
+  /** The pods in the latest watch event. */
   seen: readonly number[];
 }
 
-/** The runner of a centre's proxies. All of them hear the same at the same time, so that one stands for all. */
+/**
+ * The sync runner of a centre. All proxies in a centre receive the same events at the same time, so one
+ * runner represents them all.
+ */
 interface Runner {
   state: "idle" | "waiting" | "syncing";
   /** When the last sync ended. */
   endedUs: Micros;
-  /** Services that changed since the last sync began, in the order in which they did. */
+  /** The Services that have changed since the last sync began, in order of their first change. */
   changed: Set<number>;
-  /** What the sync under way writes. */
+  /** The endpoints that the current sync is writing. */
   readonly writing: { readonly service: number; readonly pods: readonly number[] }[];
 }
 
 export class Proxies {
   readonly #core: ClusterCore;
   readonly #centres: number;
-  readonly #beliefs: Belief[] = [];
+  readonly #views: Belief[] = [];
   readonly #runners: readonly Runner[];
   readonly #listeners: ((service: number, centre: number) => void)[] = [];
 
@@ -43,52 +48,52 @@ export class Proxies {
       writing: [],
     }));
     core.api.onDispatch((centre, change) => {
-      if (change.type === "endpoints") this.#see(change.service, centre, change.pods);
+      if (change.type === "endpoints") this.#onEndpoints(change.service, centre, change.pods);
     });
   }
 
-  /** Before the run: all centres believe what the EndpointSlices say. */
+  /** Loads the initial EndpointSlices in every centre. Called before the run starts. */
   start(): void {
     for (const { id, endpoints } of this.#core.store.services) {
       for (let centre = 0; centre < this.#centres; centre++) {
-        const belief = this.#belief(id, centre);
-        belief.pods = endpoints;
-        belief.seen = endpoints;
+        const view = this.#view(id, centre);
+        view.pods = endpoints;
+        view.seen = endpoints;
         if (endpoints.length > 0) this.#core.observer.proxies(id, centre, endpoints);
       }
     }
   }
 
-  /** Ids of the pods that users in this centre are sent to. */
+  /** Returns the ids of the pods to which this centre's nodes send requests. */
   endpoints(service: number, centre: number): readonly number[] {
-    return this.#belief(service, centre).pods;
+    return this.#view(service, centre).pods;
   }
 
-  /** `listener` hears of each change of {@link endpoints}. */
+  /** `listener` is called whenever the result of {@link endpoints} changes. */
   onChange(listener: (service: number, centre: number) => void): void {
     this.#listeners.push(listener);
   }
 
   readonly handlers = {
-    "proxy-sync": (centre: number) => this.#turn(centre),
+    "proxy-sync": (centre: number) => this.#onTimer(centre),
   };
 
-  #see(service: number, centre: number, pods: readonly number[]): void {
+  #onEndpoints(service: number, centre: number, pods: readonly number[]): void {
     const { sim, model } = this.#core;
     const runner = this.#runner(centre);
-    this.#belief(service, centre).seen = pods;
+    this.#view(service, centre).seen = pods;
     runner.changed.add(service);
     if (runner.state !== "idle") return;
-    const restUs = runner.endedUs + model.network.proxyMinSyncPeriodUs - sim.now;
-    if (restUs > 0) this.#wait(centre, restUs);
-    else this.#begin(centre);
+    const remainingUs = runner.endedUs + model.network.proxyMinSyncPeriodUs - sim.now;
+    if (remainingUs > 0) this.#wait(centre, remainingUs);
+    else this.#beginSync(centre);
   }
 
-  /** A wait or a sync is over. */
-  #turn(centre: number): void {
+  /** Handles the end of a wait or of a sync. */
+  #onTimer(centre: number): void {
     const runner = this.#runner(centre);
     if (runner.state === "waiting") {
-      this.#begin(centre);
+      this.#beginSync(centre);
       return;
     }
     runner.endedUs = this.#core.sim.now;
@@ -103,22 +108,22 @@ export class Proxies {
     sim.after(delayUs, sim.kinds["proxy-sync"], centre);
   }
 
-  /** Writes what is known now; later changes are the next sync's. */
-  #begin(centre: number): void {
+  /** Starts a sync with the endpoints known now. Later changes are left to the next sync. */
+  #beginSync(centre: number): void {
     const { sim, noise, model } = this.#core;
     const runner = this.#runner(centre);
     runner.state = "syncing";
     for (const service of runner.changed) {
-      runner.writing.push({ service, pods: this.#belief(service, centre).seen });
+      runner.writing.push({ service, pods: this.#view(service, centre).seen });
     }
     runner.changed.clear();
     sim.after(noise.us("proxy-sync", model.network.proxySyncUs), sim.kinds["proxy-sync"], centre);
   }
 
   #write(service: number, centre: number, pods: readonly number[]): void {
-    const belief = this.#belief(service, centre);
-    if (belief.pods === pods) return;
-    belief.pods = pods;
+    const view = this.#view(service, centre);
+    if (view.pods === pods) return;
+    view.pods = pods;
     this.#core.observer.proxies(service, centre, pods);
     for (const listener of this.#listeners) listener(service, centre);
   }
@@ -127,13 +132,13 @@ export class Proxies {
     return this.#runners[centre] as Runner;
   }
 
-  #belief(service: number, centre: number): Belief {
+  #view(service: number, centre: number): Belief {
     const index = service * this.#centres + centre;
-    let belief = this.#beliefs[index];
-    if (belief === undefined) {
-      belief = { pods: [], seen: [] };
-      this.#beliefs[index] = belief;
+    let view = this.#views[index];
+    if (view === undefined) {
+      view = { pods: [], seen: [] };
+      this.#views[index] = view;
     }
-    return belief;
+    return view;
   }
 }

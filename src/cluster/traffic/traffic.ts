@@ -1,205 +1,245 @@
 /**
- * Users as a fluid: requests come at a constant rate, each to an endpoint picked evenly among those that the proxies
- * of the entry centre believe ready, and is answered if that pod really serves and is reached. So the share answered
- * is piecewise constant; it is computed when something that it depends on changes, and integrated exactly.
+ * Models user traffic as a fluid. Requests arrive at a constant rate and are spread evenly over the endpoints
+ * that the entry centre's proxies consider ready. A request succeeds if its pod is really serving and
+ * reachable. The success rate is therefore piecewise constant: it is recomputed only when an input changes,
+ * and integrated exactly.
  */
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { PodRoutes } from "../container-network/pod-routes.js";
 import type { ClusterCore } from "../core.js";
 import type { Discovery, StartedPods } from "../discovery/discovery.js";
-import type { AsksNext, EntryShare } from "../entry-points/door.js";
-import { Doors } from "../entry-points/doors.js";
+import type { AsksNext, EntryShare } from "../entry-points/entry-point.js";
+import { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import type { PodRecord } from "../store/records.js";
-import { Answers } from "./answers.js";
-import type { BelievedEndpoints, ServingPods } from "./endpoints.js";
+import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
+import { RequestOutcomes } from "./request-outcomes.js";
 import { UserEntries } from "./user-entry.js";
 
 /**
- * What changed the share: a centre's proxies have other endpoints, users enter elsewhere, a pod serves or no longer does,
- * the network is another than before, what pods can take and what they are asked for has changed, or a name is found by
- * more or fewer.
+ * Why a success rate changed:
+ * - `proxies`: a centre's proxies have new endpoints.
+ * - `entry`: users enter at different centres.
+ * - `serving`: a pod started or stopped serving.
+ * - `network`: a network or power failure began or ended.
+ * - `load`: the demand or the pods' capacity changed.
+ * - `names`: service discovery changed.
+ * - `routes`: the container network's routes converged.
  */
-export type ShareCause = "proxies" | "entry" | "serving" | "network" | "load" | "names" | "routes";
+export type SuccessRateCause = "proxies" | "entry" | "serving" | "network" | "load" | "names" | "routes";
 
-/** `via`: the service whose change it was, where that is another one that this needs. */
-export type ShareListener = (
+/** `via` is the Service that actually changed, which may be a dependency of `service`. */
+export type SuccessRateListener = (
   service: number,
   atUs: Micros,
   share: number,
-  cause: ShareCause,
+  cause: SuccessRateCause,
   via?: number,
 ) => void;
 
-/** An open connection stays with its pod: those to dead ones are soon replaced, and the others never meet any. */
-export const KEPT: AsksNext = { refused: true, silent: true, tries: Infinity };
+/**
+ * Models keep-alive connections as unlimited retries: connections to dead pods are soon replaced, and the
+ * others stay with a live pod.
+ */
+export const KEEP_ALIVE: AsksNext = { refused: true, silent: true, tries: Infinity };
 
-/** `service`: undefined: all; `hasOtherPods`: not only who gets in where has changed, but who answers. */
-export type WaysListener = (service: number | undefined, hasOtherPods: boolean) => void;
+/**
+ * `service` is undefined if all Services are affected. `podsChanged` is true if the serving pods may have
+ * changed, and not just the entry centres.
+ */
+export type PathsListener = (service: number | undefined, podsChanged: boolean) => void;
 
 interface Flow {
-  /** Share of the requests on such connections. */
-  kept: number;
-  /** Requests a second by home centre of the users, and in all. */
+  /** The fraction of requests that use keep-alive connections. */
+  keepAliveFraction: number;
+  /** The requests per second by the users' home centre, and their total. */
   readonly rates: number[];
   total: number;
-  /** Share answered of what enters at each centre. */
-  readonly shareAt: number[];
-  /** Over all users, weighted by their rates. */
+  /** The success rate of the requests that enter at each centre. */
+  readonly successRateAt: number[];
+  /** The success rate over all users, weighted by request rate. */
   share: number;
   sinceUs: Micros;
-  /** ∫ share dt from the warm-up's end to `sinceUs`, in µs. */
+  /** The integral of the success rate from the end of the warm-up to `sinceUs`. */
   answeredUs: number;
 }
 
 export class Traffic {
   readonly #core: ClusterCore;
-  readonly #entries: UserEntries | Doors;
+  readonly #entries: UserEntries | EntryPointChain;
   readonly #flows = new Map<number, Flow>();
-  readonly #listeners: ShareListener[] = [];
+  readonly #listeners: SuccessRateListener[] = [];
   #started = false;
-  #waysListener: WaysListener | undefined;
+  #pathsListener: PathsListener | undefined;
 
-  /** After the initial objects are in the store. */
-  constructor(core: ClusterCore, serving: ServingPods & StartedPods, proxies: BelievedEndpoints) {
+  /** Must be called after the initial objects are in the store. */
+  constructor(core: ClusterCore, serving: ServingPods & StartedPods, proxies: ObservedEndpoints) {
     this.#core = core;
-    this.answers = new Answers(core, serving, proxies);
-    const { doors } = core.model.network;
+    this.outcomes = new RequestOutcomes(core, serving, proxies);
+    const { doors: entryPoints } = core.model.network;
     const plain = new UserEntries(core);
-    this.doors = doors === undefined ? undefined : new Doors(core, doors, this.answers, serving, proxies);
-    this.#entries = this.doors ?? plain;
-    for (const { namespace, service, ratePerSecond, kept = 0 } of core.model.traffic) {
+    this.entryPoints =
+      entryPoints === undefined
+        ? undefined
+        : new EntryPointChain(core, entryPoints, this.outcomes, serving, proxies);
+    this.#entries = this.entryPoints ?? plain;
+    for (const { namespace, service, ratePerSecond, kept: keepAliveFraction = 0 } of core.model.traffic) {
       const record = core.store.services.find((one) => one.namespace === namespace && one.name === service);
       assert(record !== undefined, `traffic goes to service ${namespace}/${service}, which exists`);
-      this.#addRates(record.id, ratePerSecond, kept);
+      this.#addRates(record.id, ratePerSecond, keepAliveFraction);
     }
-    const { discovery } = this.answers;
+    const { discovery } = this.outcomes;
     serving.onServing((pod) => {
       for (const service of pod.services) {
-        if (this.#isMoving() || this.answers.asks(service, (one) => one === pod)) {
+        if (this.#isChanging() || this.outcomes.routesToAny(service, (one) => one === pod)) {
           this.#serviceChanged(service, -1, "serving");
         }
       }
     });
     proxies.onChange((service, centre) => this.#serviceChanged(service, centre, "proxies"));
-    this.answers.headless.onChange((service, centre) => this.#serviceChanged(service, centre, "names"));
+    this.outcomes.headless.onChange((service, centre) => this.#serviceChanged(service, centre, "names"));
     discovery?.onChange((service) => this.#serviceChanged(service, -1, "names"));
-    this.#entries.onChange(() => this.#weighAll());
+    this.#entries.onChange(() => this.#onEntryChanged());
     const none = (): void => undefined;
-    const doorHandlers = this.doors?.handlers ?? { "door-belief": none, "door-names": none };
-    this.answers.routes.onChange((nodes) => {
-      const isThere = ({ node }: PodRecord): boolean => nodes?.has(node) !== false;
-      if (!this.#isMoving() && !core.store.services.some(({ id }) => this.answers.asks(id, isThere))) return;
-      // Proxies in pods may be reached again, too.
+    const entryPointHandlers = this.entryPoints?.handlers ?? { "door-belief": none, "door-names": none };
+    this.outcomes.routes.onChange((nodes) => {
+      const isAffected = ({ node }: PodRecord): boolean => nodes?.has(node) !== false;
+      if (
+        !this.#isChanging() &&
+        !core.store.services.some(({ id }) => this.outcomes.routesToAny(id, isAffected))
+      )
+        return;
+      // Ingress controller pods may also have become reachable again.
       this.#entries.networkChanged();
       this.#routesChanged("routes");
     });
     const nameHandlers = discovery?.handlers ?? { "service-made": none, "names-expire": none };
     this.handlers = {
       ...plain.handlers,
-      ...doorHandlers,
+      ...entryPointHandlers,
       ...nameHandlers,
-      ...this.answers.routes.handlers,
-      ...this.answers.headless.handlers,
+      ...this.outcomes.routes.handlers,
+      ...this.outcomes.headless.handlers,
     };
   }
 
   readonly handlers: UserEntries["handlers"] &
-    Doors["handlers"] &
+    EntryPointChain["handlers"] &
     Discovery["handlers"] &
     PodRoutes["handlers"] &
-    Answers["headless"]["handlers"];
-  readonly answers: Answers;
-  /** undefined: the scenario sets none, and users find another centre by themselves. */
-  readonly doors: Doors | undefined;
+    RequestOutcomes["headless"]["handlers"];
+  readonly outcomes: RequestOutcomes;
+  /**
+   * Undefined if the scenario defines no entry points, in which case users fail over to another centre after
+   * `entryFailover`.
+   */
+  readonly entryPoints: EntryPointChain | undefined;
 
-  /** Ids of the services that somebody asks for, ascending. */
+  /** The ids of the Services that receive user traffic, in ascending order. */
   get services(): readonly number[] {
     return [...this.#flows.keys()].sort((a, b) => a - b);
   }
 
-  /** Before the run, once proxies and kubelets have taken over what is there; listeners hear the first shares. */
+  /**
+   * Notifies listeners of the initial success rates. Must be called before the run starts, after the proxies
+   * and kubelets have loaded the initial state.
+   */
   start(): void {
     this.#started = true;
-    this.doors?.networkChanged();
-    this.answers.start();
-    this.answers.discovery?.refreshDns();
+    this.entryPoints?.networkChanged();
+    this.outcomes.start();
+    this.outcomes.discovery?.refreshDns();
     for (const [service, flow] of this.#flows) {
       flow.sinceUs = this.#core.sim.now;
-      flow.share = this.#shareNow(service, flow);
+      flow.share = this.#computeSuccessRate(service, flow);
       for (const listener of this.#listeners) listener(service, flow.sinceUs, flow.share, "network");
     }
   }
 
   /**
-   * `listener` hears whenever requests to a service, or to all, may go other ways than before, whatever share of them is answered.
-   * Those who need the service are not named; other pods may be answering now, but not theirs.
+   * `listener` is called whenever the request paths of one or all Services may have changed, even if the
+   * success rate has not. It is not called separately for the Service's callers, whose own pods are
+   * unaffected.
    */
-  onWays(listener: WaysListener): void {
-    this.#waysListener = listener;
+  onPathsChanged(listener: PathsListener): void {
+    this.#pathsListener = listener;
   }
 
-  onShare(listener: ShareListener): void {
+  onSuccessRate(listener: SuccessRateListener): void {
     this.#listeners.push(listener);
   }
 
-  /** Where the users of `home` get in now; what is missing to 1 fails before. */
+  /**
+   * Returns where the users of `home` currently enter. If the fractions sum to less than 1, the remainder
+   * fails before reaching the cluster.
+   */
   entriesOf(home: number): readonly EntryShare[] {
     return this.#entries.entriesOf(home);
   }
 
-  /** Whether proxies ask the next pod where one refuses, and where one is silent. */
-  get asksNext(): AsksNext {
-    return this.#entries.asksNext;
+  /** How the innermost proxy retries requests that fail at a pod. */
+  get retryPolicy(): AsksNext {
+    return this.#entries.retryPolicy;
   }
 
-  /** Something in the network changed: darkness, a cut, an isolation, or its end. */
+  /** Must be called when a power failure, link failure or network isolation begins or ends. */
   networkChanged(): void {
-    this.answers.routes.refresh();
+    this.outcomes.routes.refresh();
     this.#entries.networkChanged();
     this.#routesChanged("network");
   }
 
-  #routesChanged(cause: ShareCause): void {
-    this.answers.discovery?.invalidate();
-    this.answers.discovery?.refreshDns();
+  #routesChanged(cause: SuccessRateCause): void {
+    this.outcomes.discovery?.invalidate();
+    this.outcomes.discovery?.refreshDns();
     for (const service of this.#flows.keys()) this.#recompute(service, -1, cause);
-    this.#waysListener?.(undefined, true);
+    this.#pathsListener?.(undefined, true);
   }
 
-  /** Requests a second of all users of the service. */
+  /** Returns the total request rate of the Service's users. */
   ratePerSecond(service: number): number {
     return this.#flow(service).total;
   }
 
-  /** Share of the users' requests answered now, 0 to 1. */
+  /** Returns the current success rate of the Service's users, from 0 to 1. */
   share(service: number): number {
     return this.#flow(service).share;
   }
 
-  /** Share answered of what enters at a centre now. */
-  shareAt(service: number, centre: number): number {
-    return this.#flow(service).shareAt[centre] ?? 0;
+  /** Returns the current success rate of the requests that enter at a centre. */
+  successRateAt(service: number, centre: number): number {
+    return this.#flow(service).successRateAt[centre] ?? 0;
   }
 
-  /** Requests from the warm-up's end to `untilUs`; a real number, as of a fluid. */
+  /** Returns the number of requests from the end of the warm-up to `untilUs`. It may be fractional. */
   requested(service: number, untilUs: Micros): number {
     const span = Math.max(0, untilUs - this.#core.model.warmUpUs);
     return (this.#flow(service).total * span) / SECOND;
   }
 
-  /** Those of {@link requested} that were answered; `untilUs` is not before the last change. */
+  /**
+   * Returns how many of the {@link requested} requests succeeded. `untilUs` must not be earlier than the last
+   * change.
+   */
   answered(service: number, untilUs: Micros): number {
     const flow = this.#flow(service);
     return (flow.total * (flow.answeredUs + flow.share * this.#warmSpan(flow.sinceUs, untilUs))) / SECOND;
   }
 
-  #addRates(service: number, ratePerSecond: readonly number[], kept: number): void {
+  #addRates(service: number, ratePerSecond: readonly number[], keepAliveFraction: number): void {
     let flow = this.#flows.get(service);
     if (flow === undefined) {
       const centres = this.#core.model.topology.centres;
       const zeros = (): number[] => centres.map(() => 0);
-      flow = { kept, rates: zeros(), total: 0, shareAt: zeros(), share: 0, sinceUs: 0, answeredUs: 0 };
+      flow = {
+        keepAliveFraction,
+        rates: zeros(),
+        total: 0,
+        successRateAt: zeros(),
+        share: 0,
+        sinceUs: 0,
+        answeredUs: 0,
+      };
       this.#flows.set(service, flow);
     }
     for (const [home, rate] of ratePerSecond.entries()) {
@@ -208,62 +248,77 @@ export class Traffic {
     }
   }
 
-  /** A service, as requests from one centre find it or from all (-1), and with it those that need it. */
-  #serviceChanged(service: number, centre: number, cause: ShareCause): void {
-    const { discovery } = this.answers;
+  /**
+   * Recomputes a Service for one entry centre, or for all if `centre` is -1, and also the Services that
+   * depend on it.
+   */
+  #serviceChanged(service: number, centre: number, cause: SuccessRateCause): void {
+    const { discovery } = this.outcomes;
     if (discovery !== undefined && this.#started) {
       discovery.invalidate(service);
-      if (this.#isMoving()) discovery.invalidate();
+      if (this.#isChanging()) discovery.invalidate();
       for (const caller of discovery.callersOf(service)) {
         if (caller !== service) this.#recompute(caller, -1, cause, service);
       }
     }
     this.#recompute(service, centre, cause);
-    this.#waysListener?.(service, true);
+    this.#pathsListener?.(service, true);
   }
 
-  /** Whether shares change with time alone, now that the cluster's DNS was looked at. */
-  #isMoving(): boolean {
-    const isOther = this.#started && this.answers.discovery?.refreshDns() === true;
-    return isOther || this.answers.isMoving;
+  /**
+   * Refreshes the DNS state, and returns whether success rates may have changed through DNS or the passage of
+   * time.
+   */
+  #isChanging(): boolean {
+    const hasDnsChanged = this.#started && this.outcomes.discovery?.refreshDns() === true;
+    return hasDnsChanged || this.outcomes.isChanging;
   }
 
-  /** Asks again for one entry centre, or for all (-1). */
-  #recompute(service: number, centre: number, cause: ShareCause, via = service): void {
+  /** Recomputes the success rate for one entry centre, or for all if `centre` is -1. */
+  #recompute(service: number, centre: number, cause: SuccessRateCause, via = service): void {
     const flow = this.#flows.get(service);
     if (flow === undefined || !this.#started) return;
     if (centre >= 0) {
-      flow.shareAt[centre] = this.#shareFrom(service, flow, centre);
-      this.#settle(service, flow, this.#weigh(flow), cause, via);
-    } else this.#settle(service, flow, this.#shareNow(service, flow), cause, via);
+      flow.successRateAt[centre] = this.#successRateFrom(service, flow, centre);
+      this.#setSuccessRate(service, flow, this.#weightedSuccessRate(flow), cause, via);
+    } else this.#setSuccessRate(service, flow, this.#computeSuccessRate(service, flow), cause, via);
   }
 
-  #weighAll(): void {
-    const remember = this.asksNext.asked !== undefined;
+  #onEntryChanged(): void {
+    const hasEjection = this.retryPolicy.asked !== undefined;
     for (const [service, flow] of this.#flows) {
-      const share = remember ? this.#shareNow(service, flow) : this.#weigh(flow);
-      this.#settle(service, flow, share, "entry");
+      const share = hasEjection ? this.#computeSuccessRate(service, flow) : this.#weightedSuccessRate(flow);
+      this.#setSuccessRate(service, flow, share, "entry");
     }
-    this.#waysListener?.(undefined, false);
+    this.#pathsListener?.(undefined, false);
   }
 
-  #shareNow(service: number, flow: Flow): number {
-    const { kept, shareAt } = flow;
-    const opened = this.answers.sharesFrom(service, this.#entries.asksNext);
-    const stayed = kept === 0 ? opened : this.answers.sharesFrom(service, KEPT);
-    for (let centre = 0; centre < shareAt.length; centre++) {
-      shareAt[centre] = withKept(kept, opened[centre] ?? 0, stayed[centre] ?? 0);
+  #computeSuccessRate(service: number, flow: Flow): number {
+    const { keepAliveFraction, successRateAt } = flow;
+    const newConnections = this.outcomes.successRates(service, this.#entries.retryPolicy);
+    const keptAlive =
+      keepAliveFraction === 0 ? newConnections : this.outcomes.successRates(service, KEEP_ALIVE);
+    for (let centre = 0; centre < successRateAt.length; centre++) {
+      successRateAt[centre] = withKeepAlive(
+        keepAliveFraction,
+        newConnections[centre] ?? 0,
+        keptAlive[centre] ?? 0,
+      );
     }
-    return this.#weigh(flow);
+    return this.#weightedSuccessRate(flow);
   }
 
-  #shareFrom(service: number, { kept }: Flow, centre: number): number {
-    const opened = this.answers.shareFrom(service, centre, this.#entries.asksNext);
-    return withKept(kept, opened, kept === 0 ? opened : this.answers.shareFrom(service, centre, KEPT));
+  #successRateFrom(service: number, { keepAliveFraction }: Flow, centre: number): number {
+    const newConnections = this.outcomes.successRateFrom(service, centre, this.#entries.retryPolicy);
+    return withKeepAlive(
+      keepAliveFraction,
+      newConnections,
+      keepAliveFraction === 0 ? newConnections : this.outcomes.successRateFrom(service, centre, KEEP_ALIVE),
+    );
   }
 
-  /** What entered until now was answered at the old share. */
-  #settle(service: number, flow: Flow, share: number, cause: ShareCause, via = service): void {
+  /** Integrates the old success rate up to now, then switches to the new one and notifies listeners. */
+  #setSuccessRate(service: number, flow: Flow, share: number, cause: SuccessRateCause, via = service): void {
     if (share === flow.share) return;
     const now = this.#core.sim.now;
     flow.answeredUs += flow.share * this.#warmSpan(flow.sinceUs, now);
@@ -272,18 +327,18 @@ export class Traffic {
     for (const listener of this.#listeners) listener(service, now, share, cause, via);
   }
 
-  #weigh(flow: Flow): number {
+  #weightedSuccessRate(flow: Flow): number {
     if (flow.total === 0) return 0;
     let answered = 0;
     for (let home = 0; home < flow.rates.length; home++) {
       for (const { centre, share } of this.#entries.entriesOf(home)) {
-        answered += (flow.rates[home] ?? 0) * share * (flow.shareAt[centre] ?? 0);
+        answered += (flow.rates[home] ?? 0) * share * (flow.successRateAt[centre] ?? 0);
       }
     }
     return answered / flow.total;
   }
 
-  /** The part of [from, to) after the warm-up. */
+  /** Returns the length of the part of [from, to) that lies after the warm-up. */
   #warmSpan(from: Micros, to: Micros): Micros {
     return Math.max(0, to - Math.max(from, this.#core.model.warmUpUs));
   }
@@ -295,7 +350,9 @@ export class Traffic {
   }
 }
 
-/** Share answered where some requests come on new connections, and others on open ones. */
-function withKept(kept: number, opened: number, stayed: number): number {
-  return kept === 0 ? opened : (1 - kept) * opened + kept * stayed;
+/** Combines the success rates of new connections and keep-alive connections. */
+function withKeepAlive(keepAliveFraction: number, newConnections: number, keptAlive: number): number {
+  return keepAliveFraction === 0
+    ? newConnections
+    : (1 - keepAliveFraction) * newConnections + keepAliveFraction * keptAlive;
 }

@@ -1,16 +1,17 @@
 /**
- * Where users enter. Those of a centre that has gone dark fail until health checks and DNS have sent them to the next
- * lit one (of the same site first); after its return they go back with the same delay.
+ * Determines where users enter when a scenario defines no entry points. If a centre loses power, its users
+ * fail until health checks and DNS have moved them to the nearest powered centre, preferring the same site.
+ * They move back with the same delay after it recovers.
  */
 import { assert } from "../../base/assert.js";
 import type { ClusterCore } from "../core.js";
-import type { EntryShare } from "../entry-points/door.js";
-import { ONE_TRY } from "./answers.js";
+import type { EntryShare } from "../entry-points/entry-point.js";
+import { NO_RETRY } from "./request-outcomes.js";
 
 interface Entry {
-  /** Centre where the users enter now. */
+  /** The centre where the users currently enter. */
   at: number;
-  /** Where they are on their way to, or -1. */
+  /** The centre to which they are failing over, or -1. */
   goingTo: number;
   generation: number;
 }
@@ -18,18 +19,18 @@ interface Entry {
 export class UserEntries {
   readonly #core: ClusterCore;
   readonly #entries: readonly Entry[];
-  /** For each centre all centres, in the order in which its users prefer them. */
+  /** For each home centre, all centres in order of preference. */
   readonly #preferences: readonly (readonly number[])[];
-  /** All requests to one centre, by centre. */
-  readonly #whole: readonly (readonly EntryShare[])[];
+  /** For each centre, the precomputed result that sends all requests there. */
+  readonly #allToCentre: readonly (readonly EntryShare[])[];
   readonly #listeners: (() => void)[] = [];
-  readonly asksNext = ONE_TRY;
+  readonly retryPolicy = NO_RETRY;
 
   constructor(core: ClusterCore) {
     const { centres } = core.model.topology;
     this.#core = core;
     this.#entries = centres.map(({ id }) => ({ at: id, goingTo: -1, generation: 0 }));
-    this.#whole = centres.map(({ id }) => [{ centre: id, share: 1 }]);
+    this.#allToCentre = centres.map(({ id }) => [{ centre: id, share: 1 }]);
     this.#preferences = centres.map((home) => {
       const distance = ({ id, site }: (typeof centres)[number]): number =>
         id === home.id ? 0 : site === home.site ? 1 : 2;
@@ -37,33 +38,36 @@ export class UserEntries {
     });
   }
 
-  /** Where the users of `home` enter; nowhere while that centre is dark, and they fail. */
+  /**
+   * Returns where the users of `home` enter. The result is empty while that centre is down, so their requests
+   * fail.
+   */
   entriesOf(home: number): readonly EntryShare[] {
     const { at } = this.#entry(home);
-    return this.#core.network.isCentrePowered(at) ? (this.#whole[at] ?? []) : [];
+    return this.#core.network.isCentrePowered(at) ? (this.#allToCentre[at] ?? []) : [];
   }
 
-  /** `listener` hears when users enter elsewhere. */
+  /** `listener` is called when users move to another centre. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Some centre may have gone dark or come back. */
+  /** Must be called when a centre may have lost or regained power. */
   networkChanged(): void {
-    for (let home = 0; home < this.#entries.length; home++) this.#consider(home);
+    for (let home = 0; home < this.#entries.length; home++) this.#planFailover(home);
   }
 
   readonly handlers = {
-    /** Subject: home centre. */
-    "entry-failover": (home: number, generation: number) => this.#arrive(home, generation),
+    /** The event's subject is the home centre. */
+    "entry-failover": (home: number, generation: number) => this.#completeFailover(home, generation),
   };
 
-  #consider(home: number): void {
+  #planFailover(home: number): void {
     const { network, sim, noise, model } = this.#core;
     const entry = this.#entry(home);
     const wanted = this.#preferences[home]?.find((centre) => network.isCentrePowered(centre)) ?? entry.at;
     if (wanted === entry.at) {
-      // Back before anybody had moved, or nowhere to go.
+      // Cancel any pending failover: the centre recovered in time, or there is no other centre to use.
       entry.goingTo = -1;
       entry.generation++;
     } else if (wanted !== entry.goingTo) {
@@ -73,7 +77,7 @@ export class UserEntries {
     }
   }
 
-  #arrive(home: number, generation: number): void {
+  #completeFailover(home: number, generation: number): void {
     const entry = this.#entry(home);
     if (entry.generation !== generation) return;
     entry.at = entry.goingTo;

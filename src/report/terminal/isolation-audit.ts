@@ -1,8 +1,8 @@
 /** The text of `isolation check`. */
 
 import { counted, listLines, tableLines } from "../../base/text-table.js";
+import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
 import type { Finding, SnapshotAudit } from "../../cluster/isolation/rules/snapshot.js";
-import { DOMAINS } from "../../cluster/isolation/rules/words.js";
 
 /** This many pods and workloads are listed; the rest are only counted. */
 const PODS_SHOWN = 3;

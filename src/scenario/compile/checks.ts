@@ -4,7 +4,7 @@ import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-defin
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
-import { DOMAINS } from "../../cluster/isolation/rules/words.js";
+import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import type { Model, StudyModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";

@@ -2,7 +2,7 @@
 
 import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import { isMachine } from "../../base/failures/targets.js";
-import type { DoorHost } from "../../cluster/entry-points/rules/model.js";
+import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel, FailureModel, FailureTarget } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -26,7 +26,7 @@ export interface Estate {
   readonly topology: Topology;
   readonly controlPlane: ControlPlaneModel;
   readonly read: ScenarioObjects;
-  readonly doors: readonly DoorHost[];
+  readonly doors: readonly EntryPointHost[];
 }
 
 /** `place` is the scenario's document at `spec`. */
@@ -112,7 +112,7 @@ interface Sort {
   readonly things: (
     topology: Topology,
     controlPlane: ControlPlaneModel,
-    doors: readonly DoorHost[],
+    doors: readonly EntryPointHost[],
   ) => readonly Named[];
 }
 

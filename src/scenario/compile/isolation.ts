@@ -1,10 +1,15 @@
 /** `spec.isolation`: names looked up, contradictions named, and the rules put into force in what the machine runs. */
 
 import { fromMilli } from "../../base/units/quantity.js";
+import {
+  type Dimension,
+  DOMAINS,
+  type Domain,
+  TOPOLOGY_KEYS,
+} from "../../cluster/isolation/rules/dimensions.js";
 import { Enforcement } from "../../cluster/isolation/rules/enforce.js";
 import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
-import type { Bound, Demand, IsolationRule, Least } from "../../cluster/isolation/rules/rules.js";
-import { type Dimension, DOMAINS, type Domain, TOPOLOGY_KEYS } from "../../cluster/isolation/rules/words.js";
+import type { Bound, Demand, IsolationRule, SurvivorMinimum } from "../../cluster/isolation/rules/rules.js";
 import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import type { ArrivalModel } from "../../cluster/model.js";
 import type { KubernetesObject, NodeSelectorRequirement } from "../../kube/api/objects.js";
@@ -236,7 +241,7 @@ function atMostOf(
   return { kind: "atMost", namespace, amounts };
 }
 
-function leastWritten(written: number | string): Least {
+function leastWritten(written: number | string): SurvivorMinimum {
   if (typeof written === "number") return { pods: written };
   const [, numerator, denominator, percent] = LEAST_PATTERN.exec(written) ?? [];
   if (percent !== undefined) return { share: Number(percent) / 100 };

@@ -1,6 +1,6 @@
 /** Isolation as it is written: who is kept apart from what, in the words of its dimension, and how strictly. */
 import { z } from "zod";
-import { COMPUTE_PROMISES } from "../../cluster/isolation/rules/rules.js";
+import { COMPUTE_GUARANTEES } from "../../cluster/isolation/rules/rules.js";
 import { oneOf, optional, stringMap, withExactlyOneOf } from "../fields.js";
 import { name, quantity, wholeNumber } from "../scalars.js";
 
@@ -95,7 +95,7 @@ export const isolationRule = withExactlyOneOf(
       "never: these pods preempt no other pod.",
     ),
     compute: optional(
-      oneOf(COMPUTE_PROMISES),
+      oneOf(COMPUTE_GUARANTEES),
       "guaranteed: QoS class Guaranteed. cores: besides, processors of their own. aligned: besides, on as few NUMA nodes as can be.",
     ),
     writers: optional(

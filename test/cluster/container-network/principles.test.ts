@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
 import { PRINCIPLES, type Principle } from "../../../src/cluster/container-network/rules/principles.js";
-import { givenUpBy } from "../../../src/cluster/traffic/rules/given-up.js";
+import { principleExceptions } from "../../../src/cluster/traffic/rules/principle-exceptions.js";
 import type { Container, ContainerPort, Deployment } from "../../../src/kube/api/objects.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 import { deployment, podTemplate } from "../workload-harness.js";
@@ -44,7 +44,7 @@ const BUGS: readonly (readonly [Principle, (cluster: Cluster) => void])[] = [
   ],
   [
     "flat",
-    ({ traffic }) => vi.spyOn(traffic.answers.routes, "connected").mockImplementation((a, b) => a <= b),
+    ({ traffic }) => vi.spyOn(traffic.outcomes.routes, "connected").mockImplementation((a, b) => a <= b),
   ],
   [
     "oneStack",
@@ -80,7 +80,7 @@ describe("what a configuration gives up", () => {
       return { ...deployment(name, 1), template } as Deployment;
     });
     const objects = [agent, proxy, web].filter((object) => object !== undefined);
-    expect(givenUpBy({ objects, hasPolicies: true, unrouted: ["old"] })).toEqual([
+    expect(principleExceptions({ objects, hasPolicies: true, unrouted: ["old"] })).toEqual([
       "gives up that every pod has an address of its own: deployment/shop/agent (hostNetwork)",
       "gives up that no pod needs a port of its node to be reached: deployment/shop/proxy (hostPort)",
       "gives up that pods see each other's own addresses: peer old (not routed: addresses are translated)",

@@ -1,23 +1,27 @@
 /** Front doors in a cluster: who is sent where after a loss, how long it takes, and that it fits the rules of the real ones. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { DoorHost, DoorModel, HealthCheck } from "../../../src/cluster/entry-points/rules/model.js";
+import type {
+  EntryPointHost,
+  EntryPointModel,
+  HealthCheck,
+} from "../../../src/cluster/entry-points/rules/model.js";
 import type { PassiveHealth } from "../../../src/cluster/entry-points/rules/passive.js";
 import { Proxies } from "../../../src/cluster/traffic/proxies.js";
 import { Traffic } from "../../../src/cluster/traffic/traffic.js";
 import { deployment, Harness, service } from "../workload-harness.js";
 
 const [PRODUCTION, RECOVERY, REMOTE] = [0, 1, 2] as const;
-const HOSTS: readonly DoorHost[] = [PRODUCTION, RECOVERY].map((centre) => ({
+const HOSTS: readonly EntryPointHost[] = [PRODUCTION, RECOVERY].map((centre) => ({
   name: `door-${centre}`,
   centre,
   node: -1,
 }));
 const CHECK: HealthCheck = { everyUs: 10 * SECOND, timeoutUs: 4 * SECOND, failures: 3, successes: 3 };
 
-const VRRP: DoorModel = { name: "vip", kind: "vrrp", hosts: HOSTS, advertUs: SECOND, preempt: true };
-const BGP: DoorModel = { name: "any", kind: "bgp", hosts: HOSTS, holdUs: 240 * SECOND, paths: "equal" };
-const NAME: DoorModel = {
+const VRRP: EntryPointModel = { name: "vip", kind: "vrrp", hosts: HOSTS, advertUs: SECOND, preempt: true };
+const BGP: EntryPointModel = { name: "any", kind: "bgp", hosts: HOSTS, holdUs: 240 * SECOND, paths: "equal" };
+const NAME: EntryPointModel = {
   name: "name",
   kind: "dns",
   hosts: [{ name: "name", centre: -1, node: -1 }],
@@ -25,7 +29,7 @@ const NAME: DoorModel = {
   ttlUs: 60 * SECOND,
   check: CHECK,
 };
-const BALANCER: DoorModel = {
+const BALANCER: EntryPointModel = {
   name: "lb",
   kind: "balancer",
   hosts: HOSTS.slice(0, 1),
@@ -35,7 +39,7 @@ const BALANCER: DoorModel = {
 };
 
 /** Users of production alone, whose pods stand at remote, so that only doors decide. */
-function estate(doors: readonly DoorModel[], seed = "1") {
+function estate(doors: readonly EntryPointModel[], seed = "1") {
   const harness = new Harness({
     seed,
     doors,
@@ -47,7 +51,7 @@ function estate(doors: readonly DoorModel[], seed = "1") {
   const proxies = new Proxies(harness);
   const traffic = new Traffic(harness, harness, proxies);
   const shares: [atUs: number, share: number][] = [];
-  traffic.onShare((_, atUs, share) => shares.push([atUs, share]));
+  traffic.onSuccessRate((_, atUs, share) => shares.push([atUs, share]));
   harness.start([proxies.handlers, traffic.handlers]);
   proxies.start();
   traffic.start();
@@ -65,7 +69,7 @@ function estate(doors: readonly DoorModel[], seed = "1") {
 
 /** From the strike until the last change, over several seeds, in seconds. */
 function lastChanges(
-  doors: readonly DoorModel[],
+  doors: readonly EntryPointModel[],
   strike: (one: ReturnType<typeof estate>) => void,
   count = 12,
 ): number[] {
@@ -147,10 +151,10 @@ describe("an address announced by BGP", () => {
     expect(seconds[0]).toBeGreaterThanOrEqual(0.6);
     expect(seconds.at(-1)).toBeLessThanOrEqual(0.9);
     const { harness, traffic, where } = estate([BGP]);
-    traffic.doors?.crash(0);
+    traffic.entryPoints?.crash(0);
     harness.runFor(1);
     expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
-    traffic.doors?.restart(0);
+    traffic.entryPoints?.restart(0);
     harness.runFor(6 * SECOND);
     expect(where()).toHaveLength(2);
   });
@@ -198,12 +202,12 @@ describe("a name", () => {
 
   it("is forgotten over its time to live when nobody answers for it, and known again at once", () => {
     const { harness, traffic } = estate([NAME]);
-    traffic.doors?.crash(0);
+    traffic.entryPoints?.crash(0);
     harness.runFor(30 * SECOND);
     expect(traffic.share(0)).toBeCloseTo(0.5, 1);
     harness.runFor(31 * SECOND);
     expect(traffic.share(0)).toBe(0);
-    traffic.doors?.restart(0);
+    traffic.entryPoints?.restart(0);
     harness.runFor(2 * SECOND);
     expect(traffic.share(0)).toBe(1);
   });
@@ -233,7 +237,7 @@ describe("a balancer", () => {
 
   it("takes everybody with it when its machine dies and nothing stands before it", () => {
     const { harness, traffic } = estate([BALANCER]);
-    traffic.doors?.crash(0);
+    traffic.entryPoints?.crash(0);
     expect(traffic.entriesOf(PRODUCTION)).toEqual([]);
     harness.runFor(10 * MINUTE);
     expect(traffic.entriesOf(PRODUCTION)).toEqual([]);
@@ -241,7 +245,7 @@ describe("a balancer", () => {
 });
 
 it("plain node ports lose a dead node's share for as long as it is dead", () => {
-  const ports: DoorModel = { name: "ports", kind: "nodePort", hosts: [], centres: [PRODUCTION] };
+  const ports: EntryPointModel = { name: "ports", kind: "nodePort", hosts: [], centres: [PRODUCTION] };
   const { harness, strike, traffic } = estate([ports]);
   strike(() => harness.isolatedNodes.add(1));
   harness.runFor(30 * MINUTE);
@@ -251,7 +255,7 @@ it("plain node ports lose a dead node's share for as long as it is dead", () => 
 });
 
 describe("a plain nginx before the nodes", () => {
-  const nginx = (connectTimeoutUs: number): DoorModel => ({
+  const nginx = (connectTimeoutUs: number): EntryPointModel => ({
     name: "nginx",
     kind: "nginx",
     hosts: HOSTS.slice(0, 1),
@@ -292,7 +296,7 @@ describe("a plain nginx before the nodes", () => {
     const during = traffic.share(0);
     for (const pod of pods) harness.setServing(pod, true);
     const backUs = harness.sim.now;
-    traffic.onShare((_, atUs, share) => ends.push([(atUs - backUs) / SECOND, share]));
+    traffic.onSuccessRate((_, atUs, share) => ends.push([(atUs - backUs) / SECOND, share]));
     const ends: [number, number][] = [];
     harness.runFor(MINUTE);
     return { during, ends };
@@ -312,7 +316,7 @@ describe("a plain nginx before the nodes", () => {
 });
 
 describe("proxies in pods", () => {
-  const ingress = (connectTimeoutUs: number): DoorModel => ({
+  const ingress = (connectTimeoutUs: number): EntryPointModel => ({
     name: "nginx",
     kind: "ingress",
     hosts: [],
@@ -364,7 +368,7 @@ describe("proxies in pods", () => {
 
   it("ask three pods at most, unless they leave out those that refused", () => {
     const shareOf = (passive?: PassiveHealth): number => {
-      const door = { ...ingress(5 * SECOND), ...(passive && { passive }) } as DoorModel;
+      const door = { ...ingress(5 * SECOND), ...(passive && { passive }) } as EntryPointModel;
       const { harness, traffic, stop } = through(5 * SECOND, door, 4);
       for (let nth = 0; nth < 3; nth++) stop("web");
       harness.runFor(SECOND);

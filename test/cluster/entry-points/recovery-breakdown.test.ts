@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
-import type { DoorModel, HealthCheck } from "../../../src/cluster/entry-points/rules/model.js";
+import type { EntryPointModel, HealthCheck } from "../../../src/cluster/entry-points/rules/model.js";
 import type { FailureModel, NetworkModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -63,7 +63,7 @@ function podNetwork(seed: number): Pick<NetworkModel, "container" | "podAddresse
   };
 }
 
-function randomDoors(seed: number): DoorModel[] {
+function randomDoors(seed: number): EntryPointModel[] {
   const draws = new RandomStreams("doors").stream(String(seed));
   const hostsOf = (door: string) =>
     [0, 1, 2].slice(0, 1 + draws.below(3)).map((centre) => ({ name: `${door}-${centre}`, centre, node: -1 }));
@@ -73,7 +73,7 @@ function randomDoors(seed: number): DoorModel[] {
     failures: 1 + draws.below(4),
     successes: 1 + draws.below(4),
   };
-  const name: DoorModel = {
+  const name: EntryPointModel = {
     name: "name",
     kind: "dns",
     hosts: [{ name: "name", centre: -1, node: -1 }],
@@ -81,7 +81,7 @@ function randomDoors(seed: number): DoorModel[] {
     ttlUs: draws.below(60) * SECOND,
     check,
   };
-  const address: DoorModel =
+  const address: EntryPointModel =
     draws.below(2) === 0
       ? {
           name: "vip",
@@ -92,7 +92,7 @@ function randomDoors(seed: number): DoorModel[] {
           check,
         }
       : { name: "any", kind: "bgp", hosts: hostsOf("any"), holdUs: 30 * SECOND, paths: "nearest" };
-  const balancer: DoorModel = {
+  const balancer: EntryPointModel = {
     name: "lb",
     kind: "balancer",
     hosts: hostsOf("lb"),

@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import {
   answerOf,
+  type ConditionChange,
   conditionAt,
   idleClosedMs,
-  type Spell,
-  takeTurn,
+  pickWeightedRoundRobin,
 } from "../../../src/cluster/entry-points/rules/backend.js";
 import {
   bfdExpiresMs,
@@ -13,33 +13,33 @@ import {
   errorWaitMs,
   holdExpiresMs,
   reconnectMs,
-  routeBackMs,
+  routeRecoveryMs,
 } from "../../../src/cluster/entry-points/rules/bgp.js";
-import { pickEndpoint, staleEntryChance } from "../../../src/cluster/entry-points/rules/dnat.js";
-import { answerKeptMs, lookUp, readResolvConf } from "../../../src/cluster/entry-points/rules/dns.js";
+import { pickEndpoint, staleConntrackProbability } from "../../../src/cluster/entry-points/rules/dnat.js";
+import { lookUp, readResolvConf, recordCachedMs } from "../../../src/cluster/entry-points/rules/dns.js";
 import { fillBuckets, nextHop, rebalance } from "../../../src/cluster/entry-points/rules/ecmp.js";
 import {
-  comeBackMs,
   HAPROXY_DEFAULTS,
   type HaproxySettings,
-  noticeMs,
+  markDownAfterMs,
+  markUpAfterMs,
   serveByHaproxy,
-  slowStartShare,
+  slowStartFraction,
 } from "../../../src/cluster/entry-points/rules/haproxy.js";
 import {
   attempt,
   freshPeer,
-  mayPassOn,
+  mayTryNextUpstream,
   NGINX_DEFAULTS,
-  noteFailure,
   pickPeer,
+  recordFailure,
 } from "../../../src/cluster/entry-points/rules/nginx.js";
 import { fullAllowance, maySendIcmp } from "../../../src/cluster/entry-points/rules/refusals.js";
 import {
   masterDownMs,
   skewMs,
   staleNeighbourMs,
-  stepsDownUnheard,
+  stepsDownSilently,
 } from "../../../src/cluster/entry-points/rules/vrrp.js";
 
 const ALMOST_ONE = 1 - 2 ** -32;
@@ -59,19 +59,19 @@ describe("a server behind a door", () => {
 
   it("gets its weight's share of the turns", () => {
     const credits: number[] = [];
-    const turns = Array.from({ length: 10 }, () => takeTurn(credits, [0.5, 1, 1]));
+    const turns = Array.from({ length: 10 }, () => pickWeightedRoundRobin(credits, [0.5, 1, 1]));
     expect([0, 1, 2].map((server) => turns.filter((turn) => turn === server).length)).toEqual([2, 4, 4]);
-    expect(takeTurn(credits, [0, 0])).toBeUndefined();
+    expect(pickWeightedRoundRobin(credits, [0, 0])).toBeUndefined();
   });
 });
 
 describe("HAProxy", () => {
-  const dead = (condition: Spell["condition"]) => [{ fromMs: 0, condition }];
-  const serve = (settings: Partial<HaproxySettings>, condition: Spell["condition"]) =>
+  const dead = (condition: ConditionChange["condition"]) => [{ fromMs: 0, condition }];
+  const serve = (settings: Partial<HaproxySettings>, condition: ConditionChange["condition"]) =>
     serveByHaproxy(
       { ...HAPROXY_DEFAULTS, ...settings },
       {
-        life: (server) => (server === 0 ? dead(condition) : []),
+        history: (server) => (server === 0 ? dead(condition) : []),
         pick: (_, but) => (but === 0 ? 1 : 0),
         markedDownMs: () => Infinity,
         answered: () => undefined,
@@ -81,16 +81,16 @@ describe("HAProxy", () => {
     );
 
   it("notices a refusing server after 4 s from its first check and a silent one after 10 s, at 2 s and fall 3", () => {
-    expect(noticeMs(HAPROXY_DEFAULTS, "killed")).toBe(4000);
-    expect(noticeMs(HAPROXY_DEFAULTS, "silent")).toBe(10_000);
-    expect(comeBackMs(HAPROXY_DEFAULTS)).toBe(2000);
+    expect(markDownAfterMs(HAPROXY_DEFAULTS, "killed")).toBe(4000);
+    expect(markDownAfterMs(HAPROXY_DEFAULTS, "silent")).toBe(10_000);
+    expect(markUpAfterMs(HAPROXY_DEFAULTS)).toBe(2000);
   });
 
   it("never notices with a check of the connection alone that a server hangs or errs", () => {
-    expect(noticeMs(HAPROXY_DEFAULTS, "hanging")).toBeUndefined();
-    expect(noticeMs(HAPROXY_DEFAULTS, "erring")).toBeUndefined();
-    expect(noticeMs({ ...HAPROXY_DEFAULTS, httpCheck: true }, "hanging")).toBe(10_000);
-    expect(noticeMs({ ...HAPROXY_DEFAULTS, httpCheck: true }, "unready")).toBe(4000);
+    expect(markDownAfterMs(HAPROXY_DEFAULTS, "hanging")).toBeUndefined();
+    expect(markDownAfterMs(HAPROXY_DEFAULTS, "erring")).toBeUndefined();
+    expect(markDownAfterMs({ ...HAPROXY_DEFAULTS, httpCheck: true }, "hanging")).toBe(10_000);
+    expect(markDownAfterMs({ ...HAPROXY_DEFAULTS, httpCheck: true }, "unready")).toBe(4000);
   });
 
   it("tries the same server 3 times more, a second apart, and then says 503", () => {
@@ -114,14 +114,14 @@ describe("HAProxy", () => {
   });
 
   it("gives a returned server half its weight after half of slowstart", () => {
-    expect(slowStartShare({ ...HAPROXY_DEFAULTS, slowStartMs: 10_000 }, 5000)).toBe(0.5);
+    expect(slowStartFraction({ ...HAPROXY_DEFAULTS, slowStartMs: 10_000 }, 5000)).toBe(0.5);
   });
 });
 
 describe("nginx", () => {
   it("keeps a server out for 10 to 11 s after one failure, then lets one request try it", () => {
     const peers = [freshPeer(), freshPeer()] as const;
-    noteFailure(NGINX_DEFAULTS, peers[0], 100);
+    recordFailure(NGINX_DEFAULTS, peers[0], 100);
     const only = new Set([peers[1]]);
     expect(pickPeer(NGINX_DEFAULTS, peers, only, 110)).toBeUndefined();
     expect(pickPeer(NGINX_DEFAULTS, peers, only, 111)).toBe(peers[0]);
@@ -131,11 +131,11 @@ describe("nginx", () => {
   it("passes a refused POST on, but not one that was sent", () => {
     const refused = attempt(NGINX_DEFAULTS, [{ fromMs: 0, condition: "killed" }], 0, 10);
     const cut = attempt(NGINX_DEFAULTS, [{ fromMs: 5, condition: "killed" }], 0, 10);
-    expect([mayPassOn(NGINX_DEFAULTS, refused, true), mayPassOn(NGINX_DEFAULTS, cut, true)]).toEqual([
-      true,
-      false,
-    ]);
-    expect(mayPassOn(NGINX_DEFAULTS, cut, false)).toBe(true);
+    expect([
+      mayTryNextUpstream(NGINX_DEFAULTS, refused, true),
+      mayTryNextUpstream(NGINX_DEFAULTS, cut, true),
+    ]).toEqual([true, false]);
+    expect(mayTryNextUpstream(NGINX_DEFAULTS, cut, false)).toBe(true);
   });
 });
 
@@ -150,7 +150,7 @@ describe("kernel DNAT", () => {
   });
 
   it("leads one in some 340 new connections to a dead endpoint after 83 attempts timed out", () => {
-    expect(1 / staleEntryChance(83)).toBeCloseTo(340, 0);
+    expect(1 / staleConntrackProbability(83)).toBeCloseTo(340, 0);
   });
 
   it("refuses one attempt a second after a burst of six", () => {
@@ -176,7 +176,7 @@ describe("keepalived", () => {
 
   it("black-holes the address of a returning master in 39 % of all cases, for 23 s or more", () => {
     const draws = Array.from({ length: 1000 }, (_, index) => index / 1000);
-    expect(draws.filter((draw) => stepsDownUnheard(100, draw))).toHaveLength(391);
+    expect(draws.filter((draw) => stepsDownSilently(100, draw))).toHaveLength(391);
     expect(staleNeighbourMs(0, 0)).toBe(23_000);
   });
 });
@@ -220,9 +220,9 @@ describe("BIRD", () => {
   });
 
   it("is found within seconds after a long cut, as both sides go on asking", () => {
-    const draws = (value: number) => routeBackMs(600_000, "cut", () => value);
+    const draws = (value: number) => routeRecoveryMs(600_000, "cut", () => value);
     expect([draws(0), draws(0.5)]).toEqual([3750, 687.5]);
-    expect(routeBackMs(600_000, "killed", () => 1)).toBe(5000);
+    expect(routeRecoveryMs(600_000, "killed", () => 1)).toBe(5000);
   });
 });
 
@@ -250,8 +250,8 @@ describe("flows among doors", () => {
 
 describe("names", () => {
   it("are stale for up to their TTL and the resolver's second", () => {
-    expect([answerKeptMs(30_000, 0), answerKeptMs(30_000, 0.5)]).toEqual([31_000, 30_500]);
-    expect([answerKeptMs(30_000, 0, "dnsmasq"), answerKeptMs(30_000, 0.5, "dnsmasq")]).toEqual([
+    expect([recordCachedMs(30_000, 0), recordCachedMs(30_000, 0.5)]).toEqual([31_000, 30_500]);
+    expect([recordCachedMs(30_000, 0, "dnsmasq"), recordCachedMs(30_000, 0.5, "dnsmasq")]).toEqual([
       30_000, 29_500,
     ]);
   });

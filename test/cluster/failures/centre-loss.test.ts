@@ -79,7 +79,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect(store.revision).toBe(revision);
     expect(store.nodes.every((node) => node.ready === "True" && node.taints.length === 0)).toBe(true);
     // Users in the remote centre are still answered by its own third of the endpoints, and only by it.
-    expect(cluster.traffic.shareAt(0, REMOTE_DR)).toBeCloseTo(1 / 3, 6);
+    expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1 / 3, 6);
     const remote = [...store.livePods].filter(
       (pod) => study.model.topology.nodes[pod.node]?.centre === REMOTE_DR,
     );
@@ -127,8 +127,8 @@ describe("a centre lost with members 2+2+1", () => {
     expect(cluster.api.writable(PRODUCTION)).toBe(false);
     expect(cluster.api.writable(LOCAL_DR)).toBe(true);
     // Inside nothing is heard of the outside: its proxies still send to all nine, and reach three.
-    expect(cluster.traffic.shareAt(0, PRODUCTION)).toBeCloseTo(1 / 3, 6);
-    expect(cluster.traffic.shareAt(0, REMOTE_DR)).toBeCloseTo(1, 6);
+    expect(cluster.traffic.successRateAt(0, PRODUCTION)).toBeCloseTo(1 / 3, 6);
+    expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1, 6);
 
     sim.run(study.model.horizonUs);
     expect(cluster.traffic.share(0)).toBeCloseTo(1, 6);

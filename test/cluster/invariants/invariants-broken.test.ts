@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { EntryShare } from "../../../src/cluster/entry-points/door.js";
+import type { EntryShare } from "../../../src/cluster/entry-points/entry-point.js";
 import { Invariants } from "../../../src/cluster/invariants/invariants.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import type { ApiChange } from "../../../src/cluster/store/writes.js";
@@ -107,8 +107,9 @@ function bench(): Bench {
         placeOf: (pod: PodRecord) => lies.place ?? kubelets.addresses.placeOf(pod),
         allocationsOf: (pod: PodRecord) => lies.allocations ?? kubelets.addresses.allocationsOf(pod),
       }),
-      routes: over(traffic.answers.routes, {
-        connected: (a: number, b: number) => lies.connected?.(a, b) ?? traffic.answers.routes.connected(a, b),
+      routes: over(traffic.outcomes.routes, {
+        connected: (a: number, b: number) =>
+          lies.connected?.(a, b) ?? traffic.outcomes.routes.connected(a, b),
       }),
     },
     parts: {

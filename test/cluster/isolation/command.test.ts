@@ -6,10 +6,10 @@ import { afterAll, describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import type { IsolationRow } from "../../../src/base/metrics/isolation.js";
 import { MINUTE } from "../../../src/base/units/time.js";
+import { DIMENSIONS, DOMAINS, TOPOLOGY_KEYS } from "../../../src/cluster/isolation/rules/dimensions.js";
 import { fieldsOf, withFields } from "../../../src/cluster/isolation/rules/fields.js";
-import { changed, changesOf } from "../../../src/cluster/isolation/rules/manifests.js";
+import { applyChanges, changesOf } from "../../../src/cluster/isolation/rules/manifests.js";
 import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
-import { DIMENSIONS, DOMAINS, TOPOLOGY_KEYS } from "../../../src/cluster/isolation/rules/words.js";
 import { workloadsOf } from "../../../src/cluster/isolation/rules/workloads.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import type { PodSpec, TopologySpreadConstraint } from "../../../src/kube/api/objects.js";
@@ -243,7 +243,7 @@ describe("recorded pods whose constraints come from rules", () => {
         return withFields(before, fieldsOf(rule, { ...workload, selector }));
       }, bare);
       const { topologySpreadConstraints: _, ...written } = item.spec;
-      item.spec = changed(written, changesOf(bare, spec));
+      item.spec = applyChanges(written, changesOf(bare, spec));
     }
     expect(ruled).toBeGreaterThan(30);
     const replayed = replayStepwise(readRecording(new TextEncoder().encode(JSON.stringify(data))));

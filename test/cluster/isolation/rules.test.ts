@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Homes } from "../../../src/cluster/isolation/rules/workloads.js";
+import { WorkloadResolver } from "../../../src/cluster/isolation/rules/workloads.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { modelForPolicy } from "../../../src/cluster/under-policy.js";
@@ -395,7 +395,7 @@ describe("who belongs to whom", () => {
       owned("ReplicaSet", "snake", ["Deployment", "tail"]),
       owned("Deployment", "tail", ["ReplicaSet", "snake"]),
     ] as unknown as readonly KubernetesObject[];
-    const homes = new Homes(objects);
+    const homes = new WorkloadResolver(objects);
     expect(objects.slice(0, 3).map((object) => homes.of(object))).toEqual(
       Array(3).fill("deployment/shop/web"),
     );

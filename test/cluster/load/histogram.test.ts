@@ -1,9 +1,9 @@
 /** Response times that are spread once for a queue, beside the formulas asked class by class with nothing left out. */
 import { describe, expect, it } from "vitest";
-import { spreadOf } from "../../../src/cluster/load/rules/histogram.js";
+import { distributionOf } from "../../../src/cluster/load/rules/histogram.js";
 import { QueueCurve } from "../../../src/cluster/load/rules/queue.js";
 import { Responses } from "../../../src/cluster/load/rules/responses.js";
-import { slowerThan, waitingShare } from "../../../src/cluster/load/rules/waiting.js";
+import { slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 
 const draws = new RandomStreams("histogram").stream("queues");
@@ -22,17 +22,17 @@ describe("the spread of response times", () => {
         expected.push(slower - beyond);
         slower = beyond;
       }
-      const { first, shares, beyond } = spreadOf(time, servers, serviceUs);
-      expect([...new Array<number>(first).fill(0), ...shares, beyond]).toEqual([...expected, slower]);
+      const { first, fractions, beyond } = distributionOf(time, servers, serviceUs);
+      expect([...new Array<number>(first).fill(0), ...fractions, beyond]).toEqual([...expected, slower]);
     }
   });
 
   it("is kept for the same queue, and for none that differs in anything that it follows from", () => {
     const queue = { curve: new QueueCurve(2), inSystem: 3, load: 0.7, serviceUs: 20_000, refusedShare: 0 };
     const responses = new Responses(queue, 1e6);
-    expect(responses.holdFor({ ...queue, refusedShare: 0.5 })).toBe(true);
+    expect(responses.isValidFor({ ...queue, refusedShare: 0.5 })).toBe(true);
     for (const other of [{ curve: new QueueCurve(3) }, { inSystem: 4 }, { load: 0.6 }, { serviceUs: 20_001 }])
-      expect(responses.holdFor({ ...queue, ...other })).toBe(false);
+      expect(responses.isValidFor({ ...queue, ...other })).toBe(false);
   });
 
   it("rests on Erlang's recursion, which ends early only where its remaining steps change nothing", () => {
@@ -44,7 +44,7 @@ describe("the spread of response times", () => {
       let blocked = 1;
       for (let k = 1; k <= servers; k++) blocked = (offered * blocked) / (k + offered * blocked);
       if (blocked === 0) zeros++;
-      expect(waitingShare(servers, utilisation)).toBe(blocked / (1 - utilisation * (1 - blocked)));
+      expect(waitingProbability(servers, utilisation)).toBe(blocked / (1 - utilisation * (1 - blocked)));
     }
     expect(zeros).toBeGreaterThan(20);
   });

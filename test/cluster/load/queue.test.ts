@@ -1,7 +1,7 @@
 /** Queues by formula and fluid against theory: M/M/1, M/M/c, overload, and the balance of requests. */
 import { describe, expect, it } from "vitest";
 import { QueueCurve, responseTime } from "../../../src/cluster/load/rules/queue.js";
-import { meanInSystem, slowerThan, waitingShare } from "../../../src/cluster/load/rules/waiting.js";
+import { meanInSystem, slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 
 /** Steps of one second until nothing changes. */
 function settle(curve: QueueCurve, perSecond: number, capacity: number): number {
@@ -15,7 +15,7 @@ function settle(curve: QueueCurve, perSecond: number, capacity: number): number 
 describe("formulas", () => {
   it("M/M/1: everyone waits with probability ρ, ρ/(1 − ρ) are there, response times are exponential", () => {
     for (const load of [0.1, 0.5, 0.8, 0.95]) {
-      expect(waitingShare(1, load)).toBeCloseTo(load, 12);
+      expect(waitingProbability(1, load)).toBeCloseTo(load, 12);
       expect(meanInSystem(1, load)).toBeCloseTo(load / (1 - load), 9);
       expect(slowerThan(3, 1, load)).toBeCloseTo(Math.exp(-(1 - load) * 3), 9);
     }
@@ -23,8 +23,8 @@ describe("formulas", () => {
 
   it("M/M/c: Erlang C as in the published tables", () => {
     // Two servers at ρ = 0.5: 2ρ²/(1 + ρ) = 1/3; ten at ρ = 0.8: 0.4092.
-    expect(waitingShare(2, 0.5)).toBeCloseTo(1 / 3, 12);
-    expect(waitingShare(10, 0.8)).toBeCloseTo(0.4092, 4);
+    expect(waitingProbability(2, 0.5)).toBeCloseTo(1 / 3, 12);
+    expect(waitingProbability(10, 0.8)).toBeCloseTo(0.4092, 4);
   });
 
   it("the share of slow requests falls from 1 to 0 with the limit, and its integral is the mean", () => {

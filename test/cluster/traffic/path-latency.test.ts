@@ -1,12 +1,12 @@
 /** What a request's way costs in time; and that draws which decide nothing are passed over without moving the others. */
 import { describe, expect, it } from "vitest";
-import { RequestDraws } from "../../../src/cluster/traffic/way-times.js";
+import { RequestRandom } from "../../../src/cluster/traffic/path-times.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 
 describe("the draws of a request", () => {
   it("are those of its address, whatever was passed over before", () => {
     const counted = new RandomStreams("root").counted("latency");
-    const draws = new RequestDraws(counted);
+    const draws = new RequestRandom(counted);
     for (const nth of [0, 7]) {
       draws.begin(nth);
       expect(draws.next()).toBe(counted.uniform(nth, 0));
@@ -17,7 +17,7 @@ describe("the draws of a request", () => {
   });
 
   it("happen as often as their chance says", () => {
-    const draws = new RequestDraws(new RandomStreams("root").counted("latency"));
+    const draws = new RequestRandom(new RandomStreams("root").counted("latency"));
     let happened = 0;
     for (let nth = 0; nth < 10_000; nth++) {
       draws.begin(nth);

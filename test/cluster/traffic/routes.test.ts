@@ -1,10 +1,10 @@
 /** Ingress and HTTPRoute: which Service gets a request, and what is answered where there is none. */
 import { describe, expect, it } from "vitest";
 import {
-  type AskedFor,
-  type RoutedShare,
+  backendFractions,
+  type HttpRequest,
+  type RoutedFraction,
   ruleFor,
-  sharesOfRule,
 } from "../../../src/cluster/traffic/rules/routes.js";
 import { readManifests } from "../../../src/kube/read/manifests.js";
 import { Problems } from "../../../src/kube/read/problems.js";
@@ -25,19 +25,19 @@ function objectsOf(text: string) {
 }
 
 /** `host path` to who gets it: "name", "30 % name", "503 name"; 404 where no rule is met. */
-function answers(text: string, asked: readonly string[], more: Partial<AskedFor> = {}): string[] {
+function answers(text: string, asked: readonly string[], more: Partial<HttpRequest> = {}): string[] {
   const { objects } = objectsOf(text);
   const routes = objects.flatMap((one) => (one.kind === "Ingress" || one.kind === "HTTPRoute" ? [one] : []));
   const serviceNamed = (name: string) =>
     objects.flatMap((one) =>
       one.kind === "Service" && `${one.metadata.namespace}/${one.metadata.name}` === name ? [one] : [],
     )[0];
-  const said = ({ backend, share, refusal }: RoutedShare): string =>
+  const said = ({ backend, share, refusal }: RoutedFraction): string =>
     `${share === 1 ? "" : `${100 * share} % `}${refusal === undefined ? "" : `${refusal.status} `}${backend.service.split("/")[1]}`;
   return asked.map((one) => {
     const [host = "", path = ""] = one.split(" ");
     const met = ruleFor(routes, { host, path, ...more });
-    return met === undefined ? "404" : sharesOfRule(met, serviceNamed).map(said).join(", ");
+    return met === undefined ? "404" : backendFractions(met, serviceNamed).map(said).join(", ");
   });
 }
 
@@ -131,7 +131,7 @@ describe("an HTTPRoute", () => {
        { matches: [{ queryParams: [{ name: v, value: old }] }], backendRefs: [{ name: old, port: 80 }] },
        { backendRefs: [{ name: web, port: 80 }] }`,
     );
-    const asked = (more: Partial<AskedFor>) => answers(text, ["shop.example /"], more)[0];
+    const asked = (more: Partial<HttpRequest>) => answers(text, ["shop.example /"], more)[0];
     expect(asked({})).toBe("web");
     expect(asked({ headers: { CANARY: "1" } })).toBe("new");
     expect(asked({ headers: { canary: "12" } })).toBe("web");

@@ -22,7 +22,7 @@ function estate(options: HarnessOptions = {}) {
   const proxies = new Proxies(harness);
   const traffic = new Traffic(harness, harness, proxies);
   const shares: [number, number][] = [];
-  traffic.onShare((_, atUs, share) => shares.push([atUs, share]));
+  traffic.onSuccessRate((_, atUs, share) => shares.push([atUs, share]));
   harness.start([proxies.handlers, traffic.handlers]);
   proxies.start();
   traffic.start();
@@ -152,7 +152,7 @@ describe("users whose centre goes dark", () => {
     harness.runFor(60 * SECOND);
     traffic.networkChanged();
     // Production's users still enter at production, which the cut does not concern.
-    expect(traffic.shareAt(0, 0)).toBe(1);
+    expect(traffic.successRateAt(0, 0)).toBe(1);
     expect(traffic.share(0)).toBeCloseTo(3 / 4 + (1 / 4) * (4 / 6), 12);
   });
 
@@ -214,7 +214,7 @@ describe("the totals of a service's requests", () => {
           for (let ms = 0; ms < 2_000; ms += 100) {
             // Nothing of the harness moves within a step but what the share must follow.
             const entering = [0, 1, 2].map((centre) => answeredFrom(harness, proxies, centre));
-            expect([0, 1, 2].map((centre) => traffic.shareAt(0, centre))).toEqual(entering);
+            expect([0, 1, 2].map((centre) => traffic.successRateAt(0, centre))).toEqual(entering);
             sum += traffic.share(0) * 4 * 0.1;
             harness.runFor(100 * MILLISECOND);
           }

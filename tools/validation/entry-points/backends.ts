@@ -1,5 +1,5 @@
 /** Models how a recording's event affects the backend servers b1, b2, … of an entry point. */
-import type { Condition, Spell } from "../../../src/cluster/entry-points/rules/backend.js";
+import type { Condition, ConditionChange } from "../../../src/cluster/entry-points/rules/backend.js";
 import type { RandomSource } from "./client.js";
 import { NotModelled } from "./model.js";
 import type { EntryPointCase } from "./recording.js";
@@ -30,9 +30,11 @@ export function backendTimelines(
   { event, graceMs, downForMs }: EntryPointCase,
   count: number,
   chance: RandomSource,
-): readonly (readonly Spell[])[] {
-  const timelines = (first: () => readonly Spell[], others: () => readonly Spell[] = () => []) =>
-    Array.from({ length: count }, (_, index) => (index === 0 ? first() : others()));
+): readonly (readonly ConditionChange[])[] {
+  const timelines = (
+    first: () => readonly ConditionChange[],
+    others: () => readonly ConditionChange[] = () => [],
+  ) => Array.from({ length: count }, (_, index) => (index === 0 ? first() : others()));
   const [what = "", back] = event.split(", ");
   if (event === "return") {
     return timelines(() => [
@@ -47,8 +49,8 @@ export function backendTimelines(
     throw new NotModelled(`event "${event}"`);
   }
   const lateMs = lateDeathMs(chance);
-  const timeline = (): Spell[] => {
-    const periods: Spell[] = [{ fromMs: 0, condition }];
+  const timeline = (): ConditionChange[] => {
+    const periods: ConditionChange[] = [{ fromMs: 0, condition }];
     if (condition === "killed" && lateMs > 0) {
       periods.splice(0, 1, { fromMs: 0, condition: "hanging" }, { fromMs: lateMs, condition });
     }

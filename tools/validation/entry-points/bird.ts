@@ -5,9 +5,9 @@ import {
   closingMs,
   DEFAULT_HOLD_MS,
   holdExpiresMs,
-  type RouterLife,
+  type RouterActivity,
   reconnectMs,
-  routeGoneMs,
+  routeWithdrawalMs,
 } from "../../../src/cluster/entry-points/rules/bgp.js";
 import { nextHop } from "../../../src/cluster/entry-points/rules/ecmp.js";
 import { type AddressRouting, addressModel } from "./address.js";
@@ -59,7 +59,7 @@ function routingOf(
   const others = hosts.slice(1);
   const oneFlow = settings.numberOr("hash_policy", 1) === 0;
   const holdMs = settings.isAbsent("hold_s") ? DEFAULT_HOLD_MS : 1000 * settings.number("hold_s");
-  const router: RouterLife = { holdMs, otherSessions: others.length, scansMs: scansOf(config) };
+  const router: RouterActivity = { holdMs, otherSessions: others.length, scansMs: scansOf(config) };
   const expiresMs = () => holdExpiresMs(holdMs, chance(), chance(), chance());
   const route =
     (before: readonly string[], changeMs: number, after: readonly string[]) => (flow: number, atMs: number) =>
@@ -69,7 +69,7 @@ function routingOf(
       const bfd = settings.isAbsent("bfd_ms")
         ? undefined
         : { intervalMs: settings.number("bfd_ms"), multiplier: settings.numberOr("bfd_multiplier", 5) };
-      const expiredMs = routeGoneMs({ ...router, ...(bfd && { bfd }) }, "cut", chance);
+      const expiredMs = routeWithdrawalMs({ ...router, ...(bfd && { bfd }) }, "cut", chance);
       const goneMs = expiredMs + (bfd !== undefined && chance() < LATE_PROBABILITY ? LATE_MS * chance() : 0);
       const routed = route(hosts, goneMs, others);
       const holder = (flow: number, atMs: number) => {

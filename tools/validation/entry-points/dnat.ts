@@ -1,11 +1,11 @@
 /** Models a Service whose endpoints are selected by the kernel's DNAT rules. */
 import {
   answerOf,
+  type ConditionChange,
   conditionAt,
   idleClosedMs,
-  type Spell,
 } from "../../../src/cluster/entry-points/rules/backend.js";
-import { pickEndpoint, staleEntryChance } from "../../../src/cluster/entry-points/rules/dnat.js";
+import { pickEndpoint, staleConntrackProbability } from "../../../src/cluster/entry-points/rules/dnat.js";
 import { fullAllowance, maySendIcmp } from "../../../src/cluster/entry-points/rules/refusals.js";
 import { backendTimelines } from "./backends.js";
 import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
@@ -38,7 +38,7 @@ export function dnatModel(recorded: EntryPointCase): EntryPointModel {
 /** A connection is represented by the index of its endpoint. */
 function serviceEntryPoint(
   recorded: EntryPointCase,
-  timelines: readonly (readonly Spell[])[],
+  timelines: readonly (readonly ConditionChange[])[],
   chance: RandomSource,
 ): EntryPoint<number> {
   const { event, settings, serviceMs, answerTimeoutMs } = recorded;
@@ -64,7 +64,7 @@ function serviceEntryPoint(
   };
   return {
     open: (atMs) => {
-      const stale = timedOut > 0 && chance() < staleEntryChance(timedOut);
+      const stale = timedOut > 0 && chance() < staleConntrackProbability(timedOut);
       const endpoint = stale ? 0 : pickEndpoint(atMs < changeMs ? before : after, chance());
       if (endpoint === undefined) {
         return maySendIcmp(allowance, atMs) ? failed("r", atMs) : failed("c", atMs + CONNECT_TIMEOUT_MS);

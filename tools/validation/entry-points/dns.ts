@@ -1,9 +1,9 @@
 /** Models what a client observes when a DNS record changes or a resolver fails. */
 import {
-  answerKeptMs,
   lookUp,
   type ResolverState,
   readResolvConf,
+  recordCachedMs,
 } from "../../../src/cluster/entry-points/rules/dns.js";
 import { fullAllowance, maySendIcmp } from "../../../src/cluster/entry-points/rules/refusals.js";
 import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
@@ -38,7 +38,7 @@ function changedRecord(
   const ttlMs = 1000 * settings.number(created ? "negative_ttl_s" : "ttl_s");
   // The clients were already querying before the event, so the cached answer has a uniformly random remaining
   // lifetime.
-  const staleMs = answerKeptMs(ttlMs, 0, /dnsmasq/.test(software) ? "dnsmasq" : "unbound") * chance();
+  const staleMs = recordCachedMs(ttlMs, 0, /dnsmasq/.test(software) ? "dnsmasq" : "unbound") * chance();
   // A server that dies with unread requests resets their connections. Several are in flight only after a
   // stall, and then all fail in the same way.
   const failureCode = chance() < 0.5 ? "R" : "x";

@@ -1,19 +1,19 @@
 /** Models HAProxy in front of the backend servers, in TCP and HTTP mode. */
 import {
   answerOf,
+  type ConditionChange,
   idleClosedMs,
-  type Spell,
-  takeTurn,
+  pickWeightedRoundRobin,
 } from "../../../src/cluster/entry-points/rules/backend.js";
 import {
-  comeBackMs,
   HAPROXY_DEFAULTS,
+  type HaproxyEnvironment,
   type HaproxySettings,
-  type HaproxyWorld,
   type Health,
-  noticeMs,
+  markDownAfterMs,
+  markUpAfterMs,
   serveByHaproxy,
-  slowStartShare,
+  slowStartFraction,
 } from "../../../src/cluster/entry-points/rules/haproxy.js";
 import { backendTimelines } from "./backends.js";
 import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
@@ -79,10 +79,10 @@ interface Connection {
   readonly server: number;
 }
 
-class HaproxyTrial implements EntryPoint<Connection>, HaproxyWorld {
+class HaproxyTrial implements EntryPoint<Connection>, HaproxyEnvironment {
   readonly #case: EntryPointCase;
   readonly #settings: HaproxySettings;
-  readonly #timelines: readonly (readonly Spell[])[];
+  readonly #timelines: readonly (readonly ConditionChange[])[];
   /** The time of each server's first health check after the event. */
   readonly #checksMs: readonly number[];
   readonly #downPeriods: DownPeriod[][];
@@ -92,7 +92,7 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyWorld {
   constructor(
     recorded: EntryPointCase,
     settings: HaproxySettings,
-    lives: readonly (readonly Spell[])[],
+    lives: readonly (readonly ConditionChange[])[],
     chance: RandomSource,
   ) {
     this.#case = recorded;
@@ -120,27 +120,27 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyWorld {
     return first + Math.ceil((fromMs - first) / interMs) * interMs;
   }
 
-  #downPeriodsOf(life: readonly Spell[], index: number): DownPeriod[] {
+  #downPeriodsOf(life: readonly ConditionChange[], index: number): DownPeriod[] {
     const { event } = this.#case;
     if (index === 0 && event.startsWith("drain")) return [{ fromMs: 0, toMs: Infinity }];
     const spells: readonly { fromMs: number; condition: Health }[] =
       index === 0 && event.startsWith("unready") ? [{ fromMs: 0, condition: "unready" }] : life;
     const downPeriods: DownPeriod[] = [];
     for (const [place, { fromMs, condition }] of spells.entries()) {
-      const notice = noticeMs(this.#settings, condition);
+      const notice = markDownAfterMs(this.#settings, condition);
       const endMs = spells[place + 1]?.fromMs ?? Infinity;
       if (notice === undefined) continue;
       const downMs = this.#checkMs(index, fromMs) + notice;
       if (downMs > endMs) continue;
       downPeriods.push({
         fromMs: downMs,
-        toMs: endMs === Infinity ? Infinity : this.#checkMs(index, endMs) + comeBackMs(this.#settings),
+        toMs: endMs === Infinity ? Infinity : this.#checkMs(index, endMs) + markUpAfterMs(this.#settings),
       });
     }
     return downPeriods;
   }
 
-  life(server: number): readonly Spell[] {
+  history(server: number): readonly ConditionChange[] {
     return this.#timelines[server] ?? [];
   }
 
@@ -148,9 +148,9 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyWorld {
     const weights = this.#downPeriods.map((downPeriods, server) => {
       if (server === but || downPeriods.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)) return 0;
       const upMs = downPeriods.findLast(({ toMs }) => toMs <= atMs)?.toMs;
-      return upMs === undefined ? 1 : slowStartShare(this.#settings, atMs - upMs);
+      return upMs === undefined ? 1 : slowStartFraction(this.#settings, atMs - upMs);
     });
-    return takeTurn(this.#credits, weights);
+    return pickWeightedRoundRobin(this.#credits, weights);
   }
 
   markedDownMs(server: number, afterMs: number): number {
@@ -174,13 +174,13 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyWorld {
 
   reuse(link: Connection, atMs: number): Reply<Connection> {
     if (this.#settings.mode === "http") return this.#serve(atMs, true);
-    const { kind, atMs: endMs } = answerOf(this.life(link.server), atMs, this.#case.serviceMs);
+    const { kind, atMs: endMs } = answerOf(this.history(link.server), atMs, this.#case.serviceMs);
     const letter = kind === "answer" ? "o" : kind === "error" ? "A" : kind === "closed" ? "x" : "t";
     return this.#reply(letter, atMs, endMs, link.server);
   }
 
   closedMs(link: Connection, sinceMs: number): number {
-    return this.#settings.mode === "http" ? Infinity : idleClosedMs(this.life(link.server), sinceMs);
+    return this.#settings.mode === "http" ? Infinity : idleClosedMs(this.history(link.server), sinceMs);
   }
 
   #serve(atMs: number, reused: boolean): Reply<Connection> {

@@ -3,7 +3,7 @@ import {
   masterDownMs,
   skewMs,
   staleNeighbourMs,
-  stepsDownUnheard,
+  stepsDownSilently,
   type VrrpSettings,
 } from "../../../src/cluster/entry-points/rules/vrrp.js";
 import { type AddressRouting, addressModel } from "./address.js";
@@ -69,7 +69,7 @@ function ownersOf(
     }
     case "heal": {
       const before: Ownership = [-Infinity, "d2"];
-      if (!stepsDownUnheard(backup, chance())) return [before, [sinceAdvertMs, "d1"]];
+      if (!stepsDownSilently(backup, chance())) return [before, [sinceAdvertMs, "d1"]];
       return [before, [sinceAdvertMs, ""], [sinceAdvertMs + staleNeighbourMs(chance(), chance()), "d1"]];
     }
     case "reboot": {

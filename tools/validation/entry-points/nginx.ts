@@ -1,15 +1,15 @@
 /** Models nginx in front of the backend servers. */
-import type { Spell } from "../../../src/cluster/entry-points/rules/backend.js";
+import type { ConditionChange } from "../../../src/cluster/entry-points/rules/backend.js";
 import {
   attempt,
   freshPeer,
-  mayPassOn,
+  mayTryNextUpstream,
   NGINX_DEFAULTS,
   type NginxPeer,
   type NginxSettings,
-  noteAnswer,
-  noteFailure,
   pickPeer,
+  recordFailure,
+  recordResponse,
 } from "../../../src/cluster/entry-points/rules/nginx.js";
 import { backendTimelines } from "./backends.js";
 import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
@@ -63,7 +63,7 @@ export function nginxModel(recorded: EntryPointCase): EntryPointModel {
 class NginxTrial implements EntryPoint<number> {
   readonly #case: EntryPointCase;
   readonly #settings: NginxSettings;
-  readonly #timelines: readonly (readonly Spell[])[];
+  readonly #timelines: readonly (readonly ConditionChange[])[];
   readonly #random: RandomSource;
   readonly #workers: readonly (readonly NginxPeer[])[];
   /** The workers' clock at the time of the event. nginx counts failures in whole seconds. */
@@ -74,7 +74,7 @@ class NginxTrial implements EntryPoint<number> {
   constructor(
     recorded: EntryPointCase,
     settings: NginxSettings,
-    timelines: readonly (readonly Spell[])[],
+    timelines: readonly (readonly ConditionChange[])[],
     workers: number,
     chance: RandomSource,
   ) {
@@ -114,12 +114,12 @@ class NginxTrial implements EntryPoint<number> {
       now = tries.atMs;
       const server = `b${index + 1}`;
       if (tries.kind === "answer") {
-        noteAnswer(peer);
+        recordResponse(peer);
         return { letter: "o", endMs: now, server, link: worker };
       }
-      const passesOn = tried.size < maxTries && mayPassOn(this.#settings, tries, post);
+      const passesOn = tried.size < maxTries && mayTryNextUpstream(this.#settings, tries, post);
       if (tries.kind === "http_500" && !passesOn) {
-        noteAnswer(peer);
+        recordResponse(peer);
         return { letter: "A", endMs: now, server, link: worker };
       }
       this.#fail(peer, now, atMs);
@@ -138,7 +138,7 @@ class NginxTrial implements EntryPoint<number> {
 
   #fail(peer: NginxPeer, atMs: number, nowMs: number): void {
     if (atMs <= nowMs) {
-      noteFailure(this.#settings, peer, this.#second(atMs));
+      recordFailure(this.#settings, peer, this.#second(atMs));
       return;
     }
     const place = this.#failing.findIndex((other) => other.atMs > atMs);
@@ -148,7 +148,7 @@ class NginxTrial implements EntryPoint<number> {
   #applyDueFailures(nowMs: number): void {
     for (let next = this.#failing[0]; next !== undefined && next.atMs <= nowMs; next = this.#failing[0]) {
       this.#failing.shift();
-      noteFailure(this.#settings, next.peer, this.#second(next.atMs));
+      recordFailure(this.#settings, next.peer, this.#second(next.atMs));
     }
   }
 }

@@ -7,7 +7,7 @@ import type { StudyPlan } from "../../../src/analysis/experiments/study-plan.js"
 import { meanInterval } from "../../../src/analysis/statistics/statistics.js";
 import { StudySummariser } from "../../../src/analysis/statistics/study-summary.js";
 import { present } from "../../../src/base/assert.js";
-import { waitingShare } from "../../../src/cluster/load/rules/waiting.js";
+import { waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import type { FileSource } from "../../../src/kube/read/files.js";
@@ -43,7 +43,7 @@ const PRIMARY = "podsPending";
 const SERVERS = 2;
 const UTILISATION = 0.3;
 /** The mean length of an M/M/c queue is ρ/(1 − ρ) times the probability of waiting (Erlang C). */
-export const QUEUE_MEAN = (waitingShare(SERVERS, UTILISATION) * UTILISATION) / (1 - UTILISATION);
+export const QUEUE_MEAN = (waitingProbability(SERVERS, UTILISATION) * UTILISATION) / (1 - UTILISATION);
 
 /** Runs the studies numbered `from` to `to` - 1, each with its own seed. */
 export function runTrials({ from, to }: TrialBatch): TrialCounts {

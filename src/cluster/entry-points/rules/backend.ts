@@ -1,78 +1,90 @@
-/** A server behind a door as the network shows it, and what becomes of a request sent to it. Times in ms, of one clock. */
+/**
+ * Models a backend server as seen from the network, and the outcome of a request sent to it. Times are in ms
+ * on one clock.
+ */
 
 /**
- * `killed`: its kernel refuses, what was in flight is cut off. `stopped`: the same after an orderly end, in which what was in flight is
- * finished. `silent`: the host is gone from the network. `hanging`: accepts and never answers. `erring`: answers each request with 500.
+ * The state of a server:
+ * - `well`: it responds normally.
+ * - `killed`: its kernel refuses connections, and requests in flight are aborted.
+ * - `stopped`: like `killed`, but after a graceful shutdown that completes the requests in flight.
+ * - `silent`: the host is unreachable.
+ * - `hanging`: it accepts connections and never responds.
+ * - `erring`: it responds to every request with status 500.
  */
 export type Condition = "well" | "killed" | "stopped" | "silent" | "hanging" | "erring";
 
-/** From when on a server is in a condition. */
-export interface Spell {
+/** A server's transition into a condition. */
+export interface ConditionChange {
   readonly fromMs: number;
   readonly condition: Condition;
 }
 
-/** The condition at a moment; before the first spell a server is well. */
-export function conditionAt(life: readonly Spell[], atMs: number): Condition {
+/** Returns the condition at a given time. A server is healthy before its first transition. */
+export function conditionAt(history: readonly ConditionChange[], atMs: number): Condition {
   let condition: Condition = "well";
-  for (const spell of life) {
-    if (spell.fromMs > atMs) break;
-    condition = spell.condition;
+  for (const change of history) {
+    if (change.fromMs > atMs) break;
+    condition = change.condition;
   }
   return condition;
 }
 
-/** What comes back on an established connection. */
+/** The result of a request on an established connection. */
 export interface Answer {
   readonly kind: "answer" | "error" | "closed" | "nothing";
   readonly atMs: number;
 }
 
-/** What becomes of a request that reaches a server at `atMs` and needs `serviceMs`. */
-export function answerOf(life: readonly Spell[], atMs: number, serviceMs: number): Answer {
-  const condition = conditionAt(life, atMs);
+/** Returns the result of a request that reaches the server at `atMs` and takes `serviceMs` to process. */
+export function answerOf(history: readonly ConditionChange[], atMs: number, serviceMs: number): Answer {
+  const condition = conditionAt(history, atMs);
   const doneMs = atMs + serviceMs;
   if (condition === "killed" || condition === "stopped") return { kind: "closed", atMs };
   if (condition === "silent") return { kind: "nothing", atMs: Infinity };
   if (condition === "hanging") {
-    const endMs = life.find((spell) => spell.fromMs > atMs && spell.condition === "killed")?.fromMs;
+    const endMs = history.find((change) => change.fromMs > atMs && change.condition === "killed")?.fromMs;
     return endMs === undefined ? { kind: "nothing", atMs: Infinity } : { kind: "closed", atMs: endMs };
   }
-  for (const spell of life) {
-    if (spell.fromMs <= atMs || spell.fromMs > doneMs) continue;
-    if (spell.condition === "killed") return { kind: "closed", atMs: spell.fromMs };
-    if (spell.condition === "silent") return { kind: "nothing", atMs: Infinity };
+  for (const change of history) {
+    if (change.fromMs <= atMs || change.fromMs > doneMs) continue;
+    if (change.condition === "killed") return { kind: "closed", atMs: change.fromMs };
+    if (change.condition === "silent") return { kind: "nothing", atMs: Infinity };
   }
   return { kind: condition === "erring" ? "error" : "answer", atMs: doneMs };
 }
 
-/** When the server's side closes a connection that idles since `sinceMs`: Infinity if never. */
-export function idleClosedMs(life: readonly Spell[], sinceMs: number): number {
-  for (const { fromMs, condition } of life) {
+/**
+ * Returns when the server closes a connection that has been idle since `sinceMs`, or Infinity if it never
+ * does.
+ */
+export function idleClosedMs(history: readonly ConditionChange[], sinceMs: number): number {
+  for (const { fromMs, condition } of history) {
     if (fromMs > sinceMs && (condition === "killed" || condition === "stopped")) return fromMs;
   }
   return Infinity;
 }
 
 /**
- * Smooth weighted round robin: each server earns its weight, the richest is taken and pays for all. `credits` is the state and is changed.
- * Servers of weight 0 are out. Undefined if all are.
+ * Smooth weighted round robin. Each server's credit grows by its weight, and the server with the most credit
+ * is chosen and charged the total weight. Updates `credits` in place. Servers with weight 0 are skipped, and
+ * the result is undefined if there are no others.
  */
-export function takeTurn(credits: number[], weights: readonly number[]): number | undefined {
+export function pickWeightedRoundRobin(credits: number[], weights: readonly number[]): number | undefined {
   let total = 0;
   let best: number | undefined;
-  let most = -Infinity;
+  let highest = -Infinity;
   for (let index = 0; index < weights.length; index++) {
     const weight = weights[index] ?? 0;
     if (weight <= 0) continue;
     const credit = (credits[index] ?? 0) + weight;
     credits[index] = credit;
     total += weight;
-    if (credit > most) {
-      most = credit;
+    if (credit > highest) {
+      highest = credit;
       best = index;
     }
   }
-  if (best !== undefined) credits[best] = most - total;
+  if (best !== undefined) credits[best] = highest - total;
   return best;
 }

@@ -1,136 +1,169 @@
-/** An address announced by BGP from several doors: when BIRD's sessions end and come back. Figures: docs/validation/entry-points.md. Times in ms; draws in [0, 1). */
-import { type Absence, type Draw, refuses } from "./absence.js";
+/**
+ * Computes when BIRD's BGP sessions to the hosts of an anycast address end and recover. Measurements are in
+ * docs/validation/entry-points.md. Times are in ms, and random numbers are uniform in [0, 1).
+ */
+import { type HostFailureMode, type RandomSource, refuses } from "./host-failures.js";
 
-/** BIRD sets its timers anew each time, to 75 to 100 % of their value (RFC 4271, section 10). */
-export function jittered(ms: number, draw: number): number {
-  return ms * (0.75 + 0.25 * draw);
+/** BIRD sets each timer to a random 75 to 100 % of its nominal value (RFC 4271, section 10). */
+export function jittered(ms: number, random: number): number {
+  return ms * (0.75 + 0.25 * random);
 }
 
 export const DEFAULT_HOLD_MS = 240_000;
 
-/** From a cut to the end of the session: the hold timer, less the age of the last keepalive (one each third of the hold time). */
+/**
+ * Returns the time from a link failure until the hold timer expires: the hold time minus the age of the last
+ * keepalive. Keepalives are sent every third of the hold time.
+ */
 export function holdExpiresMs(holdMs: number, timer: number, keepalive: number, age: number): number {
   return jittered(holdMs, timer) - age * jittered(holdMs / 3, keepalive);
 }
 
-/** BIRD's main loop sleeps for so long at the most. */
+/** The longest time that BIRD's main loop sleeps. */
 const SLEEP_MS = 3000;
-/** How often it looks at the kernel's devices and routes (`scan time`). */
+/** How often BIRD scans the kernel's devices and routes (`scan time`). */
 const SCANS_MS = [60_000, 60_000] as const;
 
-/** What wakes a router's BIRD now and then. */
-export interface RouterLife {
+/** The periodic activity that wakes up BIRD's main loop on a router. */
+export interface RouterActivity {
   readonly holdMs: number;
-  /** Sessions with other doors: keepalives go both ways. */
+  /** The number of sessions with other hosts. Each one both sends and receives keepalives. */
   readonly otherSessions: number;
   readonly scansMs?: readonly number[];
 }
 
 /**
- * From the end of the hold timer until the session is closed and its route goes. The main loop runs what is scheduled before it looks at timers, and
- * then sleeps (io_loop, sysdep/unix/io.c): what a timer schedules waits until something else wakes it.
+ * Returns the time from the hold timer's expiry until the session is closed and its route withdrawn. The main
+ * loop runs scheduled events, then timers, and then sleeps (io_loop, sysdep/unix/io.c), so an event scheduled
+ * by a timer waits for the next wake-up.
  */
-export function closingMs({ holdMs, otherSessions, scansMs = SCANS_MS }: RouterLife, draw: Draw): number {
+export function closingMs(
+  { holdMs, otherSessions, scansMs = SCANS_MS }: RouterActivity,
+  random: RandomSource,
+): number {
   let atMs = SLEEP_MS;
-  for (const everyMs of scansMs) atMs = Math.min(atMs, draw() * everyMs);
+  for (const everyMs of scansMs) atMs = Math.min(atMs, random() * everyMs);
   for (let one = 0; one < 2 * otherSessions; one++) {
-    atMs = Math.min(atMs, draw() * jittered(holdMs / 3, draw()));
+    atMs = Math.min(atMs, random() * jittered(holdMs / 3, random()));
   }
   return atMs;
 }
 
-/** From a cut to the end of the session under BFD, less the age of the last packet: BIRD sends one each 75 to 90 % of the interval. */
+/**
+ * Returns the time from a link failure until BFD ends the session: the detection time minus the age of the
+ * last packet. BIRD sends a packet every 75 to 90 % of the interval.
+ */
 export function bfdExpiresMs(intervalMs: number, multiplier: number, packet: number, age: number): number {
   return intervalMs * (multiplier - age * (0.75 + 0.15 * packet));
 }
 
 /**
- * After an error a side neither connects nor accepts for so long (`error wait time`). Then it waits before it connects, and again after each refusal
- * (`connect delay time`).
+ * After an error, a peer neither opens nor accepts connections for this long (`error wait time`). It then
+ * waits CONNECT_DELAY_MS before its first attempt and after each refusal (`connect delay time`).
  */
 const ERROR_WAIT_MS = 60_000;
 const CONNECT_DELAY_MS = 5000;
-/** Errors that follow each other sooner than that double the wait, up to the most (`error forget time`, `error wait time`). */
+/**
+ * An error within this time of the previous one doubles the wait, up to a maximum (`error forget time`,
+ * `error wait time`).
+ */
 const ERROR_FORGOTTEN_MS = 300_000;
-const ERROR_WAIT_MOST_MS = 300_000;
+const ERROR_WAIT_MAX_MS = 300_000;
 
-/** How long a side waits after an error, `sinceMs` after the one before, which it waited out for `beforeMs`; undefined: there was none. */
+/**
+ * Returns the wait after an error. `beforeMs` is the wait after the previous error, or undefined if there was
+ * none, and `sinceMs` is the time since that error.
+ */
 export function errorWaitMs(beforeMs: number | undefined, sinceMs: number): number {
   if (beforeMs === undefined || sinceMs >= ERROR_FORGOTTEN_MS) return ERROR_WAIT_MS;
-  return Math.min(2 * beforeMs, ERROR_WAIT_MOST_MS);
+  return Math.min(2 * beforeMs, ERROR_WAIT_MAX_MS);
 }
 
-/** One side of a session that died of an error. */
-export interface LostSide {
+/** One peer of a session that ended with an error. */
+export interface FailedPeer {
   readonly lostMs: number;
-  /** A draw for its timer. */
+  /** The random number that jitters its error wait timer. */
   readonly wait: number;
-  /** {@link errorWaitMs}; left out: that of a first error. */
+  /** The result of {@link errorWaitMs}. Defaults to the wait after a first error. */
   readonly waitMs?: number;
 }
 
-/** When a session is up again over a network that works by then. */
-export function reconnectMs(one: LostSide, other: LostSide, draw: Draw): number {
+/** Returns when the session is re-established, assuming that the network has recovered by then. */
+export function reconnectMs(one: FailedPeer, other: FailedPeer, random: RandomSource): number {
   const acceptMs = [one, other].map(acceptsFromMs);
   const bothMs = Math.max(...acceptMs);
-  return Math.min(...acceptMs.map((ms) => askedMs(ms, bothMs, draw)));
+  return Math.min(...acceptMs.map((ms) => nextAttemptMs(ms, bothMs, random)));
 }
 
-function acceptsFromMs({ lostMs, wait, waitMs = ERROR_WAIT_MS }: LostSide): number {
+function acceptsFromMs({ lostMs, wait, waitMs = ERROR_WAIT_MS }: FailedPeer): number {
   return lostMs + jittered(waitMs, wait);
 }
 
-/** The first time after `heardMs` that a side asks which began at `fromMs`. */
-function askedMs(fromMs: number, heardMs: number, draw: Draw): number {
+/**
+ * Returns the time of the first connection attempt at or after `earliestMs`, for a peer whose error wait
+ * ended at `fromMs`.
+ */
+function nextAttemptMs(fromMs: number, heardMs: number, random: RandomSource): number {
   let atMs = fromMs;
-  do atMs += jittered(CONNECT_DELAY_MS, draw());
+  do atMs += jittered(CONNECT_DELAY_MS, random());
   while (atMs < heardMs);
   return atMs;
 }
 
-export interface BgpSettings extends RouterLife {
+export interface BgpSettings extends RouterActivity {
   readonly bfd?: { readonly intervalMs: number; readonly multiplier: number };
 }
 
-/** From the loss of a door until its route is gone. A routing process that ends closes its session, and the route goes with it. */
-export function routeGoneMs(settings: BgpSettings, absence: Absence, draw: Draw): number {
-  if (refuses(absence)) return 0;
+/**
+ * Returns the time from a host's failure until its route is withdrawn. If only the routing process ends, its
+ * session closes and the route is withdrawn immediately.
+ */
+export function routeWithdrawalMs(
+  settings: BgpSettings,
+  mode: HostFailureMode,
+  random: RandomSource,
+): number {
+  if (refuses(mode)) return 0;
   const { holdMs, bfd } = settings;
-  // News of BFD wakes the main loop by itself.
-  if (bfd !== undefined) return bfdExpiresMs(bfd.intervalMs, bfd.multiplier, draw(), draw());
-  return Math.max(0, holdExpiresMs(holdMs, draw(), draw(), draw())) + closingMs(settings, draw);
+  // A BFD notification wakes the main loop, so there is no closing delay.
+  if (bfd !== undefined) return bfdExpiresMs(bfd.intervalMs, bfd.multiplier, random(), random());
+  return Math.max(0, holdExpiresMs(holdMs, random(), random(), random())) + closingMs(settings, random);
 }
 
-/** So long Linux looks for a neighbour that is gone, once a second, before it says that there is no way to it. */
-const NO_WAY_MS = 3000;
+/** How long Linux probes for a missing neighbour, once a second, before it reports "no route to host". */
+const NO_ROUTE_MS = 3000;
 const PROBE_MS = 1000;
 
 /**
- * From a door's return until its route is there again, where the session died `lostMs` ago; `waitMs`: {@link errorWaitMs}. Both sides remember an error and wait; one whose wait is
- * over goes on asking in vain while the network is away.
+ * Returns the time from a host's recovery until its route is back. The session ended `lostMs` ago, and
+ * `waitMs` is the result of {@link errorWaitMs}. Both peers wait after an error. A peer whose wait ends while
+ * the network is still down keeps retrying.
  */
-export function routeBackMs(
+export function routeRecoveryMs(
   lostMs: number,
-  absence: Absence,
-  draw: Draw,
+  mode: HostFailureMode,
+  random: RandomSource,
   waitMs: number = ERROR_WAIT_MS,
 ): number {
-  // A process that ended left no error behind, and one that starts anew remembers none.
-  const delayMs = () => jittered(CONNECT_DELAY_MS, draw());
-  if (refuses(absence)) return delayMs();
-  const side = () => ({ lostMs: -lostMs, wait: draw(), waitMs });
-  const router = side();
-  if (absence === "dark") {
+  // A process that exited left no error state on the router, and a restarted process has none of its own.
+  const delayMs = () => jittered(CONNECT_DELAY_MS, random());
+  if (refuses(mode)) return delayMs();
+  const peer = () => ({ lostMs: -lostMs, wait: random(), waitMs });
+  const router = peer();
+  if (mode === "dark") {
     const acceptsMs = acceptsFromMs(router);
-    if (acceptsMs < 0) return Math.min(delayMs(), heardMs(delayMs(), draw()));
-    return Math.min(askedMs(0, acceptsMs, draw), acceptsMs + delayMs());
+    if (acceptsMs < 0) return Math.min(delayMs(), heardMs(delayMs(), random()));
+    return Math.min(nextAttemptMs(0, acceptsMs, random), acceptsMs + delayMs());
   }
-  const atMs = reconnectMs(router, side(), draw);
-  return atMs >= 0 ? atMs : Math.min(heardMs(delayMs(), draw()), heardMs(delayMs(), draw()));
+  const atMs = reconnectMs(router, peer(), random);
+  return atMs >= 0 ? atMs : Math.min(heardMs(delayMs(), random()), heardMs(delayMs(), random()));
 }
 
-/** When a side is heard that has asked in vain: somewhere between two tries, or in the middle of one. */
-function heardMs(delayMs: number, place: number): number {
-  const atMs = place * (delayMs + NO_WAY_MS);
+/**
+ * Returns when a peer that has been retrying gets through. At the time of recovery, it is either between two
+ * attempts or in the middle of one.
+ */
+function heardMs(delayMs: number, phase: number): number {
+  const atMs = phase * (delayMs + NO_ROUTE_MS);
   return atMs < delayMs ? delayMs - atMs : PROBE_MS - ((atMs - delayMs) % PROBE_MS);
 }

@@ -1,20 +1,25 @@
 /**
- * Kernel DNAT rules as kube-proxy writes them (nftables and iptables alike): a new connection gets an endpoint at random, whatever became of
- * it; open connections keep theirs. No health, no retries: the rules are all that it believes. Figures: docs/validation/entry-points.md.
+ * Models the DNAT rules that kube-proxy writes, in both nftables and iptables mode. A new connection goes to
+ * a random endpoint and an open one keeps its endpoint. There are no health checks or retries. Measurements
+ * are in docs/validation/entry-points.md.
  */
 
-/** Ports that Linux gives to outgoing connections (`net.ipv4.ip_local_port_range`, 32768 to 60999). */
+/** The number of ephemeral ports on Linux (`net.ipv4.ip_local_port_range`, 32768 to 60999). */
 export const CLIENT_PORTS = 28_232;
 
-/** Endpoint of a new connection; undefined: the service has none and its connections are rejected. `draw` in [0, 1). */
-export function pickEndpoint<Endpoint>(endpoints: readonly Endpoint[], draw: number): Endpoint | undefined {
-  return endpoints[Math.floor(draw * endpoints.length)];
+/**
+ * Picks the endpoint for a new connection, given a random number in [0, 1). Returns undefined if the Service
+ * has none, in which case the connection is rejected.
+ */
+export function pickEndpoint<Endpoint>(endpoints: readonly Endpoint[], random: number): Endpoint | undefined {
+  return endpoints[Math.floor(random * endpoints.length)];
 }
 
 /**
- * Chance that a new connection is led to a dead endpoint by right rules: it reuses the port of an attempt that timed out, whose entry in the
- * connection table (120 s) still stands.
+ * Returns the probability that a new connection goes to a dead endpoint although the rules are up to date.
+ * That happens if it reuses the source port of a timed-out attempt whose conntrack entry (120 s) has not
+ * expired.
  */
-export function staleEntryChance(timedOutAttempts: number): number {
+export function staleConntrackProbability(timedOutAttempts: number): number {
   return Math.min(1, timedOutAttempts / CLIENT_PORTS);
 }

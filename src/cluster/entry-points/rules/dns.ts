@@ -1,28 +1,32 @@
 /**
- * Names as a front door: how long a resolver goes on giving an old answer, and how long glibc's lookup takes when resolvers
- * are dead. Figures: docs/validation/entry-points.md. Times in ms.
+ * Models DNS as an entry point: how long a resolver serves a stale record, and how long a glibc lookup takes
+ * when name servers are down. Measurements are in docs/validation/entry-points.md. Times are in ms.
  */
 
-/** Resolvers count in whole seconds: unbound gives an answer in the one in which its TTL ends, dnsmasq only until that begins. */
+/**
+ * Resolvers count in whole seconds. unbound still serves a record during the second in which its TTL ends,
+ * whereas dnsmasq stops when that second begins.
+ */
 const LAST_SECOND_MS = { unbound: 1000, dnsmasq: 0 } as const;
 
 export type CachingResolver = keyof typeof LAST_SECOND_MS;
 
 /**
- * How long an answer is given after it was fetched. `second` in [0, 1): what had passed of the resolver's second; 0 where the name was asked for as
- * soon as the last answer ran out. "No such name" is kept the same, for the zone's negative TTL.
+ * Returns how long a record is served after it was fetched. `second`, in [0, 1), is how much of the
+ * resolver's current second had elapsed. It is 0 if the name was queried as soon as the previous record
+ * expired. NXDOMAIN is cached in the same way, with the zone's negative TTL.
  */
-export function answerKeptMs(ttlMs: number, second: number, resolver: CachingResolver = "unbound"): number {
+export function recordCachedMs(ttlMs: number, second: number, resolver: CachingResolver = "unbound"): number {
   return ttlMs - 1000 * second + LAST_SECOND_MS[resolver];
 }
 
 export interface ResolverOptions {
-  /** Servers of resolv.conf; glibc uses three at most. */
+  /** The number of name servers in resolv.conf. glibc uses at most three. */
   readonly servers: number;
-  /** `timeout` for each server and `attempts` at the whole list. */
+  /** The `timeout` option applies to each server, and `attempts` counts passes over the whole list. */
   readonly timeoutMs: number;
   readonly attempts: number;
-  /** `rotate`: each lookup starts at the next server. */
+  /** The `rotate` option: each lookup starts at the next server. */
   readonly rotate: boolean;
 }
 
@@ -33,9 +37,9 @@ export const RESOLVER_DEFAULTS: ResolverOptions = {
   rotate: false,
 };
 
-const MOST_SERVERS = 3;
+const SERVERS_MAX = 3;
 
-/** Reads resolv.conf; what is not there is glibc's default. */
+/** Parses resolv.conf, using glibc's defaults for missing options. */
 export function readResolvConf(text: string): ResolverOptions {
   const servers = [...text.matchAll(/^\s*nameserver\s+\S+/gm)].length;
   const options = [...text.matchAll(/^\s*options\s+(.*)$/gm)].flatMap(([, words = ""]) => words.split(/\s+/));
@@ -44,14 +48,14 @@ export function readResolvConf(text: string): ResolverOptions {
     return found === undefined ? undefined : Number(found.slice(name.length + 1));
   };
   return {
-    servers: Math.min(MOST_SERVERS, Math.max(1, servers)),
+    servers: Math.min(SERVERS_MAX, Math.max(1, servers)),
     timeoutMs: 1000 * (number("timeout") ?? RESOLVER_DEFAULTS.timeoutMs / 1000),
     attempts: number("attempts") ?? RESOLVER_DEFAULTS.attempts,
     rotate: options.includes("rotate"),
   };
 }
 
-/** `refuses`: answers with an ICMP error, at once. `silent`: says nothing. */
+/** A server that `refuses` replies at once with an ICMP error, and a `silent` one never replies. */
 export type ResolverState = "well" | "refuses" | "silent";
 
 export interface Lookup {
@@ -60,8 +64,9 @@ export interface Lookup {
 }
 
 /**
- * One lookup. There is no memory of dead servers: each starts with the first (`rotate`: the next in turn, `turn` counts lookups). A silent
- * server is waited for by its place in the list: the first for `timeout`, the n-th for its 2^n-fold shared out among all servers.
+ * Simulates one lookup. glibc does not remember dead servers, so each lookup starts at the first server, or
+ * with `rotate` at the next one (`turn` counts lookups). The wait for a silent server is `timeout` for the
+ * first one, and `timeout` × 2^n divided by the number of servers for index n.
  */
 export function lookUp(
   options: ResolverOptions,

@@ -1,37 +1,42 @@
-/** How Linux shares flows among next hops of equal cost, and which flows move when the next hops change. A flow is a point in [0, 1). */
+/**
+ * Models how Linux spreads flows over equal-cost next hops (ECMP), and which flows move when the next hops
+ * change. A flow is represented by its hash in [0, 1).
+ */
 
-/** Default hashing: equal slices in the order of the next hops. */
-export function nextHop<Door>(doors: readonly Door[], flow: number): Door | undefined {
-  return doors[Math.floor(flow * doors.length)];
+/** The default hashing gives each next hop an equal, contiguous slice of the hash space. */
+export function nextHop<Hop>(hops: readonly Hop[], flow: number): Hop | undefined {
+  return hops[Math.floor(flow * hops.length)];
 }
 
-/** A resilient group: buckets that stay with their door. */
-export function fillBuckets<Door>(doors: readonly Door[], count: number): Door[] {
+/** Creates the buckets of a resilient next-hop group. A bucket keeps its next hop when other hops change. */
+export function fillBuckets<Hop>(hops: readonly Hop[], count: number): Hop[] {
   return Array.from(
-    { length: doors.length === 0 ? 0 : count },
-    (_, bucket) => doors[bucket % doors.length] as Door,
+    { length: hops.length === 0 ? 0 : count },
+    (_, bucket) => hops[bucket % hops.length] as Hop,
   );
 }
 
 /**
- * The buckets after the doors changed. Those of a door that left go to the others in turn; a door that came takes its share, but only of
- * buckets that `idle` for the group's timer.
+ * Returns the buckets after the next hops have changed. The buckets of a removed hop go to the hops with the
+ * fewest. A new hop takes over only buckets that have been `idle` for the group's idle timer.
  */
-export function rebalance<Door>(
-  buckets: readonly Door[],
-  doors: readonly Door[],
+export function rebalance<Hop>(
+  buckets: readonly Hop[],
+  hops: readonly Hop[],
   idle: (bucket: number) => boolean,
-): Door[] {
-  const held = new Map(doors.map((door) => [door, 0]));
-  for (const door of buckets) if (held.has(door)) held.set(door, (held.get(door) ?? 0) + 1);
-  const fair = buckets.length / doors.length;
-  const poorest = () => doors.reduce((a, b) => ((held.get(b) ?? 0) < (held.get(a) ?? 0) ? b : a));
-  return buckets.map((door, bucket) => {
-    const holds = held.get(door);
-    if (holds !== undefined && (holds <= fair || !idle(bucket))) return door;
-    const taker = poorest();
-    if (holds !== undefined) held.set(door, holds - 1);
-    held.set(taker, (held.get(taker) ?? 0) + 1);
-    return taker;
+): Hop[] {
+  const bucketCounts = new Map(hops.map((hop) => [hop, 0]));
+  for (const hop of buckets)
+    if (bucketCounts.has(hop)) bucketCounts.set(hop, (bucketCounts.get(hop) ?? 0) + 1);
+  const fair = buckets.length / hops.length;
+  const leastLoaded = () =>
+    hops.reduce((a, b) => ((bucketCounts.get(b) ?? 0) < (bucketCounts.get(a) ?? 0) ? b : a));
+  return buckets.map((hop, bucket) => {
+    const bucketCount = bucketCounts.get(hop);
+    if (bucketCount !== undefined && (bucketCount <= fair || !idle(bucket))) return hop;
+    const newHop = leastLoaded();
+    if (bucketCount !== undefined) bucketCounts.set(hop, bucketCount - 1);
+    bucketCounts.set(newHop, (bucketCounts.get(newHop) ?? 0) + 1);
+    return newHop;
   });
 }

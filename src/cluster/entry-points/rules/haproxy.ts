@@ -1,34 +1,43 @@
 /**
- * HAProxy 2.6 before servers: what its health checks make it believe, and what it does with a connection or request until
- * then. Figures: docs/validation/entry-points.md. Times in ms.
+ * Models HAProxy 2.6: when its health checks mark a server down or up, and what happens to connections and
+ * requests in the meantime. Measurements are in docs/validation/entry-points.md. Times are in ms.
  */
-import { type Answer, answerOf, type Condition, conditionAt, type Spell } from "./backend.js";
+import { type Answer, answerOf, type Condition, type ConditionChange, conditionAt } from "./backend.js";
 
 export interface HaproxySettings {
   readonly mode: "tcp" | "http";
-  /** Between two checks, and how many in a row take a server out and bring it back. */
+  /**
+   * The check interval. `fall` consecutive failures mark a server down, and `rise` consecutive successes mark
+   * it up.
+   */
   readonly interMs: number;
   readonly fall: number;
   readonly rise: number;
-  /** `timeout check`; without it a check may last `interMs`. */
+  /** `timeout check`. If it is not set, a check may take up to `interMs`. */
   readonly checkTimeoutMs: number | undefined;
-  /** The check asks for a page (`option httpchk`), not only for a connection. */
+  /** Whether the check sends an HTTP request (`option httpchk`) instead of only connecting. */
   readonly httpCheck: boolean;
   readonly connectTimeoutMs: number;
   readonly serverTimeoutMs: number;
   readonly retries: number;
-  /** Another server is taken after every so many tries; -1: for the last one only; 0: never. */
+  /**
+   * `option redispatch`: switch to another server every this many tries. -1 switches only for the last retry,
+   * and 0 never does.
+   */
   readonly redispatch: number;
-  /** `retry-on all-retryable-errors`: answers that never came or were 5xx are tried again too. */
+  /** `retry-on all-retryable-errors`: missing responses and 5xx responses are retried too. */
   readonly retryAnswers: boolean;
   readonly slowStartMs: number;
   /** `on-marked-down shutdown-sessions`. */
   readonly shutsSessions: boolean;
-  /** `observe` with `on-error mark-down`: bad answers in a row that take a server out; 0: not watched. */
+  /**
+   * `observe` with `on-error mark-down`: this many consecutive bad responses mark a server down. 0 disables
+   * it.
+   */
   readonly errorLimit: number;
 }
 
-/** Defaults of HAProxy, with the time-outs that its manual's examples set. */
+/** HAProxy's defaults, with the timeouts from the examples in its manual. */
 export const HAPROXY_DEFAULTS: HaproxySettings = {
   mode: "tcp",
   interMs: 2000,
@@ -46,13 +55,13 @@ export const HAPROXY_DEFAULTS: HaproxySettings = {
   errorLimit: 0,
 };
 
-/** Pause before the same server is tried again after a refusal; never longer than the time-out of a connection. */
+/** The pause before retrying a server that refused the connection. It is capped at the connect timeout. */
 const TURN_AROUND_MS = 1000;
 
-/** What a check finds of a server. `unready`: the page of the check alone says 503. */
+/** A server's state as a health check sees it. `unready` means that only the health check URL returns 503. */
 export type Health = Condition | "unready";
 
-/** How long a check of it lasts until it fails; undefined: it passes. */
+/** Returns how long a check takes to fail, or undefined if it passes. */
 export function failedCheckMs(settings: HaproxySettings, health: Health): number | undefined {
   const { interMs, checkTimeoutMs, connectTimeoutMs, httpCheck } = settings;
   switch (health) {
@@ -72,66 +81,72 @@ export function failedCheckMs(settings: HaproxySettings, health: Health): number
 }
 
 /**
- * Time to notice: from the first check after the fault to the mark "down". The next check starts one `inter` after the last one ended.
- * Undefined: never.
+ * Returns the time from the first check after a failure until the server is marked down, or undefined if it
+ * never is. Each check starts one `inter` after the previous one ended.
  */
-export function noticeMs(settings: HaproxySettings, health: Health): number | undefined {
-  const lasts = failedCheckMs(settings, health);
-  return lasts === undefined ? undefined : settings.fall * lasts + (settings.fall - 1) * settings.interMs;
+export function markDownAfterMs(settings: HaproxySettings, health: Health): number | undefined {
+  const checkMs = failedCheckMs(settings, health);
+  return checkMs === undefined ? undefined : settings.fall * checkMs + (settings.fall - 1) * settings.interMs;
 }
 
-/** Time to come back: from the first check that passes to the mark "up". */
-export function comeBackMs({ rise, interMs }: HaproxySettings): number {
+/** Returns the time from the first successful check until the server is marked up. */
+export function markUpAfterMs({ rise, interMs }: HaproxySettings): number {
   return (rise - 1) * interMs;
 }
 
-/** Share of its full weight that a server has so long after it was marked up. */
-export function slowStartShare({ slowStartMs }: HaproxySettings, upForMs: number): number {
+/** Returns the fraction of its full weight that a server has `upForMs` after it was marked up. */
+export function slowStartFraction({ slowStartMs }: HaproxySettings, upForMs: number): number {
   return slowStartMs === 0 || upForMs >= slowStartMs ? 1 : Math.max(0.01, upForMs / slowStartMs);
 }
 
-/** What HAProxy sees and asks for while it serves one connection or request. */
-export interface HaproxyWorld {
-  life(server: number): readonly Spell[];
-  /** The next server in turn at that moment, not `but`; undefined if none is up. */
-  pick(atMs: number, but?: number): number | undefined;
-  /** When the server is next marked down after that moment; Infinity if never. */
+/** The environment that HAProxy interacts with while it handles one connection or request. */
+export interface HaproxyEnvironment {
+  history(server: number): readonly ConditionChange[];
+  /** Returns the next server in rotation other than `except`, or undefined if none is up. */
+  pick(atMs: number, except?: number): number | undefined;
+  /** Returns when the server is next marked down after `afterMs`, or Infinity if never. */
   markedDownMs(server: number, afterMs: number): number;
-  /** Told of each answer, for `observe`. */
+  /** Called with each response, to implement `observe`. */
   answered(server: number, atMs: number, good: boolean): void;
 }
 
-/** How it ended for the client: an answer, the 500 of the server, a status of HAProxy's own, or closed without a word. */
+/**
+ * The outcome for the client: a response, the server's 500, a status generated by HAProxy, or a connection
+ * closed without a response.
+ */
 export interface HaproxyOutcome {
   readonly kind: "answer" | "error" | 502 | 503 | 504 | "closed" | "nothing";
   readonly atMs: number;
   readonly server: number | undefined;
 }
 
-/** Serves one request (http) or a new connection and its first request (tcp) from `atMs` on. */
+/**
+ * Handles one request (http mode), or a new connection with its first request (tcp mode), starting at `atMs`.
+ */
 export function serveByHaproxy(
   settings: HaproxySettings,
-  world: HaproxyWorld,
+  environment: HaproxyEnvironment,
   atMs: number,
   serviceMs: number,
 ): HaproxyOutcome {
   const http = settings.mode === "http";
   let now = atMs;
-  let server = world.pick(now);
+  let server = environment.pick(now);
   for (let tries = 1; ; tries++) {
     if (server === undefined) return { kind: http ? 503 : "closed", atMs: now, server };
-    const tried = tryServer(settings, world.life(server), now, serviceMs);
-    const shutMs = settings.shutsSessions ? world.markedDownMs(server, now) : Infinity;
+    const tried = tryServer(settings, environment.history(server), now, serviceMs);
+    const shutMs = settings.shutsSessions ? environment.markedDownMs(server, now) : Infinity;
     if (shutMs < tried.atMs) return { kind: http ? 503 : "closed", atMs: shutMs, server };
-    if (tried.connected) world.answered(server, tried.atMs, tried.kind === "answer");
-    const again = tried.connected
+    if (tried.connected) environment.answered(server, tried.atMs, tried.kind === "answer");
+    const shouldRetry = tried.connected
       ? http && settings.retryAnswers && tried.kind !== "answer"
       : tried.kind !== "answer";
-    if (!again || tries > settings.retries) return { kind: finalKind(http, tried), atMs: tried.atMs, server };
+    if (!shouldRetry || tries > settings.retries)
+      return { kind: finalKind(http, tried), atMs: tried.atMs, server };
     now = tried.atMs;
     const { redispatch, retries, connectTimeoutMs } = settings;
     if (redispatch > 0 ? tries % redispatch === 0 : redispatch < 0 && tries === retries) {
-      server = world.pick(now, server) ?? server;
+      server = environment.pick(now, server) ?? server;
     } else if (tried.kind === "closed") now += Math.min(TURN_AROUND_MS, connectTimeoutMs);
   }
 }
@@ -142,14 +157,14 @@ interface Try extends Answer {
 
 function tryServer(
   { mode, connectTimeoutMs, serverTimeoutMs }: HaproxySettings,
-  life: readonly Spell[],
+  history: readonly ConditionChange[],
   atMs: number,
   serviceMs: number,
 ): Try {
-  const condition = conditionAt(life, atMs);
+  const condition = conditionAt(history, atMs);
   if (condition === "killed" || condition === "stopped") return { kind: "closed", atMs, connected: false };
   if (condition === "silent") return { kind: "nothing", atMs: atMs + connectTimeoutMs, connected: false };
-  const answer = answerOf(life, atMs, serviceMs);
+  const answer = answerOf(history, atMs, serviceMs);
   if (answer.kind !== "nothing") return { ...answer, connected: true };
   return { kind: mode === "http" ? "nothing" : "closed", atMs: atMs + serverTimeoutMs, connected: true };
 }

@@ -1,18 +1,27 @@
-/** The front doors of a scenario as plain data, outermost first. Times in µs, centres and nodes by id. */
+/**
+ * The compiled entry points of a scenario, as plain data. Times are in µs, and centres and nodes are given by
+ * id.
+ */
 import type { Micros } from "../../../base/units/time.js";
 import type { PassiveHealth } from "./passive.js";
 
-/** A machine or process that a door stands on; each can fail by itself. */
-export interface DoorHost {
-  /** `<door>-<centre>-<ordinal from 0>` or `<door>-<node>`; of a door without a place the door's own name. */
+/** A machine or process that runs an entry point. Each host can fail independently. */
+export interface EntryPointHost {
+  /**
+   * `<entry point>-<centre>-<ordinal from 0>` or `<entry point>-<node>`. If the entry point has no location,
+   * this is its own name.
+   */
   readonly name: string;
-  /** -1: outside of all centres. */
+  /** -1 if the host is outside all centres. */
   readonly centre: number;
-  /** The cluster's node that it runs on, or -1: a machine of its own. */
+  /** The cluster node that it runs on, or -1 for a dedicated machine. */
   readonly node: number;
 }
 
-/** Something asked again and again; `failures` in a row are a loss, `successes` a return. */
+/**
+ * A periodic health check. The target is down after `failures` consecutive failures, and up after `successes`
+ * consecutive successes.
+ */
 export interface HealthCheck {
   readonly everyUs: Micros;
   readonly timeoutUs: Micros;
@@ -20,87 +29,103 @@ export interface HealthCheck {
   readonly successes: number;
 }
 
-interface DoorBase {
-  /** Unique. */
+interface EntryPointBase {
+  /** Unique among the entry points. */
   readonly name: string;
-  readonly hosts: readonly DoorHost[];
-  /** Requests a second that one host carries; undefined: any number. */
+  readonly hosts: readonly EntryPointHost[];
+  /** The requests per second that one host can handle, or undefined for no limit. */
   readonly hostCapacity?: number;
 }
 
-/** A name that leads to the nearest centre that its health checks find well. */
-export interface NameDoor extends DoorBase {
+/** A DNS name that resolves to the nearest centre that passes its health checks. */
+export interface DnsEntryPointModel extends EntryPointBase {
   readonly kind: "dns";
-  /** Where it may lead. */
+  /** The centres to which the name may resolve. */
   readonly centres: readonly number[];
   readonly ttlUs: Micros;
   readonly check: HealthCheck;
 }
 
-/** An address that one host has at a time (keepalived). */
-export interface VrrpDoor extends DoorBase {
+/** A virtual IP address that one host holds at a time (keepalived). */
+export interface VrrpEntryPointModel extends EntryPointBase {
   readonly kind: "vrrp";
   readonly advertUs: Micros;
-  /** The first host takes the address back when it returns from a restart. */
+  /** Whether the first host takes the address back after it has restarted. */
   readonly preempt: boolean;
-  /** A script that gives the address away when nothing behind the host answers. */
+  /** A track script that gives up the address when no backend behind the host responds. */
   readonly check?: HealthCheck;
 }
 
-/** An address that all hosts announce (BIRD); routers share the connections out. */
-export interface BgpDoor extends DoorBase {
+/** An anycast address that all hosts announce (BIRD). Routers spread the connections over them. */
+export interface BgpEntryPointModel extends EntryPointBase {
   readonly kind: "bgp";
   readonly holdUs: Micros;
   readonly bfd?: { readonly intervalUs: Micros; readonly multiplier: number };
-  /** `equal`: all hosts get their part; `nearest`: those that are nearest to the users' centre. */
+  /**
+   * With `equal`, all hosts get the same fraction. With `nearest`, only the hosts closest to the users'
+   * centre are used.
+   */
   readonly paths: "equal" | "nearest";
-  /** A script that withdraws the route when nothing behind the host answers. */
+  /** A script that withdraws the route when no backend behind the host responds. */
   readonly check?: HealthCheck;
 }
 
-/** Connections shared out among nodes whose port answers the checks (HAProxy, a cloud's balancer). */
-export interface BalancerDoor extends DoorBase {
+/**
+ * A load balancer that spreads connections over the nodes that pass its health checks (HAProxy or a cloud
+ * load balancer).
+ */
+export interface LoadBalancerModel extends EntryPointBase {
   readonly kind: "balancer";
-  /** Whose nodes it sends to; undefined: those of the centre in which it stands. */
+  /** The centres whose nodes it uses. If undefined, each host uses the nodes of its own centre. */
   readonly centres?: readonly number[];
   readonly check: HealthCheck;
-  /** What a dead node does not take goes to another one. */
+  /** Whether a connection to a dead node is retried on another one. */
   readonly redispatch: boolean;
 }
 
-/** Connections shared out among nodes by a proxy that learns from failed requests alone (nginx). */
-export interface NginxDoor extends DoorBase {
+/** A proxy that spreads connections over nodes and has only passive health checks (nginx). */
+export interface NginxModel extends EntryPointBase {
   readonly kind: "nginx";
-  /** Whose nodes it sends to; undefined: those of the centre in which it stands. */
+  /** The centres whose nodes it uses. If undefined, each host uses the nodes of its own centre. */
   readonly centres?: readonly number[];
-  /** How long it waits for a silent node before it tries the next; users who give up before teach it nothing. */
+  /**
+   * How long it waits for an unresponsive node before trying the next. If the user gives up first, no failure
+   * is counted.
+   */
   readonly connectTimeoutUs: Micros;
   readonly passive: PassiveHealth;
 }
 
-/** Nodes' own addresses, as clients have them in a list: nobody checks anything. */
-export interface NodePortDoor extends DoorBase {
+/** A static list of node addresses that clients use directly, without health checks. */
+export interface NodePortModel extends EntryPointBase {
   readonly kind: "nodePort";
   readonly centres: readonly number[];
 }
 
-/** Proxies that run as pods (ingress-nginx), and ask the next pod where one does not answer. */
-export interface IngressDoor extends DoorBase {
+/** An ingress controller that runs as pods (ingress-nginx) and retries failed requests on the next pod. */
+export interface IngressModel extends EntryPointBase {
   readonly kind: "ingress";
-  /** The Service that leads to them. */
+  /** The namespace and name of the controller's Service. */
   readonly namespace: string;
   readonly service: string;
-  /** How long they wait for a silent pod before they try the next. */
+  /** How long it waits for an unresponsive pod before trying the next. */
   readonly connectTimeoutUs: Micros;
-  /** Pods that one request may be sent to. */
+  /** The maximum number of pods that one request is sent to. */
   readonly tries: number;
-  /** undefined: they remember no failures. */
+  /** Undefined if the controller never ejects pods. */
   readonly passive?: PassiveHealth;
 }
 
-export type DoorModel = NameDoor | VrrpDoor | BgpDoor | BalancerDoor | NginxDoor | NodePortDoor | IngressDoor;
+export type EntryPointModel =
+  | DnsEntryPointModel
+  | VrrpEntryPointModel
+  | BgpEntryPointModel
+  | LoadBalancerModel
+  | NginxModel
+  | NodePortModel
+  | IngressModel;
 
-/** All hosts of all doors, in order: failures name them by their place in this list. */
-export function hostsOf(doors: readonly DoorModel[] | undefined): readonly DoorHost[] {
-  return (doors ?? []).flatMap(({ hosts }) => hosts);
+/** Lists the hosts of all entry points in order. Failures refer to a host by its index in this list. */
+export function hostsOf(entryPoints: readonly EntryPointModel[] | undefined): readonly EntryPointHost[] {
+  return (entryPoints ?? []).flatMap(({ hosts }) => hosts);
 }

@@ -1,16 +1,21 @@
 /**
- * nginx 1.22 before servers: no checks of its own, only the count of failed attempts, and the next server if the request allows it. Figures:
- * docs/validation/entry-points.md. Rules: ngx_http_upstream_round_robin.c and the manual of ngx_http_proxy_module. Its clock counts whole seconds.
+ * Models nginx 1.22 as a reverse proxy. It has no active health checks: it counts failed attempts, and tries
+ * the next server if the request may be retried. Its clock counts whole seconds. Follows
+ * ngx_http_upstream_round_robin.c and the manual of ngx_http_proxy_module. Measurements are in
+ * docs/validation/entry-points.md.
  */
-import { answerOf, conditionAt, type Spell } from "./backend.js";
+import { answerOf, type ConditionChange, conditionAt } from "./backend.js";
 
 export interface NginxSettings {
-  /** So many failures within `failTimeoutS` take a server out for as long; 0: never. */
+  /**
+   * This many failures within `failTimeoutS` make a server unavailable for `failTimeoutS`. 0 disables the
+   * accounting.
+   */
   readonly maxFails: number;
   readonly failTimeoutS: number;
-  /** Words of `proxy_next_upstream`. */
+  /** The conditions listed in `proxy_next_upstream`. */
   readonly nextUpstream: ReadonlySet<string>;
-  /** `proxy_next_upstream_tries`; 0: as many as there are servers. */
+  /** `proxy_next_upstream_tries`. 0 means one try per server. */
   readonly tries: number;
   readonly connectTimeoutMs: number;
   readonly readTimeoutMs: number;
@@ -25,10 +30,10 @@ export const NGINX_DEFAULTS: NginxSettings = {
   readTimeoutMs: 60_000,
 };
 
-/** What a worker believes of one server. */
+/** A worker's state for one upstream server. */
 export interface NginxPeer {
   credit: number;
-  /** Falls with failures, grows back by one a turn. */
+  /** The effective weight, which drops on failures and recovers by one per selection round. */
   weight: number;
   fails: number;
   failedS: number;
@@ -39,7 +44,10 @@ export function freshPeer(): NginxPeer {
   return { credit: 0, weight: 1, fails: 0, failedS: -1, checkedS: -1 };
 }
 
-/** The next server that is in turn, not tried yet and not out; undefined: 502 at once. */
+/**
+ * Picks the next available server that has not been tried. Returns undefined if there is none, and nginx then
+ * responds with 502.
+ */
 export function pickPeer(
   { maxFails, failTimeoutS }: NginxSettings,
   peers: readonly NginxPeer[],
@@ -49,8 +57,8 @@ export function pickPeer(
   let total = 0;
   let best: NginxPeer | undefined;
   for (const peer of peers) {
-    const out = maxFails > 0 && peer.fails >= maxFails && nowS - peer.checkedS <= failTimeoutS;
-    if (out || tried.has(peer)) continue;
+    const isUnavailable = maxFails > 0 && peer.fails >= maxFails && nowS - peer.checkedS <= failTimeoutS;
+    if (isUnavailable || tried.has(peer)) continue;
     peer.credit += peer.weight;
     total += peer.weight;
     if (peer.weight < 1) peer.weight++;
@@ -58,49 +66,50 @@ export function pickPeer(
   }
   if (best === undefined) return undefined;
   best.credit -= total;
-  // One request alone tries a server that was out; its fate decides for the others.
+  // Only one request probes a server whose fail timeout has passed. Its result decides whether the server is
+  // used again.
   if (nowS - best.checkedS > failTimeoutS) best.checkedS = nowS;
   return best;
 }
 
-/** Counts a failed attempt, when it fails. */
-export function noteFailure({ maxFails }: NginxSettings, peer: NginxPeer, nowS: number): void {
+/** Records a failed attempt. `nowS` is the time of the failure. */
+export function recordFailure({ maxFails }: NginxSettings, peer: NginxPeer, nowS: number): void {
   peer.fails++;
   peer.failedS = nowS;
   peer.checkedS = nowS;
   if (maxFails > 0) peer.weight = Math.max(0, peer.weight - Math.floor(1 / maxFails));
 }
 
-/** An answer forgives what failed before the last look. */
-export function noteAnswer(peer: NginxPeer): void {
+/** A response resets the failure count if the last failure came before the last probe. */
+export function recordResponse(peer: NginxPeer): void {
   if (peer.failedS < peer.checkedS) peer.fails = 0;
 }
 
-/** How one attempt at a server went. */
+/** The result of one attempt on one server. */
 export interface NginxAttempt {
   readonly kind: "answer" | "error" | "timeout" | "http_500";
   readonly atMs: number;
-  /** The request had gone out: it is repeated only if that does no harm. */
+  /** Whether the request had already been sent. If so, by default it is retried only if it is idempotent. */
   readonly sent: boolean;
 }
 
 export function attempt(
   { connectTimeoutMs, readTimeoutMs }: NginxSettings,
-  life: readonly Spell[],
+  history: readonly ConditionChange[],
   atMs: number,
   serviceMs: number,
 ): NginxAttempt {
-  const condition = conditionAt(life, atMs);
+  const condition = conditionAt(history, atMs);
   if (condition === "killed" || condition === "stopped") return { kind: "error", atMs, sent: false };
   if (condition === "silent") return { kind: "timeout", atMs: atMs + connectTimeoutMs, sent: false };
-  const answer = answerOf(life, atMs, serviceMs);
+  const answer = answerOf(history, atMs, serviceMs);
   if (answer.kind === "nothing") return { kind: "timeout", atMs: atMs + readTimeoutMs, sent: true };
   const kind = answer.kind === "closed" ? "error" : answer.kind === "error" ? "http_500" : "answer";
   return { kind, atMs: answer.atMs, sent: true };
 }
 
-/** Whether a failed attempt may be followed by another server. */
-export function mayPassOn(
+/** Whether a failed attempt may be retried on the next server. */
+export function mayTryNextUpstream(
   { nextUpstream }: NginxSettings,
   { kind, sent }: NginxAttempt,
   post: boolean,

@@ -1,26 +1,34 @@
 /**
- * Proxies that learn from failed requests alone: when a server is left out, how long, and what further tries are worth. nginx: max_fails,
- * fail_timeout, proxy_next_upstream_tries; Envoy: outlier detection, max_ejection_percent. Draws in [0, 1).
+ * Formulas for passive health checks: when a server is ejected, for how long, and how much retries help. They
+ * correspond to max_fails, fail_timeout and proxy_next_upstream_tries in nginx, and to outlier detection and
+ * max_ejection_percent in Envoy. Random numbers are uniform in [0, 1).
  */
 
 export interface PassiveHealth {
-  /** So many failed requests take a server out. */
+  /** The number of failed requests that ejects a server. */
   readonly failures: number;
   readonly forMs: number;
-  /** Share of the servers that may be out at a time; below 1 one may always be, and where none is left all are asked. */
+  /**
+   * The maximum fraction of servers that may be ejected at once. Below 1, one server may always be ejected,
+   * and if none would remain, all are used.
+   */
   readonly most: number;
 }
 
-/** From a server's first refusal until a proxy leaves it out, which gets so many requests a second for each server. */
-export function leftOutAfterMs({ failures }: PassiveHealth, requestsPerSecond: number): number {
+/**
+ * Returns the time from a server's first refusal until it is ejected. `requestsPerSecond` is the rate from
+ * one proxy to that server.
+ */
+export function ejectedAfterMs({ failures }: PassiveHealth, requestsPerSecond: number): number {
   return requestsPerSecond > 0 ? (1000 * failures) / requestsPerSecond : Infinity;
 }
 
 /**
- * The same until all of the servers are left out, where each passes requests on to the same pods, `refused` of which refuse: a request goes on
- * from server to server until one answers, and takes out those before.
+ * Returns the time until all servers are ejected, if each one forwards to the same pods and the fraction
+ * `refused` of those refuses connections. A request is retried on one server after another until it succeeds,
+ * and counts as a failure on each server that it leaves.
  */
-export function allLeftOutAfterMs(
+export function allEjectedAfterMs(
   { failures }: PassiveHealth,
   servers: number,
   refused: number,
@@ -30,20 +38,26 @@ export function allLeftOutAfterMs(
   return requestsPerSecond > 0 ? (1000 * requests) / requestsPerSecond : Infinity;
 }
 
-/** Until one request tries it again: nginx' clock counts whole seconds. */
-export function triedAgainAfterMs({ forMs }: PassiveHealth, draw: number): number {
-  return forMs + 1000 * draw;
+/**
+ * Returns the time until an ejected server is tried again. nginx's clock counts whole seconds, which adds up
+ * to 1 s.
+ */
+export function ejectionDurationMs({ forMs }: PassiveHealth, random: number): number {
+  return forMs + 1000 * random;
 }
 
-/** Which of the servers that are marked stay out, in their order. */
-export function leftOutOf(servers: number, marked: number, most: number): number {
-  if (most >= 1) return marked;
-  const out = Math.min(marked, Math.max(1, Math.floor(most * servers)));
-  return out === servers ? 0 : out;
+/** Returns how many of the `marked` servers are really ejected, given the maximum fraction. */
+export function ejectedCount(servers: number, marked: number, maxFraction: number): number {
+  if (maxFraction >= 1) return marked;
+  const ejected = Math.min(marked, Math.max(1, Math.floor(maxFraction * servers)));
+  return ejected === servers ? 0 : ejected;
 }
 
-/** Share of the requests that fail at every try: each goes to a server that it has not met, so many of which fail. */
-export function lostInAll(tries: number, failing: number, servers: number): number {
+/**
+ * Returns the fraction of requests that fail on every try, if each try goes to a different server and
+ * `failing` of the servers fail.
+ */
+export function allTriesFailFraction(tries: number, failing: number, servers: number): number {
   if (failing === servers) return servers === 0 ? 0 : 1;
   if (tries > failing) return 0;
   let lost = 1;

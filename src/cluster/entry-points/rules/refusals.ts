@@ -1,23 +1,24 @@
 /**
- * Linux refuses in two ways. A closed TCP port answers each SYN with a reset. A closed UDP port and a REJECT rule answer with ICMP, and that is
- * limited for each asking host: one a second (`net.ipv4.icmp_ratelimit`) after a burst of six. What gets no answer waits for its time-out.
+ * Models Linux's rate limit on ICMP errors. A closed TCP port answers every SYN with a reset, but a closed
+ * UDP port or a REJECT rule answers with ICMP. Those errors are limited per client host to one per second
+ * (`net.ipv4.icmp_ratelimit`) after a burst of six. A client that gets no error waits for its timeout.
  */
 
 const EACH_MS = 1000;
 const BURST = 6;
 
-/** What one host may still be told. */
+/** The token bucket for ICMP errors to one host. */
 export interface IcmpAllowance {
   tokensMs: number;
   lastMs: number;
 }
 
-/** A host that was told nothing for long. */
+/** Returns the full bucket of a host that has not been sent any error recently. */
 export function fullAllowance(atMs: number): IcmpAllowance {
   return { tokensMs: BURST * EACH_MS, lastMs: atMs };
 }
 
-/** Whether a refusal is sent at `atMs`; takes it off the allowance. */
+/** Whether an ICMP error is sent at `atMs`. If so, one token is consumed. */
 export function maySendIcmp(allowance: IcmpAllowance, atMs: number): boolean {
   const tokens = Math.min(BURST * EACH_MS, allowance.tokensMs + Math.max(0, atMs - allowance.lastMs));
   const allowed = tokens >= EACH_MS;

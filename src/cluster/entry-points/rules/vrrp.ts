@@ -1,58 +1,77 @@
-/** A virtual address that keepalived moves by VRRP, and the neighbours that must hear of it. Figures: docs/validation/entry-points.md. Times in ms. */
+/**
+ * Computes how long keepalived takes to move a virtual IP address with VRRP, and how long neighbours keep a
+ * stale ARP entry for it. Measurements are in docs/validation/entry-points.md. Times are in ms.
+ */
 
 export interface VrrpSettings {
   readonly advertMs: number;
   readonly version: 2 | 3;
 }
 
-/** By how much a backup of that priority lets better ones go first; also the whole take-over after an orderly stop. */
+/**
+ * Returns the skew time, which lets backups with a higher priority take over first. After a graceful shutdown
+ * it is the entire failover time.
+ */
 export function skewMs({ advertMs, version }: VrrpSettings, priority: number): number {
   return ((version === 2 ? 1000 : advertMs) * (256 - priority)) / 256;
 }
 
-/** How long a backup waits after the last advert it heard. */
+/** Returns how long a backup waits after the last advertisement before it becomes master. */
 export function masterDownMs(settings: VrrpSettings, priority: number): number {
   return 3 * settings.advertMs + skewMs(settings, priority);
 }
 
-/** Priorities of a door's hosts in order: keepalived's default for all but the first. */
-export function priorityOf(place: number): number {
-  return place === 0 ? 150 : Math.max(1, 101 - place);
+/**
+ * Returns a host's priority by its index: 150 for the first, then descending from keepalived's default of
+ * 100.
+ */
+export function priorityOf(hostIndex: number): number {
+  return hostIndex === 0 ? 150 : Math.max(1, 101 - hostIndex);
 }
 
-/** keepalived itself is up so long after its start at the latest. */
+/** The maximum start-up time of keepalived. */
 const START_MS = 1000;
 
-/** From the loss of the master until the next one has the address; `age` in [0, 1): of the last advert. */
+/**
+ * Returns the time from the master's failure until a backup holds the address. `age`, in [0, 1), is the age
+ * of the last advertisement as a fraction of the interval.
+ */
 export function takeOverMs(settings: VrrpSettings, priority: number, age: number): number {
   return masterDownMs(settings, priority) - age * settings.advertMs;
 }
 
-/** From the start of a host until it has taken the address back from one of lower priority, which serves until then. */
-export function takeBackMs(settings: VrrpSettings, priority: number, start: number): number {
+/**
+ * Returns the time from a host's start until it has preempted a lower-priority master, which serves until
+ * then.
+ */
+export function preemptMs(settings: VrrpSettings, priority: number, start: number): number {
   return START_MS * start + masterDownMs(settings, priority);
 }
 
 /**
- * Whether a master that returns to the network black-holes the address: the backup hears it first and steps down in silence, so that nobody
- * announces the address again. Its adverts run one skew behind. `draw` in [0, 1).
+ * Whether a master that rejoins the network black-holes the address. That happens if the backup receives the
+ * master's advertisement before sending its own: it steps down silently, and no gratuitous ARP is sent. The
+ * backup's advertisements lag by one skew time. `random` is in [0, 1).
  */
-export function stepsDownUnheard(backupPriority: number, draw: number): boolean {
-  return draw < backupPriority / 256;
+export function stepsDownSilently(backupPriority: number, random: number): boolean {
+  return random < backupPriority / 256;
 }
 
 const REACHABLE_MS = [15_000, 45_000] as const;
 const DELAY_MS = 5000;
 const PROBES_MS = 3000;
 
-/** Linux rounds a timer up to the next slot of its wheel: 0.5 s wide up to 32.8 s ahead, 4.1 s wide beyond. */
+/**
+ * Linux rounds a timer up to the next slot of its timer wheel. Slots are 0.5 s wide up to 32.8 s ahead, and
+ * 4.1 s wide beyond that.
+ */
 function slotMs(timerMs: number): number {
   return timerMs < 32_768 ? 512 : 4096;
 }
 
 /**
- * How long a Linux neighbour goes on sending to a host that no longer answers, unless it hears an announcement: the reachable time, a delay and
- * three probes. Draws in [0, 1).
+ * Returns how long a Linux neighbour keeps sending to a stale MAC address if it receives no gratuitous ARP:
+ * the reachable time, a delay and three probes. Both arguments are random numbers in [0, 1).
  */
 export function staleNeighbourMs(reachable: number, slot: number): number {
   const [low, high] = REACHABLE_MS;

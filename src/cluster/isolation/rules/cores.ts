@@ -1,43 +1,46 @@
 /**
- * The static CPU manager of one node, and its topology manager with scope container: which NUMA nodes a container's own
- * cores come from (pkg/kubelet/cm/cpumanager, cm/topologymanager). Cores are numbers, not names; hyperthreads, sockets and
- * the memory manager are left aside.
+ * Models one node's static CPU manager and its topology manager with container scope, which decide from which
+ * NUMA nodes a container's exclusive cores come (pkg/kubelet/cm/cpumanager, cm/topologymanager). Cores are
+ * only counted, not identified. Hyperthreads, sockets and the memory manager are not modelled.
  */
 
 /** KubeletConfiguration topologyManagerPolicy. */
 export type TopologyPolicy = "none" | "best-effort" | "restricted" | "single-numa-node";
 
-/** Cores taken from each NUMA node. */
+/** The number of cores taken from each NUMA node. */
 export type TakenCores = readonly number[];
 
 export interface Assignment {
-  /** By container that gets cores. */
+  /** One entry per container that gets exclusive cores. */
   readonly taken: readonly TakenCores[];
-  /** Some container's lie on more NUMA nodes than so many cores need. */
+  /** True if some container's cores span more NUMA nodes than necessary. */
   readonly scattered: boolean;
 }
 
 export class NodeCores {
-  readonly #each: number;
+  readonly #coresPerNode: number;
   readonly #free: number[];
 
   constructor(cores: number, numaNodes: number) {
-    this.#each = Math.floor(cores / numaNodes);
-    this.#free = Array.from({ length: numaNodes }, () => this.#each);
+    this.#coresPerNode = Math.floor(cores / numaNodes);
+    this.#free = Array.from({ length: numaNodes }, () => this.#coresPerNode);
   }
 
-  /** Gives each container so many cores; undefined: the kubelet refuses the pod (TopologyAffinityError), and nothing is taken. */
+  /**
+   * Assigns the wanted number of cores to each container. Returns undefined and assigns nothing if the
+   * kubelet rejects the pod (TopologyAffinityError).
+   */
   admit(wanted: readonly number[], policy: TopologyPolicy): Assignment | undefined {
     const taken: TakenCores[] = [];
     let scattered = false;
     for (const cores of wanted) {
-      const own = this.#take(cores, policy);
-      if (own === undefined) {
+      const containerCores = this.#take(cores, policy);
+      if (containerCores === undefined) {
         for (const given of taken) this.release(given);
         return undefined;
       }
-      taken.push(own);
-      if (own.filter((count) => count > 0).length > this.#fewest(cores)) scattered = true;
+      taken.push(containerCores);
+      if (containerCores.filter((count) => count > 0).length > this.#minNumaNodes(cores)) scattered = true;
     }
     return { taken, scattered };
   }
@@ -48,17 +51,17 @@ export class NodeCores {
     });
   }
 
-  /** NUMA nodes that so many cores need on an empty machine. */
-  #fewest(cores: number): number {
-    return Math.ceil(cores / this.#each);
+  /** Returns how many NUMA nodes this many cores would need on an empty machine. */
+  #minNumaNodes(cores: number): number {
+    return Math.ceil(cores / this.#coresPerNode);
   }
 
   #take(cores: number, policy: TopologyPolicy): TakenCores | undefined {
     const free = this.#free.reduce((sum, count) => sum + count, 0);
     if (cores > free) return undefined;
-    const nodes = policy === "none" ? this.#asTheyCome(cores) : this.#together(cores);
+    const nodes = policy === "none" ? this.#selectWithoutHints(cores) : this.#selectAligned(cores);
     const allowed =
-      policy === "single-numa-node" ? 1 : policy === "restricted" ? this.#fewest(cores) : nodes.length;
+      policy === "single-numa-node" ? 1 : policy === "restricted" ? this.#minNumaNodes(cores) : nodes.length;
     if (nodes.length > allowed) return undefined;
     const taken = this.#free.map(() => 0);
     let left = cores;
@@ -71,29 +74,32 @@ export class NodeCores {
     return taken;
   }
 
-  /** Without hints: whole free NUMA nodes while they are needed, then the fullest first (cpu_assignment.go, takeByTopology). */
-  #asTheyCome(cores: number): number[] {
+  /**
+   * Selects NUMA nodes without topology hints: entirely free ones while a whole one is needed, then those
+   * with the fewest free cores (cpu_assignment.go, takeByTopology).
+   */
+  #selectWithoutHints(cores: number): number[] {
     const order = this.#free.map((_, node) => node);
     const whole = order
-      .filter((node) => this.#free[node] === this.#each)
-      .slice(0, Math.floor(cores / this.#each));
+      .filter((node) => this.#free[node] === this.#coresPerNode)
+      .slice(0, Math.floor(cores / this.#coresPerNode));
     const rest = order
       .filter((node) => !whole.includes(node) && (this.#free[node] as number) > 0)
       .sort((a, b) => (this.#free[a] as number) - (this.#free[b] as number) || a - b);
-    return this.#enough([...whole, ...rest], cores);
+    return this.#shortestPrefix([...whole, ...rest], cores);
   }
 
-  /** The fewest NUMA nodes that have enough; of equally few those with the lowest numbers. */
-  #together(cores: number): number[] {
+  /** Selects as few NUMA nodes as possible. Ties go to the lowest ids. */
+  #selectAligned(cores: number): number[] {
     const order = this.#free.map((_, node) => node);
     const single = order.find((node) => (this.#free[node] as number) >= cores);
     if (single !== undefined) return [single];
     const byFree = order.sort((a, b) => (this.#free[b] as number) - (this.#free[a] as number) || a - b);
-    return this.#enough(byFree, cores);
+    return this.#shortestPrefix(byFree, cores);
   }
 
-  /** So many from the beginning of the list as have the cores together. */
-  #enough(nodes: readonly number[], cores: number): number[] {
+  /** Returns the shortest prefix of `nodes` that has enough free cores. */
+  #shortestPrefix(nodes: readonly number[], cores: number): number[] {
     let left = cores;
     const chosen: number[] = [];
     for (const node of nodes) {

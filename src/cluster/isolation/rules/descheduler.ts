@@ -1,6 +1,6 @@
 /**
- * The descheduler (sigs.k8s.io/descheduler) as a function: of a cluster's running pods it names those to evict, so that the
- * scheduler places them anew. It only evicts; where the new pods go it does not decide.
+ * The descheduler (sigs.k8s.io/descheduler) as a pure function that selects running pods to evict. It does
+ * not decide where their replacements go, which is up to the scheduler.
  */
 import type { Labels, PodSpec, TopologySpreadConstraint } from "../../../kube/api/objects.js";
 import { compileLabelSelector, labelOf } from "../../../kube/api/selectors.js";
@@ -9,7 +9,7 @@ import { CRITICAL_PRIORITY } from "../../../kube/api/well-known.js";
 import { compileRequiredNodeAffinity } from "../../../policies/framework/node-selector.js";
 import type { NodeInfo } from "../../../policies/framework/types.js";
 
-/** Its plugins, in the order in which they run here. */
+/** The supported plugins, in the order in which they run. */
 export const DESCHEDULER_PLUGINS = [
   "RemovePodsViolatingNodeTaints",
   "RemovePodsViolatingNodeAffinity",
@@ -20,27 +20,30 @@ export type DeschedulerPlugin = (typeof DESCHEDULER_PLUGINS)[number];
 
 export interface DeschedulerSettings {
   readonly plugins: readonly DeschedulerPlugin[];
-  /** Most evictions of one round; Infinity: as many as it finds. */
+  /** The eviction limits for one round. Infinity means no limit. */
   readonly perNodeMax: number;
   readonly perNamespaceMax: number;
   readonly totalMax: number;
 }
 
-/** A running pod that is not about to go. */
+/** A running pod that is not terminating. */
 export interface RunningPod {
   readonly id: number;
   readonly namespace: string;
-  /** Its ReplicaSet, StatefulSet or Job; "": nobody would make it anew. */
+  /** The pod's controller, or "" if it has none and would not be recreated. */
   readonly owner: string;
   readonly labels: Labels;
   readonly spec: PodSpec;
-  /** Index in the list of nodes. */
+  /** The index of its node in the `nodes` argument. */
   readonly node: number;
-  /** A DaemonSet's pods come back where they were. */
+  /** Whether the pod belongs to a DaemonSet, which would recreate it on the same node. */
   readonly daemon: boolean;
 }
 
-/** Ids of the pods to evict, in order. `nodes` are those that are Ready; pods of others are not looked at. */
+/**
+ * Returns the ids of the pods to evict, in order. `nodes` and `pods` must contain only Ready nodes and their
+ * pods.
+ */
 export function deschedule(
   nodes: readonly NodeInfo[],
   pods: readonly RunningPod[],
@@ -65,9 +68,9 @@ class Round {
   }
 
   run(plugin: DeschedulerPlugin): void {
-    const gone = new Set<RunningPod>();
-    for (const pod of this.#chosenBy(plugin)) if (mayEvict(pod) && this.#evict(pod)) gone.add(pod);
-    if (gone.size > 0) this.#pods = this.#pods.filter((pod) => !gone.has(pod));
+    const evictedNow = new Set<RunningPod>();
+    for (const pod of this.#chosenBy(plugin)) if (mayEvict(pod) && this.#evict(pod)) evictedNow.add(pod);
+    if (evictedNow.size > 0) this.#pods = this.#pods.filter((pod) => !evictedNow.has(pod));
   }
 
   #chosenBy(plugin: DeschedulerPlugin): readonly RunningPod[] {
@@ -75,10 +78,10 @@ class Round {
       case "RemovePodsViolatingNodeTaints":
         return this.#pods.filter(({ spec, node }) => !toleratesNode(spec, this.#node(node)));
       case "RemovePodsViolatingNodeAffinity":
-        // Only where another node would do: else it would come back for nothing.
+        // Evict only if another node would accept the pod, since the eviction would otherwise be pointless.
         return this.#pods.filter(
           ({ spec, node }) =>
-            !selects(spec, this.#node(node)) && this.#nodes.some((other) => takes(other, spec)),
+            !matchesNodeAffinity(spec, this.#node(node)) && this.#nodes.some((other) => accepts(other, spec)),
         );
       case "RemoveDuplicates":
         return duplicates(this.#nodes, this.#pods);
@@ -87,7 +90,7 @@ class Round {
     }
   }
 
-  /** False where a limit is reached. */
+  /** Records an eviction, or returns false if it would exceed a limit. */
   #evict({ id, namespace, node }: RunningPod): boolean {
     const { perNodeMax, perNamespaceMax, totalMax } = this.#settings;
     const limits = [
@@ -95,13 +98,13 @@ class Round {
       [`namespace/${namespace}`, perNamespaceMax],
       ["total", totalMax],
     ] as const;
-    if (limits.some(([name, most]) => (this.#counts.get(name) ?? 0) >= most)) return false;
+    if (limits.some(([name, limit]) => (this.#counts.get(name) ?? 0) >= limit)) return false;
     for (const [name] of limits) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
     this.evicted.push(id);
     return true;
   }
 
-  /** Each constraint that insists once for each namespace. */
+  /** Evaluates each distinct DoNotSchedule constraint once per namespace. */
   #skewed(): RunningPod[] {
     const seen = new Set<string>();
     const chosen = new Set<RunningPod>();
@@ -112,7 +115,7 @@ class Round {
         if (seen.has(name)) continue;
         seen.add(name);
         const pods = this.#pods.filter((pod) => pod.namespace === namespace && !chosen.has(pod));
-        for (const pod of surplus(constraint, spec, this.#nodes, pods)) chosen.add(pod);
+        for (const pod of podsToRebalance(constraint, spec, this.#nodes, pods)) chosen.add(pod);
       }
     }
     return [...chosen];
@@ -123,7 +126,7 @@ class Round {
   }
 }
 
-/** The default evictor's rules; budgets are the API server's business. */
+/** The DefaultEvictor's rules. PodDisruptionBudgets are enforced by the API server. */
 function mayEvict({ owner, daemon, spec }: RunningPod): boolean {
   return (
     owner !== "" &&
@@ -133,7 +136,7 @@ function mayEvict({ owner, daemon, spec }: RunningPod): boolean {
   );
 }
 
-function selects(spec: PodSpec, node: NodeInfo): boolean {
+function matchesNodeAffinity(spec: PodSpec, node: NodeInfo): boolean {
   return compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity)?.(node) ?? true;
 }
 
@@ -143,11 +146,14 @@ function toleratesNode({ tolerations }: PodSpec, { taints }: NodeInfo): boolean 
   });
 }
 
-function takes(node: NodeInfo, spec: PodSpec): boolean {
-  return !node.unschedulable && selects(spec, node) && toleratesNode(spec, node);
+function accepts(node: NodeInfo, spec: PodSpec): boolean {
+  return !node.unschedulable && matchesNodeAffinity(spec, node) && toleratesNode(spec, node);
 }
 
-/** Pods of one owner beyond an even share of the nodes that would take them. */
+/**
+ * Returns the pods by which a controller exceeds its even per-node count, computed over the nodes that would
+ * accept its pods.
+ */
 function duplicates(nodes: readonly NodeInfo[], pods: readonly RunningPod[]): RunningPod[] {
   const byOwner = new Map<string, RunningPod[]>();
   for (const pod of pods) {
@@ -159,23 +165,23 @@ function duplicates(nodes: readonly NodeInfo[], pods: readonly RunningPod[]): Ru
   return [...byOwner.values()].flatMap((siblings) => {
     const [first] = siblings;
     if (first === undefined || siblings.length < 2) return [];
-    const targets = nodes.filter((node) => takes(node, first.spec)).length;
+    const targets = nodes.filter((node) => accepts(node, first.spec)).length;
     if (targets < 2) return [];
     const share = Math.ceil(siblings.length / targets);
-    const there = new Map<number, number>();
+    const countsByNode = new Map<number, number>();
     return siblings.filter(({ node }) => {
-      const count = (there.get(node) ?? 0) + 1;
-      there.set(node, count);
+      const count = (countsByNode.get(node) ?? 0) + 1;
+      countsByNode.set(node, count);
       return count > share;
     });
   });
 }
 
 /**
- * Pods of the fullest domains that would have to move for the skew to be within bounds, so that no domain falls below the
- * mean or rises above it (plugins/removepodsviolatingtopologyspreadconstraint).
+ * Returns the pods to move out of the fullest domains to bring the skew within maxSkew, without moving any
+ * domain past the mean (plugins/removepodsviolatingtopologyspreadconstraint).
  */
-function surplus(
+function podsToRebalance(
   constraint: TopologySpreadConstraint,
   spec: PodSpec,
   nodes: readonly NodeInfo[],
@@ -187,7 +193,7 @@ function surplus(
   const domainOf = nodes.map((node) => {
     const name = labelOf(node.labels, topologyKey);
     const counts =
-      (nodeAffinityPolicy === "Ignore" || selects(spec, node)) &&
+      (nodeAffinityPolicy === "Ignore" || matchesNodeAffinity(spec, node)) &&
       (nodeTaintsPolicy === "Ignore" || toleratesNode(spec, node));
     if (name === undefined || !counts) return undefined;
     const domain = domains.get(name) ?? [];
@@ -195,7 +201,7 @@ function surplus(
     return domain;
   });
   for (const pod of pods) if (matches(pod.labels)) domainOf[pod.node]?.push(pod);
-  // Who may not be evicted stays; of the others the least important go first.
+  // Pods are taken from the end, so the lowest priorities are sorted last and non-evictable pods first.
   const order = (pod: RunningPod): number =>
     mayEvict(pod) ? (pod.spec.priority ?? 0) : Number.MAX_SAFE_INTEGER;
   const sorted = [...domains.values()].sort((a, b) => a.length - b.length);

@@ -1,4 +1,4 @@
-/** Puts rules into force: the same objects and nodes, with the fields by which Kubernetes keeps the rules. */
+/** Enforces isolation rules by adding the corresponding Kubernetes fields to objects and nodes. */
 import type {
   KubernetesObject,
   PodTemplate,
@@ -12,26 +12,28 @@ import { compileNodeSelectorTerms, type NodePredicate } from "../../../policies/
 import type { TopologyNode } from "../../../topology/topology.js";
 import { fieldsOf, type PodFields, taintOf, withFields } from "./fields.js";
 import type { IsolationRule } from "./rules.js";
-import { Homes, type Workload, workloadsOf } from "./workloads.js";
+import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.js";
 
-/** Pods that arrive one by one are made from a template of their own. */
+/** An arrival stream's workload and the template from which its pods are created. */
 export interface Arriving {
   readonly workload: Workload;
   readonly template: PodTemplate;
 }
 
 export class Enforcement {
-  /** Who has a kernel of its own is known before others are kept off it. */
+  /**
+   * RuntimeClass rules come first, because kernel isolation rules depend on which workloads are sandboxed.
+   */
   readonly #rules: readonly IsolationRule[];
   readonly #fields = new Map<string, readonly PodFields[]>();
-  /** Claims of which one pod at a time may write to the volume. */
+  /** The PersistentVolumeClaims that must have a single writer. */
   readonly #claims = new Set<string>();
-  readonly #homes: Homes;
+  readonly #resolver: WorkloadResolver;
   readonly #taints: readonly { readonly taint: Taint; readonly on: NodePredicate }[];
 
   constructor(rules: readonly IsolationRule[], objects: readonly KubernetesObject[]) {
     const isClass = ({ demand }: IsolationRule): boolean => demand.kind === "runtimeClass";
-    this.#homes = new Homes(objects);
+    this.#resolver = new WorkloadResolver(objects);
     this.#rules = [...rules.filter(isClass), ...rules.filter((rule) => !isClass(rule))];
     for (const workload of workloadsOf(objects)) {
       const fields = this.#fieldsFor(workload);
@@ -46,20 +48,20 @@ export class Enforcement {
     );
   }
 
-  /** An object that no rule concerns is returned as it is. */
+  /** Returns the object with the rules applied, or the same instance if no rule concerns it. */
   object(object: KubernetesObject): KubernetesObject {
     if (object.kind === "PersistentVolumeClaim") {
       const { namespace, name } = object.metadata;
       if (!this.#claims.has(`${namespace}/${name}`)) return object;
       return { ...object, spec: { ...object.spec, accessModes: ["ReadWriteOncePod"] } };
     }
-    const fields = this.#fields.get(this.#homes.of(object));
+    const fields = this.#fields.get(this.#resolver.of(object));
     if (fields === undefined) return object;
     if (object.kind === "Pod") return { ...object, spec: fields.reduce(withFields, object.spec) };
-    return isWorkload(object) ? { ...object, template: joined(object.template, fields) } : object;
+    return isWorkload(object) ? { ...object, template: templateWithFields(object.template, fields) } : object;
   }
 
-  /** Objects that the rules need besides: priority classes, and the quotas of tenants. */
+  /** Returns the additional objects that the rules need: PriorityClasses and the tenants' ResourceQuotas. */
   added(): (PriorityClass | ResourceQuota)[] {
     const classes = [...this.#fields.values()]
       .flat()
@@ -93,7 +95,7 @@ export class Enforcement {
 
   template({ workload, template }: Arriving): PodTemplate {
     const fields = this.#fieldsFor(workload);
-    return fields.length === 0 ? template : joined(template, fields);
+    return fields.length === 0 ? template : templateWithFields(template, fields);
   }
 
   node(node: TopologyNode): TopologyNode {
@@ -118,11 +120,11 @@ function isWriterRule({ demand, level }: IsolationRule): boolean {
   return demand.kind === "writer" && level === "required";
 }
 
-function joined(template: PodTemplate, fields: readonly PodFields[]): PodTemplate {
+function templateWithFields(template: PodTemplate, fields: readonly PodFields[]): PodTemplate {
   return { ...template, spec: fields.reduce(withFields, template.spec) };
 }
 
-/** Nodes on which all requirements hold. */
+/** Returns a predicate for the nodes that satisfy all the requirements. */
 export function matching(
   matchExpressions: Parameters<typeof compileNodeSelectorTerms>[0][number]["matchExpressions"],
 ): NodePredicate {

@@ -1,4 +1,7 @@
-/** A rule as the fields of a pod's spec that make the scheduler keep it, and their joining with the spec's own. */
+/**
+ * Translates an isolation rule into the pod spec fields that enforce it, and merges those into an existing
+ * spec.
+ */
 import type {
   Container,
   LabelSelector,
@@ -15,11 +18,11 @@ import type {
   WeightedPodAffinityTerm,
 } from "../../../kube/api/objects.js";
 import { withRuntimeClass } from "../../../kube/api/runtime-classes.js";
+import { type Domain, TOPOLOGY_KEYS } from "./dimensions.js";
 import { fewestDomains, type IsolationRule } from "./rules.js";
-import { type Domain, TOPOLOGY_KEYS } from "./words.js";
 import type { Workload } from "./workloads.js";
 
-/** What one rule adds to the pods of one workload. */
+/** The fields that one rule adds to the pods of one workload. */
 export interface PodFields {
   readonly spread?: readonly TopologySpreadConstraint[];
   readonly apart?: readonly PodAffinityTerm[];
@@ -27,17 +30,17 @@ export interface PodFields {
   readonly nodes?: readonly NodeSelectorRequirement[];
   readonly preferNodes?: readonly PreferredSchedulingTerm[];
   readonly tolerations?: readonly Toleration[];
-  /** Limits are the requests, so that the QoS class is Guaranteed. */
+  /** Sets limits equal to requests, which gives the Guaranteed QoS class. */
   readonly guaranteed?: true;
   readonly runtimeClass?: RuntimeClass;
-  /** A class of the same priority that preempts nobody. */
+  /** A PriorityClass with the same priority and preemptionPolicy Never. */
   readonly priorityClass?: PriorityClass;
 }
 
-/** What a preferred rule weighs that names no weight, where Kubernetes wants one (1 to 100). */
+/** The weight (1 to 100) of a preferred rule that specifies none. */
 export const DEFAULT_WEIGHT = 100;
 
-/** Before the name of an `exclusive` rule: the taint that keeps others off. */
+/** An `exclusive` rule's taint key is this prefix followed by the rule's name. */
 const TAINT_PREFIX = "isolation.seatrial.dev/";
 
 export function fieldsOf(rule: IsolationRule, workload: Workload): PodFields {
@@ -47,34 +50,34 @@ export function fieldsOf(rule: IsolationRule, workload: Workload): PodFields {
     case "spread":
       return spreadFields(rule, workload, demand.over, demand.skew, undefined);
     case "survivors": {
-      const asked = workload.replicas ?? 0;
-      return spreadFields(rule, workload, demand.over, 1, fewestDomains(demand.least, asked));
+      const desired = workload.replicas ?? 0;
+      return spreadFields(rule, workload, demand.over, 1, fewestDomains(demand.least, desired));
     }
     case "apart":
       return workload.selector === undefined
         ? {}
-        : apartFields([apartTerm(demand.in, workload.selector, [])], required, weight);
+        : antiAffinityFields([antiAffinityTerm(demand.in, workload.selector, [])], required, weight);
     case "apartFrom":
-      return apartFields(
-        demand.others.map(({ selector, namespaces }) => apartTerm(demand.in, selector, namespaces)),
+      return antiAffinityFields(
+        demand.others.map(({ selector, namespaces }) => antiAffinityTerm(demand.in, selector, namespaces)),
         required,
         weight,
       );
     case "kernel":
-      // Whoever has a kernel of its own shares none.
+      // A sandboxed workload has its own kernel, so it needs no anti-affinity.
       if (workload.sandboxed) return {};
-      return apartFields(
-        demand.others.map(({ selector, namespaces }) => apartTerm("node", selector, namespaces)),
+      return antiAffinityFields(
+        demand.others.map(({ selector, namespaces }) => antiAffinityTerm("node", selector, namespaces)),
         required,
         weight,
       );
     case "preemption":
-      return required ? { priorityClass: harmlessClass(workload.spec.priority ?? 0) } : {};
+      return required ? { priorityClass: nonPreemptingClass(workload.spec.priority ?? 0) } : {};
     case "compute":
       return required ? { guaranteed: true } : {};
     case "runtimeClass":
       return required ? { runtimeClass: demand.runtimeClass } : {};
-    // Kept by other objects: quotas, claims, and the admission of namespaces.
+    // These are enforced by other objects: quotas, claims and the namespace's Pod Security admission.
     case "atMost":
     case "writer":
     case "security":
@@ -89,8 +92,11 @@ export function fieldsOf(rule: IsolationRule, workload: Workload): PodFields {
   }
 }
 
-/** Pods say by their class alone whether they preempt; admission refuses a policy of their own. */
-function harmlessClass(value: number): PriorityClass {
+/**
+ * The preemption policy must come from a PriorityClass, because admission rejects a pod that sets a different
+ * one itself.
+ */
+function nonPreemptingClass(value: number): PriorityClass {
   const name = `never-preempts-${value < 0 ? "minus-" : ""}${Math.abs(value)}`;
   return {
     kind: "PriorityClass",
@@ -101,7 +107,7 @@ function harmlessClass(value: number): PriorityClass {
   };
 }
 
-/** What an `exclusive` rule puts on its nodes. */
+/** Returns the taint that an `exclusive` rule puts on its nodes. */
 export function taintOf({ name, level }: IsolationRule): Taint {
   return {
     key: `${TAINT_PREFIX}${name}`,
@@ -118,8 +124,8 @@ function spreadFields(
   minDomains: number | undefined,
 ): PodFields {
   if (selector === undefined) return {};
-  // Spread constraints have no weight: one that is given needs the other kind of preference.
-  if (weight !== undefined) return apartFields([apartTerm(over, selector, [])], false, weight);
+  // Spread constraints have no weight, so a rule with a weight becomes preferred anti-affinity instead.
+  if (weight !== undefined) return antiAffinityFields([antiAffinityTerm(over, selector, [])], false, weight);
   const required = level === "required";
   return {
     spread: [
@@ -137,7 +143,7 @@ function spreadFields(
   };
 }
 
-function apartTerm(
+function antiAffinityTerm(
   domain: Domain,
   labelSelector: LabelSelector,
   namespaces: readonly string[],
@@ -146,7 +152,7 @@ function apartTerm(
   return { labelSelector, namespaces, topologyKey, matchLabelKeys: [], mismatchLabelKeys: [] };
 }
 
-function apartFields(terms: readonly PodAffinityTerm[], required: boolean, weight: number): PodFields {
+function antiAffinityFields(terms: readonly PodAffinityTerm[], required: boolean, weight: number): PodFields {
   if (required) return { apart: terms };
   return { preferApart: terms.map((podAffinityTerm) => ({ weight, podAffinityTerm })) };
 }
@@ -156,7 +162,10 @@ function nodeFields(where: readonly NodeSelectorRequirement[], required: boolean
   return { preferNodes: [{ weight, preference: { matchExpressions: where, matchFields: [] } }] };
 }
 
-/** The spec with the fields as well as its own: all must hold together. Where there are none it is the same object. */
+/**
+ * Merges the fields into the spec, so that both the existing and the new constraints apply. Returns the same
+ * instance if there is nothing to add.
+ */
 export function withFields(written: PodSpec, fields: PodFields): PodSpec {
   const { guaranteed = false, runtimeClass, priorityClass } = fields;
   const ranked =
@@ -184,7 +193,7 @@ export function withFields(written: PodSpec, fields: PodFields): PodSpec {
     ...(newTolerations.length === 0 ? {} : { tolerations: [...spec.tolerations, ...newTolerations] }),
     ...(spread.length === 0
       ? {}
-      : { topologySpreadConstraints: joinedSpread(spec.topologySpreadConstraints, spread) }),
+      : { topologySpreadConstraints: mergedSpread(spec.topologySpreadConstraints, spread) }),
     ...(!onNodes && !onPods
       ? {}
       : {
@@ -193,7 +202,7 @@ export function withFields(written: PodSpec, fields: PodFields): PodSpec {
             ...(onNodes
               ? {
                   nodeAffinity: {
-                    ...(nodes.length === 0 ? {} : { required: joinedTerms(nodeAffinity?.required, nodes) }),
+                    ...(nodes.length === 0 ? {} : { required: mergedTerms(nodeAffinity?.required, nodes) }),
                     ...(nodes.length === 0 && nodeAffinity?.required !== undefined
                       ? { required: nodeAffinity.required }
                       : {}),
@@ -204,7 +213,7 @@ export function withFields(written: PodSpec, fields: PodFields): PodSpec {
             ...(onPods
               ? {
                   podAntiAffinity: {
-                    required: joined(podAntiAffinity?.required ?? [], apart),
+                    required: merged(podAntiAffinity?.required ?? [], apart),
                     preferred: [...(podAntiAffinity?.preferred ?? []), ...preferApart],
                   },
                 }
@@ -214,7 +223,7 @@ export function withFields(written: PodSpec, fields: PodFields): PodSpec {
   };
 }
 
-/** Limits of cpu and memory are the requests. */
+/** Sets each container's CPU and memory limits to its requests. */
 function withLimits(spec: PodSpec): PodSpec {
   const limited = (container: Container): Container => {
     const { requests, limits } = container.resources;
@@ -229,33 +238,36 @@ function withLimits(spec: PodSpec): PodSpec {
   };
 }
 
-/** The own terms are alternatives: each gets the requirements. */
-function joinedTerms(
+/** Existing node selector terms are ORed, so the requirements are added to each of them. */
+function mergedTerms(
   own: readonly NodeSelectorTerm[] | undefined,
   requirements: readonly NodeSelectorRequirement[],
 ): readonly NodeSelectorTerm[] {
   if (own === undefined) return [{ matchExpressions: requirements, matchFields: [] }];
-  // A term that says nothing matches nothing, and goes on doing so.
+  // An empty term matches no node, and must not start to match once requirements are added.
   return own
     .filter(({ matchExpressions, matchFields }) => matchExpressions.length + matchFields.length > 0)
-    .map((term) => ({ ...term, matchExpressions: joined(term.matchExpressions, requirements) }));
+    .map((term) => ({ ...term, matchExpressions: merged(term.matchExpressions, requirements) }));
 }
 
-/** The API server takes one constraint for each key and answer: two that count the same pods become the stricter one. */
-function joinedSpread(
+/**
+ * The API server allows one constraint per topologyKey and whenUnsatisfiable, so colliding constraints are
+ * merged into the stricter one.
+ */
+function mergedSpread(
   own: readonly TopologySpreadConstraint[],
-  more: readonly TopologySpreadConstraint[],
+  added: readonly TopologySpreadConstraint[],
 ): readonly TopologySpreadConstraint[] {
   const all = [...own];
-  for (const one of more) {
-    const place = all.findIndex((other) => collides(other, one));
-    const other = all[place];
+  for (const one of added) {
+    const index = all.findIndex((other) => collides(other, one));
+    const other = all[index];
     if (other === undefined) {
       all.push(one);
       continue;
     }
     const minDomains = Math.max(other.minDomains ?? 1, one.minDomains ?? 1);
-    all[place] = {
+    all[index] = {
       ...other,
       maxSkew: Math.min(other.maxSkew, one.maxSkew),
       ...(minDomains > 1 ? { minDomains } : {}),
@@ -264,16 +276,16 @@ function joinedSpread(
   return all;
 }
 
-/** The API server refuses a pod with both (validateSpreadConstraintNotRepeat). */
+/** Whether the API server would reject a pod with both constraints (validateSpreadConstraintNotRepeat). */
 export function collides(a: TopologySpreadConstraint, b: TopologySpreadConstraint): boolean {
   return a.topologyKey === b.topologyKey && a.whenUnsatisfiable === b.whenUnsatisfiable;
 }
 
-function joined<Item>(own: readonly Item[], more: readonly Item[]): readonly Item[] {
-  return [...own, ...more.filter((one) => !own.some((other) => isSame(other, one)))];
+function merged<Item>(own: readonly Item[], added: readonly Item[]): readonly Item[] {
+  return [...own, ...added.filter((one) => !own.some((other) => isSame(other, one)))];
 }
 
-/** Plain data that says the same, whatever the order of its members. */
+/** Deep equality for plain data, ignoring the order of keys. */
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
   const keys = Object.keys(a);

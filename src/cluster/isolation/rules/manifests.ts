@@ -1,4 +1,4 @@
-/** What rules add to a pod's spec, as the plain data that stands in a manifest; defaults are left out. */
+/** Converts the fields that rules add to a pod spec into manifest form. Default values are omitted. */
 
 import { formatQuantity } from "../../../base/units/quantity.js";
 import type {
@@ -15,33 +15,33 @@ import { isSame } from "./fields.js";
 
 type Plain = Readonly<Record<string, unknown>>;
 
-/** A field of a pod's spec that is another with the rules; the steps to it are names of fields and places in lists. */
+/** A pod spec field that the rules change. `path` consists of field names and list indices. */
 export interface SpecChange {
   readonly path: readonly string[];
-  /** Items that a list gets, or the field's new value. */
+  /** The items to append to a list, or the field's new value. */
   readonly change: { readonly append: readonly unknown[] } | { readonly value: unknown };
 }
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
-/** From the spec without the rules to the one with them. */
+/** Returns the differences between the spec without the rules and the spec with them. */
 export function changesOf(plain: PodSpec, enforced: PodSpec): SpecChange[] {
   const changes: SpecChange[] = [];
   const set = (value: unknown, ...path: readonly string[]) => changes.push({ path, change: { value } });
   if (enforced.affinity !== plain.affinity && enforced.affinity !== undefined) {
-    set(writtenAffinity(enforced.affinity), "affinity");
+    set(affinityManifest(enforced.affinity), "affinity");
   }
   if (enforced.topologySpreadConstraints !== plain.topologySpreadConstraints) {
-    set(enforced.topologySpreadConstraints.map(writtenConstraint), "topologySpreadConstraints");
+    set(enforced.topologySpreadConstraints.map(constraintManifest), "topologySpreadConstraints");
   }
   const tolerations = enforced.tolerations.filter(
-    (one) => !plain.tolerations.some((own) => isSame(own, one)),
+    (one) => !plain.tolerations.some((existing) => isSame(existing, one)),
   );
   if (tolerations.length > 0) {
-    changes.push({ path: ["tolerations"], change: { append: tolerations.map(writtenToleration) } });
+    changes.push({ path: ["tolerations"], change: { append: tolerations.map(tolerationManifest) } });
   }
-  // Admission adds the class's overhead and nodes.
+  // Only the name is written, because admission adds the RuntimeClass's overhead and node selector.
   if (enforced.runtimeClassName !== plain.runtimeClassName)
     set(enforced.runtimeClassName, "runtimeClassName");
   if (enforced.priorityClassName !== plain.priorityClassName) {
@@ -57,91 +57,96 @@ export function changesOf(plain: PodSpec, enforced: PodSpec): SpecChange[] {
   return changes;
 }
 
-/** The spec of a manifest with the changes made. */
-export function changed(spec: Plain, changes: readonly SpecChange[]): Plain {
+/** Returns a copy of a manifest's spec with the changes applied. */
+export function applyChanges(spec: Plain, changes: readonly SpecChange[]): Plain {
   const result = structuredClone(spec) as Record<string, unknown>;
   for (const { path, change } of changes) {
     const inside = path.slice(0, -1).reduce((value, step) => value[step] as Record<string, unknown>, result);
     const field = path.at(-1) ?? "";
-    const own = inside[field];
-    inside[field] = "value" in change ? change.value : [...(Array.isArray(own) ? own : []), ...change.append];
+    const existing = inside[field];
+    inside[field] =
+      "value" in change ? change.value : [...(Array.isArray(existing) ? existing : []), ...change.append];
   }
   return result;
 }
 
-function writtenAffinity({ nodeAffinity, podAffinity, podAntiAffinity }: Affinity): Plain {
-  return without({
+function affinityManifest({ nodeAffinity, podAffinity, podAntiAffinity }: Affinity): Plain {
+  return withoutUndefined({
     nodeAffinity:
       nodeAffinity &&
-      without({
-        [REQUIRED]: nodeAffinity.required && { nodeSelectorTerms: nodeAffinity.required.map(writtenTerm) },
-        [PREFERRED]: listed(
+      withoutUndefined({
+        [REQUIRED]: nodeAffinity.required && {
+          nodeSelectorTerms: nodeAffinity.required.map(nodeTermManifest),
+        },
+        [PREFERRED]: nonEmpty(
           nodeAffinity.preferred.map(({ weight, preference }) => ({
             weight,
-            preference: writtenTerm(preference),
+            preference: nodeTermManifest(preference),
           })),
         ),
       }),
-    podAffinity: podAffinity && writtenPodAffinity(podAffinity),
-    podAntiAffinity: podAntiAffinity && writtenPodAffinity(podAntiAffinity),
+    podAffinity: podAffinity && podAffinityManifest(podAffinity),
+    podAntiAffinity: podAntiAffinity && podAffinityManifest(podAntiAffinity),
   });
 }
 
-function writtenTerm({ matchExpressions, matchFields }: NodeSelectorTerm): Plain {
+function nodeTermManifest({ matchExpressions, matchFields }: NodeSelectorTerm): Plain {
   const written = (requirements: NodeSelectorTerm["matchFields"]): unknown =>
-    listed(requirements.map(({ values, ...rest }) => without({ ...rest, values: listed(values) })));
-  return without({ matchExpressions: written(matchExpressions), matchFields: written(matchFields) });
+    nonEmpty(
+      requirements.map(({ values, ...rest }) => withoutUndefined({ ...rest, values: nonEmpty(values) })),
+    );
+  return withoutUndefined({ matchExpressions: written(matchExpressions), matchFields: written(matchFields) });
 }
 
-function writtenPodAffinity({ required, preferred }: PodAffinity): Plain {
-  return without({
-    [REQUIRED]: listed(required.map(writtenPodTerm)),
-    [PREFERRED]: listed(
+function podAffinityManifest({ required, preferred }: PodAffinity): Plain {
+  return withoutUndefined({
+    [REQUIRED]: nonEmpty(required.map(podTermManifest)),
+    [PREFERRED]: nonEmpty(
       preferred.map(({ weight, podAffinityTerm }) => ({
         weight,
-        podAffinityTerm: writtenPodTerm(podAffinityTerm),
+        podAffinityTerm: podTermManifest(podAffinityTerm),
       })),
     ),
   });
 }
 
-function writtenPodTerm(term: PodAffinityTerm): Plain {
-  return without({
+function podTermManifest(term: PodAffinityTerm): Plain {
+  return withoutUndefined({
     topologyKey: term.topologyKey,
-    labelSelector: term.labelSelector && writtenSelector(term.labelSelector),
-    namespaces: listed(term.namespaces),
-    namespaceSelector: term.namespaceSelector && writtenSelector(term.namespaceSelector),
-    matchLabelKeys: listed(term.matchLabelKeys),
-    mismatchLabelKeys: listed(term.mismatchLabelKeys),
+    labelSelector: term.labelSelector && selectorManifest(term.labelSelector),
+    namespaces: nonEmpty(term.namespaces),
+    namespaceSelector: term.namespaceSelector && selectorManifest(term.namespaceSelector),
+    matchLabelKeys: nonEmpty(term.matchLabelKeys),
+    mismatchLabelKeys: nonEmpty(term.mismatchLabelKeys),
   });
 }
 
-/** An empty one stays: it matches everything. */
-function writtenSelector({ matchLabels, matchExpressions }: LabelSelector): Plain {
-  return without({
+/** An empty selector is kept, because it matches everything. */
+function selectorManifest({ matchLabels, matchExpressions }: LabelSelector): Plain {
+  return withoutUndefined({
     matchLabels: Object.keys(matchLabels).length === 0 ? undefined : matchLabels,
-    matchExpressions: listed(
-      matchExpressions.map(({ values, ...rest }) => without({ ...rest, values: listed(values) })),
+    matchExpressions: nonEmpty(
+      matchExpressions.map(({ values, ...rest }) => withoutUndefined({ ...rest, values: nonEmpty(values) })),
     ),
   });
 }
 
-function writtenConstraint(constraint: TopologySpreadConstraint): Plain {
+function constraintManifest(constraint: TopologySpreadConstraint): Plain {
   const { nodeAffinityPolicy, nodeTaintsPolicy, labelSelector, minDomains } = constraint;
-  return without({
+  return withoutUndefined({
     maxSkew: constraint.maxSkew,
     topologyKey: constraint.topologyKey,
     whenUnsatisfiable: constraint.whenUnsatisfiable,
     minDomains,
-    labelSelector: labelSelector && writtenSelector(labelSelector),
+    labelSelector: labelSelector && selectorManifest(labelSelector),
     nodeAffinityPolicy: nodeAffinityPolicy === "Honor" ? undefined : nodeAffinityPolicy,
     nodeTaintsPolicy: nodeTaintsPolicy === "Ignore" ? undefined : nodeTaintsPolicy,
-    matchLabelKeys: listed(constraint.matchLabelKeys),
+    matchLabelKeys: nonEmpty(constraint.matchLabelKeys),
   });
 }
 
-function writtenToleration({ key, operator, value, effect, tolerationSeconds }: Toleration): Plain {
-  return without({
+function tolerationManifest({ key, operator, value, effect, tolerationSeconds }: Toleration): Plain {
+  return withoutUndefined({
     key: key === "" ? undefined : key,
     operator,
     value: value === "" ? undefined : value,
@@ -150,11 +155,11 @@ function writtenToleration({ key, operator, value, effect, tolerationSeconds }: 
   });
 }
 
-function listed(items: readonly unknown[]): readonly unknown[] | undefined {
+function nonEmpty(items: readonly unknown[]): readonly unknown[] | undefined {
   return items.length === 0 ? undefined : items;
 }
 
-/** Without the fields that say nothing. */
-function without(fields: Plain): Plain {
+/** Drops the fields whose value is undefined. */
+function withoutUndefined(fields: Plain): Plain {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

@@ -1,16 +1,19 @@
-/** What a run is told of isolation: the rules, and the cluster as it is without them. */
+/** The compiled isolation settings: the rules, and the cluster as it would be without them. */
 import type { KubernetesObject, PodTemplate } from "../../../kube/api/objects.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import type { IsolationRule } from "./rules.js";
 
 export interface IsolationModel {
-  /** In force in the model's objects, arrivals and nodes. */
+  /** These rules are already applied to the model's objects, arrivals and nodes. */
   readonly rules: readonly IsolationRule[];
-  /** The same without what the rules add, for policies that leave some out; undefined: they add nothing. */
+  /**
+   * The objects, nodes and arrivals without the rules applied, for policies that disable some rules.
+   * Undefined if the rules add nothing.
+   */
   readonly plain?: {
     readonly objects: readonly KubernetesObject[];
     readonly nodes: readonly TopologyNode[];
-    /** By stream, then class. */
+    /** The pod templates, indexed by arrival stream and then by class. */
     readonly arrivals: readonly (readonly PodTemplate[])[];
   };
 }

@@ -1,4 +1,4 @@
-/** What must be kept apart, and how strictly: a scenario's rules after their names have been looked up. Plain data. */
+/** A scenario's isolation rules as plain data, with workload names resolved. */
 
 import type { Quantity } from "../../../base/units/quantity.js";
 import type {
@@ -7,91 +7,99 @@ import type {
   RuntimeClass,
   SecurityLevel,
 } from "../../../kube/api/objects.js";
-import type { Dimension, Domain, Level } from "./words.js";
+import type { Dimension, Domain, Level } from "./dimensions.js";
 
 export interface IsolationRule {
-  /** Unique; its name in results. */
+  /** The unique name under which the rule appears in results. */
   readonly name: string;
   readonly dimension: Dimension;
   readonly level: Level;
-  /** Of a preferred one: 1 to 100, in the scheduler's scores. */
+  /** For a preferred rule, its weight in the scheduler's scoring, from 1 to 100. */
   readonly weight?: number;
-  /** Keys of the workloads that it holds for, each by itself. */
+  /**
+   * The keys of the workloads to which the rule applies. Except for `exclusive` and `atMost`, it applies to
+   * each separately.
+   */
   readonly of: readonly string[];
   readonly demand: Demand;
 }
 
-/** What a rule asks for. */
+/** The requirement that a rule imposes. */
 export type Demand =
-  /** Between the domain with most pods and the one with fewest there are at most `skew` pods. */
+  /** The pod counts of the fullest and the emptiest domain differ by at most `skew`. */
   | { readonly kind: "spread"; readonly over: Domain; readonly skew: number }
-  /** Whichever domain is lost, so many of the pods asked for are left. */
-  | { readonly kind: "survivors"; readonly over: Domain; readonly least: Least }
-  /** No two pods of the workload in one. */
+  /** At least `least` pods survive the loss of any one domain. */
+  | { readonly kind: "survivors"; readonly over: Domain; readonly least: SurvivorMinimum }
+  /** No two pods of the workload share a domain. */
   | { readonly kind: "apart"; readonly in: Domain }
-  /** No pod of the workload where one of the others is. */
-  | { readonly kind: "apartFrom"; readonly in: Domain; readonly others: readonly Others[] }
-  /** No pod of the workload on a kernel that one of the others uses. */
-  | { readonly kind: "kernel"; readonly others: readonly Others[] }
-  /** On these nodes only. */
+  /** No pod of the workload shares a domain with a pod of the others. */
+  | { readonly kind: "apartFrom"; readonly in: Domain; readonly others: readonly PodSelection[] }
+  /** No pod of the workload shares a kernel with a pod of the others. */
+  | { readonly kind: "kernel"; readonly others: readonly PodSelection[] }
+  /** The workload runs only on these nodes. */
   | { readonly kind: "only"; readonly where: readonly NodeSelectorRequirement[] }
-  /** On these nodes only, and nobody else there. */
+  /** The workloads run only on these nodes, and the nodes are dedicated to them. */
   | { readonly kind: "exclusive"; readonly where: readonly NodeSelectorRequirement[] }
-  /** The workloads together have no more than that. */
+  /** The workloads' combined requests stay within these amounts. */
   | {
       readonly kind: "atMost";
-      /** Which they are all of. */
+      /** The namespace that contains all the workloads. */
       readonly namespace: string;
       readonly amounts: readonly Bound[];
     }
-  /** None of its pods has others evicted to get their place. */
+  /** The workload's pods never preempt other pods. */
   | { readonly kind: "preemption" }
-  /** What its pods are promised of the processors. */
-  | { readonly kind: "compute"; readonly promise: ComputePromise }
-  /** One running pod for each volume. */
+  /** The workload's pods have this CPU guarantee. */
+  | { readonly kind: "compute"; readonly promise: ComputeGuarantee }
+  /** Each volume is used by at most one running pod. */
   | { readonly kind: "writer" }
-  /** Run by this class. */
+  /** The workload's pods use this RuntimeClass. */
   | { readonly kind: "runtimeClass"; readonly runtimeClass: RuntimeClass }
-  /** At least as restricted. */
+  /** The workload's pods meet at least this Pod Security level. */
   | { readonly kind: "security"; readonly least: SecurityLevel };
 
-/** A share of the pods asked for, or a number of pods. */
-export type Least = { readonly share: number } | { readonly pods: number };
+/** A minimum, as a fraction of the desired pods or as a number of pods. */
+export type SurvivorMinimum = { readonly share: number } | { readonly pods: number };
 
-/** Pods of others: those of these namespaces that the selector matches. */
-export interface Others {
+/** Selects the pods of other workloads by namespace and labels. */
+export interface PodSelection {
   readonly namespaces: readonly string[];
   readonly selector: LabelSelector;
 }
 
-/** So much of a resource; `pods` counts pods. */
+/** An upper limit on one resource. The resource `pods` counts pods. */
 export interface Bound {
   readonly resource: string;
   readonly amount: Quantity;
-  /** It was written as a share of what the nodes have, of which `amount` is that of the beginning. */
+  /**
+   * Set if the limit was given as a fraction of the nodes' capacity. `amount` is then that fraction of the
+   * initial capacity.
+   */
   readonly share?: number;
 }
 
 /**
- * guaranteed: the QoS class of the name, so that they are throttled and killed last. cores: besides, processors that nobody
- * else runs on. aligned: besides, on as few NUMA nodes as can be.
+ * The levels of CPU isolation. Each includes the previous one.
+ * - `guaranteed`: the Guaranteed QoS class, so that the pods are throttled and killed last.
+ * - `cores`: exclusive cores.
+ * - `aligned`: those cores span as few NUMA nodes as possible.
  */
-export const COMPUTE_PROMISES = ["guaranteed", "cores", "aligned"] as const;
-export type ComputePromise = (typeof COMPUTE_PROMISES)[number];
+export const COMPUTE_GUARANTEES = ["guaranteed", "cores", "aligned"] as const;
+export type ComputeGuarantee = (typeof COMPUTE_GUARANTEES)[number];
 
-/** Computed shares such as 2/3 of 9 are whole but for their last bits. */
+/** Absorbs floating-point error, so that a product such as 2/3 × 9 is not rounded up. */
 const ROUNDING = 1e-9;
 
-/** Pods that must be left, of so many asked for. */
-export function leastOf(least: Least, asked: number): number {
-  return "pods" in least ? least.pods : Math.ceil(least.share * asked - ROUNDING);
+/** Returns how many of the `desired` pods must survive. */
+export function minSurvivors(least: SurvivorMinimum, desired: number): number {
+  return "pods" in least ? least.pods : Math.ceil(least.share * desired - ROUNDING);
 }
 
 /**
- * The fewest domains over which so many pods can be spread evenly for the rule to hold; undefined where no number of
- * domains is enough.
+ * Returns the smallest number of domains over which evenly spread pods satisfy the minimum, or undefined if
+ * no number is enough.
  */
-export function fewestDomains(least: Least, asked: number): number | undefined {
-  const most = asked - leastOf(least, asked);
-  return most <= 0 ? undefined : Math.ceil(asked / most);
+export function fewestDomains(least: SurvivorMinimum, desired: number): number | undefined {
+  const maxPerDomain = desired - minSurvivors(least, desired);
+  return maxPerDomain <= 0 ? undefined : Math.ceil(desired / maxPerDomain);
 }

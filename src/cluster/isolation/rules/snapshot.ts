@@ -1,41 +1,44 @@
-/** The audit of a cluster that stands still: which rules hold now, who breaks them, and what one loss would cost. */
+/**
+ * Audits a cluster snapshot: which rules are violated, by which pods, and how many pods the loss of one
+ * domain would take down.
+ */
 import type { KubernetesObject, Labels, Node, Pod } from "../../../kube/api/objects.js";
 import { isTerminal } from "../../../kube/api/pods.js";
 import { isSandbox } from "../../../kube/api/runtime-classes.js";
 import { LABEL_POD_TEMPLATE_HASH } from "../../../kube/api/well-known.js";
 import { subjectOf, workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { Audit } from "./audit/audit.js";
-import type { PodKind, Ruling } from "./audit/check.js";
+import type { CheckedRule, PodKind } from "./audit/check.js";
+import { DOMAINS, type Domain } from "./dimensions.js";
 import type { IsolationRule } from "./rules.js";
-import { DOMAINS, type Domain } from "./words.js";
-import { Homes, type Workload, workloadsOf } from "./workloads.js";
+import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.js";
 
-/** What each pod of a StatefulSet or an indexed Job has for itself. */
+/** Labels that are unique to each pod of a StatefulSet. They are ignored when pods are grouped into kinds. */
 const LABEL_POD_NAME = "statefulset.kubernetes.io/pod-name";
 const LABEL_POD_INDEX = "apps.kubernetes.io/pod-index";
 
 export interface Finding {
-  readonly ruling: Ruling;
-  /** Pods that stand wrong, or would be missing; 0: the rule holds. */
+  readonly ruling: CheckedRule;
+  /** The number of misplaced or missing pods. 0 means that the rule holds. */
   readonly extent: number;
-  /** `namespace/name` of pods without which it would be less. */
+  /** The pods, as `namespace/name`, whose removal would reduce the violation. */
   readonly pods: readonly string[];
 }
 
-export interface CarriedNow {
+export interface DistributionSnapshot {
   readonly workload: string;
   readonly running: number;
   readonly asked: number;
-  /** What the fullest site, centre, rack and node has. */
+  /** The site, centre, rack and node with the most pods of the workload. */
   readonly fullest: Readonly<Record<Domain, { readonly place: string; readonly pods: number }>>;
 }
 
 export interface SnapshotAudit {
   readonly findings: readonly Finding[];
-  readonly carried: readonly CarriedNow[];
+  readonly carried: readonly DistributionSnapshot[];
 }
 
-/** `nodes`: with their labels for site, centre and rack. */
+/** `nodes` must include their site, centre and rack labels. */
 export function auditSnapshot(
   objects: readonly KubernetesObject[],
   nodes: readonly { readonly name: string; readonly labels: Labels }[],
@@ -59,7 +62,7 @@ export function auditSnapshot(
     written: workloads,
     namespaceLabels: (name) => namespaces.get(name) ?? {},
     sandboxes: new Set(classes.map(({ metadata }) => metadata.name)),
-    // What kubelets do nobody has asked them.
+    // A snapshot does not show the kubelet configuration, so the static CPU manager is assumed.
     coreManager: true,
   });
   const kinds = new Map<string, PodKind>();
@@ -75,21 +78,21 @@ export function auditSnapshot(
     kinds.set(name, kind);
     return { id, kind, node: ids.get(spec.nodeName ?? "") ?? -1, name: metadata.name, pod };
   });
-  const there = pods.filter(({ node }) => node >= 0);
-  for (const { id, kind, node, name, pod } of there) {
+  const bound = pods.filter(({ node }) => node >= 0);
+  for (const { id, kind, node, name, pod } of bound) {
     audit.place(id, kind, node);
-    if (pod.status.phase === "Running") audit.runs(name, kind, 1);
+    if (pod.status.phase === "Running") audit.containersChanged(name, kind, 1);
   }
   const extents = audit.checks.map(({ extent }) => extent);
   const culprits = audit.checks.map((): string[] => []);
-  // Who would not be missed: each broken rule without each of its pods.
+  // Find the offending pods by removing each pod in turn and checking which violations shrink.
   if (extents.some((extent) => extent > 0)) {
-    for (const { id, kind, node, name } of there) {
+    for (const { id, kind, node, name } of bound) {
       audit.touched.clear();
-      audit.leave(id);
+      audit.remove(id);
       for (const index of audit.touched) {
-        const less = (audit.checks[index]?.extent ?? 0) < (extents[index] ?? 0);
-        if (less) culprits[index]?.push(`${kind.namespace}/${name}`);
+        const isReduced = (audit.checks[index]?.extent ?? 0) < (extents[index] ?? 0);
+        if (isReduced) culprits[index]?.push(`${kind.namespace}/${name}`);
       }
       audit.place(id, kind, node);
     }
@@ -98,13 +101,13 @@ export function auditSnapshot(
     findings: audit.checks.map(({ ruling }, i) => {
       return { ruling, extent: extents[i] ?? 0, pods: culprits[i] ?? [] };
     }),
-    carried: [...audit.carried.values()].flatMap((carried): CarriedNow[] => {
+    carried: [...audit.distributions.values()].flatMap((carried): DistributionSnapshot[] => {
       if (carried.total === 0) return [];
       const fullest = DOMAINS.map((domain) => {
-        return [domain, { place: carried.fullest(domain), pods: carried.most(domain) }];
+        return [domain, { place: carried.fullest(domain), pods: carried.maxPods(domain) }];
       });
-      const { workload, total, asked } = carried;
-      return [{ workload, running: total, asked, fullest: Object.fromEntries(fullest) }];
+      const { workload, total, desired } = carried;
+      return [{ workload, running: total, asked: desired, fullest: Object.fromEntries(fullest) }];
     }),
   };
 }
@@ -119,29 +122,35 @@ interface PlacedPod {
   readonly workload: string;
 }
 
-/** Pods that have a node and are not about to go. */
+/** Returns the pods that are bound to a node and neither terminating nor finished. */
 function placedPods(objects: readonly KubernetesObject[]): PlacedPod[] {
-  const homes = new Homes(objects);
+  const homes = new WorkloadResolver(objects);
   return objects.flatMap((object): PlacedPod[] => {
     if (object.kind !== "Pod" || object.spec.nodeName === undefined || isTerminal(object.status)) return [];
     if (object.metadata.deletionTimestamp !== undefined) return [];
-    return [{ pod: object, workload: homeOf(object, homes) }];
+    return [{ pod: object, workload: workloadKeyOf(object, homes) }];
   });
 }
 
-/** A dump of pods alone does not show who owns them: they say it themselves. */
-function homeOf(pod: Pod, homes: Homes): string {
+/**
+ * Returns the key of the pod's workload. If the snapshot lacks the owner objects, the key is derived from the
+ * pod's owner reference.
+ */
+function workloadKeyOf(pod: Pod, homes: WorkloadResolver): string {
   const { namespace, labels, ownerReferences } = pod.metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
-  const home = homes.of(pod);
-  if (owner === undefined || !home.startsWith("pod/")) return home;
+  const workloadKey = homes.of(pod);
+  if (owner === undefined || !workloadKey.startsWith("pod/")) return workloadKey;
   const suffix = `-${labels[LABEL_POD_TEMPLATE_HASH]}`;
   return owner.kind === "ReplicaSet" && owner.name.endsWith(suffix)
     ? `deployment/${namespace}/${owner.name.slice(0, -suffix.length)}`
     : subjectOf({ kind: owner.kind, metadata: { namespace, name: owner.name } });
 }
 
-/** Those of the objects, and those that are known by their pods alone: so many are asked for as are there. */
+/**
+ * Returns the workloads among the objects, plus those known only from their pods. The desired replica count
+ * of the latter is their current number of pods.
+ */
 export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workload[] {
   const pods = placedPods(objects);
   const homes = new Set(pods.map(({ workload }) => workload));
@@ -154,15 +163,15 @@ export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workloa
     if (others === undefined) found.set(one.workload, [one]);
     else others.push(one);
   }
-  const nameless = [...found].flatMap(([key, own]): Workload[] => {
-    const [first] = own;
+  const inferred = [...found].flatMap(([key, ownPods]): Workload[] => {
+    const [first] = ownPods;
     if (first === undefined) return [];
     const { labels, namespace } = first.pod.metadata;
-    const replicas = workloadKindOfSubject(key)?.size === "nodes" ? undefined : own.length;
-    const { [LABEL_POD_TEMPLATE_HASH]: _, ...lasting } = labels;
-    const selector = { matchLabels: lasting, matchExpressions: [] };
+    const replicas = workloadKindOfSubject(key)?.size === "nodes" ? undefined : ownPods.length;
+    const { [LABEL_POD_TEMPLATE_HASH]: _, ...stableLabels } = labels;
+    const selector = { matchLabels: stableLabels, matchExpressions: [] };
     const { spec } = first.pod;
     return [{ key, aliases: [], namespace, labels, selector, replicas, spec, sandboxed: false }];
   });
-  return [...written, ...nameless];
+  return [...written, ...inferred];
 }

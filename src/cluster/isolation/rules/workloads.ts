@@ -1,4 +1,7 @@
-/** Whatever has pods, under the name that results give it, and which object belongs to which. */
+/**
+ * Lists the workloads among a set of objects, under the keys that results use, and finds the workload to
+ * which an object belongs.
+ */
 import type {
   KubernetesObject,
   LabelSelector,
@@ -16,29 +19,32 @@ import {
   workloadSize,
 } from "../../../kube/rules/workload-kinds.js";
 
-/** Pods of a Job carry it. */
+/** The label that the Job controller puts on its pods. */
 const JOB_NAME = "batch.kubernetes.io/job-name";
 
 export interface Workload {
-  /** `deployment/shop/web`, `arrival/batch`. */
+  /** For example `deployment/shop/web` or `arrival/batch`. */
   readonly key: string;
-  /** Other names by which it can be meant: `cronjob/shop/report` for each of its Jobs. */
+  /** Other keys that select this workload, such as `cronjob/shop/report` for each Job of that CronJob. */
   readonly aliases: readonly string[];
   readonly namespace: string;
-  /** Its pods'. */
+  /** The labels of its pods. */
   readonly labels: Labels;
-  /** What tells its pods from all others in the namespace; undefined: nothing does. */
+  /** The selector that distinguishes its pods within the namespace, or undefined if there is none. */
   readonly selector: LabelSelector | undefined;
-  /** Pods asked for; undefined: as many as there are nodes, or as come. */
+  /** The desired replica count, or undefined for DaemonSets and arrival streams. */
   readonly replicas: number | undefined;
   readonly spec: PodSpec;
-  /** Its pods have a kernel of their own. */
+  /** Whether its pods run in a sandbox with their own kernel. */
   readonly sandboxed: boolean;
 }
 
-/** The workloads of some objects, in their order: those that no other one of them owns, and the Jobs of CronJobs. */
+/**
+ * Returns the workloads in input order: the objects that no other listed object owns, and the Jobs of
+ * CronJobs.
+ */
 export function workloadsOf(objects: readonly KubernetesObject[]): Workload[] {
-  const homes = new Homes(objects);
+  const resolver = new WorkloadResolver(objects);
   const sandboxes = new Set(
     objects.flatMap((object) =>
       object.kind === "RuntimeClass" && isSandbox(object) ? [object.metadata.name] : [],
@@ -46,24 +52,29 @@ export function workloadsOf(objects: readonly KubernetesObject[]): Workload[] {
   );
   return objects.flatMap((object): Workload[] => {
     const key = subjectOf(object);
-    if (homes.of(object) !== key) return [];
+    if (resolver.of(object) !== key) return [];
     const { runtimeClassName = "" } = podSpecOf(object) ?? {};
     const sandboxed = sandboxes.has(runtimeClassName);
-    const own = { sandboxed, key, aliases: homes.ownersOf(object), namespace: object.metadata.namespace };
+    const common = {
+      sandboxed,
+      key,
+      aliases: resolver.ownersOf(object),
+      namespace: object.metadata.namespace,
+    };
     if (object.kind === "Pod") {
       const { labels } = object.metadata;
-      return [{ ...own, labels, selector: selectorOf(labels), replicas: 1, spec: object.spec }];
+      return [{ ...common, labels, selector: selectorOf(labels), replicas: 1, spec: object.spec }];
     }
     if (!isWorkload(object)) return [];
     const { controller, workload } = withController(object);
     const { labels, spec } = workload.template;
     const selector =
       controller === "Job" ? selectorOf({ [JOB_NAME]: workload.metadata.name }) : workload.selector;
-    return [{ ...own, labels, selector, replicas: workloadSize(workload), spec }];
+    return [{ ...common, labels, selector, replicas: workloadSize(workload), spec }];
   });
 }
 
-/** A stream of pods that arrive one by one. */
+/** Describes an arrival stream, whose pods are created one by one, as a workload. */
 export function arrivingWorkload(name: string, namespace: string, template: PodTemplate): Workload {
   return {
     key: `arrival/${name}`,
@@ -81,28 +92,28 @@ function selectorOf(matchLabels: Labels): LabelSelector | undefined {
   return Object.keys(matchLabels).length === 0 ? undefined : { matchLabels, matchExpressions: [] };
 }
 
-/** Finds the workload that an object belongs to: a snapshot's pod belongs to its Deployment. */
-export class Homes {
+/** Finds the workload to which an object belongs, such as the Deployment of a pod in a snapshot. */
+export class WorkloadResolver {
   readonly #byKey: ReadonlyMap<string, KubernetesObject>;
 
   constructor(objects: readonly KubernetesObject[]) {
     this.#byKey = new Map(objects.map((object) => [subjectOf(object), object]));
   }
 
-  /** Key of the workload; the object's own where nothing owns it. */
+  /** Returns the workload's key, or the object's own key if it has no owner. */
   of(object: KubernetesObject): string {
     const owners = this.#ownersOf(object);
-    // Each run of a CronJob is a workload of its own.
-    const home = owners.filter(({ kind }) => kind !== "CronJob").at(-1);
-    return subjectOf(home ?? object);
+    // Each Job of a CronJob is a separate workload.
+    const topOwner = owners.filter(({ kind }) => kind !== "CronJob").at(-1);
+    return subjectOf(topOwner ?? object);
   }
 
-  /** Keys of those that own it, from the nearest on. */
+  /** Returns the keys of the object's owners, starting with the direct one. */
   ownersOf(object: KubernetesObject): string[] {
     return this.#ownersOf(object).map(subjectOf);
   }
 
-  /** Objects that a file has own each other end the search. */
+  /** The search stops at an ownership cycle, which an input file may contain. */
   #ownersOf(object: KubernetesObject): KubernetesObject[] {
     const owners: KubernetesObject[] = [];
     for (let owner = this.#ownerOf(object); owner !== undefined; owner = this.#ownerOf(owner)) {

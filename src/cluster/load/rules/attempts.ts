@@ -1,62 +1,69 @@
-/** Requests to one service by attempt: who fails comes again, up to a limit. Everybody is accounted for. */
+/**
+ * Counts the requests to one Service by attempt number. A failed request is retried up to a limit. Every
+ * request is either successful, failed or still in progress.
+ */
 
 export interface AttemptTotals {
-  /** Users' requests, each counted once. */
+  /** The number of user requests, not counting retries. */
   arrived: number;
   answered: number;
-  /** Given up after the last attempt. */
+  /** The requests whose last attempt failed. */
   failed: number;
 }
 
 export class Attempts {
   readonly totals: AttemptTotals = { arrived: 0, answered: 0, failed: 0 };
-  /** Being worked on, by how often the request was sent before. */
-  readonly #there: Float64Array;
-  /** To be sent in the next step. */
-  readonly #coming: Float64Array;
+  /** The requests in progress, indexed by their number of previous attempts. */
+  readonly #inProgress: Float64Array;
+  /** The requests to send in the next step, with the same index. */
+  readonly #toSend: Float64Array;
 
   constructor(retries: number) {
-    this.#there = new Float64Array(retries + 1);
-    this.#coming = new Float64Array(retries + 1);
-  }
-
-  /** All that is sent now: `fresh` requests, and those that failed a step ago. */
-  send(fresh: number): number {
-    this.totals.arrived += fresh;
-    this.#coming[0] = fresh;
-    return this.#coming.reduce((sum, one) => sum + one, 0);
+    this.#inProgress = new Float64Array(retries + 1);
+    this.#toSend = new Float64Array(retries + 1);
   }
 
   /**
-   * Of what was there or was sent, so much was answered and so much failed; the rest is still there. First attempts and
-   * later ones fare alike. `retry` false: whoever failed gives up.
+   * Returns the number of requests to send now: the `fresh` ones plus the retries of those that failed in the
+   * previous step.
    */
-  settle(answered: number, failed: number, retry = true): void {
-    const there = this.#there;
-    const coming = this.#coming;
-    let all = 0;
-    for (let k = 0; k < there.length; k++) all += (there[k] as number) + (coming[k] as number);
-    const share = (part: number): number => (all > 0 ? Math.min(1, part / all) : 0);
-    const answeredShare = share(answered);
-    const failedShare = Math.min(share(failed), 1 - answeredShare);
-    let again = 0;
-    for (let k = 0; k < there.length; k++) {
-      const now = (there[k] as number) + (coming[k] as number);
-      const lost = now * failedShare;
-      this.totals.answered += now * answeredShare;
-      there[k] = now - lost - now * answeredShare;
-      coming[k] = again;
-      again = retry ? lost : 0;
-      if (!retry) this.totals.failed += lost;
-    }
-    this.totals.failed += again;
+  send(fresh: number): number {
+    this.totals.arrived += fresh;
+    this.#toSend[0] = fresh;
+    return this.#toSend.reduce((sum, one) => sum + one, 0);
   }
 
-  /** Requests without an outcome yet. */
+  /**
+   * Records how many of the requests in progress or just sent have succeeded or failed. The rest stay in
+   * progress. First attempts and retries are affected in the same proportion. If `retry` is false, failed
+   * requests are not retried.
+   */
+  settle(answered: number, failed: number, retry = true): void {
+    const inProgress = this.#inProgress;
+    const toSend = this.#toSend;
+    let all = 0;
+    for (let k = 0; k < inProgress.length; k++) all += (inProgress[k] as number) + (toSend[k] as number);
+    const share = (part: number): number => (all > 0 ? Math.min(1, part / all) : 0);
+    const answeredFraction = share(answered);
+    const failedFraction = Math.min(share(failed), 1 - answeredFraction);
+    let retried = 0;
+    for (let k = 0; k < inProgress.length; k++) {
+      const now = (inProgress[k] as number) + (toSend[k] as number);
+      const lost = now * failedFraction;
+      this.totals.answered += now * answeredFraction;
+      inProgress[k] = now - lost - now * answeredFraction;
+      toSend[k] = retried;
+      retried = retry ? lost : 0;
+      if (!retry) this.totals.failed += lost;
+    }
+    this.totals.failed += retried;
+  }
+
+  /** The number of requests that have no final outcome yet. */
   get waiting(): number {
     let sum = 0;
-    for (let k = 0; k < this.#there.length; k++)
-      sum += (this.#there[k] as number) + (this.#coming[k] as number);
+    for (let k = 0; k < this.#inProgress.length; k++)
+      sum += (this.#inProgress[k] as number) + (this.#toSend[k] as number);
     return sum;
   }
 }

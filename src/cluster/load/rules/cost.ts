@@ -1,28 +1,28 @@
-/** What a request costs, and what a pod can take with the CPU that it may use. */
+/** The resource cost of a request, and the resulting capacity of a pod. */
 import { assert } from "../../../base/assert.js";
 
 export interface RequestCost {
-  /** CPU time of one request, µs. */
+  /** The CPU time of one request. */
   readonly cpuUs: number;
-  /** From its beginning to its end with nobody else there, µs; at least the CPU time. */
+  /** The duration of one request on an otherwise idle pod. It is at least the CPU time. */
   readonly serviceUs: number;
-  /** Requests that a pod works on side by side at most. */
+  /** The maximum number of requests that a pod processes concurrently. */
   readonly concurrency: number;
-  /** Requests that wait besides; more are refused. Infinity: none is. */
+  /** How many further requests can wait before new ones are refused. Infinity means that none are refused. */
   readonly queue: number;
-  /** Memory of a pod at rest, and of each request that it has, bytes. */
+  /** The memory usage of an idle pod, and the additional usage per request in the pod. */
   readonly memoryBytes: number;
   readonly memoryPerRequestBytes: number;
 }
 
 export interface PodCapacity {
-  /** Requests served side by side when it has all it can do; may have a part of one. */
+  /** The number of requests processed concurrently at full load. It may be fractional. */
   readonly servers: number;
-  /** Requests a second. */
+  /** The maximum throughput, in requests per second. */
   readonly perSecond: number;
 }
 
-/** `cores`: CPU that the pod's containers may use; Infinity where nothing limits them. */
+/** `cores` is the CPU available to the pod's containers, or Infinity if it is unlimited. */
 export function capacityOf({ cpuUs, serviceUs, concurrency }: RequestCost, cores: number): PodCapacity {
   assert(serviceUs > 0 && serviceUs >= cpuUs, "a request takes at least its CPU time");
   const byCpu = cpuUs > 0 ? (cores * serviceUs) / cpuUs : Number.POSITIVE_INFINITY;
@@ -30,7 +30,7 @@ export function capacityOf({ cpuUs, serviceUs, concurrency }: RequestCost, cores
   return { servers, perSecond: (servers * 1e6) / serviceUs };
 }
 
-/** Cores in use while so many requests a second are served. */
+/** Returns the cores in use at the given throughput. */
 export function coresUsed({ cpuUs }: RequestCost, servedPerSecond: number): number {
   return (servedPerSecond * cpuUs) / 1e6;
 }

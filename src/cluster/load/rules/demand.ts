@@ -1,11 +1,14 @@
-/** How many requests come when: the factor by which the rate of users differs from its written value. Times in µs. */
+/** Describes how the request rate varies over time, as a factor on the configured rate. Times are in µs. */
 
 export interface Demand {
-  /** Once a day up to `peak` times the rate and back, highest at `atUs` of the run (and a day later). */
+  /** A daily cycle that rises to `peak` times the rate. It peaks at `atUs` and every 24 hours after that. */
   readonly daily?: { readonly peak: number; readonly atUs: number };
-  /** From each moment on so many times the rate, until the next; ascending. Before the first: 1. */
+  /**
+   * Step changes in ascending order of time. Each factor holds until the next step, and the factor before the
+   * first is 1.
+   */
   readonly steps?: readonly DemandStep[];
-  /** Times of more; they may overlap, and multiply then. */
+  /** Periods of increased demand. The factors of overlapping bursts are multiplied. */
   readonly bursts?: readonly { readonly fromUs: number; readonly toUs: number; readonly times: number }[];
 }
 
@@ -24,7 +27,10 @@ export function demandAt({ daily, steps, bursts }: Demand, atUs: number): number
   return factor;
 }
 
-/** 1 at the peak, 0 half a day from it, smooth between (3u² − 2u³: without a cosine, which engines round differently). */
+/**
+ * Returns 1 at the peak and 0 half a day away. It interpolates with 3u² − 2u³ rather than a cosine, which
+ * JavaScript engines round differently.
+ */
 function dayShape(sincePeakUs: number): number {
   const inDay = ((sincePeakUs % DAY_US) + DAY_US) % DAY_US;
   const apart = Math.min(inDay, DAY_US - inDay);

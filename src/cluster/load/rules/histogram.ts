@@ -1,47 +1,55 @@
-/** Response times as a histogram over logarithmic classes, filled by shares instead of single requests. */
+/**
+ * A histogram of response times with logarithmic buckets. It is filled with whole distributions instead of
+ * single requests.
+ */
 import type { ResponseTime } from "./queue.js";
-import { slowerThan, waitingShare } from "./waiting.js";
+import { slowerThan, waitingProbability } from "./waiting.js";
 
-/** Upper ends of the classes: from 0.1 ms on, each a fifth longer. */
+/** The upper bounds of the buckets start at 0.1 ms and grow by 20 % each. */
 const FIRST_US = 100;
 const GROWTH = 1.2;
-const CLASSES = 100;
+const BUCKETS = 100;
 
-const ENDS_US = new Float64Array(CLASSES);
-for (let i = 0, end = FIRST_US; i < CLASSES; i++, end *= GROWTH) ENDS_US[i] = end;
+const ENDS_US = new Float64Array(BUCKETS);
+for (let i = 0, end = FIRST_US; i < BUCKETS; i++, end *= GROWTH) ENDS_US[i] = end;
 
-/** How the response times of one queue fall into the classes. */
-export interface Spread {
+/** The distribution of one queue's response times over the buckets. */
+export interface ResponseDistribution {
   readonly meanUs: number;
-  /** The shares of the classes from `first` on, and of all that takes longer than the last of them. */
+  /**
+   * `fractions` starts at bucket `first`, and `beyond` is the fraction that is slower than its last bucket.
+   */
   readonly first: number;
-  readonly shares: readonly number[];
+  readonly fractions: readonly number[];
   readonly beyond: number;
 }
 
-/** Of requests that all wait for a while and are then served as in an M/M/c queue; `time` in µs. */
-export function spreadOf(time: ResponseTime, servers: number, serviceUs: number): Spread {
+/**
+ * Returns the distribution for requests that all wait for a fixed time and are then served as in an M/M/c
+ * queue. `time` is in µs.
+ */
+export function distributionOf(time: ResponseTime, servers: number, serviceUs: number): ResponseDistribution {
   const { mean, waitForAll, utilisation } = time;
-  const waiting = waitingShare(servers, utilisation);
+  const waiting = waitingProbability(servers, utilisation);
   let first = 0;
-  while (first < CLASSES && (ENDS_US[first] as number) <= waitForAll) first++;
-  const shares: number[] = [];
+  while (first < BUCKETS && (ENDS_US[first] as number) <= waitForAll) first++;
+  const fractions: number[] = [];
   let slower = 1;
-  for (let i = first; i < CLASSES && slower > 1e-6; i++) {
+  for (let i = first; i < BUCKETS && slower > 1e-6; i++) {
     const beyond = slowerThan(
       ((ENDS_US[i] as number) - waitForAll) / serviceUs,
       servers,
       utilisation,
       waiting,
     );
-    shares.push(slower - beyond);
+    fractions.push(slower - beyond);
     slower = beyond;
   }
-  return { meanUs: mean, first, shares, beyond: slower };
+  return { meanUs: mean, first, fractions, beyond: slower };
 }
 
 export class ResponseTimes {
-  readonly #requests = new Float64Array(CLASSES + 1);
+  readonly #requests = new Float64Array(BUCKETS + 1);
   #total = 0;
   #sumUs = 0;
 
@@ -49,27 +57,27 @@ export class ResponseTimes {
     return this.#total > 0 ? this.#sumUs / this.#total : undefined;
   }
 
-  /** So many requests, whose times were spread like this. */
-  add(requests: number, { meanUs, first, shares, beyond }: Spread): void {
+  /** Adds a number of requests whose response times have this distribution. */
+  add(requests: number, { meanUs, first, fractions, beyond }: ResponseDistribution): void {
     if (requests <= 0) return;
     this.#total += requests;
     this.#sumUs += requests * meanUs;
-    const classes = this.#requests;
-    for (let i = 0; i < shares.length; i++)
-      classes[first + i] = (classes[first + i] as number) + requests * (shares[i] as number);
-    classes[CLASSES] = (classes[CLASSES] as number) + requests * beyond;
+    const buckets = this.#requests;
+    for (let i = 0; i < fractions.length; i++)
+      buckets[first + i] = (buckets[first + i] as number) + requests * (fractions[i] as number);
+    buckets[BUCKETS] = (buckets[BUCKETS] as number) + requests * beyond;
   }
 
-  /** µs that the share `q` of requests did not exceed, interpolated within its class. */
+  /** Returns the `q` quantile, interpolated within its bucket, or undefined if there are no requests. */
   quantileUs(q: number): number | undefined {
     if (this.#total <= 0) return undefined;
     let left = q * this.#total;
-    for (let i = 0; i < CLASSES; i++) {
+    for (let i = 0; i < BUCKETS; i++) {
       const here = this.#requests[i] as number;
       const end = ENDS_US[i] as number;
       if (here >= left && here > 0) return end * (1 - (1 - 1 / GROWTH) * (1 - left / here));
       left -= here;
     }
-    return ENDS_US[CLASSES - 1];
+    return ENDS_US[BUCKETS - 1];
   }
 }

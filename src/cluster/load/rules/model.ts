@@ -1,33 +1,36 @@
-/** What a scenario says of load, compiled: plain data. Times in µs. */
+/** The compiled load settings of a scenario, as plain data. Times are in µs. */
 import type { RequestCost } from "./cost.js";
 import type { Demand } from "./demand.js";
 
 export interface LoadModel {
-  /** Queues are looked at so often. */
+  /** The length of one simulation step for the queues. */
   readonly stepUs: number;
-  /** By name of the workload (`deployment/shop/web`): what a request costs its pods. Others answer any number at once. */
+  /**
+   * The cost of a request by workload key (`deployment/shop/web`). Other workloads serve any number of
+   * requests instantly.
+   */
   readonly costs: ReadonlyMap<string, RequestCost>;
-  /** By `namespace/name` of the service. */
+  /** Keyed by the Service's `namespace/name`. */
   readonly users: ReadonlyMap<string, UsersModel>;
 }
 
-/** How the requests to one service come, and how patient their senders are. */
+/** The demand pattern, timeout and retries of one Service's clients. */
 export interface UsersModel {
   readonly demand: Demand;
-  /** Drawn bursts besides those of `demand`. */
+  /** Random bursts in addition to the fixed ones in `demand`. */
   readonly bursts?: BurstsModel;
-  /** A request that takes longer has failed; Infinity: none has. */
+  /** A request that takes longer than this fails. Infinity means no timeout. */
   readonly timeoutUs: number;
-  /** A failed request is sent again so often at most, a step later. */
+  /** The maximum number of retries. Each is sent one step after the failure. */
   readonly retries: number;
 }
 
-/** Bursts that begin at random, on average `everyUs` apart. */
+/** Bursts that start at random times, with a mean gap of `everyUs`. */
 export interface BurstsModel {
   readonly everyUs: number;
   readonly forUs: number;
   readonly times: number;
 }
 
-/** A service whose users the scenario says nothing more of. */
-export const PLAIN_USERS: UsersModel = { demand: {}, timeoutUs: Number.POSITIVE_INFINITY, retries: 0 };
+/** The defaults for a Service: constant demand, no timeout and no retries. */
+export const DEFAULT_USERS: UsersModel = { demand: {}, timeoutUs: Number.POSITIVE_INFINITY, retries: 0 };

@@ -1,6 +1,7 @@
 /**
- * A node that runs short of memory: whom its kubelet evicts, and whom the kernel kills where that comes too late. Rules:
- * pkg/kubelet/eviction/helpers.go (rankMemoryPressure), pkg/kubelet/qos/policy.go, and the kernel's mm/oom_kill.c (oom_badness).
+ * Decides which pods the kubelet evicts from a node under memory pressure, and which the kernel kills if
+ * eviction is too slow. Follows pkg/kubelet/eviction/helpers.go (rankMemoryPressure),
+ * pkg/kubelet/qos/policy.go, and the kernel's mm/oom_kill.c (oom_badness).
  */
 import type { QosClass } from "../../../kube/api/qos.js";
 import { CRITICAL_PRIORITY } from "../../../kube/api/well-known.js";
@@ -12,19 +13,20 @@ export interface MemoryUser {
   readonly qos: QosClass;
 }
 
-/** --eviction-hard, memory.available: with less than this left the kubelet evicts. */
+/** The default of --eviction-hard for memory.available. The kubelet evicts pods below this amount. */
 export const EVICTION_HARD_BYTES = 100 * 2 ** 20;
 
 /** system-node-critical (pkg/apis/scheduling). */
 const NODE_CRITICAL_PRIORITY = 2_000_001_000;
 
-/** Adjustments of the kernel's score, in thousandths of the node's memory. */
+/** oom_score_adj values, in thousandths of the node's memory. */
 const PROTECTED_ADJUSTMENT = -997;
 const BEST_EFFORT_ADJUSTMENT = 1_000;
 
 /**
- * In which order the kubelet evicts: those that use more than they requested, then by priority from the lowest, then by how much
- * they are above their requests. The QoS class follows from that alone. Critical pods stay. Equal ones in the order given.
+ * Returns the pods in the kubelet's eviction order: first those that exceed their request, then by ascending
+ * priority, then by how far they exceed their request. The QoS class plays no direct part. Critical pods are
+ * never evicted, and ties keep their input order.
  */
 export function evictionOrder<User extends MemoryUser>(users: readonly User[]): User[] {
   return users
@@ -37,7 +39,10 @@ export function evictionOrder<User extends MemoryUser>(users: readonly User[]): 
     );
 }
 
-/** Whose containers the kernel kills first; the first of equals. undefined: there is nobody. */
+/**
+ * Returns the pod whose containers the kernel kills first, or undefined if there are no pods. On a tie, the
+ * first one is chosen.
+ */
 export function oomVictim<User extends MemoryUser>(
   users: readonly User[],
   capacityBytes: number,
@@ -53,14 +58,14 @@ export function oomVictim<User extends MemoryUser>(
   return victim;
 }
 
-/** oom_score_adj of a pod's containers (GetContainerOOMScoreAdjust). */
+/** Returns the oom_score_adj of a pod's containers (GetContainerOOMScoreAdjust). */
 export function oomScoreAdjustment(
   { qos, priority, requestBytes }: Omit<MemoryUser, "usedBytes">,
   capacityBytes: number,
 ): number {
   if (priority >= NODE_CRITICAL_PRIORITY || qos === "Guaranteed") return PROTECTED_ADJUSTMENT;
   if (qos === "BestEffort") return BEST_EFFORT_ADJUSTMENT;
-  // Between the two others, whatever is requested.
+  // A Burstable pod always scores between Guaranteed and BestEffort pods, whatever it requests.
   const adjustment = 1_000 - Math.floor((1_000 * requestBytes) / capacityBytes);
   return Math.min(BEST_EFFORT_ADJUSTMENT - 1, Math.max(1_000 + PROTECTED_ADJUSTMENT, adjustment));
 }

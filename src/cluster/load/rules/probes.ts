@@ -1,24 +1,27 @@
-/** How single answers of a probe become a verdict: so many failures, or successes, in a row (pkg/kubelet/prober). */
+/**
+ * Turns individual probe results into a health state, using thresholds of consecutive failures and successes
+ * (pkg/kubelet/prober).
+ */
 
 export interface ProbeRule {
   readonly periodUs: number;
   readonly timeoutUs: number;
-  /** In a row, until the container counts as unwell. */
+  /** The number of consecutive failures after which the container is unhealthy. */
   readonly failureThreshold: number;
-  /** In a row, until it counts as well again. */
+  /** The number of consecutive successes after which it is healthy again. */
   readonly successThreshold: number;
 }
 
 export interface ProbeState {
-  readonly well: boolean;
-  /** Answers in a row that contradict `well`. */
-  readonly against: number;
+  readonly healthy: boolean;
+  /** The number of consecutive results that contradict `healthy`. */
+  readonly streak: number;
 }
 
-export const WELL: ProbeState = { well: true, against: 0 };
+export const HEALTHY: ProbeState = { healthy: true, streak: 0 };
 
-export function afterProbe({ well, against }: ProbeState, rule: ProbeRule, answered: boolean): ProbeState {
-  if (answered === well) return { well, against: 0 };
-  const needed = well ? rule.failureThreshold : rule.successThreshold;
-  return against + 1 >= needed ? { well: answered, against: 0 } : { well, against: against + 1 };
+export function afterProbe({ healthy, streak }: ProbeState, rule: ProbeRule, succeeded: boolean): ProbeState {
+  if (succeeded === healthy) return { healthy, streak: 0 };
+  const needed = healthy ? rule.failureThreshold : rule.successThreshold;
+  return streak + 1 >= needed ? { healthy: succeeded, streak: 0 } : { healthy, streak: streak + 1 };
 }

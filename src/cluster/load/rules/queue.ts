@@ -1,29 +1,36 @@
 /**
- * The queue of one pod as a fluid that settles at the formula's values: its number of requests x follows
- * dx/dt = arrivals − capacity × ρ(x), where ρ(x) is the utilisation at which an M/M/c queue holds x requests on average
- * (the pointwise stationary fluid flow approximation: Wang, Tipper and Banerjee 1996). So a steady load has the
- * response times of M/M/c, and an overload a queue that grows by what is too much.
+ * Models a pod's request queue without simulating individual requests, using the pointwise stationary fluid
+ * flow approximation (Wang, Tipper and Banerjee 1996).
+ *
+ * The number of requests x follows dx/dt = arrivals − capacity × ρ(x), where ρ(x) is the utilisation at which
+ * an M/M/c queue holds x requests on average. A steady load therefore has the response times of M/M/c, and
+ * under overload the queue grows at the excess rate.
  */
 import { meanInSystem, slowerThan } from "./waiting.js";
 
-/** What a queue does in one step. Requests are real numbers, as of a fluid. */
+/** The result of one step. Request counts are real numbers, because the model is a fluid. */
 export interface QueueStep {
-  /** Requests that left, served. */
+  /** The requests that were completed. */
   readonly served: number;
-  /** Turned away because the queue was full. */
+  /** The requests that were refused because the queue was full. */
   readonly refused: number;
-  /** Waiting or being served at the end. */
+  /** The requests queued or in service at the end of the step. */
   readonly inSystem: number;
-  /** served over what could have been, 0 to 1. */
+  /** The fraction of the capacity that was used, from 0 to 1. */
   readonly utilisation: number;
 }
 
-/** Points of the table of ρ against x, over t = ρ / (1 − ρ) from `FIRST` on, each this much larger than the last. */
+/**
+ * ρ is tabulated against x at points t = ρ / (1 − ρ) that start at `FIRST` and grow by the factor `GROWTH`.
+ */
 const FIRST = 1e-3;
 const GROWTH = 1.04;
 const POINTS = 560;
 
-/** For pods that work on `servers` requests side by side; shared between them. */
+/**
+ * The table of ρ against x for pods that process `servers` requests concurrently. All such pods share one
+ * instance.
+ */
 export class QueueCurve {
   readonly servers: number;
   readonly #utilisation = new Float64Array(POINTS);
@@ -40,33 +47,40 @@ export class QueueCurve {
     }
   }
 
-  /** Utilisation at which so many requests are there on average. */
+  /** Returns the utilisation at which the queue holds `inSystem` requests on average. */
   utilisationAt(inSystem: number): number {
     return this.#solve(inSystem, 0);
   }
 
   /**
-   * A step in which `arrivals` come and `capacity` requests could be served at most. `roomMax`: so many are let in;
-   * Infinity: all. Every request is served, refused or still there.
+   * Simulates a step with `arrivals` new requests, in which at most `capacity` can be served. `inSystemMax`
+   * limits the requests in the pod and may be Infinity. Every request ends up served, refused or still in the
+   * system.
    */
-  step(inSystem: number, arrivals: number, capacity: number, roomMax: number): QueueStep {
+  step(inSystem: number, arrivals: number, capacity: number, inSystemMax: number): QueueStep {
     const all = inSystem + arrivals;
     if (capacity <= 0)
       return {
         served: 0,
-        refused: Math.max(0, all - roomMax),
-        inSystem: Math.min(all, roomMax),
+        refused: Math.max(0, all - inSystemMax),
+        inSystem: Math.min(all, inSystemMax),
         utilisation: 0,
       };
-    // Implicit, so that steps may be far longer than a request takes: x' + capacity × ρ(x') = x + arrivals.
+    // The implicit Euler method allows steps much longer than a request: x' + capacity × ρ(x') = x +
+    // arrivals.
     const utilisation = this.#solve(all, capacity);
-    // Whoever finds the queue full finds the servers busy: nobody is refused while there is capacity left.
-    const served = Math.min(all, capacity, Math.max(capacity * utilisation, all - roomMax));
+    // A full queue implies busy servers, so no request is refused while capacity is left.
+    const served = Math.min(all, capacity, Math.max(capacity * utilisation, all - inSystemMax));
     const left = all - served;
-    return { served, refused: Math.max(0, left - roomMax), inSystem: Math.min(left, roomMax), utilisation };
+    return {
+      served,
+      refused: Math.max(0, left - inSystemMax),
+      inSystem: Math.min(left, inSystemMax),
+      utilisation,
+    };
   }
 
-  /** The ρ with L(ρ) + weight × ρ = sum. Both parts grow with ρ. */
+  /** Solves L(ρ) + weight × ρ = sum for ρ by binary search. Both terms increase with ρ. */
   #solve(sum: number, weight: number): number {
     const utilisation = this.#utilisation;
     const inSystem = this.#inSystem;
@@ -88,31 +102,32 @@ export class QueueCurve {
   }
 }
 
-/** What somebody meets who comes now. */
+/** The state of a queue as an arriving request finds it. */
 export interface QueueState {
   readonly curve: QueueCurve;
   readonly inSystem: number;
-  /** Arrivals over capacity. */
+  /** The ratio of arrivals to capacity. */
   readonly load: number;
   readonly serviceUs: number;
-  /** Share of the arrivals that found the queue full. */
+  /** The fraction of arrivals that found the queue full. */
   readonly refusedShare: number;
 }
 
-/** How long requests take that come to a queue in this state, in the unit of the service time. */
+/** The response time of requests that arrive at a queue, in the same unit as the service time. */
 export interface ResponseTime {
   readonly mean: number;
-  /** A wait that all have. */
+  /** The backlog delay, which every request experiences. */
   readonly waitForAll: number;
-  /** Behind it they fare as in an M/M/c queue of this utilisation. */
+  /** After the backlog delay, requests behave as in an M/M/c queue with this utilisation. */
   readonly utilisation: number;
-  /** Share that takes longer than the limit asked for. */
+  /** The fraction of requests that take longer than the given limit. */
   readonly late: number;
 }
 
 /**
- * `load`: arrivals over capacity now, above 1 in an overload. What stands in the queue beyond what chance alone would
- * keep there is a wait that all have; the rest is spread as in M/M/c.
+ * `load` is the current ratio of arrivals to capacity, and exceeds 1 under overload. Queued requests beyond
+ * what random fluctuation explains form a backlog that delays every request equally. The remaining time is
+ * distributed as in M/M/c.
  */
 export function responseTime(
   curve: QueueCurve,
@@ -123,7 +138,7 @@ export function responseTime(
 ): ResponseTime {
   const { servers } = curve;
   const reached = curve.utilisationAt(inSystem);
-  // With arrivals above capacity, chance moves the queue as much as with capacity and arrivals exchanged.
+  // Under overload, the queue fluctuates as much as it would with arrivals and capacity swapped.
   const steady = load > 1 ? 1 / load : load;
   const random = Math.min(reached, steady, 0.999_999);
   const typical = random <= 0 ? 0 : meanInSystem(servers, random);

@@ -1,11 +1,12 @@
 /**
- * M/M/c queues by formula: requests that come at random to c servers, each of which takes a random time with a given
- * mean. Utilisation ρ is arrivals over capacity, below 1. Source: Erlang 1917; Gross, Shortle, Thompson and Harris,
- * Fundamentals of Queueing Theory, chapter 3. Parts of a server are interpolated, since a limit of 1.5 cores is common.
+ * Formulas for M/M/c queues: Poisson arrivals at c servers with exponentially distributed service times. The
+ * utilisation ρ is the ratio of arrivals to capacity, and must be below 1. Fractional server counts are
+ * interpolated, since limits such as 1.5 cores are common. Sources: Erlang 1917; Gross, Shortle, Thompson and
+ * Harris, Fundamentals of Queueing Theory, chapter 3.
  */
 
 /** Probability that a request has to wait (Erlang C). */
-export function waitingShare(servers: number, utilisation: number): number {
+export function waitingProbability(servers: number, utilisation: number): number {
   if (utilisation <= 0) return 0;
   if (utilisation >= 1) return 1;
   const below = Math.max(1, Math.floor(servers));
@@ -14,35 +15,36 @@ export function waitingShare(servers: number, utilisation: number): number {
   return part <= 0 ? first : first + part * (erlangC(below + 1, utilisation) - first);
 }
 
-/** By Erlang B's recursion, which does not overflow. */
+/** Uses the Erlang B recursion, which does not overflow. */
 function erlangC(servers: number, utilisation: number): number {
   const offered = servers * utilisation;
   let blocked = 1;
-  // Once it is too small for a number it stays 0, and a pod that mostly waits for others has thousands of servers.
+  // Stop once the value underflows to 0, because an I/O-bound pod can have thousands of servers.
   for (let k = 1; k <= servers && blocked !== 0; k++) blocked = (offered * blocked) / (k + offered * blocked);
   return blocked / (1 - utilisation * (1 - blocked));
 }
 
 /** Mean number of requests waiting or being served. */
 export function meanInSystem(servers: number, utilisation: number): number {
-  const waiting = (waitingShare(servers, utilisation) * utilisation) / (1 - utilisation);
+  const waiting = (waitingProbability(servers, utilisation) * utilisation) / (1 - utilisation);
   return servers * utilisation + waiting;
 }
 
 /**
- * Share of requests that take longer than `time`, in multiples of the mean service time: the sum of the service and,
- * for those that wait, of an exponential wait. `waiting` takes a division for each server: who asks about many times
- * of one queue brings it along.
+ * Returns the fraction of requests that take longer than `time`, which is given in multiples of the mean
+ * service time. The response time is the service time plus, for requests that queue, an exponential wait.
+ * `waiting` costs one division per server, so callers that evaluate many times for one queue should pass it
+ * in.
  */
 export function slowerThan(
   time: number,
   servers: number,
   utilisation: number,
-  waiting = waitingShare(servers, utilisation),
+  waiting = waitingProbability(servers, utilisation),
 ): number {
   if (time <= 0) return 1;
   const served = Math.exp(-time);
-  // Rate at which the queue before a waiting request shrinks.
+  // The rate of the exponential waiting time.
   const rate = servers * (1 - utilisation);
   if (rate <= 0) return 1;
   const both =

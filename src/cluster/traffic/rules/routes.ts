@@ -1,38 +1,44 @@
 /**
- * Which rule of the proxies a request meets, and who gets it. ingress-nginx and Gateway API implementations agree: the most specific host
- * first, and never another host's rules; then an exact path, then the longest that it begins with. Of an HTTPRoute's equal paths
- * those count first that ask for a method, for more headers, for more of the query (HTTPRouteRule.matches in the Gateway API).
+ * Matches a request against Ingress and HTTPRoute rules, and finds its backends. ingress-nginx and Gateway
+ * API implementations agree on the precedence. Only the rules of the most specific host apply, and among them
+ * an exact path wins, then the longest prefix. For equal HTTPRoute paths, a method match wins, then more
+ * header matches, then more query matches (HTTPRouteRule.matches in the Gateway API).
  */
 import type { RouteBackend, RouteObject, RouteRule, RouteValue, Service } from "../../../kube/api/objects.js";
 import { patternOf } from "../../../kube/api/patterns.js";
 
-export interface MetRule {
+export interface MatchedRule {
   readonly route: RouteObject;
   readonly rule: RouteRule;
 }
 
-/** What users ask for. */
-export interface AskedFor {
+/** The attributes of a request that routing depends on. */
+export interface HttpRequest {
   readonly host: string;
   readonly path: string;
-  /** Default: GET. */
+  /** Defaults to GET. */
   readonly method?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly query?: Readonly<Record<string, string>> | undefined;
 }
 
-/** undefined: the proxies answer 404. Of equal rules the object's counts that is first by namespace and name. */
-export function ruleFor(routes: readonly RouteObject[], asked: AskedFor): MetRule | undefined {
-  return rulesOnPath(routes, asked).find(({ rule }) => hasRest(rule, asked));
+/**
+ * Returns the matching rule, or undefined if the proxy would respond with 404. On a tie, the object that
+ * sorts first by namespace and name wins.
+ */
+export function ruleFor(routes: readonly RouteObject[], request: HttpRequest): MatchedRule | undefined {
+  return rulesOnPath(routes, request).find(({ rule }) => matchesConditions(rule, request));
 }
 
-/** Rules that would take the request if it had another method, header or query: the first is the proxies' first, too. */
-export function almostMet(routes: readonly RouteObject[], asked: AskedFor): MetRule | undefined {
-  return rulesOnPath(routes, asked).find(({ rule }) => !hasRest(rule, asked));
+/**
+ * Returns the highest-precedence rule that matches the host and path but not the method, headers or query.
+ */
+export function nearMissFor(routes: readonly RouteObject[], request: HttpRequest): MatchedRule | undefined {
+  return rulesOnPath(routes, request).find(({ rule }) => !matchesConditions(rule, request));
 }
 
-/** Rules of the host that fit the path, in the order in which they count. */
-function rulesOnPath(routes: readonly RouteObject[], { host, path }: AskedFor): MetRule[] {
+/** Returns the rules that match the host and path, in order of precedence. */
+function rulesOnPath(routes: readonly RouteObject[], { host, path }: HttpRequest): MatchedRule[] {
   const nameOf = ({ metadata }: RouteObject): string => `${metadata.namespace}/${metadata.name}`;
   const all = [...routes]
     .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : nameOf(a) > nameOf(b) ? 1 : 0))
@@ -43,10 +49,11 @@ function rulesOnPath(routes: readonly RouteObject[], { host, path }: AskedFor): 
     undefined,
   );
   const ofHost = all.filter(({ rule }) => rule.host === nearest);
-  // One Ingress with regular expressions makes such of all paths that Ingresses have on this host (buildLocation in template.go).
-  const isNginx = ({ route }: MetRule): boolean => route.kind === "Ingress";
+  // If one Ingress on this host uses regular expressions, ingress-nginx treats all Ingress paths on the host
+  // as such (buildLocation in template.go).
+  const isNginx = ({ route }: MatchedRule): boolean => route.kind === "Ingress";
   const byPattern = ofHost.some((one) => isNginx(one) && one.rule.match === "pattern");
-  const readAs = (one: MetRule): RouteRule["match"] =>
+  const readAs = (one: MatchedRule): RouteRule["match"] =>
     byPattern && isNginx(one) ? "pattern" : one.rule.match;
   return ofHost
     .filter((one) => {
@@ -58,7 +65,7 @@ function rulesOnPath(routes: readonly RouteObject[], { host, path }: AskedFor): 
     })
     .sort(
       (a, b) =>
-        KINDS[readAs(b)] - KINDS[readAs(a)] ||
+        MATCH_PRECEDENCE[readAs(b)] - MATCH_PRECEDENCE[readAs(a)] ||
         b.rule.path.length - a.rule.path.length ||
         Number(b.rule.method !== undefined) - Number(a.rule.method !== undefined) ||
         (b.rule.headers?.length ?? 0) - (a.rule.headers?.length ?? 0) ||
@@ -66,8 +73,11 @@ function rulesOnPath(routes: readonly RouteObject[], { host, path }: AskedFor): 
     );
 }
 
-/** The Gateway API leaves open where regular expressions stand; Envoy Gateway has them between the others (its sort.go). */
-const KINDS = { exact: 2, pattern: 1, prefix: 0, text: 0 } as const;
+/**
+ * The Gateway API does not define the precedence of regular expressions. Envoy Gateway ranks them between
+ * exact and prefix matches (its sort.go).
+ */
+const MATCH_PRECEDENCE = { exact: 2, pattern: 1, prefix: 0, text: 0 } as const;
 
 function hasHost(written: string, host: string): boolean {
   if (written === "" || written === host) return true;
@@ -78,14 +88,17 @@ function specificity(host: string): number {
   return host.startsWith("*") ? host.length : 1000 * host.length;
 }
 
-function hasPath({ match, path }: RouteRule, asked: string): boolean {
-  if (match === "exact") return asked === path;
-  if (match === "text") return asked.startsWith(path);
+function hasPath({ match, path }: RouteRule, request: string): boolean {
+  if (match === "exact") return request === path;
+  if (match === "text") return request.startsWith(path);
   const prefix = path.endsWith("/") ? path.slice(0, -1) : path;
-  return asked === prefix || asked.startsWith(`${prefix}/`);
+  return request === prefix || request.startsWith(`${prefix}/`);
 }
 
-function hasRest(rule: RouteRule, { method = "GET", headers = {}, query = {} }: AskedFor): boolean {
+function matchesConditions(
+  rule: RouteRule,
+  { method = "GET", headers = {}, query = {} }: HttpRequest,
+): boolean {
   const sent = new Map(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
   return (
     (rule.method ?? method) === method &&
@@ -99,34 +112,35 @@ function hasValue({ value, isPattern }: RouteValue, sent: string | undefined): b
   return isPattern ? patternOf(`^(?:${value})$`)?.test(sent) === true : sent === value;
 }
 
-/** What a rule asks for besides host and path, in words. */
-export function restOf({ method, headers = [], query = [] }: RouteRule): string {
-  const words = (what: string, values: readonly RouteValue[]): string[] =>
+/** Describes a rule's method, header and query conditions. */
+export function describeConditions({ method, headers = [], query = [] }: RouteRule): string {
+  const describe = (what: string, values: readonly RouteValue[]): string[] =>
     values.map(({ name, value, isPattern }) => `${what} ${name}: ${isPattern ? `/${value}/` : value}`);
   const all = [
     ...(method === undefined ? [] : [`method ${method}`]),
-    ...words("header", headers),
-    ...words("query", query),
+    ...describe("header", headers),
+    ...describe("query", query),
   ];
   return all.join(", ");
 }
 
-/** A part of the requests, and what stands in its way. */
-export interface RoutedShare {
+/** A backend of a rule, with its fraction of the requests. */
+export interface RoutedFraction {
   readonly backend: RouteBackend;
   readonly share: number;
-  /** undefined: it is passed on. */
+  /** The error that the proxy returns for this backend, or undefined if it forwards the requests. */
   readonly refusal?: { readonly status: 500 | 503; readonly missing: "Service" | "port" };
 }
 
 /**
- * Who gets the requests of a rule. What is meant for a Service or a port that is not there gets 503 from ingress-nginx, which finds no endpoints
- * (serviceEndpoints in its controller.go), and 500 from a Gateway (HTTPRouteRule.backendRefs).
+ * Splits a rule's requests among its backends. If a backend's Service or port does not exist, ingress-nginx
+ * finds no endpoints and returns 503 (serviceEndpoints in its controller.go), and a Gateway returns 500
+ * (HTTPRouteRule.backendRefs).
  */
-export function sharesOfRule(
-  { route, rule }: MetRule,
+export function backendFractions(
+  { route, rule }: MatchedRule,
   serviceNamed: (name: string) => Service | undefined,
-): RoutedShare[] {
+): RoutedFraction[] {
   const total = rule.backends.reduce((sum, { weight }) => sum + weight, 0);
   return rule.backends
     .filter(({ weight }) => weight > 0)
@@ -139,7 +153,10 @@ export function sharesOfRule(
     });
 }
 
-/** An Ingress may name a port as the Service or as the pods know it. */
+/**
+ * An Ingress may refer to a port by its number, its name or its target port. An HTTPRoute must use the
+ * number.
+ */
 function hasPort({ kind }: RouteObject, { ports }: Service, port: RouteBackend["port"]): boolean {
   if (port === undefined) return true;
   return ports.some(

@@ -2,12 +2,13 @@
  * Computes how long a container network takes to stop using a failed link and to use it again. Times are in
  * ms, and random numbers are uniform in [0, 1).
  */
-import type { Draw } from "../../../entry-points/rules/absence.js";
+
 import { holdExpiresMs, jittered } from "../../../entry-points/rules/bgp.js";
+import type { RandomSource } from "../../../entry-points/rules/host-failures.js";
 import type { Convergence } from "./types.js";
 
 /** Returns the time from a link failure until it is detected, or Infinity if it never is. */
-export function detectionDelayMs(network: Convergence, random: Draw): number {
+export function detectionDelayMs(network: Convergence, random: RandomSource): number {
   switch (network.kind) {
     case "static":
       return Infinity;
@@ -23,7 +24,7 @@ export function detectionDelayMs(network: Convergence, random: Draw): number {
  * Returns the time from a link's recovery until pods are reachable over it. `lostMs` is how long ago the
  * failure was detected.
  */
-export function recoveryDelayMs(network: Convergence, lostMs: number, random: Draw): number {
+export function recoveryDelayMs(network: Convergence, lostMs: number, random: RandomSource): number {
   if (network.kind !== "bgp") return 0;
   const remainingWaitMs = jittered(network.errorWaitMs, random()) - lostMs;
   if (remainingWaitMs > 0) return remainingWaitMs;

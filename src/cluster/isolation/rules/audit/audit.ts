@@ -1,40 +1,41 @@
 /**
- * The audit of a running state: told of each pod that comes to a node or leaves it, and of nodes, it knows at any moment
- * which rules hold. It costs a look at the checks that a pod's kind concerns.
+ * An incremental audit of isolation rules. Re-evaluating every rule after each change would be too slow, so
+ * the audit is notified of each pod and node change and updates only the checks that concern that kind of
+ * pod. It therefore knows at all times which rules are violated.
  */
 import type { Labels, Taint } from "../../../../kube/api/objects.js";
 import { claimNameOf, podVolumesOf } from "../../../../policies/framework/volumes.js";
+import { DOMAINS, type Domain, TOPOLOGY_KEYS } from "../dimensions.js";
 import type { IsolationRule } from "../rules.js";
-import { DOMAINS, type Domain, TOPOLOGY_KEYS } from "../words.js";
 import type { Workload } from "../workloads.js";
-import { Carried, SurvivorsCheck } from "./carried.js";
 import type { Check, PodKind } from "./check.js";
 import { CheckIndex } from "./check-index.js";
-import { type CheckContext, checksOfManifest, checksOfRule } from "./checks-of.js";
-import { ComputeCheck, PreemptionCheck } from "./kind-check.js";
-import { type AuditedNode, type DomainColumn, Places } from "./places.js";
-import { Capacity, ShareCheck } from "./share-check.js";
+import { type CheckContext, checksOfManifest, checksOfRule } from "./create-checks.js";
+import { PodDistribution, SurvivorsCheck } from "./pod-distribution.js";
+import { ComputeCheck, PreemptionCheck } from "./pod-spec-check.js";
+import { Capacity, QuotaCheck } from "./quota-check.js";
 import { SpreadCheck } from "./spread-check.js";
+import { type AuditedNode, AuditTopology, type DomainColumn } from "./topology.js";
 import { WriterCheck } from "./writer-check.js";
 
 export interface AuditSetup {
   readonly nodes: readonly AuditedNode[];
   readonly rules: readonly IsolationRule[];
-  /** As they run. */
+  /** The workloads as they run, including the fields that rules add. */
   readonly workloads: readonly Workload[];
-  /** As their manifests have them, without what rules add. */
+  /** The workloads as their manifests define them, without the fields that rules add. */
   readonly written: readonly Workload[];
   readonly namespaceLabels: (namespace: string) => Labels;
-  /** Names of runtime classes whose pods have a kernel of their own. */
+  /** The names of the sandboxed RuntimeClasses, whose pods have their own kernel. */
   readonly sandboxes: ReadonlySet<string>;
-  /** Kubelets give cores to pods alone (cpuManagerPolicy static). */
+  /** Whether kubelets assign exclusive cores (cpuManagerPolicy static). */
   readonly coreManager: boolean;
 }
 
-/** What pods of one kind are to whom. */
+/** The checks that concern one kind of pod, with the pod's role in each. */
 interface Roles {
   readonly checks: readonly { readonly index: number; readonly role: number }[];
-  readonly carried: Carried | undefined;
+  readonly carried: PodDistribution | undefined;
   readonly daemon: boolean;
 }
 
@@ -45,13 +46,13 @@ interface Placed {
 
 export class Audit {
   readonly checks: readonly Check[];
-  /** By workload: those with pods to lose. */
-  readonly carried: ReadonlyMap<string, Carried>;
-  /** Indices of checks whose extent may have changed; who looks at them clears it. */
+  /** The pod distribution by workload key, for workloads that have a replica count. */
+  readonly distributions: ReadonlyMap<string, PodDistribution>;
+  /** The indices of checks whose extent may have changed. The caller clears this set after reading it. */
   readonly touched = new Set<number>();
-  /** The same of what carries workloads. */
-  readonly moved = new Set<Carried>();
-  readonly #places: Places;
+  /** The distributions that may have changed. The caller clears this set after reading it. */
+  readonly moved = new Set<PodDistribution>();
+  readonly #topology: AuditTopology;
   readonly #capacity: Capacity;
   readonly #taints: (readonly Taint[])[];
   readonly #up: boolean[];
@@ -60,37 +61,38 @@ export class Audit {
   readonly #pods = new Map<number, Placed>();
   readonly #onNode = new Map<number, Set<Placed>>();
   readonly #writers = new Map<number, WriterCheck>();
-  /** Pods by node, but those of DaemonSets. */
-  readonly #tenants = new Map<number, number>();
-  /** Checks that go by how much of a workload runs. */
-  readonly #survivors = new Map<Carried, number[]>();
+  /** The number of pods on each occupied node, excluding DaemonSet pods. */
+  readonly #podCounts = new Map<number, number>();
+  /** For each distribution, the indices of the survivors checks that depend on it. */
+  readonly #survivors = new Map<PodDistribution, number[]>();
 
   constructor(setup: AuditSetup) {
-    this.#places = new Places(setup.nodes);
+    this.#topology = new AuditTopology(setup.nodes);
     this.#taints = setup.nodes.map(({ taints }) => taints);
     this.#up = setup.nodes.map(({ up }) => up);
     const columns = Object.fromEntries(
-      DOMAINS.map((domain) => [domain, this.#places.column(TOPOLOGY_KEYS[domain])]),
+      DOMAINS.map((domain) => [domain, this.#topology.column(TOPOLOGY_KEYS[domain])]),
     ) as Record<Domain, DomainColumn>;
-    const carried = new Map<string, Carried>();
+    const distributions = new Map<string, PodDistribution>();
     for (const { key, replicas } of setup.workloads) {
-      if (replicas !== undefined && replicas > 0) carried.set(key, new Carried(key, replicas, columns));
+      if (replicas !== undefined && replicas > 0)
+        distributions.set(key, new PodDistribution(key, replicas, columns));
     }
-    this.carried = carried;
+    this.distributions = distributions;
     const { namespaceLabels, sandboxes, coreManager } = setup;
     this.#capacity = new Capacity(
       setup.nodes.map(({ allocatable }) => allocatable),
       setup.nodes.map(({ exists, up }) => exists && up),
     );
     const context: CheckContext = {
-      places: this.#places,
+      places: this.#topology,
       capacity: this.#capacity,
       sandboxes,
       coreManager,
       namespaceLabels,
-      carried: ({ key, replicas = 0 }) => {
-        const one = carried.get(key) ?? new Carried(key, replicas, columns);
-        carried.set(key, one);
+      distributionOf: ({ key, replicas = 0 }) => {
+        const one = distributions.get(key) ?? new PodDistribution(key, replicas, columns);
+        distributions.set(key, one);
         return one;
       },
     };
@@ -106,31 +108,31 @@ export class Audit {
     this.checks.forEach((check, index) => {
       if (check instanceof WriterCheck) this.#writers.set(index, check);
       if (!(check instanceof SurvivorsCheck)) return;
-      const { carried: of } = check;
+      const { distribution: of } = check;
       this.#survivors.set(of, [...(this.#survivors.get(of) ?? []), index]);
     });
   }
 
-  /** Nodes with a pod besides those that every node has. */
+  /** The number of nodes that run at least one pod not owned by a DaemonSet. */
   get nodesUsed(): number {
-    return this.#tenants.size;
+    return this.#podCounts.size;
   }
 
-  /** A pod has a node and is not about to go. */
+  /** Adds a pod that is bound to a node and is not terminating. */
   place(pod: number, kind: PodKind, node: number): void {
     const placed = { roles: this.#rolesOf(kind), node };
     this.#pods.set(pod, placed);
-    let there = this.#onNode.get(node);
-    if (there === undefined) {
-      there = new Set();
-      this.#onNode.set(node, there);
+    let nodePods = this.#onNode.get(node);
+    if (nodePods === undefined) {
+      nodePods = new Set();
+      this.#onNode.set(node, nodePods);
     }
-    there.add(placed);
+    nodePods.add(placed);
     this.#move(placed, 1);
   }
 
-  /** It is being deleted, has ended or is gone; telling it again changes nothing. */
-  leave(pod: number): void {
+  /** Removes a pod that is terminating, finished or deleted. Idempotent. */
+  remove(pod: number): void {
     const placed = this.#pods.get(pod);
     if (placed === undefined) return;
     this.#pods.delete(pod);
@@ -138,18 +140,18 @@ export class Audit {
     this.#move(placed, -1);
   }
 
-  /** Its Node object came or went, or has other taints. */
+  /** Records that a Node object was created or deleted, or that its taints changed. */
   nodeChanged(id: number, exists: boolean, taints: readonly Taint[]): void {
-    const node = this.#places.nodes[id];
+    const node = this.#topology.nodes[id];
     if (node === undefined) return;
-    this.#places.exists[id] = exists;
+    this.#topology.exists[id] = exists;
     this.#countCapacity(id);
     this.#taints[id] = taints;
-    for (const counting of this.#places.countings) {
-      if (!counting.update(node, exists, taints)) continue;
-      const delta = counting.counts(id) ? 1 : -1;
+    for (const eligible of this.#topology.allEligibleNodes) {
+      if (!eligible.update(node, exists, taints)) continue;
+      const delta = eligible.isEligible(id) ? 1 : -1;
       this.checks.forEach((check, index) => {
-        if (!(check instanceof SpreadCheck) || check.counting !== counting) return;
+        if (!(check instanceof SpreadCheck) || check.eligibleNodes !== eligible) return;
         this.touched.add(index);
         for (const { roles } of this.#onNode.get(id) ?? []) {
           for (const own of roles.checks) if (own.index === index) check.recount(own.role, id, delta);
@@ -158,36 +160,39 @@ export class Audit {
     }
   }
 
-  /** The node runs and is reached, or no more. */
+  /** Records whether the node is running and reachable. */
   nodeUp(id: number, up: boolean): void {
     if (this.#up[id] === up) return;
     this.#up[id] = up;
     this.#countCapacity(id);
     for (const { roles } of this.#onNode.get(id) ?? []) {
-      if (roles.carried !== undefined) this.#carry(roles.carried, id, up ? 1 : -1);
+      if (roles.carried !== undefined) this.#countRunning(roles.carried, id, up ? 1 : -1);
     }
   }
 
-  /** Another number of pods is asked for. */
-  ask(workload: string, replicas: number): void {
-    const carried = this.carried.get(workload);
-    if (carried === undefined || carried.asked === replicas) return;
-    carried.ask(replicas);
-    this.#touch(carried);
+  /** Records a workload's new desired replica count. */
+  setDesired(workload: string, replicas: number): void {
+    const distributions = this.distributions.get(workload);
+    if (distributions === undefined || distributions.desired === replicas) return;
+    distributions.setDesired(replicas);
+    this.#touch(distributions);
   }
 
-  /** The containers of a pod really started, or have ended, whatever the API believes. */
-  runs(name: string, kind: PodKind, delta: 1 | -1): void {
+  /**
+   * Records that a pod's containers have really started (1) or terminated (-1), regardless of the status in
+   * the API.
+   */
+  containersChanged(name: string, kind: PodKind, delta: 1 | -1): void {
     this.#writers.forEach((check, index) => {
       if (check.ruling.workload !== kind.workload) return;
       for (const volume of podVolumesOf(kind.spec)) {
-        if (volume.kind !== "disk") check.runs(claimNameOf(volume, name), delta);
+        if (volume.kind !== "disk") check.containersChanged(claimNameOf(volume, name), delta);
       }
       this.touched.add(index);
     });
   }
 
-  /** A pod's cores lie on more NUMA nodes than they need (1), or it has gone (-1). */
+  /** Records that a pod's cores span more NUMA nodes than necessary (1), or that such a pod is gone (-1). */
   scattered({ workload }: PodKind, delta: 1 | -1): void {
     this.checks.forEach((check, index) => {
       if (!(check instanceof ComputeCheck) || check.ruling.workload !== workload) return;
@@ -196,7 +201,7 @@ export class Audit {
     });
   }
 
-  /** A pod had others evicted to get its place (1), or is gone (-1). */
+  /** Records that a pod has preempted others (1), or that such a pod is gone (-1). */
   preempts({ workload }: PodKind, delta: 1 | -1): void {
     this.checks.forEach((check, index) => {
       if (!(check instanceof PreemptionCheck) || check.ruling.workload !== workload) return;
@@ -206,9 +211,9 @@ export class Audit {
   }
 
   #countCapacity(id: number): void {
-    if (!this.#capacity.set(id, this.#places.exists[id] === true && this.#up[id] === true)) return;
+    if (!this.#capacity.set(id, this.#topology.exists[id] === true && this.#up[id] === true)) return;
     this.checks.forEach((check, index) => {
-      if (check instanceof ShareCheck) this.touched.add(index);
+      if (check instanceof QuotaCheck) this.touched.add(index);
     });
   }
 
@@ -217,21 +222,22 @@ export class Audit {
       (this.checks[index] as Check).move(role, node, delta);
       this.touched.add(index);
     }
-    if (roles.carried !== undefined && this.#up[node] === true) this.#carry(roles.carried, node, delta);
+    if (roles.carried !== undefined && this.#up[node] === true)
+      this.#countRunning(roles.carried, node, delta);
     if (roles.daemon) return;
-    const tenants = (this.#tenants.get(node) ?? 0) + delta;
-    if (tenants === 0) this.#tenants.delete(node);
-    else this.#tenants.set(node, tenants);
+    const podCount = (this.#podCounts.get(node) ?? 0) + delta;
+    if (podCount === 0) this.#podCounts.delete(node);
+    else this.#podCounts.set(node, podCount);
   }
 
-  #carry(carried: Carried, node: number, delta: 1 | -1): void {
-    carried.move(node, delta);
-    this.#touch(carried);
+  #countRunning(distributions: PodDistribution, node: number, delta: 1 | -1): void {
+    distributions.move(node, delta);
+    this.#touch(distributions);
   }
 
-  #touch(carried: Carried): void {
-    this.moved.add(carried);
-    for (const index of this.#survivors.get(carried) ?? []) this.touched.add(index);
+  #touch(distributions: PodDistribution): void {
+    this.moved.add(distributions);
+    for (const index of this.#survivors.get(distributions) ?? []) this.touched.add(index);
   }
 
   #rolesOf(kind: PodKind): Roles {
@@ -241,7 +247,7 @@ export class Audit {
         const role = (this.checks[index] as Check).roleOf(kind);
         return role === 0 ? [] : [{ index, role }];
       });
-      roles = { checks, carried: this.carried.get(kind.workload), daemon: kind.daemon };
+      roles = { checks, carried: this.distributions.get(kind.workload), daemon: kind.daemon };
       this.#roles.set(kind, roles);
     }
     return roles;

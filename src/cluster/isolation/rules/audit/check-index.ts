@@ -2,25 +2,28 @@ import { LabelIndex } from "../../../../kube/api/label-index.js";
 import { labelText } from "../../../../kube/api/selectors.js";
 import type { Check, PodKind } from "./check.js";
 
-const ANYBODY = "";
+const ANY_POD = "";
 
-/** Finds the checks that may be about pods of a kind, where there are a few for each of many workloads. */
+/**
+ * Finds the checks that may concern a kind of pod without scanning all checks, since there can be several for
+ * each of many workloads.
+ */
 export class CheckIndex {
-  /** By workload, and by one of the labels that the pods of a check have. */
+  /** Each check is indexed by its workloads and by one of the labels that it requires. */
   readonly #checks = new LabelIndex();
 
   constructor(checks: readonly Check[]) {
-    checks.forEach(({ about }, index) => {
-      const { workloads = [], labels } = about ?? { labels: [] };
+    checks.forEach(({ scope }, index) => {
+      const { workloads = [], labels } = scope ?? { labels: [] };
       for (const workload of workloads) this.#checks.add(workload, index);
-      if (labels !== undefined) this.#checks.add(this.#checks.rarest(labels) ?? ANYBODY, index);
+      if (labels !== undefined) this.#checks.add(this.#checks.rarest(labels) ?? ANY_POD, index);
     });
   }
 
-  /** Indices, rising. */
+  /** Returns the check indices in ascending order. */
   of({ workload, labels }: PodKind): readonly number[] {
     const texts = Object.entries(labels).map(([key, value]) => labelText(key, value));
-    const found = [ANYBODY, workload, ...texts].flatMap((label) => this.#checks.since(label, 0));
+    const found = [ANY_POD, workload, ...texts].flatMap((label) => this.#checks.since(label, 0));
     return [...new Set(found)].sort((a, b) => a - b);
   }
 }

@@ -1,45 +1,48 @@
-/** What the audit holds pods to: one check for each rule and workload. */
+/** The interface of the audit's checks. There is one check for each rule and workload. */
 import type { Labels, PodSpec } from "../../../../kube/api/objects.js";
-import type { Dimension, Level } from "../words.js";
+import type { Dimension, Level } from "../dimensions.js";
 
-/** Pods that look the same to every check. */
+/** A class of pods that all checks treat identically. */
 export interface PodKind {
   readonly namespace: string;
   /** The workload's key. */
   readonly workload: string;
   readonly labels: Labels;
   readonly spec: PodSpec;
-  /** A DaemonSet's: one a node, wherever it may. */
+  /** Whether the pods belong to a DaemonSet. */
   readonly daemon: boolean;
 }
 
-/** Which rule a check is of. */
-export interface Ruling {
-  /** The rule's name; of a manifest's own constraint the field and its key. */
+/** Identifies the rule and workload that a check evaluates. */
+export interface CheckedRule {
+  /** The rule's name. For a constraint in a manifest, this is the field name and the topology key. */
   readonly rule: string;
-  /** Where the rule stands: in the scenario, or in the workload's own manifest. */
+  /** Whether the rule comes from the scenario or from the workload's manifest. */
   readonly source: "scenario" | "manifest";
   readonly dimension: Dimension;
   readonly level: Level;
-  /** "" where a rule holds for all its workloads together. */
+  /** "" if the rule applies to all its workloads together. */
   readonly workload: string;
 }
 
-/** Pods that a check may be about: those of these workloads, and those that have all these labels. */
-export interface About {
+/**
+ * The pods that a check may concern: those of the listed workloads, and those that have all the listed
+ * labels.
+ */
+export interface CheckScope {
   readonly workloads?: readonly string[];
-  /** Absent: nobody besides; none: everybody. */
+  /** If absent, no further pods are included. If empty, all pods are. */
   readonly labels?: readonly string[];
 }
 
 export interface Check {
-  readonly ruling: Ruling;
-  /** Absent: anybody. */
-  readonly about?: About;
-  /** What pods of this kind are to the check; 0: nothing. */
+  readonly ruling: CheckedRule;
+  /** If absent, the check may concern any pod. */
+  readonly scope?: CheckScope;
+  /** Returns a check-specific code for how pods of this kind affect the check, or 0 if they do not. */
   roleOf(kind: PodKind): number;
-  /** A pod with this role came to a node (1) or left it (-1). */
+  /** Records that a pod with this role was added to a node (1) or removed from it (-1). */
   move(role: number, node: number, delta: 1 | -1): void;
-  /** How many pods stand wrong, or are missing; 0: the rule holds. */
+  /** The size of the violation: the number of misplaced or missing pods. 0 means that the rule holds. */
   readonly extent: number;
 }

@@ -1,13 +1,13 @@
-/** Pods by domain, with the fewest and the most at hand at any time. */
+/** Counts pods per domain, and provides the minimum and maximum without scanning all domains. */
 import { assert } from "../../../../base/assert.js";
 
 export class DomainCounts {
-  /** Domains without pods are not among them. */
+  /** Domains without pods have no entry. */
   readonly #counts = new Map<number, number>();
-  /** How many domains have so many pods, from 1 on. */
+  /** For each pod count from 1 upwards, the number of domains with that count. */
   readonly #domainsWith: number[] = [];
   #max = 0;
-  /** Pods in all. */
+  /** The number of pods in all domains. */
   total = 0;
 
   add(domain: number, delta: 1 | -1): void {
@@ -31,12 +31,14 @@ export class DomainCounts {
     return this.#max;
   }
 
-  /** Domains with pods. */
+  /** The number of domains that have pods. */
   get occupied(): number {
     return this.#counts.size;
   }
 
-  /** The fewest pods in one of `domains` domains, which take in all that have pods. */
+  /**
+   * Returns the smallest pod count among `domains` domains, which must include every domain that has pods.
+   */
   min(domains: number): number {
     if (this.#counts.size < domains || domains === 0) return 0;
     let count = 1;
@@ -44,7 +46,7 @@ export class DomainCounts {
     return count;
   }
 
-  /** The lowest of the domains with most pods; -1: there are none. */
+  /** Returns the domain with the most pods (the lowest id on a tie), or -1 if there are no pods. */
   fullest(): number {
     let fullest = -1;
     for (const [domain, count] of this.#counts) {

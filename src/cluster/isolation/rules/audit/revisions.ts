@@ -1,4 +1,7 @@
-/** matchLabelKeys: pods are held apart, or spread, among those alone that have the same values of some labels. */
+/**
+ * Implements matchLabelKeys: anti-affinity and spreading apply only among pods with the same values for these
+ * labels. Each such group is called a revision.
+ */
 import type { Labels } from "../../../../kube/api/objects.js";
 import { labelOf } from "../../../../kube/api/selectors.js";
 
@@ -10,12 +13,12 @@ export class Revisions {
     this.#keys = keys;
   }
 
-  /** Groups so far, and at least one. */
+  /** The number of revisions seen so far, and at least 1. */
   get count(): number {
     return Math.max(1, this.#ids.size);
   }
 
-  /** The group of pods with these labels, from 0. */
+  /** Returns the revision id, starting at 0, of pods with these labels. */
   of(labels: Labels): number {
     if (this.#keys.length === 0) return 0;
     const name = JSON.stringify(this.#keys.map((key) => labelOf(labels, key) ?? null));

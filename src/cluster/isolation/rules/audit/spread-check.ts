@@ -1,32 +1,35 @@
-/** A topology spread constraint on running pods: counted as PodTopologySpread counts (podtopologyspread/filtering.go). */
+/**
+ * Checks a topology spread constraint against running pods, counting them as the PodTopologySpread plugin
+ * does (podtopologyspread/filtering.go).
+ */
 import { neededLabels } from "../../../../kube/api/selectors.js";
 import type { SpreadConstraint } from "../../../../policies/framework/types.js";
-import type { About, Check, PodKind, Ruling } from "./check.js";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
 import { DomainCounts } from "./domain-counts.js";
-import type { Counting } from "./places.js";
 import { Revisions } from "./revisions.js";
+import type { EligibleNodes } from "./topology.js";
 
 export class SpreadCheck implements Check {
-  readonly ruling: Ruling;
-  readonly about: About;
-  readonly counting: Counting;
+  readonly ruling: CheckedRule;
+  readonly scope: CheckScope;
+  readonly eligibleNodes: EligibleNodes;
   readonly #constraint: SpreadConstraint;
   readonly #namespace: string;
   readonly #revisions: Revisions;
-  /** By revision. */
+  /** The pod counts, indexed by revision. */
   readonly #counts: DomainCounts[] = [];
 
-  /** `constraint` is compiled without its matchLabelKeys, which are looked at here. */
+  /** `constraint` must be compiled without its matchLabelKeys, which this class handles itself. */
   constructor(
-    ruling: Ruling,
+    ruling: CheckedRule,
     constraint: SpreadConstraint,
     matchLabelKeys: readonly string[],
     namespace: string,
-    counting: Counting,
+    eligibleNodes: EligibleNodes,
   ) {
     this.ruling = ruling;
-    this.counting = counting;
-    this.about = { labels: neededLabels(constraint.matches) };
+    this.eligibleNodes = eligibleNodes;
+    this.scope = { labels: neededLabels(constraint.matches) };
     this.#constraint = constraint;
     this.#namespace = namespace;
     this.#revisions = new Revisions(matchLabelKeys);
@@ -39,23 +42,25 @@ export class SpreadCheck implements Check {
   }
 
   move(role: number, node: number, delta: 1 | -1): void {
-    if (this.counting.counts(node)) this.recount(role, node, delta);
+    if (this.eligibleNodes.isEligible(node)) this.recount(role, node, delta);
   }
 
-  /** The same of a pod whose node counts from now on, or no more. */
+  /**
+   * Adds or removes a pod without checking its node's eligibility. Also called when that eligibility changes.
+   */
   recount(role: number, node: number, delta: 1 | -1): void {
     let counts = this.#counts[role - 1];
     if (counts === undefined) {
       counts = new DomainCounts();
       this.#counts[role - 1] = counts;
     }
-    counts.add(this.counting.column.of[node] as number, delta);
+    counts.add(this.eligibleNodes.column.of[node] as number, delta);
   }
 
-  /** Pods by which the fullest domain is ahead of the emptiest, beyond maxSkew. */
+  /** The amount by which the skew exceeds maxSkew. */
   get extent(): number {
     const { maxSkew, minDomains = 1 } = this.#constraint;
-    const { domains } = this.counting;
+    const { domains } = this.eligibleNodes;
     let extent = 0;
     for (const counts of this.#counts) {
       if (counts === undefined || counts.max <= maxSkew) continue;

@@ -1,26 +1,29 @@
-/** One writer at a time: pods whose containers really run, whatever the API believes, by the volume that they share. */
-import type { About, Check, Ruling } from "./check.js";
+/**
+ * Checks that each volume has at most one writer. It counts the pods whose containers are really running,
+ * regardless of their status in the API.
+ */
+import type { Check, CheckedRule, CheckScope } from "./check.js";
 
 export class WriterCheck implements Check {
-  readonly ruling: Ruling;
-  readonly about: About = {};
+  readonly ruling: CheckedRule;
+  readonly scope: CheckScope = {};
   readonly #writers = new Map<string, number>();
-  /** Pods that write where another one does. */
+  /** The number of writers beyond the first, summed over all volumes. */
   extent = 0;
 
-  constructor(ruling: Ruling) {
+  constructor(ruling: CheckedRule) {
     this.ruling = ruling;
   }
 
-  /** What the API knows of pods does not count here. */
+  /** Pod placement in the API is irrelevant to this check. */
   roleOf(): number {
     return 0;
   }
 
   move(): void {}
 
-  /** The containers of a pod with this claim started, or have ended. */
-  runs(claim: string, delta: 1 | -1): void {
+  /** Records that the containers of a pod with this claim have started (1) or terminated (-1). */
+  containersChanged(claim: string, delta: 1 | -1): void {
     const before = this.#writers.get(claim) ?? 0;
     this.#writers.set(claim, before + delta);
     this.extent += Math.max(0, before + delta - 1) - Math.max(0, before - 1);

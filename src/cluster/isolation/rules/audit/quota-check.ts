@@ -1,12 +1,15 @@
-/** Tenants: what some workloads have together, of what there is. */
+/**
+ * Checks tenant limits: the combined requests of some workloads against a fixed amount or a fraction of the
+ * cluster's capacity.
+ */
 
 import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.js";
 import type { PodSpec, ResourceList } from "../../../../kube/api/objects.js";
 import { podRequestsOf, roundedAmount } from "../../../../policies/framework/pod-requests.js";
 import type { Bound } from "../rules.js";
-import type { About, Check, PodKind, Ruling } from "./check.js";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
 
-/** What nodes that exist and are up have of some resources; cpu in thousandths. */
+/** The total allocatable resources of the nodes that exist and are up. CPU is in millicores. */
 export class Capacity {
   readonly #nodes: readonly ResourceList[];
   readonly #counts: boolean[];
@@ -28,7 +31,7 @@ export class Capacity {
     return total;
   }
 
-  /** Whether that changes anything. */
+  /** Includes or excludes a node, and returns whether that was a change. */
   set(node: number, counts: boolean): boolean {
     if (this.#counts[node] === counts) return false;
     this.#counts[node] = counts;
@@ -40,20 +43,20 @@ export class Capacity {
   }
 }
 
-export class ShareCheck implements Check {
-  readonly ruling: Ruling;
-  readonly about: About;
+export class QuotaCheck implements Check {
+  readonly ruling: CheckedRule;
+  readonly scope: CheckScope;
   readonly #of: readonly string[];
   readonly #bounds: readonly Bound[];
   readonly #capacity: Capacity;
-  /** By role: what a pod asks for, in the order of the bounds. */
+  /** For each role, one pod's requests in the order of the bounds. */
   readonly #requests: number[][] = [];
   readonly #used: number[];
   #pods = 0;
 
-  constructor(ruling: Ruling, of: readonly string[], bounds: readonly Bound[], capacity: Capacity) {
+  constructor(ruling: CheckedRule, of: readonly string[], bounds: readonly Bound[], capacity: Capacity) {
     this.ruling = ruling;
-    this.about = { workloads: of };
+    this.scope = { workloads: of };
     this.#of = of;
     this.#bounds = bounds;
     this.#capacity = capacity;
@@ -73,13 +76,13 @@ export class ShareCheck implements Check {
     }
   }
 
-  /** Pods too many, were all of them alike. */
+  /** The number of excess pods, assuming that all pods have the average request. */
   get extent(): number {
     let extent = 0;
     this.#bounds.forEach(({ resource, amount, share }, i) => {
       const used = this.#used[i] as number;
-      const most = share === undefined ? amountOf(resource, amount) : share * this.#capacity.of(resource);
-      if (used > most) extent = Math.max(extent, Math.ceil((this.#pods * (used - most)) / used));
+      const limit = share === undefined ? amountOf(resource, amount) : share * this.#capacity.of(resource);
+      if (used > limit) extent = Math.max(extent, Math.ceil((this.#pods * (used - limit)) / used));
     });
     return extent;
   }
@@ -90,7 +93,7 @@ export class ShareCheck implements Check {
   }
 }
 
-/** As the scheduler counts. */
+/** Converts a quantity to the scheduler's unit for the resource. */
 function amountOf(resource: string, quantity: Quantity): number {
   return resource === "cpu" ? milliValue(quantity) : wholeValue(quantity);
 }

@@ -1,24 +1,24 @@
-/** Pods that belong to certain nodes, and nodes that belong to certain pods. */
+/** Checks for rules that restrict pods to certain nodes, or dedicate nodes to certain pods. */
 
 import type { Taint } from "../../../../kube/api/objects.js";
 import { isTolerated } from "../../../../kube/api/tolerations.js";
-import type { About, Check, PodKind, Ruling } from "./check.js";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
 
 const OWN = 1;
 const FOREIGN = 2;
 
-/** Pods of the workload stand on these nodes only. */
-export class PlaceCheck implements Check {
-  readonly ruling: Ruling;
-  readonly about: About;
+/** Checks that the workload's pods run only on the allowed nodes. */
+export class PlacementCheck implements Check {
+  readonly ruling: CheckedRule;
+  readonly scope: CheckScope;
   readonly #allowed: readonly boolean[];
-  /** Pods elsewhere. */
+  /** The number of pods on other nodes. */
   extent = 0;
 
-  /** `allowed`: by node. */
-  constructor(ruling: Ruling, allowed: readonly boolean[]) {
+  /** `allowed` is indexed by node id. */
+  constructor(ruling: CheckedRule, allowed: readonly boolean[]) {
     this.ruling = ruling;
-    this.about = { workloads: [ruling.workload] };
+    this.scope = { workloads: [ruling.workload] };
     this.#allowed = allowed;
   }
 
@@ -31,16 +31,21 @@ export class PlaceCheck implements Check {
   }
 }
 
-/** Some workloads stand on these nodes only, and nobody else there but agents and what tolerates the nodes' taint. */
+/**
+ * Checks that some workloads run only on their dedicated nodes, and that no other pods run there except
+ * DaemonSet pods and pods that tolerate the taint.
+ */
 export class ExclusiveCheck implements Check {
-  readonly ruling: Ruling;
+  readonly ruling: CheckedRule;
   readonly #owners: readonly string[];
   readonly #nodes: readonly boolean[];
   readonly #taint: Taint;
-  /** Own pods elsewhere, and others here. */
+  /**
+   * The number of the owners' pods on other nodes, plus the number of foreign pods on the dedicated nodes.
+   */
   extent = 0;
 
-  constructor(ruling: Ruling, owners: readonly string[], nodes: readonly boolean[], taint: Taint) {
+  constructor(ruling: CheckedRule, owners: readonly string[], nodes: readonly boolean[], taint: Taint) {
     this.ruling = ruling;
     this.#owners = owners;
     this.#nodes = nodes;

@@ -2,12 +2,11 @@
 import type { Milestone, UserStage } from "../../base/metrics/ledgers.js";
 import type { Micros } from "../../base/units/time.js";
 
-/** Why users get in by another way now. */
-export interface EntryWay {
-  /** When that became true which the door believes now. */
+export interface PathChange {
+  /** When the real change occurred that the entry point has now observed. */
   readonly sinceUs: Micros;
-  /** Absolute times. */
+  /** The stages of the change, in absolute time. */
   readonly milestones: readonly Milestone<UserStage>[];
-  /** The Service whose new endpoints made it, where it is a door of pods. */
+  /** For an ingress controller, the Service whose endpoints changed. */
   readonly service?: number;
 }

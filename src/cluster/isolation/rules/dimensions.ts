@@ -1,7 +1,7 @@
-/** The words of isolation: its eight dimensions, coarse to fine, and the places that can be lost as a whole. */
+/** The dimensions of isolation, from coarse to fine, and the failure domains among them. */
 import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../../topology/topology.js";
 
-/** Four that can fail as a whole, four that are shared. */
+/** Four failure domains, followed by four kinds of shared resource. */
 export const DIMENSIONS = [
   "site",
   "centre",
@@ -14,11 +14,11 @@ export const DIMENSIONS = [
 ] as const;
 export type Dimension = (typeof DIMENSIONS)[number];
 
-/** What can be lost as a whole. */
+/** The failure domains, each of which can fail as a whole. */
 export const DOMAINS = ["site", "centre", "rack", "node"] as const;
 export type Domain = (typeof DOMAINS)[number];
 
-/** The node label that says in which one a node stands. Kubernetes has no name for racks. */
+/** The node label for each kind of failure domain. Kubernetes has no standard label for racks. */
 export const TOPOLOGY_KEYS: Readonly<Record<Domain, string>> = {
   site: LABEL_REGION,
   centre: LABEL_ZONE,
@@ -26,7 +26,10 @@ export const TOPOLOGY_KEYS: Readonly<Record<Domain, string>> = {
   node: LABEL_HOSTNAME,
 };
 
-/** The dimension of a topology key of a manifest; a key of the user's own stands for something between centre and node. */
+/**
+ * Returns the failure domain for a manifest's topology key. A custom key is treated as a rack, which lies
+ * between centre and node.
+ */
 export function domainOfKey(key: string): Domain {
   return DOMAINS.find((domain) => TOPOLOGY_KEYS[domain] === key) ?? "rack";
 }

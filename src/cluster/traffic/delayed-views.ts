@@ -1,41 +1,48 @@
-/** What doors and routers believe of things that come and go: it follows the truth, later, and not at all where the truth is back before. */
+/**
+ * Tracks what entry points and routers have observed about things that fail and recover. Each view follows
+ * the real up or down state after a delay. If the real state changes back before the delay has passed, the
+ * view never changes.
+ */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 
-/** Longer than any run. */
+/** A time later than the end of any run. */
 const NEVER_US = 2 ** 52;
 
 interface Belief {
   isTrue: boolean;
   believed: boolean;
-  /** When the truth became what it is. */
+  /** When the real state last changed. */
   sinceUs: Micros;
-  /** When the belief turns; NEVER_US: it does not. */
+  /** When the view will catch up with the real state, or NEVER_US if no update is pending. */
   dueUs: Micros;
   readonly turned: (sinceUs: Micros) => void;
 }
 
-export class Beliefs {
+export class DelayedViews {
   readonly #core: ClusterCore;
   readonly #event: "door-belief" | "route-belief";
   readonly #beliefs: Belief[] = [];
-  /** By moment: what may turn then. */
+  /** The views scheduled for an update, by time. Entries may be stale, so `dueUs` is checked again. */
   readonly #due = new Map<Micros, Belief[]>();
 
-  /** `event` asks for {@link turn}. */
+  /** The handler of `event` must call {@link applyDue}. */
   constructor(core: ClusterCore, event: "door-belief" | "route-belief") {
     this.#core = core;
     this.#event = event;
   }
 
-  /** One more thing, well and believed so. `turned` hears when the belief has changed, and since when it was wrong. */
+  /**
+   * Adds a view that starts as up, and returns its index. `onChange` is called when the observed state
+   * changes, with the time of the real change.
+   */
   add(turned: (sinceUs: Micros) => void): number {
     const belief = { isTrue: true, believed: true, sinceUs: 0, dueUs: NEVER_US, turned };
     return this.#beliefs.push(belief) - 1;
   }
 
-  believes(index: number): boolean {
+  isObservedUp(index: number): boolean {
     return this.#at(index).believed;
   }
 
@@ -43,26 +50,29 @@ export class Beliefs {
     return this.#at(index).isTrue;
   }
 
-  /** The truth is this now; `delayUs` says how long the belief takes, and is asked only where they differ. */
-  follow(index: number, isTrue: boolean, delayUs: () => Micros): void {
+  /**
+   * Sets the real state. `delayUs` returns how long the view takes to follow, and is called only if the view
+   * now differs from the real state.
+   */
+  setActual(index: number, isTrue: boolean, delayUs: () => Micros): void {
     const belief = this.#at(index);
     if (belief.isTrue === isTrue) return;
     belief.isTrue = isTrue;
     belief.sinceUs = this.#core.sim.now;
     belief.dueUs = NEVER_US;
-    if (belief.believed !== isTrue) this.#turnAfter(belief, delayUs());
+    if (belief.believed !== isTrue) this.#scheduleUpdate(belief, delayUs());
   }
 
-  /** Wrong for that long, though nothing happened to the thing itself. */
+  /** Makes the view report down for `forUs`, although the real state has not changed. */
   suspend(index: number, forUs: Micros): void {
     const belief = this.#at(index);
     belief.believed = false;
     belief.sinceUs = this.#core.sim.now;
-    this.#turnAfter(belief, forUs);
+    this.#scheduleUpdate(belief, forUs);
   }
 
-  /** The moment has come: all that turn in it do, and only then those who asked hear of it. */
-  turn(): void {
+  /** Updates all views that are due now, and only then calls their listeners. */
+  applyDue(): void {
     const { now } = this.#core.sim;
     const due = (this.#due.get(now) ?? []).filter(({ dueUs }) => dueUs === now);
     this.#due.delete(now);
@@ -73,7 +83,7 @@ export class Beliefs {
     for (const { turned, sinceUs } of due) turned(sinceUs);
   }
 
-  #turnAfter(belief: Belief, delayUs: Micros): void {
+  #scheduleUpdate(belief: Belief, delayUs: Micros): void {
     const { sim } = this.#core;
     const dueUs = sim.now + Math.max(0, Math.round(delayUs));
     if (!(dueUs < NEVER_US)) return;

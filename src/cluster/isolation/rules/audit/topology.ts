@@ -1,33 +1,33 @@
-/** Where nodes stand, and which of them count for whom. */
+/** Maps nodes to topology domains, and tracks which nodes are eligible for each spread constraint. */
 import type { Labels, PodSpec, ResourceList, Taint } from "../../../../kube/api/objects.js";
 import { labelOf } from "../../../../kube/api/selectors.js";
 import { isTolerated } from "../../../../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
 import type { NodeInfo } from "../../../../policies/framework/types.js";
 
-/** What the audit is told of a node. */
+/** The node fields that the audit needs. */
 export interface AuditedNode {
   readonly name: string;
   readonly labels: Labels;
   readonly taints: readonly Taint[];
   readonly allocatable: ResourceList;
-  /** Its Node object is there. */
+  /** Whether the Node object exists. */
   readonly exists: boolean;
-  /** It runs and is reached. */
+  /** Whether the node is running and reachable. */
   readonly up: boolean;
 }
 
-/** The domains of one topology key: each node's as a number, -1 for a node without the label. */
+/** The domains of one topology key. `of` holds each node's domain id, or -1 if the node lacks the label. */
 export interface DomainColumn {
   readonly of: Int32Array;
   readonly names: readonly string[];
 }
 
-export class Places {
+export class AuditTopology {
   readonly nodes: readonly NodeInfo[];
   readonly exists: boolean[];
   readonly #columns = new Map<string, DomainColumn>();
-  readonly #countings = new Map<string, Counting>();
+  readonly #eligibleNodes = new Map<string, EligibleNodes>();
 
   constructor(nodes: readonly AuditedNode[]) {
     this.nodes = nodes.map(({ name, labels, taints }, id) => {
@@ -45,70 +45,78 @@ export class Places {
     return column;
   }
 
-  /** The nodes that count for a spread constraint of pods with this spec; equal questions share the answer. */
-  counting(key: string, spec: PodSpec, honours: Honours): Counting {
+  /**
+   * Returns the eligible nodes for a spread constraint of pods with this spec. Equivalent constraints share
+   * one instance.
+   */
+  eligibleNodes(key: string, spec: PodSpec, honours: InclusionPolicies): EligibleNodes {
     const { nodeSelector, affinity, tolerations } = spec;
-    const asked = honours.affinity ? [nodeSelector, affinity?.nodeAffinity?.required] : [];
-    const name = JSON.stringify([key, insistentKeys(spec), asked, honours.taints ? tolerations : null]);
-    let counting = this.#countings.get(name);
-    if (counting === undefined) {
-      counting = new Counting(this, this.column(key), spec, honours);
-      this.#countings.set(name, counting);
+    const nodeConstraints = honours.affinity ? [nodeSelector, affinity?.nodeAffinity?.required] : [];
+    const name = JSON.stringify([
+      key,
+      requiredSpreadKeys(spec),
+      nodeConstraints,
+      honours.taints ? tolerations : null,
+    ]);
+    let eligibleNodes = this.#eligibleNodes.get(name);
+    if (eligibleNodes === undefined) {
+      eligibleNodes = new EligibleNodes(this, this.column(key), spec, honours);
+      this.#eligibleNodes.set(name, eligibleNodes);
     }
-    return counting;
+    return eligibleNodes;
   }
 
-  /** Those whose answer may change. */
-  get countings(): Iterable<Counting> {
-    return this.#countings.values();
+  /** All instances created so far. They must be updated when a node changes. */
+  get allEligibleNodes(): Iterable<EligibleNodes> {
+    return this.#eligibleNodes.values();
   }
 }
 
-/** nodeAffinityPolicy and nodeTaintsPolicy: Honor. */
-export interface Honours {
+/** Whether nodeAffinityPolicy and nodeTaintsPolicy are set to Honor. */
+export interface InclusionPolicies {
   readonly affinity: boolean;
   readonly taints: boolean;
 }
 
-/** Which nodes take part in counting, and in how many domains there is one. */
-export class Counting {
+/** Tracks the nodes that are eligible for a spread constraint, and the number of domains that contain one. */
+export class EligibleNodes {
   readonly column: DomainColumn;
   readonly #allows: (node: NodeInfo) => boolean;
-  /** Labels that a node must have to count: those of all constraints that insist. */
+  /** The labels that an eligible node must have: the topology keys of all DoNotSchedule constraints. */
   readonly #keys: readonly string[];
   readonly #tolerations: PodSpec["tolerations"] | undefined;
-  readonly #counts: Uint8Array;
+  readonly #eligible: Uint8Array;
   readonly #nodesIn: Int32Array;
-  /** Domains in which a node takes part. */
+  /** The number of domains with at least one eligible node. */
   domains = 0;
 
-  constructor(places: Places, column: DomainColumn, spec: PodSpec, honours: Honours) {
+  constructor(topology: AuditTopology, column: DomainColumn, spec: PodSpec, honours: InclusionPolicies) {
     this.column = column;
     const affinity = spec.affinity?.nodeAffinity;
     const allows = honours.affinity ? compileRequiredNodeAffinity(spec.nodeSelector, affinity) : undefined;
     this.#allows = allows ?? (() => true);
-    this.#keys = insistentKeys(spec);
+    this.#keys = requiredSpreadKeys(spec);
     this.#tolerations = honours.taints ? spec.tolerations : undefined;
-    this.#counts = new Uint8Array(places.nodes.length);
+    this.#eligible = new Uint8Array(topology.nodes.length);
     this.#nodesIn = new Int32Array(column.names.length);
-    for (const node of places.nodes) this.update(node, places.exists[node.id] === true, node.taints);
+    for (const node of topology.nodes) this.update(node, topology.exists[node.id] === true, node.taints);
   }
 
-  counts(node: number): boolean {
-    return this.#counts[node] === 1;
+  isEligible(node: number): boolean {
+    return this.#eligible[node] === 1;
   }
 
-  /** Whether that has changed by what is told. */
+  /** Updates the node's eligibility, and returns whether it changed. */
   update(node: NodeInfo, exists: boolean, taints: readonly Taint[]): boolean {
     const domain = this.column.of[node.id] as number;
     const hasKeys = this.#keys.every((key) => labelOf(node.labels, key) !== undefined);
-    const counts = exists && domain >= 0 && hasKeys && this.#allows(node) && this.#tolerates(taints);
-    if (counts === this.counts(node.id)) return false;
-    this.#counts[node.id] = counts ? 1 : 0;
+    const isEligible = exists && domain >= 0 && hasKeys && this.#allows(node) && this.#tolerates(taints);
+    if (isEligible === this.isEligible(node.id)) return false;
+    this.#eligible[node.id] = isEligible ? 1 : 0;
     const before = this.#nodesIn[domain] as number;
-    this.#nodesIn[domain] = before + (counts ? 1 : -1);
-    if (counts && before === 0) this.domains++;
-    if (!counts && before === 1) this.domains--;
+    this.#nodesIn[domain] = before + (isEligible ? 1 : -1);
+    if (isEligible && before === 0) this.domains++;
+    if (!isEligible && before === 1) this.domains--;
     return true;
   }
 
@@ -136,7 +144,7 @@ function columnOf(key: string, nodes: readonly NodeInfo[]): DomainColumn {
   return { of, names };
 }
 
-function insistentKeys({ topologySpreadConstraints }: PodSpec): string[] {
+function requiredSpreadKeys({ topologySpreadConstraints }: PodSpec): string[] {
   return topologySpreadConstraints
     .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule")
     .map(({ topologyKey }) => topologyKey);

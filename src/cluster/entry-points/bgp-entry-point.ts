@@ -1,0 +1,157 @@
+/**
+ * An anycast address that several hosts announce over BGP. The routers of each centre spread connections over
+ * the routes that they currently have (ECMP).
+ */
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { Topology } from "../../topology/topology.js";
+import {
+  type EntryPoint,
+  type EntryPointContext,
+  type EntryShare,
+  fractionsByCentre,
+  reaches,
+} from "./entry-point.js";
+import { errorWaitMs, routeRecoveryMs, routeWithdrawalMs } from "./rules/bgp.js";
+import { checkDetectionMs, checkRecoveryMs, type HostFailureMode, refuses } from "./rules/host-failures.js";
+import type { BgpEntryPointModel } from "./rules/model.js";
+import { checkTimingOf } from "./vrrp-entry-point.js";
+
+type LossCause = HostFailureMode | "unanswered";
+
+export class BgpEntryPoint implements EntryPoint {
+  readonly #model: BgpEntryPointModel;
+  readonly #context: EntryPointContext;
+  /**
+   * For each centre and host, the index of the view that tracks whether the centre's routers have a route to
+   * the host.
+   */
+  readonly #routes: readonly (readonly number[])[];
+  /** For each centre and host, the path length. Only the shortest routes are used. */
+  readonly #pathLengths: readonly (readonly number[])[];
+  readonly #lossCauses: LossCause[];
+  /** When each view's route was last withdrawn. */
+  readonly #withdrawnUs = new Map<number, Micros>();
+  /** For each view, when its session last ended with an error, and the error wait time that followed. */
+  readonly #errors = new Map<number, { readonly atUs: Micros; readonly waitMs: number }>();
+
+  constructor(model: BgpEntryPointModel, context: EntryPointContext) {
+    this.#model = model;
+    this.#context = context;
+    this.#lossCauses = model.hosts.map(() => "dark");
+    const { topology } = context.core.model;
+    this.#routes = topology.centres.map(() =>
+      model.hosts.map((_, hostIndex) => {
+        const index: number = context.views.add((sinceUs) => this.#onViewChanged(index, hostIndex, sinceUs));
+        return index;
+      }),
+    );
+    this.#pathLengths = topology.centres.map(({ id }) =>
+      model.hosts.map(({ centre }) => (model.paths === "equal" ? 0 : distance(topology, id, centre))),
+    );
+  }
+
+  handles(centre: number): boolean {
+    return this.#model.hosts.some((host) => host.centre === centre);
+  }
+
+  from(centre: number): readonly EntryShare[] {
+    const { hosts } = this.#model;
+    const lengths = this.#pathLengths[centre] ?? [];
+    const routes = this.#routes[centre] ?? [];
+    const routed = hosts.flatMap((_, hostIndex) =>
+      this.#context.views.isObservedUp(routes[hostIndex] ?? 0) ? [hostIndex] : [],
+    );
+    const shortest = Math.min(...routed.map((hostIndex) => lengths[hostIndex] ?? 0));
+    const used = routed.filter((hostIndex) => lengths[hostIndex] === shortest);
+    const reachable = used.filter((hostIndex) => this.#isReachable(centre, hostIndex));
+    return fractionsByCentre(
+      reachable.map((hostIndex) => hosts[hostIndex]?.centre ?? -1),
+      used.length,
+    );
+  }
+
+  refresh(): void {
+    const { hosts, check } = this.#model;
+    const { views } = this.#context;
+    for (const [hostIndex, host] of hosts.entries()) {
+      const passesCheck = check === undefined || this.#context.hasBackendFrom(host.centre);
+      for (const [centre, routes] of this.#routes.entries()) {
+        const index = routes[hostIndex] ?? 0;
+        const isReachable = this.#isReachable(centre, hostIndex);
+        if (isReachable && passesCheck)
+          views.setActual(index, true, () => this.#recoveryDelayUs(index, hostIndex));
+        else {
+          const cause = isReachable ? "unanswered" : this.#context.failureModeOf(host);
+          if (views.isTrue(index)) this.#lossCauses[hostIndex] = cause;
+          views.setActual(index, false, () => this.#withdrawalDelayUs(hostIndex, cause));
+        }
+      }
+    }
+  }
+
+  get description(): string {
+    const announced = this.#model.hosts.filter((_, hostIndex) =>
+      this.#routes.some((routes) => this.#context.views.isObservedUp(routes[hostIndex] ?? 0)),
+    );
+    return `routes to ${announced.map(({ name }) => name).join(", ") || "nowhere"}`;
+  }
+
+  #isReachable(centre: number, hostIndex: number): boolean {
+    const host = this.#model.hosts[hostIndex];
+    return host !== undefined && this.#context.isUp(host) && reaches(this.#context.core, centre, host.centre);
+  }
+
+  #withdrawalDelayUs(hostIndex: number, cause: LossCause): Micros {
+    const { holdUs, bfd, check, hosts } = this.#model;
+    const random = this.#randomFor(hostIndex);
+    if (cause === "unanswered") {
+      return check === undefined
+        ? 0
+        : checkDetectionMs(checkTimingOf(check), "killed", random()) * MILLISECOND;
+    }
+    const settings = {
+      holdMs: holdUs / MILLISECOND,
+      otherSessions: hosts.length - 1,
+      ...(bfd && { bfd: { intervalMs: bfd.intervalUs / MILLISECOND, multiplier: bfd.multiplier } }),
+    };
+    return routeWithdrawalMs(settings, cause, random) * MILLISECOND;
+  }
+
+  #recoveryDelayUs(index: number, hostIndex: number): Micros {
+    const { check } = this.#model;
+    const random = this.#randomFor(hostIndex);
+    const cause = this.#lossCauses[hostIndex] ?? "dark";
+    if (cause === "unanswered") {
+      return check === undefined ? 0 : checkRecoveryMs(checkTimingOf(check), random()) * MILLISECOND;
+    }
+    const lostUs = this.#context.core.sim.now - (this.#withdrawnUs.get(index) ?? 0);
+    return (
+      routeRecoveryMs(lostUs / MILLISECOND, cause, random, this.#errors.get(index)?.waitMs) * MILLISECOND
+    );
+  }
+
+  #randomFor(hostIndex: number) {
+    return this.#context.randomFor(this.#model.hosts[hostIndex]?.name ?? "");
+  }
+
+  #onViewChanged(index: number, hostIndex: number, sinceUs: Micros): void {
+    const atUs = this.#context.core.sim.now;
+    if (!this.#context.views.isObservedUp(index)) {
+      this.#withdrawnUs.set(index, atUs);
+      const cause = this.#lossCauses[hostIndex] ?? "dark";
+      if (cause !== "unanswered" && !refuses(cause)) {
+        const before = this.#errors.get(index);
+        const waitMs = errorWaitMs(before?.waitMs, (atUs - (before?.atUs ?? 0)) / MILLISECOND);
+        this.#errors.set(index, { atUs, waitMs });
+      }
+    }
+    this.#context.changed({ sinceUs, milestones: [{ stage: "door", atUs }] });
+  }
+}
+
+/** Returns 0 for the same centre, 1 for the same site, and 2 otherwise. */
+export function distance({ centres }: Topology, a: number, b: number): number {
+  if (a === b) return 0;
+  return centres[a]?.site === centres[b]?.site ? 1 : 2;
+}

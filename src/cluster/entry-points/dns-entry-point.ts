@@ -1,0 +1,165 @@
+/**
+ * DNS failover: a name that resolves to the nearest centre that passes its health checks. Resolvers cache the
+ * record and their copies expire at different times, so after a change users move evenly over one TTL. That
+ * movement is simulated in steps.
+ */
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { distance } from "./bgp-entry-point.js";
+import type { EntryPoint, EntryPointContext, EntryShare } from "./entry-point.js";
+import { checkDetectionMs, checkRecoveryMs } from "./rules/host-failures.js";
+import type { DnsEntryPointModel } from "./rules/model.js";
+import { checkTimingOf } from "./vrrp-entry-point.js";
+
+/** The number of steps per TTL. */
+const STEPS = 50;
+/** Stands in for a centre id when the name does not resolve. */
+const NOWHERE = -1;
+
+interface UserGroup {
+  /** The candidate centres, nearest first. */
+  readonly preferred: readonly number[];
+  /** The centre to which the name currently resolves. */
+  answer: number;
+  /**
+   * When the record last changed, and (`sinceUs`) when the failure or recovery that caused the change
+   * occurred.
+   */
+  answerUs: Micros;
+  sinceUs: Micros;
+  /** For each centre, the fraction of resolvers that have it cached. */
+  held: ReadonlyMap<number, number>;
+  /** The number of steps until all resolvers have the current record. */
+  left: number;
+}
+
+export class DnsEntryPoint implements EntryPoint {
+  readonly #model: DnsEntryPointModel;
+  readonly #context: EntryPointContext;
+  /** The index of each centre's health check view. */
+  readonly #checks: ReadonlyMap<number, number>;
+  readonly #users: readonly UserGroup[];
+  readonly #step: () => void;
+  #isStepScheduled = false;
+
+  /** `step` must schedule a call to {@link advance} after the given delay. */
+  constructor(model: DnsEntryPointModel, context: EntryPointContext, step: (afterUs: Micros) => void) {
+    this.#model = model;
+    this.#context = context;
+    const { topology } = context.core.model;
+    this.#checks = new Map(
+      model.centres.map((centre) => [centre, context.views.add((sinceUs) => this.#updateRecords(sinceUs))]),
+    );
+    this.#users = topology.centres.map(({ id }) => {
+      const preferred = [...model.centres].sort(
+        (a, b) => distance(topology, id, a) - distance(topology, id, b) || a - b,
+      );
+      const answer = preferred[0] ?? NOWHERE;
+      return { preferred, answer, answerUs: 0, sinceUs: 0, held: new Map([[answer, 1]]), left: 0 };
+    });
+    this.#step = () => step(Math.max(1, Math.round(model.ttlUs / STEPS)));
+  }
+
+  handles(): boolean {
+    return true;
+  }
+
+  from(centre: number): readonly EntryShare[] {
+    const cached = [...(this.#users[centre]?.held ?? [])];
+    return cached
+      .filter(([to]) => to !== NOWHERE)
+      .sort(([a], [b]) => a - b)
+      .map(([to, share]) => ({ centre: to, share }));
+  }
+
+  refresh(): void {
+    const { views, core } = this.#context;
+    const check = checkTimingOf(this.#model.check);
+    for (const [centre, index] of this.#checks) {
+      const random = this.#context.randomFor(
+        `${this.#model.name}/${core.model.topology.centres[centre]?.name}`,
+      );
+      const isHealthy = this.#context.hasBackendFrom(centre);
+      views.setActual(index, isHealthy, () => {
+        if (isHealthy) return checkRecoveryMs(check, random()) * MILLISECOND;
+        return (
+          checkDetectionMs(check, core.network.isCentrePowered(centre) ? "killed" : "dark", random()) *
+          MILLISECOND
+        );
+      });
+    }
+    // The name's authoritative servers may also have failed or recovered.
+    this.#updateRecords(core.sim.now);
+  }
+
+  get description(): string {
+    const { centres } = this.#context.core.model.topology;
+    const isServerUp = new Set(this.#users.map(({ answer }) => centres[answer]?.name ?? "nowhere"));
+    return `leads to ${[...isServerUp].join(", ")}`;
+  }
+
+  /** Performs one step, in which some resolvers' cached records expire and are fetched again. */
+  advance(): void {
+    this.#isStepScheduled = false;
+    const now = this.#context.core.sim.now;
+    let latest: UserGroup | undefined;
+    for (const users of this.#users) {
+      if (users.left === 0) continue;
+      const part = 1 / users.left--;
+      users.held = movedTo(users.held, users.answer, () => part);
+      if (latest === undefined || users.answerUs > latest.answerUs) latest = users;
+    }
+    if (latest === undefined) return;
+    this.#scheduleStep();
+    this.#context.changed({
+      sinceUs: latest.sinceUs,
+      milestones: [
+        { stage: "checks", atUs: latest.answerUs },
+        { stage: "name", atUs: now },
+      ],
+    });
+  }
+
+  /** Updates the record for each group of users from the current health check results. */
+  #updateRecords(sinceUs: Micros): void {
+    const { views, core } = this.#context;
+    const isServerUp = this.#model.hosts.every((host) => this.#context.isUp(host));
+    const isHealthy = (centre: number): boolean => views.isObservedUp(this.#checks.get(centre) ?? 0);
+    for (const users of this.#users) {
+      // If all centres fail their checks, DNS fails open and returns the nearest one.
+      const best = users.preferred.find(isHealthy) ?? users.preferred[0] ?? NOWHERE;
+      const answer = isServerUp ? best : NOWHERE;
+      if (answer === users.answer) continue;
+      Object.assign(users, { answer, answerUs: core.sim.now, sinceUs, left: STEPS });
+      // Resolvers without a cached record query continuously, so they get the new one immediately.
+      users.held = movedTo(users.held, answer, (from) =>
+        from === NOWHERE || this.#model.ttlUs === 0 ? 1 : 0,
+      );
+    }
+    this.#scheduleStep();
+  }
+
+  #scheduleStep(): void {
+    if (this.#isStepScheduled || this.#users.every(({ left: stepsLeft }) => stepsLeft === 0)) return;
+    this.#isStepScheduled = true;
+    this.#step();
+  }
+}
+
+/** Moves the fraction `part(from)` of the resolvers that have another centre cached to `answer`. */
+function movedTo(
+  cached: ReadonlyMap<number, number>,
+  answer: number,
+  part: (from: number) => number,
+): ReadonlyMap<number, number> {
+  const after = new Map<number, number>();
+  let others = 0;
+  for (const [from, share] of cached) {
+    const moving = from === answer ? 1 : part(from);
+    if (moving === 1) continue;
+    after.set(from, share * (1 - moving));
+    others += share * (1 - moving);
+  }
+  if (others < 1) after.set(answer, 1 - others);
+  return after;
+}

@@ -1,0 +1,285 @@
+/**
+ * The chain of a scenario's entry points, outermost first. It computes at which centres the users of each
+ * centre enter the cluster, and what fraction of their requests is lost before that.
+ *
+ * Individual requests are not simulated. Each entry point forwards fractions of the traffic according to its
+ * observed state, which lags behind the real one. The fractions are recomputed whenever something on the path
+ * changes.
+ */
+import { unreachable } from "../../base/assert.js";
+import { MILLISECOND } from "../../base/units/time.js";
+import type { ClusterCore } from "../core.js";
+import type { PodRecord } from "../store/records.js";
+import { DelayedViews } from "../traffic/delayed-views.js";
+import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
+import { NO_RETRY, type RequestOutcomes } from "../traffic/request-outcomes.js";
+import { BgpEntryPoint } from "./bgp-entry-point.js";
+import { DnsEntryPoint } from "./dns-entry-point.js";
+import { Ejections } from "./ejections.js";
+import type { AsksNext, EntryPoint, EntryPointContext, EntryShare } from "./entry-point.js";
+import { IngressEntryPoint } from "./ingress-entry-point.js";
+import { Machines } from "./machines.js";
+import { NodeBalancer } from "./node-balancer.js";
+import type { PathChange } from "./path-change.js";
+import type { HostFailureMode } from "./rules/host-failures.js";
+import { type EntryPointHost, type EntryPointModel, hostsOf } from "./rules/model.js";
+import { VrrpEntryPoint } from "./vrrp-entry-point.js";
+
+export class EntryPointChain {
+  readonly #core: ClusterCore;
+  readonly #answers: RequestOutcomes;
+  readonly #models: readonly EntryPointModel[];
+  readonly #entryPoints: readonly EntryPoint[];
+  readonly #views: DelayedViews;
+  readonly #machines: Machines;
+  readonly #hosts: readonly EntryPointHost[];
+  readonly #killed = new Set<EntryPointHost>();
+  /** The killed hosts whose process shut down gracefully. */
+  readonly #stopped = new Set<EntryPointHost>();
+  readonly #listeners: (() => void)[] = [];
+  /**
+   * While the views are being updated, collects the path changes by entry point index, so that they can be
+   * applied afterwards.
+   */
+  #pendingChanges: Map<number, PathChange> | undefined;
+  /** Caches the result of `entriesOf` by home centre. Cleared on every change. */
+  readonly #entries = new Map<number, readonly EntryShare[]>();
+  readonly #descriptions = new Map<EntryPoint, string>();
+  readonly retryPolicy: AsksNext;
+
+  constructor(
+    core: ClusterCore,
+    models: readonly EntryPointModel[],
+    answers: RequestOutcomes,
+    serving: ServingPods,
+    proxies: ObservedEndpoints,
+  ) {
+    this.#core = core;
+    this.#answers = answers;
+    this.#models = models;
+    this.#views = new DelayedViews(core, "door-belief");
+    this.#hosts = hostsOf(models);
+    this.#machines = new Machines(core, this.#views, () => this.#onBooted());
+    this.#entryPoints = models.map((model, position) => this.#create(model, position, serving, proxies));
+    this.retryPolicy = this.#innermostRetryPolicy(proxies);
+    this.handlers = {
+      "door-belief": () => {
+        this.#pendingChanges = new Map();
+        this.#views.applyDue();
+        const changes = [...this.#pendingChanges].sort(([a], [b]) => b - a);
+        this.#pendingChanges = undefined;
+        for (const [position, change] of changes) this.#changed(position, change);
+      },
+      "door-names": (position: number) => {
+        const entryPoint = this.#entryPoints[position];
+        if (entryPoint instanceof DnsEntryPoint) entryPoint.advance();
+      },
+    };
+  }
+
+  readonly handlers: {
+    readonly "door-belief": () => void;
+    /** The event's subject is the entry point's index in the chain. */
+    readonly "door-names": (position: number) => void;
+  };
+
+  /**
+   * Returns where the users of `home` enter. If the fractions sum to less than 1, the remainder fails before
+   * reaching the cluster.
+   */
+  entriesOf(home: number): readonly EntryShare[] {
+    let entries = this.#entries.get(home);
+    if (entries === undefined) {
+      entries = this.#route(0, home);
+      this.#entries.set(home, entries);
+    }
+    return entries;
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Must be called when something may have lost power, been partitioned or recovered. */
+  networkChanged(): void {
+    const withNodes = this.#entryPoints.some((entryPoint) => entryPoint instanceof NodeBalancer);
+    this.#machines.refresh(this.#hosts, withNodes);
+    this.#refreshBefore(this.#entryPoints.length);
+  }
+
+  /** A machine has finished booting. Paths without health checks work again immediately. */
+  #onBooted(): void {
+    this.#refreshBefore(this.#entryPoints.length);
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Kills a host's process. `host` is an index into the result of `hostsOf`. */
+  crash(host: number): void {
+    const found = this.#hosts[host];
+    if (found !== undefined) this.#killed.add(found);
+    this.networkChanged();
+  }
+
+  /** Marks the host's shutdown as graceful. Must be called before {@link crash}. */
+  terminate(host: number): void {
+    const found = this.#hosts[host];
+    if (found !== undefined) this.#stopped.add(found);
+  }
+
+  restart(host: number): void {
+    const found = this.#hosts[host];
+    if (found === undefined) return;
+    this.#killed.delete(found);
+    this.#stopped.delete(found);
+    this.networkChanged();
+  }
+
+  #create(
+    model: EntryPointModel,
+    position: number,
+    serving: ServingPods,
+    proxies: ObservedEndpoints,
+  ): EntryPoint {
+    const { sim } = this.#core;
+    const context = this.#contextOf(position);
+    switch (model.kind) {
+      case "dns":
+        return new DnsEntryPoint(model, context, (afterUs) =>
+          sim.after(afterUs, sim.kinds["door-names"], position),
+        );
+      case "vrrp":
+        return new VrrpEntryPoint(model, context);
+      case "bgp":
+        return new BgpEntryPoint(model, context);
+      case "balancer":
+        return new NodeBalancer(model, context, model.redispatch);
+      case "nginx":
+        return new NodeBalancer(model, context, model.connectTimeoutUs < CLIENT_TIMEOUT_US);
+      case "nodePort":
+        return new NodeBalancer(model, context, false);
+      case "ingress":
+        return new IngressEntryPoint(model, context, this.#answers, serving, proxies);
+      default:
+        return unreachable(model);
+    }
+  }
+
+  /** The innermost proxy determines how requests that fail at a pod are retried. */
+  #innermostRetryPolicy(proxies: ObservedEndpoints): AsksNext {
+    const position = this.#models.findLastIndex(({ kind }) => kind === "ingress" || kind === "nginx");
+    const model = this.#models[position];
+    if (model?.kind !== "ingress" && model?.kind !== "nginx") return NO_RETRY;
+    const silent = model.connectTimeoutUs < CLIENT_TIMEOUT_US;
+    // nginx tries each upstream server once, which is more attempts than any user waits for, so the limit is
+    // ignored.
+    const next = { refused: true, silent, tries: model.kind === "nginx" ? Infinity : model.tries };
+    if (model.passive === undefined) return next;
+    const { store } = this.#core;
+    const service =
+      model.kind === "ingress"
+        ? store.services.find((one) => one.namespace === model.namespace && one.name === model.service)
+        : undefined;
+    const count = (): number =>
+      service === undefined ? model.hosts.length : proxies.endpoints(service.id, 0).length;
+    const failsAfterMs = (entry: number, pod: PodRecord): number => {
+      if (this.#answers.reaches(entry, pod) || !this.#answers.passesOn(next, entry, pod)) return Infinity;
+      return this.#answers.passesOn(RETRY_ON_REFUSAL, entry, pod) ? 0 : model.connectTimeoutUs / MILLISECOND;
+    };
+    const left = new Ejections(model, model.passive, this.#contextOf(position), count, failsAfterMs);
+    return { ...next, asked: (id, entry, pods) => left.asked(id, entry, pods) };
+  }
+
+  #contextOf(position: number): EntryPointContext {
+    const core = this.#core;
+    return {
+      core,
+      views: this.#views,
+      isUp: (host) => this.#isUp(host),
+      isNodeUp: (node) => this.#machines.isNodeUp(node),
+      isOutermost: position === 0,
+      failureModeOf: (host) => this.#failureModeOf(host),
+      hasBackendFrom: (centre) => this.#route(position + 1, centre).length > 0,
+      randomFor: (subject) => {
+        const stream = core.streams.counted(`door/${subject}`);
+        const atUs = core.sim.now;
+        let nth = 0;
+        return () => stream.uniform(atUs, nth++);
+      },
+      changed: (change) => this.#changed(position, change),
+    };
+  }
+
+  #isUp(host: EntryPointHost): boolean {
+    return !this.#killed.has(host) && this.#machines.isHostUp(host);
+  }
+
+  #failureModeOf(host: EntryPointHost): HostFailureMode {
+    const { network } = this.#core;
+    if (host.centre >= 0 && !network.isCentrePowered(host.centre)) return "dark";
+    if (host.node >= 0 && !network.isNodePowered(host.node)) return "dark";
+    if (!this.#killed.has(host)) return "cut";
+    return this.#stopped.has(host) ? "stopped" : "killed";
+  }
+
+  /** Returns where requests end up that reach the entry point at index `position` in `centre`. */
+  #route(position: number, centre: number): readonly EntryShare[] {
+    const entryPoint = this.#entryPoints[position];
+    if (entryPoint === undefined)
+      return this.#core.network.isCentrePowered(centre) ? [{ centre, share: 1 }] : [];
+    // All clients use the outermost entry point's address. An inner one is bypassed in centres where it is
+    // not present.
+    if (position > 0 && !entryPoint.handles(centre)) return this.#route(position + 1, centre);
+    const sums = new Map<number, number>();
+    const withinCapacity = this.#withinCapacity(position);
+    for (const { centre: next, share: sent } of entryPoint.from(centre)) {
+      const share = sent * withinCapacity;
+      for (const entry of this.#route(position + 1, next)) {
+        sums.set(entry.centre, (sums.get(entry.centre) ?? 0) + share * entry.share);
+      }
+    }
+    return [...sums].sort(([a], [b]) => a - b).map(([at, share]) => ({ centre: at, share }));
+  }
+
+  /**
+   * Returns the fraction of requests that the active hosts have capacity for. All Services share the same
+   * hosts.
+   */
+  #withinCapacity(position: number): number {
+    const model = this.#models[position];
+    if (model?.hostCapacity === undefined) return 1;
+    const used = model.kind === "vrrp" ? 1 : model.hosts.filter((host) => this.#isUp(host)).length;
+    const rates = this.#core.model.traffic.flatMap(({ ratePerSecond }) => ratePerSecond);
+    const offered = rates.reduce((sum, rate) => sum + rate, 0);
+    return Math.min(1, (model.hostCapacity * used) / offered);
+  }
+
+  #changed(position: number, change: PathChange): void {
+    if (this.#pendingChanges !== undefined) {
+      this.#pendingChanges.set(position, change);
+      return;
+    }
+    const entryPoint = this.#entryPoints[position];
+    if (entryPoint === undefined) return;
+    this.#refreshBefore(position);
+    const { description } = entryPoint;
+    const isNew = this.#descriptions.get(entryPoint) !== description;
+    this.#descriptions.set(entryPoint, description);
+    this.#core.observer.entryPoint(this.#models[position]?.name ?? "", isNew ? description : "", change);
+    for (const listener of this.#listeners) listener();
+  }
+
+  /**
+   * Refreshes the entry points before `position`. Each one checks those behind it, so the innermost goes
+   * first.
+   */
+  #refreshBefore(position: number): void {
+    this.#entries.clear();
+    for (let outer = position - 1; outer >= 0; outer--) this.#entryPoints[outer]?.refresh();
+    this.#entries.clear();
+  }
+}
+
+const RETRY_ON_REFUSAL: AsksNext = { ...NO_RETRY, refused: true };
+
+/** How long users wait for a response (see network.ts). */
+const CLIENT_TIMEOUT_US = 5_000_000;

@@ -1,0 +1,79 @@
+/** The interface that all entry points implement, and the context that their chain provides to them. */
+import type { ClusterCore } from "../core.js";
+import type { DelayedViews } from "../traffic/delayed-views.js";
+import type { PathChange } from "./path-change.js";
+import type { HostFailureMode, RandomSource } from "./rules/host-failures.js";
+import type { EntryPointHost } from "./rules/model.js";
+
+/** A fraction of the requests, and the centre to which it is forwarded. */
+export interface EntryShare {
+  readonly centre: number;
+  readonly share: number;
+}
+
+/** How a proxy in front of the pods retries a failed request. */
+export interface AsksNext {
+  /** Whether the proxy tries another pod after a refused connection, and (`onTimeout`) after a timeout. */
+  readonly refused: boolean;
+  readonly silent: boolean;
+  /** The maximum number of pods that one request is sent to. */
+  readonly tries: number;
+  /** Filters out the pods that the proxy has ejected. Undefined if it never ejects any. */
+  readonly asked?: (service: number, entry: number, pods: readonly number[]) => readonly number[];
+}
+
+export interface EntryPoint {
+  /** Whether this entry point handles the requests that an outer one forwards to this centre. */
+  handles(centre: number): boolean;
+  /**
+   * Returns where the requests that arrive at a centre are forwarded. If the fractions sum to less than 1,
+   * the remainder fails.
+   */
+  from(centre: number): readonly EntryShare[];
+  /** Called when the network, a host or an inner entry point may have changed. */
+  refresh(): void;
+  /** A description of its observed state, for the event log. */
+  readonly description: string;
+}
+
+export interface EntryPointContext {
+  readonly core: ClusterCore;
+  readonly views: DelayedViews;
+  /** Whether the host's process is running on a machine that is up. */
+  isUp(host: EntryPointHost): boolean;
+  /** Whether the node is on the network and, if it lost power, has finished booting. */
+  isNodeUp(node: number): boolean;
+  /** True for the first entry point of the chain. */
+  readonly isOutermost: boolean;
+  /** Returns why an unreachable host is unreachable. */
+  failureModeOf(host: EntryPointHost): HostFailureMode;
+  /** Whether any request from this centre gets through the inner entry points. */
+  hasBackendFrom(centre: number): boolean;
+  /**
+   * Returns random numbers keyed by `subject` and the current time, so that all observers of one event get
+   * the same sequence.
+   */
+  randomFor(subject: string): RandomSource;
+  /** Reports that the entry point has changed how it routes requests. */
+  changed(change: PathChange): void;
+}
+
+/**
+ * Whether clients in `centre` can reach `other`. If `centre` is down, its users connect from outside and need
+ * only `other` to be up.
+ */
+export function reaches({ network }: ClusterCore, centre: number, other: number): boolean {
+  return network.isCentrePowered(centre) ? network.connected(centre, other) : network.isCentrePowered(other);
+}
+
+/**
+ * Computes the fraction of requests per centre. `centres` has one entry for each target that is really
+ * reachable, and `targetCount` is the number of targets in use, including dead ones.
+ */
+export function fractionsByCentre(centres: readonly number[], believed: number): readonly EntryShare[] {
+  const counts = new Map<number, number>();
+  for (const centre of centres) counts.set(centre, (counts.get(centre) ?? 0) + 1);
+  return [...counts]
+    .sort(([a], [b]) => a - b)
+    .map(([centre, count]) => ({ centre, share: count / believed }));
+}

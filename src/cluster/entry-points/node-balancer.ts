@@ -1,0 +1,164 @@
+/**
+ * Entry points that spread requests over nodes, whose kube-proxy rules then forward them: a load balancer
+ * with health checks, nginx without them, or a plain list of NodePort addresses. Nodes are counted per
+ * centre, so computing the fractions does not iterate over them.
+ */
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { type EntryPoint, type EntryPointContext, type EntryShare, reaches } from "./entry-point.js";
+import { checkRecoveryMs, haproxyDetectionMs } from "./rules/host-failures.js";
+import type { LoadBalancerModel, NginxModel, NodePortModel } from "./rules/model.js";
+import { checkTimingOf } from "./vrrp-entry-point.js";
+
+interface Nodes {
+  readonly ids: readonly number[];
+  /** The number of nodes in rotation, and (`upInRotation`) how many of those are really up. */
+  believed: number;
+  wellBelieved: number;
+}
+
+export class NodeBalancer implements EntryPoint {
+  readonly #model: LoadBalancerModel | NginxModel | NodePortModel;
+  readonly #context: EntryPointContext;
+  readonly #redispatches: boolean;
+  readonly #nodes: readonly Nodes[];
+  /** View indices by node. Each view is created when its node first fails. */
+  readonly #nodeViews = new Map<number, number>();
+  /** The indices of the views that track the links from the load balancer's centres to the nodes' centres. */
+  readonly #linkViews = new Map<number, number>();
+
+  /** With `redispatches`, a request to a dead node is retried on another one. */
+  constructor(
+    model: LoadBalancerModel | NginxModel | NodePortModel,
+    context: EntryPointContext,
+    redispatches: boolean,
+  ) {
+    this.#model = model;
+    this.#context = context;
+    this.#redispatches = redispatches;
+    const { topology } = context.core.model;
+    this.#nodes = topology.centres.map(({ id }) => {
+      const ids = topology.nodes.filter(({ centre }) => centre === id).map((node) => node.id);
+      return { ids, believed: ids.length, wellBelieved: ids.length };
+    });
+  }
+
+  handles(centre: number): boolean {
+    return this.#model.kind === "nodePort"
+      ? this.#model.centres.includes(centre)
+      : this.#model.hosts.some((host) => host.centre === centre);
+  }
+
+  from(centre: number): readonly EntryShare[] {
+    const hostCentre = this.#hostCentreFor(centre);
+    if (hostCentre < 0) return [];
+    let believed = 0;
+    let reached = 0;
+    const available: EntryShare[] = [];
+    for (const to of this.#centresFrom(hostCentre)) {
+      const nodes = this.#nodes[to];
+      if (nodes === undefined || !this.#isLinkObservedUp(hostCentre, to)) continue;
+      believed += nodes.believed;
+      if (nodes.wellBelieved === 0 || !reaches(this.#context.core, hostCentre, to)) continue;
+      reached += nodes.wellBelieved;
+      available.push({ centre: to, share: nodes.wellBelieved });
+    }
+    const all = this.#redispatches ? reached : believed;
+    return available.map(({ centre: to, share }) => ({ centre: to, share: share / all }));
+  }
+
+  refresh(): void {
+    const { core, views } = this.#context;
+    for (const nodes of this.#nodes) {
+      for (const node of nodes.ids) {
+        const isThere = this.#context.isNodeUp(node);
+        const index = this.#nodeViews.get(node);
+        if (index === undefined && isThere) continue;
+        const view = index ?? this.#addNode(node, nodes);
+        if (views.isTrue(view) === isThere) continue;
+        const name = `node/${core.model.topology.nodes[node]?.name}`;
+        views.setActual(view, isThere, () => this.#delayUs(name, isThere));
+      }
+      nodes.wellBelieved = 0;
+      for (const node of nodes.ids) {
+        const index = this.#nodeViews.get(node);
+        if (index === undefined || (views.isObservedUp(index) && views.isTrue(index))) nodes.wellBelieved++;
+      }
+    }
+    this.#refreshLinks();
+  }
+
+  get description(): string {
+    const believed = this.#nodes.reduce((sum, nodes) => sum + nodes.believed, 0);
+    return `${believed} nodes in use`;
+  }
+
+  /**
+   * Returns the centre of the host that handles requests arriving at `centre`, or -1 if that host is down.
+   */
+  #hostCentreFor(centre: number): number {
+    if (this.#model.kind === "nodePort") return centre;
+    const { hosts } = this.#model;
+    const near = hosts.filter((host) => host.centre === centre);
+    const available = (near.length > 0 ? near : hosts).filter((host) => this.#context.isUp(host));
+    return available[0]?.centre ?? -1;
+  }
+
+  #centresFrom(hostCentre: number): readonly number[] {
+    // As the outermost entry point, a NodePort list covers all its centres. Behind another one, it uses only
+    // the nodes of the centre where the request arrived.
+    const isList = this.#model.kind !== "nodePort" || this.#context.isOutermost;
+    return (isList ? this.#model.centres : undefined) ?? [hostCentre];
+  }
+
+  #refreshLinks(): void {
+    const { core, views } = this.#context;
+    if (this.#model.kind !== "balancer") return;
+    for (const { centre } of this.#model.hosts) {
+      for (const to of this.#centresFrom(centre)) {
+        if (to === centre) continue;
+        const isConnected = core.network.connected(centre, to);
+        const key = centre * this.#nodes.length + to;
+        let index = this.#linkViews.get(key);
+        if (index === undefined) {
+          if (isConnected) continue;
+          index = views.add((sinceUs) => this.#notify(sinceUs));
+          this.#linkViews.set(key, index);
+        }
+        views.setActual(index, isConnected, () => this.#delayUs(`line/${key}`, isConnected));
+      }
+    }
+  }
+
+  #isLinkObservedUp(from: number, to: number): boolean {
+    const index = this.#linkViews.get(from * this.#nodes.length + to);
+    return index === undefined || this.#context.views.isObservedUp(index);
+  }
+
+  #addNode(node: number, nodes: Nodes): number {
+    const { views } = this.#context;
+    const index: number = views.add((sinceUs) => {
+      // The view has just been updated, so it matches the node's real state.
+      const delta = views.isObservedUp(index) ? 1 : -1;
+      nodes.believed += delta;
+      if (delta > 0) nodes.wellBelieved++;
+      this.#notify(sinceUs);
+    });
+    this.#nodeViews.set(node, index);
+    return index;
+  }
+
+  /** Returns how long health checks take to notice the change. Only load balancers have them. */
+  #delayUs(subject: string, isThere: boolean): Micros {
+    if (this.#model.kind !== "balancer") return Number.POSITIVE_INFINITY;
+    const check = checkTimingOf(this.#model.check);
+    const random = this.#context.randomFor(`${this.#model.name}/${subject}`);
+    if (!isThere) return haproxyDetectionMs(check, "cut", random()) * MILLISECOND;
+    return checkRecoveryMs(check, random()) * MILLISECOND;
+  }
+
+  #notify(sinceUs: Micros): void {
+    const atUs = this.#context.core.sim.now;
+    this.#context.changed({ sinceUs, milestones: [{ stage: "balancer", atUs }] });
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * The ways in which an entry point's host can fail, and how long health checks take to detect failure and
+ * recovery. Times are in ms, and random numbers are uniform in [0, 1).
+ */
+import { HAPROXY_DEFAULTS, markDownAfterMs } from "./haproxy.js";
+
+/**
+ * How a host has failed:
+ * - `powerLoss`: the machine has no power.
+ * - `partitioned`: the machine keeps running but is unreachable.
+ * - `killed`: the process has crashed, so the host refuses connections.
+ * - `stopped`: like `killed`, but after a graceful shutdown.
+ */
+export type HostFailureMode = "dark" | "cut" | "killed" | "stopped";
+
+/** Whether connections are refused immediately instead of timing out. */
+export function refuses(mode: HostFailureMode): boolean {
+  return mode === "killed" || mode === "stopped";
+}
+
+export type RandomSource = () => number;
+
+export interface HealthCheckTiming {
+  readonly everyMs: number;
+  readonly timeoutMs: number;
+  readonly failures: number;
+  readonly successes: number;
+}
+
+/**
+ * Returns the detection time for checks that start at fixed intervals, even while the previous one is
+ * pending. The last of the required failures must complete.
+ */
+export function checkDetectionMs(
+  { everyMs, timeoutMs, failures }: HealthCheckTiming,
+  mode: HostFailureMode,
+  random: number,
+): number {
+  return (random + failures - 1) * everyMs + (refuses(mode) ? 0 : timeoutMs);
+}
+
+export function checkRecoveryMs({ everyMs, successes }: HealthCheckTiming, random: number): number {
+  return (random + successes - 1) * everyMs;
+}
+
+/**
+ * Returns the detection time for HAProxy's checks, each of which starts one interval after the previous one
+ * ended.
+ */
+export function haproxyDetectionMs(
+  { everyMs, timeoutMs, failures }: HealthCheckTiming,
+  mode: HostFailureMode,
+  random: number,
+): number {
+  const settings = { ...HAPROXY_DEFAULTS, interMs: everyMs, fall: failures, connectTimeoutMs: timeoutMs };
+  const health = refuses(mode) ? "killed" : "silent";
+  return random * everyMs + (markDownAfterMs({ ...settings, checkTimeoutMs: timeoutMs }, health) ?? Infinity);
+}

@@ -1,0 +1,155 @@
+/**
+ * A virtual IP address that keepalived moves between hosts. Each centre has its own view of the master.
+ * During a partition between two hosts, both hold the address and users reach the one on their side.
+ */
+
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { type EntryPoint, type EntryPointContext, type EntryShare, reaches } from "./entry-point.js";
+import { checkDetectionMs, checkRecoveryMs, type HostFailureMode } from "./rules/host-failures.js";
+import type { HealthCheck, VrrpEntryPointModel } from "./rules/model.js";
+import {
+  preemptMs,
+  priorityOf,
+  skewMs,
+  staleNeighbourMs,
+  stepsDownSilently,
+  takeOverMs,
+} from "./rules/vrrp.js";
+
+interface View {
+  readonly centre: number;
+  /** For each host, the index of the view that tracks whether it is available. */
+  readonly hosts: readonly number[];
+  /** The index of the view that tracks whether the routers' ARP entry for the address is correct. */
+  readonly heard: number;
+  owner: number;
+}
+
+type LossCause = HostFailureMode | "unanswered";
+
+export class VrrpEntryPoint implements EntryPoint {
+  readonly #model: VrrpEntryPointModel;
+  readonly #context: EntryPointContext;
+  readonly #centres: readonly View[];
+  /** The cause of each host's most recent failure. */
+  readonly #lossCauses: LossCause[];
+
+  constructor(model: VrrpEntryPointModel, context: EntryPointContext) {
+    this.#model = model;
+    this.#context = context;
+    this.#lossCauses = model.hosts.map(() => "dark");
+    const { views, core } = context;
+    this.#centres = core.model.topology.centres.map(({ id }) => {
+      const hosts = model.hosts.map((_, host) =>
+        views.add((sinceUs) => this.#onViewChanged(id, host, sinceUs)),
+      );
+      return { centre: id, hosts, heard: views.add((sinceUs) => this.#notify(sinceUs)), owner: 0 };
+    });
+  }
+
+  handles(centre: number): boolean {
+    return this.#model.hosts.some((host) => host.centre === centre);
+  }
+
+  from(centre: number): readonly EntryShare[] {
+    const state = this.#centres[centre];
+    const owner = state && this.#model.hosts[state.owner];
+    if (owner === undefined || !this.#context.views.isObservedUp(state?.heard ?? 0)) return [];
+    return this.#isReachable(centre, state?.owner ?? 0) ? [{ centre: owner.centre, share: 1 }] : [];
+  }
+
+  refresh(): void {
+    const { hosts, check } = this.#model;
+    const { views } = this.#context;
+    for (const [hostIndex, host] of hosts.entries()) {
+      const passesCheck = check === undefined || this.#context.hasBackendFrom(host.centre);
+      for (const state of this.#centres) {
+        const isReachable = this.#isReachable(state.centre, hostIndex);
+        const index = state.hosts[hostIndex] ?? 0;
+        if (isReachable && passesCheck)
+          views.setActual(index, true, () => this.#recoveryDelayUs(state, hostIndex));
+        else {
+          const cause = isReachable ? "unanswered" : this.#context.failureModeOf(host);
+          if (views.isTrue(index)) this.#lossCauses[hostIndex] = cause;
+          views.setActual(index, false, () => this.#failoverDelayUs(state, hostIndex, cause));
+        }
+      }
+    }
+  }
+
+  get description(): string {
+    const owners = new Set(this.#centres.map(({ owner }) => this.#model.hosts[owner]?.name));
+    return `the address is at ${[...owners].join(" and ")}`;
+  }
+
+  #isReachable(centre: number, hostIndex: number): boolean {
+    const host = this.#model.hosts[hostIndex];
+    return host !== undefined && this.#context.isUp(host) && reaches(this.#context.core, centre, host.centre);
+  }
+
+  get #settings() {
+    return { advertMs: this.#model.advertUs / MILLISECOND, version: 3 } as const;
+  }
+
+  #failoverDelayUs(state: View, hostIndex: number, cause: LossCause): Micros {
+    const { hosts, check } = this.#model;
+    const next = hosts.findIndex((_, other) => other !== hostIndex && this.#isReachable(state.centre, other));
+    const priority = priorityOf(Math.max(0, next));
+    const random = this.#randomFor(hostIndex);
+    if (cause === "unanswered" && check !== undefined) {
+      return (
+        (checkDetectionMs(checkTimingOf(check), "killed", random()) + skewMs(this.#settings, priority)) *
+        MILLISECOND
+      );
+    }
+    // A master that shuts down gracefully sends an advertisement with priority 0, so the backup waits only
+    // for the skew time.
+    if (cause === "stopped") return skewMs(this.#settings, priority) * MILLISECOND;
+    return takeOverMs(this.#settings, priority, random()) * MILLISECOND;
+  }
+
+  /**
+   * A host that was only partitioned has remained master. A restarted host starts as a backup and must wait.
+   */
+  #recoveryDelayUs(state: View, hostIndex: number): Micros {
+    const { check } = this.#model;
+    const random = this.#randomFor(hostIndex);
+    const cause = this.#lossCauses[hostIndex];
+    if (cause === "cut" && hostIndex < state.owner) {
+      if (stepsDownSilently(priorityOf(state.owner), random())) {
+        this.#context.views.suspend(state.heard, staleNeighbourMs(random(), random()) * MILLISECOND);
+      }
+      return 0;
+    }
+    const checkMs =
+      cause === "unanswered" && check !== undefined ? checkRecoveryMs(checkTimingOf(check), random()) : 0;
+    return (checkMs + preemptMs(this.#settings, priorityOf(hostIndex), random())) * MILLISECOND;
+  }
+
+  #randomFor(hostIndex: number) {
+    return this.#context.randomFor(this.#model.hosts[hostIndex]?.name ?? "");
+  }
+
+  #onViewChanged(centre: number, hostIndex: number, sinceUs: Micros): void {
+    const state = this.#centres[centre];
+    if (state === undefined) return;
+    const { views } = this.#context;
+    const isAvailable = (host: number): boolean => views.isObservedUp(state.hosts[host] ?? 0);
+    const first = this.#model.hosts.findIndex((_, host) => isAvailable(host));
+    const stays = isAvailable(state.owner) && !this.#model.preempt && this.#lossCauses[hostIndex] !== "cut";
+    const owner = stays || first < 0 ? state.owner : first;
+    if (owner === state.owner) return;
+    state.owner = owner;
+    this.#notify(sinceUs);
+  }
+
+  #notify(sinceUs: Micros): void {
+    const atUs = this.#context.core.sim.now;
+    this.#context.changed({ sinceUs, milestones: [{ stage: "door", atUs }] });
+  }
+}
+
+/** Converts a health check's times to ms. */
+export function checkTimingOf({ everyUs, timeoutUs, failures, successes }: HealthCheck) {
+  return { everyMs: everyUs / MILLISECOND, timeoutMs: timeoutUs / MILLISECOND, failures, successes };
+}

@@ -1,0 +1,82 @@
+/**
+ * Checks a pod anti-affinity term against running pods: no pod of the workload may share a domain with
+ * another pod that the term matches.
+ */
+import type { Labels } from "../../../../kube/api/objects.js";
+import type { AffinityTerm } from "../../../../policies/framework/types.js";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
+import { Revisions } from "./revisions.js";
+import type { DomainColumn } from "./topology.js";
+
+const OWN = 1;
+const MATCHED = 2;
+/** A role is the OWN and MATCHED bits plus this value times the revision. */
+const REVISION = 4;
+
+interface DomainPods {
+  /** The number of the workload's pods that the term does not match, and (`matched`) that it does. */
+  plain: number;
+  matched: number;
+  /** The number of other workloads' pods that the term matches. */
+  others: number;
+}
+
+export class AntiAffinityCheck implements Check {
+  readonly ruling: CheckedRule;
+  readonly scope: CheckScope;
+  readonly #term: AffinityTerm;
+  readonly #column: DomainColumn;
+  readonly #labelsOf: (namespace: string) => Labels;
+  /** Selects the pods that count. All others are ignored. */
+  readonly #isRelevant: (kind: PodKind) => boolean;
+  readonly #revisions: Revisions;
+  /** Keyed by the domain plus the revision times the number of domains. */
+  readonly #podsByDomain = new Map<number, DomainPods>();
+  /** The number of the workload's pods that share a domain with another matching pod. */
+  extent = 0;
+
+  /** `term` must be compiled without its matchLabelKeys, which this class handles itself. */
+  constructor(
+    ruling: CheckedRule,
+    term: AffinityTerm,
+    matchLabelKeys: readonly string[],
+    column: DomainColumn,
+    namespaceLabels: (namespace: string) => Labels,
+    isRelevant: (kind: PodKind) => boolean = () => true,
+  ) {
+    this.#isRelevant = isRelevant;
+    this.ruling = ruling;
+    this.scope = { workloads: [ruling.workload], labels: term.neededLabels };
+    this.#term = term;
+    this.#revisions = new Revisions(matchLabelKeys);
+    this.#column = column;
+    this.#labelsOf = namespaceLabels;
+  }
+
+  roleOf(kind: PodKind): number {
+    if (!this.#isRelevant(kind)) return 0;
+    const matched = this.#term.matches(kind, this.#labelsOf(kind.namespace));
+    const role = (kind.workload === this.ruling.workload ? OWN : 0) + (matched ? MATCHED : 0);
+    return role === 0 ? 0 : role + REVISION * this.#revisions.of(kind.labels);
+  }
+
+  move(roles: number, node: number, delta: 1 | -1): void {
+    const domain = this.#column.of[node] as number;
+    if (domain < 0) return;
+    const role = roles % REVISION;
+    const key = domain + ((roles - role) / REVISION) * this.#column.names.length;
+    const pods = this.#podsByDomain.get(key) ?? { plain: 0, matched: 0, others: 0 };
+    this.extent -= violatingCount(pods);
+    if (role === OWN) pods.plain += delta;
+    else if (role === MATCHED) pods.others += delta;
+    else pods.matched += delta;
+    this.extent += violatingCount(pods);
+    if (pods.plain + pods.matched + pods.others === 0) this.#podsByDomain.delete(key);
+    else this.#podsByDomain.set(key, pods);
+  }
+}
+
+function violatingCount({ plain, matched, others }: DomainPods): number {
+  const matching = matched + others;
+  return (matching > 0 ? plain : 0) + (matching > 1 ? matched : 0);
+}

@@ -1,0 +1,108 @@
+/**
+ * Tracks how a workload's pods are distributed over nodes, racks, centres and sites, and how many would
+ * survive the loss of one.
+ */
+
+import { DOMAINS, type Domain } from "../dimensions.js";
+import { minSurvivors, type SurvivorMinimum } from "../rules.js";
+import type { Check, CheckedRule, CheckScope } from "./check.js";
+import { DomainCounts } from "./domain-counts.js";
+import type { DomainColumn } from "./topology.js";
+
+/** Counts the pods of one workload that are on nodes that are up. */
+export class PodDistribution {
+  readonly workload: string;
+  readonly #columns: Readonly<Record<Domain, DomainColumn>>;
+  readonly #counts: Readonly<Record<Domain, DomainCounts>>;
+  #desired: number;
+  /** The number of running pods. */
+  total = 0;
+  /** Whether the workload has ever had all its desired pods. It is not evaluated before that. */
+  complete = false;
+
+  constructor(workload: string, desired: number, columns: Readonly<Record<Domain, DomainColumn>>) {
+    this.workload = workload;
+    this.#desired = desired;
+    this.#columns = columns;
+    this.#counts = {
+      site: new DomainCounts(),
+      centre: new DomainCounts(),
+      rack: new DomainCounts(),
+      node: new DomainCounts(),
+    };
+  }
+
+  /** The current desired replica count. */
+  get desired(): number {
+    return this.#desired;
+  }
+
+  setDesired(replicas: number): void {
+    this.#desired = replicas;
+    this.#updateComplete();
+  }
+
+  move(node: number, delta: 1 | -1): void {
+    this.total += delta;
+    for (const domain of DOMAINS) {
+      const domainId = this.#columns[domain].of[node] as number;
+      if (domainId >= 0) this.#counts[domain].add(domainId, delta);
+    }
+    this.#updateComplete();
+  }
+
+  /** Returns the largest number of pods in any one domain of this kind. */
+  maxPods(domain: Domain): number {
+    return this.#counts[domain].max;
+  }
+
+  /**
+   * Returns that number as a fraction of the desired pods, or of the running pods if there are more. Returns
+   * 0 until the workload has been complete.
+   */
+  share(domain: Domain): number {
+    return this.complete ? this.maxPods(domain) / Math.max(1, this.#desired, this.total) : 0;
+  }
+
+  /** Returns the name of the domain with the most pods, or "" if there are no pods. */
+  fullest(domain: Domain): string {
+    return this.#columns[domain].names[this.#counts[domain].fullest()] ?? "";
+  }
+
+  #updateComplete(): void {
+    if (!this.complete && this.#desired > 0 && this.total >= this.#desired) this.complete = true;
+  }
+}
+
+/** Checks that enough pods would survive the loss of any one domain. */
+export class SurvivorsCheck implements Check {
+  readonly ruling: CheckedRule;
+  readonly scope: CheckScope = {};
+  readonly distribution: PodDistribution;
+  readonly #over: Domain;
+  readonly #minimum: SurvivorMinimum;
+
+  constructor(ruling: CheckedRule, distribution: PodDistribution, over: Domain, minimum: SurvivorMinimum) {
+    this.ruling = ruling;
+    this.distribution = distribution;
+    this.#over = over;
+    this.#minimum = minimum;
+  }
+
+  /** This check reads the distribution, which is updated separately, so no pod has a role. */
+  roleOf(): number {
+    return 0;
+  }
+
+  move(): void {}
+
+  /** How many pods the workload would be short of its minimum. */
+  get extent(): number {
+    const { complete, desired, total } = this.distribution;
+    if (!complete) return 0;
+    return Math.max(
+      0,
+      minSurvivors(this.#minimum, desired) - (total - this.distribution.maxPods(this.#over)),
+    );
+  }
+}

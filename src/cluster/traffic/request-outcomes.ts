@@ -1,0 +1,268 @@
+/**
+ * Computes the success rate of requests to a Service from a centre. Each request goes to one of the endpoints
+ * in the view of that centre's proxies. It succeeds if the pod is serving, is reachable, and its own calls to
+ * other Services succeed.
+ */
+
+import { PodRoutes } from "../container-network/pod-routes.js";
+import type { ClusterCore } from "../core.js";
+import { Discovery, type StartedPods } from "../discovery/discovery.js";
+import { HeadlessNames } from "../discovery/headless-names.js";
+import type { AsksNext } from "../entry-points/entry-point.js";
+import { allTriesFailFraction } from "../entry-points/rules/passive.js";
+import type { PodRecord } from "../store/records.js";
+import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
+
+/** Each request goes to one pod and is not retried. */
+export const NO_RETRY: AsksNext = { refused: false, silent: false, tries: 1 };
+
+/**
+ * A summary of a list of endpoints. It does not depend on the caller's centre, so it can be shared between
+ * centres.
+ */
+interface EndpointSummary {
+  readonly pods: number;
+  /** By centre, the serving pods, each weighted by the success rate of its own calls. */
+  readonly answering: readonly number[];
+  /**
+   * By centre, the number of serving pods, and (`refusing`) of pods that are not serving although their node
+   * is reachable.
+   */
+  readonly serving: readonly number[];
+  readonly refusing: readonly number[];
+  /** The number of pods that have no node or whose node is unreachable from everywhere. */
+  readonly silent: number;
+}
+
+export class RequestOutcomes {
+  readonly #core: ClusterCore;
+  readonly #serving: ServingPods;
+  readonly #proxies: ObservedEndpoints;
+  readonly #centreOfNode: readonly number[];
+  readonly #usersFrom: string;
+  /** Undefined if the scenario has no service discovery model. */
+  readonly discovery: Discovery | undefined;
+  readonly routes: PodRoutes;
+  readonly headless: HeadlessNames;
+
+  constructor(core: ClusterCore, serving: ServingPods & StartedPods, proxies: ObservedEndpoints) {
+    this.#core = core;
+    this.#serving = serving;
+    this.#proxies = proxies;
+    this.#centreOfNode = core.model.topology.nodes.map(({ centre }) => centre);
+    this.routes = new PodRoutes(core);
+    this.headless = new HeadlessNames(core, proxies);
+    this.#usersFrom = core.model.discovery?.usersFrom ?? "";
+    const { discovery } = core.model;
+    this.discovery =
+      discovery &&
+      new Discovery(core, discovery, serving, {
+        successRateAt: (service, centre, from, node) =>
+          this.successRateFrom(service, centre, NO_RETRY, from, node),
+        shares: (service, from) => this.successRates(service, NO_RETRY, from),
+      });
+  }
+
+  /** Must be called before the run starts, after the proxies have loaded the initial endpoints. */
+  start(): void {
+    this.headless.start(this.#proxies);
+    this.discovery?.start();
+  }
+
+  /** Whether the centre hosts a standby cluster that serves requests on its own. */
+  isStandby(centre: number): boolean {
+    return this.#core.model.network.standby?.includes(centre) === true;
+  }
+
+  /** True while DNS caches are expiring, so that success rates change without any other event. */
+  get isChanging(): boolean {
+    return this.headless.isChanging || this.discovery?.isChanging === true;
+  }
+
+  /**
+   * Whether any centre sends the Service's requests to a pod that matches the predicate. If none does,
+   * changes to such pods cannot affect users.
+   */
+  routesToAny(service: number, matches: (pod: PodRecord) => boolean): boolean {
+    const { store, model } = this.#core;
+    let seen: readonly number[] | undefined;
+    const has = (pods: readonly number[]): boolean => {
+      if (pods === seen) return false;
+      seen = pods;
+      return pods.some((id) => matches(store.pod(id)));
+    };
+    return model.topology.centres.some(({ id }) => {
+      const cached = this.headless.cachedEndpoints(service, id);
+      return cached === undefined
+        ? has(this.#proxies.endpoints(service, id))
+        : cached.some(({ pods }) => has(pods));
+    });
+  }
+
+  /** Returns the mean success rate over the endpoints in the proxies' view, or 0 if there are none. */
+  successRateFrom(
+    service: number,
+    entry: number,
+    retryPolicy = NO_RETRY,
+    from = this.#usersFrom,
+    node = -1,
+  ): number {
+    return this.#successRateFrom(service, entry, retryPolicy, from, node, new Map());
+  }
+
+  /** Returns {@link successRateFrom} for every centre. */
+  successRates(service: number, retryPolicy: AsksNext, from = this.#usersFrom): number[] {
+    const counted = new Map<readonly number[], EndpointSummary>();
+    return this.#core.model.topology.centres.map(({ id }) =>
+      this.#successRateFrom(service, id, retryPolicy, from, -1, counted),
+    );
+  }
+
+  /**
+   * `counted` caches the summaries of endpoint lists across centres, whose proxies usually have the same
+   * list.
+   */
+  #successRateFrom(
+    service: number,
+    entry: number,
+    retryPolicy: AsksNext,
+    from: string,
+    node: number,
+    counted: Map<readonly number[], EndpointSummary>,
+  ): number {
+    if (this.isStandby(entry)) return this.#core.network.isCentrePowered(entry) ? 1 : 0;
+    if (!this.#core.network.isCentrePowered(entry) || this.discovery?.isCreated(service) === false) return 0;
+    const rateOf = (pods: readonly number[]): number => {
+      if (pods.length === 0) return 0;
+      const known = counted.get(pods) ?? this.#summarise(pods, from);
+      counted.set(pods, known);
+      return this.#successRateOf(known, entry, retryPolicy);
+    };
+    const cached = this.headless.cachedEndpoints(service, entry);
+    if (cached === undefined) {
+      const pods = this.endpointsFor(service, entry, from === this.#usersFrom, node);
+      return rateOf(retryPolicy.asked?.(service, entry, pods) ?? pods);
+    }
+    return cached.reduce((sum, { pods, share }) => sum + share * rateOf(pods), 0);
+  }
+
+  /** Summarises the pods as seen by the workload `from`, or by external users. */
+  #summarise(pods: readonly number[], from: string): EndpointSummary {
+    const { store, model } = this.#core;
+    const zeros = (): number[] => new Array<number>(model.topology.centres.length).fill(0);
+    const counted = { pods: pods.length, answering: zeros(), serving: zeros(), refusing: zeros(), silent: 0 };
+    const { answering, serving, refusing } = counted;
+    for (const id of pods) {
+      const pod = store.pod(id);
+      // A NetworkPolicy drops packets, so the request gets no response.
+      if (this.discovery?.denies(from, pod.workload) === true) continue;
+      const centre = this.#centreOfNode[pod.node] ?? -1;
+      if (pod.node < 0 || !this.routes.reachesNode(pod.node)) counted.silent++;
+      else if (this.#serving.isServing(pod)) {
+        answering[centre] = (answering[centre] ?? 0) + this.callSuccessRate(pod, centre);
+        serving[centre] = (serving[centre] ?? 0) + 1;
+      } else refusing[centre] = (refusing[centre] ?? 0) + 1;
+    }
+    return counted;
+  }
+
+  /** Returns the success rate of requests that enter at a centre and are spread evenly over these pods. */
+  #successRateOf(
+    { pods, answering, serving, refusing, silent }: EndpointSummary,
+    entry: number,
+    retryPolicy: AsksNext,
+  ): number {
+    let tried = pods - (retryPolicy.silent ? silent : 0);
+    let answered = 0;
+    for (let centre = 0; centre < answering.length; centre++) {
+      const alive = serving[centre] ?? 0;
+      const dead = refusing[centre] ?? 0;
+      if (alive + dead === 0) continue;
+      if (this.routes.connected(entry, centre)) {
+        if (retryPolicy.refused) tried -= dead;
+        if (alive > 0) answered += (answering[centre] ?? 0) * (1 - this.routes.loss(entry, centre));
+      } else if (retryPolicy.silent) tried -= alive + dead;
+    }
+    if (tried === 0) return 0;
+    return (answered / tried) * (1 - allTriesFailFraction(retryPolicy.tries, pods - tried, pods));
+  }
+
+  /** For each entry centre, returns the fraction of its requests that the pods of each centre serve. */
+  byCentre(service: number): readonly (readonly number[])[] {
+    const { network, model } = this.#core;
+    let tried: readonly number[] | undefined;
+    let serving: readonly number[] = [];
+    return model.topology.centres.map(({ id: entry }) => {
+      const zeros = model.topology.centres.map(() => 0);
+      if (!network.isCentrePowered(entry)) return zeros;
+      if (this.isStandby(entry)) return zeros.with(entry, 1);
+      const pods = this.endpointsFor(service, entry, true);
+      // The proxies of all centres usually have the same endpoint list.
+      if (pods !== tried) serving = this.#servingByCentre(pods);
+      tried = pods;
+      return serving.map((share, centre) => (share > 0 && this.routes.connected(entry, centre) ? share : 0));
+    });
+  }
+
+  /** Returns the fraction of the pods that are serving in each centre, ignoring the links between centres. */
+  #servingByCentre(pods: readonly number[]): readonly number[] {
+    const { store, model } = this.#core;
+    const fractions = model.topology.centres.map(() => 0);
+    for (const id of pods) {
+      const pod = store.pod(id);
+      if (!this.#serves(pod)) continue;
+      const centre = this.#centreOfNode[pod.node] ?? -1;
+      fractions[centre] = (fractions[centre] ?? 0) + 1 / pods.length;
+    }
+    return fractions;
+  }
+
+  /**
+   * Returns the endpoints used for a request that arrives at a node of this centre. `node` is the caller's
+   * node, or -1.
+   */
+  endpointsFor(service: number, entry: number, isExternal: boolean, node = -1): readonly number[] {
+    const { store } = this.#core;
+    const pods = this.#proxies.endpoints(service, entry);
+    const routing = store.service(service).routing;
+    if (routing === undefined) return pods;
+    const here = pods.filter((id) => this.#centreOfNode[store.pod(id).node] === entry);
+    // With externalTrafficPolicy Local, load balancers health-check each node and skip those without local
+    // pods.
+    if (isExternal && routing.externalLocal) return here;
+    if (!isExternal && routing.internalLocal) return pods.filter((id) => store.pod(id).node === node);
+    return routing.prefersZone && here.length > 0 ? here : pods;
+  }
+
+  /** Returns the probability that the pod's calls to other Services succeed. */
+  callSuccessRate(pod: PodRecord, centre: number): number {
+    return this.discovery?.answered(pod, centre) ?? 1;
+  }
+
+  /** Whether the pod is serving and reachable from the entry centre. */
+  reaches(entry: number, pod: PodRecord): boolean {
+    return this.#serves(pod) && this.routes.connected(entry, this.#centreOfNode[pod.node] ?? -1);
+  }
+
+  /** Whether the pod would serve user requests that reach its centre. */
+  #serves(pod: PodRecord): boolean {
+    return (
+      this.discovery?.denies(this.#usersFrom, pod.workload) !== true &&
+      pod.node >= 0 &&
+      this.routes.reachesNode(pod.node) &&
+      this.#serving.isServing(pod)
+    );
+  }
+
+  /**
+   * Whether a proxy retries a request that fails at this pod. That depends on whether the connection is
+   * refused or times out.
+   */
+  passesOn(retryPolicy: AsksNext, entry: number, { node }: PodRecord): boolean {
+    const refuses =
+      node >= 0 &&
+      this.routes.reachesNode(node) &&
+      this.routes.connected(entry, this.#centreOfNode[node] ?? -1);
+    return refuses ? retryPolicy.refused : retryPolicy.silent;
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * Finds the principles of the Kubernetes network model that a configuration gives up, and the objects
+ * responsible.
+ */
+import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { PRINCIPLES, type Principle } from "../../container-network/rules/principles.js";
+
+export interface NetworkChoices {
+  readonly objects: readonly KubernetesObject[];
+  /** Whether the container network enforces NetworkPolicies. */
+  readonly hasPolicies: boolean;
+  /** The names of peer clusters to which there is no route. */
+  readonly unrouted: readonly string[];
+}
+
+/** Returns one message per principle, without a final full stop, in the order of PRINCIPLES. */
+export function principleExceptions({ objects, hasPolicies, unrouted }: NetworkChoices): string[] {
+  const found = new Map<Principle, string[]>();
+  const add = (principle: Principle, cause: string): unknown =>
+    found.set(principle, [...(found.get(principle) ?? []), cause]);
+  for (const object of objects) {
+    const name = subjectOf(object);
+    if (object.kind === "NetworkPolicy" && hasPolicies) add("flat", name);
+    const spec = podSpecOf(object);
+    if (spec === undefined) continue;
+    if (spec.hostNetwork) add("ownAddress", `${name} (hostNetwork)`);
+    else if (spec.containers.some(({ ports }) => ports.some(({ hostPort }) => hostPort !== 0))) {
+      add("noMapping", `${name} (hostPort)`);
+    }
+  }
+  for (const peer of unrouted) add("podsWithoutNat", `peer ${peer} (not routed: addresses are translated)`);
+  return (Object.keys(PRINCIPLES) as Principle[]).flatMap((principle) => {
+    const cause = found.get(principle);
+    if (cause === undefined) return [];
+    const shown =
+      cause.length > SHOWN_MAX ? [...cause.slice(0, SHOWN_MAX), `${cause.length - SHOWN_MAX} more`] : cause;
+    return [`gives up that ${PRINCIPLES[principle]}: ${shown.join(", ")}`];
+  });
+}
+
+const SHOWN_MAX = 3;
