@@ -4,9 +4,9 @@
  */
 
 import type { ConditionRow } from "../base/metrics/conditions.js";
-import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
 import { type Metric, type MetricName, scenarioMetric } from "../base/metrics/metric-table.js";
 import { boundText, percentText, valueText } from "../base/metrics/metric-text.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";

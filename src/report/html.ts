@@ -3,9 +3,9 @@
  * drawn from data in the page by the script that comes with it. Texts from users' files stay text.
  */
 
-import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
 import { scenarioMetric } from "../base/metrics/metric-table.js";
 import { boundText, valueText } from "../base/metrics/metric-text.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { answerOf } from "./answer.js";

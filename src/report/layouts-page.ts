@@ -1,6 +1,6 @@
 /** The comparison of layouts as one HTML page: the table, and behind each cell its answer and its waterfalls. */
 
-import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/ledgers.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";
 import { durationText } from "../base/units/duration-text.js";
 import { answerOf } from "./answer.js";
 import { escaped } from "./html.js";

@@ -1,5 +1,5 @@
 /** A ledger over the replications of a policy: the mean of what each stage took. */
-import type { LedgerSpan } from "../base/metrics/ledgers.js";
+import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
 import type { StudyResult } from "./result.js";
@@ -18,7 +18,7 @@ export interface MeanLedger {
 
 interface Recovery {
   readonly us: Micros | null;
-  readonly spans: readonly LedgerSpan[];
+  readonly spans: readonly StageSpan[];
 }
 
 /** Of each run the longest recovery; null where one was not over. Workloads that nothing touched are left out. */

@@ -1,7 +1,7 @@
 /** What the report page draws from: plain data, sampled to what a screen can show. */
 
-import type { LedgerSpan } from "../base/metrics/ledgers.js";
 import { scenarioMetric } from "../base/metrics/metric-table.js";
+import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { PodRow, SeriesTable } from "../base/metrics/replication.js";
 import { subjectOf } from "../base/metrics/subject.js";
 import { type Micros, SECOND } from "../base/units/time.js";
@@ -48,7 +48,7 @@ export interface LedgerPicture {
   readonly workload: string;
   readonly totalSeconds: number;
   readonly censored: number;
-  readonly stages: readonly { readonly stage: LedgerSpan["stage"]; readonly seconds: number }[];
+  readonly stages: readonly { readonly stage: StageSpan["stage"]; readonly seconds: number }[];
 }
 
 export interface ComparisonPicture {

@@ -9,8 +9,8 @@ import {
   minSurvivors,
 } from "../cluster/isolation/rules/rules.js";
 import type { Workload } from "../cluster/isolation/rules/workloads.js";
-import { hasOwnCores, isGuaranteed } from "../kube/api/qos.js";
-import { whyBelow } from "../kube/api/security.js";
+import { hasExclusiveCores, isGuaranteed } from "../kube/api/qos.js";
+import { securityViolation } from "../kube/api/security.js";
 import { isTolerated } from "../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.js";
 import type { TopologyNode } from "../topology/topology.js";
@@ -65,7 +65,7 @@ export function contradictions(
     case "compute":
       return computeProblems(demand.promise, enforced, coreManager);
     case "security": {
-      const because = whyBelow(enforced.spec, demand.least);
+      const because = securityViolation(enforced.spec, demand.least);
       return because === undefined ? [] : [`the pods of ${key} are not ${demand.least}: ${because}`];
     }
     default:
@@ -76,7 +76,8 @@ export function contradictions(
 function computeProblems(promise: ComputeGuarantee, { key, spec }: Workload, coreManager: boolean): string[] {
   if (!isGuaranteed(spec)) return [`${key} has a container without requests of cpu and memory`];
   if (promise === "guaranteed") return [];
-  if (!hasOwnCores(spec)) return [`${key} has a container without whole cores: a part of one is shared`];
+  if (!hasExclusiveCores(spec))
+    return [`${key} has a container without whole cores: a part of one is shared`];
   if (coreManager) return [];
   return ["no kubelet gives pods cores of their own: expected spec.kubelet.cpuManagerPolicy: static"];
 }

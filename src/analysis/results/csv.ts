@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } fro
 import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
-import type { RunFigures } from "../../base/metrics/replication.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import type { ExperimentResult, ResultFigures, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
@@ -197,7 +197,7 @@ function manifestOf(
   };
 }
 
-function runEntry(policies: readonly string[], outcome: ScenarioOutcome<RunFigures>): object {
+function runEntry(policies: readonly string[], outcome: ScenarioOutcome<CompactRun>): object {
   const { policyIndex, replication } = outcome.cell;
   const head = { policy: policies[policyIndex], replication, status: outcome.status };
   if (outcome.status !== "done") return head;

@@ -1,6 +1,6 @@
 /** The result tables of a scenario. docs/reference/output-files.md explains every column. */
-import type { LedgerSpan } from "../../base/metrics/ledgers.js";
-import type { PodRow, Replication, RunFigures } from "../../base/metrics/replication.js";
+import type { StageSpan } from "../../base/metrics/recovery-breakdown.js";
+import type { CompactRun, PodRow, Replication } from "../../base/metrics/replication.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import type { ExperimentResult, ResultFigures } from "../runner/experiment.js";
 import {
@@ -20,7 +20,7 @@ import {
 export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;
 
 /** A run whose rows are already formatted as CSV (rendered-runs.ts). */
-export interface RenderedRun extends RunFigures {
+export interface RenderedRun extends CompactRun {
   /** The chunks of CSV for each file. */
   readonly csv: ReadonlyMap<string, readonly string[]>;
   /** Present if the report may draw this run. */
@@ -136,7 +136,7 @@ function ledgersTable(replications: readonly WritableRun[]): Table {
     ],
     rowsOf: (run) =>
       run.failures.flatMap(({ failure, workload, users = [], capacity }) => {
-        const rows = (ledger: string, spans: readonly LedgerSpan[]): TableCell[][] =>
+        const rows = (ledger: string, spans: readonly StageSpan[]): TableCell[][] =>
           spans.map(({ stage, fromUs, toUs }) => [
             failure,
             workload,

@@ -1,5 +1,5 @@
 /** Runs one scenario under its policies and summarises the results in memory. */
-import type { Replication, RunFigures } from "../../base/metrics/replication.js";
+import type { CompactRun, Replication } from "../../base/metrics/replication.js";
 import type { StudyModel } from "../../cluster/model.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
 import { type RunnerOptions, type RunPlan, runPlan } from "./runner.js";
@@ -66,7 +66,7 @@ export interface ExperimentResult<Run = Replication> {
 }
 
 /** The part of a result that reports need. */
-export type ResultFigures = ExperimentResult<RunFigures>;
+export type ResultFigures = ExperimentResult<CompactRun>;
 
 /** Runs every replication of every policy. Failed runs are listed in the result and do not reject the promise. */
 export async function runExperiment(
@@ -125,7 +125,7 @@ export function scenarioOutcome<Run>(run: RunOutcome<Run>): ScenarioOutcome<Run>
 }
 
 /** Summarises outcomes that are in table order. */
-export function resultOf<Run extends RunFigures>(
+export function resultOf<Run extends CompactRun>(
   scenario: StudyModel,
   outcomes: readonly ScenarioOutcome<Run>[],
   repeatCommand: (run: NamedRun) => string = describeRun,

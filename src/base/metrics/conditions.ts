@@ -1,10 +1,11 @@
 /**
- * What was not as it should be, for how long and why: the facts that a person asks for when figures look odd. One row for
- * each thing and reason; a new kind of condition is one more name here.
+ * The rows of conditions.csv: abnormal conditions, how long they lasted and why. They explain unexpected
+ * metrics. There is one row for each subject, condition and cause. To add a kind of condition, add its name
+ * here.
  */
 import type { Micros } from "../units/time.js";
 
-/** What each condition means, and what its `amount` counts. */
+/** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
   noLeader:
     "nobody leads it: no write, no controller, no new pod; with the unit `times`: again and again, so often",
@@ -47,7 +48,7 @@ export const CONDITIONS = {
 
 export type ConditionName = keyof typeof CONDITIONS;
 
-/** Why, where more than one reason is known. */
+/** The meaning of each cause. Only conditions that can have several causes report one. */
 export const CAUSES = {
   quorumLost: "too few of etcd's members run to make a majority",
   cutOff: "etcd's members run, and no majority of them reaches each other",
@@ -85,18 +86,18 @@ export const CAUSES = {
 export type CauseName = keyof typeof CAUSES;
 
 export interface ConditionRow {
-  /** The thing: `etcd`, `kube-scheduler`, `nodes`, a workload, `service/NAMESPACE/NAME`. */
+  /** The subject: `etcd`, `kube-scheduler`, `nodes`, a workload or `service/NAMESPACE/NAME`. */
   readonly of: string;
   readonly condition: ConditionName;
   readonly cause: CauseName | null;
-  /** How much of it, see {@link CONDITIONS}. */
+  /** The extent of the condition, in `unit`. See {@link CONDITIONS}. */
   readonly amount: number;
   readonly unit: "times" | "pods" | "runs" | "nodes" | "members" | "share" | "requests" | "writes";
-  /** Absolute. */
+  /** Measured from the start of the run. */
   readonly fromUs: Micros;
-  /** null: when the run ended it still was so. */
+  /** null if the condition still held at the end of the run. */
   readonly untilUs: Micros | null;
-  /** Names and numbers that belong to the reason, in words. */
+  /** Names and numbers that describe the cause, as text. */
   readonly detail: string;
   /** What `detail` says, as data, where a report needs its parts. It is not written to conditions.csv. */
   readonly facts?: ConditionFacts;

@@ -1,49 +1,55 @@
-/** What the audit of isolation leaves of a run: when each rule was broken, and how much one loss would have hit. */
+/**
+ * The results of the isolation audit: when each rule was violated, and how much of each workload one failure
+ * could take down.
+ */
 import type { Micros } from "../units/time.js";
 
-/** A rule on a workload, in the time from one failure to the next. */
+/** The violations of one rule by one workload, in the period from one failure to the next. */
 export interface IsolationRow {
-  /** The rule's name; of a manifest's own constraint the field and its key. */
+  /** The rule's name. For a constraint from a manifest, the field and its key. */
   readonly rule: string;
   readonly source: "scenario" | "manifest";
   readonly dimension: string;
   readonly level: "required" | "preferred";
-  /** "": the rule holds for all its workloads together. */
+  /** Empty if the rule applies to all its workloads together. */
   readonly workload: string;
-  /** The last failure that had struck when it was broken; "": none had. */
+  /** The most recent failure before the violation; empty if there was none. */
   readonly after: string;
-  /** Times that it was broken, or a preference not met. */
+  /** The number of times that the rule was violated or the preference was not met. */
   readonly violations: number;
   readonly violatedUs: Micros;
-  /** Pods that stood wrong, or would have been missing, at worst. */
+  /** The peak number of pods that were misplaced, or that a failure would have left missing. */
   readonly worstPods: number;
-  /** Absolute; null: it held. */
+  /** When the first violation began, from the start of the run; null if there was none. */
   readonly fromUs: Micros | null;
-  /** When it held again for the last time; null: it held, or did not before the run ended. */
+  /** When the last violation ended; null if there was none or it lasted until the end of the run. */
   readonly untilUs: Micros | null;
 }
 
-/** How much of a workload one place carried, from the moment when it first had all its pods. */
+/** How much of a workload ran in a single failure domain, measured from when it first had all its pods. */
 export interface BlastRadiusRow {
   readonly workload: string;
-  /** site, centre, rack or node */
+  /** The kind of failure domain: site, centre, rack or node. */
   readonly over: string;
-  /** Share of the pods asked for that the fullest one had: mean over time, and at worst. */
+  /**
+   * The fraction of the desired pods that ran in the fullest domain, averaged over time. `worstShare` is its
+   * peak.
+   */
   readonly meanShare: number;
   readonly worstShare: number;
-  /** The same in pods, the place that had them, and since when. */
+  /** The peak as a number of pods. `worstPlace` and `worstUs` say where and when it was reached. */
   readonly worstPods: number;
   readonly worstPlace: string;
   readonly worstUs: Micros;
-  /** Pods that its loss would have left. */
+  /** The number of pods that would have survived the loss of that domain. */
   readonly leftPods: number;
 }
 
 export interface IsolationTables {
   readonly rules: readonly IsolationRow[];
   readonly blastRadius: readonly BlastRadiusRow[];
-  /** Nodes with a pod besides those of DaemonSets, mean over time. */
+  /** The number of nodes that run a pod other than DaemonSet pods, averaged over time. */
   readonly nodesUsed: number;
-  /** Time that was looked at, µs: the run after the warm-up. */
+  /** The length of the audited period, which is the run after the warm-up. */
   readonly observedUs: Micros;
 }

@@ -1,14 +1,16 @@
-/** A level that stays as it is between changes (pods pending, replicas ready), weighted by time. */
+/** A time-weighted gauge: a value that is constant between changes, such as the number of Pending pods. */
 import { assert } from "../assert.js";
 import type { Micros } from "../units/time.js";
 
-/** Counts from `fromUs` on; earlier changes (the warm-up's) only say where the level stands then. */
+/**
+ * The statistics start at `fromUs`. Earlier changes, made during the warm-up, only set the starting value.
+ */
 export class Level {
   readonly #fromUs: Micros;
   #value: number;
   #changedUs: Micros = 0;
   #integral = 0;
-  /** Highest value held for a while from `fromUs` on, the present one not yet included. */
+  /** The highest value that lasted for some time after `fromUs`, excluding the current one. */
   #max = Number.NEGATIVE_INFINITY;
 
   constructor(fromUs: Micros = 0, value = 0) {
@@ -16,43 +18,43 @@ export class Level {
     this.#value = value;
   }
 
-  /** Where the level stands. */
+  /** The current value. */
   get value(): number {
     return this.#value;
   }
 
-  /** The level is `value` from `atUs` on. Times must not go back. */
+  /** Sets the value from `atUs` on. Times must not decrease. */
   set(atUs: Micros, value: number): void {
     assert(atUs >= this.#changedUs, "a level changed in the past");
     this.#integral += this.#since(atUs);
-    // A value held for no time at all is bookkeeping between two events of one instant, not a level.
+    // A value that lasts for no time is an intermediate state between two events at one instant, so the
+    // maximum ignores it.
     if (atUs > this.#changedUs && atUs > this.#fromUs) this.#max = Math.max(this.#max, this.#value);
     this.#changedUs = atUs;
     this.#value = value;
   }
 
-  /** The level changes by `delta` at `atUs`. */
   add(atUs: Micros, delta: number): void {
     this.set(atUs, this.#value + delta);
   }
 
-  /** Level × µs from `fromUs` to `endUs`, which is not before the last change. */
+  /** Returns the integral (value × µs) from `fromUs` to `endUs`, which must not be before the last change. */
   integral(endUs: Micros): number {
     assert(endUs >= this.#changedUs, "a level read in the past");
     return this.#integral + this.#since(endUs);
   }
 
-  /** Time-weighted mean from `fromUs` to `endUs`; undefined for an empty span. */
+  /** Returns the time-weighted mean from `fromUs` to `endUs`, or undefined if that period is empty. */
   mean(endUs: Micros): number | undefined {
     return endUs > this.#fromUs ? this.integral(endUs) / (endUs - this.#fromUs) : undefined;
   }
 
-  /** Highest value held at any time from `fromUs` to now. */
+  /** The highest value since `fromUs`. */
   get max(): number {
     return Math.max(this.#max, this.#value);
   }
 
-  /** The present value's part of the integral up to `atUs`. */
+  /** Returns the contribution of the current value to the integral up to `atUs`. */
   #since(atUs: Micros): number {
     const start = Math.max(this.#changedUs, this.#fromUs);
     return atUs > start ? this.#value * (atUs - start) : 0;

@@ -1,16 +1,16 @@
-/** Exact quantiles: every observation is kept. */
+/** Computes exact quantiles by keeping every observation. */
 import { assert } from "../assert.js";
 
 const INITIAL_CAPACITY = 64;
 
-/** Eight bytes an observation; sorted when asked, not while filled. */
+/** Each observation takes eight bytes. The values are sorted only when a quantile is requested. */
 export class Quantiles {
   #values = new Float64Array(INITIAL_CAPACITY);
   #count = 0;
-  /** Invariant: the first `#count` values are ascending where this is true. */
+  /** Whether the first `#count` values are known to be in ascending order. */
   #sorted = true;
 
-  /** Takes one observation (any number but NaN). */
+  /** Adds an observation, which must not be NaN. */
   add(value: number): void {
     assert(!Number.isNaN(value), "NaN observed");
     if (this.#count === this.#values.length) {
@@ -26,7 +26,10 @@ export class Quantiles {
     return this.#count;
   }
 
-  /** The value below which a share `p` lies, 0 ≤ p ≤ 1, by {@link quantileSorted}; undefined without observations. */
+  /**
+   * Returns the `p`-quantile (0 ≤ p ≤ 1) as defined by {@link quantileSorted}, or undefined if there are no
+   * observations.
+   */
   quantile(p: number): number | undefined {
     const values = this.#values.subarray(0, this.#count);
     if (!this.#sorted) values.sort();
@@ -36,8 +39,9 @@ export class Quantiles {
 }
 
 /**
- * Quantile of ascending values, linear between the two nearest: definition 7 of Hyndman and Fan (The American
- * Statistician 50, 1996), that of R and of spreadsheets. Undefined without values.
+ * Returns a quantile of ascending values, interpolating linearly between the two nearest, or undefined if
+ * there are none. This is definition 7 of Hyndman and Fan (The American Statistician 50, 1996), which R and
+ * spreadsheets use.
  */
 export function quantileSorted(values: ArrayLike<number>, p: number): number | undefined {
   assert(p >= 0 && p <= 1, "a quantile's share lies between 0 and 1");
@@ -45,6 +49,6 @@ export function quantileSorted(values: ArrayLike<number>, p: number): number | u
   const position = p * (values.length - 1);
   const index = Math.floor(position);
   const below = values[index] as number;
-  const share = position - index;
-  return share === 0 ? below : below + share * ((values[index + 1] as number) - below);
+  const fraction = position - index;
+  return fraction === 0 ? below : below + fraction * ((values[index + 1] as number) - below);
 }

@@ -1,27 +1,27 @@
 /**
- * What one run leaves behind: tables of plain, structured-cloneable data. The cluster writes them, the experiment
- * summarises them and writes them out.
+ * The result of one run, as tables of plain data that can be sent between threads. The cluster produces them,
+ * and the runner summarises and stores them.
  */
 
 import type { FailureKindName } from "../failures/failure-kinds.js";
 import type { Micros } from "../units/time.js";
 import type { ConditionRow } from "./conditions.js";
 import type { IsolationTables } from "./isolation.js";
-import type { CapacityStage, LedgerSpan, UserStage } from "./ledgers.js";
 import type { PendingReasons } from "./pending-reasons.js";
+import type { CapacityStage, StageSpan, UserStage } from "./recovery-breakdown.js";
 
 /**
- * The stages between a fault and the recovery of a workload, in the order in which they are usually reached:
+ * The stages between a fault and the recovery of a workload, in their usual order:
  *
- * - `etcdLeader`, `kcmLeader`, `schedulerLeader`: etcd, the controller manager, the scheduler have a leader again
- *   (only where the fault took it)
- * - `nodeUnknown`: the first struck node's Ready condition became Unknown
+ * - `etcdLeader`, `kcmLeader`, `schedulerLeader`: etcd, the controller manager or the scheduler has a leader
+ *   again (only if the fault affected its leader)
+ * - `nodeUnknown`: the Ready condition of the first affected node became Unknown
  * - `endpointsOut`: the last lost endpoint left the EndpointSlices
- * - `noExecute`: the first NoExecute taint on a struck node
- * - `evicted`: the first pod of the workload marked for deletion
+ * - `noExecute`: the first affected node got a NoExecute taint
+ * - `evicted`: the first pod of the workload was marked for deletion
  * - `replacementCreated`, `scheduled`, `started`: the last replacement pod reached that state
- * - `endpointsIn`: the last replacement is an endpoint that proxies know
- * - `recovered`: the workload's success share is back, for good
+ * - `endpointsIn`: the proxies have the last replacement as an endpoint
+ * - `recovered`: the workload's success rate is back at its pre-fault level and stays there
  */
 export const STAGES = [
   "etcdLeader",
@@ -40,68 +40,70 @@ export const STAGES = [
 
 export type StageName = (typeof STAGES)[number];
 
-/** One figure of one run. */
+/** The value of one metric in one run. */
 export interface MetricValue {
   readonly metric: string;
-  /** What it is a figure of: `cluster`, `service/shop/frontend`, `failure/0`. */
+  /** The subject of the value, such as `cluster` or `service/shop/frontend`. */
   readonly of: string;
   readonly value: number;
   readonly unit: string;
-  /** The run ended before the thing happened: `value` is a lower bound. */
+  /** True if the run ended before the measured event, so that `value` is a lower bound. */
   readonly censored?: boolean;
-  /** Nothing touched the thing in this run: `value` says so, and counts in no figure over the runs. */
+  /**
+   * True if no failure affected the subject in this run. The value is then left out of statistics over runs.
+   */
   readonly untouched?: boolean;
 }
 
-/** One failure, each time that it struck. */
-export interface StruckFailure {
+/** One occurrence of a failure. */
+export interface InjectedFailure {
   readonly failure: string;
   readonly kind: FailureKindName;
   readonly scope: string;
   readonly atUs: Micros;
-  /** When it was repaired; null: not before the horizon. */
+  /** When it was repaired; null if that was not before the horizon. */
   readonly endedUs: Micros | null;
-  /** When its repair is due, within the run or after it; undefined: nobody repairs it. */
+  /** When its repair is due, which can be after the horizon; undefined if it is never repaired. */
   readonly repairDueUs?: Micros;
 }
 
-/** One failure as one workload met it. */
-export interface FailureRow extends StruckFailure {
+/** The effect of one failure on one workload. */
+export interface FailureRow extends InjectedFailure {
   readonly workload: string;
-  /** µs after the fault; null: not reached (or not needed). */
+  /** In µs after the fault; null if the stage was not reached or not needed. */
   readonly stages: Readonly<Record<StageName, Micros | null>>;
-  /** µs after the fault; null where no recovery was seen, nobody asks, or nothing was answered before the fault. */
+  /** null if the workload did not recover, has no traffic, or served no request before the fault. */
   readonly rtoUs: Micros | null;
-  /** True where the horizon came before the recovery. */
+  /** True if the run ended before the recovery. */
   readonly censored: boolean;
-  /** Where it is censored: the RTO is at least this, µs. */
+  /** The lower bound of a censored RTO. */
   readonly rtoAtLeastUs?: Micros;
   readonly lostRequests: number;
-  /** Share of requests answered before the fault, 0 to 1. */
+  /** The success rate before the fault, from 0 to 1. */
   readonly preShare: number;
-  /** Lowest share of requests answered between fault and recovery, 0 to 1. */
+  /** The lowest success rate between the fault and the recovery, from 0 to 1. */
   readonly minShare: number;
-  /** Where the users' time went: adds up to `rtoUs`; empty where that is null or 0. */
-  readonly users?: readonly LedgerSpan<UserStage>[];
+  /** The breakdown of `rtoUs` into stages; empty if that is null or 0. */
+  readonly users?: readonly StageSpan<UserStage>[];
   readonly capacity?: CapacityLoss;
 }
 
-/** Pods that a failure took from a workload, and its way back to full replicas. */
+/** The pods that a workload lost to a failure, and its return to full capacity. */
 export interface CapacityLoss {
   readonly lostPods: number;
-  /** Of them, neither back in service nor replaced when the run ended. */
+  /** How many of the lost pods were neither back in service nor replaced at the end of the run. */
   readonly missingPods: number;
-  /** µs after the fault until the last one was back or replaced; null: some are missing. */
+  /** The time from the fault until the last pod was back or replaced; null if some are still missing. */
   readonly fullUs: Micros | null;
-  /** Where that time went: adds up to `fullUs`. */
-  readonly spans: readonly LedgerSpan<CapacityStage>[];
+  /** The breakdown of `fullUs` into stages. */
+  readonly spans: readonly StageSpan<CapacityStage>[];
 }
 
-/** One pod's life. */
+/** The lifecycle of one pod. */
 export interface PodRow {
   readonly pod: string;
   readonly workload: string;
-  /** Empty where it was never bound. */
+  /** Empty if the pod was never bound. */
   readonly node: string;
   readonly zone: string;
   readonly createdUs: Micros;
@@ -109,15 +111,15 @@ export interface PodRow {
   readonly readyUs: Micros | null;
   readonly endedUs: Micros | null;
   readonly outcome: string;
-  /** Scheduling attempts. */
+  /** The number of scheduling attempts. */
   readonly attempts: number;
-  /** Why it is pending, or how it ended. */
+  /** Why the pod is Pending, or why it ended. */
   readonly message: string;
   /** Why a pod without a node is pending, as data. Present only with the run option `pendingReasons`. */
   readonly reasons?: PendingReasons;
 }
 
-/** Levels sampled on a fixed grid: a row holds each column's time-weighted mean over one interval. */
+/** Gauges on a fixed time grid. A row holds the time-weighted mean of each column over one interval. */
 export interface SeriesTable {
   readonly intervalUs: Micros;
   readonly columns: readonly string[];
@@ -125,7 +127,7 @@ export interface SeriesTable {
   readonly rows: readonly (readonly number[])[];
 }
 
-/** One line of the timeline. */
+/** One row of the event log. */
 export interface EventRow {
   readonly atUs: Micros;
   readonly kind: string;
@@ -133,30 +135,30 @@ export interface EventRow {
   readonly detail: string;
 }
 
-/** One run's tables. */
+/** The tables of one run. */
 export interface Replication {
   readonly policy: string;
-  /** From 0. */
+  /** Counted from 0. */
   readonly replication: number;
   readonly seed: string;
   readonly metrics: readonly MetricValue[];
   readonly failures: readonly FailureRow[];
-  /** Failures that touched no workload; undefined: none. */
-  readonly unfelt?: readonly StruckFailure[];
-  /** What was not as it should be, and why. */
+  /** The failures that affected no workload; undefined if there are none. */
+  readonly unfelt?: readonly InjectedFailure[];
+  /** The abnormal conditions of the run, with their causes. */
   readonly conditions?: readonly ConditionRow[];
   readonly pods: readonly PodRow[];
-  /** Undefined: nothing was audited. */
+  /** undefined if isolation was not audited. */
   readonly isolation?: IsolationTables;
   readonly series: SeriesTable;
-  /** Empty unless asked for. */
+  /** Empty unless the event log was requested. */
   readonly events: readonly EventRow[];
-  /** Digest of the run's observable transitions: 16 hex digits. */
+  /** A hash of the run's observable transitions, as 16 hex digits. */
   readonly digest: string;
-  /** Events handled. */
+  /** The number of events that were handled. */
   readonly steps: number;
   readonly warnings: readonly string[];
 }
 
-/** A run without its two long tables. */
-export type RunFigures = Omit<Replication, "pods" | "events">;
+/** A run without its two largest tables. */
+export type CompactRun = Omit<Replication, "pods" | "events">;

@@ -1,18 +1,18 @@
-/** Time series on a fixed grid: of each level its time-weighted mean in each interval. */
+/** Time series on a fixed grid, with the time-weighted mean of each gauge in each interval. */
 import { assert } from "../assert.js";
 import type { Micros } from "../units/time.js";
 import type { SeriesTable } from "./replication.js";
 
 /**
- * Levels by column, from time 0. A change costs one addition unless the level stayed the same over whole intervals;
- * nothing happens when an interval ends.
+ * Records one gauge per column, from time 0. A change costs one addition for each interval that the previous
+ * value covered. No work is needed when an interval ends.
  */
 export class SeriesRecorder {
   readonly #intervalUs: Micros;
   readonly #columns: readonly string[];
   readonly #values: Float64Array;
   readonly #changedUs: Float64Array;
-  /** Level × µs, by column, then interval. */
+  /** The integrals (value × µs), by column and then by interval. */
   readonly #integrals: number[][];
 
   constructor(intervalUs: Micros, columns: readonly string[]) {
@@ -25,19 +25,21 @@ export class SeriesRecorder {
     this.#integrals = columns.map(() => []);
   }
 
-  /** The column's level is `value` from `atUs` on. Times of one column must not go back. */
+  /** Sets the column's value from `atUs` on. The times of one column must not decrease. */
   set(column: number, atUs: Micros, value: number): void {
     assert(column >= 0 && column < this.#values.length, `no column ${column} in the series`);
     this.#advance(column, atUs);
     this.#values[column] = value;
   }
 
-  /** The column's level changes by `delta` at `atUs`. */
   add(column: number, atUs: Micros, delta: number): void {
     this.set(column, atUs, (this.#values[column] as number) + delta);
   }
 
-  /** The table up to `endUs`; the last interval may be shorter, its mean is over what there is of it. */
+  /**
+   * Returns the table up to `endUs`. The last interval may be shorter, and its mean covers only its actual
+   * length.
+   */
   table(endUs: Micros): SeriesTable {
     for (let column = 0; column < this.#columns.length; column++) this.#advance(column, endUs);
     const rows: number[][] = [];
@@ -48,7 +50,7 @@ export class SeriesRecorder {
     return { intervalUs: this.#intervalUs, columns: this.#columns, rows };
   }
 
-  /** Adds the column's level up to `atUs` to the intervals it lasted in. */
+  /** Adds the column's current value, up to `atUs`, to the intervals that it covered. */
   #advance(column: number, atUs: Micros): void {
     let from = this.#changedUs[column] as number;
     assert(atUs >= from, "a series changed in the past");

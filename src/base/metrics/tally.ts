@@ -1,6 +1,6 @@
-/** Count, mean, variance and extremes of single observations, without keeping them. */
+/** Computes the count, mean, variance and extremes of observations without storing them. */
 
-/** Mean and variance by B. P. Welford's recurrence (Technometrics 4, 1962), which does not cancel. */
+/** Uses B. P. Welford's recurrence (Technometrics 4, 1962), which avoids catastrophic cancellation. */
 export class Tally {
   #count = 0;
   #mean = 0;
@@ -8,7 +8,6 @@ export class Tally {
   #min = Number.POSITIVE_INFINITY;
   #max = Number.NEGATIVE_INFINITY;
 
-  /** Takes one observation. */
   add(value: number): void {
     this.#count++;
     const distance = value - this.#mean;
@@ -27,7 +26,7 @@ export class Tally {
     return this.#count === 0 ? undefined : this.#mean;
   }
 
-  /** Of the sample (n − 1 below); undefined with fewer than two observations. */
+  /** The sample variance (divided by n − 1); undefined with fewer than two observations. */
   get variance(): number | undefined {
     return this.#count < 2 ? undefined : this.#squares / (this.#count - 1);
   }

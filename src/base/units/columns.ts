@@ -1,6 +1,6 @@
-/** Columns of numbers that grow. */
+/** Helpers for typed arrays that grow. */
 
-/** A longer copy; what is new is 0. */
+/** Returns a longer copy, padded with zeros. */
 export function withLength<T extends Float64Array | Int32Array | Uint16Array>(column: T, length: number): T {
   const longer = new (column.constructor as new (length: number) => T)(length);
   longer.set(column);

@@ -1,27 +1,36 @@
-/** Short lists that fill and empty all the time, or are read all the time. */
+/** List helpers that avoid allocations on hot paths. */
 
-/** Not frozen: that is another kind of array to V8, and loops over both kinds are slow. */
+/**
+ * This is not frozen, because V8 treats frozen arrays as another element kind, and loops that see both kinds
+ * are slow.
+ */
 const EMPTY: readonly never[] = [];
 
-/** The list, or the one empty list: of a thousand empty ones each is a wait for memory. */
+/**
+ * Replaces an empty list with one shared instance. Reading thousands of separate empty lists would cause a
+ * cache miss for each.
+ */
 export function orEmpty<T>(list: readonly T[]): readonly T[] {
   return list.length === 0 ? EMPTY : list;
 }
 
 /**
- * Takes the first `count` away. One by one, which keeps the list's places: `splice` makes another list, and with its length set to 0 a
- * list gives them up and asks for them again.
+ * Removes the first `count` items in place. It pops them one by one to keep the array's capacity: `splice`
+ * allocates a result, and setting the length to 0 frees the backing store.
  */
 export function dropFirst<T>(list: T[], count: number): void {
   for (let i = count; i < list.length; i++) list[i - count] = list[i] as T;
   for (let i = 0; i < count; i++) list.pop();
 }
 
-const FEW_TEXTS = 8;
+const INSERTION_SORT_MAX = 8;
 
-/** As `sort()`, which takes a kilobyte of memory however few they are. */
+/**
+ * Sorts like `sort()`, but uses insertion sort for short lists, because `sort()` allocates about a kilobyte
+ * even for those.
+ */
 export function sortTexts(texts: string[]): string[] {
-  if (texts.length > FEW_TEXTS) return texts.sort();
+  if (texts.length > INSERTION_SORT_MAX) return texts.sort();
   for (let next = 1; next < texts.length; next++) {
     const text = texts[next] as string;
     let at = next;
@@ -31,7 +40,7 @@ export function sortTexts(texts: string[]): string[] {
   return texts;
 }
 
-/** Keys in the order in which they first come, items in theirs: `Map.groupBy`, which Node.js 20 lacks. */
+/** Does what `Map.groupBy` does, which Node.js 20 lacks. Keys and items keep their order of appearance. */
 export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) {
@@ -43,12 +52,15 @@ export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) 
   return groups;
 }
 
-/** How many numbers of a rising list are below `end`: where it is in the list, or belongs. */
-export function countBelow(rising: readonly number[], end: number): number {
+/**
+ * Counts the numbers below `end` in an ascending list. This is also the index at which `end` is or would be
+ * inserted.
+ */
+export function countBelow(ascending: readonly number[], end: number): number {
   let low = 0;
-  for (let high = rising.length; low < high; ) {
+  for (let high = ascending.length; low < high; ) {
     const middle = (low + high) >>> 1;
-    if ((rising[middle] as number) < end) low = middle + 1;
+    if ((ascending[middle] as number) < end) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -1,15 +1,15 @@
 /**
- * Kubernetes quantities (`500m`, `1Gi`, `1e3`, `100M`), exact.
+ * Exact Kubernetes quantities (`500m`, `1Gi`, `1e3`, `100M`), following
+ * k8s.io/apimachinery/pkg/api/resource/quantity.go.
  *
- * Rule: k8s.io/apimachinery/pkg/api/resource/quantity.go. A quantity is `<sign><digits><suffix>`; suffixes are
- * binary (Ki Mi Gi Ti Pi Ei), decimal (n u m "" k M G T P E) or an exponent (e3, E-2). Nothing finer than nano is
- * kept: finer values are rounded away from zero.
+ * A quantity is `<sign><digits><suffix>`. The suffix is binary (Ki Mi Gi Ti Pi Ei), decimal (n u m "" k M G T
+ * P E) or an exponent (e3, E-2). Values finer than one nano-unit are rounded away from zero.
  */
 
 /** An exact quantity in whole nano-units (10^-9). */
 export type Quantity = bigint;
 
-/** What {@link parseQuantity} expects, for messages. */
+/** Describes valid input of {@link parseQuantity}, for error messages. */
 export const QUANTITY_EXPECTED = 'a Kubernetes quantity such as "500m", "2", "1Gi", "100M" or "1e3"';
 
 const NANO_PER_UNIT = 1_000_000_000n;
@@ -39,7 +39,10 @@ const DECIMAL_EXPONENT: Readonly<Record<string, number>> = {
 
 const SHAPE = /^([+-]?)([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]+|[numkMGTPE]?)$/;
 
-/** Reads a quantity as Kubernetes does (a YAML number is read as its text). Undefined when it is none. */
+/**
+ * Parses a quantity as Kubernetes does, or returns undefined if the text is not one. Pass a YAML number as
+ * its source text.
+ */
 export function parseQuantity(text: string): Quantity | undefined {
   const found = SHAPE.exec(text);
   if (found === null) return undefined;
@@ -62,27 +65,25 @@ export function parseQuantity(text: string): Quantity | undefined {
   return sign === "-" ? -nano : nano;
 }
 
-/** Thousandths, rounded up (away from zero): how the scheduler counts CPU. */
+/** Returns thousandths, rounded away from zero, as the scheduler counts CPU. */
 export function milliValue(quantity: Quantity): number {
   return Number(ceilDivide(quantity, NANO_PER_MILLI));
 }
 
-/** Whole units, rounded up (away from zero): how the scheduler counts bytes and everything else. */
+/** Returns whole units, rounded away from zero, as the scheduler counts bytes and other resources. */
 export function wholeValue(quantity: Quantity): number {
   return Number(ceilDivide(quantity, NANO_PER_UNIT));
 }
 
-/** The quantity of so many thousandths. */
 export function fromMilli(milli: number): Quantity {
   return BigInt(milli) * NANO_PER_MILLI;
 }
 
-/** The quantity of so many whole units. */
 export function fromWhole(units: number): Quantity {
   return BigInt(units) * NANO_PER_UNIT;
 }
 
-/** The quantity as Kubernetes would accept it back, in the shortest of decimal and binary spellings. */
+/** Formats a quantity in Kubernetes syntax, using the shortest of its decimal and binary forms. */
 export function formatQuantity(quantity: Quantity): string {
   if (quantity % NANO_PER_UNIT !== 0n) {
     if (quantity % NANO_PER_MILLI === 0n) return `${quantity / NANO_PER_MILLI}m`;
@@ -100,7 +101,10 @@ export function formatQuantity(quantity: Quantity): string {
   return shortest;
 }
 
-/** Sizes above one, largest first; binary ones before decimal ones, so that they win where both are as short. */
+/**
+ * The suffixes above 1. Binary ones come first so that they win a tie in length, and each group is ordered
+ * largest first.
+ */
 const WHOLE_SUFFIXES: readonly (readonly [suffix: string, size: bigint])[] = [
   ...Object.entries(BINARY).reverse(),
   ...Object.entries(DECIMAL_EXPONENT)

@@ -1,11 +1,12 @@
 /**
- * Bytes as people's programs save text: the one place where they become characters. A byte-order mark counts, and so does
- * the empty half of UTF-16's characters; without either it is UTF-8. Which code page other bytes are of, nothing tells.
+ * Decodes the bytes of input files into text. UTF-16 and UTF-32 are detected by a byte order mark or by zero
+ * bytes in the first character. Everything else is read as UTF-8, because legacy code pages cannot be
+ * detected.
  */
 
 export type Encoding = "utf-8" | "utf-16le" | "utf-16be" | "utf-32le" | "utf-32be";
 
-/** By the first four bytes of a file, as YAML 1.2 §5.2 and RFC 4627 §3 tell them apart. */
+/** Detects the encoding from the first four bytes of a file, as in YAML 1.2 §5.2 and RFC 4627 §3. */
 export function encodingOf(start: Uint8Array): Encoding {
   const [a, b, c, d] = start;
   if (a === 0xff && b === 0xfe) return c === 0 && d === 0 ? "utf-32le" : "utf-16le";
@@ -20,8 +21,8 @@ export function encodingOf(start: Uint8Array): Encoding {
 }
 
 /**
- * A file's text without its byte-order mark. A byte that is no UTF-8 becomes the lone surrogate U+DC00 + byte, which no
- * file can contain otherwise: see {@link strayByte}.
+ * Decodes a file and removes its byte order mark. A byte that is invalid in UTF-8 becomes the lone surrogate
+ * U+DC00 + byte, which valid text cannot contain, so that {@link findInvalidByte} can report it.
  */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
@@ -31,20 +32,23 @@ export function decodeText(bytes: Uint8Array): string {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    return decodeWithStrays(bytes);
+    return decodeWithInvalidBytes(bytes);
   }
 }
 
-/** The text of UTF-8 in pieces, without joining their bytes first; strays as {@link decodeText} has them. */
-export function decodePieces(pieces: readonly Uint8Array[]): string {
+/**
+ * Decodes UTF-8 from chunks without concatenating them first. Invalid bytes are marked as in {@link
+ * decodeText}.
+ */
+export function decodeChunks(chunks: readonly Uint8Array[]): string {
   try {
     const decoder = new TextDecoder("utf-8", { fatal: true });
     let text = "";
-    for (const piece of pieces) text += decoder.decode(piece, { stream: true });
+    for (const chunk of chunks) text += decoder.decode(chunk, { stream: true });
     return text + decoder.decode();
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    return decodeWithStrays(pieces.reduce(joined, new Uint8Array(0)));
+    return decodeWithInvalidBytes(chunks.reduce(joined, new Uint8Array(0)));
   }
 }
 
@@ -60,9 +64,9 @@ function decodeUtf32(bytes: Uint8Array, isLittleEndian: boolean): string {
 }
 
 const BYTE_ORDER_MARK = 0xfeff;
-const STRAY_BASE = 0xdc00;
+const INVALID_BYTE_BASE = 0xdc00;
 
-function decodeWithStrays(bytes: Uint8Array): string {
+function decodeWithInvalidBytes(bytes: Uint8Array): string {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   let text = "";
   let start = 0;
@@ -72,7 +76,8 @@ function decodeWithStrays(bytes: Uint8Array): string {
       at += length;
       continue;
     }
-    text += decoder.decode(bytes.subarray(start, at)) + String.fromCharCode(STRAY_BASE + (bytes[at] ?? 0));
+    text +=
+      decoder.decode(bytes.subarray(start, at)) + String.fromCharCode(INVALID_BYTE_BASE + (bytes[at] ?? 0));
     at += 1;
     start = at;
   }
@@ -80,7 +85,10 @@ function decodeWithStrays(bytes: Uint8Array): string {
   return text.startsWith("\uFEFF") ? text.slice(1) : text;
 }
 
-/** Length of the well-formed UTF-8 sequence at `at` (Unicode 15, table 3-7); 0 where there is none. */
+/**
+ * Returns the length of the well-formed UTF-8 sequence at `at` (Unicode 15, table 3-7), or 0 if there is
+ * none.
+ */
 function sequenceLength(bytes: Uint8Array, at: number): number {
   const first = bytes[at] ?? 0;
   if (first < 0x80) return 1;
@@ -101,28 +109,33 @@ function sequenceLength(bytes: Uint8Array, at: number): number {
   return length;
 }
 
-/** A byte of a decoded text that was no UTF-8: where it stands and what it is. */
-export function strayByte(text: string): { readonly offset: number; readonly byte: number } | undefined {
+/** Returns the offset and value of the first byte of a decoded text that was invalid in UTF-8. */
+export function findInvalidByte(
+  text: string,
+): { readonly offset: number; readonly byte: number } | undefined {
   const offset = text.search(/\p{Surrogate}/u);
-  return offset < 0 ? undefined : { offset, byte: text.charCodeAt(offset) - STRAY_BASE };
+  return offset < 0 ? undefined : { offset, byte: text.charCodeAt(offset) - INVALID_BYTE_BASE };
 }
 
-/** What is wrong with such a byte, and what to do about it. */
-export function strayByteMessage(byte: number): string {
+/** Returns the error message for an invalid byte. */
+export function invalidByteMessage(byte: number): string {
   const hex = byte.toString(16).toUpperCase().padStart(2, "0");
   return `expected UTF-8, found the byte 0x${hex} of another encoding: save the file as UTF-8`;
 }
 
-/** The text without the fence that comes along when it is copied out of a Markdown page; every character keeps its place. */
+/**
+ * Blanks out the code fences around text that was copied from a Markdown page. All other characters keep
+ * their offsets.
+ */
 export function withoutFence(text: string): string {
   return /^\s*```/.test(text)
     ? text.replaceAll(/^[ \t]*```.*$/gm, (fence) => " ".repeat(fence.length))
     : text;
 }
 
-/** A file's bytes in pieces, as UTF-8 whatever it was saved in. UTF-8 passes as it is. */
-export function* asUtf8(pieces: Iterable<Uint8Array>): Generator<Uint8Array, void, undefined> {
-  const rest = pieces[Symbol.iterator]();
+/** Converts the chunks of a file to UTF-8. Input that is already UTF-8 passes through unchanged. */
+export function* asUtf8(chunks: Iterable<Uint8Array>): Generator<Uint8Array, void, undefined> {
+  const rest = chunks[Symbol.iterator]();
   try {
     let start = new Uint8Array(0);
     while (start.length < 4) {
@@ -137,7 +150,7 @@ export function* asUtf8(pieces: Iterable<Uint8Array>): Generator<Uint8Array, voi
       return;
     }
     if (encoding !== "utf-16le" && encoding !== "utf-16be") {
-      // Nobody saves much in four bytes a character.
+      // UTF-32 files are rare and small, so they are decoded in one piece.
       for (let next = rest.next(); next.done !== true; next = rest.next()) start = joined(start, next.value);
       yield new TextEncoder().encode(decodeText(start));
       return;

@@ -1,8 +1,9 @@
 /**
- * Simulated time: whole microseconds in a double (exact to 2^53 µs, about 285 years).
+ * Simulated time is a whole number of microseconds in a double, which is exact up to 2^53 µs (about 285
+ * years).
  */
 
-/** A moment or a span of simulated time in whole microseconds. */
+/** An instant or a duration of simulated time, in whole microseconds. */
 export type Micros = number;
 
 export const MILLISECOND: Micros = 1_000;
@@ -23,12 +24,12 @@ const UNIT_MICROS: Readonly<Record<string, number>> = {
   d: DAY,
 };
 
-/** What {@link parseDuration} expects, for messages. */
+/** Describes valid input of {@link parseDuration}, for error messages. */
 export const DURATION_EXPECTED = 'a duration such as "15s", "5m", "1h30m", "250ms" or "2d"';
 
 /**
- * Reads a duration written as Go and Kubernetes write it (`1h30m`, `250ms`, `1.5s`), with `d` for 24 hours
- * besides. Returns whole µs (rounded to nearest), or undefined when the text is no duration.
+ * Parses a duration in Go's syntax (`1h30m`, `250ms`, `1.5s`), extended with `d` for 24 hours. Returns the
+ * nearest whole µs, or undefined if the text is not a duration.
  */
 export function parseDuration(text: string): Micros | undefined {
   if (text === "0") return 0;
@@ -56,7 +57,7 @@ export function formatDuration(span: Micros): string {
   if (span < 0) return `-${formatDuration(-span)}`;
   if (span < MILLISECOND) return `${span}µs`;
   if (span < SECOND) return `${trim(span / MILLISECOND, 3)}ms`;
-  // Rounded before it is cut into units, so that 59.9996 s is a minute and not "60s".
+  // Rounding comes before the split into units, so that 59.9996 s becomes "1m" and not "60s".
   const shown = Math.round(span / MILLISECOND) * MILLISECOND;
   const days = Math.floor(shown / DAY);
   const hours = Math.floor((shown % DAY) / HOUR);

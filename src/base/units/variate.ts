@@ -1,6 +1,6 @@
-/** The shape of a distribution, as plain data; drawing from it is the engine's business (engine/variates.ts). */
+/** Probability distributions as plain data. engine/variates.ts samples them. */
 
-/** A distribution. Plain numbers: the unit is that of the field which holds it. */
+/** A distribution. Its parameters have the unit of the field that holds it. */
 export type Variate =
   | { readonly kind: "constant"; readonly value: number }
   | { readonly kind: "uniform"; readonly min: number; readonly max: number }
@@ -9,7 +9,7 @@ export type Variate =
   /** exp(Normal(mu, sigma)); mu is the logarithm of the median. */
   | { readonly kind: "logNormal"; readonly mu: number; readonly sigma: number }
   | { readonly kind: "boundedPareto"; readonly shape: number; readonly min: number; readonly max: number }
-  /** Erlang where `shape` is a whole number. */
+  /** This is an Erlang distribution if `shape` is a whole number. */
   | { readonly kind: "gamma"; readonly shape: number; readonly scale: number }
-  /** One of `values` (ascending), equally likely unless weighted. */
+  /** Picks one of `values`, which are ascending. Without `weights`, all are equally likely. */
   | { readonly kind: "empirical"; readonly values: readonly number[]; readonly weights?: readonly number[] };

@@ -1,5 +1,5 @@
 /** The pods under each PodDisruptionBudget, counted by their changes when somebody asks instead of by a walk over all of them. */
-import { type Selecting, SelectorIndex } from "../../kube/api/selector-index.js";
+import { type NamespacedSelector, SelectorIndex } from "../../kube/api/selector-index.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -10,7 +10,7 @@ const EXISTS = 1;
 const HEALTHY = 2;
 
 /** A budget with the pods that it selects and that are not removed. */
-export interface CountedBudget extends Selecting {
+export interface CountedBudget extends NamespacedSelector {
   readonly record: PodDisruptionBudgetRecord;
   /** Ready and not terminating. */
   healthy: number;

@@ -1,5 +1,5 @@
 /** Describes why an entry point has changed the path of requests. */
-import type { Milestone, UserStage } from "../../base/metrics/ledgers.js";
+import type { Milestone, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import type { Micros } from "../../base/units/time.js";
 
 export interface PathChange {

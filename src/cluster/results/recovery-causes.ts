@@ -5,11 +5,11 @@
  */
 import {
   type CapacityStage,
-  type LedgerSpan,
   type Milestone,
+  type StageSpan,
   spansUpTo,
   type UserStage,
-} from "../../base/metrics/ledgers.js";
+} from "../../base/metrics/recovery-breakdown.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PathChange } from "../entry-points/path-change.js";
 import type { ClusterStore } from "../store/store.js";
@@ -119,7 +119,7 @@ export class RecoveryCauses {
    * Returns the `users` breakdown for a workload that backs these services and recovered `rtoUs` after the
    * fault.
    */
-  breakdown(services: readonly number[], fault: FaultTimes, rtoUs: Micros): LedgerSpan<UserStage>[] {
+  breakdown(services: readonly number[], fault: FaultTimes, rtoUs: Micros): StageSpan<UserStage>[] {
     const atUs = fault.atUs + rtoUs;
     const chain = services
       .map((service) => this.#chains.get(service)?.get(atUs))

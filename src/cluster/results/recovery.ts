@@ -20,12 +20,12 @@
 
 import type { FailureTrait } from "../../base/failures/failure-kind.js";
 import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { LedgerSpan, Milestone, UserStage } from "../../base/metrics/ledgers.js";
+import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
+  type InjectedFailure,
   STAGES,
   type StageName,
-  type StruckFailure,
 } from "../../base/metrics/replication.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { isActive } from "../controllers/pods.js";
@@ -355,7 +355,7 @@ export class RecoveryTracker {
    */
   rows(
     historyOf: (workload: string) => SuccessHistory | undefined,
-    userBreakdownOf: (workload: string, fault: FaultTimes, rtoUs: Micros) => readonly LedgerSpan<UserStage>[],
+    userBreakdownOf: (workload: string, fault: FaultTimes, rtoUs: Micros) => readonly StageSpan<UserStage>[],
     horizonUs: Micros,
   ): FailureRow[] {
     const nodeMonitorGracePeriodUs = this.#longestGraceUs;
@@ -402,13 +402,13 @@ export class RecoveryTracker {
   }
 
   /** Returns the occurrences that affected no workload and therefore have no row. */
-  failuresWithoutImpact(): StruckFailure[] {
+  failuresWithoutImpact(): InjectedFailure[] {
     return this.#occurrences
       .filter(({ workloads }) => workloads.size === 0)
       .map((one) => this.#describe(one));
   }
 
-  #describe(open: Occurrence): StruckFailure {
+  #describe(open: Occurrence): InjectedFailure {
     return {
       failure: this.#nameOf(open),
       kind: (this.#model.failures[open.failure] as FailureModel).kind,

@@ -5,7 +5,7 @@
  * leaves a vacancy, and the workload's next new pod fills the oldest vacancy. Each pod collects milestones,
  * and those of the last pod to return to service become the `capacity` breakdown.
  */
-import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/ledgers.js";
+import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/recovery-breakdown.js";
 import type { CapacityLoss, StageName } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";

@@ -6,7 +6,7 @@
  * the out-of-service taint.
  */
 
-import { HeadedMap } from "../../base/units/headed-map.js";
+import { IndexedMap } from "../../base/units/indexed-map.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
@@ -39,7 +39,7 @@ export class AttachDetachController implements Controller {
   readonly #core: ClusterCore;
   readonly #attachable: AttachableVolumes;
   readonly #volumes: Attachment[] = [];
-  readonly #byClaim = new HeadedMap<Attachment>(({ node }) => (node < 0 ? [] : [String(node)]));
+  readonly #byClaim = new IndexedMap<Attachment>(({ node }) => (node < 0 ? [] : [String(node)]));
   readonly #listeners: ((pod: PodRecord) => void)[] = [];
   #leading = false;
 
@@ -240,7 +240,7 @@ export class AttachDetachController implements Controller {
    * may detach them.
    */
   #volumesAt(node: number): Attachment[] {
-    return [...this.#byClaim.under(String(node))];
+    return [...this.#byClaim.withKey(String(node))];
   }
 
   #volumesOf(pod: PodRecord): Attachment[] {

@@ -1,5 +1,5 @@
 /**
- * autoscaling/v2 as plain data, with what the API server fills in. Metric targets are in thousandths, as the
+ * The autoscaling/v2 types as plain data, after API defaulting. Metric targets are in thousandths, as the
  * controller reads them (Quantity.MilliValue, which rounds up).
  */
 import type { LabelSelector, ObjectMeta } from "./metadata.js";
@@ -15,7 +15,10 @@ export interface HorizontalPodAutoscalerSpec {
   readonly minReplicas: number;
   readonly maxReplicas: number;
   readonly metrics: readonly MetricSpec[];
-  /** undefined: none was given, which is another rule than the defaults of `{}`. */
+  /**
+   * undefined if the manifest has no `behavior`. The controller then uses other rules than the defaults that
+   * `{}` gets.
+   */
   readonly behavior?: ScalingBehavior;
 }
 
@@ -30,17 +33,17 @@ export interface MetricIdentifier {
   readonly selector?: LabelSelector;
 }
 
-/** Percent of the request. */
+/** A percentage of the request. */
 export interface UtilizationTarget {
   readonly type: "Utilization";
   readonly percent: number;
 }
-/** Thousandths a pod. */
+/** A value per pod, in thousandths. */
 export interface AverageValueTarget {
   readonly type: "AverageValue";
   readonly milli: number;
 }
-/** Thousandths in all. */
+/** A total value, in thousandths. */
 export interface ValueTarget {
   readonly type: "Value";
   readonly milli: number;
@@ -77,13 +80,16 @@ export interface ScalingPolicy {
   readonly periodSeconds: number;
 }
 
-/** HPAScalingRules of one direction. */
+/** The HPAScalingRules of one direction. */
 export interface ScalingRules {
-  /** undefined: the controller's own (--horizontal-pod-autoscaler-downscale-stabilization); only for scaleDown. */
+  /**
+   * Only scaleDown can leave this undefined, which selects
+   * --horizontal-pod-autoscaler-downscale-stabilization.
+   */
   readonly stabilizationWindowSeconds?: number;
   readonly selectPolicy: "Max" | "Min" | "Disabled";
   readonly policies: readonly ScalingPolicy[];
-  /** A share; undefined: the controller's own (--horizontal-pod-autoscaler-tolerance). */
+  /** A fraction. If undefined, --horizontal-pod-autoscaler-tolerance applies. */
   readonly tolerance?: number;
 }
 

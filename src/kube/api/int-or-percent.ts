@@ -1,9 +1,12 @@
-/** Amounts that are a number or a share of something (intstr.IntOrString). */
+/** Values that are either an absolute number or a percentage (intstr.IntOrString). */
 import type { IntOrPercent } from "./objects.js";
 
-/** The amount where the whole is `of` (GetScaledValueFromIntOrPercent); who asks says which way a fraction goes. */
-export function resolveIntOrPercent(value: IntOrPercent, of: number, round: "up" | "down"): number {
+/**
+ * Resolves the value against `total`, rounding a percentage as the caller requests
+ * (GetScaledValueFromIntOrPercent).
+ */
+export function resolveIntOrPercent(value: IntOrPercent, total: number, round: "up" | "down"): number {
   if ("absolute" in value) return value.absolute;
-  const scaled = (value.percent * of) / 100;
+  const scaled = (value.percent * total) / 100;
   return round === "up" ? Math.ceil(scaled) : Math.floor(scaled);
 }

@@ -1,31 +1,34 @@
 import { countBelow } from "../../base/units/lists.js";
 
-/** Places in a list by label, as selectors.ts writes labels, or by any other key without "=". */
+/**
+ * An inverted index from labels to positions in a list. A key is a label as `labelText` writes it, or any
+ * other string without "=".
+ */
 export class LabelIndex {
-  /** Each rising. */
-  readonly #places = new Map<string, number[]>();
+  /** Each list is in ascending order. */
+  readonly #positions = new Map<string, number[]>();
 
-  /** `place`: none that was added before lies behind it. */
-  add(label: string, place: number): void {
-    const places = this.#places.get(label);
-    if (places === undefined) this.#places.set(label, [place]);
-    else if (places.at(-1) !== place) places.push(place);
+  /** Positions must be added in ascending order. */
+  add(label: string, position: number): void {
+    const positions = this.#positions.get(label);
+    if (positions === undefined) this.#positions.set(label, [position]);
+    else if (positions.at(-1) !== position) positions.push(position);
   }
 
-  /** Of several labels the one with the fewest places; undefined where there is none. */
+  /** Returns the label with the fewest positions, or undefined if `labels` is empty. */
   rarest(labels: readonly string[]): string | undefined {
     let rarest: string | undefined;
     let fewest = Number.POSITIVE_INFINITY;
     for (const label of labels) {
-      const count = this.#places.get(label)?.length ?? 0;
+      const count = this.#positions.get(label)?.length ?? 0;
       if (count < fewest) [rarest, fewest] = [label, count];
     }
     return rarest;
   }
 
-  /** The label's places from this one on, rising. */
+  /** Returns the label's positions from `from` on, in ascending order. */
   since(label: string, from: number): readonly number[] {
-    const places = this.#places.get(label) ?? [];
-    return places.slice(countBelow(places, from));
+    const positions = this.#positions.get(label) ?? [];
+    return positions.slice(countBelow(positions, from));
   }
 }

@@ -2,7 +2,7 @@
 import type { Quantity } from "../../base/units/quantity.js";
 
 export type Labels = Readonly<Record<string, string>>;
-/** Resource name → exact amount. */
+/** Exact quantities by resource name. */
 export type ResourceList = Readonly<Record<string, Quantity>>;
 
 export interface OwnerReference {
@@ -15,12 +15,12 @@ export interface OwnerReference {
 
 export interface ObjectMeta {
   readonly name: string;
-  /** "" for cluster-scoped kinds; "default" where a namespaced manifest gives none. */
+  /** Empty for cluster-scoped kinds. It is "default" if the manifest of a namespaced object has none. */
   readonly namespace: string;
   readonly uid: string;
   readonly labels: Labels;
   readonly annotations: Labels;
-  /** RFC 3339 as written, or undefined. */
+  /** The RFC 3339 text from the manifest, if present. */
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
   readonly ownerReferences: readonly OwnerReference[];
@@ -32,7 +32,7 @@ export interface LabelSelectorRequirement {
   readonly values: readonly string[];
 }
 
-/** metav1.LabelSelector: an empty one matches everything, an absent one (undefined where used) nothing. */
+/** A metav1.LabelSelector. An empty selector matches everything, and an undefined one matches nothing. */
 export interface LabelSelector {
   readonly matchLabels: Labels;
   readonly matchExpressions: readonly LabelSelectorRequirement[];

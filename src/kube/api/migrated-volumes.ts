@@ -1,6 +1,6 @@
 /**
- * Kubernetes' own volume plugins whose work CSI drivers do since: those of which kube-scheduler v1.34 takes migration to be on
- * (nodevolumelimits, isCSIMigrationOn; csi-translation-lib).
+ * The in-tree volume plugins that have been migrated to CSI drivers, as kube-scheduler v1.34 treats them
+ * (isCSIMigrationOn in nodevolumelimits; csi-translation-lib).
  */
 const DRIVERS: ReadonlyMap<string, string> = new Map([
   ["kubernetes.io/aws-ebs", "ebs.csi.aws.com"],
@@ -10,12 +10,18 @@ const DRIVERS: ReadonlyMap<string, string> = new Map([
   ["kubernetes.io/portworx-volume", "pxd.portworx.com"],
 ]);
 
-/** The driver that serves a class' provisioner: it itself, unless another took over. */
+/**
+ * Returns the CSI driver for a StorageClass's provisioner, which is the provisioner itself unless it was
+ * migrated.
+ */
 export function driverOf(provisioner: string): string {
   return DRIVERS.get(provisioner) ?? provisioner;
 }
 
-/** Sources of a persistent volume that a driver took over: field, plugin, and the field that names the volume. */
+/**
+ * The migrated PersistentVolume sources: the source's field, its in-tree plugin, and the field that
+ * identifies the volume.
+ */
 export const MIGRATED_SOURCES = [
   ["awsElasticBlockStore", "kubernetes.io/aws-ebs", "volumeID"],
   ["gcePersistentDisk", "kubernetes.io/gce-pd", "pdName"],
@@ -24,7 +30,7 @@ export const MIGRATED_SOURCES = [
   ["portworxVolume", "kubernetes.io/portworx-volume", "volumeID"],
 ] as const;
 
-/** The driver's handle of a volume called so: `aws://us-east-1a/vol-1` is `vol-1`. */
+/** Converts an in-tree volume id to a CSI volume handle, for example `aws://us-east-1a/vol-1` to `vol-1`. */
 export function handleOf(name: string): string {
   return name.startsWith("aws://") ? name.slice(name.lastIndexOf("/") + 1) : name;
 }

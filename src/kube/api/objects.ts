@@ -1,6 +1,7 @@
 /**
- * Kubernetes API objects as plain data: what the manifests say after API defaulting, in Kubernetes' own names.
- * Read-only, structured-cloneable, no behaviour. Resource amounts are exact quantities in nano-units.
+ * Kubernetes API objects as plain, read-only data that can be sent between threads. They hold the manifests'
+ * values after API defaulting, under Kubernetes' own names. Resource amounts are exact quantities in
+ * nano-units.
  */
 
 import type { Quantity } from "../../base/units/quantity.js";
@@ -39,7 +40,7 @@ export interface PreferredSchedulingTerm {
 }
 
 export interface NodeAffinity {
-  /** undefined: no requirement; []: matches nothing. */
+  /** undefined means no requirement. An empty list matches no node. */
   readonly required?: readonly NodeSelectorTerm[];
   readonly preferred: readonly PreferredSchedulingTerm[];
 }
@@ -84,7 +85,7 @@ export interface Toleration {
   readonly value: string;
   /** "" matches every effect. */
   readonly effect: TaintEffect | "";
-  /** undefined: for ever. */
+  /** If undefined, the taint is tolerated indefinitely. */
   readonly tolerationSeconds?: number;
 }
 
@@ -112,19 +113,21 @@ export interface ResourceRequirements {
   readonly limits: ResourceList;
 }
 
-/** When a container is asked how it is, and how many answers count. Seconds. What it is asked decides nothing here. */
+/** The timing and thresholds of a probe. Its handler (HTTP, exec and so on) is not modelled. */
 export interface Probe {
   readonly initialDelaySeconds: number;
   readonly periodSeconds: number;
-  /** An answer that takes longer is a failure. */
+  /** A slower response counts as a failure. */
   readonly timeoutSeconds: number;
   readonly successThreshold: number;
   readonly failureThreshold: number;
-  /** Of a liveness or startup probe: in place of the pod's, for the container that it ends. */
+  /** For a liveness or startup probe: overrides the pod's grace period when the probe kills the container. */
   readonly terminationGracePeriodSeconds?: number;
 }
 
-/** What runs before a container is told to end, within the pod's grace period (corev1.LifecycleHandler). */
+/**
+ * A preStop hook (corev1.LifecycleHandler). It runs before SIGTERM and counts against the pod's grace period.
+ */
 export type LifecycleHandler =
   | { readonly type: "sleep"; readonly seconds: number }
   | { readonly type: "exec"; readonly command: readonly string[] }
@@ -133,18 +136,18 @@ export type LifecycleHandler =
 export interface Container {
   readonly name: string;
   readonly image: string;
-  /** undefined: as the API server fills it in, by the image's tag. */
+  /** If undefined, the API server's default applies, which depends on the image tag. */
   readonly imagePullPolicy?: "Always" | "IfNotPresent" | "Never";
   readonly resources: ResourceRequirements;
   readonly ports: readonly ContainerPort[];
   /** "Always" on an init container makes it a sidecar. */
   readonly restartPolicy?: "Always";
-  /** Without one a container is ready as soon as it runs. */
+  /** Without a readiness probe, a container is ready as soon as it runs. */
   readonly readinessProbe?: Probe;
   readonly livenessProbe?: Probe;
-  /** The others wait until it has succeeded once. */
+  /** The other probes start only after this one has succeeded. */
   readonly startupProbe?: Probe;
-  /** lifecycle.preStop; see `preStopSeconds` for how long it takes. */
+  /** lifecycle.preStop. `preStopSeconds` estimates its duration. */
   readonly preStop?: LifecycleHandler;
 }
 
@@ -163,26 +166,32 @@ export type InTreeDisk =
 
 export interface Volume {
   readonly name: string;
-  /** persistentVolumeClaim.claimName, where the volume is one. */
+  /** persistentVolumeClaim.claimName, if the volume is a claim. */
   readonly claimName?: string;
-  /** ephemeral.volumeClaimTemplate: the claim is called after pod and volume, and lives with the pod. */
+  /**
+   * ephemeral.volumeClaimTemplate. The claim is named after the pod and the volume, and is deleted with the
+   * pod.
+   */
   readonly ephemeral?: ClaimTemplate;
-  /** Of a StatefulSet's volumeClaimTemplates: the claim is called after the template and the pod. */
+  /** An entry of a StatefulSet's volumeClaimTemplates. The claim is named after the template and the pod. */
   readonly volumeClaimTemplate?: ClaimTemplate;
   readonly disk?: InTreeDisk;
-  /** Lost with the node: hostPath, and emptyDir that is not in memory. */
+  /**
+   * Set if the data is on the node's disk and is lost with the node: a hostPath, or an emptyDir that is not
+   * in memory.
+   */
   readonly local?: true;
 }
 
 export type AccessMode = "ReadWriteOnce" | "ReadOnlyMany" | "ReadWriteMany" | "ReadWriteOncePod";
 export type VolumeMode = "Filesystem" | "Block";
 
-/** spec of a PersistentVolumeClaim. */
+/** The spec of a PersistentVolumeClaim. */
 export interface ClaimSpec {
   readonly accessModes: readonly AccessMode[];
-  /** spec.resources.requests.storage, exact; 0 where none. */
+  /** spec.resources.requests.storage, or 0 if it is not set. */
   readonly storage: Quantity;
-  /** undefined: none given, so that admission takes the default class; "": no class. */
+  /** If undefined, admission sets the default class. An empty string means no class. */
   readonly storageClassName?: string;
   readonly volumeMode: VolumeMode;
   readonly selector?: LabelSelector;
@@ -203,9 +212,9 @@ export interface PodSpec {
   readonly containers: readonly Container[];
   readonly initContainers: readonly Container[];
   readonly overhead: ResourceList;
-  /** Pod-level resources (spec.resources), where given. */
+  /** Pod-level resources (spec.resources), if set. */
   readonly resources?: ResourceRequirements;
-  /** Resolved value; undefined: not yet resolved from priorityClassName. */
+  /** undefined until admission has resolved it from priorityClassName. */
   readonly priority?: number;
   readonly priorityClassName?: string;
   readonly preemptionPolicy: "PreemptLowerPriority" | "Never";
@@ -213,25 +222,28 @@ export interface PodSpec {
   readonly schedulingGates: readonly string[];
   readonly topologySpreadConstraints: readonly TopologySpreadConstraint[];
   readonly hostNetwork: boolean;
-  /** The sandbox' process is the first one of all containers: when it ends, the kernel ends them, too. */
+  /** If set, the sandbox's process is PID 1 for all containers, so the kernel kills them when it exits. */
   readonly shareProcessNamespace?: true;
   readonly restartPolicy: "Always" | "OnFailure" | "Never";
   readonly terminationGracePeriodSeconds: number;
-  /** Only ResourceQuotas look at it. */
+  /** Only used for the scopes of ResourceQuotas. */
   readonly activeDeadlineSeconds?: number;
   readonly volumes: readonly Volume[];
   readonly runtimeClassName?: string;
-  /** Undefined: baseline, the Pod Security level of a pod that says nothing of the kind. */
+  /**
+   * The strictest Pod Security level that the pod meets. undefined means baseline, as for a pod without
+   * security settings.
+   */
   readonly security?: PodSecurity;
 }
 
-/** Levels of the Pod Security Standards, from no restriction on. */
+/** The levels of the Pod Security Standards, from least to most restrictive. */
 export const SECURITY_LEVELS = ["privileged", "baseline", "restricted"] as const;
 export type SecurityLevel = (typeof SECURITY_LEVELS)[number];
 
 export interface PodSecurity {
   readonly level: SecurityLevel;
-  /** What keeps it from the next one; undefined where there is none. */
+  /** Why the pod does not meet the next stricter level; undefined if there is no stricter level. */
   readonly because?: string;
 }
 
@@ -241,20 +253,20 @@ export interface Pod {
   readonly kind: "Pod";
   readonly metadata: ObjectMeta;
   readonly spec: PodSpec;
-  /** From a snapshot; a manifest's pod is Pending. */
+  /** Read from a snapshot. A pod from a plain manifest is Pending. */
   readonly status: {
     readonly phase: PodPhase;
     readonly startTime?: string;
     readonly nominatedNodeName?: string;
-    /** DisruptionTarget condition's reason, where present. */
+    /** The reason of the DisruptionTarget condition, if present. */
     readonly disruptionReason?: string;
     readonly ready: boolean;
     /**
-     * By container: requests that the kubelet holds for it while a resize is under way, where they are not the spec's;
-     * the greater of what is allocated and what is actual.
+     * During an in-place resize: the requests that the kubelet has reserved for each container, if they
+     * differ from the spec. Each is the larger of the allocated and the actual amount.
      */
     readonly held?: Readonly<Record<string, ResourceList>>;
-    /** The node can never grant the resize that the spec asks for. */
+    /** True if the node can never grant the requested resize. */
     readonly resizeInfeasible?: boolean;
   };
 }
@@ -282,9 +294,9 @@ export interface Deployment {
         readonly maxUnavailable: IntOrPercent;
       };
   readonly minReadySeconds: number;
-  /** A paused one is scaled, but not rolled out. */
+  /** A paused Deployment is still scaled, but not rolled out. */
   readonly paused: boolean;
-  /** A roll-out without progress for this long is reported as failed; nothing is undone. */
+  /** A rollout without progress for this long is reported as failed. It is not rolled back. */
   readonly progressDeadlineSeconds: number;
 }
 
@@ -316,11 +328,12 @@ export interface StatefulSet {
   readonly podManagementPolicy: "OrderedReady" | "Parallel";
   readonly updateStrategy: "RollingUpdate" | "OnDelete";
   /**
-   * Only pods from this ordinal on are updated. undefined: a RollingUpdate that says nothing more, which updates all, but
-   * brings a pod that was lost during a roll-out back from the old template (newVersionedStatefulSetPod).
+   * Only the pods from this ordinal on are updated. It is undefined for a RollingUpdate without settings,
+   * which updates all pods but recreates a pod that is lost during a rollout from the old template
+   * (newVersionedStatefulSetPod).
    */
   readonly partition?: number;
-  /** Counts only with the feature gate MaxUnavailableStatefulSet. */
+  /** Only has an effect with the MaxUnavailableStatefulSet feature gate. */
   readonly maxUnavailable: IntOrPercent;
   readonly persistentVolumeClaimRetentionPolicy: {
     readonly whenDeleted: "Retain" | "Delete";
@@ -335,7 +348,7 @@ export interface DaemonSet {
   readonly selector: LabelSelector;
   readonly template: PodTemplate;
   readonly updateStrategy: "RollingUpdate" | "OnDelete";
-  /** 0 where maxSurge is more. */
+  /** This is 0 if maxSurge is positive. */
   readonly maxUnavailable: IntOrPercent;
   readonly maxSurge: IntOrPercent;
   readonly minReadySeconds: number;
@@ -345,29 +358,37 @@ export interface Job {
   readonly kind: "Job";
   readonly metadata: ObjectMeta;
   readonly parallelism: number;
-  /** undefined: a work queue that is done when one pod has succeeded and all have ended. */
+  /**
+   * If undefined, the Job is a work queue, which completes when one pod has succeeded and all have
+   * terminated.
+   */
   readonly completions?: number;
   readonly backoffLimit: number;
   readonly podReplacementPolicy: "TerminatingOrFailed" | "Failed";
-  /** What podFailurePolicy says of evicted, preempted and otherwise disrupted pods; undefined: they count as failed. */
+  /**
+   * The podFailurePolicy action for evicted, preempted and otherwise disrupted pods. If undefined, they count
+   * as failed.
+   */
   readonly onDisruption?: "Ignore" | "FailJob";
-  /** Indexed: each completion has a number of its own and is done once. */
+  /** In an Indexed Job, each completion has its own index, which must succeed once. */
   readonly completionMode: "NonIndexed" | "Indexed";
-  /** A suspended one has no pods. */
+  /** A suspended Job has no active pods. */
   readonly suspend: boolean;
-  /** From its start to the end of all its pods; undefined: no limit. */
+  /** The time from the Job's start until all its pods are terminated; undefined means no limit. */
   readonly activeDeadlineSeconds?: number;
-  /** How long it stays when it has ended; undefined: for ever. */
+  /** How long the Job is kept after it has finished; undefined means indefinitely. */
   readonly ttlSecondsAfterFinished?: number;
   readonly template: PodTemplate;
-  /** From a snapshot; a manifest's job has not begun. */
+  /** Read from a snapshot. A Job from a plain manifest has not started. */
   readonly status: {
-    /** The condition that ended it. Such a job makes no pods any more (util.IsJobFinished). */
+    /**
+     * The condition with which the Job finished. A finished Job creates no more pods (util.IsJobFinished).
+     */
     readonly finished?: "Complete" | "Failed";
-    /** Pods that have ended so. */
+    /** The number of pods that have succeeded. */
     readonly succeeded: number;
     readonly failed: number;
-    /** Of an indexed one: the numbers that are done. */
+    /** The completed indexes of an Indexed Job. */
     readonly completedIndexes?: readonly number[];
   };
 }
@@ -375,12 +396,12 @@ export interface Job {
 export interface CronJob {
   readonly kind: "CronJob";
   readonly metadata: ObjectMeta;
-  /** As written, and known to be one. */
+  /** The cron expression from the manifest, already validated. */
   readonly schedule: string;
-  /** Whose clocks the schedule goes by; known to be one that is known here. */
+  /** The time zone of the schedule, already validated. */
   readonly timeZone: string;
   readonly concurrencyPolicy: "Allow" | "Forbid" | "Replace";
-  /** A run that could not begin in time is given up after so long; undefined: never. */
+  /** A run that cannot start within this time of its schedule is skipped; undefined means no deadline. */
   readonly startingDeadlineSeconds?: number;
   readonly suspend: boolean;
   readonly jobTemplate: Omit<Job, "kind" | "metadata" | "status">;
@@ -391,32 +412,35 @@ export interface ServicePort {
   readonly port: number;
   readonly protocol: string;
   readonly nodePort?: number;
-  /** The pods' port, as a number or by name; undefined: the same. */
+  /** The pods' port, by number or name. It defaults to `port`. */
   readonly targetPort?: number | string;
 }
 
-/** To which of its endpoints a node sends requests. */
+/** The settings that restrict which endpoints a node sends requests to. */
 export interface ServiceRouting {
-  /** externalTrafficPolicy and internalTrafficPolicy Local: to pods of its own alone, or none. */
+  /**
+   * Whether externalTrafficPolicy is Local, so that a node uses only its own pods. `internalLocal` is the
+   * same for internalTrafficPolicy.
+   */
   readonly externalLocal: boolean;
   readonly internalLocal: boolean;
-  /** trafficDistribution: to pods of its zone, as long as there are some. */
+  /** Whether trafficDistribution prefers endpoints in the same zone, as long as there are any. */
   readonly prefersZone: boolean;
-  /** sessionAffinity ClientIP: who asks again comes to the same pod. */
+  /** Set for sessionAffinity ClientIP, which sends a client's requests to the same pod. */
   readonly sticky?: true;
 }
 
 export interface Service {
   readonly kind: "Service";
   readonly metadata: ObjectMeta;
-  /** undefined: endpoints are managed by hand, the service selects nothing. */
+  /** If undefined, the Service selects no pods, and its endpoints are managed manually. */
   readonly selector?: Labels;
   readonly type: "ClusterIP" | "NodePort" | "LoadBalancer" | "ExternalName";
-  /** clusterIP None: clients get the pods' addresses from DNS, no proxy stands between. */
+  /** True for clusterIP None. Clients get the pods' addresses from DNS and bypass kube-proxy. */
   readonly headless: boolean;
-  /** Its endpoints are served whether they are ready or not. */
+  /** Whether pods are endpoints even if they are not Ready. */
   readonly publishNotReadyAddresses: boolean;
-  /** undefined: any endpoint will do. */
+  /** If undefined, any endpoint can be used. */
   readonly routing?: ServiceRouting;
   readonly ports: readonly ServicePort[];
 }
@@ -435,9 +459,9 @@ export interface PodDisruptionBudget {
   readonly selector?: LabelSelector;
   readonly minAvailable?: IntOrPercent;
   readonly maxUnavailable?: IntOrPercent;
-  /** Where it says so: pods that are not ready may be evicted whatever the others are like. */
+  /** If set, pods that are not Ready can be evicted regardless of the budget. */
   readonly unhealthyPodEvictionPolicy?: "AlwaysAllow";
-  /** status.disruptionsAllowed, where the file gives it. */
+  /** status.disruptionsAllowed, if the file has it. */
   readonly disruptionsAllowed?: number;
   readonly disruptedPods: readonly string[];
 }
@@ -454,7 +478,7 @@ export interface Node {
   readonly taints: readonly Taint[];
   readonly allocatable: ResourceList;
   readonly images: readonly ContainerImage[];
-  /** status condition Ready; true where the file gives no status. */
+  /** The Ready condition. It is true if the file has no status. */
   readonly ready: boolean;
 }
 
@@ -463,7 +487,7 @@ export interface Namespace {
   readonly metadata: ObjectMeta;
 }
 
-/** Whom the API server asks before it makes or changes objects. */
+/** The admission webhooks that the API server calls before it creates or updates objects. */
 export interface WebhookConfiguration {
   readonly kind: "MutatingWebhookConfiguration" | "ValidatingWebhookConfiguration";
   readonly metadata: ObjectMeta;
@@ -472,18 +496,18 @@ export interface WebhookConfiguration {
 
 export interface Webhook {
   readonly name: string;
-  /** undefined: it has an address outside the cluster. */
+  /** undefined if the webhook has a URL outside the cluster. */
   readonly service?: { readonly namespace: string; readonly name: string };
   readonly asksForNewPods: boolean;
-  /** What becomes of the request when the webhook does not answer. */
+  /** What happens to the request if the webhook does not respond. */
   readonly failurePolicy: "Fail" | "Ignore";
   readonly timeoutSeconds: number;
-  /** undefined: all. */
+  /** If undefined, all namespaces match. */
   readonly namespaceSelector?: LabelSelector;
   readonly objectSelector?: LabelSelector;
 }
 
-/** Rules of proxies: which requests they send to which Services. */
+/** HTTP routing rules, which map requests to Services. */
 export interface RouteObject {
   readonly kind: "Ingress" | "HTTPRoute";
   readonly metadata: ObjectMeta;
@@ -491,23 +515,27 @@ export interface RouteObject {
 }
 
 export interface RouteRule {
-  /** "": any; "*.example": every name that ends so. */
+  /** An empty string matches any host, and "*.example" matches any host with that suffix. */
   readonly host: string;
   /**
-   * `text`: the path begins with it, also in the middle of a word (Ingress' ImplementationSpecific under nginx); `pattern`: it is a
-   * regular expression, of the whole path in an HTTPRoute, of the path's beginning in an Ingress.
+   * `text` matches a string prefix, even within a path segment (ImplementationSpecific in ingress-nginx).
+   * `pattern` is a regular expression, which must match the whole path in an HTTPRoute and the start of the
+   * path in an Ingress.
    */
   readonly match: "exact" | "prefix" | "text" | "pattern";
   readonly path: string;
-  /** undefined: any. */
+  /** If undefined, any method matches. */
   readonly method?: string;
-  /** What the request must have besides; undefined: nothing. */
+  /** The headers that the request must have, if any. */
   readonly headers?: readonly RouteValue[];
   readonly query?: readonly RouteValue[];
   readonly backends: readonly RouteBackend[];
 }
 
-/** A header (its name in lower case) or a parameter of the query, with its value or a regular expression of all of it. */
+/**
+ * A match on a header (with a lower-case name) or a query parameter. `value` is literal, or a regular
+ * expression for the whole value.
+ */
 export interface RouteValue {
   readonly name: string;
   readonly value: string;
@@ -517,40 +545,40 @@ export interface RouteValue {
 export interface RouteBackend {
   /** namespace/name */
   readonly service: string;
-  /** A number, or an Ingress' name of one; undefined: none is written. */
+  /** The port number or, in an Ingress, the port name; undefined if it is not set. */
   readonly port: number | string | undefined;
   readonly weight: number;
 }
 
-/** Who may talk to the pods that it selects, and to whom they may. */
+/** Restricts the traffic to and from the pods that it selects. */
 export interface NetworkPolicy {
   readonly kind: "NetworkPolicy";
   readonly metadata: ObjectMeta;
   readonly podSelector: LabelSelector;
-  /** undefined: it says nothing about this direction; empty: nothing is allowed. */
+  /** If undefined, the policy does not apply to this direction. An empty list allows nothing. */
   readonly ingress?: readonly NetworkPolicyRule[];
   readonly egress?: readonly NetworkPolicyRule[];
 }
 
 export interface NetworkPolicyRule {
-  /** Empty: everybody. */
+  /** An empty list matches all peers. */
   readonly peers: readonly NetworkPolicyPeer[];
-  /** Empty: every port. */
+  /** An empty list matches all ports. */
   readonly ports: readonly NetworkPolicyPort[];
 }
 
 export interface NetworkPolicyPeer {
-  /** undefined with a namespaceSelector: all pods of those namespaces. */
+  /** If this is undefined and there is a namespaceSelector, all pods in those namespaces match. */
   readonly podSelector?: LabelSelector;
-  /** undefined: the policy's own namespace. */
+  /** Defaults to the policy's own namespace. */
   readonly namespaceSelector?: LabelSelector;
-  /** Addresses, in place of selectors. */
+  /** An IP range, used instead of the selectors. */
   readonly ipBlock?: { readonly cidr: string; readonly except: readonly string[] };
 }
 
 export interface NetworkPolicyPort {
   readonly protocol: string;
-  /** A number or a container port's name; undefined: all of the protocol. */
+  /** A port number or the name of a container port; undefined matches all ports of the protocol. */
   readonly port?: number | string;
   readonly endPort?: number;
 }
@@ -559,28 +587,28 @@ export interface PersistentVolumeClaim {
   readonly kind: "PersistentVolumeClaim";
   readonly metadata: ObjectMeta;
   readonly spec: ClaimSpec;
-  /** From a snapshot; undefined: a manifest, of which no controller has said anything yet. */
+  /** Read from a snapshot; undefined for a plain manifest, which has no status. */
   readonly phase?: "Pending" | "Bound" | "Lost";
 }
 
 export interface PersistentVolume {
   readonly kind: "PersistentVolume";
   readonly metadata: ObjectMeta;
-  /** spec.capacity.storage, exact. */
+  /** spec.capacity.storage */
   readonly storage: Quantity;
   readonly accessModes: readonly AccessMode[];
-  /** "": no class. */
+  /** An empty string means no class. */
   readonly storageClassName: string;
   readonly volumeMode: VolumeMode;
-  /** The claim it is bound to, or kept for. */
+  /** The claim that the volume is bound to or reserved for. */
   readonly claimRef?: { readonly namespace: string; readonly name: string; readonly uid: string };
-  /** spec.nodeAffinity.required; undefined: every node can mount it. */
+  /** spec.nodeAffinity.required. If undefined, every node can mount the volume. */
   readonly nodeAffinity?: readonly NodeSelectorTerm[];
   readonly csi?: { readonly driver: string; readonly volumeHandle: string };
   readonly phase: "Available" | "Bound" | "Released" | "Failed" | "Pending";
 }
 
-/** storage.k8s.io TopologySelectorTerm: all of these labels must have one of the values. */
+/** A storage.k8s.io TopologySelectorTerm. Each of its labels must have one of the listed values. */
 export type TopologySelectorTerm = readonly { readonly key: string; readonly values: readonly string[] }[];
 
 export interface StorageClass {
@@ -588,20 +616,20 @@ export interface StorageClass {
   readonly metadata: ObjectMeta;
   readonly provisioner: string;
   readonly volumeBindingMode: "Immediate" | "WaitForFirstConsumer";
-  /** One of them must hold on a node; []: all nodes. */
+  /** A node must match one of these terms. An empty list allows all nodes. */
   readonly allowedTopologies: readonly TopologySelectorTerm[];
-  /** Annotated as the class of claims that name none. */
+  /** Whether it is annotated as the default class, which is used for claims that name none. */
   readonly isDefault: boolean;
 }
 
-/** What CSI drivers registered on the node of the same name. */
+/** The CSI drivers that are registered on the node of the same name. */
 export interface CSINode {
   readonly kind: "CSINode";
   readonly metadata: ObjectMeta;
   readonly drivers: readonly {
     readonly name: string;
     readonly topologyKeys: readonly string[];
-    /** allocatable.count: volumes that can be attached; undefined: no limit. */
+    /** allocatable.count, the maximum number of attached volumes; undefined means no limit. */
     readonly volumesMax?: number;
   }[];
 }
@@ -609,18 +637,20 @@ export interface CSINode {
 export interface CSIDriver {
   readonly kind: "CSIDriver";
   readonly metadata: ObjectMeta;
-  /** spec.storageCapacity: it tells by CSIStorageCapacity objects where it has room for new volumes. */
+  /** Whether the driver publishes its free capacity as CSIStorageCapacity objects (spec.storageCapacity). */
   readonly storageCapacity: boolean;
 }
 
-/** How much a driver could still provision for a class where these nodes are. */
+/** The capacity that a driver can still provision for a StorageClass in one topology segment. */
 export interface CSIStorageCapacity {
   readonly kind: "CSIStorageCapacity";
   readonly metadata: ObjectMeta;
   readonly storageClassName: string;
-  /** undefined: no node has access. */
+  /** The nodes that can access the storage. If undefined, no node can. */
   readonly nodeTopology?: LabelSelector;
-  /** The largest volume: maximumVolumeSize, else capacity; undefined: none. */
+  /**
+   * The largest possible volume: maximumVolumeSize if set, otherwise capacity; undefined if neither is set.
+   */
   readonly volumeMax?: Quantity;
 }
 
@@ -632,7 +662,7 @@ export interface VolumeAttachment {
   readonly persistentVolumeName?: string;
 }
 
-/** The kinds that volumes are made of. */
+/** The storage-related kinds. */
 export type VolumeObject =
   | PersistentVolumeClaim
   | PersistentVolume
@@ -642,10 +672,12 @@ export type VolumeObject =
   | CSIStorageCapacity
   | VolumeAttachment;
 
-/** Every kind that Seatrial understands. */
-/** Defaults and bounds for what containers and pods of a namespace ask for. Absent amounts are not bounded. */
+/**
+ * Defaults and bounds for the resources of containers and pods in a namespace. A resource that is not listed
+ * has no bound.
+ */
 export interface LimitRangeItem {
-  /** `Container`, `Pod`, or a kind that Seatrial does not look at. */
+  /** `Container`, `Pod`, or another type, which Seatrial ignores. */
   readonly type: string;
   readonly max: ResourceList;
   readonly min: ResourceList;
@@ -665,9 +697,9 @@ export interface ResourceQuota {
   readonly kind: "ResourceQuota";
   readonly metadata: ObjectMeta;
   readonly hard: ResourceList;
-  /** status.used, where the quota controller has been. */
+  /** status.used, if the quota controller has set it. */
   readonly used?: ResourceList;
-  /** Which pods it is for: all of these have to be true of one; none: for every pod. */
+  /** The quota applies to the pods that match all these scopes, or to all pods if the list is empty. */
   readonly scopes: readonly QuotaScope[];
 }
 
@@ -685,7 +717,7 @@ export interface QuotaScope {
   readonly values: readonly string[];
 }
 
-/** How containers are run, what that costs and where it can be done. */
+/** A container runtime configuration, with its overhead and scheduling constraints. */
 export interface RuntimeClass {
   readonly kind: "RuntimeClass";
   readonly metadata: ObjectMeta;
@@ -697,15 +729,19 @@ export interface RuntimeClass {
   readonly tolerations: readonly Toleration[];
 }
 
-/** Pods that are to run together, by their label scheduling.x-k8s.io/pod-group (scheduler-plugins). */
+/**
+ * A gang of pods that must be scheduled together, selected by the label scheduling.x-k8s.io/pod-group
+ * (scheduler-plugins).
+ */
 export interface PodGroup {
   readonly kind: "PodGroup";
   readonly metadata: ObjectMeta;
-  /** So many have to have a node before any is bound. */
+  /** No pod is bound until this many have been assigned a node. */
   readonly minMember: number;
   readonly scheduleTimeoutSeconds?: number;
 }
 
+/** Every kind that Seatrial understands. */
 export type KubernetesObject =
   | Pod
   | PodGroup

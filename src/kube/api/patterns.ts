@@ -1,9 +1,9 @@
-/** Regular expressions of manifests, which are written for RE2 or PCRE. */
+/** Regular expressions in manifests, which are written for RE2 or PCRE. */
 
-/** undefined: JavaScript does not know it. */
-export function patternOf(written: string, flags = ""): RegExp | undefined {
+/** Returns undefined if the pattern is not valid in JavaScript. */
+export function patternOf(source: string, flags = ""): RegExp | undefined {
   try {
-    return new RegExp(written, flags);
+    return new RegExp(source, flags);
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

@@ -1,8 +1,8 @@
-/** What is true of pods whoever looks at them. */
+/** Pod helpers that several components share. */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Container, Labels, LifecycleHandler, Pod, PodPhase, PodSpec } from "./objects.js";
 
-/** A spec that says nothing but these containers, with the API server's defaults. */
+/** Returns a spec with these containers and the API server's defaults for everything else. */
 export function emptyPodSpec(containers: readonly Container[] = []): PodSpec {
   return {
     nodeSelector: {},
@@ -22,8 +22,9 @@ export function emptyPodSpec(containers: readonly Container[] = []): PodSpec {
 }
 
 /**
- * The spec with what the scheduler counts of a running pod: the greater of what it asks for and what the kubelet holds,
- * or what is held alone where the node can never grant the resize (resource.PodRequests with UseStatusResources).
+ * Returns the spec with the requests that the scheduler counts for a running pod during a resize. They are
+ * the larger of the spec's and the kubelet's values, or only the kubelet's if the resize is infeasible
+ * (resource.PodRequests with UseStatusResources).
  */
 export function countedSpec({ spec, status }: Pod): PodSpec {
   const { held, resizeInfeasible = false } = status;
@@ -32,12 +33,12 @@ export function countedSpec({ spec, status }: Pod): PodSpec {
     const amounts = held[container.name];
     if (amounts === undefined) return container;
     const { requests, limits } = container.resources;
-    const most = { ...requests };
+    const effective = { ...requests };
     for (const [name, amount] of Object.entries(amounts)) {
-      const asked = requests[name] ?? 0n;
-      most[name] = resizeInfeasible || amount > asked ? amount : asked;
+      const requested = requests[name] ?? 0n;
+      effective[name] = resizeInfeasible || amount > requested ? amount : requested;
     }
-    return { ...container, resources: { requests: most, limits } };
+    return { ...container, resources: { requests: effective, limits } };
   };
   return {
     ...spec,
@@ -46,7 +47,7 @@ export function countedSpec({ spec, status }: Pod): PodSpec {
   };
 }
 
-/** An init container that goes on beside the containers (a restartable one). */
+/** Whether an init container is a sidecar, which keeps running alongside the regular containers. */
 export function isSidecar({ restartPolicy }: Container): boolean {
   return restartPolicy === "Always";
 }
@@ -55,12 +56,12 @@ export function sidecarsOf({ initContainers }: PodSpec): readonly Container[] {
   return initContainers.length === 0 ? initContainers : initContainers.filter(isSidecar);
 }
 
-/** How long the pod may take to end after a deletion that says nothing else. */
+/** Returns the grace period of a deletion that does not override it. */
 export function gracePeriodUs(spec: PodSpec): Micros {
   return spec.terminationGracePeriodSeconds * SECOND;
 }
 
-/** It has ended for good (podutil.IsPodTerminal). */
+/** Whether the pod is in a terminal phase (podutil.IsPodTerminal). */
 export function isTerminal({ phase }: { readonly phase: PodPhase }): boolean {
   return phase === "Succeeded" || phase === "Failed";
 }
@@ -74,8 +75,9 @@ const SLEEP = /\bsleep\s+([0-9]+(?:\.[0-9]+)?)([smhd]?)(?![\w.])/g;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 /**
- * How long a container serves on before it is told to end, in seconds: a sleep, or all that a command sleeps
- * (`sh -c "sleep 15 && nginx -s quit"` is 15). What else a command or a request does counts as nothing.
+ * Estimates how long a preStop hook delays SIGTERM, in seconds. It counts a sleep action, or the sum of the
+ * `sleep` calls in a command (15 for `sh -c "sleep 15 && nginx -s quit"`). Other commands and HTTP requests
+ * count as 0.
  */
 export function preStopSeconds(handler: LifecycleHandler | undefined): number {
   if (handler?.type === "sleep") return handler.seconds;
@@ -90,7 +92,10 @@ export function preStopSeconds(handler: LifecycleHandler | undefined): number {
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const INT32_MAX = 2 ** 31 - 1;
 
-/** What a ReplicaSet goes by when it scales down; 0 where the annotation is no number (GetDeletionCostFromPodAnnotations). */
+/**
+ * Returns the cost by which a ReplicaSet chooses pods when it scales down, or 0 if the annotation is invalid
+ * (GetDeletionCostFromPodAnnotations).
+ */
 export function podDeletionCost(annotations: Labels): number {
   const text = annotations[DELETION_COST] ?? "";
   const cost = /^(?:0|-?[1-9][0-9]{0,9})$/.test(text) ? Number(text) : 0;

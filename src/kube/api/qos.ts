@@ -1,23 +1,28 @@
-/** Quality of service: which pods are throttled and killed last, and which get cores of their own. */
+/**
+ * Quality of service classes, which decide the order of evictions and OOM kills, and which pods get exclusive
+ * cores.
+ */
 import { fromWhole } from "../../base/units/quantity.js";
 import type { Container, PodSpec } from "./objects.js";
 
 export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 
-const COUNTED = ["cpu", "memory"] as const;
+const QOS_RESOURCES = ["cpu", "memory"] as const;
 
-/** The pod's class by its cpu and memory (pkg/apis/core/v1/helper/qos, ComputePodQOS). */
+/**
+ * Computes the pod's class from its cpu and memory settings (ComputePodQOS in pkg/apis/core/v1/helper/qos).
+ */
 export function qosClassOf(spec: PodSpec): QosClass {
-  const whole = spec.resources;
-  const own = [...spec.initContainers, ...spec.containers].map(({ resources }) => resources);
-  // Amounts of the pod as a whole stand for those of its containers.
-  const asked = whole === undefined ? own : [whole];
-  const said = asked.some(({ requests, limits }) =>
-    COUNTED.some((name) => (requests[name] ?? 0n) > 0n || (limits[name] ?? 0n) > 0n),
+  const podLevel = spec.resources;
+  const perContainer = [...spec.initContainers, ...spec.containers].map(({ resources }) => resources);
+  // Pod-level resources take precedence over those of the containers.
+  const requirements = podLevel === undefined ? perContainer : [podLevel];
+  const hasAny = requirements.some(({ requests, limits }) =>
+    QOS_RESOURCES.some((name) => (requests[name] ?? 0n) > 0n || (limits[name] ?? 0n) > 0n),
   );
-  if (!said) return "BestEffort";
-  const guaranteed = asked.every(({ requests, limits }) =>
-    COUNTED.every((name) => (limits[name] ?? 0n) > 0n && requests[name] === limits[name]),
+  if (!hasAny) return "BestEffort";
+  const guaranteed = requirements.every(({ requests, limits }) =>
+    QOS_RESOURCES.every((name) => (limits[name] ?? 0n) > 0n && requests[name] === limits[name]),
   );
   return guaranteed ? "Guaranteed" : "Burstable";
 }
@@ -26,13 +31,16 @@ export function isGuaranteed(spec: PodSpec): boolean {
   return qosClassOf(spec) === "Guaranteed";
 }
 
-/** Whole cores that the static CPU manager gives to the container alone; 0: it shares (policy_static.go, guaranteedCPUs). */
+/**
+ * Returns the number of exclusive cores that the static CPU manager gives the container, or 0 for the shared
+ * pool (guaranteedCPUs in policy_static.go).
+ */
 export function exclusiveCores(spec: PodSpec, { resources }: Container): number {
   const cpu = resources.requests.cpu ?? 0n;
   return isGuaranteed(spec) && cpu % fromWhole(1) === 0n ? Number(cpu / fromWhole(1)) : 0;
 }
 
-/** Every container of the pod gets cores of its own from a static CPU manager. */
-export function hasOwnCores(spec: PodSpec): boolean {
+/** Whether the static CPU manager gives exclusive cores to every container of the pod. */
+export function hasExclusiveCores(spec: PodSpec): boolean {
   return spec.containers.every((container) => exclusiveCores(spec, container) > 0);
 }

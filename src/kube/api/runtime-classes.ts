@@ -1,15 +1,18 @@
-/** Runtime classes: what they make of a pod, and which of them give it a kernel of its own. */
+/** What a RuntimeClass adds to a pod, and whether it gives the pod its own kernel. */
 import type { PodSpec, RuntimeClass } from "./objects.js";
 
-/** Handlers that run pods in a virtual machine, or on a kernel in user space: Kata Containers, gVisor, Firecracker, Hyper-V. */
+/**
+ * The handlers that run pods in a virtual machine or on a user-space kernel: Kata Containers, gVisor,
+ * Firecracker and Hyper-V.
+ */
 const SANDBOXES = /^(?:kata|runsc|gvisor|firecracker|hyperv|runhcs-.*hypervisor)/;
 
-/** Its pods do not share the node's kernel. */
+/** Whether the pods of this class are isolated from the node's kernel. */
 export function isSandbox({ handler }: RuntimeClass): boolean {
   return SANDBOXES.test(handler);
 }
 
-/** The spec as one of this class. */
+/** Returns the spec with the overhead, node selector and tolerations of the class. */
 export function withRuntimeClass(spec: PodSpec, { metadata, ...found }: RuntimeClass): PodSpec {
   const known = new Set(spec.tolerations.map((toleration) => JSON.stringify(toleration)));
   const more = found.tolerations.filter((toleration) => !known.has(JSON.stringify(toleration)));

@@ -1,8 +1,11 @@
-/** Pod Security levels: does a pod meet one? */
+/** Checks pods against the levels of the Pod Security Standards. */
 import { type PodSpec, SECURITY_LEVELS, type SecurityLevel } from "./objects.js";
 
-/** Why the pod is less restricted than that, in words that follow "not LEVEL: "; undefined: it is not. */
-export function whyBelow({ security }: PodSpec, least: SecurityLevel): string | undefined {
+/**
+ * Returns why the pod does not meet the level, or undefined if it does. The text is meant to follow "not
+ * LEVEL: ".
+ */
+export function securityViolation({ security }: PodSpec, required: SecurityLevel): string | undefined {
   const { level = "baseline", because = "runAsNonRoot is not true" } = security ?? {};
-  return SECURITY_LEVELS.indexOf(level) < SECURITY_LEVELS.indexOf(least) ? because : undefined;
+  return SECURITY_LEVELS.indexOf(level) < SECURITY_LEVELS.indexOf(required) ? because : undefined;
 }

@@ -2,29 +2,35 @@ import { LabelIndex } from "./label-index.js";
 import type { Labels } from "./objects.js";
 import { type LabelsMatcher, labelText, neededLabels } from "./selectors.js";
 
-/** Something that selects pods of its namespace, as a disruption budget does. */
-export interface Selecting {
+/** An object that selects pods in its namespace, such as a PodDisruptionBudget. */
+export interface NamespacedSelector {
   readonly namespace: string;
   readonly matches: LabelsMatcher;
 }
 
-/** Where a selector needs no label. */
+/** The index key of selectors that require no particular label. */
 const ANY = "";
 
-/** Which of many selectors match a pod. Only those are asked that need one of its labels, or none; and once for the pods of a template. */
+/**
+ * Finds the selectors that match a pod without testing them all. Each selector is indexed under one label
+ * that it requires. Results are cached by labels object, which the pods of a template share.
+ */
 export class SelectorIndex {
-  readonly #selectors: readonly Selecting[];
-  readonly #byNeed = new LabelIndex();
-  readonly #known = new WeakMap<Labels, { readonly namespace: string; readonly places: readonly number[] }>();
+  readonly #selectors: readonly NamespacedSelector[];
+  readonly #byRequiredLabel = new LabelIndex();
+  readonly #cache = new WeakMap<
+    Labels,
+    { readonly namespace: string; readonly positions: readonly number[] }
+  >();
 
-  constructor(selectors: readonly Selecting[]) {
+  constructor(selectors: readonly NamespacedSelector[]) {
     this.#selectors = [...selectors];
-    for (const [place, { matches }] of selectors.entries())
-      this.#byNeed.add(this.#byNeed.rarest(neededLabels(matches)) ?? ANY, place);
+    for (const [position, { matches }] of selectors.entries())
+      this.#byRequiredLabel.add(this.#byRequiredLabel.rarest(neededLabels(matches)) ?? ANY, position);
   }
 
-  /** Was it made of selectors that are these, in this order? */
-  isOf(selectors: readonly Selecting[]): boolean {
+  /** Whether the index was built from exactly these selectors, in this order. */
+  isBuiltFrom(selectors: readonly NamespacedSelector[]): boolean {
     const own = this.#selectors;
     return (
       own.length === selectors.length &&
@@ -34,18 +40,18 @@ export class SelectorIndex {
     );
   }
 
-  /** Their places in the list, rising. `labels` never change. */
+  /** Returns the positions of the matching selectors, in ascending order. `labels` must be immutable. */
   matching(namespace: string, labels: Labels): readonly number[] {
-    const known = this.#known.get(labels);
-    if (known?.namespace === namespace) return known.places;
-    const places = [ANY, ...Object.entries(labels).map(([key, value]) => labelText(key, value))]
-      .flatMap((label) => this.#byNeed.since(label, 0))
-      .filter((place) => {
-        const selector = this.#selectors[place];
+    const cached = this.#cache.get(labels);
+    if (cached?.namespace === namespace) return cached.positions;
+    const positions = [ANY, ...Object.entries(labels).map(([key, value]) => labelText(key, value))]
+      .flatMap((label) => this.#byRequiredLabel.since(label, 0))
+      .filter((position) => {
+        const selector = this.#selectors[position];
         return selector?.namespace === namespace && selector.matches(labels);
       })
       .sort((a, b) => a - b);
-    this.#known.set(labels, { namespace, places });
-    return places;
+    this.#cache.set(labels, { namespace, positions });
+    return positions;
   }
 }

@@ -1,21 +1,24 @@
 /**
- * Label selectors as Kubernetes matches them (k8s.io/apimachinery/pkg/labels, metav1.LabelSelectorAsSelector),
- * compiled to predicates once and asked often.
+ * Compiles label selectors to predicates, with the semantics of k8s.io/apimachinery/pkg/labels and
+ * metav1.LabelSelectorAsSelector.
  */
 import type { LabelSelector, LabelSelectorRequirement, Labels } from "./objects.js";
 
-/** Does a set of labels match? */
+/** Returns whether a set of labels matches. */
 export type LabelsMatcher = (labels: Labels) => boolean;
 
-/** By matcher. */
+/** The labels that each matcher requires. */
 const needed = new WeakMap<LabelsMatcher, readonly string[]>();
 
-/** Labels, as {@link labelText} writes them, that all have whom the matcher lets through. It may ask for more than these. */
+/**
+ * Returns labels, in the form of {@link labelText}, that every match must have. The matcher may have further
+ * requirements.
+ */
 export function neededLabels(matches: LabelsMatcher): readonly string[] {
   return needed.get(matches) ?? [];
 }
 
-/** No two labels have the same text: keys have no "=". */
+/** Returns `key=value`. The text is unique because keys cannot contain "=". */
 export function labelText(key: string, value: string | undefined): string {
   return `${key}=${value}`;
 }
@@ -24,8 +27,8 @@ const everything: LabelsMatcher = () => true;
 const nothing: LabelsMatcher = () => false;
 
 /**
- * Compiles a selector: an empty one matches everything, an absent one nothing. A requirement that the API server
- * would refuse (In without values, Exists with some) makes the selector match nothing.
+ * Compiles a selector. An empty selector matches everything, and an undefined one matches nothing. A
+ * requirement that the API server would reject (In without values, Exists with values) also matches nothing.
  */
 export function compileLabelSelector(selector: LabelSelector | undefined): LabelsMatcher {
   if (selector === undefined) return nothing;
@@ -36,7 +39,10 @@ export function compileLabelSelector(selector: LabelSelector | undefined): Label
   return allOf(parts.filter((part) => part !== everything));
 }
 
-/** Every label of the map is there with the same value (a Service's selector, a nodeSelector). Empty: everything. */
+/**
+ * Compiles an equality-based selector, such as a Service's selector or a nodeSelector. An empty one matches
+ * everything.
+ */
 export function compileMatchLabels(wanted: Labels): LabelsMatcher {
   return allOf(
     Object.entries(wanted).map(([key, value]) => {
@@ -47,12 +53,14 @@ export function compileMatchLabels(wanted: Labels): LabelsMatcher {
   );
 }
 
-/** Has the selector no requirement at all? */
 export function isEmptySelector(selector: LabelSelector): boolean {
   return selector.matchExpressions.length === 0 && Object.keys(selector.matchLabels).length === 0;
 }
 
-/** The value of a label, undefined where it is missing. Never looks at the object's prototype. */
+/**
+ * Returns the value of a label, or undefined if it is missing. Properties of the object's prototype are
+ * ignored.
+ */
 export function labelOf(labels: Labels, key: string): string | undefined {
   return Object.hasOwn(labels, key) ? labels[key] : undefined;
 }
@@ -79,7 +87,7 @@ function matchesOne(key: string, [value]: readonly string[]): LabelsMatcher {
   return value === undefined ? nothing : compileMatchLabels({ [key]: value });
 }
 
-/** Matches what all of these match; where there is none, everything. */
+/** Returns the conjunction of the matchers. It matches everything if the list is empty. */
 export function allOf(parts: readonly LabelsMatcher[]): LabelsMatcher {
   const [first] = parts;
   if (first === undefined) return everything;

@@ -4,7 +4,7 @@
  * with their line numbers.
  */
 import { assert } from "../../base/assert.js";
-import { strayByte, strayByteMessage, withoutFence } from "../../base/units/text.js";
+import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { closestOf, type Problems } from "./problems.js";
 import { lineAndColumn } from "./yaml-parts.js";
@@ -86,10 +86,10 @@ export function readCsv(
   problems: Problems,
 ): CsvRow[] {
   const clean = withoutFence(text.replace(/^\uFEFF/, ""));
-  const stray = strayByte(clean);
+  const stray = findInvalidByte(clean);
   if (stray !== undefined) {
     const { line } = lineAndColumn(clean, stray.offset);
-    problems.add({ file, line, path: "", message: strayByteMessage(stray.byte), severity: "error" });
+    problems.add({ file, line, path: "", message: invalidByteMessage(stray.byte), severity: "error" });
     return [];
   }
   const lines = clean.split(/\r\n|\n|\r/);

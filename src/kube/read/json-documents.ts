@@ -1,7 +1,7 @@
 /**
  * Reads the documents of a file. Large JSON is streamed, while YAML and small JSON are read as one string.
  */
-import { decodePieces } from "../../base/units/text.js";
+import { decodeChunks } from "../../base/units/text.js";
 import type { FileSource } from "./files.js";
 import { TEXT_LENGTH_MAX } from "./json-scanner.js";
 import { readJsonStream } from "./json-stream.js";
@@ -53,7 +53,7 @@ export function* readDocuments(
         const rangeChunks = from.readChunks?.(file, { offset, length });
         return rangeChunks === undefined
           ? undefined
-          : decodePieces([...rangeChunks].map((piece) => piece.slice()));
+          : decodeChunks([...rangeChunks].map((piece) => piece.slice()));
       },
     });
     return;
@@ -64,7 +64,7 @@ export function* readDocuments(
     problems.addFileError(file, "expected YAML of less than 512 MB (JSON may have any size)");
     return;
   }
-  yield* readText(decodePieces(head), file, problems);
+  yield* readText(decodeChunks(head), file, problems);
 }
 
 /** Parses YAML or JSON. It also accepts concatenated JSON objects, which are not valid YAML. */
@@ -73,7 +73,7 @@ function readText(text: string, file: string, problems: Problems): Iterable<Yaml
     const jsonProblems = new Problems();
     const bytes = new TextEncoder().encode(text);
     const reread = (offset: number, length: number): string | undefined =>
-      decodePieces([bytes.subarray(offset, offset + length)]);
+      decodeChunks([bytes.subarray(offset, offset + length)]);
     const documents = [...readJsonStream([bytes], file, jsonProblems, { reread })];
     if (jsonProblems.count === 0) return documents;
   }

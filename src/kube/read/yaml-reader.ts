@@ -3,7 +3,7 @@
  * would read them, and can find the line and column of any path. The choice of parser for a document depends
  * on speed. yaml.ts defines the semantics.
  */
-import { strayByte, strayByteMessage, withoutFence } from "../../base/units/text.js";
+import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { formatPath } from "./field.js";
 import { JsonLocator, jsonErrorOffset } from "./json-locator.js";
 import { Problems, showValue } from "./problems.js";
@@ -44,7 +44,7 @@ export function readYaml(text: string, file: string, problems: Problems): YamlDo
   }
   for (const problem of syntaxProblems.list()) problems.add(problem);
   // Invalid UTF-8 is an error only in keys and values. It is harmless in a comment.
-  if (strayByte(clean) !== undefined)
+  if (findInvalidByte(clean) !== undefined)
     for (const document of documents) reportInvalidBytes(document, problems);
   return documents;
 }
@@ -58,7 +58,7 @@ function reportInvalidBytes(document: YamlDocument, problems: Problems): void {
   const found = findInvalidBytes(document.data, []);
   if (found === undefined) return;
   const { path, text } = found;
-  const message = strayByteMessage(strayByte(text)?.byte ?? 0);
+  const message = invalidByteMessage(findInvalidByte(text)?.byte ?? 0);
   problems.add({
     file: document.file,
     ...document.positionOf(path),
@@ -73,10 +73,10 @@ function findInvalidBytes(
   data: unknown,
   path: YamlPath,
 ): { readonly path: YamlPath; readonly text: string } | undefined {
-  if (typeof data === "string") return strayByte(data) === undefined ? undefined : { path, text: data };
+  if (typeof data === "string") return findInvalidByte(data) === undefined ? undefined : { path, text: data };
   if (typeof data !== "object" || data === null) return undefined;
   for (const [key, value] of Object.entries(data)) {
-    if (strayByte(key) !== undefined) return { path, text: key };
+    if (findInvalidByte(key) !== undefined) return { path, text: key };
     const found = findInvalidBytes(value, [...path, Array.isArray(data) ? Number(key) : key]);
     if (found !== undefined) return found;
   }

@@ -13,7 +13,7 @@ import {
   type Toleration,
 } from "../api/objects.js";
 import { qosClassOf } from "../api/qos.js";
-import { whyBelow } from "../api/security.js";
+import { securityViolation } from "../api/security.js";
 import { isTolerated } from "../api/tolerations.js";
 import { TAINT_MEMORY_PRESSURE, TAINT_NOT_READY, TAINT_UNREACHABLE } from "../api/well-known.js";
 import { closestOf, type Problems } from "../read/problems.js";
@@ -77,7 +77,7 @@ export function admitObjects(
     const { namespace } = object.metadata;
     const admit = (spec: PodSpec, path: string): PodSpec => {
       const level = levels.get(namespace);
-      const violation = level === undefined ? undefined : whyBelow(spec, level);
+      const violation = level === undefined ? undefined : securityViolation(spec, level);
       if (violation !== undefined) {
         problems.add({
           file: options.file,

@@ -7,7 +7,7 @@
  * (4,096 positions). A query skips whole spans and blocks by their counts and reads single words only at the
  * ends.
  */
-import { between, clearBit, countBits, hasBit, kthBit, setBit } from "../../base/units/bits.js";
+import { clearBit, countBits, hasBit, kthBit, rangeMask, setBit } from "../../base/units/bits.js";
 import type { PoolPositions } from "./pool-positions.js";
 
 /** The sizes of a block and of a span, in 32-bit words. */
@@ -155,7 +155,7 @@ export class PositionSet {
           continue;
         }
       }
-      const bits = this.#word(word) & (word === first || word === last ? between(word, from, end) : -1);
+      const bits = this.#word(word) & (word === first || word === last ? rangeMask(word, from, end) : -1);
       const inWord = countBits(bits);
       if (remaining < inWord) return 32 * word + kthBit(bits, remaining);
       remaining -= inWord;

@@ -3,7 +3,7 @@
  * objects. Like the API server's objects, one table may serve several caches (one per scheduler leader).
  */
 
-import { HeadedMap } from "../../base/units/headed-map.js";
+import { IndexedMap } from "../../base/units/indexed-map.js";
 import type {
   ClaimTemplate,
   CSIDriver,
@@ -95,17 +95,17 @@ const UNPROCESSED = "unseen";
 export class VolumeTable implements VolumesView {
   #version = 0;
   #provisioningVersion = 0;
-  readonly #claims = new HeadedMap<PersistentVolumeClaim>(({ phase }) =>
+  readonly #claims = new IndexedMap<PersistentVolumeClaim>(({ phase }) =>
     phase === undefined ? [UNPROCESSED] : [],
   );
-  readonly #volumes = new HeadedMap(indexKeysOf);
+  readonly #volumes = new IndexedMap(indexKeysOf);
   /** Keyed by storage class name. */
   readonly #pinsByClass = new Map<string, StorageClassPins>();
   readonly #classes = new Map<string, StorageClass>();
   readonly #csiNodes = new Map<string, CSINode>();
   readonly #csiDrivers = new Map<string, CSIDriver>();
-  readonly #capacities = new HeadedMap<StorageCapacityInfo>(({ object }) => [object.storageClassName]);
-  readonly #attachments = new HeadedMap<VolumeAttachment>(({ nodeName }) => [nodeName]);
+  readonly #capacities = new IndexedMap<StorageCapacityInfo>(({ object }) => [object.storageClassName]);
+  readonly #attachments = new IndexedMap<VolumeAttachment>(({ nodeName }) => [nodeName]);
   /**
    * The lowest volume limit per driver, and the highest number of attachments, that any node has ever had.
    */
@@ -137,7 +137,7 @@ export class VolumeTable implements VolumesView {
 
   /** The claims without a phase, which no controller has processed yet. */
   get unseenClaims(): readonly PersistentVolumeClaim[] {
-    return [...this.#claims.under(UNPROCESSED)];
+    return [...this.#claims.withKey(UNPROCESSED)];
   }
 
   get storageClasses(): Iterable<StorageClass> {
@@ -195,17 +195,17 @@ export class VolumeTable implements VolumesView {
   }
 
   volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[] {
-    return this.#volumes.under(reservedFor(namespace, claimName));
+    return this.#volumes.withKey(reservedFor(namespace, claimName));
   }
 
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[] {
-    if (node === undefined) return this.#volumes.under(unclaimed(storageClassName));
+    if (node === undefined) return this.#volumes.withKey(unclaimed(storageClassName));
     const indexKeys = [unpinned(storageClassName)];
     for (const key of this.#pinsByClass.get(storageClassName)?.pinKeys ?? []) {
       const value = labelOf(node.labels, key);
       if (value !== undefined) indexKeys.push(pinned(storageClassName, { key, value }));
     }
-    return this.#volumes.underAny(indexKeys);
+    return this.#volumes.withAnyKey(indexKeys);
   }
 
   labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined {
@@ -230,11 +230,11 @@ export class VolumeTable implements VolumesView {
   }
 
   roomFor(storageClassName: string): readonly StorageCapacityInfo[] {
-    return this.#capacities.under(storageClassName);
+    return this.#capacities.withKey(storageClassName);
   }
 
   attachmentsTo(nodeName: string): readonly VolumeAttachment[] {
-    return this.#attachments.under(nodeName);
+    return this.#attachments.withKey(nodeName);
   }
 
   volumesTakenEverywhere(driver: string): number {

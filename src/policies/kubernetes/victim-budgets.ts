@@ -21,7 +21,7 @@ export class VictimBudgets {
     budgets: readonly DisruptionBudget[],
   ): { readonly violating: readonly PodInfo[]; readonly others: readonly PodInfo[] } {
     if (budgets.length === 0) return { violating: [], others: pods };
-    if (budgets !== this.#budgets && !this.#index.isOf(budgets)) {
+    if (budgets !== this.#budgets && !this.#index.isBuiltFrom(budgets)) {
       this.#index = new SelectorIndex(budgets);
       this.#byShape = new ShapeMap();
     }

@@ -1,7 +1,7 @@
 /** Each recovery as a waterfall: a bar a stage, beginning where the one before ended. */
 
 import * as Plot from "@observablehq/plot";
-import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/ledgers.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { LedgerPicture, PageData } from "../page-data.js";

@@ -2,7 +2,7 @@
 
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
 import { scenarioMetric } from "../../base/metrics/metric-table.js";
-import type { RunFigures } from "../../base/metrics/replication.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
@@ -106,7 +106,7 @@ function firstShown(warmUpUs: Micros, intervalUs: Micros): number {
 }
 
 /** The span, and below it where each scheduled fault strikes (x) and is repaired (o). */
-function axisLines(model: Model, replications: readonly RunFigures[], label: number, bins: number): string[] {
+function axisLines(model: Model, replications: readonly CompactRun[], label: number, bins: number): string[] {
   const series = replications[0]?.series;
   if (series === undefined) return [];
   const skipped = firstShown(model.warmUpUs, series.intervalUs);

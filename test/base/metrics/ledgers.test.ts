@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { spansUpTo } from "../../../src/base/metrics/ledgers.js";
+import { spansUpTo } from "../../../src/base/metrics/recovery-breakdown.js";
 
 describe("a ledger's spans", () => {
   it("follow each other in order of time and add up to the end, whatever lies outside", () => {

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { HeadedMap } from "../../../src/base/units/headed-map.js";
+import { IndexedMap } from "../../../src/base/units/indexed-map.js";
 
 it("values stand under their headings in the order of a map", () => {
   const some = fc.array(fc.constantFrom("a", "b", "c", "d"), { maxLength: 3 });
   const value = fc.record({ name: fc.nat(11).map(String), headings: some });
   const step = fc.record({ value, goes: fc.nat(3).map((n) => n === 0), asked: some });
   const property = fc.property(fc.array(step, { minLength: 50, maxLength: 100 }), (steps) => {
-    const headed = new HeadedMap<{ readonly headings: readonly string[] }>(({ headings }) => headings);
+    const headed = new IndexedMap<{ readonly headings: readonly string[] }>(({ headings }) => headings);
     const map = new Map<string, { readonly headings: readonly string[] }>();
     for (const { value: one, goes, asked } of steps) {
       if (goes) expect(headed.delete(one.name)).toBe(map.delete(one.name));
@@ -15,8 +15,8 @@ it("values stand under their headings in the order of a map", () => {
       const under = (wanted: readonly string[]) =>
         [...map.values()].filter(({ headings }) => wanted.some((heading) => headings.includes(heading)));
       expect(headed.values()).toEqual([...map.values()]);
-      expect(headed.under("a")).toEqual(under(["a"]));
-      expect(headed.underAny(asked)).toEqual(under(asked));
+      expect(headed.withKey("a")).toEqual(under(["a"]));
+      expect(headed.withAnyKey(asked)).toEqual(under(asked));
     }
   });
   fc.assert(property, { seed: 1, numRuns: 20 });

@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { asUtf8, decodePieces, decodeText, type Encoding, strayByte } from "../../../src/base/units/text.js";
+import {
+  asUtf8,
+  decodeChunks,
+  decodeText,
+  type Encoding,
+  findInvalidByte,
+} from "../../../src/base/units/text.js";
 
 const TEXT = "# Köln €\r\nname: 😀\n";
 
@@ -40,7 +46,7 @@ describe("A file's text", () => {
         };
         const utf8: Uint8Array[] = [];
         for (const piece of asUtf8(pieces())) utf8.push(piece.slice());
-        expect(decodePieces(utf8)).toBe(TEXT);
+        expect(decodeChunks(utf8)).toBe(TEXT);
       }
     }
   });
@@ -52,11 +58,11 @@ describe("A file's text", () => {
       0xfc,
       ...new TextEncoder().encode("rich"),
     ]);
-    for (const text of [decodeText(bytes), decodePieces([bytes.subarray(0, 2), bytes.subarray(2)])]) {
+    for (const text of [decodeText(bytes), decodeChunks([bytes.subarray(0, 2), bytes.subarray(2)])]) {
       expect(text).toBe("€: Z\uDCFCrich");
-      expect(strayByte(text)).toEqual({ offset: 4, byte: 0xfc });
+      expect(findInvalidByte(text)).toEqual({ offset: 4, byte: 0xfc });
     }
-    expect(strayByte(TEXT)).toBeUndefined();
+    expect(findInvalidByte(TEXT)).toBeUndefined();
     // Overlong, a surrogate's half, beyond Unicode, cut short: none of them is UTF-8.
     for (const wrong of [
       [0xc0, 0xaf],

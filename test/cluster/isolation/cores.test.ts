@@ -8,7 +8,7 @@ import {
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { Container } from "../../../src/kube/api/objects.js";
 import { emptyPodSpec } from "../../../src/kube/api/pods.js";
-import { hasOwnCores, qosClassOf } from "../../../src/kube/api/qos.js";
+import { hasExclusiveCores, qosClassOf } from "../../../src/kube/api/qos.js";
 
 function container(requests: Record<string, string>, limits: Record<string, string>): Container {
   const amounts = (list: Record<string, string>) =>
@@ -31,7 +31,7 @@ describe("quality of service", () => {
     ["Guaranteed", { ...whole, cpu: "1500m" }, { ...whole, cpu: "1500m" }, false],
   ])("%s: requests %o, limits %o", (qos, requests, limits, own) => {
     const spec = emptyPodSpec([container(requests, limits)]);
-    expect([qosClassOf(spec), hasOwnCores(spec)]).toEqual([qos, own]);
+    expect([qosClassOf(spec), hasExclusiveCores(spec)]).toEqual([qos, own]);
   });
 });
 

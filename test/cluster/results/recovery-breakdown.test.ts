@@ -1,7 +1,7 @@
 /** Where the time of a recovery went: two ledgers, each adding up, whatever fails. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { LedgerSpan } from "../../../src/base/metrics/ledgers.js";
+import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js";
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -14,7 +14,7 @@ function run({ model, policies }: ReturnType<typeof studyOf>, replication = 0): 
 }
 
 /** The end of spans that follow each other without a gap from 0 on. */
-function endOf(spans: readonly LedgerSpan[]): number {
+function endOf(spans: readonly StageSpan[]): number {
   let at = 0;
   for (const { fromUs, toUs } of spans) {
     expect(fromUs).toBe(at);
@@ -24,7 +24,7 @@ function endOf(spans: readonly LedgerSpan[]): number {
   return at;
 }
 
-const seconds = (spans: readonly LedgerSpan[] = []) =>
+const seconds = (spans: readonly StageSpan[] = []) =>
   Object.fromEntries(spans.map(({ stage, fromUs, toUs }) => [stage, Math.round((toUs - fromUs) / SECOND)]));
 
 describe("both ledgers", () => {

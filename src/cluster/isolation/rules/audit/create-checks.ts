@@ -5,7 +5,7 @@ import type {
   PodSpec,
   TopologySpreadConstraint,
 } from "../../../../kube/api/objects.js";
-import { whyBelow } from "../../../../kube/api/security.js";
+import { securityViolation } from "../../../../kube/api/security.js";
 import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
 import { compileAffinityTerm, compileSpreadConstraint } from "../../../../policies/framework/pod-terms.js";
 import { domainOfKey, type Level, TOPOLOGY_KEYS } from "../dimensions.js";
@@ -71,7 +71,9 @@ export function checksOfRule(
         return [new PodSpecCheck(checkedRule, ({ spec }) => spec.runtimeClassName !== wanted)];
       }
       case "security":
-        return [new PodSpecCheck(checkedRule, ({ spec }) => whyBelow(spec, demand.least) !== undefined)];
+        return [
+          new PodSpecCheck(checkedRule, ({ spec }) => securityViolation(spec, demand.least) !== undefined),
+        ];
       default: {
         // A preferred rule is audited as strictly as a required one, although the scheduler does not enforce
         // it.

@@ -1,5 +1,5 @@
 /** Checks for rules that do not depend on where a pod is placed. */
-import { hasOwnCores, isGuaranteed } from "../../../../kube/api/qos.js";
+import { hasExclusiveCores, isGuaranteed } from "../../../../kube/api/qos.js";
 import type { ComputeGuarantee } from "../rules.js";
 import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
 
@@ -58,7 +58,7 @@ export class ComputeCheck extends PodSpecCheck {
   /** `hasManager` is true if kubelets assign exclusive cores (cpuManagerPolicy static). */
   constructor(ruling: CheckedRule, guarantee: ComputeGuarantee, hasManager: boolean) {
     super(ruling, ({ spec }) => {
-      return guarantee === "guaranteed" ? !isGuaranteed(spec) : !hasManager || !hasOwnCores(spec);
+      return guarantee === "guaranteed" ? !isGuaranteed(spec) : !hasManager || !hasExclusiveCores(spec);
     });
     this.guarantee = guarantee;
   }

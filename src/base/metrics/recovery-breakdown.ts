@@ -1,12 +1,13 @@
 /**
- * Where the time of a recovery went, in two ledgers: users are often served again long before all that was lost is
- * replaced. A ledger is a way of causes from the fault to an end; its spans follow each other without a gap, so they add
- * up to it exactly. A new stage is a new name on its shelf, and a milestone where it is reached.
+ * Recovery breakdowns (ledgers.csv) split a recovery time into stages. Each failure and workload has two,
+ * because users are often served again long before all lost pods are replaced. A breakdown is a chain of
+ * causes that starts at the fault. Its spans have no gaps, so they add up exactly to the total. To add a
+ * stage, add its name to one of the tables below and record a milestone where it is reached.
  */
 import { assert } from "../assert.js";
 import type { Micros } from "../units/time.js";
 
-/** Until users are served again. Each span ends when: */
+/** The stages until the success rate has recovered, each with the event that ends it. */
 export const USER_STAGES = {
   repaired: "the fault itself is repaired",
   controlPlane: "etcd and the controller manager have leaders again",
@@ -25,7 +26,7 @@ export const USER_STAGES = {
   load: "the pods can answer as many requests again",
 } as const;
 
-/** Until the workload has all its replicas again. Each span ends when: */
+/** The stages until the workload has all its replicas again, each with the event that ends it. */
 export const CAPACITY_STAGES = {
   repaired: "the fault itself is repaired",
   controlPlane: "etcd and the controller manager have leaders again",
@@ -41,28 +42,29 @@ export const CAPACITY_STAGES = {
 export type UserStage = keyof typeof USER_STAGES;
 export type CapacityStage = keyof typeof CAPACITY_STAGES;
 
-/** Something on the way, at a time after the fault. */
+/** The end of a stage, in µs after the fault. */
 export interface Milestone<Stage extends string> {
   readonly stage: Stage;
   readonly atUs: Micros;
 }
 
-/** What one stage took of the whole, in µs after the fault. */
-export interface LedgerSpan<Stage extends string = string> {
+/** The period that one stage took, in µs after the fault. */
+export interface StageSpan<Stage extends string = string> {
   readonly stage: Stage;
   readonly fromUs: Micros;
   readonly toUs: Micros;
 }
 
 /**
- * The spans between milestones, in order of time, from the fault to `endUs`; what lies outside that costs nothing. The
- * last milestone is not before the end, so the lengths add up to `endUs`.
+ * Converts milestones into consecutive spans from the fault to `endUs`. Times outside that range are clamped,
+ * and empty spans are dropped. The last milestone must not be before `endUs`, so that the lengths add up to
+ * it.
  */
 export function spansUpTo<Stage extends string>(
   milestones: readonly Milestone<Stage>[],
   endUs: Micros,
-): LedgerSpan<Stage>[] {
-  const spans: LedgerSpan<Stage>[] = [];
+): StageSpan<Stage>[] {
+  const spans: StageSpan<Stage>[] = [];
   let fromUs = 0;
   for (const { stage, atUs } of [...milestones].sort((a, b) => a.atUs - b.atUs)) {
     const toUs = Math.min(atUs, endUs);
