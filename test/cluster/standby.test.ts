@@ -34,7 +34,7 @@ function answered(failures: string): (atMinutes: number) => number {
   expect(study.model.controlPlane.etcd.members.map(({ centre }) => centre)).toEqual([0, 0, 0]);
   return (atMinutes) => {
     cluster.sim.run(atMinutes * MINUTE);
-    return cluster.traffic.share(0);
+    return cluster.traffic.successRate(0);
   };
 }
 

@@ -120,7 +120,7 @@ export class NodeGroups {
     this.#machines.deliver(node);
   }
 
-  giveBack(node: number): void {
+  release(node: number): void {
     const group = this.groupOf(node);
     this.#machines.withdraw(node);
     if (group === undefined) return;
@@ -139,7 +139,7 @@ export class NodeGroups {
       for (const [node, { sinceUs }] of [...group.orders]) {
         if (store.node(node).exists) group.orders.delete(node);
         else if (sim.now - sinceUs > PROVISION_MAX_US) {
-          this.giveBack(node);
+          this.release(node);
           this.#backOff(group);
         }
       }

@@ -137,7 +137,7 @@ export class NodeRemovals {
       }
       this.#removals.delete(node);
       // DaemonSet pods are left to the pod garbage collector.
-      this.#groups.giveBack(node);
+      this.#groups.release(node);
     });
   }
 }

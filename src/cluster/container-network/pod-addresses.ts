@@ -55,7 +55,7 @@ export class PodAddresses {
   /**
    * Allocates an address unless the pod already has one or needs none. Returns false if no address is free.
    */
-  take(pod: PodRecord): boolean {
+  allocate(pod: PodRecord): boolean {
     const limits = this.#core.model.network.podAddresses;
     if (limits === undefined || pod.template.spec.hostNetwork || this.#addressOf.has(pod.id)) return true;
     const range = this.#rangeOf(pod.node);

@@ -40,7 +40,7 @@ export interface SuccessRates {
   /** The success rate from one centre, or from one node in it. */
   successRateAt(service: number, centre: number, from: string, node?: number): number;
   /** The success rate from each centre, indexed by centre id. */
-  shares(service: number, from: string): readonly number[];
+  successRates(service: number, from: string): readonly number[];
 }
 
 /** Provides the time at which the kubelet started a pod's containers. */
@@ -214,12 +214,12 @@ export class Discovery {
     const { dns } = this.#model;
     if (this.#dnsService < 0) return false;
     const { sim } = this.#core;
-    const shares = this.#successRates.shares(this.#dnsService, NODE);
-    this.#reportOutage(shares.every((share) => share === 0));
+    const successRates = this.#successRates.successRates(this.#dnsService, NODE);
+    this.#reportOutage(successRates.every((share) => share === 0));
     if (!dns.nodeLocal) return false;
     let hasChanged = false;
     for (const [centre, sinceUs] of this.#dnsDownSinceUs.entries()) {
-      const answers = (shares[centre] ?? 0) > 0;
+      const answers = (successRates[centre] ?? 0) > 0;
       hasChanged ||= answers === sinceUs >= 0;
       if (answers) this.#dnsDownSinceUs[centre] = -1;
       else if (sinceUs < 0) {
@@ -286,7 +286,7 @@ export class Discovery {
       return known;
     }
     if (call.chances.length === 0) {
-      const answered = this.#successRates.shares(call.callee, call.from);
+      const answered = this.#successRates.successRates(call.callee, call.from);
       for (const [from, share] of answered.entries())
         call.chances.push(this.#successProbability(call, from, share));
     }

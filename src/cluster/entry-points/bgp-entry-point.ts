@@ -6,9 +6,9 @@
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { Topology } from "../../topology/topology.js";
 import {
+  type CentreFraction,
   type EntryPoint,
   type EntryPointContext,
-  type EntryShare,
   fractionsByCentre,
   reaches,
 } from "./entry-point.js";
@@ -55,7 +55,7 @@ export class BgpEntryPoint implements EntryPoint {
     return this.#model.hosts.some((host) => host.centre === centre);
   }
 
-  from(centre: number): readonly EntryShare[] {
+  forward(centre: number): readonly CentreFraction[] {
     const { hosts } = this.#model;
     const lengths = this.#pathLengths[centre] ?? [];
     const routes = this.#routes[centre] ?? [];

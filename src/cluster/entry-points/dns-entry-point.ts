@@ -6,7 +6,7 @@
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { distance } from "./bgp-entry-point.js";
-import type { EntryPoint, EntryPointContext, EntryShare } from "./entry-point.js";
+import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
 import { checkDetectionMs, checkRecoveryMs } from "./rules/host-failures.js";
 import type { DnsEntryPointModel } from "./rules/model.js";
 import { checkTimingOf } from "./vrrp-entry-point.js";
@@ -64,7 +64,7 @@ export class DnsEntryPoint implements EntryPoint {
     return true;
   }
 
-  from(centre: number): readonly EntryShare[] {
+  forward(centre: number): readonly CentreFraction[] {
     const cached = [...(this.#users[centre]?.held ?? [])];
     return cached
       .filter(([to]) => to !== NOWHERE)

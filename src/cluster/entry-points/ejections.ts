@@ -53,7 +53,7 @@ export class Ejections {
   }
 
   /** Returns the pods that still receive the requests entering at a centre. */
-  asked(service: number, entry: number, pods: readonly number[]): readonly number[] {
+  activePods(service: number, entry: number, pods: readonly number[]): readonly number[] {
     const { store } = this.#context.core;
     const rate = this.#ratePerProxy(service);
     const failsMs = new Map(pods.map((id) => [id, this.#failsAfterMs(entry, store.pod(id))]));

@@ -16,7 +16,7 @@ import { NO_RETRY, type RequestOutcomes } from "../traffic/request-outcomes.js";
 import { BgpEntryPoint } from "./bgp-entry-point.js";
 import { DnsEntryPoint } from "./dns-entry-point.js";
 import { Ejections } from "./ejections.js";
-import type { AsksNext, EntryPoint, EntryPointContext, EntryShare } from "./entry-point.js";
+import type { CentreFraction, EntryPoint, EntryPointContext, RetryPolicy } from "./entry-point.js";
 import { IngressEntryPoint } from "./ingress-entry-point.js";
 import { Machines } from "./machines.js";
 import { NodeBalancer } from "./node-balancer.js";
@@ -43,9 +43,9 @@ export class EntryPointChain {
    */
   #pendingChanges: Map<number, PathChange> | undefined;
   /** Caches the result of `entriesOf` by home centre. Cleared on every change. */
-  readonly #entries = new Map<number, readonly EntryShare[]>();
+  readonly #entries = new Map<number, readonly CentreFraction[]>();
   readonly #descriptions = new Map<EntryPoint, string>();
-  readonly retryPolicy: AsksNext;
+  readonly retryPolicy: RetryPolicy;
 
   constructor(
     core: ClusterCore,
@@ -87,7 +87,7 @@ export class EntryPointChain {
    * Returns where the users of `home` enter. If the fractions sum to less than 1, the remainder fails before
    * reaching the cluster.
    */
-  entriesOf(home: number): readonly EntryShare[] {
+  entriesOf(home: number): readonly CentreFraction[] {
     let entries = this.#entries.get(home);
     if (entries === undefined) {
       entries = this.#route(0, home);
@@ -165,7 +165,7 @@ export class EntryPointChain {
   }
 
   /** The innermost proxy determines how requests that fail at a pod are retried. */
-  #innermostRetryPolicy(proxies: ObservedEndpoints): AsksNext {
+  #innermostRetryPolicy(proxies: ObservedEndpoints): RetryPolicy {
     const position = this.#models.findLastIndex(({ kind }) => kind === "ingress" || kind === "nginx");
     const model = this.#models[position];
     if (model?.kind !== "ingress" && model?.kind !== "nginx") return NO_RETRY;
@@ -182,11 +182,11 @@ export class EntryPointChain {
     const count = (): number =>
       service === undefined ? model.hosts.length : proxies.endpoints(service.id, 0).length;
     const failsAfterMs = (entry: number, pod: PodRecord): number => {
-      if (this.#answers.reaches(entry, pod) || !this.#answers.passesOn(next, entry, pod)) return Infinity;
-      return this.#answers.passesOn(RETRY_ON_REFUSAL, entry, pod) ? 0 : model.connectTimeoutUs / MILLISECOND;
+      if (this.#answers.reaches(entry, pod) || !this.#answers.isRetried(next, entry, pod)) return Infinity;
+      return this.#answers.isRetried(RETRY_ON_REFUSAL, entry, pod) ? 0 : model.connectTimeoutUs / MILLISECOND;
     };
-    const left = new Ejections(model, model.passive, this.#contextOf(position), count, failsAfterMs);
-    return { ...next, asked: (id, entry, pods) => left.asked(id, entry, pods) };
+    const ejections = new Ejections(model, model.passive, this.#contextOf(position), count, failsAfterMs);
+    return { ...next, asked: (id, entry, pods) => ejections.activePods(id, entry, pods) };
   }
 
   #contextOf(position: number): EntryPointContext {
@@ -222,7 +222,7 @@ export class EntryPointChain {
   }
 
   /** Returns where requests end up that reach the entry point at index `position` in `centre`. */
-  #route(position: number, centre: number): readonly EntryShare[] {
+  #route(position: number, centre: number): readonly CentreFraction[] {
     const entryPoint = this.#entryPoints[position];
     if (entryPoint === undefined)
       return this.#core.network.isCentrePowered(centre) ? [{ centre, share: 1 }] : [];
@@ -231,7 +231,7 @@ export class EntryPointChain {
     if (position > 0 && !entryPoint.handles(centre)) return this.#route(position + 1, centre);
     const sums = new Map<number, number>();
     const withinCapacity = this.#withinCapacity(position);
-    for (const { centre: next, share: sent } of entryPoint.from(centre)) {
+    for (const { centre: next, share: sent } of entryPoint.forward(centre)) {
       const share = sent * withinCapacity;
       for (const entry of this.#route(position + 1, next)) {
         sums.set(entry.centre, (sums.get(entry.centre) ?? 0) + share * entry.share);
@@ -279,7 +279,7 @@ export class EntryPointChain {
   }
 }
 
-const RETRY_ON_REFUSAL: AsksNext = { ...NO_RETRY, refused: true };
+const RETRY_ON_REFUSAL: RetryPolicy = { ...NO_RETRY, refused: true };
 
 /** How long users wait for a response (see network.ts). */
 const CLIENT_TIMEOUT_US = 5_000_000;

@@ -6,13 +6,13 @@ import type { HostFailureMode, RandomSource } from "./rules/host-failures.js";
 import type { EntryPointHost } from "./rules/model.js";
 
 /** A fraction of the requests, and the centre to which it is forwarded. */
-export interface EntryShare {
+export interface CentreFraction {
   readonly centre: number;
   readonly share: number;
 }
 
 /** How a proxy in front of the pods retries a failed request. */
-export interface AsksNext {
+export interface RetryPolicy {
   /** Whether the proxy tries another pod after a refused connection, and (`onTimeout`) after a timeout. */
   readonly refused: boolean;
   readonly silent: boolean;
@@ -29,7 +29,7 @@ export interface EntryPoint {
    * Returns where the requests that arrive at a centre are forwarded. If the fractions sum to less than 1,
    * the remainder fails.
    */
-  from(centre: number): readonly EntryShare[];
+  forward(centre: number): readonly CentreFraction[];
   /** Called when the network, a host or an inner entry point may have changed. */
   refresh(): void;
   /** A description of its observed state, for the event log. */
@@ -70,10 +70,13 @@ export function reaches({ network }: ClusterCore, centre: number, other: number)
  * Computes the fraction of requests per centre. `centres` has one entry for each target that is really
  * reachable, and `targetCount` is the number of targets in use, including dead ones.
  */
-export function fractionsByCentre(centres: readonly number[], believed: number): readonly EntryShare[] {
+export function fractionsByCentre(
+  centres: readonly number[],
+  targetCount: number,
+): readonly CentreFraction[] {
   const counts = new Map<number, number>();
   for (const centre of centres) counts.set(centre, (counts.get(centre) ?? 0) + 1);
   return [...counts]
     .sort(([a], [b]) => a - b)
-    .map(([centre, count]) => ({ centre, share: count / believed }));
+    .map(([centre, count]) => ({ centre, share: count / targetCount }));
 }

@@ -6,9 +6,9 @@ import { assert } from "../../base/assert.js";
 import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
 import {
+  type CentreFraction,
   type EntryPoint,
   type EntryPointContext,
-  type EntryShare,
   fractionsByCentre,
 } from "./entry-point.js";
 import type { IngressModel } from "./rules/model.js";
@@ -46,7 +46,7 @@ export class IngressEntryPoint implements EntryPoint {
     return true;
   }
 
-  from(centre: number): readonly EntryShare[] {
+  forward(centre: number): readonly CentreFraction[] {
     const { store, network, model } = this.#context.core;
     if (!network.isCentrePowered(centre)) return [];
     const pods = this.#outcomes.endpointsFor(this.#service, centre, true).map((id) => store.pod(id));

@@ -5,12 +5,12 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { type EntryPoint, type EntryPointContext, type EntryShare, reaches } from "./entry-point.js";
+import { type CentreFraction, type EntryPoint, type EntryPointContext, reaches } from "./entry-point.js";
 import { checkRecoveryMs, haproxyDetectionMs } from "./rules/host-failures.js";
 import type { LoadBalancerModel, NginxModel, NodePortModel } from "./rules/model.js";
 import { checkTimingOf } from "./vrrp-entry-point.js";
 
-interface Nodes {
+interface CentreNodes {
   readonly ids: readonly number[];
   /** The number of nodes in rotation, and (`upInRotation`) how many of those are really up. */
   believed: number;
@@ -21,7 +21,7 @@ export class NodeBalancer implements EntryPoint {
   readonly #model: LoadBalancerModel | NginxModel | NodePortModel;
   readonly #context: EntryPointContext;
   readonly #redispatches: boolean;
-  readonly #nodes: readonly Nodes[];
+  readonly #nodes: readonly CentreNodes[];
   /** View indices by node. Each view is created when its node first fails. */
   readonly #nodeViews = new Map<number, number>();
   /** The indices of the views that track the links from the load balancer's centres to the nodes' centres. */
@@ -49,12 +49,12 @@ export class NodeBalancer implements EntryPoint {
       : this.#model.hosts.some((host) => host.centre === centre);
   }
 
-  from(centre: number): readonly EntryShare[] {
+  forward(centre: number): readonly CentreFraction[] {
     const hostCentre = this.#hostCentreFor(centre);
     if (hostCentre < 0) return [];
     let believed = 0;
     let reached = 0;
-    const available: EntryShare[] = [];
+    const available: CentreFraction[] = [];
     for (const to of this.#centresFrom(hostCentre)) {
       const nodes = this.#nodes[to];
       if (nodes === undefined || !this.#isLinkObservedUp(hostCentre, to)) continue;
@@ -71,13 +71,13 @@ export class NodeBalancer implements EntryPoint {
     const { core, views } = this.#context;
     for (const nodes of this.#nodes) {
       for (const node of nodes.ids) {
-        const isThere = this.#context.isNodeUp(node);
+        const isUp = this.#context.isNodeUp(node);
         const index = this.#nodeViews.get(node);
-        if (index === undefined && isThere) continue;
+        if (index === undefined && isUp) continue;
         const view = index ?? this.#addNode(node, nodes);
-        if (views.isTrue(view) === isThere) continue;
+        if (views.isTrue(view) === isUp) continue;
         const name = `node/${core.model.topology.nodes[node]?.name}`;
-        views.setActual(view, isThere, () => this.#delayUs(name, isThere));
+        views.setActual(view, isUp, () => this.#delayUs(name, isUp));
       }
       nodes.wellBelieved = 0;
       for (const node of nodes.ids) {
@@ -135,7 +135,7 @@ export class NodeBalancer implements EntryPoint {
     return index === undefined || this.#context.views.isObservedUp(index);
   }
 
-  #addNode(node: number, nodes: Nodes): number {
+  #addNode(node: number, nodes: CentreNodes): number {
     const { views } = this.#context;
     const index: number = views.add((sinceUs) => {
       // The view has just been updated, so it matches the node's real state.
@@ -149,11 +149,11 @@ export class NodeBalancer implements EntryPoint {
   }
 
   /** Returns how long health checks take to notice the change. Only load balancers have them. */
-  #delayUs(subject: string, isThere: boolean): Micros {
+  #delayUs(subject: string, isUp: boolean): Micros {
     if (this.#model.kind !== "balancer") return Number.POSITIVE_INFINITY;
     const check = checkTimingOf(this.#model.check);
     const random = this.#context.randomFor(`${this.#model.name}/${subject}`);
-    if (!isThere) return haproxyDetectionMs(check, "cut", random()) * MILLISECOND;
+    if (!isUp) return haproxyDetectionMs(check, "cut", random()) * MILLISECOND;
     return checkRecoveryMs(check, random()) * MILLISECOND;
   }
 

@@ -4,7 +4,7 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { type EntryPoint, type EntryPointContext, type EntryShare, reaches } from "./entry-point.js";
+import { type CentreFraction, type EntryPoint, type EntryPointContext, reaches } from "./entry-point.js";
 import { checkDetectionMs, checkRecoveryMs, type HostFailureMode } from "./rules/host-failures.js";
 import type { HealthCheck, VrrpEntryPointModel } from "./rules/model.js";
 import {
@@ -16,7 +16,7 @@ import {
   takeOverMs,
 } from "./rules/vrrp.js";
 
-interface View {
+interface CentreState {
   readonly centre: number;
   /** For each host, the index of the view that tracks whether it is available. */
   readonly hosts: readonly number[];
@@ -30,7 +30,7 @@ type LossCause = HostFailureMode | "unanswered";
 export class VrrpEntryPoint implements EntryPoint {
   readonly #model: VrrpEntryPointModel;
   readonly #context: EntryPointContext;
-  readonly #centres: readonly View[];
+  readonly #centres: readonly CentreState[];
   /** The cause of each host's most recent failure. */
   readonly #lossCauses: LossCause[];
 
@@ -51,7 +51,7 @@ export class VrrpEntryPoint implements EntryPoint {
     return this.#model.hosts.some((host) => host.centre === centre);
   }
 
-  from(centre: number): readonly EntryShare[] {
+  forward(centre: number): readonly CentreFraction[] {
     const state = this.#centres[centre];
     const owner = state && this.#model.hosts[state.owner];
     if (owner === undefined || !this.#context.views.isObservedUp(state?.heard ?? 0)) return [];
@@ -91,7 +91,7 @@ export class VrrpEntryPoint implements EntryPoint {
     return { advertMs: this.#model.advertUs / MILLISECOND, version: 3 } as const;
   }
 
-  #failoverDelayUs(state: View, hostIndex: number, cause: LossCause): Micros {
+  #failoverDelayUs(state: CentreState, hostIndex: number, cause: LossCause): Micros {
     const { hosts, check } = this.#model;
     const next = hosts.findIndex((_, other) => other !== hostIndex && this.#isReachable(state.centre, other));
     const priority = priorityOf(Math.max(0, next));
@@ -111,7 +111,7 @@ export class VrrpEntryPoint implements EntryPoint {
   /**
    * A host that was only partitioned has remained master. A restarted host starts as a backup and must wait.
    */
-  #recoveryDelayUs(state: View, hostIndex: number): Micros {
+  #recoveryDelayUs(state: CentreState, hostIndex: number): Micros {
     const { check } = this.#model;
     const random = this.#randomFor(hostIndex);
     const cause = this.#lossCauses[hostIndex];

@@ -32,7 +32,7 @@ export class TrafficInvariants {
       assert(sum <= 1 + TOLERANCE, `users of ${name} enter once`);
     }
     for (const service of traffic.services) {
-      const share = traffic.share(service);
+      const share = traffic.successRate(service);
       assert(share >= 0 && share <= 1 + TOLERANCE, `${share} of the requests are answered`);
       assert(share === 0 || servedByStandby || this.#isServed(service), "who answers requests serves");
     }

@@ -251,7 +251,7 @@ export class IsolationAudit {
       const radii = this.#blastRadii.get(distribution) ?? [];
       for (let i = 0; i < radii.length; i++) {
         const domain = DOMAINS[i] as (typeof DOMAINS)[number];
-        (radii[i] as PeakTracker<FullestDomain>).set(now, distribution.share(domain), () => {
+        (radii[i] as PeakTracker<FullestDomain>).set(now, distribution.maxFraction(domain), () => {
           const pods = distribution.maxPods(domain);
           return { pods, place: distribution.fullest(domain), left: distribution.total - pods };
         });

@@ -55,7 +55,7 @@ export class PodStartup {
    * (FailedCreatePodSandBox).
    */
   #createSandbox(worker: PodWorker): void {
-    if (!this.#deps.addresses.take(worker.pod)) {
+    if (!this.#deps.addresses.allocate(worker.pod)) {
       worker.stage = "unaddressed";
       const draw = this.#core.noise.uniform("kubelet/no-address");
       this.#workers.setTimer(worker, "kubelet-stage", this.#deps.addresses.retryUs(draw));

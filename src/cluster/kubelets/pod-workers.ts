@@ -111,7 +111,7 @@ export class PodWorkers {
   adoptRunning(pod: PodRecord): void {
     const worker = this.#add(pod);
     worker.initialised = pod.template.spec.initContainers.length;
-    this.#deps.addresses.take(pod);
+    this.#deps.addresses.allocate(pod);
     this.#deps.admission.reserve(pod);
     this.#core.cores?.admit(pod);
     this.#deps.images?.adopt(pod);

@@ -6,7 +6,7 @@
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { AsksNext } from "../entry-points/entry-point.js";
+import type { RetryPolicy } from "../entry-points/entry-point.js";
 import { allTriesFailFraction } from "../entry-points/rules/passive.js";
 import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
@@ -228,7 +228,7 @@ export class Load {
     }
   }
 
-  #enter(target: ServiceLoad, entry: number, requests: number, retryPolicy: AsksNext): void {
+  #enter(target: ServiceLoad, entry: number, requests: number, retryPolicy: RetryPolicy): void {
     const { outcomes } = this.#routing;
     const { discovery, headless } = outcomes;
     if (outcomes.isStandby(entry)) {
@@ -256,14 +256,14 @@ export class Load {
     target: ServiceLoad,
     entry: number,
     requests: number,
-    retryPolicy: AsksNext,
+    retryPolicy: RetryPolicy,
     pods: readonly number[],
   ): void {
     const { store, model } = this.#core;
     const centreOf = ({ node }: PodRecord): number => model.topology.nodes[node]?.centre ?? -1;
     const { outcomes } = this.#routing;
     const isTried = (pod: PodRecord): boolean =>
-      outcomes.reaches(entry, pod) || !outcomes.passesOn(retryPolicy, entry, pod);
+      outcomes.reaches(entry, pod) || !outcomes.isRetried(retryPolicy, entry, pod);
     const tried = retryPolicy.refused ? pods.filter((id) => isTried(store.pod(id))) : pods;
     if (tried.length === 0) {
       target.bad += requests;

@@ -10,7 +10,7 @@
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 
-interface Belief {
+interface EndpointView {
   /** The pods in the current rules, as ascending ids. */
   pods: readonly number[];
   /** The pods in the latest watch event. */
@@ -34,7 +34,7 @@ interface Runner {
 export class Proxies {
   readonly #core: ClusterCore;
   readonly #centres: number;
-  readonly #views: Belief[] = [];
+  readonly #views: EndpointView[] = [];
   readonly #runners: readonly Runner[];
   readonly #listeners: ((service: number, centre: number) => void)[] = [];
 
@@ -132,7 +132,7 @@ export class Proxies {
     return this.#runners[centre] as Runner;
   }
 
-  #view(service: number, centre: number): Belief {
+  #view(service: number, centre: number): EndpointView {
     const index = service * this.#centres + centre;
     let view = this.#views[index];
     if (view === undefined) {

@@ -8,13 +8,13 @@ import { PodRoutes } from "../container-network/pod-routes.js";
 import type { ClusterCore } from "../core.js";
 import { Discovery, type StartedPods } from "../discovery/discovery.js";
 import { HeadlessNames } from "../discovery/headless-names.js";
-import type { AsksNext } from "../entry-points/entry-point.js";
+import type { RetryPolicy } from "../entry-points/entry-point.js";
 import { allTriesFailFraction } from "../entry-points/rules/passive.js";
 import type { PodRecord } from "../store/records.js";
 import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
 
 /** Each request goes to one pod and is not retried. */
-export const NO_RETRY: AsksNext = { refused: false, silent: false, tries: 1 };
+export const NO_RETRY: RetryPolicy = { refused: false, silent: false, tries: 1 };
 
 /**
  * A summary of a list of endpoints. It does not depend on the caller's centre, so it can be shared between
@@ -59,7 +59,7 @@ export class RequestOutcomes {
       new Discovery(core, discovery, serving, {
         successRateAt: (service, centre, from, node) =>
           this.successRateFrom(service, centre, NO_RETRY, from, node),
-        shares: (service, from) => this.successRates(service, NO_RETRY, from),
+        successRates: (service, from) => this.successRates(service, NO_RETRY, from),
       });
   }
 
@@ -111,7 +111,7 @@ export class RequestOutcomes {
   }
 
   /** Returns {@link successRateFrom} for every centre. */
-  successRates(service: number, retryPolicy: AsksNext, from = this.#usersFrom): number[] {
+  successRates(service: number, retryPolicy: RetryPolicy, from = this.#usersFrom): number[] {
     const counted = new Map<readonly number[], EndpointSummary>();
     return this.#core.model.topology.centres.map(({ id }) =>
       this.#successRateFrom(service, id, retryPolicy, from, -1, counted),
@@ -125,7 +125,7 @@ export class RequestOutcomes {
   #successRateFrom(
     service: number,
     entry: number,
-    retryPolicy: AsksNext,
+    retryPolicy: RetryPolicy,
     from: string,
     node: number,
     counted: Map<readonly number[], EndpointSummary>,
@@ -170,7 +170,7 @@ export class RequestOutcomes {
   #successRateOf(
     { pods, answering, serving, refusing, silent }: EndpointSummary,
     entry: number,
-    retryPolicy: AsksNext,
+    retryPolicy: RetryPolicy,
   ): number {
     let tried = pods - (retryPolicy.silent ? silent : 0);
     let answered = 0;
@@ -258,7 +258,7 @@ export class RequestOutcomes {
    * Whether a proxy retries a request that fails at this pod. That depends on whether the connection is
    * refused or times out.
    */
-  passesOn(retryPolicy: AsksNext, entry: number, { node }: PodRecord): boolean {
+  isRetried(retryPolicy: RetryPolicy, entry: number, { node }: PodRecord): boolean {
     const refuses =
       node >= 0 &&
       this.routes.reachesNode(node) &&

@@ -9,7 +9,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { PodRoutes } from "../container-network/pod-routes.js";
 import type { ClusterCore } from "../core.js";
 import type { Discovery, StartedPods } from "../discovery/discovery.js";
-import type { AsksNext, EntryShare } from "../entry-points/entry-point.js";
+import type { CentreFraction, RetryPolicy } from "../entry-points/entry-point.js";
 import { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import type { PodRecord } from "../store/records.js";
 import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
@@ -32,7 +32,7 @@ export type SuccessRateCause = "proxies" | "entry" | "serving" | "network" | "lo
 export type SuccessRateListener = (
   service: number,
   atUs: Micros,
-  share: number,
+  successRate: number,
   cause: SuccessRateCause,
   via?: number,
 ) => void;
@@ -41,7 +41,7 @@ export type SuccessRateListener = (
  * Models keep-alive connections as unlimited retries: connections to dead pods are soon replaced, and the
  * others stay with a live pod.
  */
-export const KEEP_ALIVE: AsksNext = { refused: true, silent: true, tries: Infinity };
+export const KEEP_ALIVE: RetryPolicy = { refused: true, silent: true, tries: Infinity };
 
 /**
  * `service` is undefined if all Services are affected. `podsChanged` is true if the serving pods may have
@@ -58,7 +58,7 @@ interface Flow {
   /** The success rate of the requests that enter at each centre. */
   readonly successRateAt: number[];
   /** The success rate over all users, weighted by request rate. */
-  share: number;
+  successRate: number;
   sinceUs: Micros;
   /** The integral of the success rate from the end of the warm-up to `sinceUs`. */
   answeredUs: number;
@@ -151,8 +151,8 @@ export class Traffic {
     this.outcomes.discovery?.refreshDns();
     for (const [service, flow] of this.#flows) {
       flow.sinceUs = this.#core.sim.now;
-      flow.share = this.#computeSuccessRate(service, flow);
-      for (const listener of this.#listeners) listener(service, flow.sinceUs, flow.share, "network");
+      flow.successRate = this.#computeSuccessRate(service, flow);
+      for (const listener of this.#listeners) listener(service, flow.sinceUs, flow.successRate, "network");
     }
   }
 
@@ -173,12 +173,12 @@ export class Traffic {
    * Returns where the users of `home` currently enter. If the fractions sum to less than 1, the remainder
    * fails before reaching the cluster.
    */
-  entriesOf(home: number): readonly EntryShare[] {
+  entriesOf(home: number): readonly CentreFraction[] {
     return this.#entries.entriesOf(home);
   }
 
   /** How the innermost proxy retries requests that fail at a pod. */
-  get retryPolicy(): AsksNext {
+  get retryPolicy(): RetryPolicy {
     return this.#entries.retryPolicy;
   }
 
@@ -202,8 +202,8 @@ export class Traffic {
   }
 
   /** Returns the current success rate of the Service's users, from 0 to 1. */
-  share(service: number): number {
-    return this.#flow(service).share;
+  successRate(service: number): number {
+    return this.#flow(service).successRate;
   }
 
   /** Returns the current success rate of the requests that enter at a centre. */
@@ -223,7 +223,9 @@ export class Traffic {
    */
   answered(service: number, untilUs: Micros): number {
     const flow = this.#flow(service);
-    return (flow.total * (flow.answeredUs + flow.share * this.#warmSpan(flow.sinceUs, untilUs))) / SECOND;
+    return (
+      (flow.total * (flow.answeredUs + flow.successRate * this.#warmSpan(flow.sinceUs, untilUs))) / SECOND
+    );
   }
 
   #addRates(service: number, ratePerSecond: readonly number[], keepAliveFraction: number): void {
@@ -236,7 +238,7 @@ export class Traffic {
         rates: zeros(),
         total: 0,
         successRateAt: zeros(),
-        share: 0,
+        successRate: 0,
         sinceUs: 0,
         answeredUs: 0,
       };
@@ -287,8 +289,10 @@ export class Traffic {
   #onEntryChanged(): void {
     const hasEjection = this.retryPolicy.asked !== undefined;
     for (const [service, flow] of this.#flows) {
-      const share = hasEjection ? this.#computeSuccessRate(service, flow) : this.#weightedSuccessRate(flow);
-      this.#setSuccessRate(service, flow, share, "entry");
+      const successRate = hasEjection
+        ? this.#computeSuccessRate(service, flow)
+        : this.#weightedSuccessRate(flow);
+      this.#setSuccessRate(service, flow, successRate, "entry");
     }
     this.#pathsListener?.(undefined, false);
   }
@@ -318,21 +322,27 @@ export class Traffic {
   }
 
   /** Integrates the old success rate up to now, then switches to the new one and notifies listeners. */
-  #setSuccessRate(service: number, flow: Flow, share: number, cause: SuccessRateCause, via = service): void {
-    if (share === flow.share) return;
+  #setSuccessRate(
+    service: number,
+    flow: Flow,
+    successRate: number,
+    cause: SuccessRateCause,
+    via = service,
+  ): void {
+    if (successRate === flow.successRate) return;
     const now = this.#core.sim.now;
-    flow.answeredUs += flow.share * this.#warmSpan(flow.sinceUs, now);
+    flow.answeredUs += flow.successRate * this.#warmSpan(flow.sinceUs, now);
     flow.sinceUs = now;
-    flow.share = share;
-    for (const listener of this.#listeners) listener(service, now, share, cause, via);
+    flow.successRate = successRate;
+    for (const listener of this.#listeners) listener(service, now, successRate, cause, via);
   }
 
   #weightedSuccessRate(flow: Flow): number {
     if (flow.total === 0) return 0;
     let answered = 0;
     for (let home = 0; home < flow.rates.length; home++) {
-      for (const { centre, share } of this.#entries.entriesOf(home)) {
-        answered += (flow.rates[home] ?? 0) * share * (flow.successRateAt[centre] ?? 0);
+      for (const { centre, share: successRate } of this.#entries.entriesOf(home)) {
+        answered += (flow.rates[home] ?? 0) * successRate * (flow.successRateAt[centre] ?? 0);
       }
     }
     return answered / flow.total;

@@ -5,7 +5,7 @@
  */
 import { assert } from "../../base/assert.js";
 import type { ClusterCore } from "../core.js";
-import type { EntryShare } from "../entry-points/entry-point.js";
+import type { CentreFraction } from "../entry-points/entry-point.js";
 import { NO_RETRY } from "./request-outcomes.js";
 
 interface Entry {
@@ -22,7 +22,7 @@ export class UserEntries {
   /** For each home centre, all centres in order of preference. */
   readonly #preferences: readonly (readonly number[])[];
   /** For each centre, the precomputed result that sends all requests there. */
-  readonly #allToCentre: readonly (readonly EntryShare[])[];
+  readonly #allToCentre: readonly (readonly CentreFraction[])[];
   readonly #listeners: (() => void)[] = [];
   readonly retryPolicy = NO_RETRY;
 
@@ -42,7 +42,7 @@ export class UserEntries {
    * Returns where the users of `home` enter. The result is empty while that centre is down, so their requests
    * fail.
    */
-  entriesOf(home: number): readonly EntryShare[] {
+  entriesOf(home: number): readonly CentreFraction[] {
     const { at } = this.#entry(home);
     return this.#core.network.isCentrePowered(at) ? (this.#allToCentre[at] ?? []) : [];
   }

@@ -1,4 +1,7 @@
-/** Load and node autoscalers that use again what they found, beside twins that compute each step and make each pass: whole clusters. */
+/**
+ * Differential tests on random clusters. The load model and node autoscalers reuse earlier results, and must
+ * match reference implementations that recompute every step and pass.
+ */
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { StudyModel } from "../../../src/cluster/model.js";
@@ -6,18 +9,18 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { studyOf } from "../scenarios.js";
 
-const LIVES = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 8);
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 8);
 
-/** The choices of one life. */
-function chanceOf(kind: string, life: number) {
-  const draws = new RandomStreams(`elasticity-twin/${kind}`).stream(String(life));
+/** Returns the random choices for one fuzz run. */
+function randomOf(kind: string, run: number) {
+  const stream = new RandomStreams(`elasticity-twin/${kind}`).stream(String(run));
   return {
-    below: (bound: number): number => draws.below(bound),
-    pick: <T>(...values: readonly T[]): T => values[draws.below(values.length)] as T,
+    below: (bound: number): number => stream.below(bound),
+    pick: <T>(...values: readonly T[]): T => values[stream.below(values.length)] as T,
   };
 }
 
-type Chance = ReturnType<typeof chanceOf>;
+type RandomChoices = ReturnType<typeof randomOf>;
 
 function scenarioOf(spec: object): StudyModel {
   const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "twin" } };
@@ -37,7 +40,7 @@ function deployment(name: string, namespace: string, replicas: number, resources
   };
 }
 
-function failuresOf({ below, pick }: Chance, minutes: number): object[] {
+function failuresOf({ below, pick }: RandomChoices, minutes: number): object[] {
   return Array.from({ length: below(3) }, () => ({
     kind: pick("power", "isolate"),
     scope: pick<object>({ centre: "b" }, { node: "a-web-0" }, { node: "b-web-1" }),
@@ -46,18 +49,21 @@ function failuresOf({ below, pick }: Chance, minutes: number): object[] {
   }));
 }
 
-/** Plays a life both ways. */
-function playedAlike({ model, policies: [policy] }: StudyModel, life: number): Replication {
+/** Simulates a scenario with both implementations, and asserts that the results are equal. */
+function simulateBoth({ model, policies: [policy] }: StudyModel, run: number): Replication {
   if (policy === undefined) throw new Error("a study has a policy");
-  const quick = simulate(model, policy, life, { events: true });
-  const literal = simulate(model, policy, life, { events: true, literal: true });
-  expect({ ...quick, steps: 0 }, `life ${life}`).toEqual({ ...literal, steps: 0 });
-  return quick;
+  const fast = simulate(model, policy, run, { events: true });
+  const reference = simulate(model, policy, run, { events: true, literal: true });
+  expect({ ...fast, steps: 0 }, `life ${run}`).toEqual({ ...reference, steps: 0 });
+  return fast;
 }
 
-/** Pods with and without limits share small nodes, and two Services with users of different patience share pods. */
-function loadedLife(chance: Chance): StudyModel {
-  const { below, pick } = chance;
+/**
+ * Pods with and without CPU limits share small nodes, and two Services with different client timeouts share
+ * the same pods.
+ */
+function loadScenarioOf(random: RandomChoices): StudyModel {
+  const { below, pick } = random;
   const nodePools = (cpu: string) => [{ name: "web", count: 2, allocatable: { cpu, memory: "16Gi" } }];
   const limits = () => pick<object>({}, { limits: { cpu: "1" } }, { limits: { cpu: "1500m" } });
   const services = { web: "web", also: "web", api: "api" };
@@ -74,7 +80,7 @@ function loadedLife(chance: Chance): StudyModel {
         },
       ],
     },
-    failures: failuresOf(chance, 6),
+    failures: failuresOf(random, 6),
     workload: {
       objects: [
         ...["web", "api"].map((name) =>
@@ -110,9 +116,12 @@ function loadedLife(chance: Chance): StudyModel {
   });
 }
 
-/** Long quiet stretches in which only the clock moves: pods that cannot go or find no place, orders that never arrive. */
-function scaledLife(chance: Chance, nodes: object): StudyModel {
-  const { below, pick } = chance;
+/**
+ * Produces long idle periods in which only time passes: pods that cannot be evicted or scheduled, and
+ * machines that never arrive.
+ */
+function scalingScenarioOf(random: RandomChoices, nodes: object): StudyModel {
+  const { below, pick } = random;
   const pool = (name: string, cpu: string) => ({
     name,
     count: 2 + below(2),
@@ -144,7 +153,7 @@ function scaledLife(chance: Chance, nodes: object): StudyModel {
     horizon: "50m",
     topology: { sites: [{ name: "metro", centres }] },
     autoscaling: { nodes: { provisioning: pick("30s", "2m"), ...nodes } },
-    failures: failuresOf(chance, 50),
+    failures: failuresOf(random, 50),
     workload: {
       objects: [
         ...apps.map(([name, namespace]) =>
@@ -172,10 +181,10 @@ function scaledLife(chance: Chance, nodes: object): StudyModel {
   });
 }
 
-describe("what is used again", () => {
-  it("response times are those of each pod's own queue in each step", () => {
-    for (let life = 0; life < LIVES; life++) {
-      const { metrics } = playedAlike(loadedLife(chanceOf("load", life)), life);
+describe("reuse of earlier results", () => {
+  it("gives the same response times as recomputing every pod's queue in every step", () => {
+    for (let run = 0; run < RUNS; run++) {
+      const { metrics } = simulateBoth(loadScenarioOf(randomOf("load", run)), run);
       expect(metrics.some(({ metric }) => metric === "responseTimeP99")).toBe(true);
     }
   });
@@ -183,25 +192,25 @@ describe("what is used again", () => {
   it.each([
     [
       "the Cluster Autoscaler",
-      ({ pick }: Chance) => ({
+      ({ pick }: RandomChoices) => ({
         scanInterval: "30s",
         scaleDown: { unneededTime: pick("1m", "10m"), delayAfterAdd: pick("1m", "10m") },
       }),
     ],
     [
       "Karpenter",
-      ({ pick }: Chance) => ({
+      ({ pick }: RandomChoices) => ({
         by: "karpenter",
         disruption: { budget: "50%", consolidateAfter: pick("0s", "7m") },
       }),
     ],
-  ])("%s does the same at the same microsecond as when it makes each pass", (name, nodesOf) => {
+  ])("lets %s take the same actions at the same times as when it runs every pass", (name, nodesOf) => {
     let scalings = 0;
-    for (let life = 0; life < LIVES; life++) {
-      const chance = chanceOf(name, life);
-      const { metrics } = playedAlike(scaledLife(chance, nodesOf(chance)), life);
+    for (let run = 0; run < RUNS; run++) {
+      const random = randomOf(name, run);
+      const { metrics } = simulateBoth(scalingScenarioOf(random, nodesOf(random)), run);
       scalings += metrics.find(({ metric }) => metric === "nodeScalings")?.value ?? 0;
     }
-    expect(scalings, "nodes came and went often enough to tell").toBeGreaterThan(2 * LIVES);
+    expect(scalings, "nodes came and went often enough to tell").toBeGreaterThan(2 * RUNS);
   });
 });

@@ -1,4 +1,4 @@
-/** What holds after every pass of the HorizontalPodAutoscaler, over random lives. */
+/** Property tests of the invariants that hold after every HorizontalPodAutoscaler pass. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
@@ -51,12 +51,15 @@ const spec = fc
     }),
   );
 
-/** Passes 15 s apart; the load is cores in all, spread over the pods. Returns the sizes after each; `look` sees what it knew. */
-function live(
-  own: HorizontalPodAutoscalerSpec,
+/**
+ * Runs one pass every 15 s and returns the replica count after each. A load is the total cores used by all
+ * pods. `inspect` is called after each pass.
+ */
+function runPasses(
+  hpaSpec: HorizontalPodAutoscalerSpec,
   first: number,
   loads: readonly number[],
-  look: (before: number, after: number, memory: HorizontalMemory, nowUs: number) => void = () => {},
+  inspect: (before: number, after: number, memory: HorizontalMemory, nowUs: number) => void = () => {},
 ): number[] {
   let replicas = first;
   let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
@@ -84,10 +87,10 @@ function live(
       object: () => undefined,
       external: () => undefined,
     };
-    const found = horizontalPass(
+    const result = horizontalPass(
       {
         nowUs,
-        spec: own,
+        spec: hpaSpec,
         flags: FLAGS,
         specReplicas: replicas,
         statusReplicas: replicas,
@@ -98,10 +101,10 @@ function live(
       memory,
       status,
     );
-    expect(found.rescaled).toBe(found.desired !== replicas);
-    ({ memory, status } = found);
-    look(replicas, found.desired, memory, nowUs);
-    replicas = found.desired;
+    expect(result.rescaled).toBe(result.desired !== replicas);
+    ({ memory, status } = result);
+    inspect(replicas, result.desired, memory, nowUs);
+    replicas = result.desired;
     return replicas;
   });
 }
@@ -109,47 +112,47 @@ function live(
 const loads = fc.array(fc.integer({ min: 0, max: 80 }), { minLength: 1, maxLength: 60 });
 
 describe("a HorizontalPodAutoscaler", () => {
-  it("keeps the size between its minimum and its maximum from the first pass on", () => {
+  it("keeps the replica count between minReplicas and maxReplicas from the first pass on", () => {
     fc.assert(
-      fc.property(spec, fc.integer({ min: 1, max: 100 }), loads, (own, first, cores) => {
-        for (const size of live(own, first, cores)) {
-          expect(size).toBeGreaterThanOrEqual(own.minReplicas);
-          expect(size).toBeLessThanOrEqual(own.maxReplicas);
+      fc.property(spec, fc.integer({ min: 1, max: 100 }), loads, (hpaSpec, first, cores) => {
+        for (const size of runPasses(hpaSpec, first, cores)) {
+          expect(size).toBeGreaterThanOrEqual(hpaSpec.minReplicas);
+          expect(size).toBeLessThanOrEqual(hpaSpec.maxReplicas);
         }
       }),
       { numRuns: 60 },
     );
   });
 
-  it("goes below the highest recommendation of its window only where a limit forces it", () => {
+  it("goes below the highest recommendation in its window only if a limit forces it to", () => {
     fc.assert(
       fc.property(spec, fc.integer({ min: 1, max: 60 }), loads, ({ behavior: _, ...plain }, first, cores) => {
-        live(plain, first, cores, (before, after, { recommendations }, nowUs) => {
+        runPasses(plain, first, cores, (before, after, { recommendations }, nowUs) => {
           const recent = recommendations.filter(({ atUs }) => nowUs - atUs <= 300 * SECOND);
           const highest = Math.max(0, ...recent.map(({ replicas }) => replicas));
-          // At most twice as many at a time, or 4.
-          const most = Math.min(plain.maxReplicas, Math.max(4, 2 * before));
-          expect(after).toBeGreaterThanOrEqual(Math.min(highest, most));
+          // One pass scales up to at most twice the current count, or 4.
+          const scaleUpLimit = Math.min(plain.maxReplicas, Math.max(4, 2 * before));
+          expect(after).toBeGreaterThanOrEqual(Math.min(highest, scaleUpLimit));
         });
       }),
       { numRuns: 60 },
     );
   });
 
-  it("leaves 0 at 0, whatever its minimum", () => {
+  it("does not scale up a target with 0 replicas, regardless of minReplicas", () => {
     fc.assert(
-      fc.property(spec, loads, (own, cores) => {
-        expect(new Set(live(own, 0, cores))).toEqual(new Set([0]));
+      fc.property(spec, loads, (hpaSpec, cores) => {
+        expect(new Set(runPasses(hpaSpec, 0, cores))).toEqual(new Set([0]));
       }),
       { numRuns: 20 },
     );
   });
 
-  it("remembers no more than the windows need", () => {
-    const own = fc.sample(spec, 1)[0];
-    if (own === undefined) throw new Error("a sample was drawn");
+  it("keeps only the recommendations that the stabilization window needs", () => {
+    const hpaSpec = fc.sample(spec, 1)[0];
+    if (hpaSpec === undefined) throw new Error("a sample was drawn");
     let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
-    const { behavior: _, ...plain } = own;
+    const { behavior: _, ...plain } = hpaSpec;
     for (let pass = 0; pass < 200; pass++) {
       const ready = { status: true, sinceUs: 0 };
       const pod = {
@@ -168,7 +171,7 @@ describe("a HorizontalPodAutoscaler", () => {
         object: () => undefined,
         external: () => undefined,
       };
-      const size = own.minReplicas;
+      const size = hpaSpec.minReplicas;
       const facts = {
         nowUs,
         spec: plain,
@@ -181,7 +184,7 @@ describe("a HorizontalPodAutoscaler", () => {
       };
       memory = horizontalPass(facts, memory, NO_STATUS).memory;
     }
-    // 300 s of passes 15 s apart, both ends included, and one more.
+    // A 300 s window holds 21 passes including both ends, and one more entry is allowed.
     expect(memory.recommendations.length).toBeLessThanOrEqual(22);
   });
 });

@@ -1,4 +1,7 @@
-/** Passes of the scale-down that are said to repeat one another do, while the clock passes all that pods and nodes wait for. */
+/**
+ * Checks that scale-down passes really give the same result until `repeatsUntilUs`, over a period in which
+ * all pod and node timers expire.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { NodeSimulations } from "../../../src/cluster/autoscaling/node-simulation.js";
@@ -38,34 +41,34 @@ spec:
     objects:${deployment("default", 8, "1100m")}${deployment("kube-system", 3, "100m")}
 `;
 
-describe("a pass of the scale-down over a cluster that stands still", () => {
-  it("repeats for as long as it says", () => {
+describe("a scale-down pass over an unchanged cluster", () => {
+  it("gives the same result until the time that repeatsUntilUs returns", () => {
     const { cluster } = clusterOf(studyOf(SCENARIO));
     cluster.sim.run(MINUTE);
     const simulations = new NodeSimulations(cluster.core, false);
     const group = { name: "web", minSize: 0, maxSize: 6, targetSize: 6, template: simulations.templateOf(0) };
     let passes = 0;
     let repeated = 0;
-    for (let life = 0; life < 10; life++) {
-      const draws = new RandomStreams("repetition").stream(String(life));
-      // Half of them on the very moment of a pass.
-      const moment = (): number => draws.below(120) * 30 * SECOND;
+    for (let run = 0; run < 10; run++) {
+      const stream = new RandomStreams("repetition").stream(String(run));
+      // Half of these times coincide exactly with a pass.
+      const moment = (): number => stream.below(120) * 30 * SECOND;
       const nodes = cluster.store.nodes.map(({ id }): GroupNode => {
         return {
           node: id,
           group,
           machine: simulations.templateOf(id),
-          ready: draws.below(4) > 0,
+          ready: stream.below(4) > 0,
           disabled: false,
         };
       });
-      const drawn = cluster.store.pods.map((pod): PodFacts => {
+      const randomFacts = cluster.store.pods.map((pod): PodFacts => {
         const facts = { ...simulations.podFacts(simulations.infoOf(pod)), createdAtUs: -moment() };
-        return draws.below(3) > 0 ? facts : { ...facts, deleted: { atUs: 0, gracePeriodUs: moment() } };
+        return stream.below(3) > 0 ? facts : { ...facts, deleted: { atUs: 0, gracePeriodUs: moment() } };
       });
-      const factsOf = (pod: PodInfo): PodFacts => drawn[pod.id] ?? simulations.podFacts(pod);
+      const factsOf = (pod: PodInfo): PodFacts => randomFacts[pod.id] ?? simulations.podFacts(pod);
       let memory = { ...EMPTY_SCALE_DOWN_MEMORY, lastPassUs: 0 };
-      let said: { found: ScaleDown; untilUs: number } | undefined;
+      let cached: { found: ScaleDown; untilUs: number } | undefined;
       for (let nowUs = MINUTE; nowUs < 80 * MINUTE; nowUs += MINUTE, passes++) {
         const simulation = simulations.snapshot([], new Set());
         const options = SCALE_DOWN_DEFAULTS;
@@ -79,11 +82,11 @@ describe("a pass of the scale-down over a cluster that stands still", () => {
           deleting: new Set<number>(),
         };
         const found = scaleDown(facts, memory);
-        if (said !== undefined && nowUs < said.untilUs) {
-          const expected = { ...said.found, memory: { ...said.found.memory, lastPassUs: nowUs } };
-          expect(found, `life ${life} at ${nowUs}`).toEqual(expected);
+        if (cached !== undefined && nowUs < cached.untilUs) {
+          const expected = { ...cached.found, memory: { ...cached.found.memory, lastPassUs: nowUs } };
+          expect(found, `life ${run} at ${nowUs}`).toEqual(expected);
           repeated++;
-        } else said = { found, untilUs: repeatsUntilUs(facts, memory, found) };
+        } else cached = { found, untilUs: repeatsUntilUs(facts, memory, found) };
         memory = { ...found.memory, lastPassUs: nowUs };
       }
     }

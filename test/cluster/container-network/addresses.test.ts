@@ -1,4 +1,4 @@
-/** Ranges of addresses as a scenario's author meets them: refused, warned about, or silently taken. */
+/** Tests which address ranges in a scenario are rejected, accepted with a warning, or accepted. */
 import { describe, expect, it } from "vitest";
 import { addressUse } from "../../../src/cluster/container-network/rules/addresses/needs.js";
 import { capacityOf } from "../../../src/cluster/container-network/rules/addresses/plan.js";
@@ -6,19 +6,19 @@ import { readRange } from "../../../src/cluster/container-network/rules/addresse
 import { Problems } from "../../../src/kube/read/problems.js";
 import { type AddressesWritten, compileAddresses } from "../../../src/scenario/addresses.js";
 
-function judge(written: AddressesWritten) {
+function compilePlan(written: AddressesWritten) {
   const problems = new Problems();
   const document = { file: "scenario.yaml", positionOf: () => ({ line: 1, column: 1 }) };
   const plan = compileAddresses(written, { document, at: [] }, problems);
   return { plan, problems: problems.list() };
 }
 const verdict = (written: AddressesWritten) => {
-  const severities = judge(written).problems.map(({ severity }) => severity);
+  const severities = compilePlan(written).problems.map(({ severity }) => severity);
   return severities.includes("error") ? "refuse" : severities.length > 0 ? "warn" : "accept";
 };
 
 describe("a range for pods, Services and nodes", () => {
-  // A row: the range (as wide as the use allows), then the verdicts for pods, Services and nodes.
+  // Each row has a range, followed by the expected verdicts for pods, Services and nodes.
   it.each([
     ["10.20.0.0/16", "accept", "accept", "accept"],
     ["172.20.0.0/16", "accept", "accept", "accept"],
@@ -38,8 +38,8 @@ describe("a range for pods, Services and nodes", () => {
     ["239.255.0.0/16", "refuse", "refuse", "refuse"],
     ["240.0.0.0/16", "refuse", "refuse", "refuse"],
     ["255.255.255.0/24", "refuse", "refuse", "refuse"],
-    ["fd00:10:244::/56", "accept", "refuse", "accept"], // too wide for Services: at least /64
-    ["fd00:10:96::/112", "refuse", "accept", "accept"], // no room for a node's /64
+    ["fd00:10:244::/56", "accept", "refuse", "accept"], // Too large for Services, which need a prefix of at least /64.
+    ["fd00:10:96::/112", "refuse", "accept", "accept"], // Too small for one node's /64.
     ["fe80::/64", "refuse", "refuse", "refuse"],
     ["ff00::/64", "refuse", "refuse", "refuse"],
     ["::1/128", "refuse", "refuse", "refuse"],
@@ -53,17 +53,17 @@ describe("a range for pods, Services and nodes", () => {
     ]);
   });
 
-  it("is judged by its worst part, which the message names", () => {
-    expect(judge({ nodes: "192.0.0.0/4" }).problems.map(({ message }) => message)).toContain(
+  it("is reported by its most problematic part, which the message names", () => {
+    expect(compilePlan({ nodes: "192.0.0.0/4" }).problems.map(({ message }) => message)).toContain(
       "192.0.2.0/24 is reserved for documentation: real networks filter it",
     );
-    expect(judge({ pods: "224.0.0.0/16" }).problems[0]?.message).toBe(
+    expect(compilePlan({ pods: "224.0.0.0/16" }).problems[0]?.message).toBe(
       "224.0.0.0/4 is class D, multicast: no pod can have such an address",
     );
   });
 });
 
-describe("the text of a range", () => {
+describe("CIDR notation", () => {
   it.each([
     ["10.244.3.0/16", "expected the first address of the range: the bits after /16 are not zero"],
     ["10.244.0.0", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
@@ -71,17 +71,17 @@ describe("the text of a range", () => {
     ["010.244.0.0/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
     ["10.244/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
     ["10.256.0.0/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
-  ])("%s is refused", (text, problem) => {
+  ])("%s is rejected", (text, problem) => {
     expect(readRange(text)).toMatchObject({ problem });
   });
 
-  it("with host bits suggests the range that was meant", () => {
+  it("with host bits set gets a suggestion for the intended range", () => {
     expect(readRange("10.244.3.0/16")).toMatchObject({ suggestion: "10.244.0.0/16" });
     expect(readRange("fd00::1/64")).toMatchObject({ suggestion: "fd00::/64" });
   });
 });
 
-describe("ranges beside each other", () => {
+describe("combinations of ranges", () => {
   const peer = (ranges: string, routed?: boolean) => ({
     peers: [{ name: "north", ranges, ...(routed === undefined ? {} : { routed }) }],
   });
@@ -102,7 +102,7 @@ describe("ranges beside each other", () => {
     expect(verdict(written as AddressesWritten)).toBe(expected);
   });
 
-  it("of two families come in one order, one of each", () => {
+  it("allow one range per IP family, in the same order for pods and Services", () => {
     const dual = { pods: ["10.244.0.0/16", "fd00:244::/56"] };
     expect(verdict({ ...dual, services: ["10.96.0.0/16", "fd00:96::/112"] })).toBe("accept");
     expect(verdict({ ...dual, services: "10.96.0.0/16" })).toBe("accept");
@@ -112,25 +112,25 @@ describe("ranges beside each other", () => {
   });
 });
 
-describe("how much fits", () => {
+describe("the capacity of an address plan", () => {
   const nodesOf = (pods: string, nodeMask?: number) =>
-    capacityOf(judge({ pods, ...(nodeMask === undefined ? {} : { nodeMask }) }).plan).nodes;
+    capacityOf(compilePlan({ pods, ...(nodeMask === undefined ? {} : { nodeMask }) }).plan).nodes;
 
-  it("a /16 with a /24 a node holds 256 nodes, a /14 1024, a /12 4096", () => {
+  it("with a /24 per node is 256 nodes for a /16, 1024 for a /14 and 4096 for a /12", () => {
     expect([nodesOf("10.244.0.0/16"), nodesOf("10.244.0.0/14"), nodesOf("10.240.0.0/12")]).toEqual([
       256, 1024, 4096,
     ]);
     expect(nodesOf("10.244.0.0/16", 25)).toBe(512);
   });
 
-  it("a node's range narrower than the whole is refused, and IPv6 ranges of over 2^16 nodes", () => {
+  it("must be at least one node, and at most 2^16 nodes for IPv6", () => {
     expect(verdict({ pods: "10.244.0.0/24", nodeMask: 23 })).toBe("refuse");
     expect(verdict({ pods: "fd00:10::/47" })).toBe("refuse");
     expect(verdict({ pods: "fd00:10::/48" })).toBe("accept");
   });
 
-  it("keeps a band of Service addresses for those chosen by hand", () => {
-    const bandOf = (services: string) => capacityOf(judge({ services }).plan).servicesStatic;
+  it("includes a static band for manually assigned Service addresses", () => {
+    const bandOf = (services: string) => capacityOf(compilePlan({ services }).plan).servicesStatic;
     // min(max(16, size / 16), 256)
     expect([
       bandOf("10.96.0.0/28"),
@@ -140,8 +140,8 @@ describe("how much fits", () => {
     ]).toEqual([0, 16, 255, 256]);
   });
 
-  it("shows first what is fullest", () => {
-    const capacity = capacityOf(judge({ pods: "10.244.0.0/16", services: "10.96.0.0/24" }).plan);
+  it("is listed with the fullest resource first", () => {
+    const capacity = capacityOf(compilePlan({ pods: "10.244.0.0/16", services: "10.96.0.0/24" }).plan);
     const rows = addressUse(capacity, { nodes: 200, podsPerNode: 110, services: 240 });
     expect(rows).toEqual([
       { what: "Services", fits: 254, used: 240 },

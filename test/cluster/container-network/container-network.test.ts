@@ -1,4 +1,7 @@
-/** Container networks while lines are cut and addresses run out: one set of properties for all on the shelf. */
+/**
+ * Runs the same link failure tests on every built-in container network, and tests the number of pod
+ * addresses.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { addressingOf } from "../../../src/cluster/container-network/rules/cni/addresses.js";
@@ -10,8 +13,8 @@ import { Problems } from "../../../src/kube/read/problems.js";
 import { compileAddresses } from "../../../src/scenario/addresses.js";
 import { deployment, Harness, service } from "../workload-harness.js";
 
-/** Users of production, whose pods stand in all three centres. */
-function estate(network: ContainerNetwork, seed: string) {
+/** Creates a cluster with users in production and pods in all three centres. */
+function setUp(network: ContainerNetwork, seed: string) {
   const mode = network.modes[network.defaultMode];
   if (mode === undefined) throw new Error(`${network.name} has its default mode`);
   const harness = new Harness({
@@ -27,51 +30,51 @@ function estate(network: ContainerNetwork, seed: string) {
   proxies.start();
   traffic.start();
   harness.runFor(MINUTE);
-  const cut = (forUs: number): void => {
+  const failLink = (forUs: number): void => {
     harness.cutLinks.add("0-1");
     traffic.networkChanged();
     harness.runFor(forUs);
   };
-  const heal = (): void => {
+  const restoreLink = (): void => {
     harness.cutLinks.clear();
     traffic.networkChanged();
   };
-  return { harness, traffic, cut, heal };
+  return { harness, traffic, cut: failLink, heal: restoreLink };
 }
 
 describe.each(CONTAINER_NETWORKS)("$name", (network) => {
   const kind = network.modes[network.defaultMode]?.convergence.kind;
 
-  it("reaches all pods, and again at once after a cut of seconds", () => {
-    const { harness, traffic, cut, heal } = estate(network, "short");
-    expect(traffic.share(0)).toBe(1);
-    cut(20 * SECOND);
-    expect(traffic.share(0)).toBeCloseTo(2 / 3, 12);
-    heal();
-    expect(traffic.share(0)).toBe(1);
+  it("reaches all pods again immediately after a link failure of 20 s", () => {
+    const { harness, traffic, cut: failLink, heal: restoreLink } = setUp(network, "short");
+    expect(traffic.successRate(0)).toBe(1);
+    failLink(20 * SECOND);
+    expect(traffic.successRate(0)).toBeCloseTo(2 / 3, 12);
+    restoreLink();
+    expect(traffic.successRate(0)).toBe(1);
     harness.runFor(10 * MINUTE);
-    expect(traffic.share(0)).toBe(1);
+    expect(traffic.successRate(0)).toBe(1);
   });
 
-  it("does after ten minutes of a cut what its nodes make of it", () => {
-    const { harness, traffic, cut, heal } = estate(network, "long");
-    cut(10 * MINUTE);
-    // A mesh sends around by the third centre, which hears both.
-    expect(traffic.share(0)).toBeCloseTo(kind === "mesh" ? 1 : 2 / 3, 12);
-    heal();
-    expect(traffic.share(0)).toBeCloseTo(kind === "bgp" ? 2 / 3 : 1, 12);
+  it("reroutes or reconverges after a ten-minute link failure, depending on its routing", () => {
+    const { harness, traffic, cut: failLink, heal: restoreLink } = setUp(network, "long");
+    failLink(10 * MINUTE);
+    // A mesh relays through the third centre, which is connected to both.
+    expect(traffic.successRate(0)).toBeCloseTo(kind === "mesh" ? 1 : 2 / 3, 12);
+    restoreLink();
+    expect(traffic.successRate(0)).toBeCloseTo(kind === "bgp" ? 2 / 3 : 1, 12);
     harness.runFor(2 * MINUTE);
-    expect(traffic.share(0)).toBe(1);
+    expect(traffic.successRate(0)).toBe(1);
   });
 
-  it("has a default mode that leaves room in a packet", () => {
+  it("has a description and a default mode with less than 200 bytes of overhead", () => {
     const mode = network.modes[network.defaultMode];
     expect(mode?.overheadBytes).toBeLessThan(200);
     expect(network.says).not.toBe("");
   });
 });
 
-describe("addresses for pods", () => {
+describe("pod addresses", () => {
   const plan = (pods: string, nodeMask: number) => {
     const problems = new Problems();
     const document = { file: "scenario.yaml", positionOf: () => ({ line: 1, column: 1 }) };
@@ -80,7 +83,7 @@ describe("addresses for pods", () => {
     return compiled;
   };
 
-  it("make 256 ranges of /24 in a /16, and blocks of 64 that any node may take", () => {
+  it("in a /16 are 256 node ranges of /24, or blocks of 64 that any node can claim", () => {
     expect(addressingOf(plan("10.244.0.0/16", 24), { kind: "podCIDR" })).toEqual({
       nodes: 256,
       podsPerNode: 253,

@@ -1,4 +1,4 @@
-/** NetworkPolicies of manifests against the flows that a scenario declares. */
+/** Tests how the NetworkPolicies in manifests affect the flows that a scenario declares. */
 import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -10,11 +10,14 @@ const DNS = WEB_MANIFEST.replaceAll("name: web", "name: kube-dns\n  namespace: k
   .replace("- name: kube-dns\n  namespace: kube-system", "- name: dns")
   .replace("port: 80", "port: 53, protocol: UDP");
 
-/** What becomes of users → web → back (by name), under these policies. */
-function judge(specs: readonly string[], plugin = "calico") {
+/**
+ * Returns the blocked flows and the messages for the path users → web → back (resolved by DNS) under these
+ * policies.
+ */
+function evaluate(specs: readonly string[], plugin = "calico") {
   const policies = specs.map(
-    (spec, nth) =>
-      `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: p${nth} }\nspec: ${spec}\n`,
+    (spec, index) =>
+      `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: p${index} }\nspec: ${spec}\n`,
   );
   const text = SMALL_SCENARIO.replace(
     "  workload:\n",
@@ -83,18 +86,18 @@ describe("a NetworkPolicy", () => {
       [],
     ],
   ])("%s", (_, specs, expected) => {
-    expect(judge(specs).denied).toEqual(expected);
+    expect(evaluate(specs).denied).toEqual(expected);
   });
 
-  it("is said to mean nothing under a network that has none, and who is kept out under others", () => {
+  it("gets a warning if the network does not enforce it, or else one that names the blocked flow", () => {
     const spec = "{ podSelector: { matchLabels: { app: back } } }";
-    expect(judge([spec], "flannel")).toEqual({
+    expect(evaluate([spec], "flannel")).toEqual({
       denied: [],
       messages: [
         expect.stringContaining("flannel has no NetworkPolicy: the NetworkPolicy of the manifests forbid"),
       ],
     });
-    expect(judge([spec]).messages).toEqual([
+    expect(evaluate([spec]).messages).toEqual([
       expect.stringContaining(
         "default/p0 keeps deployment/default/web from deployment/default/back: these requests are lost",
       ),

@@ -71,8 +71,8 @@ describe("the checks of the pod network", () => {
   });
 });
 
-describe("what a configuration gives up", () => {
-  it("is said by the promise, with the workloads and peers that do it", () => {
+describe("the principles that a configuration gives up", () => {
+  it("are listed with the workloads and peers responsible", () => {
     const [agent, proxy, web] = ["agent", "proxy", "web"].map((name) => {
       const ports =
         name === "proxy" ? [{ containerPort: 80, hostPort: 80, hostIP: "", protocol: "TCP", name: "" }] : [];

@@ -1,4 +1,7 @@
-/** Front doors in a cluster: who is sent where after a loss, how long it takes, and that it fits the rules of the real ones. */
+/**
+ * Tests entry points in a cluster: where users are sent after a failure, and whether the failover times match
+ * those of the real programs.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type {
@@ -38,11 +41,14 @@ const BALANCER: EntryPointModel = {
   redispatch: false,
 };
 
-/** Users of production alone, whose pods stand at remote, so that only doors decide. */
-function estate(doors: readonly EntryPointModel[], seed = "1") {
+/**
+ * All users are in production and all pods are in the remote centre, so only the entry points affect the
+ * result.
+ */
+function setUp(entryPoints: readonly EntryPointModel[], seed = "1") {
   const harness = new Harness({
     seed,
-    doors,
+    doors: entryPoints,
     objects: [service("web"), deployment("web", 3)],
     nodes: [2, 2, 1],
     traffic: [{ namespace: "shop", service: "web", ratePerSecond: [1, 0, 0] }],
@@ -50,107 +56,110 @@ function estate(doors: readonly EntryPointModel[], seed = "1") {
   });
   const proxies = new Proxies(harness);
   const traffic = new Traffic(harness, harness, proxies);
-  const shares: [atUs: number, share: number][] = [];
-  traffic.onSuccessRate((_, atUs, share) => shares.push([atUs, share]));
+  const successRates: [atUs: number, share: number][] = [];
+  traffic.onSuccessRate((_, atUs, share) => successRates.push([atUs, share]));
   harness.start([proxies.handlers, traffic.handlers]);
   proxies.start();
   traffic.start();
   harness.runFor(MINUTE);
-  const strike = (begin: () => void): number => {
-    shares.length = 0;
+  const inject = (begin: () => void): number => {
+    successRates.length = 0;
     begin();
     traffic.networkChanged();
     return harness.sim.now;
   };
   const where = (home: number = PRODUCTION): readonly { readonly centre: number; readonly share: number }[] =>
     traffic.entriesOf(home);
-  return { harness, traffic, shares, strike, where };
+  return { harness, traffic, shares: successRates, strike: inject, where };
 }
 
-/** From the strike until the last change, over several seeds, in seconds. */
+/**
+ * For each of several seeds, returns the seconds from the injected failure until the last change in the
+ * success rate, in ascending order.
+ */
 function lastChanges(
-  doors: readonly EntryPointModel[],
-  strike: (one: ReturnType<typeof estate>) => void,
+  entryPoints: readonly EntryPointModel[],
+  inject: (setup: ReturnType<typeof setUp>) => void,
   count = 12,
 ): number[] {
   return Array.from({ length: count }, (_, seed) => {
-    const one = estate(doors, `${seed}`);
-    const atUs = one.strike(() => strike(one));
-    one.harness.runFor(10 * MINUTE);
-    return ((one.shares.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
+    const setup = setUp(entryPoints, `${seed}`);
+    const atUs = setup.strike(() => inject(setup));
+    setup.harness.runFor(10 * MINUTE);
+    return ((setup.shares.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
   }).sort((a, b) => a - b);
 }
 
-const loseProduction = ({ harness }: ReturnType<typeof estate>): unknown =>
+const loseProduction = ({ harness }: ReturnType<typeof setUp>): unknown =>
   harness.darkCentres.add(PRODUCTION);
 
-describe("an address of VRRP", () => {
-  it("is at the next host 3 adverts and its skew after the last advert of the master", () => {
+describe("a VRRP address", () => {
+  it("moves to the backup three advertisement intervals plus the skew time after the master's last advertisement", () => {
     const seconds = lastChanges([VRRP], loseProduction);
     expect(seconds[0]).toBeGreaterThan(2 + 156 / 256);
     expect(seconds.at(-1)).toBeLessThanOrEqual(3 + 156 / 256);
   });
 
-  it("is carried by one host, whose room is all there is; an announced address has that of all", () => {
-    expect(estate([{ ...VRRP, hostCapacity: 0.4 }]).traffic.share(0)).toBeCloseTo(0.4, 12);
-    expect(estate([{ ...BGP, hostCapacity: 0.4 }]).traffic.share(0)).toBeCloseTo(0.8, 12);
+  it("has the capacity of one host, whereas a BGP address has that of all hosts", () => {
+    expect(setUp([{ ...VRRP, hostCapacity: 0.4 }]).traffic.successRate(0)).toBeCloseTo(0.4, 12);
+    expect(setUp([{ ...BGP, hostCapacity: 0.4 }]).traffic.successRate(0)).toBeCloseTo(0.8, 12);
   });
 
-  it("is black-holed by a master that was only cut off, in some 39 of 100 cases, for 23 to 57 s", () => {
-    const lasting = Array.from({ length: 40 }, (_, seed) => {
-      const one = estate(
+  it("is black-holed for 23 to 57 s in about 39 % of cases when a partitioned master rejoins", () => {
+    const durations = Array.from({ length: 40 }, (_, seed) => {
+      const setup = setUp(
         [{ ...VRRP, hosts: HOSTS.map((host, node) => ({ ...host, node: 2 * node })) }],
         `${seed}`,
       );
-      one.strike(() => one.harness.isolatedNodes.add(0));
-      one.harness.runFor(MINUTE);
-      expect(one.traffic.share(0)).toBe(1);
-      const atUs = one.strike(() => one.harness.isolatedNodes.delete(0));
-      one.harness.runFor(2 * MINUTE);
-      expect(one.where()).toEqual([{ centre: PRODUCTION, share: 1 }]);
-      return ((one.shares.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
+      setup.strike(() => setup.harness.isolatedNodes.add(0));
+      setup.harness.runFor(MINUTE);
+      expect(setup.traffic.successRate(0)).toBe(1);
+      const atUs = setup.strike(() => setup.harness.isolatedNodes.delete(0));
+      setup.harness.runFor(2 * MINUTE);
+      expect(setup.where()).toEqual([{ centre: PRODUCTION, share: 1 }]);
+      return ((setup.shares.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
     });
-    const holes = lasting.filter((seconds) => seconds > 0);
+    const holes = durations.filter((seconds) => seconds > 0);
     expect(holes.length).toBeGreaterThan(6);
     expect(holes.length).toBeLessThan(26);
     expect(Math.min(...holes)).toBeGreaterThan(23);
     expect(Math.max(...holes)).toBeLessThan(58);
   });
 
-  it("is on both sides of a cut line, and each side's users reach their own", () => {
-    const { harness, strike, where } = estate([VRRP]);
-    strike(() => harness.cutLinks.add("0-1"));
+  it("is held on both sides of a network partition, and users reach the host on their side", () => {
+    const { harness, strike: inject, where } = setUp([VRRP]);
+    inject(() => harness.cutLinks.add("0-1"));
     harness.runFor(MINUTE);
     expect(where(PRODUCTION)).toEqual([{ centre: PRODUCTION, share: 1 }]);
     expect(where(RECOVERY)).toEqual([{ centre: RECOVERY, share: 1 }]);
   });
 
-  it("stays with the backup under nopreempt when the master starts anew", () => {
-    const { harness, strike, where } = estate([{ ...VRRP, preempt: false }]);
-    strike(() => harness.darkCentres.add(PRODUCTION));
+  it("stays with the backup under nopreempt when the master restarts", () => {
+    const { harness, strike: inject, where } = setUp([{ ...VRRP, preempt: false }]);
+    inject(() => harness.darkCentres.add(PRODUCTION));
     harness.runFor(MINUTE);
-    strike(() => harness.darkCentres.delete(PRODUCTION));
+    inject(() => harness.darkCentres.delete(PRODUCTION));
     harness.runFor(10 * MINUTE);
     expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
   });
 });
 
 describe("an address announced by BGP", () => {
-  it("loses the dead host's half until the hold time is over: 100 to 243 s of 240", () => {
-    const one = estate([BGP]);
-    one.strike(() => one.harness.darkCentres.add(PRODUCTION));
-    expect(one.traffic.share(0)).toBe(0.5);
+  it("loses the dead host's half of the traffic for 100 to 243 s with a hold time of 240 s", () => {
+    const setup = setUp([BGP]);
+    setup.strike(() => setup.harness.darkCentres.add(PRODUCTION));
+    expect(setup.traffic.successRate(0)).toBe(0.5);
     const seconds = lastChanges([BGP], loseProduction);
     expect(seconds[0]).toBeGreaterThan(100);
     expect(seconds.at(-1)).toBeLessThan(243);
   });
 
-  it("is rid of it within interval × multiplier under BFD, and at once where the routing process ends", () => {
+  it("withdraws the route within interval × multiplier with BFD, and immediately if the routing process exits", () => {
     const bfd = { intervalUs: 0.3 * SECOND, multiplier: 3 };
     const seconds = lastChanges([{ ...BGP, bfd }], loseProduction);
     expect(seconds[0]).toBeGreaterThanOrEqual(0.6);
     expect(seconds.at(-1)).toBeLessThanOrEqual(0.9);
-    const { harness, traffic, where } = estate([BGP]);
+    const { harness, traffic, where } = setUp([BGP]);
     traffic.entryPoints?.crash(0);
     harness.runFor(1);
     expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
@@ -160,22 +169,22 @@ describe("an address announced by BGP", () => {
   });
 });
 
-describe("an address of a door whose line flaps", () => {
-  it("stays away for 45 to 65 s after the first cut, and up to twice as long after the second", () => {
+describe("a BGP route over a flapping link", () => {
+  it("stays withdrawn for 45 to 65 s after the first failure, and about twice as long after the second", () => {
     const bfd = { intervalUs: 0.3 * SECOND, multiplier: 3 };
     const hosts = HOSTS.map((host, node) => ({ ...host, node: 2 * node }));
-    const away = Array.from({ length: 12 }, (_, seed) => {
-      const { harness, strike, where } = estate([{ ...BGP, bfd, hosts }], `${seed}`);
+    const withdrawnSeconds = Array.from({ length: 12 }, (_, seed) => {
+      const { harness, strike: inject, where } = setUp([{ ...BGP, bfd, hosts }], `${seed}`);
       return [1, 2].map(() => {
-        strike(() => harness.isolatedNodes.add(0));
+        inject(() => harness.isolatedNodes.add(0));
         harness.runFor(5 * SECOND);
-        const atUs = strike(() => harness.isolatedNodes.delete(0));
+        const atUs = inject(() => harness.isolatedNodes.delete(0));
         while (where().length < 2) harness.runFor(SECOND);
         return (harness.sim.now - atUs) / SECOND;
       });
     });
-    const [first = [], second = []] = [0, 1].map((cut) => away.map((times) => times[cut] ?? 0));
-    // The session died up to 4.4 s before the line was back.
+    const [first = [], second = []] = [0, 1].map((cut) => withdrawnSeconds.map((times) => times[cut] ?? 0));
+    // The session ended up to 4.4 s before the link recovered.
     expect(Math.min(...first)).toBeGreaterThan(40);
     expect(Math.max(...first)).toBeLessThan(66);
     expect(Math.min(...second)).toBeGreaterThan(85);
@@ -183,60 +192,60 @@ describe("an address of a door whose line flaps", () => {
   });
 });
 
-describe("a name", () => {
-  it("moves users evenly over its time to live, once three checks have failed", () => {
-    const { harness, shares, strike, traffic } = estate([NAME]);
-    const atUs = strike(() => harness.darkCentres.add(PRODUCTION));
+describe("a DNS name", () => {
+  it("moves users evenly over one TTL after three health checks have failed", () => {
+    const { harness, shares: successRates, strike: inject, traffic } = setUp([NAME]);
+    const atUs = inject(() => harness.darkCentres.add(PRODUCTION));
     harness.runFor(3 * MINUTE);
-    const [, first] = shares;
-    const last = shares.at(-1);
-    // 20 to 30 s until the third check begins, 4 s until it fails; then 50 steps over 60 s.
+    const [, first] = successRates;
+    const last = successRates.at(-1);
+    // The third check starts after 20 to 30 s and fails 4 s later. Users then move in 50 steps over 60 s.
     const noticedUs = (first?.[0] ?? 0) - atUs - 1.2 * SECOND;
     expect(noticedUs).toBeGreaterThanOrEqual(24 * SECOND);
     expect(noticedUs).toBeLessThanOrEqual(34 * SECOND);
     expect(last).toEqual([atUs + noticedUs + 60 * SECOND, 1]);
-    const half = shares.find(([at]) => at >= atUs + noticedUs + 30 * SECOND);
+    const half = successRates.find(([at]) => at >= atUs + noticedUs + 30 * SECOND);
     expect(half?.[1]).toBeCloseTo(0.5, 6);
     expect(traffic.entriesOf(PRODUCTION)).toEqual([{ centre: RECOVERY, share: 1 }]);
   });
 
-  it("is forgotten over its time to live when nobody answers for it, and known again at once", () => {
-    const { harness, traffic } = estate([NAME]);
+  it("expires from caches over one TTL when its server is down, and resolves again as soon as it is back", () => {
+    const { harness, traffic } = setUp([NAME]);
     traffic.entryPoints?.crash(0);
     harness.runFor(30 * SECOND);
-    expect(traffic.share(0)).toBeCloseTo(0.5, 1);
+    expect(traffic.successRate(0)).toBeCloseTo(0.5, 1);
     harness.runFor(31 * SECOND);
-    expect(traffic.share(0)).toBe(0);
+    expect(traffic.successRate(0)).toBe(0);
     traffic.entryPoints?.restart(0);
     harness.runFor(2 * SECOND);
-    expect(traffic.share(0)).toBe(1);
+    expect(traffic.successRate(0)).toBe(1);
   });
 
-  it("stays where it is while a door behind it finds another way in time", () => {
-    const { harness, strike, where, traffic } = estate([NAME, VRRP]);
-    strike(() => harness.darkCentres.add(PRODUCTION));
+  it("leads users to the surviving centre when it is in front of a VRRP address", () => {
+    const { harness, strike: inject, where, traffic } = setUp([NAME, VRRP]);
+    inject(() => harness.darkCentres.add(PRODUCTION));
     harness.runFor(3 * MINUTE);
     expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
-    expect(traffic.share(0)).toBe(1);
+    expect(traffic.successRate(0)).toBe(1);
     harness.runFor(1);
   });
 });
 
-describe("a balancer", () => {
-  it("loses a silent node's share until its checks have timed out: fall × inter + (fall − 1) × inter and up to one more", () => {
-    const one = estate([BALANCER]);
-    one.strike(() => one.harness.isolatedNodes.add(1));
-    expect(one.traffic.share(0)).toBe(0.75);
+describe("a load balancer", () => {
+  it("keeps sending to an unresponsive node for fall × inter + (fall − 1) × inter, plus up to one more interval", () => {
+    const setup = setUp([BALANCER]);
+    setup.strike(() => setup.harness.isolatedNodes.add(1));
+    expect(setup.traffic.successRate(0)).toBe(0.75);
     const seconds = lastChanges([BALANCER], ({ harness }) => harness.isolatedNodes.add(1));
     expect(seconds[0]).toBeGreaterThanOrEqual(10);
     expect(seconds.at(-1)).toBeLessThanOrEqual(12);
-    const redispatching = estate([{ ...BALANCER, redispatch: true }]);
+    const redispatching = setUp([{ ...BALANCER, redispatch: true }]);
     redispatching.strike(() => redispatching.harness.isolatedNodes.add(1));
-    expect(redispatching.traffic.share(0)).toBe(1);
+    expect(redispatching.traffic.successRate(0)).toBe(1);
   });
 
-  it("takes everybody with it when its machine dies and nothing stands before it", () => {
-    const { harness, traffic } = estate([BALANCER]);
+  it("fails all requests when its only host crashes and no entry point is in front of it", () => {
+    const { harness, traffic } = setUp([BALANCER]);
     traffic.entryPoints?.crash(0);
     expect(traffic.entriesOf(PRODUCTION)).toEqual([]);
     harness.runFor(10 * MINUTE);
@@ -244,17 +253,17 @@ describe("a balancer", () => {
   });
 });
 
-it("plain node ports lose a dead node's share for as long as it is dead", () => {
+it("a NodePort list loses a dead node's fraction of the requests for as long as the node is down", () => {
   const ports: EntryPointModel = { name: "ports", kind: "nodePort", hosts: [], centres: [PRODUCTION] };
-  const { harness, strike, traffic } = estate([ports]);
-  strike(() => harness.isolatedNodes.add(1));
+  const { harness, strike: inject, traffic } = setUp([ports]);
+  inject(() => harness.isolatedNodes.add(1));
   harness.runFor(30 * MINUTE);
-  expect(traffic.share(0)).toBe(0.5);
-  strike(() => harness.isolatedNodes.delete(1));
-  expect(traffic.share(0)).toBe(1);
+  expect(traffic.successRate(0)).toBe(0.5);
+  inject(() => harness.isolatedNodes.delete(1));
+  expect(traffic.successRate(0)).toBe(1);
 });
 
-describe("a plain nginx before the nodes", () => {
+describe("nginx in front of the nodes", () => {
   const nginx = (connectTimeoutUs: number): EntryPointModel => ({
     name: "nginx",
     kind: "nginx",
@@ -264,19 +273,22 @@ describe("a plain nginx before the nodes", () => {
     passive: { failures: 1, forMs: 10_000, most: 1 },
   });
 
-  it("never learns of a silent node whose time-out users do not wait for, and asks the next one otherwise", () => {
+  it("retries on the next node only if its connect timeout is shorter than the users' timeout", () => {
     for (const [timeoutUs, share] of [
       [MINUTE, 0.5],
       [SECOND, 1],
     ] as const) {
-      const { harness, strike, traffic } = estate([nginx(timeoutUs)]);
-      strike(() => harness.isolatedNodes.add(1));
+      const { harness, strike: inject, traffic } = setUp([nginx(timeoutUs)]);
+      inject(() => harness.isolatedNodes.add(1));
       harness.runFor(10 * MINUTE);
-      expect(traffic.share(0)).toBe(share);
+      expect(traffic.successRate(0)).toBe(share);
     }
   });
 
-  /** How long after the pods' return nobody is answered, and whether anybody was before it. */
+  /**
+   * Stops some pods for a while. Returns the success rate during the outage, and its changes with the seconds
+   * since the pods returned.
+   */
   const outage = (stopped: number, forUs: number, ratePerSecond: number) => {
     const harness = new Harness({
       objects: [service("web"), deployment("web", 4)],
@@ -293,7 +305,7 @@ describe("a plain nginx before the nodes", () => {
     const pods = [...harness.store.livePods].slice(0, stopped);
     for (const pod of pods) harness.setServing(pod, false);
     harness.runFor(forUs);
-    const during = traffic.share(0);
+    const during = traffic.successRate(0);
     for (const pod of pods) harness.setServing(pod, true);
     const backUs = harness.sim.now;
     traffic.onSuccessRate((_, atUs, share) => ends.push([(atUs - backUs) / SECOND, share]));
@@ -302,20 +314,20 @@ describe("a plain nginx before the nodes", () => {
     return { during, ends };
   };
 
-  it("makes 10 to 11 s of 502 of an outage of 3 s", () => {
+  it("turns an outage of 3 s into 10 to 11 s of 502 responses", () => {
     const { during, ends } = outage(4, 3 * SECOND, 300);
     expect(during).toBe(0);
     expect(ends).toEqual([[expect.closeTo(7.5, 0), 1]]);
   });
 
-  it("leaves out every node for one dead pod among four, where enough is asked of them", () => {
-    // 5 nodes, a quarter of the tries refused: after 15 requests.
+  it("ejects all nodes because of one dead pod in four, if the request rate is high enough", () => {
+    // With 5 nodes and a quarter of the attempts refused, all nodes are ejected after 15 requests.
     expect(outage(1, 3 * SECOND, 300).during).toBe(0);
     expect(outage(1, 3 * SECOND, 1).during).toBe(1);
   });
 });
 
-describe("proxies in pods", () => {
+describe("ingress controller pods", () => {
   const ingress = (connectTimeoutUs: number): EntryPointModel => ({
     name: "nginx",
     kind: "ingress",
@@ -325,12 +337,12 @@ describe("proxies in pods", () => {
     connectTimeoutUs,
     tries: 3,
   });
-  /** Two pods of each, one in each of two centres. */
-  const through = (connectTimeoutUs: number, door = ingress(connectTimeoutUs), web = 2) => {
+  /** Creates two controller pods and `web` backend pods on three nodes in one centre. */
+  const setUpIngress = (connectTimeoutUs: number, entryPoint = ingress(connectTimeoutUs), web = 2) => {
     const harness = new Harness({
       objects: [service("web"), deployment("web", web), service("proxy"), deployment("proxy", 2)],
       nodes: [3],
-      doors: [door],
+      doors: [entryPoint],
       traffic: [{ namespace: "shop", service: "web", ratePerSecond: [30] }],
     });
     const proxies = new Proxies(harness);
@@ -341,48 +353,48 @@ describe("proxies in pods", () => {
     harness.runFor(MINUTE);
     const stop = (workload: string): void => {
       const pod = [...harness.store.livePods].find(
-        (one) => one.workload === `deployment/shop/${workload}` && harness.isServing(one),
+        (setup) => setup.workload === `deployment/shop/${workload}` && harness.isServing(setup),
       );
       if (pod !== undefined) harness.setServing(pod, false);
     };
     return { harness, traffic, stop };
   };
 
-  it("ask the next pod where one refuses, and where one is silent only if users wait for that", () => {
-    const { traffic, stop } = through(5 * SECOND);
+  it("retry on the next pod after a refusal, and after a timeout only if users wait that long", () => {
+    const { traffic, stop } = setUpIngress(5 * SECOND);
     stop("web");
-    expect(traffic.share(0)).toBe(1);
+    expect(traffic.successRate(0)).toBe(1);
     for (const timeoutUs of [5 * SECOND, SECOND]) {
-      const { harness, traffic: users } = through(timeoutUs);
+      const { harness, traffic: users } = setUpIngress(timeoutUs);
       const onNode = (name: string, node: number): number =>
         [...harness.store.livePods].filter((pod) => pod.workload.endsWith(name) && pod.node === node).length;
-      // One of the two pods is lost with its node, and the proxies that stand there.
+      // Isolating the node takes down one of the two backend pods, and any controller pods on that node.
       const lost = [0, 1, 2].find((node) => onNode("web", node) === 1) ?? -1;
       harness.isolatedNodes.add(lost);
       users.networkChanged();
       const proxiesLeft = 1 - onNode("proxy", lost) / 2;
-      expect(users.share(0)).toBe(proxiesLeft * (timeoutUs === SECOND ? 1 : 0.5));
+      expect(users.successRate(0)).toBe(proxiesLeft * (timeoutUs === SECOND ? 1 : 0.5));
       expect(proxiesLeft).toBeGreaterThan(0);
     }
   });
 
-  it("ask three pods at most, unless they leave out those that refused", () => {
-    const shareOf = (passive?: PassiveHealth): number => {
-      const door = { ...ingress(5 * SECOND), ...(passive && { passive }) } as EntryPointModel;
-      const { harness, traffic, stop } = through(5 * SECOND, door, 4);
+  it("try at most three pods, so only ejection avoids errors when three pods refuse", () => {
+    const successRateWith = (passive?: PassiveHealth): number => {
+      const entryPoint = { ...ingress(5 * SECOND), ...(passive && { passive }) } as EntryPointModel;
+      const { harness, traffic, stop } = setUpIngress(5 * SECOND, entryPoint, 4);
       for (let nth = 0; nth < 3; nth++) stop("web");
       harness.runFor(SECOND);
-      return traffic.share(0);
+      return traffic.successRate(0);
     };
-    expect(shareOf()).toBeCloseTo(3 / 4, 12);
-    expect(shareOf({ failures: 1, forMs: 10_000, most: 1 })).toBe(1);
-    // Envoy's outlier detection leaves out one of four, and the third try finds the last.
-    expect(shareOf({ failures: 1, forMs: 30_000, most: 0.1 })).toBe(1);
+    expect(successRateWith()).toBeCloseTo(3 / 4, 12);
+    expect(successRateWith({ failures: 1, forMs: 10_000, most: 1 })).toBe(1);
+    // Envoy's outlier detection ejects one of the four pods, so the third try reaches the healthy one.
+    expect(successRateWith({ failures: 1, forMs: 30_000, most: 0.1 })).toBe(1);
   });
 
-  it("take their part of the users with them when they die", () => {
-    const { traffic, stop } = through(5 * SECOND);
+  it("lose their fraction of the requests when they die", () => {
+    const { traffic, stop } = setUpIngress(5 * SECOND);
     stop("proxy");
-    expect(traffic.share(0)).toBe(0.5);
+    expect(traffic.successRate(0)).toBe(0.5);
   });
 });

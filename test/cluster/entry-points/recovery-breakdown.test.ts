@@ -1,4 +1,7 @@
-/** The users' ledger over random failures behind random front doors: its stages add up to the time that users were without service. */
+/**
+ * Checks, for random failures and entry points, that the stages of the users' recovery breakdown add up to
+ * their recovery time.
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
@@ -8,12 +11,15 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { randomLife } from "../fuzz/random-life.js";
 
-/** Behind doors in a row, and behind those of the lives themselves, with names, proxies in pods and container networks: every stage of the way. */
+/**
+ * These seeds run with a random chain of entry points, and GENERATED_PATH_SEEDS with the network that the
+ * fuzzer generates. Together they cover the stages of the request path.
+ */
 const SEEDS = [12, 17, 18, 24, 27, 33];
-const OWN_WAY = [15, 43, 56, 141];
-/** After every event of these the invariants hold, those of the pods' network among them. */
+const GENERATED_PATH_SEEDS = [15, 43, 56, 141];
+/** These seeds also check all invariants after every event, including those of the pod network. */
 const CHECKED = [12, 17];
-const DOOR_CRASH: FailureModel = {
+const ENTRY_POINT_CRASH: FailureModel = {
   name: "door-crash",
   kind: "crash",
   targets: [{ kind: "door", host: 0 }],
@@ -21,27 +27,27 @@ const DOOR_CRASH: FailureModel = {
   repairUs: { kind: "constant", value: 90 * SECOND },
 };
 
-describe("the users' ledger", () => {
-  it("adds up to the recovery time, whatever fails behind whatever doors", () => {
+describe("the users' recovery breakdown", () => {
+  it("adds up to the recovery time for random failures and entry points", () => {
     const stages = new Set<string>();
     let recoveries = 0;
-    for (const seed of [...SEEDS, ...OWN_WAY]) {
+    for (const seed of [...SEEDS, ...GENERATED_PATH_SEEDS]) {
       const { model, policies } = randomLife(seed);
-      const network = { ...model.network, doors: randomDoors(seed), ...podNetwork(seed) };
+      const network = { ...model.network, doors: randomEntryPoints(seed), ...podNetwork(seed) };
       const [policy] = policies;
       if (policy === undefined) throw new Error("a study has a policy");
-      const failing = OWN_WAY.includes(seed)
+      const failing = GENERATED_PATH_SEEDS.includes(seed)
         ? model
-        : { ...model, network, failures: [...model.failures, DOOR_CRASH] };
+        : { ...model, network, failures: [...model.failures, ENTRY_POINT_CRASH] };
       const { failures } = simulate(failing, policy, 0, { checkInvariants: CHECKED.includes(seed) });
       for (const { failure, workload, rtoUs, users = [] } of failures) {
         if (rtoUs === null) continue;
         const where = `seed ${seed}, ${failure}, ${workload}`;
         expect(users[0]?.fromUs ?? 0, where).toBe(0);
         expect(users.at(-1)?.toUs ?? 0, where).toBe(rtoUs);
-        for (const [nth, { fromUs, toUs, stage }] of users.entries()) {
+        for (const [index, { fromUs, toUs, stage }] of users.entries()) {
           expect(toUs, where).toBeGreaterThan(fromUs);
-          if (nth > 0) expect(fromUs, where).toBe(users[nth - 1]?.toUs);
+          if (index > 0) expect(fromUs, where).toBe(users[index - 1]?.toUs);
           stages.add(stage);
         }
         if (rtoUs > 0) recoveries++;
@@ -52,7 +58,7 @@ describe("the users' ledger", () => {
   });
 });
 
-/** One of the container networks, and nodes with addresses for a few pods. */
+/** Picks one of the built-in container networks, and gives each node addresses for only five pods. */
 function podNetwork(seed: number): Pick<NetworkModel, "container" | "podAddresses"> {
   const network = CONTAINER_NETWORKS[seed % CONTAINER_NETWORKS.length];
   const mode = network?.modes[network.defaultMode];
@@ -63,32 +69,34 @@ function podNetwork(seed: number): Pick<NetworkModel, "container" | "podAddresse
   };
 }
 
-function randomDoors(seed: number): EntryPointModel[] {
-  const draws = new RandomStreams("doors").stream(String(seed));
-  const hostsOf = (door: string) =>
-    [0, 1, 2].slice(0, 1 + draws.below(3)).map((centre) => ({ name: `${door}-${centre}`, centre, node: -1 }));
+function randomEntryPoints(seed: number): EntryPointModel[] {
+  const stream = new RandomStreams("doors").stream(String(seed));
+  const hostsOf = (entryPoint: string) =>
+    [0, 1, 2]
+      .slice(0, 1 + stream.below(3))
+      .map((centre) => ({ name: `${entryPoint}-${centre}`, centre, node: -1 }));
   const check: HealthCheck = {
-    everyUs: (1 + draws.below(10)) * SECOND,
+    everyUs: (1 + stream.below(10)) * SECOND,
     timeoutUs: SECOND,
-    failures: 1 + draws.below(4),
-    successes: 1 + draws.below(4),
+    failures: 1 + stream.below(4),
+    successes: 1 + stream.below(4),
   };
   const name: EntryPointModel = {
     name: "name",
     kind: "dns",
     hosts: [{ name: "name", centre: -1, node: -1 }],
     centres: [0, 1, 2],
-    ttlUs: draws.below(60) * SECOND,
+    ttlUs: stream.below(60) * SECOND,
     check,
   };
   const address: EntryPointModel =
-    draws.below(2) === 0
+    stream.below(2) === 0
       ? {
           name: "vip",
           kind: "vrrp",
           hosts: hostsOf("vip"),
           advertUs: SECOND,
-          preempt: draws.below(2) === 0,
+          preempt: stream.below(2) === 0,
           check,
         }
       : { name: "any", kind: "bgp", hosts: hostsOf("any"), holdUs: 30 * SECOND, paths: "nearest" };
@@ -98,8 +106,8 @@ function randomDoors(seed: number): EntryPointModel[] {
     hosts: hostsOf("lb"),
     centres: [0, 1, 2],
     check,
-    redispatch: draws.below(2) === 0,
+    redispatch: stream.below(2) === 0,
   };
-  // Each combination in turn.
+  // Consecutive seeds cycle through all non-empty combinations.
   return [name, address, balancer].filter((_, bit) => (((seed % 7) + 1) >> bit) & 1);
 }

@@ -1,4 +1,4 @@
-/** The rules of front doors, with the figures that were measured on the real ones. */
+/** Tests the entry point models against values measured on the real programs. */
 import { describe, expect, it } from "vitest";
 import {
   answerOf,
@@ -44,20 +44,20 @@ import {
 
 const ALMOST_ONE = 1 - 2 ** -32;
 
-describe("a server behind a door", () => {
-  it("cuts off what is in flight when killed, and finishes it when stopped", () => {
+describe("a backend server", () => {
+  it("aborts requests in flight when killed, and completes them when stopped", () => {
     expect(answerOf([{ fromMs: 5, condition: "killed" }], 0, 10)).toEqual({ kind: "closed", atMs: 5 });
     expect(answerOf([{ fromMs: 5, condition: "stopped" }], 0, 10)).toEqual({ kind: "answer", atMs: 10 });
     expect(answerOf([{ fromMs: 5, condition: "silent" }], 0, 10).kind).toBe("nothing");
   });
 
-  it("closes idle connections when its process ends, not when its host falls silent", () => {
+  it("closes idle connections when its process exits, but not when its host becomes unreachable", () => {
     expect(idleClosedMs([{ fromMs: 5, condition: "killed" }], 0)).toBe(5);
     expect(idleClosedMs([{ fromMs: 5, condition: "silent" }], 0)).toBe(Infinity);
     expect(conditionAt([{ fromMs: 5, condition: "silent" }], 4)).toBe("well");
   });
 
-  it("gets its weight's share of the turns", () => {
+  it("is picked in proportion to its weight", () => {
     const credits: number[] = [];
     const turns = Array.from({ length: 10 }, () => pickWeightedRoundRobin(credits, [0.5, 1, 1]));
     expect([0, 1, 2].map((server) => turns.filter((turn) => turn === server).length)).toEqual([2, 4, 4]);
@@ -72,7 +72,7 @@ describe("HAProxy", () => {
       { ...HAPROXY_DEFAULTS, ...settings },
       {
         history: (server) => (server === 0 ? dead(condition) : []),
-        pick: (_, but) => (but === 0 ? 1 : 0),
+        pick: (_, except) => (except === 0 ? 1 : 0),
         markedDownMs: () => Infinity,
         answered: () => undefined,
       },
@@ -80,30 +80,30 @@ describe("HAProxy", () => {
       10,
     );
 
-  it("notices a refusing server after 4 s from its first check and a silent one after 10 s, at 2 s and fall 3", () => {
+  it("marks a refusing server down 4 s after the first failed check and an unreachable one after 10 s, with inter 2s and fall 3", () => {
     expect(markDownAfterMs(HAPROXY_DEFAULTS, "killed")).toBe(4000);
     expect(markDownAfterMs(HAPROXY_DEFAULTS, "silent")).toBe(10_000);
     expect(markUpAfterMs(HAPROXY_DEFAULTS)).toBe(2000);
   });
 
-  it("never notices with a check of the connection alone that a server hangs or errs", () => {
+  it("detects a hanging or failing server only with an HTTP check", () => {
     expect(markDownAfterMs(HAPROXY_DEFAULTS, "hanging")).toBeUndefined();
     expect(markDownAfterMs(HAPROXY_DEFAULTS, "erring")).toBeUndefined();
     expect(markDownAfterMs({ ...HAPROXY_DEFAULTS, httpCheck: true }, "hanging")).toBe(10_000);
     expect(markDownAfterMs({ ...HAPROXY_DEFAULTS, httpCheck: true }, "unready")).toBe(4000);
   });
 
-  it("tries the same server 3 times more, a second apart, and then says 503", () => {
+  it("retries the same server three times, a second apart, and then returns 503", () => {
     expect(serve({ mode: "http" }, "killed")).toEqual({ kind: 503, atMs: 3000, server: 0 });
     expect(serve({}, "killed").kind).toBe("closed");
   });
 
-  it("goes to another server at once with redispatch 1, and after the connection's time-out where the host is silent", () => {
+  it("with redispatch 1 switches servers immediately after a refusal, and after the connect timeout if the host is unreachable", () => {
     expect(serve({ redispatch: 1 }, "killed")).toEqual({ kind: "answer", atMs: 10, server: 1 });
     expect(serve({ redispatch: 1, connectTimeoutMs: 400 }, "silent").atMs).toBe(410);
   });
 
-  it("makes 504 of an answer that does not come, unless it may ask again", () => {
+  it("returns 504 for a missing response unless retry-on allows a retry", () => {
     const settings = { mode: "http", serverTimeoutMs: 500, redispatch: 1 } as const;
     expect(serve(settings, "hanging")).toEqual({ kind: 504, atMs: 500, server: 0 });
     expect(serve({ ...settings, retryAnswers: true }, "hanging")).toEqual({
@@ -113,13 +113,13 @@ describe("HAProxy", () => {
     });
   });
 
-  it("gives a returned server half its weight after half of slowstart", () => {
+  it("gives a recovered server half its weight halfway through slowstart", () => {
     expect(slowStartFraction({ ...HAPROXY_DEFAULTS, slowStartMs: 10_000 }, 5000)).toBe(0.5);
   });
 });
 
 describe("nginx", () => {
-  it("keeps a server out for 10 to 11 s after one failure, then lets one request try it", () => {
+  it("ejects a server for 10 to 11 s after one failure, then lets one request probe it", () => {
     const peers = [freshPeer(), freshPeer()] as const;
     recordFailure(NGINX_DEFAULTS, peers[0], 100);
     const only = new Set([peers[1]]);
@@ -128,7 +128,7 @@ describe("nginx", () => {
     expect(pickPeer(NGINX_DEFAULTS, peers, only, 111)).toBeUndefined();
   });
 
-  it("passes a refused POST on, but not one that was sent", () => {
+  it("retries a refused POST, but not one that was already sent", () => {
     const refused = attempt(NGINX_DEFAULTS, [{ fromMs: 0, condition: "killed" }], 0, 10);
     const cut = attempt(NGINX_DEFAULTS, [{ fromMs: 5, condition: "killed" }], 0, 10);
     expect([
@@ -140,8 +140,8 @@ describe("nginx", () => {
 });
 
 describe("kernel DNAT", () => {
-  it("picks any endpoint that is in the rules, dead or not, and none where there is none", () => {
-    expect([0, 0.4, ALMOST_ONE].map((draw) => pickEndpoint(["b1", "b2", "b3"], draw))).toEqual([
+  it("picks any endpoint in the rules, dead or alive, and none if there are no endpoints", () => {
+    expect([0, 0.4, ALMOST_ONE].map((random) => pickEndpoint(["b1", "b2", "b3"], random))).toEqual([
       "b1",
       "b2",
       "b3",
@@ -149,40 +149,40 @@ describe("kernel DNAT", () => {
     expect(pickEndpoint([], 0.5)).toBeUndefined();
   });
 
-  it("leads one in some 340 new connections to a dead endpoint after 83 attempts timed out", () => {
+  it("sends about one in 340 new connections to a dead endpoint after 83 attempts have timed out", () => {
     expect(1 / staleConntrackProbability(83)).toBeCloseTo(340, 0);
   });
 
-  it("refuses one attempt a second after a burst of six", () => {
+  it("sends one ICMP error per second after a burst of six", () => {
     const allowance = fullAllowance(0);
-    const told = Array.from({ length: 200 }, (_, slot) => maySendIcmp(allowance, slot * 20));
-    expect(told.filter((refused) => refused)).toHaveLength(9);
-    expect(told.slice(0, 7)).toEqual([true, true, true, true, true, true, false]);
+    const sent = Array.from({ length: 200 }, (_, slot) => maySendIcmp(allowance, slot * 20));
+    expect(sent.filter((refused) => refused)).toHaveLength(9);
+    expect(sent.slice(0, 7)).toEqual([true, true, true, true, true, true, false]);
   });
 });
 
 describe("keepalived", () => {
   const settings = { advertMs: 1000, version: 3 } as const;
 
-  it("takes over 3.61 s after the last advert, and 0.61 s after an orderly stop, with priority 100", () => {
+  it("with priority 100 takes over 3.61 s after the last advertisement, or 0.61 s after a graceful shutdown", () => {
     expect(masterDownMs(settings, 100)).toBeCloseTo(3609, 0);
     expect(skewMs(settings, 100)).toBeCloseTo(609, 0);
   });
 
-  it("has a skew of its own in version 2, whatever the advert interval", () => {
+  it("has a skew time that depends on the advertisement interval only in VRRP version 3", () => {
     expect(skewMs({ advertMs: 200, version: 2 }, 100)).toBeCloseTo(609, 0);
     expect(skewMs({ advertMs: 200, version: 3 }, 100)).toBeCloseTo(122, 0);
   });
 
-  it("black-holes the address of a returning master in 39 % of all cases, for 23 s or more", () => {
-    const draws = Array.from({ length: 1000 }, (_, index) => index / 1000);
-    expect(draws.filter((draw) => stepsDownSilently(100, draw))).toHaveLength(391);
+  it("black-holes the address in 39 % of cases when a master rejoins, for at least 23 s", () => {
+    const samples = Array.from({ length: 1000 }, (_, index) => index / 1000);
+    expect(samples.filter((random) => stepsDownSilently(100, random))).toHaveLength(391);
     expect(staleNeighbourMs(0, 0)).toBe(23_000);
   });
 });
 
 describe("BIRD", () => {
-  it("ends a silent session of 240 s after 100 to 240 s, and one of BFD 300 ms x 3 after 630 to 900 ms", () => {
+  it("ends a dead session after 100 to 240 s with hold time 240 s, and after 630 to 900 ms with BFD 300 ms x 3", () => {
     expect(holdExpiresMs(240_000, 0, 1, 1)).toBe(100_000);
     expect(holdExpiresMs(240_000, 1, 1, 0)).toBe(240_000);
     expect([bfdExpiresMs(300, 3, 1, 1), bfdExpiresMs(300, 3, 0, 1), bfdExpiresMs(300, 3, 0, 0)]).toEqual([
@@ -190,73 +190,74 @@ describe("BIRD", () => {
     ]);
   });
 
-  it("closes an expired session when its main loop wakes: after 3 s, or sooner where much goes on", () => {
+  it("closes an expired session when its main loop wakes up, after at most 3 s", () => {
     const quiet = { holdMs: 240_000, otherSessions: 0 };
     expect(closingMs(quiet, () => 0.5)).toBe(3000);
-    // A scan of devices is due in 0.6 s of 60 s.
+    // The next device scan, which runs every 60 s, is due in 0.6 s.
     expect(closingMs(quiet, () => 0.01)).toBe(600);
-    // Keepalives of another session each 2.25 to 3 s.
+    // Another session exchanges keepalives every 2.25 to 3 s.
     expect(closingMs({ holdMs: 9000, otherSessions: 1 }, () => 0.5)).toBe(0.5 * 3000 * 0.875);
   });
 
-  it("connects again 45 to 65 s after the session was lost", () => {
-    const side = (wait: number) => ({ lostMs: 0, wait });
-    expect(reconnectMs(side(0), side(0), () => 0)).toBe(48_750);
-    expect(reconnectMs(side(1), side(1), () => 1)).toBe(65_000);
+  it("reconnects 45 to 65 s after the session was lost", () => {
+    const peer = (wait: number) => ({ lostMs: 0, wait });
+    expect(reconnectMs(peer(0), peer(0), () => 0)).toBe(48_750);
+    expect(reconnectMs(peer(1), peer(1), () => 1)).toBe(65_000);
   });
 
-  it("waits 60 s after an error, twice as long after each further one within 5 minutes, and 5 minutes at the most", () => {
+  it("waits 60 s after an error, and doubles the wait for each further error within 5 minutes, up to 5 minutes", () => {
     expect(errorWaitMs(undefined, 0)).toBe(60_000);
     expect(errorWaitMs(60_000, 299_999)).toBe(120_000);
     expect(errorWaitMs(240_000, 1000)).toBe(300_000);
     expect(errorWaitMs(240_000, 300_000)).toBe(60_000);
-    const side = (wait: number) => ({ lostMs: 0, wait, waitMs: 120_000 });
-    expect(reconnectMs(side(0), side(0), () => 0)).toBe(90_000 + 3750);
+    const peer = (wait: number) => ({ lostMs: 0, wait, waitMs: 120_000 });
+    expect(reconnectMs(peer(0), peer(0), () => 0)).toBe(90_000 + 3750);
   });
 
-  it("asks again after each refusal, so that the first to wait out its error meets the other", () => {
-    // Asks each 5 s from 45 s on; the other accepts from 57 s on, and would ask at 62 s.
+  it("retries after each refusal until the other peer's error wait has ended", () => {
+    // One peer's wait ends at 45 s and it retries every 5 s. The other accepts from 57 s on, and would first
+    // connect at 62 s.
     expect(reconnectMs({ lostMs: 0, wait: 0 }, { lostMs: 0, wait: 0.8 }, () => 1)).toBe(60_000);
   });
 
-  it("is found within seconds after a long cut, as both sides go on asking", () => {
-    const draws = (value: number) => routeRecoveryMs(600_000, "cut", () => value);
-    expect([draws(0), draws(0.5)]).toEqual([3750, 687.5]);
+  it("reconnects within seconds after a long partition, because both peers keep retrying", () => {
+    const samples = (value: number) => routeRecoveryMs(600_000, "cut", () => value);
+    expect([samples(0), samples(0.5)]).toEqual([3750, 687.5]);
     expect(routeRecoveryMs(600_000, "killed", () => 1)).toBe(5000);
   });
 });
 
-describe("flows among doors", () => {
-  const doors = ["d1", "d2", "d3", "d4"];
+describe("ECMP flows", () => {
+  const hops = ["d1", "d2", "d3", "d4"];
   const flows = Array.from({ length: 3600 }, (_, index) => (index + 0.5) / 3600);
-  const broken = (left: string) => {
-    const after = doors.filter((door) => door !== left);
-    const others = flows.filter((flow) => nextHop(doors, flow) !== left);
-    return others.filter((flow) => nextHop(doors, flow) !== nextHop(after, flow)).length / others.length;
+  const broken = (removed: string) => {
+    const after = hops.filter((hop) => hop !== removed);
+    const others = flows.filter((flow) => nextHop(hops, flow) !== removed);
+    return others.filter((flow) => nextHop(hops, flow) !== nextHop(after, flow)).length / others.length;
   };
 
-  it("break by a third when the first or last of 4 doors leaves, by a ninth when a middle one does", () => {
-    expect(doors.map((door) => Math.round(9 * broken(door)))).toEqual([3, 1, 1, 3]);
+  it("of the remaining hops move by a third when the first or last of 4 hops is removed, and by a ninth for a middle one", () => {
+    expect(hops.map((hop) => Math.round(9 * broken(hop)))).toEqual([3, 1, 1, 3]);
   });
 
-  it("stay in a resilient group, where a door that comes gets idle buckets alone", () => {
-    const three = fillBuckets(doors.slice(1), 128);
-    expect(rebalance(three, doors, () => false)).toEqual(three);
-    expect(rebalance(three, doors, () => true).filter((door) => door === "d1")).toHaveLength(32);
-    const left = rebalance(fillBuckets(doors, 128), doors.slice(1), () => false);
-    expect(left.filter((door, bucket) => door !== doors[bucket % 4])).toHaveLength(32);
+  it("keep their next hop in a resilient group, where a new hop gets only idle buckets", () => {
+    const three = fillBuckets(hops.slice(1), 128);
+    expect(rebalance(three, hops, () => false)).toEqual(three);
+    expect(rebalance(three, hops, () => true).filter((hop) => hop === "d1")).toHaveLength(32);
+    const removed = rebalance(fillBuckets(hops, 128), hops.slice(1), () => false);
+    expect(removed.filter((hop, bucket) => hop !== hops[bucket % 4])).toHaveLength(32);
   });
 });
 
-describe("names", () => {
-  it("are stale for up to their TTL and the resolver's second", () => {
+describe("DNS lookups", () => {
+  it("can be stale for the TTL plus the resolver's current second", () => {
     expect([recordCachedMs(30_000, 0), recordCachedMs(30_000, 0.5)]).toEqual([31_000, 30_500]);
     expect([recordCachedMs(30_000, 0, "dnsmasq"), recordCachedMs(30_000, 0.5, "dnsmasq")]).toEqual([
       30_000, 29_500,
     ]);
   });
 
-  it("take 5 s while the first resolver is silent, 1 s with timeout:1, and every other time with rotate", () => {
+  it("take 5 s while the first name server is unreachable, 1 s with timeout:1, and 5 s every other time with rotate", () => {
     const took = (options: string, turn = 0) =>
       lookUp(
         readResolvConf(`nameserver 10.0.0.51\nnameserver 10.0.0.52\n${options}`),
@@ -267,7 +268,7 @@ describe("names", () => {
     expect([0, 1, 2, 3].map((turn) => took("options rotate", turn))).toEqual([5000, 0, 5000, 0]);
   });
 
-  it("are given up after 10 s when the only resolver is silent", () => {
+  it("fail after 10 s when the only name server is unreachable", () => {
     expect(lookUp(readResolvConf("nameserver 10.0.0.51"), () => "silent", 0)).toEqual({
       found: false,
       tookMs: 10_000,

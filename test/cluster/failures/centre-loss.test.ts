@@ -35,7 +35,7 @@ describe("a centre lost with members 2+2+1", () => {
       expect(store.node(node.id).ready, node.name).toBe(node.centre === PRODUCTION ? "Unknown" : "True");
     }
     expect(store.service(0).endpoints).toHaveLength(6);
-    expect(cluster.traffic.share(0)).toBeCloseTo(1, 6);
+    expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
 
     sim.run(study.model.horizonUs);
     expect(store.service(0).endpoints).toHaveLength(9);
@@ -90,7 +90,7 @@ describe("a centre lost with members 2+2+1", () => {
     sim.run(study.model.horizonUs);
     expect(etcd.leader()).toBeGreaterThanOrEqual(0);
     expect(store.service(0).endpoints).toHaveLength(9);
-    expect(cluster.traffic.share(0)).toBeCloseTo(1, 6);
+    expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
   });
 
   it("with the quorum's processes lost and nodes well: no node, taint, pod or endpoint changes, nor afterwards", () => {
@@ -131,7 +131,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1, 6);
 
     sim.run(study.model.horizonUs);
-    expect(cluster.traffic.share(0)).toBeCloseTo(1, 6);
+    expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
     expect(store.service(0).endpoints).toHaveLength(9);
     expect(store.nodes.every((node) => node.ready === "True" && node.taints.length === 0)).toBe(true);
     // Deleted pods that went on running in the cut-off centre have ended.

@@ -110,7 +110,7 @@ function expectHealed(cluster: Cluster, { model }: StudyModel): void {
   expect([...serving].sort(), "endpoints are the ready pods").toEqual(ready.map((pod) => pod.id).sort());
   // Nobody is asked where none has room.
   if (store.services.every(({ endpoints }) => endpoints.length > 0))
-    expect(cluster.traffic.share(0), "users are answered").toBeGreaterThan(0.98);
+    expect(cluster.traffic.successRate(0), "users are answered").toBeGreaterThan(0.98);
 }
 
 function livesWithout(plugin: string): void {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { EntryShare } from "../../../src/cluster/entry-points/entry-point.js";
+import type { CentreFraction } from "../../../src/cluster/entry-points/entry-point.js";
 import { Invariants } from "../../../src/cluster/invariants/invariants.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import type { ApiChange } from "../../../src/cluster/store/writes.js";
@@ -29,7 +29,7 @@ interface Bench {
     allocations?: number;
     connected?: (a: number, b: number) => boolean;
     share?: number;
-    entries?: readonly EntryShare[];
+    entries?: readonly CentreFraction[];
     dispatch?: (centre: number, change: ApiChange) => void;
   };
   skipRevision(): void;
@@ -114,7 +114,7 @@ function bench(): Bench {
     },
     parts: {
       traffic: over(traffic, {
-        share: (service: number) => lies.share ?? traffic.share(service),
+        share: (service: number) => lies.share ?? traffic.successRate(service),
         entriesOf: (home: number) => lies.entries ?? traffic.entriesOf(home),
       }),
       network: over(network, {

@@ -4,18 +4,18 @@ import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { modelForPolicy } from "../../../src/cluster/under-policy.js";
 import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
-import { LiteralChecker } from "./literal.js";
 import { randomIsolation } from "./random-rules.js";
+import { ReferenceAudit } from "./reference-audit.js";
 
-const LIVES = 6;
+const RUNS = 6;
 
 function studyOfSeed(seed: number, ideal: boolean): StudyModel {
   const [scenario, objects] = randomIsolation(seed, { ideal });
   return studyOf(scenario, { "objects.yaml": objects });
 }
 
-/** The same with the rules audited, and the scheduler not told of them. */
-function unbound({ model, policies, ...study }: StudyModel): StudyModel {
+/** Returns the same scenario with its rules audited but not enforced. */
+function unenforced({ model, policies, ...study }: StudyModel): StudyModel {
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   return { ...study, policies, model: modelForPolicy(model, { ...policy, without: ["isolation"] }) };
@@ -27,29 +27,31 @@ function auditOf(isolation: IsolationAudit | undefined) {
 }
 
 describe("the audit", () => {
-  it("agrees with its slow twin after every event of random clusters with random failures", () => {
+  it("agrees with the reference implementation after every event, for random clusters and failures", () => {
     const seen = new Set<string>();
-    for (let seed = 2; seed < 2 + LIVES; seed++) {
-      const whole = studyOfSeed(seed, false);
-      const study = seed % 2 === 0 ? whole : unbound(whole);
+    for (let seed = 2; seed < 2 + RUNS; seed++) {
+      const enforced = studyOfSeed(seed, false);
+      const study = seed % 2 === 0 ? enforced : unenforced(enforced);
       const { cluster } = clusterOf(study, 0, false);
       const { checks } = auditOf(cluster.isolation);
       const rules = new Map(study.model.isolation?.rules.map((rule) => [rule.name, rule]));
-      const twin = new LiteralChecker(cluster, study.model);
+      const reference = new ReferenceAudit(cluster, study.model);
       let revision = -1;
-      let lit = "";
+      let lastState = "";
       cluster.sim.observe(() => {
         const up = cluster.store.nodes.map(({ id }) => (cluster.network.nodeOnNetwork(id) ? 1 : 0)).join("");
-        const state = `${up} ${twin.changes}`;
-        if (revision === cluster.store.revision && state === lit) return;
+        const state = `${up} ${reference.changes}`;
+        if (revision === cluster.store.revision && state === lastState) return;
         revision = cluster.store.revision;
-        lit = state;
-        twin.look();
+        lastState = state;
+        reference.update();
         for (const { ruling, extent } of checks) {
           const rule = rules.get(ruling.rule);
           const isOwn = ruling.rule.startsWith("topologySpreadConstraints/");
           if (rule === undefined && !isOwn) continue;
-          const expected = rule ? twin.extent(rule, ruling.workload) : twin.manifestExtent(ruling.workload);
+          const expected = rule
+            ? reference.extent(rule, ruling.workload)
+            : reference.manifestExtent(ruling.workload);
           if (expected > 0) seen.add(rule?.demand.kind ?? "manifest");
           if (extent !== expected) {
             expect({ seed, at: cluster.sim.now, ruling, extent }).toEqual({ extent: expected });
@@ -74,9 +76,9 @@ describe("the audit", () => {
     ]);
   });
 
-  it("accepts what binding accepts: no pod makes a required rule worse by the node it gets", () => {
+  it("agrees with the scheduler: no binding increases the violation of a required rule", () => {
     let bindings = 0;
-    for (let seed = 100; seed < 100 + 2 * LIVES; seed++) {
+    for (let seed = 100; seed < 100 + 2 * RUNS; seed++) {
       const study = studyOfSeed(seed, true);
       const { cluster } = clusterOf(study, 0, false);
       const { checks } = auditOf(cluster.isolation);
@@ -102,10 +104,10 @@ describe("the audit", () => {
 });
 
 describe("a descheduler in the cluster", () => {
-  it("mends the skew that a lost centre leaves behind, at the price of restarts", () => {
+  it("evicts pods to remove the skew that a centre outage leaves behind", () => {
     const failures = "    - { kind: power, scope: { centre: remote-dr }, at: 2m, for: 5m }";
     const [scenario = "", manifests = ""] = threeCentres(failures, { horizon: "16m" }).split("---FILE---\n");
-    // Taints count, so that the dark centre does not hold its pods' successors up.
+    // With nodeTaintsPolicy Honor, the failed centre does not block the scheduling of replacement pods.
     const hard = manifests.replace("ScheduleAnyway", "DoNotSchedule, nodeTaintsPolicy: Honor");
     const run = (more: string) => {
       const { model, policies } = studyOf(scenario.replace("  workload:\n", `${more}  workload:\n`), {
@@ -119,10 +121,10 @@ describe("a descheduler in the cluster", () => {
       );
       return { skew, evictions: metrics.find(({ metric }) => metric === "descheduled")?.value };
     };
-    const [without, mended] = [run(""), run("  descheduler: { every: 2m }\n")];
+    const [without, rebalanced] = [run(""), run("  descheduler: { every: 2m }\n")];
     expect(without).toMatchObject({ skew: { untilUs: null }, evictions: undefined });
-    expect(mended.skew?.untilUs).toBeGreaterThan(0);
-    expect(mended.skew?.violatedUs).toBeLessThan(without.skew?.violatedUs ?? 0);
-    expect(mended.evictions).toBeGreaterThanOrEqual(2);
+    expect(rebalanced.skew?.untilUs).toBeGreaterThan(0);
+    expect(rebalanced.skew?.violatedUs).toBeLessThan(without.skew?.violatedUs ?? 0);
+    expect(rebalanced.evictions).toBeGreaterThanOrEqual(2);
   });
 });

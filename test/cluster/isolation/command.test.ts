@@ -24,17 +24,20 @@ import { ROOT, Workshop } from "../../app/cli/harness.js";
 import { studyOf } from "../scenarios.js";
 import { randomIsolation } from "./random-rules.js";
 
-/** Two zones of two nodes each; `places` has a node for each pod of shop/web, which wants to be spread over zones. */
-function cluster(places: readonly string[]): string {
+/**
+ * Creates a snapshot with two zones of two nodes each. `nodeNames` gives the node of each shop/web pod, which
+ * has a zone spread constraint.
+ */
+function cluster(nodeNames: readonly string[]): string {
   const items = [
     ...["a", "b"].flatMap((zone) =>
-      [1, 2].map((nth) => ({
+      [1, 2].map((index) => ({
         apiVersion: "v1",
         kind: "Node",
         metadata: {
-          name: `${zone}${nth}`,
+          name: `${zone}${index}`,
           labels: {
-            "kubernetes.io/hostname": `${zone}${nth}`,
+            "kubernetes.io/hostname": `${zone}${index}`,
             "topology.kubernetes.io/zone": zone,
             "topology.kubernetes.io/region": "metro",
           },
@@ -42,11 +45,11 @@ function cluster(places: readonly string[]): string {
         status: { allocatable: { cpu: "8", memory: "16Gi", pods: "110" } },
       })),
     ),
-    ...places.map((nodeName, nth) => ({
+    ...nodeNames.map((nodeName, index) => ({
       apiVersion: "v1",
       kind: "Pod",
       metadata: {
-        name: `web-5d9c7-${nth}`,
+        name: `web-5d9c7-${index}`,
         namespace: "shop",
         labels: { app: "web", "pod-template-hash": "5d9c7" },
         ownerReferences: [
@@ -85,7 +88,7 @@ describe("seatrial isolation check", () => {
   const workshop = new Workshop();
   afterAll(() => workshop.remove());
 
-  it("finds what drifted after scheduling, who stands wrong, and what one loss would take", async () => {
+  it("reports violated constraints, the offending pods and the blast radius", async () => {
     workshop.write("cluster.json", cluster(["a1", "a2", "a2", "b1"]));
     const { code, stdout } = await workshop.inProcess("isolation", "check", "--snapshot", "cluster.json");
     expect(code).toBe(1);
@@ -96,11 +99,11 @@ describe("seatrial isolation check", () => {
     expect(stdout).toMatch(/deployment\/shop\/web +4 +100 % metro +75 % a +– +50 % a2/);
   });
 
-  it("holds a snapshot to a scenario's rules, too", async () => {
+  it("also checks a snapshot against a scenario's rules", async () => {
     workshop.write("cluster.json", cluster(["a1", "a2", "b1", "b1"]));
     workshop.write("rules.yaml", RULES);
-    const words = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "rules.yaml", "--json"];
-    const { code, stdout } = await workshop.inProcess(...words);
+    const args = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "rules.yaml", "--json"];
+    const { code, stdout } = await workshop.inProcess(...args);
     expect(code).toBe(0);
     const { findings } = JSON.parse(stdout) as {
       findings: { ruling: { rule: string }; extent: number; pods: string[] }[];
@@ -112,11 +115,11 @@ describe("seatrial isolation check", () => {
     ]);
   });
 
-  it("names a snapshot without nodes, and a file without rules", async () => {
+  it("rejects a rules file without spec.isolation", async () => {
     workshop.write("cluster.json", cluster(["a1"]));
     workshop.write("bare.yaml", RULES.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, ""));
-    const words = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "bare.yaml"];
-    const { code, stderr } = await workshop.inProcess(...words);
+    const args = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "bare.yaml"];
+    const { code, stderr } = await workshop.inProcess(...args);
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr: expect.stringContaining("expected a scenario with spec.isolation"),
@@ -131,14 +134,14 @@ describe("seatrial isolation export", () => {
   afterAll(() => workshop.remove());
 
   async function exported(...options: string[]): Promise<string> {
-    const words = ["isolation", "export", "scenario.yaml", ...options];
-    const { code, stdout, stderr } = await workshop.inProcess(...words);
+    const args = ["isolation", "export", "scenario.yaml", ...options];
+    const { code, stdout, stderr } = await workshop.inProcess(...args);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     return stdout;
   }
 
-  it("writes manifests with which a scenario without rules places and moves every pod as one with them", async () => {
-    // Seeds without exclusive nodes, whose taints no manifest has.
+  it("writes manifests that, without the rules, produce the same run as the scenario with rules", async () => {
+    // Only seeds without exclusive nodes work, because manifests cannot carry the nodes' taints.
     for (const seed of [2]) {
       const [scenario, objects] = randomIsolation(seed, { ideal: true });
       workshop.write("scenario.yaml", scenario);
@@ -158,7 +161,7 @@ describe("seatrial isolation export", () => {
     }
   });
 
-  it("writes the same as JSON patches of a kustomize component", async () => {
+  it("writes the same changes as JSON patches in a kustomize component", async () => {
     const [scenario, objects] = randomIsolation(2, { ideal: false });
     workshop.write("scenario.yaml", scenario);
     workshop.write("objects.yaml", objects);
@@ -184,12 +187,12 @@ describe("seatrial isolation export", () => {
     expect(documents).toEqual(whole);
   });
 
-  it("tells the taints of exclusive nodes, and says racks in the user's words", async () => {
+  it("prints the taint command for exclusive nodes, and uses the rack label given by --rack-label", async () => {
     const [scenario, objects] = randomIsolation(4, { ideal: false });
     workshop.write("scenario.yaml", scenario);
     workshop.write("objects.yaml", objects);
-    const words = ["isolation", "export", "scenario.yaml", "--rack-label", "example.com/row"];
-    const { stdout, stderr } = await workshop.inProcess(...words);
+    const args = ["isolation", "export", "scenario.yaml", "--rack-label", "example.com/row"];
+    const { stdout, stderr } = await workshop.inProcess(...args);
     expect(stderr).toContain(
       "kubectl taint nodes -l 'kubernetes.io/hostname in (alpha-web-0, beta-web-0, gamma-web-0)' isolation.seatrial.dev/own:NoSchedule",
     );
@@ -197,7 +200,7 @@ describe("seatrial isolation export", () => {
   });
 });
 
-/** RFC 6902, as far as it is used. */
+/** Implements as much of the `add` operation of RFC 6902 as the export uses. */
 function add(target: unknown, path: readonly string[], value: unknown): void {
   const [step = "", ...rest] = path;
   const inside = target as Plain;
@@ -209,7 +212,7 @@ function add(target: unknown, path: readonly string[], value: unknown): void {
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
 
 describe("recorded pods whose constraints come from rules", () => {
-  /** The constraint as a rule; undefined where it says what no rule does. */
+  /** Converts the constraint to a rule, or returns undefined if no rule can express it. */
   function ruleOf(constraint: TopologySpreadConstraint, of: string): IsolationRule | undefined {
     const { topologyKey, maxSkew: skew, minDomains, nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
     const over = DOMAINS.find((domain) => TOPOLOGY_KEYS[domain] === topologyKey);
@@ -265,9 +268,11 @@ describe("isolation-eight-ways", () => {
     expect([...rows.keys()]).toEqual(["default", "default-unruled", "packed", "packed-unruled"]);
   });
 
-  it.each(DIMENSIONS)("%s: kept by one policy, broken by another or by a failure", (dimension) => {
+  it.each(
+    DIMENSIONS,
+  )("%s is satisfied by the default policy, and violated by another policy or by a failure", (dimension) => {
     const of = (policy: string) => (rows.get(policy) ?? []).filter((row) => row.dimension === dimension);
-    // Until something fails.
+    // Only violations before the first failure count here.
     const keeps = [...rows.keys()].filter((policy) =>
       of(policy).every(({ after, violations }) => after !== "" || violations === 0),
     );
@@ -283,11 +288,11 @@ describe("isolation-eight-ways", () => {
     }
   });
 
-  it("is set side by side by compare: rules kept, pods that wait, nodes in use", async () => {
+  it("is shown by compare with violations, Pending pods and used nodes per policy", async () => {
     const workshop = new Workshop();
     const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
-    const words = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
-    const { stdout } = await workshop.inProcess(...words, "--out", "out");
+    const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
+    const { stdout } = await workshop.inProcess(...args, "--out", "out");
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     expect(table).toMatch(/^\nIsolation +default +default-unruled +packed +packed-unruled\n/);
     expect(table).toMatch(/\none-a-rack, broken for +kept +kept +kept +120 s\n/);

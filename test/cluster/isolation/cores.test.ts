@@ -35,8 +35,8 @@ describe("quality of service", () => {
   });
 });
 
-describe("cores by NUMA node", () => {
-  /** Two NUMA nodes of four cores, of which the first pods took so many. */
+describe("exclusive cores by NUMA node", () => {
+  /** Creates two NUMA nodes of four cores each, and admits pods with the given core counts. */
   function machine(...before: readonly number[]): NodeCores {
     const cores = new NodeCores(8, 2);
     for (const count of before) cores.admit([count], "best-effort");
@@ -48,10 +48,10 @@ describe("cores by NUMA node", () => {
     ["restricted", [3, 3], 2, "refused"],
     ["best-effort", [3, 3], 2, "scattered"],
     ["none", [3, 3], 2, "scattered"],
-    // Without hints the fullest node is used up first, though the other has room for all.
+    // Without hints, the fullest NUMA node is used first, even though the other could fit all the cores.
     ["none", [3], 2, "scattered"],
     ["best-effort", [3], 2, "together"],
-    // More than one node has: two are as few as can be, but not one.
+    // Six cores need two NUMA nodes, which is minimal but violates single-numa-node.
     ["restricted", [], 6, "together"],
     ["single-numa-node", [], 6, "refused"],
     ["best-effort", [3, 3], 3, "refused"],
@@ -61,19 +61,19 @@ describe("cores by NUMA node", () => {
     expect(found).toBe(expected);
   });
 
-  it("gives exactly what is asked for, never a core twice, and all of them again", () => {
-    const draws = new RandomStreams("cores").stream("0");
+  it("assigns exactly the requested cores, never assigns one twice, and reuses released ones", () => {
+    const stream = new RandomStreams("cores").stream("0");
     for (const policy of ["none", "best-effort", "restricted", "single-numa-node"] as const) {
       const [numaNodes, each] = [3, 5];
       const cores = new NodeCores(numaNodes * each, numaNodes);
       const used = [0, 0, 0];
       const held: TakenCores[] = [];
       for (let turn = 0; turn < 120; turn++) {
-        const wanted = 1 + draws.below(7);
+        const wanted = 1 + stream.below(7);
         const free = used.map((count) => each - count);
         const assignment = cores.admit([wanted], policy);
-        const most = Math.max(...free);
-        if (policy === "single-numa-node") expect(assignment !== undefined).toBe(wanted <= most);
+        const maxFree = Math.max(...free);
+        if (policy === "single-numa-node") expect(assignment !== undefined).toBe(wanted <= maxFree);
         else if (policy !== "restricted") {
           expect(assignment !== undefined).toBe(wanted <= free.reduce((sum, count) => sum + count, 0));
         }
@@ -85,8 +85,8 @@ describe("cores by NUMA node", () => {
           held.push(taken);
         }
         for (const count of used) expect(count).toBeLessThanOrEqual(each);
-        if (assignment === undefined || draws.below(3) === 0) {
-          const [gone] = held.splice(draws.below(Math.max(1, held.length)), 1);
+        if (assignment === undefined || stream.below(3) === 0) {
+          const [gone] = held.splice(stream.below(Math.max(1, held.length)), 1);
           if (gone === undefined) continue;
           cores.release(gone);
           gone.forEach((count, node) => {

@@ -34,9 +34,9 @@ const SPREAD: PodSpec = {
   ],
 };
 
-/** Pods of one ReplicaSet, one on each of these nodes. */
-function pods(places: readonly number[], spec: PodSpec, more: Partial<RunningPod> = {}): RunningPod[] {
-  return places.map((node, id) => ({
+/** Creates one pod of the same ReplicaSet on each listed node. */
+function pods(nodeIds: readonly number[], spec: PodSpec, more: Partial<RunningPod> = {}): RunningPod[] {
+  return nodeIds.map((node, id) => ({
     id,
     namespace: "shop",
     owner: "ReplicaSet/0",
@@ -59,9 +59,9 @@ function evicted(
 }
 
 describe("the descheduler", () => {
-  it("evicts as many pods as make the zones even, and none where the skew is within bounds", () => {
+  it("evicts just enough pods to balance the zones, and none if the skew is within maxSkew", () => {
     const plugin = "RemovePodsViolatingTopologySpreadConstraint";
-    // 4, 2 and 0: two of the first must go.
+    // The zones have 4, 2 and 0 pods, so two must leave the first.
     expect(evicted(plugin, pods([0, 0, 1, 1, 2, 3], SPREAD))).toHaveLength(2);
     expect(evicted(plugin, pods([0, 1, 2, 3, 4], SPREAD))).toEqual([]);
     const soft = SPREAD.topologySpreadConstraints.map((one) => ({
@@ -71,7 +71,7 @@ describe("the descheduler", () => {
     expect(evicted(plugin, pods([0, 0, 1, 1], { ...SPREAD, topologySpreadConstraints: soft }))).toEqual([]);
   });
 
-  it("evicts pods from nodes that they no longer tolerate or select, where another node would do", () => {
+  it("evicts pods that violate a taint, or that violate node affinity if another node matches", () => {
     expect(evicted("RemovePodsViolatingNodeTaints", pods([0, 1, 2], emptyPodSpec()))).toEqual([1]);
     const ssd = { ...emptyPodSpec(), nodeSelector: { disk: "ssd" } };
     expect(evicted("RemovePodsViolatingNodeAffinity", pods([0, 2], ssd))).toEqual([1]);
@@ -79,13 +79,13 @@ describe("the descheduler", () => {
     expect(evicted("RemovePodsViolatingNodeAffinity", pods([0, 2], tape))).toEqual([]);
   });
 
-  it("evicts what one owner has on a node beyond its even share", () => {
+  it("evicts a controller's pods that exceed an even count per node", () => {
     expect(evicted("RemoveDuplicates", pods([0, 0, 0, 2], emptyPodSpec()))).toEqual([1, 2]);
-    // Seven pods over five nodes that take them: two on one are fair.
+    // With seven pods on five eligible nodes, two pods per node are allowed.
     expect(evicted("RemoveDuplicates", pods([0, 0, 2, 2, 3, 4, 5], emptyPodSpec()))).toEqual([]);
   });
 
-  it("leaves alone agents, bare pods and the system's, and stops at its limits", () => {
+  it("skips DaemonSet, bare and critical pods, and respects its eviction limits", () => {
     const plugin = "RemovePodsViolatingNodeTaints";
     const spec = emptyPodSpec();
     expect(evicted(plugin, pods([1], spec, { daemon: true }))).toEqual([]);

@@ -1,4 +1,4 @@
-/** docs/how-to/isolate-workloads.md has a rule of each dimension, and each is one. */
+/** Checks that docs/how-to/isolate-workloads.md shows a valid rule for each dimension. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -8,7 +8,7 @@ import { isolationRule } from "../../../src/scenario/schema/isolation.js";
 const page = readFileSync(new URL("../../../docs/how-to/isolate-workloads.md", import.meta.url), "utf8");
 
 describe("docs/how-to/isolate-workloads.md", () => {
-  it("gives each dimension a rule that the schema takes", () => {
+  it("shows a rule for each dimension that passes schema validation", () => {
     const rows = [...page.matchAll(/^\| (\w+) \| `(\{ name: .*?\})` \|/gm)];
     expect(rows.map(([, dimension]) => dimension)).toEqual(DIMENSIONS);
     for (const [, , rule = ""] of rows)

@@ -1,17 +1,20 @@
-/** Random small clusters with rules of every kind, for the audit and its twin. A cluster is a function of its seed. */
+/**
+ * Generates small random clusters with isolation rules for differential tests of the audit. The seed
+ * determines the cluster.
+ */
 import { RandomStreams } from "../../../src/engine/random.js";
 
 const CENTRES = ["alpha", "beta", "gamma"];
 
 export interface RandomOptions {
-  /** Everything takes effect at once and nothing fails. */
+  /** If true, the control plane has no delays and there are no failures. */
   readonly ideal: boolean;
 }
 
-/** The scenario, and its manifests as `objects.yaml`. */
+/** Returns the scenario and the manifests that it reads as `objects.yaml`. */
 export function randomIsolation(seed: number, { ideal }: RandomOptions): readonly [string, string] {
-  const draws = new RandomStreams("isolation").stream(String(seed));
-  const below = (count: number) => draws.below(count);
+  const stream = new RandomStreams("isolation").stream(String(seed));
+  const below = (count: number) => stream.below(count);
   const pick = <T>(values: readonly T[]): T => values[below(values.length)] as T;
   const nodes = 2 + below(3);
   const racks = 1 + below(2);
@@ -95,8 +98,8 @@ ${spec}
       containers: [{ name: main, image: main, resources: { requests: { cpu: ${100 + 100 * below(6)}m, memory: 128Mi } } }]
 `;
   const taints = pick(["Honor", "Ignore"]);
-  const answer = pick(["ScheduleAnyway", "DoNotSchedule"]);
-  const own = `      topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ${answer}, nodeTaintsPolicy: ${taints}, labelSelector: { matchLabels: { app: cart } } }]`;
+  const whenUnsatisfiable = pick(["ScheduleAnyway", "DoNotSchedule"]);
+  const own = `      topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ${whenUnsatisfiable}, nodeTaintsPolicy: ${taints}, labelSelector: { matchLabels: { app: cart } } }]`;
   return [
     scenario,
     [

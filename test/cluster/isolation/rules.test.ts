@@ -8,7 +8,10 @@ import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { edited, memory, messages, WEB_MANIFEST } from "../../scenario/support.js";
 
-/** The small scenario (three nodes in production's two racks, two in local-dr) with these rules. */
+/**
+ * Compiles the small scenario with these rules. It has three nodes in two racks in production, and two nodes
+ * in local-dr.
+ */
 function withRules(...rules: readonly string[]) {
   return edited(
     "  failures:\n",
@@ -30,7 +33,7 @@ function specOf(model: StudyModel["model"]) {
 }
 
 describe("spec.isolation", () => {
-  it("names all mistakes at once, each with its place and what was expected", () => {
+  it("reports all validation errors at once, each with its position and the expected value", () => {
     const found = messages(
       withRules(
         `{ name: a, ${WEB}, over: center }`,
@@ -91,11 +94,11 @@ describe("spec.isolation", () => {
       "2 pods of deployment/default/web: 2 cannot be left when one centre with some is lost",
     ],
     [`{ name: a, ${WEB}, only: { centre: local-dr, rack: production-r1 } }`, "no node is left for"],
-  ])("names the contradiction in %s", (rule, message) => {
+  ])("reports the contradiction in %s", (rule, message) => {
     expect(messages(withRules(rule))).toEqual([expect.stringContaining(`spec.isolation[0]: ${message}`)]);
   });
 
-  it("sees that one rule takes the nodes that another one needs, and that nodes without racks hold any number", () => {
+  it("detects a rule that excludes nodes another rule needs, and allows any number of pods on nodes without a rack", () => {
     const racks = `{ name: racks, ${WEB}, over: rack }`;
     expect(messages(withRules(racks, `{ name: half, ${WEB}, over: centre, survivors: 1/2 }`))).toEqual([
       expect.stringContaining("2 pods of deployment/default/web over 1 centre: the loss of one leaves 0"),
@@ -106,7 +109,7 @@ describe("spec.isolation", () => {
     expect(messages(many)).toEqual([]);
   });
 
-  it("lets a preferred rule ask for what cannot be", () => {
+  it("allows a preferred rule that cannot be satisfied", () => {
     const model = modelOf(withRules(`{ name: a, ${WEB}, apart: site, level: preferred }`));
     expect(specOf(model).affinity?.podAntiAffinity).toMatchObject({
       required: [],
@@ -114,7 +117,7 @@ describe("spec.isolation", () => {
     });
   });
 
-  it("becomes the fields by which kube-scheduler keeps the rules", () => {
+  it("is translated into the pod spec fields that kube-scheduler enforces", () => {
     const spec = specOf(
       modelOf(
         withRules(
@@ -150,7 +153,7 @@ describe("spec.isolation", () => {
     });
   });
 
-  it("keeps others off exclusive nodes by a taint that the owners tolerate", () => {
+  it("keeps other pods off exclusive nodes with a taint that the owners tolerate", () => {
     const model = modelOf(withRules(`{ name: own, ${WEB}, exclusive: { centre: local-dr } }`));
     const taint = { key: "isolation.seatrial.dev/own", effect: "NoSchedule" };
     for (const { centre, taints } of model.topology.nodes) {
@@ -161,7 +164,7 @@ describe("spec.isolation", () => {
     );
   });
 
-  it("is left out by policies that say so, as a whole or one rule", () => {
+  it("can be disabled by a policy, entirely or per rule", () => {
     const model = modelOf(withRules(`{ name: a, ${WEB}, apart: rack }`, `{ name: b, ${WEB}, over: centre }`));
     const plain = modelOf(edited("", ""));
     const under = (...without: string[]) =>
@@ -179,7 +182,7 @@ interface Setting {
   readonly horizon?: string;
 }
 
-/** Two nodes of four cores with two NUMA nodes each, and these manifests. */
+/** Loads a scenario with these manifests and two nodes, each with four cores and two NUMA nodes. */
 function load({ rules, more = "", rollout = "", horizon = "5m" }: Setting, ...manifests: readonly string[]) {
   const scenario = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -218,7 +221,10 @@ ${spec}
 
 const cpu = (cores: number) => `resources: { requests: { cpu: "${cores}", memory: 64Mi } }`;
 
-/** By policy: seconds in which the rule was broken, the most pods, and pods that had a node. */
+/**
+ * For each policy, returns the largest violation of the rule and the number of pods that were bound to a
+ * node.
+ */
 function outcome(compiled: ReturnType<typeof load>, rule: string) {
   const { study, problems } = compiled;
   if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
@@ -231,7 +237,7 @@ function outcome(compiled: ReturnType<typeof load>, rule: string) {
 }
 
 describe("tenants", () => {
-  it("get no more pods than their quota while the run goes on", () => {
+  it("cannot exceed their quota during a run", () => {
     const compiled = load(
       {
         rules: ["{ name: share, of: namespace/shop, atMost: { cpu: 50% } }"],
@@ -244,13 +250,13 @@ describe("tenants", () => {
     ]);
   });
 
-  it("have nobody evicted where their rule says so", () => {
+  it("do not preempt other pods if their rule forbids it", () => {
     const classes = `apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata: { name: high }
 value: 1000
 `;
-    // They come when both nodes are full.
+    // The high-priority pods are created when both nodes are full.
     const rollout = "{ at: 1m, deployment: shop/late, change: { replicas: 2 } }";
     const compiled = load(
       { rules: ["{ name: polite, of: deployment/shop/late, preempts: nobody }"], rollout },
@@ -267,7 +273,7 @@ value: 1000
 });
 
 describe("a manifest's own constraint", () => {
-  it("counts the nodes that a rule leaves, as the scheduler does", () => {
+  it("counts only the nodes that a rule allows, as the scheduler does", () => {
     const spread =
       "      topologySpreadConstraints: [{ maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: web } } }]";
     const rules = ["{ name: here, of: deployment/shop/web, only: { node: one-web-0 } }"];
@@ -281,8 +287,8 @@ describe("a manifest's own constraint", () => {
     ]);
   });
 
-  it("counts no node that lacks the label of another constraint", () => {
-    // Only production has racks: local-dr, empty as it is, does not count for the spread over centres either.
+  it("ignores nodes that lack the topology label of another constraint", () => {
+    // Only production has racks, so the empty local-dr does not count for the spread over centres either.
     const compiled = withRules(
       `{ name: racks, ${WEB}, over: rack }`,
       `{ name: centres, ${WEB}, over: centre }`,
@@ -299,22 +305,22 @@ describe("a manifest's own constraint", () => {
   });
 });
 
-describe("processors", () => {
+describe("exclusive cores", () => {
   const KUBELET = (policy: string) =>
     `  kubelet: { cpuManagerPolicy: static, topologyManagerPolicy: ${policy} }`;
 
-  it("are refused by a kubelet that would have to scatter them", () => {
+  it("are refused by a single-numa-node kubelet if they would span NUMA nodes", () => {
     const rules = ["{ name: together, of: deployment/shop/web, compute: aligned }"];
-    // Three cores never fit on one NUMA node of two.
+    // Three cores never fit on a NUMA node that has two.
     const pods = deployment("web", 1, cpu(3));
     const lenient = load({ rules, more: KUBELET("best-effort"), horizon: "1m" }, pods);
     expect(outcome(lenient, "together")[0]).toEqual([0, 1]);
     const strict = load({ rules, more: KUBELET("single-numa-node"), horizon: "10s" }, pods);
-    // Its ReplicaSet tries again and again.
+    // The ReplicaSet keeps replacing the rejected pod.
     expect(outcome(strict, "together")[0]?.[1]).toBeGreaterThan(5);
   });
 
-  it("need whole cores, and a kubelet that gives them away", () => {
+  it("require whole-core requests and the static CPU manager", () => {
     const rules = ["{ name: cores, of: deployment/shop/web, compute: cores }"];
     const texts = (compiled: ReturnType<typeof load>) =>
       compiled.problems.list().map(({ message }) => message);
@@ -327,7 +333,7 @@ describe("processors", () => {
   });
 });
 
-describe("runtimes", () => {
+describe("runtime rules", () => {
   const KATA = `apiVersion: node.k8s.io/v1
 kind: RuntimeClass
 metadata: { name: kata }
@@ -335,16 +341,16 @@ handler: kata-qemu
 overhead: { podFixed: { cpu: "1" } }
 `;
 
-  it("cost their overhead", () => {
+  it("add the RuntimeClass's overhead to each pod", () => {
     const rules = ["{ name: boxed, of: deployment/shop/web, runtimeClass: kata }"];
-    // Eight cores hold four pods of one core and one of overhead.
+    // Eight cores fit four pods that each request one core plus one core of overhead.
     expect(outcome(load({ rules }, KATA, deployment("web", 8, cpu(1))), "boxed")).toEqual([
       [0, 4],
       [8, 8],
     ]);
   });
 
-  it("name what keeps pods from a Pod Security level", () => {
+  it("report why pods do not meet a Pod Security level", () => {
     const rule = (level: string) => [`{ name: safe, of: deployment/shop/web, podSecurity: ${level} }`];
     const messages = (level: string, container: string) =>
       load({ rules: rule(level) }, deployment("web", 1, container))
@@ -362,7 +368,7 @@ overhead: { podFixed: { cpu: "1" } }
     ]);
   });
 
-  it("warn of pods that a namespace's own level refuses", () => {
+  it("warn about pods that their namespace's Pod Security level rejects", () => {
     const namespace = `apiVersion: v1
 kind: Namespace
 metadata: { name: shop, labels: { pod-security.kubernetes.io/enforce: restricted } }
@@ -374,8 +380,8 @@ metadata: { name: shop, labels: { pod-security.kubernetes.io/enforce: restricted
   });
 });
 
-describe("who belongs to whom", () => {
-  it("finds the workload of a snapshot's pod, and an end where objects own each other", () => {
+describe("workload ownership", () => {
+  it("resolves a snapshot's pod to its Deployment, and terminates on ownership cycles", () => {
     const owned = (kind: string, name: string, by?: readonly [string, string]) => ({
       kind,
       metadata: {
@@ -395,10 +401,10 @@ describe("who belongs to whom", () => {
       owned("ReplicaSet", "snake", ["Deployment", "tail"]),
       owned("Deployment", "tail", ["ReplicaSet", "snake"]),
     ] as unknown as readonly KubernetesObject[];
-    const homes = new WorkloadResolver(objects);
-    expect(objects.slice(0, 3).map((object) => homes.of(object))).toEqual(
+    const resolver = new WorkloadResolver(objects);
+    expect(objects.slice(0, 3).map((object) => resolver.of(object))).toEqual(
       Array(3).fill("deployment/shop/web"),
     );
-    expect(objects.slice(3).map((object) => homes.of(object))).toHaveLength(2);
+    expect(objects.slice(3).map((object) => resolver.of(object))).toHaveLength(2);
   });
 });

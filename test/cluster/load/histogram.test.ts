@@ -1,4 +1,7 @@
-/** Response times that are spread once for a queue, beside the formulas asked class by class with nothing left out. */
+/**
+ * Compares the optimised response time distribution with a direct evaluation of the formulas for every
+ * bucket.
+ */
 import { describe, expect, it } from "vitest";
 import { distributionOf } from "../../../src/cluster/load/rules/histogram.js";
 import { QueueCurve } from "../../../src/cluster/load/rules/queue.js";
@@ -6,15 +9,20 @@ import { Responses } from "../../../src/cluster/load/rules/responses.js";
 import { slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 
-const draws = new RandomStreams("histogram").stream("queues");
-const uniform = (): number => draws.below(1e6) / 1e6;
+const stream = new RandomStreams("histogram").stream("queues");
+const uniform = (): number => stream.below(1e6) / 1e6;
 
-describe("the spread of response times", () => {
-  it("has in each class what the formula leaves between its ends, to the last bit", () => {
+describe("the response time distribution", () => {
+  it("is bit-identical to the formula in every bucket", () => {
     for (let queue = 0; queue < 500; queue++) {
       const servers = 0.5 + 100 * uniform();
       const serviceUs = 1e6 * uniform() ** 3 + 1;
-      const time = { mean: 1, late: 0, utilisation: uniform(), waitForAll: draws.below(2) * 1e7 * uniform() };
+      const time = {
+        mean: 1,
+        late: 0,
+        utilisation: uniform(),
+        waitForAll: stream.below(2) * 1e7 * uniform(),
+      };
       const expected: number[] = [];
       let slower = 1;
       for (let i = 0, endUs = 100; i < 100 && slower > 1e-6; i++, endUs *= 1.2) {
@@ -27,7 +35,7 @@ describe("the spread of response times", () => {
     }
   });
 
-  it("is kept for the same queue, and for none that differs in anything that it follows from", () => {
+  it("is reused only for a queue state with the same inputs", () => {
     const queue = { curve: new QueueCurve(2), inSystem: 3, load: 0.7, serviceUs: 20_000, refusedShare: 0 };
     const responses = new Responses(queue, 1e6);
     expect(responses.isValidFor({ ...queue, refusedShare: 0.5 })).toBe(true);
@@ -35,10 +43,10 @@ describe("the spread of response times", () => {
       expect(responses.isValidFor({ ...queue, ...other })).toBe(false);
   });
 
-  it("rests on Erlang's recursion, which ends early only where its remaining steps change nothing", () => {
+  it("uses an Erlang recursion whose early exit does not change the result", () => {
     let zeros = 0;
     for (let queue = 0; queue < 500; queue++) {
-      const servers = 1 + draws.below(2_000);
+      const servers = 1 + stream.below(2_000);
       const utilisation = uniform();
       const offered = servers * utilisation;
       let blocked = 1;

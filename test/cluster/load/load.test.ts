@@ -1,4 +1,7 @@
-/** Requests that cost something in a whole cluster: queues against theory, everybody accounted for, overload. */
+/**
+ * Tests the load model in a complete cluster: agreement with queueing theory, conservation of requests, and
+ * overload.
+ */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -50,29 +53,30 @@ function run(text: string, manifests: string) {
 }
 
 describe("response times in a cluster", () => {
-  it("are those of M/M/1 where a pod works on one request at a time", () => {
-    // Two pods, 10 ms a request, 50 of 100 a second each: ρ = 0.5, so 20 ms; 1 in 100 takes longer than ln 100 × 20 ms.
+  it("match M/M/1 if a pod processes one request at a time", () => {
+    // Each of two pods gets 50 requests/s of 10 ms, so ρ = 0.5, the mean is 20 ms, and the 99th percentile is
+    // ln 100 × 20 ms.
     const { metric } = run(scenario("100/s", "cpu: 10ms, concurrency: 1"), WEB(2));
     expect(metric("responseTime")).toBeCloseTo(0.02, 3);
     expect(metric("responseTimeP99")).toBeCloseTo(0.0921, 2);
     expect(metric("availability")).toBeCloseTo(1, 6);
   });
 
-  it("are the service time while half of many places are free", () => {
+  it("equal the service time if there is ample spare concurrency", () => {
     const { metric } = run(scenario("100/s", "cpu: 1ms, serviceTime: 40ms"), WEB(2));
     expect(metric("responseTime")).toBeCloseTo(0.04, 4);
   });
 });
 
-describe("too many requests", () => {
-  it("are answered up to the pods' capacity; a full queue refuses the rest", () => {
+describe("requests under overload", () => {
+  it("succeed up to the pods' capacity, and the full queue refuses the rest", () => {
     const { metric, last } = run(scenario("300/s", "cpu: 10ms, queue: 50"), WEB(2));
     expect(last("capacity/default/web")).toBeCloseTo(200, 3);
     expect(last("answered/default/web")).toBeCloseTo(200, 0);
     expect(metric("availability")).toBeCloseTo(2 / 3, 2);
   });
 
-  it("are each answered, given up or still waiting, with retries and patience that ends", () => {
+  it("are all accounted for as successful, failed or in progress, with retries and timeouts", () => {
     const text = scenario(
       "300/s, }, timeout: 2s, retries: 2, shape: { steps: [{ at: 5m, times: 0.3 }]",
       "cpu: 10ms",
@@ -105,8 +109,8 @@ spec:
 `;
   const growing = scenario("100/s }, shape: { steps: [{ at: 2m, times: 4 }]", "cpu: 10ms");
 
-  it("brings the use of CPU to its target when the load grows", () => {
-    // 400 a second at 10 ms are 4 cores: 8 pods at half a core each.
+  it("brings CPU utilisation to its target when the load grows", () => {
+    // 400 requests/s of 10 ms need 4 cores, which is 8 pods at half a core each.
     const { metric, last } = run(growing, WEB(2, HPA));
     expect(last("replicas/deployment/default/web")).toBe(8);
     expect(metric("replicasMax")).toBeLessThanOrEqual(12);
@@ -114,12 +118,12 @@ spec:
     expect(metric("scalings")).toBeGreaterThanOrEqual(2);
   });
 
-  it("is left out under a policy that does without it", () => {
+  it("does not scale under a policy that disables it", () => {
     const { last } = run(`${growing}  policies: [{ name: fixed, without: [horizontal] }]\n`, WEB(2, HPA));
     expect(last("answered/default/web")).toBeCloseTo(200, 0);
   });
 
-  it("has no replicas while nobody asks, and some when users wait, where the feature gate lets it", () => {
+  it("with HPAScaleToZero scales to zero without traffic, and back up when requests wait", () => {
     const queue =
       "{ type: Object, object: { metric: { name: waiting }, describedObject: { kind: Service, name: web }";
     const manifests = WEB(2, HPA)
@@ -157,7 +161,7 @@ describe("probes of an overloaded pod", () => {
       `${probe}: { httpGet: { path: /, port: 80 }, periodSeconds: 5, timeoutSeconds: 1, failureThreshold: 3 }, resources:`,
     );
 
-  it("take it out of service while its queue is long, and bring it back when it has drained", () => {
+  it("mark it unready while its queue is long, and ready again once the queue has drained", () => {
     const text = scenario(
       "100/s }, shape: { steps: [{ at: 3m, times: 3 }, { at: 5m, times: 0.5 }]",
       "cpu: 10ms",
@@ -176,7 +180,7 @@ describe("probes of an overloaded pod", () => {
     expect(ready()).toBe(2);
   });
 
-  it("restart it, which loses what it had and leaves more to the others", () => {
+  it("restart it, which fails its requests in flight and lowers availability", () => {
     const { metric } = run(scenario("300/s", "cpu: 10ms"), probed("livenessProbe"));
     const calm = run(scenario("100/s", "cpu: 10ms"), probed("livenessProbe"));
     expect(metric("availability")).toBeLessThan(0.6);

@@ -1,4 +1,4 @@
-/** Pods that use too much memory in a whole cluster: killed in place, or evicted and made anew elsewhere. */
+/** Tests OOM kills and memory-pressure evictions in a complete cluster. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -6,7 +6,7 @@ import { clusterOf, studyOf } from "../scenarios.js";
 const deployment = (name: string, replicas: number, resources: string, more = ""): string =>
   `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name} }, spec: { replicas: ${replicas}, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { containers: [{ name: c, image: c, resources: ${resources} }]${more} } } } }`;
 
-/** Two nodes with 4 GiB each; `load` says what the pods use. */
+/** Runs two nodes with 4 GiB each. `load` specifies the pods' memory usage. */
 function cluster(objects: readonly string[], load: string) {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -32,19 +32,21 @@ ${objects.map((object) => `      - ${object}`).join("\n")}
   return { store, counts };
 }
 
-describe("memory", () => {
-  it("of a container above its limit gets that killed and started again, with longer and longer waits", () => {
+describe("excess memory usage", () => {
+  it("above a container's limit causes OOM kills and restarts with increasing backoff", () => {
     const web = deployment("web", 1, "{ limits: { memory: 1Gi } }");
     const { store, counts } = cluster([web], "{ of: deployment/default/web, cpu: 1ms, memory: 1100Mi }");
     expect(store.pods).toHaveLength(1);
-    // At once, then after 10, 20, 40 and 80 s, and the time that each start takes.
+    // The first restart is immediate, and the next ones follow after 10, 20, 40 and 80 s plus the start-up
+    // time.
     expect(store.pod(0).restarts).toBeGreaterThanOrEqual(4);
     expect(store.pod(0).restarts).toBeLessThanOrEqual(6);
     expect(counts.memoryEvictions).toBe(0);
   });
 
-  it("that runs out on a node costs the pod furthest above its request, which is made anew elsewhere", () => {
-    // All on the first node at first: 2 GiB and 2.05 GiB are more than it may use by less than 100 MiB.
+  it("on a node evicts the pod that exceeds its request the most", () => {
+    // Both pods are pinned to the first node, and their 2 GiB + 2.05 GiB exceed its allocatable memory by
+    // less than 100 MiB.
     const here = ", nodeSelector: { kubernetes.io/hostname: dc-w-0 }";
     const objects = [
       deployment("modest", 1, "{ requests: { memory: 2Gi } }", here),
@@ -57,11 +59,11 @@ describe("memory", () => {
     expect(ended.length).toBeGreaterThan(0);
     expect(new Set(ended)).toEqual(new Set(["deployment/default/greedy"]));
     expect(counts.memoryKills).toBe(0);
-    // The API may not have heard of the last one.
+    // The API may not reflect the last eviction yet.
     expect((counts.memoryEvictions ?? 0) - ended.length).toBeLessThanOrEqual(1);
   });
 
-  it("that is gone before the kubelet looks has the kernel kill in place", () => {
+  it("that exhausts a node before the kubelet polls causes OOM kills instead of evictions", () => {
     const objects = [deployment("web", 4, "{ requests: { memory: 1Gi } }")];
     const { store, counts } = cluster(objects, "{ of: deployment/default/web, cpu: 1ms, memory: 3Gi }");
     expect(counts.memoryKills).toBeGreaterThan(0);

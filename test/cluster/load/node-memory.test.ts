@@ -1,4 +1,6 @@
-/** Who has to go when a node runs short of memory: the kubelet's order, and the kernel's. */
+/**
+ * Tests the order in which the kubelet evicts pods and the kernel kills them when a node is low on memory.
+ */
 import { describe, expect, it } from "vitest";
 import {
   evictionOrder,
@@ -20,7 +22,7 @@ const user = (name: string, used: number, request: number, more: Partial<MemoryU
 const names = (users: readonly Named[]): string[] => users.map(({ name }) => name);
 
 describe("the kubelet evicts", () => {
-  it("pods above their requests first, whatever their priority, then those of low priority, then the greatest excess", () => {
+  it("pods above their requests first, then by ascending priority, then by the largest excess", () => {
     const users = [
       user("modest", 1, 2, { priority: -5 }),
       user("important and greedy", 4, 1, { priority: 1_000 }),
@@ -37,7 +39,7 @@ describe("the kubelet evicts", () => {
     ]);
   });
 
-  it("a big BestEffort pod before a small excess, and never critical pods", () => {
+  it("a large BestEffort pod before a pod slightly above its request, and never a critical pod", () => {
     const users = [
       user("dns", 9, 0, { priority: 2_000_000_000 }),
       user("burstable", 2, 1),
@@ -52,15 +54,16 @@ describe("the kernel", () => {
     ["Guaranteed", 1, 0, -997],
     ["BestEffort", 0, 0, 1_000],
     ["Burstable", 1, 0, 900],
-    // A request of next to nothing, and one of all there is, stay between the other classes.
+    // With a tiny request or a request for the whole node, the score stays between those of the other
+    // classes.
     ["Burstable", 0.001, 0, 999],
     ["Burstable", 10, 0, 3],
     ["Burstable", 1, 2_000_001_000, -997],
-  ] as const)("scores %s pods with a request of %s of 10 GiB and priority %s by %s", (qos, request, priority, score) => {
+  ] as const)("gives %s pods with a request of %s of 10 GiB and priority %s an oom_score_adj of %s", (qos, request, priority, score) => {
     expect(oomScoreAdjustment({ qos, priority, requestBytes: request * GIB }, 10 * GIB)).toBe(score);
   });
 
-  it("kills by use and class together: who is far above a small request before a larger pod within its own", () => {
+  it("kills a pod far above a small request before a larger pod that is within its request", () => {
     const guaranteed = user("guaranteed", 5, 5, { qos: "Guaranteed" });
     const large = user("large", 3, 3);
     const greedy = user("greedy", 2, 1);

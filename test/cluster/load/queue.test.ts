@@ -1,9 +1,12 @@
-/** Queues by formula and fluid against theory: M/M/1, M/M/c, overload, and the balance of requests. */
+/**
+ * Tests the queue formulas and the fluid model against theory: M/M/1, M/M/c, overload, and conservation of
+ * requests.
+ */
 import { describe, expect, it } from "vitest";
 import { QueueCurve, responseTime } from "../../../src/cluster/load/rules/queue.js";
 import { meanInSystem, slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 
-/** Steps of one second until nothing changes. */
+/** Runs one-second steps until the queue has reached its steady state. */
 function settle(curve: QueueCurve, perSecond: number, capacity: number): number {
   let inSystem = 0;
   for (let second = 0; second < 20_000; second++) {
@@ -12,8 +15,8 @@ function settle(curve: QueueCurve, perSecond: number, capacity: number): number 
   return inSystem;
 }
 
-describe("formulas", () => {
-  it("M/M/1: everyone waits with probability ρ, ρ/(1 − ρ) are there, response times are exponential", () => {
+describe("the queueing formulas", () => {
+  it("give M/M/1 a waiting probability of ρ, a mean of ρ/(1 − ρ) requests and exponential response times", () => {
     for (const load of [0.1, 0.5, 0.8, 0.95]) {
       expect(waitingProbability(1, load)).toBeCloseTo(load, 12);
       expect(meanInSystem(1, load)).toBeCloseTo(load / (1 - load), 9);
@@ -21,36 +24,37 @@ describe("formulas", () => {
     }
   });
 
-  it("M/M/c: Erlang C as in the published tables", () => {
-    // Two servers at ρ = 0.5: 2ρ²/(1 + ρ) = 1/3; ten at ρ = 0.8: 0.4092.
+  it("match the published Erlang C tables for M/M/c", () => {
+    // Two servers at ρ = 0.5 give 2ρ²/(1 + ρ) = 1/3, and ten servers at ρ = 0.8 give 0.4092.
     expect(waitingProbability(2, 0.5)).toBeCloseTo(1 / 3, 12);
     expect(waitingProbability(10, 0.8)).toBeCloseTo(0.4092, 4);
   });
 
-  it("the share of slow requests falls from 1 to 0 with the limit, and its integral is the mean", () => {
+  it("give a tail probability whose integral is the mean response time", () => {
     let integral = 0;
     for (let time = 0; time < 400; time += 0.01) integral += 0.01 * slowerThan(time + 0.005, 4, 0.9);
     expect(integral).toBeCloseTo(meanInSystem(4, 0.9) / (4 * 0.9), 2);
   });
 });
 
-describe("a queue as a fluid", () => {
+describe("the fluid queue", () => {
   it.each([
     [1, 0.3],
     [1, 0.9],
     [4, 0.7],
     [64, 0.95],
-  ])("settles with %d servers at load %d within a thousandth of M/M/c", (servers, load) => {
+  ])("with %d servers at load %d converges to within 0.1 % of M/M/c", (servers, load) => {
     const capacity = 100 * servers;
     const inSystem = settle(new QueueCurve(servers), load * capacity, capacity);
     const expected = meanInSystem(servers, load);
     expect(Math.abs(inSystem / expected - 1)).toBeLessThan(1e-3);
     const { mean } = responseTime(new QueueCurve(servers), inSystem, load, 0.01, Number.POSITIVE_INFINITY);
-    // Little's law: requests there over arrivals.
+    // By Little's law, the mean response time is the number of requests in the system divided by the arrival
+    // rate.
     expect(mean / (expected / (load * capacity))).toBeCloseTo(1, 2);
   });
 
-  it("above capacity it serves what it can, and grows by the rest", () => {
+  it("serves at full capacity under overload, and grows by the excess", () => {
     const curve = new QueueCurve(2);
     let inSystem = 0;
     for (let second = 0; second < 100; second++) {
@@ -58,14 +62,15 @@ describe("a queue as a fluid", () => {
     }
     expect(inSystem).toBeGreaterThan(49 * 100);
     expect(inSystem).toBeLessThan(51 * 100);
-    // 5,000 requests ahead at 100 a second: 50 s for everybody, so none within 40 s and all within 60 s.
+    // A backlog of 5,000 requests at 100 per second takes 50 s, so none finish within 40 s and all within 60
+    // s.
     const serviceTime = 0.02;
     expect(responseTime(curve, inSystem, 1.5, serviceTime, 40).late).toBeGreaterThan(0.99);
     expect(responseTime(curve, inSystem, 1.5, serviceTime, 60).late).toBeLessThan(0.01);
     expect(responseTime(curve, inSystem, 1.5, serviceTime, 60).mean).toBeCloseTo(50, -0.5);
   });
 
-  it("loses and makes no request, whatever comes", () => {
+  it("conserves requests for any arrivals and capacity", () => {
     const curve = new QueueCurve(3.5);
     let inSystem = 0;
     let arrived = 0;

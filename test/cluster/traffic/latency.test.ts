@@ -1,4 +1,4 @@
-/** The network's part of an answer's time, reckoned by hand for lines of constant length. */
+/** Compares network latency with values calculated directly for links with constant delays. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { CallModel } from "../../../src/cluster/discovery/rules/model.js";
@@ -8,14 +8,17 @@ import { Proxies } from "../../../src/cluster/traffic/proxies.js";
 import { Traffic } from "../../../src/cluster/traffic/traffic.js";
 import { deployment, Harness, service } from "../workload-harness.js";
 
-/** There and back within a centre (2 × 100 µs), and to the other site (2 × 15 ms), each with 10 µs of hops and 5 of rules. */
+/**
+ * A round trip within a centre (2 × 100 µs) and to the other site (2 × 15 ms), each plus 10 µs for the
+ * container network and 5 µs for kube-proxy.
+ */
 const NEAR_US = 200 + 10 + 5;
 const FAR_US = 30_000 + 10 + 5;
 
 function latencies(more: Partial<TrafficModel>, calls: readonly CallModel[] = []) {
   const harness = new Harness({
     objects: [service("web"), deployment("web", 1), service("back"), deployment("back", 1)],
-    // All pods stand at remote.
+    // All pods run in the remote centre.
     nodes: [1, 1, 1],
     nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }),
     traffic: [{ namespace: "shop", service: "web", ratePerSecond: [3, 0, 1], ...more }],
@@ -47,16 +50,16 @@ function latencies(more: Partial<TrafficModel>, calls: readonly CallModel[] = []
 }
 
 describe("latency", () => {
-  it("is two round trips on a new connection and one on an open one, from each centre its own", () => {
+  it("is two round trips on a new connection and one with keep-alive, reported per home centre", () => {
     const opened = latencies({});
     expect(opened["latencyP50 production"]).toBeCloseTo(2 * FAR_US, 0);
     expect(opened["latencyP99 remote"]).toBeCloseTo(2 * NEAR_US, 0);
-    // Three of four users are far away.
+    // Three quarters of the users are at the other site.
     expect(opened["latencyP50 all"]).toBeCloseTo(2 * FAR_US, 0);
     expect(latencies({ kept: 1 })["latencyP50 production"]).toBeCloseTo(FAR_US, 0);
   });
 
-  it("has the calls that a pod makes before it answers, in as many requests as need them", () => {
+  it("includes a pod's calls to other Services, for the fraction of requests that make them", () => {
     const call: CallModel = {
       from: "deployment/shop/web",
       namespace: "shop",

@@ -1,4 +1,6 @@
-/** Ingress and HTTPRoute: which Service gets a request, and what is answered where there is none. */
+/**
+ * Tests which Service an Ingress or HTTPRoute sends a request to, and the status returned if there is none.
+ */
 import { describe, expect, it } from "vitest";
 import {
   backendFractions,
@@ -24,20 +26,25 @@ function objectsOf(text: string) {
   return { objects, warnings: problems.list().map(({ message }) => message) };
 }
 
-/** `host path` to who gets it: "name", "30 % name", "503 name"; 404 where no rule is met. */
-function answers(text: string, asked: readonly string[], more: Partial<HttpRequest> = {}): string[] {
+/**
+ * Describes the backends for each `host path` request as "name", "30 % name" or "503 name", or as "404" if no
+ * rule matches.
+ */
+function backendsFor(text: string, requests: readonly string[], more: Partial<HttpRequest> = {}): string[] {
   const { objects } = objectsOf(text);
   const routes = objects.flatMap((one) => (one.kind === "Ingress" || one.kind === "HTTPRoute" ? [one] : []));
   const serviceNamed = (name: string) =>
     objects.flatMap((one) =>
       one.kind === "Service" && `${one.metadata.namespace}/${one.metadata.name}` === name ? [one] : [],
     )[0];
-  const said = ({ backend, share, refusal }: RoutedFraction): string =>
+  const describeBackend = ({ backend, share, refusal }: RoutedFraction): string =>
     `${share === 1 ? "" : `${100 * share} % `}${refusal === undefined ? "" : `${refusal.status} `}${backend.service.split("/")[1]}`;
-  return asked.map((one) => {
+  return requests.map((one) => {
     const [host = "", path = ""] = one.split(" ");
-    const met = ruleFor(routes, { host, path, ...more });
-    return met === undefined ? "404" : backendFractions(met, serviceNamed).map(said).join(", ");
+    const matched = ruleFor(routes, { host, path, ...more });
+    return matched === undefined
+      ? "404"
+      : backendFractions(matched, serviceNamed).map(describeBackend).join(", ");
   });
 }
 
@@ -56,17 +63,17 @@ describe("an Ingress", () => {
      { path: /new, pathType: ImplementationSpecific, ${backend("new")} }`,
   );
 
-  it("gives a request to the exact path, then to the longest prefix by whole words", () => {
-    const asked = ["/", "/cart", "/cart/7", "/cartoon", "/cart/old", "/cart/old/1", "/newest"];
+  it("prefers an exact path, then the longest prefix of whole path segments", () => {
+    const requests = ["/", "/cart", "/cart/7", "/cartoon", "/cart/old", "/cart/old/1", "/newest"];
     expect(
-      answers(
+      backendsFor(
         SHOP,
-        asked.map((path) => `shop.example ${path}`),
+        requests.map((path) => `shop.example ${path}`),
       ),
     ).toEqual(["web", "cart", "cart", "web", "old", "cart", "new"]);
   });
 
-  it("of the most specific host alone decides: what that does not know is answered 404", () => {
+  it("uses only the rules of the most specific host, and returns 404 if none of them matches", () => {
     const hosts = [
       ingress("any", "", `{ path: /, pathType: ImplementationSpecific, ${backend("old")} }`),
       ingress(
@@ -77,16 +84,21 @@ describe("an Ingress", () => {
       ingress("own", "host: api.shop.example, ", `{ path: /v1, pathType: Prefix, ${backend("cart")} }`),
     ].join("\n---\n");
     expect(
-      answers(hosts, ["x.example /", "a.shop.example /", "api.shop.example /v1/x", "api.shop.example /v2"]),
+      backendsFor(hosts, [
+        "x.example /",
+        "a.shop.example /",
+        "api.shop.example /v1/x",
+        "api.shop.example /v2",
+      ]),
     ).toEqual(["old", "new", "cart", "404"]);
   });
 
-  it("answers 503 for a Service or a port that is not there; a port may be the pods', or a name", () => {
+  it("accepts a port by number, target port or name, and returns 503 for a missing Service or port", () => {
     const paths = ["number: 80", "number: 8080", "name: http", "number: 81", "name: admin"]
-      .map((port, nth) => `{ path: /${nth}, pathType: Prefix, ${backend("web", port)} }`)
+      .map((port, index) => `{ path: /${index}, pathType: Prefix, ${backend("web", port)} }`)
       .concat(`{ path: /gone, pathType: Prefix, ${backend("gone")} }`);
     const text = ingress("ports", "", paths.join(", "));
-    expect(answers(text, ["x /0", "x /1", "x /2", "x /3", "x /4", "x /gone"])).toEqual([
+    expect(backendsFor(text, ["x /0", "x /1", "x /2", "x /3", "x /4", "x /gone"])).toEqual([
       "web",
       "web",
       "web",
@@ -96,13 +108,13 @@ describe("an Ingress", () => {
     ]);
   });
 
-  it("has a default backend for what no path of its hosts takes", () => {
+  it("uses its default backend for unmatched paths on its hosts", () => {
     const text = ingress("d", "host: a.example, ", `{ path: /x, pathType: Prefix, ${backend("web")} }`);
     const withDefault = text.replace(
       "spec: {",
       "spec: { defaultBackend: { service: { name: old, port: { number: 80 } } },",
     );
-    expect(answers(withDefault, ["a.example /x", "a.example /y", "b.example /x"])).toEqual([
+    expect(backendsFor(withDefault, ["a.example /x", "a.example /y", "b.example /x"])).toEqual([
       "web",
       "old",
       "404",
@@ -114,34 +126,34 @@ describe("an HTTPRoute", () => {
   const route = (rules: string, hosts = "shop.example") =>
     `kind: HTTPRoute\nmetadata: { name: shop }\nspec: { hostnames: [${hosts}], rules: [${rules}] }`;
 
-  it("shares requests out by weight, and answers 500 for the part of a missing Service", () => {
+  it("splits requests by weight, and returns 500 for the fraction of a missing Service or port", () => {
     const text = route(
       `{ backendRefs: [{ name: old, port: 80, weight: 7 }, { name: gone, port: 80, weight: 1 }, { name: new, port: 8080, weight: 2 }] }`,
     );
-    expect(answers(text, ["shop.example /", "other.example /"])).toEqual([
+    expect(backendsFor(text, ["shop.example /", "other.example /"])).toEqual([
       "70 % old, 10 % 500 gone, 20 % 500 new",
       "404",
     ]);
   });
 
-  it("has rules for a method, headers and a query, which leave other requests alone", () => {
+  it("matches on method, headers and query without affecting other requests", () => {
     const text = route(
       `{ matches: [{ headers: [{ name: Canary, value: "1" }] }], backendRefs: [{ name: new, port: 80 }] },
        { matches: [{ method: POST, headers: [{ name: canary, value: "[0-9]", type: RegularExpression }] }], backendRefs: [{ name: cart, port: 80 }] },
        { matches: [{ queryParams: [{ name: v, value: old }] }], backendRefs: [{ name: old, port: 80 }] },
        { backendRefs: [{ name: web, port: 80 }] }`,
     );
-    const asked = (more: Partial<HttpRequest>) => answers(text, ["shop.example /"], more)[0];
-    expect(asked({})).toBe("web");
-    expect(asked({ headers: { CANARY: "1" } })).toBe("new");
-    expect(asked({ headers: { canary: "12" } })).toBe("web");
-    // The method counts before headers, and headers before the query.
-    expect(asked({ headers: { canary: "1" }, method: "POST" })).toBe("cart");
-    expect(asked({ headers: { canary: "1" }, query: { v: "old" } })).toBe("new");
-    expect(asked({ query: { v: "old" } })).toBe("old");
+    const requests = (more: Partial<HttpRequest>) => backendsFor(text, ["shop.example /"], more)[0];
+    expect(requests({})).toBe("web");
+    expect(requests({ headers: { CANARY: "1" } })).toBe("new");
+    expect(requests({ headers: { canary: "12" } })).toBe("web");
+    // The method takes precedence over headers, and headers over the query.
+    expect(requests({ headers: { canary: "1" }, method: "POST" })).toBe("cart");
+    expect(requests({ headers: { canary: "1" }, query: { v: "old" } })).toBe("new");
+    expect(requests({ query: { v: "old" } })).toBe("old");
   });
 
-  it("takes a regular expression for the whole path, before prefixes and after exact paths", () => {
+  it("matches a regular expression against the whole path, after exact paths and before prefixes", () => {
     const rule = (type: string, path: string, name: string) =>
       `{ matches: [{ path: { type: ${type}, value: "${path}" } }], backendRefs: [{ name: ${name}, port: 80 }] }`;
     const text = route(
@@ -153,7 +165,7 @@ describe("an HTTPRoute", () => {
       ].join(", "),
     );
     expect(
-      answers(
+      backendsFor(
         text,
         ["/items/of/the/shop", "/items/1", "/items/", "/x/items/2", "/a"].map(
           (path) => `shop.example ${path}`,
@@ -167,19 +179,19 @@ describe("an HTTPRoute", () => {
 });
 
 describe("an Ingress with regular expressions", () => {
-  it("makes such of all paths of its host: from the beginning, in any case, the longest first", () => {
+  it("makes all paths of its host case-insensitive patterns anchored at the start, longest first", () => {
     const pattern = ingress(
       "a",
       "host: a.example, ",
       `{ path: "/item/[0-9]+", pathType: ImplementationSpecific, ${backend("cart")} }`,
     ).replace("name: a }", 'name: a, annotations: { nginx.ingress.kubernetes.io/use-regex: "true" } }');
-    const others = ["a.example", "b.example"].map((host, nth) =>
-      ingress(`o${nth}`, `host: ${host}, `, `{ path: /item, pathType: Exact, ${backend("web")} }`),
+    const others = ["a.example", "b.example"].map((host, index) =>
+      ingress(`o${index}`, `host: ${host}, `, `{ path: /item, pathType: Exact, ${backend("web")} }`),
     );
-    const asked = ["/item/7/x", "/ITEM/7", "/item/x", "/x/item"];
+    const requests = ["/item/7/x", "/ITEM/7", "/item/x", "/x/item"];
     expect(
-      answers([pattern, ...others].join("\n---\n"), [
-        ...asked.map((path) => `a.example ${path}`),
+      backendsFor([pattern, ...others].join("\n---\n"), [
+        ...requests.map((path) => `a.example ${path}`),
         "b.example /item/x",
         "b.example /item",
       ]),

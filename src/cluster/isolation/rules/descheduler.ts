@@ -167,12 +167,12 @@ function duplicates(nodes: readonly NodeInfo[], pods: readonly RunningPod[]): Ru
     if (first === undefined || siblings.length < 2) return [];
     const targets = nodes.filter((node) => accepts(node, first.spec)).length;
     if (targets < 2) return [];
-    const share = Math.ceil(siblings.length / targets);
+    const maxPerNode = Math.ceil(siblings.length / targets);
     const countsByNode = new Map<number, number>();
     return siblings.filter(({ node }) => {
       const count = (countsByNode.get(node) ?? 0) + 1;
       countsByNode.set(node, count);
-      return count > share;
+      return count > maxPerNode;
     });
   });
 }

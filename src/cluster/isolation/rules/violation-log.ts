@@ -85,10 +85,10 @@ export class PeakTracker<Detail> {
    * Sets the value from `now` on. `detail` is called only for a possible new peak. Periods with the value 0
    * are not counted.
    */
-  set(now: Micros, share: number, detail: () => Detail): void {
+  set(now: Micros, value: number, detail: () => Detail): void {
     this.#accumulate(now);
-    this.#value = share;
-    if (share > this.worstShare) this.#detail = detail();
+    this.#value = value;
+    if (value > this.worstShare) this.#detail = detail();
   }
 
   finish(now: Micros): void {

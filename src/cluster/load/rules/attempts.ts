@@ -43,9 +43,9 @@ export class Attempts {
     const toSend = this.#toSend;
     let all = 0;
     for (let k = 0; k < inProgress.length; k++) all += (inProgress[k] as number) + (toSend[k] as number);
-    const share = (part: number): number => (all > 0 ? Math.min(1, part / all) : 0);
-    const answeredFraction = share(answered);
-    const failedFraction = Math.min(share(failed), 1 - answeredFraction);
+    const fractionOf = (part: number): number => (all > 0 ? Math.min(1, part / all) : 0);
+    const answeredFraction = fractionOf(answered);
+    const failedFraction = Math.min(fractionOf(failed), 1 - answeredFraction);
     let retried = 0;
     for (let k = 0; k < inProgress.length; k++) {
       const now = (inProgress[k] as number) + (toSend[k] as number);

@@ -60,7 +60,7 @@ export class PodDistribution {
    * Returns that number as a fraction of the desired pods, or of the running pods if there are more. Returns
    * 0 until the workload has been complete.
    */
-  share(domain: Domain): number {
+  maxFraction(domain: Domain): number {
     return this.complete ? this.maxPods(domain) / Math.max(1, this.#desired, this.total) : 0;
   }
 

@@ -1,4 +1,4 @@
-/** Nodes that are ordered when pods find no place, and given back when nobody would miss them. */
+/** Tests the Cluster Autoscaler's scale-up and scale-down in a complete cluster. */
 import { describe, expect, it } from "vitest";
 import { clusterOf, studyOf } from "../scenarios.js";
 
@@ -48,9 +48,9 @@ function clusterWith(nodes: string, autoscaling: string, replicas: number, more 
   return { cluster, count, pending };
 }
 
-describe("an autoscaler of nodes", () => {
-  it("orders what pending pods need, which come after their provisioning, with room for the DaemonSets' pods", () => {
-    // 4 cores less 100m hold one pod of 3 cores: 5 pods need 5 nodes.
+describe("the Cluster Autoscaler", () => {
+  it("adds the nodes that Pending pods need after the provisioning delay, allowing for DaemonSet pods", () => {
+    // A node with 4 cores minus 100m fits one pod of 3 cores, so 5 pods need 5 nodes.
     const { cluster, count, pending } = clusterWith("count: 1, max: 8", "", 5);
     cluster.sim.run(1.5 * MINUTE);
     expect([count(), pending()]).toEqual([1, 4]);
@@ -58,31 +58,31 @@ describe("an autoscaler of nodes", () => {
     expect([count(), pending()]).toEqual([5, 0]);
   });
 
-  it("stays within the pool's limit", () => {
+  it("does not exceed the pool's maximum size", () => {
     const { cluster, count, pending } = clusterWith("count: 1, max: 3", "", 5);
     cluster.sim.run(10 * MINUTE);
     expect([count(), pending()]).toEqual([3, 2]);
   });
 
-  it("gives back what has been unneeded for ten minutes, down to the minimum, and pods move before", () => {
+  it("removes nodes that have been unneeded for ten minutes, down to the pool's minimum size", () => {
     const less = "    rollouts: [{ at: 5m, deployment: default/web, change: { replicas: 1 } }]\n";
     const { cluster, count, pending } = clusterWith("count: 4, min: 2, max: 4", "", 4, less);
     cluster.sim.run(14 * MINUTE);
     expect(count()).toBe(4);
     cluster.sim.run(20 * MINUTE);
     expect([count(), pending()]).toEqual([2, 0]);
-    // Nothing is left of the agents of nodes that went.
+    // The DaemonSet pods of the removed nodes are gone too.
     expect([...cluster.store.livePods].filter(({ workload }) => workload.includes("agent"))).toHaveLength(2);
   });
 
-  describe("drains through the eviction API", () => {
+  describe("drains through the Eviction API", () => {
     const budget = (name: string) => `---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: ${name} }
 spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
 `;
-    /** A small pod on each of two nodes, for 20 minutes. */
+    /** Runs two nodes with one small pod each for 20 minutes. */
     function drained(budgets: string) {
       const files = { "web.yaml": WEB(2).replace('cpu: "3"', "cpu: 500m") + budgets };
       const { cluster } = clusterOf(studyOf(scenario("count: 2, min: 1, max: 2", "", ""), files));
@@ -101,12 +101,13 @@ spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
       };
     }
 
-    it("which tells a Job's podFailurePolicy why a pod went", () => {
+    it("which sets the disruption reason that a Job's podFailurePolicy matches on", () => {
       expect(drained(budget("one"))).toMatchObject({ nodes: 1, reasons: ["EvictionByEvictionAPI"] });
     });
 
-    it("which lets no pod with two budgets go: after two minutes the node may be used again", () => {
-      // 5 s after the mark, then each 10 s: the first try that would be later than 120 s is none.
+    it("which refuses a pod with two budgets, so the node is untainted after two minutes", () => {
+      // The first attempt is 5 s after the taint, with a retry every 10 s. The drain is abandoned at the
+      // first retry past the 120 s limit.
       expect(drained(budget("one") + budget("two"))).toEqual({
         nodes: 2,
         reasons: [],
@@ -115,7 +116,7 @@ spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
     });
   });
 
-  it("waits in vain where the provider has none left, and leaves the pool alone for a while", () => {
+  it("leaves pods Pending if the provider is out of stock", () => {
     const { cluster, count, pending } = clusterWith("count: 1, max: 8, stock: 2", "", 4);
     cluster.sim.run(18 * MINUTE);
     expect([count(), pending()]).toEqual([2, 2]);

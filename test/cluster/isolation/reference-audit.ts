@@ -1,4 +1,7 @@
-/** The audit's slow twin: looks at every pod again for every question, and knows the rules from their sentences alone. */
+/**
+ * The reference implementation of the audit. It scans all pods for every query, and evaluates each rule
+ * directly from its definition.
+ */
 import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
 import type { Model } from "../../../src/cluster/model.js";
@@ -11,14 +14,14 @@ const LABELS = {
   node: "kubernetes.io/hostname",
 } as const;
 
-export class LiteralChecker {
+export class ReferenceAudit {
   readonly #cluster: Cluster;
   readonly #model: Model;
   readonly #complete = new Set<string>();
-  /** Pods whose containers run, whatever the API believes. */
+  /** The pods whose containers are running, regardless of their status in the API. */
   #running: PodRecord[] = [];
 
-  /** Grows with what it is told besides the API's changes. */
+  /** Counts container starts and stops, which the API revision does not reflect. */
   changes = 0;
 
   constructor(cluster: Cluster, model: Model) {
@@ -30,7 +33,7 @@ export class LiteralChecker {
     });
   }
 
-  /** Pods that have a node and will stay there. */
+  /** Returns the pods that are bound to a node and neither terminating nor finished. */
   #pods(): PodRecord[] {
     return [...this.#cluster.store.livePods].filter(
       ({ node, deletingUs, phase }) =>
@@ -47,13 +50,13 @@ export class LiteralChecker {
     return this.#cluster.network.nodeOnNetwork(node) && this.#cluster.network.isCentrePowered(centre);
   }
 
-  #asked(workload: string): number {
+  #desired(workload: string): number {
     const { deployments, statefulSets } = this.#cluster.store;
     return [...deployments, ...statefulSets].find((one) => one.workload === workload)?.replicas ?? 0;
   }
 
-  /** To be called after every event: which workloads have had all their pods. */
-  look(): void {
+  /** Records which workloads have had all their pods. Must be called after every event. */
+  update(): void {
     const running = this.#pods().filter(({ node }) => this.#isUp(node));
     const { deployments, statefulSets } = this.#cluster.store;
     for (const { workload, replicas } of [...deployments, ...statefulSets]) {
@@ -62,7 +65,7 @@ export class LiteralChecker {
     }
   }
 
-  /** The same of the one spread constraint that a Deployment's manifest has. */
+  /** Like {@link extent}, for the single spread constraint in a Deployment's manifest. */
   manifestExtent(workload: string): number {
     const deployment = this.#cluster.store.deployments.find((one) => one.workload === workload);
     const { spec } = deployment?.template ?? {};
@@ -71,12 +74,12 @@ export class LiteralChecker {
     const counts = new Map<string, number>();
     for (const { id, exists, taints } of this.#cluster.store.nodes) {
       const zone = this.#domain(id, "centre") ?? "";
-      const welcome = taints.every(
+      const isTolerated = taints.every(
         ({ key, effect }) =>
           effect === "PreferNoSchedule" ||
           spec.tolerations.some((one) => one.key === key && (one.effect === "" || one.effect === effect)),
       );
-      if (!exists || (constraint.nodeTaintsPolicy === "Honor" && !welcome)) continue;
+      if (!exists || (constraint.nodeTaintsPolicy === "Honor" && !isTolerated)) continue;
       const own = this.#pods().filter((pod) => pod.node === id && pod.workload === workload).length;
       counts.set(zone, (counts.get(zone) ?? 0) + own);
     }
@@ -84,7 +87,7 @@ export class LiteralChecker {
     return Math.max(0, (sorted.at(-1) ?? 0) - (sorted[0] ?? 0) - constraint.maxSkew);
   }
 
-  /** Pods that stand wrong under the rule, or would be missing. */
+  /** Returns the number of pods that are misplaced or missing under the rule. */
   extent({ demand, of }: IsolationRule, workload: string): number {
     const pods = this.#pods();
     const own = pods.filter((pod) => pod.workload === workload);
@@ -110,7 +113,7 @@ export class LiteralChecker {
         const least =
           "pods" in demand.least
             ? demand.least.pods
-            : Math.ceil(demand.least.share * this.#asked(workload) - 1e-9);
+            : Math.ceil(demand.least.share * this.#desired(workload) - 1e-9);
         const left = [...domains].map(
           (domain) => up.filter(({ node }) => this.#domain(node, demand.over) !== domain).length,
         );
@@ -149,11 +152,12 @@ export class LiteralChecker {
         return owners.filter((pod) => !inside(pod)).length + foreign.filter(inside).length;
       }
       case "kernel": {
-        const shares = ({ template }: PodRecord): boolean => template.spec.runtimeClassName !== "kata";
+        const sharesKernel = ({ template }: PodRecord): boolean => template.spec.runtimeClassName !== "kata";
         const others = pods.filter(
-          (pod) => shares(pod) && demand.others.some(({ namespaces }) => namespaces.includes(pod.namespace)),
+          (pod) =>
+            sharesKernel(pod) && demand.others.some(({ namespaces }) => namespaces.includes(pod.namespace)),
         );
-        return own.filter((pod) => shares(pod) && others.some(({ node }) => node === pod.node)).length;
+        return own.filter((pod) => sharesKernel(pod) && others.some(({ node }) => node === pod.node)).length;
       }
       case "atMost": {
         const tenants = pods.filter((pod) => of.includes(pod.workload));
@@ -165,13 +169,15 @@ export class LiteralChecker {
           0,
         );
         const nodes = this.#cluster.store.nodes.filter(({ id, exists }) => exists && this.#isUp(id));
-        const there = nodes.reduce(
+        const capacity = nodes.reduce(
           (sum, { id }) => sum + milli(this.#model.topology.nodes[id]?.allocatable.cpu),
           0,
         );
         const tooMany = demand.amounts.map(({ resource, share = 0, amount }) => {
           if (resource === "pods") return tenants.length - Number(amount) / 1e9;
-          return used <= share * there ? 0 : Math.ceil((tenants.length * (used - share * there)) / used);
+          return used <= share * capacity
+            ? 0
+            : Math.ceil((tenants.length * (used - share * capacity)) / used);
         });
         return Math.max(0, ...tooMany);
       }
